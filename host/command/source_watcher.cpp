@@ -31,9 +31,8 @@ bool may_hold_sources(const std::filesystem::path& directory) {
 }
 
 Error not_watched(const std::filesystem::path& directory) {
-  return error(ErrorCode::failed, "cannot watch " + directory.string() + ": " +
-                                      std::generic_category().message(errno) +
-                                      " (the limits are in /proc/sys/fs/inotify)");
+  return error(ErrorCode::failed, "cannot watch {}: {} (the limits are in /proc/sys/fs/inotify)",
+               directory.string(), std::generic_category().message(errno));
 }
 
 }  // namespace

@@ -81,17 +81,16 @@ Request request_of(Parser::value_type& message) {
 std::optional<Response> refusal_of(error_code failure, const std::string& target) {
   if (failure == http::error::header_limit || failure == http::error::buffer_overflow) {
     return problem(431, "header_too_large",
-                   "the request header is larger than " + std::to_string(header_bytes_max) + " bytes",
-                   target);
+                   fmt::format("the request header is larger than {} bytes", header_bytes_max), target);
   }
   if (failure == http::error::body_limit) {
     return problem(413, "body_too_large",
-                   "the request body is larger than " + std::to_string(body_bytes_max) + " bytes", target);
+                   fmt::format("the request body is larger than {} bytes", body_bytes_max), target);
   }
   if (failure == http::error::end_of_stream || failure == http::error::partial_message) return std::nullopt;
   if (failure.category() == http::make_error_code(http::error::bad_method).category()) {
-    return problem(400, "malformed_request", "the bytes are not an HTTP/1.1 request: " + failure.message(),
-                   target);
+    return problem(400, "malformed_request",
+                   fmt::format("the request is not valid HTTP/1.1: {}", failure.message()), target);
   }
   return std::nullopt;
 }
@@ -266,8 +265,7 @@ void Server::Impl::Connection::attempt() {
 }
 
 void Server::Impl::Connection::respond_or_repeat(Response response) {
-  const bool may_retry =
-      !server_.is_stopping_ && std::chrono::steady_clock::now() < came_at_ + retry_period_;
+  const bool may_retry = !server_.is_stopping_ && std::chrono::steady_clock::now() < came_at_ + retry_period_;
   if (response.status != 503 || !may_retry) return respond(std::move(response));
   ++request_number_;  // nothing more counts of this attempt
   error_code ignored;
@@ -317,7 +315,7 @@ void Server::Impl::Connection::take_answer(const Answer& answer) {
 
 void Server::Impl::Connection::begin_stream(const Response& response) {
   if (server_.streams_ == streams_max)
-    return respond(problem(error(ErrorCode::overloaded, "too many clients follow events already"), target_));
+    return respond(problem(error(ErrorCode::overloaded, "too many event streams are open"), target_));
   ++server_.streams_;
   state_ = State::streaming;
   events_.emplace(stream_, EventStream::Options{response.next, server_.options_.request_timeout},
@@ -396,11 +394,12 @@ Result<void> Server::Impl::listen() {
   acceptor_.assign(bound.is_v6 ? tcp::v6() : tcp::v4(), bound.socket, failure);
   if (!failure) acceptor_.listen(asio::socket_base::max_listen_connections, failure);
   if (!failure) acceptor_.non_blocking(true, failure);
-  if (failure) return error(ErrorCode::failed, "the management server cannot listen: " + failure.message());
+  if (failure) return error(ErrorCode::failed, "the management server cannot listen: {}", failure.message());
   port_ = acceptor_.local_endpoint().port();
   routes_.emplace(host_, RouteOptions{port_, options_.answer_timeout});
   answers_ready_.assign(::dup(answers_->event_fd()), failure);
-  if (failure) return error(ErrorCode::failed, "the management server has no event: " + failure.message());
+  if (failure)
+    return error(ErrorCode::failed, "the management server cannot watch its eventfd: {}", failure.message());
   wait_for_client();
   wait_for_answers();
   thread_ = std::thread([this] { run(); });

@@ -32,8 +32,7 @@ std::string type_notes(const sharding::Strategies::Type& type) {
   std::string files;
   for (const sharding::Strategies::Files& file : type.files)
     files += fmt::format("{}{} on {}", files.empty() ? "" : "; ", choice_text(file.choice), cell(file.hosts));
-  if (!files.empty())
-    add(fmt::format("the configuration files differ, and take effect once they agree: {}", files));
+  if (!files.empty()) add(fmt::format("the configurations differ, and apply once they agree: {}", files));
   if (!type.files_refused.empty())
     add(fmt::format("the configured strategy is rejected: {}", type.files_refused));
   if (!type.waits_for.empty()) add(fmt::format("rebalancing is blocked: {}", type.waits_for));

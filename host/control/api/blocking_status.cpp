@@ -34,7 +34,7 @@ std::string blocking_issue(const lanes::OpenType& type) {
   const std::string& name = type.name;
   return "each of the " + std::to_string(status->threads) + " threads of type " + name +
          " has been inside of one turn for longer than types." + name +
-         ".blocking_warning_ms: look at what they wait for (`shoal status`), or raise types." + name +
+         ".blocking_warning_ms: check what blocks them (`shoal status`), or raise types." + name +
          ".blocking_threads and restart the host";
 }
 

@@ -45,8 +45,8 @@ Result<void> outcome_of_proposal(const management::MemberName& coordinator,
     if (answer && answer.value().status == management::problem(error(code, ""), "").status)
       return error(code, answer.value().body);
   }
-  return error(ErrorCode::unavailable, "coordinator " + coordinator.text() + ": " +
-                                           (answer ? answer.value().body : answer.error().message));
+  return error(ErrorCode::unavailable, "coordinator {}: {}", coordinator.text(),
+               (answer ? answer.value().body : answer.error().message));
 }
 
 // Shorter than a chunk at the end of the file.
@@ -199,8 +199,8 @@ void ClusterPeers::request_chunk(const std::shared_ptr<Download>& download) {
   const std::string file = "the module file with hash " + download->sha256;
   download->done(
       download->unanswered.empty()
-          ? error(ErrorCode::not_found, "no member has " + file)
-          : error(ErrorCode::unavailable, file + " could not be fetched from " + download->unanswered));
+          ? error(ErrorCode::not_found, "no member has {}", file)
+          : error(ErrorCode::unavailable, "{} could not be fetched from {}", file, download->unanswered));
 }
 
 void ClusterPeers::on_chunk(const std::shared_ptr<Download>& download, const Result<MemberAnswer>& answer) {

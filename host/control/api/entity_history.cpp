@@ -54,13 +54,12 @@ void read_history(const config::Config& config, lanes::LaneGroup& lanes, const l
                   const management::Callback<management::EntityHistory>& done) {
   const std::string& name = type.name;
   if (durability_of(config, name) == "none") {
-    return done(error(
-        ErrorCode::refused,
-        "nothing of type " + name + " is kept: its durability is none, set types." + name + ".durability"));
+    return done(error(ErrorCode::refused,
+                      "type {} has no history: its durability is none, set types.{}.durability", name, name));
   }
   const auto rollout = type.rollout->current();
   if (rollout->newest() == nullptr)
-    return done(error(ErrorCode::not_found, "type " + name + " is unloaded: load a module that has it"));
+    return done(error(ErrorCode::not_found, "type {} is unloaded: load a module that has it", name));
   journal::EntityRecords::Wanted wanted{id, journal::Sequence(query.from), query.limit, history_bytes_max};
   auto page = std::make_shared<Page>(Page{std::move(id), names_of(config, rollout->newest()->behaviour), {}});
   const bool wants_all = query.from <= 1;
@@ -68,7 +67,7 @@ void read_history(const config::Config& config, lanes::LaneGroup& lanes, const l
     if (!found) return done(found.error());
     page->found = std::move(found).value();
     if (wants_all && page->found.records.empty()) {
-      return done(error(ErrorCode::not_found, "the log says nothing of such an entity of type " + name));
+      return done(error(ErrorCode::not_found, "the log has no records of this entity of type {}", name));
     }
     management::EntityHistory history;
     history.records = [page] { return texts_of(*page); };

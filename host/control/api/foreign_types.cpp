@@ -35,7 +35,7 @@ Result<lanes::Catalogue::Entry> entry_of(const sharding::TypeSpec& spec,
   SHOAL_TRY(read, management::read_messages(answer.value().body));
   const kafka::Partitioner* way = kafka::find_partitioner(spec.partitioner);
   if (way == nullptr)
-    return error(ErrorCode::refused, "this host does not know partitioner " + spec.partitioner);
+    return error(ErrorCode::refused, "this host does not know partitioner {}", spec.partitioner);
   std::vector<modules::MessageType> messages;
   messages.reserve(read.size());
   for (const management::MessageInfo& one : read) messages.push_back({one.name, one.codec, one.flags});
@@ -63,7 +63,7 @@ Result<std::string> ForeignTypes::messages_for(const management::MemberRequest& 
   const auto table = shards_.view()->table;
   if (table->version().number < OtherMembers::number_in(request.body).value_or(0) ||
       table->is_ahead_of(host_sharding::deployment_of(*rollout), type))
-    return error(ErrorCode::unavailable, "it does not follow the module's deployment yet");
+    return error(ErrorCode::unavailable, "it has not applied the module's deployment yet");
   std::vector<management::MessageInfo> messages;
   for (const auto* generation : {rollout->old_type.get(), rollout->new_type.get()}) {
     if (generation == nullptr) continue;
@@ -112,7 +112,7 @@ void ForeignTypes::learn(const Subject& subject, const management::MemberName& h
     if (const auto open = types_.find(spec.name)) entry.value().placement = open->placement;
     lanes_.make_known(entry.value());
     types_.add(entry.value());
-    spdlog::info("type {} runs on other members; {} has told its messages", spec.name, home.text());
+    spdlog::info("type {} runs on other members; {} has sent its list of messages", spec.name, home.text());
   }
   const std::lock_guard lock(mutex_);
   Question& question = questions_[spec.name];

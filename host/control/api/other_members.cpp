@@ -66,7 +66,7 @@ void OtherMembers::answer(const management::Deliver& deliver, Result<std::string
 
 void OtherMembers::reject(const management::Deliver& deliver) {
   answer(deliver,
-         error(ErrorCode::invalid_argument, "it cannot read the call: run hosts of one release line"));
+         error(ErrorCode::invalid_argument, "it cannot read the call: run compatible versions on all hosts"));
 }
 
 std::optional<std::uint64_t> OtherMembers::number_in(std::string_view text) {

@@ -55,8 +55,8 @@ void unpark_entity(lanes::LaneGroup& lanes, const lanes::OpenType& type, ShardId
         if (home != nullptr && home->unrecovered().all().contains(id))
           return done(error(ErrorCode::refused, home->unrecovered().all().at(id).reason));
         if (lane.find_memory(number)->unpark(id)) return done(success());
-        done(error(ErrorCode::not_found, "the entity of type " + name +
-                                             " is not parked: `shoal entity parked` lists those that are"));
+        done(error(ErrorCode::not_found,
+                   "the entity of type {} is not parked: `shoal entity parked` lists the parked ones", name));
       });
 }
 

@@ -51,8 +51,8 @@ auto failures_from_zero(const ShardingView& view) {
 Result<std::uint32_t> shard_with(const sharding::TypeSpec& type, const std::string& id) {
   const kafka::Partitioner* way = kafka::find_partitioner(type.partitioner);
   if (way != nullptr) return way->partition_of(to_bytes(id), type.shards);
-  return error(ErrorCode::unavailable, "this host does not know partitioner " + type.partitioner +
-                                           " of type " + type.name + ": ask another host");
+  return error(ErrorCode::unavailable, "this host does not know partitioner {} of type {}: ask another host",
+               type.partitioner, type.name);
 }
 
 // In a cluster the phases are those of the view, and the lanes only count.
@@ -93,7 +93,7 @@ bool ShardDirectory::is_withdrawn(const std::string& type) const {
 // type.
 Error ShardDirectory::runs_nowhere(const std::string& type, std::string reason) const {
   if (!options_.loading->expects_type(type)) return error(ErrorCode::not_found, std::move(reason));
-  return error(ErrorCode::unavailable, "type " + type + " waits for its module: see /readyz");
+  return error(ErrorCode::unavailable, "type {} waits for its module: see /readyz", type);
 }
 
 Error ShardDirectory::why_not_open(const std::string& type) const {
@@ -102,7 +102,7 @@ Error ShardDirectory::why_not_open(const std::string& type) const {
     if (is_withdrawn(type) || (options_.loading->opens_types() && !has_source(*options_.config, type))) break;
     const char* what = options_.loading->opens_types() ? "the partition count of its source's topic"
                                                        : "this host to join its cluster";
-    return error(ErrorCode::unavailable, "type " + type + " waits for " + what + ": see /readyz");
+    return error(ErrorCode::unavailable, "type {} waits for {}: see /readyz", type, what);
   }
   if (!options_.config->cluster.is_on())
     return runs_nowhere(type, "no loaded module has a type '" + type + "': load the module that has it");
@@ -113,7 +113,7 @@ Error ShardDirectory::why_not_open(const std::string& type) const {
 
 Error ShardDirectory::why_not_in_table(const std::string& type) const {
   if (options_.types->find(type) == nullptr || is_withdrawn(type)) return why_not_open(type);
-  return error(ErrorCode::unavailable, "type " + type + " has no homes yet: see /readyz");
+  return error(ErrorCode::unavailable, "type {} has no homes yet: see /readyz", type);
 }
 
 // The coordinator says in each home why nobody may have it.
@@ -266,10 +266,10 @@ Result<std::optional<management::MemberName>> ShardDirectory::other_home(const s
   SHOAL_TRY(number, shard_with(of->spec, id));
   const management::ShardHome home = shown_home(*now, *of, number);
   const std::string shard = "shard " + std::to_string(home.shard) + " of type " + type;
-  if (!home.home) return error(ErrorCode::unavailable, shard + " has no home: " + home.reason);
+  if (!home.home) return error(ErrorCode::unavailable, "{} has no home: {}", shard, home.reason);
   if (home.former) {
-    return error(ErrorCode::unavailable,
-                 shard + " moves from " + home.former->text() + " to " + home.home->text() + ": try again");
+    return error(ErrorCode::unavailable, "{} moves from {} to {}: try again", shard, home.former->text(),
+                 home.home->text());
   }
   return home.home->uid == now->self.value ? Other() : home.home;
 }
@@ -289,9 +289,10 @@ Result<std::optional<management::MemberName>> ShardDirectory::other_coordinator(
   const management::MemberName name = name_in(*now, now->coordinator);
   const ShardingView::Member* member = now->find(now->coordinator);
   if (member != nullptr && member->presence == sharding::Presence::reachable) return std::optional(name);
-  return error(ErrorCode::unavailable, "the coordinator, " + name.name +
-                                           ", is unreachable or has left, and no other has taken over yet: "
-                                           "try again, or see 'shoal cluster members'");
+  return error(ErrorCode::unavailable,
+               "the coordinator, {}, is unreachable or has left, and no other has taken over yet: try again, "
+               "or see 'shoal cluster members'",
+               name.name);
 }
 
 Result<std::uint32_t> ShardDirectory::shard_of(const std::string& type, const std::string& id) {

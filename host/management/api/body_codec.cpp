@@ -29,7 +29,7 @@ Result<std::string> bytes_of_base64(const std::string& text) {
       sodium_base642bin(reinterpret_cast<unsigned char*>(bytes.data()), bytes.size(), text.data(),
                         text.size(), nullptr, &size, &end, sodium_base64_VARIANT_ORIGINAL);
   if (status != 0 || end != text.data() + text.size()) {
-    return error(ErrorCode::invalid_argument, "the member \"base64\" is not padded standard base64");
+    return error(ErrorCode::invalid_argument, "the field \"base64\" is not padded standard base64");
   }
   bytes.resize(size);
   return bytes;
@@ -41,7 +41,7 @@ Result<std::string> bytes_of_json(const Document& value) {
     return bytes_of_base64(value["base64"].get<std::string>());
   }
   return error(ErrorCode::invalid_argument,
-               "the message takes bytes: give a JSON string, or {\"base64\": \"...\"} for what is not text");
+               "the message takes bytes: give a JSON string, or {\"base64\": \"...\"} for binary data");
 }
 
 // Reads the structure of one MessagePack value without building it: what the converter would recurse on or
@@ -168,8 +168,8 @@ void replace_binary(Document& value) {
 
 Result<std::string> json_of_message_pack(std::string_view body) {
   if (!MessagePackCheck(body).is_one_value()) {
-    return error(ErrorCode::failed, "the body is not one MessagePack value of at most " +
-                                        std::to_string(json_depth_max) + " levels");
+    return error(ErrorCode::failed, "the body is not one MessagePack value of at most {} levels",
+                 json_depth_max);
   }
   Document value = Document::from_msgpack(body.begin(), body.end(), true, false);
   if (value.is_discarded()) {
@@ -209,11 +209,11 @@ Result<std::string> transcode(std::string_view json, shoal_codec to) {
       // Only MessagePack can be longer than the JSON that it is made of.
       if (packed.size() <= body_bytes_max) return packed;
       return error(ErrorCode::invalid_argument,
-                   "the body has " + std::to_string(packed.size()) +
-                       " bytes as MessagePack, and a message has 1 MiB at most: send less");
+                   "the body has {} bytes as MessagePack, and a message has 1 MiB at most: send less",
+                   packed.size());
     }
     default:
-      return error(ErrorCode::invalid_argument, "the message has the unknown codec " + std::to_string(to));
+      return error(ErrorCode::invalid_argument, "the message has the unknown codec {}", to);
   }
 }
 
@@ -221,8 +221,7 @@ Result<std::string> to_json(std::string_view body, shoal_codec from) {
   if (from == SHOAL_CODEC_BYTES) return json_of_bytes(body);
   if (body.empty()) return std::string("null");
   if (from == SHOAL_CODEC_MSGPACK) return json_of_message_pack(body);
-  if (from != SHOAL_CODEC_JSON)
-    return error(ErrorCode::failed, "the body has the unknown codec " + std::to_string(from));
+  if (from != SHOAL_CODEC_JSON) return error(ErrorCode::failed, "the body has the unknown codec {}", from);
   // The parser takes a NUL for the end, whatever follows.
   if (body.find('\0') != std::string_view::npos || !Document::accept(body))
     return error(ErrorCode::failed, "the body is not one JSON value in UTF-8");

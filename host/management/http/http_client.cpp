@@ -69,16 +69,17 @@ class Call {
       tcp::resolver resolver(context_);
       const auto found = resolver.resolve(name_, std::to_string(port_), failure);
       if (failure) {
-        return error(ErrorCode::unreachable, "the host " + place_ +
-                                                 " could not be found: " + failure.message() +
-                                                 "; check the name given with --management");
+        return error(ErrorCode::unreachable,
+                     "the host {} could not be found: {}; check the name given with --management", place_,
+                     failure.message());
       }
       stream_.async_connect(found, [&failure](error_code result, const tcp::endpoint&) { failure = result; });
       context_.run();
     }
     if (!failure) return success();
-    return error(ErrorCode::unreachable, "could not reach the host at " + place_ + ": " + failure.message() +
-                                             "; is it running, and is this its node.management_port?");
+    return error(ErrorCode::unreachable,
+                 "could not reach the host at {}: {}; is it running, and is this its node.management_port?",
+                 place_, failure.message());
   }
 
   error_code write(std::string_view method, std::string_view target, std::string_view body) {
@@ -120,20 +121,20 @@ class Call {
 
   Error broken(error_code failure) const {
     if (failure == beast::error::timeout) {
-      return error(ErrorCode::deadline, "the host at " + place_ + " did not answer within " +
-                                            std::to_string(timeout_.count()) +
-                                            " ms; give it longer with --timeout");
+      return error(ErrorCode::deadline, "the host at {} did not answer within {} ms; raise --timeout", place_,
+                   timeout_.count());
     }
     if (failure == http::error::end_of_stream || failure == http::error::partial_message) {
       return error(ErrorCode::unreachable,
-                   "the host at " + place_ + " closed the connection before it answered; it may be stopping");
+                   "the host at {} closed the connection before it answered; it may be stopping", place_);
     }
     if (failure == http::error::body_limit) {
-      return error(ErrorCode::failed,
-                   "the answer of the host at " + place_ + " is larger than 64 MiB; ask for less");
+      return error(ErrorCode::failed, "the answer of the host at {} is larger than 64 MiB; ask for less",
+                   place_);
     }
-    return error(ErrorCode::unreachable, "the connection to the host at " + place_ +
-                                             " broke: " + failure.message() + "; is it a management port?");
+    return error(ErrorCode::unreachable,
+                 "the connection to the host at {} broke: {}; is it a management port?", place_,
+                 failure.message());
   }
 
   std::string name_;
@@ -158,7 +159,7 @@ Result<HttpReply> http_call(const ClientOptions& options, std::string_view metho
   try {
     return Call(options).run(method, target, body);
   } catch (const std::exception& failure) {
-    return error(ErrorCode::failed, std::string("the call could not be made: ") + failure.what());
+    return error(ErrorCode::failed, "the call could not be made: {}", failure.what());
   }
 }
 

@@ -25,9 +25,8 @@ Result<std::string> unquote(std::string_view value) {
 
 Result<void> check_idempotency_key(std::string_view key) {
   if (key.empty() || key.size() > idempotency_key_bytes_max) {
-    return error(ErrorCode::invalid_argument, "an idempotency key has 1 to " +
-                                                  std::to_string(idempotency_key_bytes_max) +
-                                                  " bytes, this one has " + std::to_string(key.size()));
+    return error(ErrorCode::invalid_argument, "an idempotency key has 1 to {} bytes, this one has {}",
+                 idempotency_key_bytes_max, key.size());
   }
   if (std::ranges::any_of(key, [](unsigned char symbol) { return symbol < 0x20 || symbol == 0x7f; }))
     return error(ErrorCode::invalid_argument, "an idempotency key must not contain control characters");

@@ -36,7 +36,7 @@ Result<BoundPort> bind_port(const std::string& address, std::uint16_t port) {
                                  : is_v6 && IN6_IS_ADDR_LOOPBACK(&v6.sin6_addr);
   if (!is_loopback) {
     return error(ErrorCode::invalid_argument,
-                 "the management address \"" + address + "\" is no loopback address: use 127.0.0.1 or ::1");
+                 "the management address \"{}\" is not a loopback address: use 127.0.0.1 or ::1", address);
   }
   v4.sin_family = AF_INET;
   v6.sin6_family = AF_INET6;
@@ -44,9 +44,9 @@ Result<BoundPort> bind_port(const std::string& address, std::uint16_t port) {
   const auto socket = is_v6 ? bind_to(AF_INET6, &v6, sizeof(v6)) : bind_to(AF_INET, &v4, sizeof(v4));
   if (socket) return BoundPort{socket.value(), is_v6};
   return error(socket.error().code,
-               "the management port " + address + ":" + std::to_string(port) +
-                   " could not be opened: " + socket.error().message +
-                   "; end the process that has it, or choose another node.management_port (0: any free one)");
+               "the management port {}:{} could not be opened: {}; stop the process that uses it, or choose "
+               "another node.management_port (0: any free one)",
+               address, port, socket.error().message);
 }
 
 Result<void> check_port(const std::string& address, std::uint16_t port) {

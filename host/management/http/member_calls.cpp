@@ -22,8 +22,9 @@ Error member_unreachable() { return error(ErrorCode::unreachable, "it is unreach
 
 Error answer_too_long() {
   return error(ErrorCode::invalid_argument,
-               "the answer has more than " + std::to_string(MemberCalls::answer_bytes_max) +
-                   " bytes, which do not go from host to host: lower the limit, or ask the home itself");
+               "the answer has more than {} bytes and cannot be forwarded between hosts: lower the limit, or "
+               "ask the home itself",
+               MemberCalls::answer_bytes_max);
 }
 
 }  // namespace
@@ -52,12 +53,12 @@ void MemberCalls::call(const MemberName& member, MemberRequest request, std::chr
                        Callback<MemberAnswer> done) {
   if (std::max({request.method.size(), request.target.size(), request.body.size()}) >
       member_field_bytes_max) {
-    return done(error(ErrorCode::invalid_argument, "it takes no request of more than " +
-                                                       std::to_string(member_field_bytes_max) + " bytes"));
+    return done(error(ErrorCode::invalid_argument, "it accepts no request larger than {} bytes",
+                      member_field_bytes_max));
   }
   if (calls_.fetch_add(1) >= calls_max) {
     calls_.fetch_sub(1);
-    return done(error(ErrorCode::overloaded, "too many calls wait for members: try again later"));
+    return done(error(ErrorCode::overloaded, "too many calls to other members are pending: retry later"));
   }
   {
     const std::lock_guard lock(mutex_);
@@ -93,7 +94,7 @@ void MemberCalls::begin_calls() {
     } else if (!options_.is_reachable(member.uid)) {
       end_call(number, member_unreachable());
     } else if (!options_.send(member, encode(WireRequest{number, request}))) {
-      end_call(number, error(ErrorCode::overloaded, "it has not taken earlier requests: try again later"));
+      end_call(number, error(ErrorCode::overloaded, "its send queue is full: retry later"));
     }
   }
 }
@@ -151,8 +152,7 @@ void MemberCalls::end_expired_calls() {
     const auto& [number, call] = *next++;
     if (now >= call.deadline) {
       const auto seconds = std::chrono::ceil<std::chrono::seconds>(call.timeout).count();
-      end_call(number,
-               error(ErrorCode::deadline, "it did not answer within " + std::to_string(seconds) + " s"));
+      end_call(number, error(ErrorCode::deadline, "it did not answer within {} s", seconds));
     } else if (call.member.uid != options_.self && !options_.is_reachable(call.member.uid)) {
       end_call(number, member_unreachable());
     }

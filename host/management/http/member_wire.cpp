@@ -18,7 +18,7 @@ WireAnswer read_wire_answer(cluster::WireReader& reader) {
   WireAnswer read;
   read.call = reader.number<std::uint64_t>("call");
   read.status = reader.number<std::uint16_t>("status");
-  reader.require(read.status >= 200 && read.status <= 599, "status", "is none of HTTP");
+  reader.require(read.status >= 200 && read.status <= 599, "status", "is not an HTTP status");
   const auto last = reader.number<std::uint8_t>("last");
   reader.require(last <= 1, "last", "is neither 0 nor 1");
   read.is_last = last == 1;
@@ -55,7 +55,8 @@ Result<MemberMessage> decode_member_message(std::string_view bytes) {
   reader.require(kind < std::variant_size_v<MemberMessage>, "kind", "is none");
   MemberMessage message =
       kind == 0 ? MemberMessage(read_wire_request(reader)) : MemberMessage(read_wire_answer(reader));
-  if (!reader.ok()) return error(ErrorCode::invalid_argument, "a message of management: " + reader.error());
+  if (!reader.ok())
+    return error(ErrorCode::invalid_argument, "malformed management message: {}", reader.error());
   return message;
 }
 

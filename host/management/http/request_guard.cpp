@@ -70,10 +70,11 @@ std::optional<Response> refuse_foreign_host(const Request& request, std::uint16_
     return problem(400, "invalid_argument", "a request needs exactly one Host header", request.target);
   }
   if (names_us(*request.host)) return std::nullopt;
-  return problem(421, "foreign_host",
-                 "the Host header \"" + *request.host + "\" is no name of this machine: call localhost:" +
-                     std::to_string(port) + " or 127.0.0.1:" + std::to_string(port),
-                 request.target);
+  return problem(
+      421, "foreign_host",
+      fmt::format("the Host header \"{}\" does not name this machine: call localhost:{} or 127.0.0.1:{}",
+                  *request.host, port, port),
+      request.target);
 }
 
 bool is_form(const Request& request) {
@@ -91,8 +92,8 @@ std::optional<Response> refuse_unsafe(const Request& request) {
   const bool is_json = request.content_type && has_media_type(*request.content_type, "application/json");
   if (request.method == "DELETE" || is_json || (is_put && is_form(request))) return std::nullopt;
   return problem(415, "unsupported_media_type",
-                 std::string("send the body with Content-Type: application/json") +
-                     (is_put ? " or application/x-www-form-urlencoded" : ""),
+                 fmt::format("send the body with Content-Type: application/json{}",
+                             (is_put ? " or application/x-www-form-urlencoded" : "")),
                  request.target);
 }
 

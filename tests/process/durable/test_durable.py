@@ -209,7 +209,7 @@ class Durable(unittest.TestCase):
         self.assertEqual([2, 3], [each["revision"] for each in records])
         code, _, errors = self.history(host, "account", "nobody")
         self.assertEqual(1, code)
-        self.assertIn("the log says nothing of such an entity of type account (HTTP 404)", errors)
+        self.assertIn("the log has no records of this entity of type account (HTTP 404)", errors)
         code, _, errors = self.history(host, "no-such-type", "a")
         self.assertEqual(1, code)
         self.assertIn("(HTTP 404)", errors)

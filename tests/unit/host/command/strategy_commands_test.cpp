@@ -55,7 +55,7 @@ crew      least-shards        -        -                     0     0           -
 
 aircraft: mine has failed 2 times (timeout): it hangs; next retry at 2023-11-14T22:14:20Z
 aircraft: mine is missing on b: deploy it with 'shoal module load'
-aircraft: the configuration files differ, and take effect once they agree: mine (threshold=2) on a; least-shards on b
+aircraft: the configurations differ, and apply once they agree: mine (threshold=2) on a; least-shards on b
 aircraft: rebalancing is blocked: b is joining
 crew: the configured strategy is rejected: there is no strategy x
 )");

@@ -62,7 +62,8 @@ def field_rows(schema, prefix=""):
     if "items" in schema:
         yield from field_rows(schema["items"], prefix[:-1] + "[].")
     for name, field in schema.get("properties", {}).items():
-        yield row(f"`{prefix}{name}`", field, field.get("description", ""), name in schema.get("required", []))
+        is_required = name in schema.get("required", [])
+        yield row(f"`{prefix}{name}`", field, field.get("description", ""), is_required)
         yield from field_rows(field, f"{prefix}{name}.")
 
 
@@ -82,14 +83,16 @@ def operation_blocks(path, method, item):
     )
     if "requestBody" in operation:
         body = operation["requestBody"]["content"]["application/json"]["schema"]
-        yield from table("body field", field_rows(body)) or [f"Body: {type_of(body) if '$ref' in body else '`{}`'}"]
+        named = type_of(body) if "$ref" in body else "`{}`"
+        yield from table("body field", field_rows(body)) or [f"Body: {named}"]
     lines, errors, inlined = [], [], []
     for status, response in operation["responses"].items():
         if "$ref" in response:
             errors += [] if status in COMMON_ERRORS else [status]
             continue
         schema = next(iter(response.get("content", {}).values()), {}).get("schema", {})
-        lines.append(f"- {status}: {response['description']}" + (f" {type_of(schema)}" if "$ref" in schema else ""))
+        body = f" Body: {type_of(schema)}" if "$ref" in schema else ""
+        lines.append(f"- {status}: {response['description']}{body}")
         inlined += field_rows(schema)
     yield "\n".join(lines + ([f"- [Errors](#errors): {', '.join(errors)}"] if errors else []))
     yield from table("reply field", inlined)
