@@ -245,7 +245,7 @@ TEST_F(ClientCommands, ShardListShowsHomesAndWhatKeepsShardsFromRunning) {
   shards.table_result = management::ShardTable{
       a,
       {{"t", 0, a}, {"t", 1, a, b, 0, "leaving", "b leaves"}, {"t", 2, {}, {}, 0, "", "nobody", "c"}},
-      {"oh"}};
+      {{"no_home", "oh"}}};
   const Outcome outcome = run({"shard", "list", "t"});
   EXPECT_EQ(outcome.exit_code, 0);
   EXPECT_EQ(outcome.out,

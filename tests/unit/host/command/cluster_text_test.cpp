@@ -13,8 +13,8 @@ namespace {
 using testing::HasSubstr;
 
 template <class T>
-T reply_of(std::string_view json) {
-  return management::read_reply<T>(json).value();
+T reply_of(std::string_view text) {
+  return management::read_reply<T>(text).value();
 }
 
 management::ClusterOverview overview() {

@@ -76,7 +76,7 @@ TEST(StatusText, CannotSteerATerminal) {
 }
 
 TEST(ModulesText, ListsModules) {
-  const auto list = [](const char* json) { return management::read_reply<management::ModuleList>(json); };
+  const auto list = [](const char* text) { return management::read_reply<management::ModuleList>(text); };
   EXPECT_EQ(modules_text(list(R"({"modules": [{"id": "aircraft", "version": "1", "built_with": "g++",
       "sha256": "00", "path": "/m/aircraft.so", "generation": 1, "types": ["aircraft", "other"]},
       {"id": "mine", "version": "2", "path": "/m/mine.so", "generation": 2, "strategies": ["a", "b"]}]})")
