@@ -164,9 +164,9 @@ TEST_F(MemberCallsTest, WhatCannotBeReadIsNamed) {
   }
   ASSERT_TRUE(comes_true([&] { return unreadable_.size() == 4; }));
   using testing::HasSubstr;
-  EXPECT_THAT(unreadable_,
-              testing::ElementsAre(HasSubstr("version is not 1"), HasSubstr("kind is none"),
-                                   HasSubstr("piece is truncated"), HasSubstr("status is none")));
+  EXPECT_THAT(unreadable_, testing::ElementsAre(HasSubstr("version is not 1"), HasSubstr("kind is none"),
+                                                HasSubstr("piece is truncated"),
+                                                HasSubstr("status is not an HTTP status")));
 }
 
 }  // namespace
