@@ -533,7 +533,7 @@ void Host::poll_parts() {
   shedder_->poll(steady_clock::now());
   if (peers_) peers_->poll();
   loading_->poll(steady_clock::now());
-  host_control_->look(steady_clock::now());
+  host_control_->poll(steady_clock::now());
   if (cluster_ && load_.is_due(steady_clock::now())) publish_load();
   notifier_.poll(steady_clock::now(), [this] { return is_ready(); });
 }

@@ -1,13 +1,23 @@
 #pragma once
-// The configuration as the commands read it. [main]
 
-#include "host/command/perform.hpp"
+#include <filesystem>
+#include <optional>
+#include <string>
+#include <vector>
+// Loads the configuration for a command. [main]
+
+#include "host/command/process_context.hpp"
 #include "host/config/loader.hpp"
 
 namespace shoal::command {
 
-// File, environment and --set, checked whole, librdkafka's keys included. The error is bad_config, one line
-// for each problem.
+struct ConfigSource {
+  std::optional<std::filesystem::path> file;
+  std::vector<std::string> sets;
+};
+
+// Merges the file, the environment and --set, and validates the result, including librdkafka's properties.
+// The error is bad_config, with one line for each problem.
 Result<config::Loaded> load_configuration(const ConfigSource& source, const Process& process);
 
 }  // namespace shoal::command

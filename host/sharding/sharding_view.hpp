@@ -11,6 +11,7 @@
 #include <tuple>
 #include <vector>
 
+#include "cluster/sharding/protocol/health_issue.hpp"
 #include "cluster/sharding/protocol/home_table.hpp"
 #include "cluster/sharding/protocol/member_list.hpp"
 #include "shoal/allocation_view.hpp"
@@ -59,8 +60,7 @@ struct ShardingView {
   std::shared_ptr<const sharding::HomeTable> table = std::make_shared<const sharding::HomeTable>();
   std::vector<Member> members;  // sorted by uid; includes this host and recently removed members
   std::map<sharding::ShardKey, Shard> shards;
-  // One sentence, with advice, for each problem that keeps a shard from running.
-  std::vector<std::string> issues;
+  std::vector<sharding::HealthIssue> issues;
   // Shards that came to this host, by `sharding::Cause`.
   std::array<std::uint64_t, sharding::cause_names.size()> moves{};
   StrategyFailures strategy_failures;  // plans discarded while this host was coordinator

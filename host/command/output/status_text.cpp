@@ -49,6 +49,8 @@ std::string headline_text(const Json& status) {
   if (const auto reasons = status.find("reasons"); reasons != status.end() && reasons->is_array()) {
     for (const Json& reason : *reasons) text += "  " + cell_of(reason) + "\n";
   }
+  for (const Json& warning : list_of(status, "warnings"))
+    text += "  warning: " + cell_of(warning, "message") + "\n";
   if (const Json::json_pointer at("/sharding/differences"); status.contains(at) && status.at(at).is_array()) {
     for (const Json& difference : status.at(at)) text += "  " + cell_of(difference) + "\n";
   }
@@ -88,17 +90,6 @@ std::string status_text(const Json& status) {
     if (!table.empty()) text += "\n" + table;
   }
   return text;
-}
-
-std::string modules_text(const Json& modules) {
-  const std::string table = table_of(modules, "modules",
-                                     {{"MODULE", "id"},
-                                      {"VERSION", "version"},
-                                      {"GENERATION", "generation"},
-                                      {"TYPES", "types"},
-                                      {"STRATEGIES", "strategies"},
-                                      {"PATH", "path"}});
-  return table.empty() ? "no modules\n" : table;
 }
 
 }  // namespace shoal::command

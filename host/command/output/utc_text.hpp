@@ -1,5 +1,5 @@
 #pragma once
-// A time for people: 2013-11-09T12:26:40Z.
+// Formats a Unix time in milliseconds as UTC: 2013-11-09T12:26:40Z.
 
 #include <array>
 #include <cstdint>
@@ -8,13 +8,18 @@
 
 namespace shoal::command {
 
-// "-" for what no calendar has.
+// Returns "-" if the time is out of range.
 inline std::string utc_text(std::int64_t since_ms) {
   const auto seconds = static_cast<std::time_t>(since_ms / 1'000);
   std::tm utc{};
   std::array<char, 64> text{};
   if (gmtime_r(&seconds, &utc) == nullptr) return "-";
   return {text.data(), std::strftime(text.data(), text.size(), "%Y-%m-%dT%H:%M:%SZ", &utc)};
+}
+
+// The same for a time that is 0 if it is unknown.
+inline std::string time_cell(std::uint64_t since_ms) {
+  return since_ms == 0 ? "-" : utc_text(static_cast<std::int64_t>(since_ms));
 }
 
 }  // namespace shoal::command

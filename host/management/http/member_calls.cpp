@@ -16,14 +16,15 @@
 namespace shoal::management {
 namespace {
 
-constexpr int hopeless_look_ms = 50;  // while calls wait
+constexpr int expiry_check_ms = 50;  // while calls wait
 
 Error member_unreachable() { return error(ErrorCode::unreachable, "it is unreachable"); }
 
 Error answer_too_long() {
   return error(ErrorCode::invalid_argument,
-               "the answer has more than " + std::to_string(MemberCalls::answer_bytes_max) +
-                   " bytes, which do not go from host to host: lower the limit, or ask the home itself");
+               "the answer has more than {} bytes and cannot be forwarded between hosts: lower the limit, or "
+               "ask the home itself",
+               MemberCalls::answer_bytes_max);
 }
 
 }  // namespace
@@ -52,12 +53,12 @@ void MemberCalls::call(const MemberName& member, MemberRequest request, std::chr
                        Callback<MemberAnswer> done) {
   if (std::max({request.method.size(), request.target.size(), request.body.size()}) >
       member_field_bytes_max) {
-    return done(error(ErrorCode::invalid_argument, "it takes no request of more than " +
-                                                       std::to_string(member_field_bytes_max) + " bytes"));
+    return done(error(ErrorCode::invalid_argument, "it accepts no request larger than {} bytes",
+                      member_field_bytes_max));
   }
   if (calls_.fetch_add(1) >= calls_max) {
     calls_.fetch_sub(1);
-    return done(error(ErrorCode::overloaded, "too many calls wait for members: try again later"));
+    return done(error(ErrorCode::overloaded, "too many calls to other members are pending: retry later"));
   }
   {
     const std::lock_guard lock(mutex_);
@@ -72,7 +73,7 @@ void MemberCalls::run() {
     begin_calls();
     options_.take([this](const MemberName& from, std::string_view bytes) { return receive(from, bytes); });
     send_answers();
-    end_hopeless_calls();
+    end_expired_calls();
     wait();
   }
 }
@@ -93,7 +94,7 @@ void MemberCalls::begin_calls() {
     } else if (!options_.is_reachable(member.uid)) {
       end_call(number, member_unreachable());
     } else if (!options_.send(member, encode(WireRequest{number, request}))) {
-      end_call(number, error(ErrorCode::overloaded, "it has not taken earlier requests: try again later"));
+      end_call(number, error(ErrorCode::overloaded, "its send queue is full: retry later"));
     }
   }
 }
@@ -145,14 +146,13 @@ void MemberCalls::take_answer(std::uint64_t from, const WireAnswer& piece) {
   if (piece.is_last) end_call(piece.call, MemberAnswer{piece.status, std::move(body)});
 }
 
-void MemberCalls::end_hopeless_calls() {
+void MemberCalls::end_expired_calls() {
   const Clock::time_point now = Clock::now();
   for (auto next = waiting_.begin(); next != waiting_.end();) {
     const auto& [number, call] = *next++;
     if (now >= call.deadline) {
       const auto seconds = std::chrono::ceil<std::chrono::seconds>(call.timeout).count();
-      end_call(number,
-               error(ErrorCode::deadline, "it did not answer within " + std::to_string(seconds) + " s"));
+      end_call(number, error(ErrorCode::deadline, "it did not answer within {} s", seconds));
     } else if (call.member.uid != options_.self && !options_.is_reachable(call.member.uid)) {
       end_call(number, member_unreachable());
     }
@@ -168,7 +168,7 @@ void MemberCalls::end_call(std::uint64_t call, Result<MemberAnswer> result) {
 
 void MemberCalls::wait() const {
   std::array<pollfd, 2> events{{{wake_fd_, POLLIN, 0}, {answers_->event_fd(), POLLIN, 0}}};
-  ::poll(events.data(), events.size(), waiting_.empty() ? -1 : hopeless_look_ms);
+  ::poll(events.data(), events.size(), waiting_.empty() ? -1 : expiry_check_ms);
   eventfd_t wakes = 0;
   ::eventfd_read(wake_fd_, &wakes);
 }

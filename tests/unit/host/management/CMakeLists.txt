@@ -29,8 +29,6 @@ shoal_test(test_unit_host_management LABEL unit
     server_test.cpp
   LINKS shoal_management nlohmann_json::nlohmann_json
 )
-target_compile_definitions(test_unit_host_management PRIVATE
-                           SHOAL_METRICS_PAGE="${PROJECT_SOURCE_DIR}/host/management/METRICS.md")
 target_include_directories(test_unit_host_management SYSTEM PRIVATE ${MOODYCAMEL_INCLUDE_DIR})
 
 add_executable(management_scripted_server scripted_server.cpp)
@@ -40,3 +38,7 @@ add_test(NAME test_unit_host_management.openapi
 set_tests_properties(test_unit_host_management.openapi PROPERTIES
   LABELS unit TIMEOUT 120 SKIP_RETURN_CODE 77
   ENVIRONMENT "SHOAL_SCRIPTED_SERVER=$<TARGET_FILE:management_scripted_server>")
+add_test(NAME test_unit_host_management.reference
+         COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/http_reference.py)
+set_tests_properties(test_unit_host_management.reference PROPERTIES
+  LABELS unit TIMEOUT 120 ENVIRONMENT "SHOAL_SCRIPTED_SERVER=$<TARGET_FILE:management_scripted_server>")
