@@ -37,6 +37,7 @@ shoal_library(shoal_command
     module_commands.cpp
     module_project.cpp
     open_journal.cpp
+    reference_pages.cpp
     output/report.cpp
     output/terminal.cpp
     output/top_view.cpp

@@ -7,6 +7,7 @@
 
 #include "cluster/sharding/protocol/policy.hpp"
 #include "host/config/duration.hpp"
+#include "host/management/api/percent.hpp"
 
 namespace shoal::command {
 namespace {
@@ -130,6 +131,10 @@ std::string setting_json(std::string_view text) {
 Result<void> check_json(std::string_view text) {
   if (nlohmann::json::accept(text)) return success();
   return wrong(text, "JSON: write one value, such as '{\"minutes\": 5}'");
+}
+
+Result<std::string> read_entity_id(std::string_view text) {
+  return management::percent_decode(text).value_or(std::string(text));
 }
 
 }  // namespace shoal::command

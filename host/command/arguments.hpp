@@ -51,4 +51,8 @@ std::string setting_json(std::string_view text);
 // Checks that the text is one JSON value.
 Result<void> check_json(std::string_view text);
 
+// Decodes an id as commands print it: percent-encoded. A text that is not valid percent-encoding, such as
+// "50%", is taken literally.
+Result<std::string> read_entity_id(std::string_view text);
+
 }  // namespace shoal::command

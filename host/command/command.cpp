@@ -29,15 +29,19 @@ std::vector<std::string> choices_of(const std::string& text) {
 }
 
 CommandDescription description_of(const CLI::App& command) {
-  CommandDescription described{command.get_name(), command.get_description(), {}, {}, {}};
+  CommandDescription described{command.get_name(),  command.get_description(), {}, {}, {},
+                               command.get_footer()};
   for (const CLI::App* inner : command.get_subcommands([](const CLI::App*) { return true; })) {
     described.commands.push_back(description_of(*inner));
   }
   for (const CLI::Option* option : command.get_options()) {
     const std::string& form = option->get_option_text();
     ValueDescription value{form == config_key_form ? config::key_patterns() : choices_of(form),
-                           form == "FILE" || form == "PATH" || form == "DIR"};
+                           form == "FILE" || form == "PATH" || form == "DIR", form, "",
+                           option->get_required()};
     if (!option->nonpositional()) {
+      value.placeholder = option->get_name();
+      value.doc = option->get_description();
       described.arguments.push_back(std::move(value));
       continue;
     }
@@ -175,6 +179,14 @@ void Command::action(std::function<Exit()> run) const {
 }
 
 const Process& Command::process() const { return tree_->process; }
+
+void Command::environment(const std::string& variable, const Parser& parse) const {
+  for (const auto& [name, text] : process().environment) {
+    if (name != variable || text.empty()) continue;
+    app_->preparse_callback(
+        [variable, parse, value = text](std::size_t) { parse_or_throw(variable, parse, value); });
+  }
+}
 
 CommandDescription Command::description() const { return description_of(*app_); }
 

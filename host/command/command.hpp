@@ -116,6 +116,9 @@ class Command {
         name, range, [&slot](std::uint64_t value) { slot = static_cast<T>(value); }, doc);
   }
   void flag(const std::string& name, bool& slot, const std::string& doc) const;
+  // If this command is chosen and the variable is set, parses its value before the options, which therefore
+  // override it. Requires: at most one call for a command.
+  void environment(const std::string& variable, const Parser& parse) const;
 
   void footer(const std::string& text) const;
   // Runs after the whole command line has been parsed, if it names this command.

@@ -3,6 +3,7 @@
 #include <array>
 #include <iostream>
 
+#include "host/command/reference_pages.hpp"
 #include "host/process/exit_code.hpp"
 #include "host/process/version.hpp"
 #include "shoal/abi/module.h"
@@ -24,6 +25,20 @@ void add_completion(const Command& root) {
   });
 }
 
+void add_dev_reference(const Command& root, const Command& dev) {
+  const Command command = dev.add("reference", "Print a reference page of the manual as Markdown");
+  auto& page = command.state<std::string>();
+  command.option("page", page, "The page: commands, configuration or metrics")
+      .required()
+      .one_of(std::array<std::string_view, 3>{"commands", "configuration", "metrics"});
+  command.action([root, &page] {
+    std::cout << (page == "commands"        ? commands_reference(root.description())
+                  : page == "configuration" ? configuration_reference()
+                                            : metrics_reference());
+    return process::exit_ok;
+  });
+}
+
 void add_all_commands(const Command& root) {
   root.footer(
       "Exit codes: 0 ok, 1 failed, 2 usage, 10 unhealthy, 69 host unreachable, 78 bad configuration.");
@@ -31,6 +46,7 @@ void add_all_commands(const Command& root) {
   const Command dev = root.group("dev", "Tools for development");
   add_dev_module(dev);
   add_dev_kafka(dev);
+  add_dev_reference(root, dev);
   add_feed_commands(root);
   add_entity_commands(root);
   add_type_commands(root);

@@ -7,10 +7,18 @@ namespace shoal::command {
 Client& add_connection(const Command& command, std::chrono::seconds timeout) {
   auto& client = command.state<Client>();
   client.timeout = timeout;
+  const auto parse = [&client](const std::string& text) -> Result<void> {
+    // The option replaces the variable's whole address, even if it names only a host.
+    Client named;
+    SHOAL_TRYV(read_management(text, named));
+    client.host = named.host;
+    client.port = named.port;
+    return success();
+  };
+  command.environment("SHOAL_MANAGEMENT", parse);
   command
-      .parsed(
-          "--management", [&client](const std::string& text) { return read_management(text, client); },
-          "The host's management address (default 127.0.0.1:8558)")
+      .parsed("--management", parse,
+              "The host's management address (default $SHOAL_MANAGEMENT, or 127.0.0.1:8558)")
       .form("HOST:PORT");
   command
       .option("--timeout", client.timeout, read_timeout,
@@ -67,7 +75,8 @@ void add_entity_type(const Command& command, std::string& type) {
 
 void add_entity(const Command& command, management::EntityPath& entity) {
   add_entity_type(command, entity.type);
-  command.option("id", entity.id, "The entity's id").required();
+  command.option("id", entity.id, read_entity_id, "The entity's id; %XX is a byte, as in 'shoal entity list'")
+      .required();
 }
 
 void add_assignments(const Command& command, const std::string& name, Assignments& slot,

@@ -11,6 +11,9 @@ namespace shoal::command {
 struct ValueDescription {
   std::vector<std::string> choices;
   bool is_file = false;
+  std::string placeholder{};  // the name of a positional argument, or the form of an option's value
+  std::string doc{};          // only of a positional argument
+  bool is_required = false;
 };
 
 struct OptionDescription {
@@ -26,6 +29,7 @@ struct CommandDescription {
   std::vector<CommandDescription> commands;
   std::vector<OptionDescription> options;
   std::vector<ValueDescription> arguments;
+  std::string footer{};
 };
 
 // Each returns the script for its shell. `root.name` is the program's name.

@@ -52,8 +52,7 @@ void add_check_config(const Command& command) {
   command.action([&, command]() -> Exit {
     SHOAL_TRY(loaded, read_configuration(source, command.process()));
     // Only the errors of the host's components are of interest, not their log.
-    for (const std::string& warning : loaded.value().warnings)
-      std::cerr << "shoal: warning: " << warning << "\n";
+    for (const std::string& warning : loaded.warnings) std::cerr << "shoal: warning: " << warning << "\n";
     spdlog::set_level(spdlog::level::off);
     SHOAL_TRYV(control::check_start(loaded.config));
     std::cout << (source.file ? source.file->string() : "the configuration") << ": ok\n";

@@ -102,8 +102,8 @@ void add_entity_commands(const Command& root) {
   add_ask(root.add("ask", "Send a message to an entity and print its reply as one line of JSON"));
   add_tell(root.add("tell", "Send a message to an entity without waiting for a reply"));
   const Command entity = root.group("entity", "Inspect entities, and unpark them");
-  add_entity_show(entity.add("show", "Show the state of an active entity"));
-  add_listing(entity.add("list", "List the ids of active entities, percent-encoded"),
+  add_entity_show(entity.add("show", "Show the state of an active or stored entity, without activating it"));
+  add_listing(entity.add("list", "List the ids of active and stored entities, percent-encoded"),
               endpoints::list_entities, ids_frame);
   add_entity_history(entity);
   add_listing(entity.add("parked", "List the entities that are parked after repeated failures"),

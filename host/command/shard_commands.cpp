@@ -50,7 +50,7 @@ void add_shard_explain(const Command& command) {
   auto& entity = command.state<management::EntityPath>();
   auto& is_id = command.state<bool>();
   add_entity_type(command, entity.type);
-  command.option("which", entity.id, "A shard's number, or an entity's id").required();
+  command.option("which", entity.id, read_entity_id, "A shard's number, or an entity's id").required();
   command.flag("--id", is_id, "Treat a number as an entity's id");
   const Client& client = add_client(command, coordinator_timeout);
   command.action([&]() -> Exit {

@@ -66,7 +66,21 @@ std::string text_or_choices(const Key& key) {
   return fmt::format("one of {}", listed);
 }
 
-std::string takes(const Key& key) {
+// NAME and 0 stand for the name or the number of an element.
+std::string variable_of(const Key& key) {
+  std::string name = "SHOAL_" + std::string{key.section};
+  const SectionKind kind = find_section(key.section)->kind;
+  if (kind == SectionKind::named) name += "__NAME";
+  if (kind == SectionKind::list) name += "__0";
+  name.append("__").append(key.name);
+  std::transform(name.begin(), name.end(), name.begin(),
+                 [](unsigned char letter) { return static_cast<char>(std::toupper(letter)); });
+  return name;
+}
+
+}  // namespace
+
+std::string describe_values(const Key& key) {
   switch (key.kind) {
     case Kind::text:
       return text_or_choices(key);
@@ -90,7 +104,7 @@ std::string takes(const Key& key) {
   return "";
 }
 
-std::string default_of(const Key& key) {
+std::string describe_default(const Key& key) {
   switch (key.default_rule) {
     case Default::literal:
       return std::string{key.literal};
@@ -110,20 +124,6 @@ std::string default_of(const Key& key) {
   return "";
 }
 
-// NAME and 0 stand for the name or the number of an element.
-std::string variable_of(const Key& key) {
-  std::string name = "SHOAL_" + std::string{key.section};
-  const SectionKind kind = find_section(key.section)->kind;
-  if (kind == SectionKind::named) name += "__NAME";
-  if (kind == SectionKind::list) name += "__0";
-  name.append("__").append(key.name);
-  std::transform(name.begin(), name.end(), name.begin(),
-                 [](unsigned char letter) { return static_cast<char>(std::toupper(letter)); });
-  return name;
-}
-
-}  // namespace
-
 std::vector<std::string> key_patterns() {
   std::vector<std::string> patterns;
   for (const Key& key : keys()) patterns.push_back(pattern(key));
@@ -140,8 +140,8 @@ Result<std::string> explain(std::string_view written) {
         meant.empty() ? "`shoal print-config` shows every key" : fmt::format("did you mean '{}'?", meant));
   }
   std::string text = pattern(*key) + ": " + std::string{key->doc} + "\n";
-  text += fmt::format("  value: {}\n", takes(*key));
-  text += fmt::format("  default: {}\n", default_of(*key));
+  text += fmt::format("  value: {}\n", describe_values(*key));
+  text += fmt::format("  default: {}\n", describe_default(*key));
   text += fmt::format("  environment: {}\n", variable_of(*key));
   text += changes_at_run_time(*key) ? "  reloaded on SIGHUP\n" : "  a change requires a restart\n";
   return text;

@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "host/config/schema.hpp"
 #include "shoal/base/result.hpp"
 
 namespace shoal::config {
@@ -16,5 +17,9 @@ Result<std::string> explain(std::string_view key);
 
 // The patterns of all keys, in schema order.
 std::vector<std::string> key_patterns();
+
+// The values that a key accepts, and its default, in words.
+std::string describe_values(const Key& key);
+std::string describe_default(const Key& key);
 
 }  // namespace shoal::config

@@ -4,6 +4,7 @@ shoal_library(shoal_control
     api/cluster_peers.cpp
     control_loop.cpp
     api/entity_history.cpp
+    api/entity_queries.cpp
     api/foreign_types.cpp
     memory/free_memory.cpp
     api/host_control.cpp

@@ -275,9 +275,10 @@ void Lane::for_each_shard(TypeNumber type, const std::function<void(Shard&)>& vi
   if (const LaneType* found = ctx_.shards.find(type)) found->for_each_shard(visit);
 }
 
-void Lane::describe_entity(TypeNumber type, ShardId shard, std::string_view id, OnDescribed done) {
+void Lane::describe_entity(TypeNumber type, ShardId shard, std::string_view id, OnDescribed done,
+                           const journal::ReadState* stored) {
   if (step() != LaneStep::runs) return done(shutting_down());
-  lanes::describe_entity(ctx_, outflow_, find_shard(type, shard), id, std::move(done));
+  lanes::describe_entity(ctx_, outflow_, find_shard(type, shard), id, std::move(done), stored);
 }
 
 void Lane::read_history(TypeNumber type, ShardId shard, journal::EntityRecords::Wanted wanted,

@@ -127,7 +127,8 @@ class Lane {
   Shard* find_shard(TypeNumber type, ShardId shard) const { return ctx_.shards.find(type, shard); }
   void for_each_shard(TypeNumber type, const std::function<void(Shard&)>& visit) const;
   // See inspection.hpp.
-  void describe_entity(TypeNumber type, ShardId shard, std::string_view id, OnDescribed done);
+  void describe_entity(TypeNumber type, ShardId shard, std::string_view id, OnDescribed done,
+                       const journal::ReadState* stored = nullptr);
   void read_history(TypeNumber type, ShardId shard, journal::EntityRecords::Wanted wanted,
                     const LogReads::Done& done);
   // Exposes the shards' work lists and timers, for a simulator's checks.

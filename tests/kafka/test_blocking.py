@@ -153,7 +153,7 @@ class Blocking(ScriptCase):
         host = self.start("stuck", records, {"blocking_threads": 2, "blocking_warning_ms": 100})
         for gate in gates:
             gate.wait_reached()
-        trouble = "each of the 2 threads of type blocking has been inside of one turn"
+        trouble = "each of the 2 threads of type blocking has been running one turn"
         host.wait(lambda: trouble in host.get("/readyz?verbose")[1], "the host is not ready")
         warning = "blocking thread 0 has been running one turn"
         host.wait(lambda: warning in host.log(), "the thread is named in the log")

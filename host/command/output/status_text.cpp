@@ -16,7 +16,7 @@ std::string latency_text(const Json& document) {
          " us\n";
 }
 
-// Numbers that have no column, since they are hardly ever there.
+// The sources' warnings and lost records, which are too rare to have columns.
 std::string rare_text(const Json& status) {
   std::string text;
   const auto sources = status.find("sources");
@@ -30,7 +30,7 @@ std::string rare_text(const Json& status) {
     const std::string lost = cell_of(source, "lost_total");
     if (lost == "-" || lost == "0") continue;
     text += "  source " + cell_of(source, "name") + ": at most " + lost +
-            " records were gone before they were read\n";
+            " records were deleted before they were read\n";
   }
   return text;
 }

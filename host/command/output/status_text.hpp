@@ -1,18 +1,18 @@
 #pragma once
-// A host's status for people. Pure.
+// Formats the document of GET /v1/status for a terminal. Pure.
 
 #include <nlohmann/json.hpp>
 #include <string>
 
 namespace shoal::command {
 
-// Readiness, as GET /v1/status says it; anything but true is not ready.
+// Whether the document's `ready` is true.
 bool is_ready(const nlohmann::ordered_json& status);
 
-// Of the same document: which host it is, and why it is not ready.
+// The host's name and readiness, followed by its failed checks and its warnings.
 std::string headline_text(const nlohmann::ordered_json& status);
 
-// The document of GET /v1/status as a headline and tables. A member that is missing or null shows as "-".
+// The headline, and tables of sources, sinks and types. A missing or null field is shown as "-".
 std::string status_text(const nlohmann::ordered_json& status);
 
 }  // namespace shoal::command

@@ -31,11 +31,11 @@ std::optional<management::BlockingStatus> blocking_status(const lanes::OpenType&
 std::string blocking_issue(const lanes::OpenType& type) {
   const auto status = blocking_status(type);
   if (!status || status->stuck.size() < status->threads) return "";
-  const std::string& name = type.name;
-  return "each of the " + std::to_string(status->threads) + " threads of type " + name +
-         " has been inside of one turn for longer than types." + name +
-         ".blocking_warning_ms: check what blocks them (`shoal status`), or raise types." + name +
-         ".blocking_threads and restart the host";
+  return fmt::format(
+      "each of the {0} threads of type {1} has been running one turn for longer than "
+      "types.{1}.blocking_warning_ms: check what blocks them (`shoal status`), or raise "
+      "types.{1}.blocking_threads and restart the host",
+      status->threads, type.name);
 }
 
 std::vector<std::string> running_entities(const lanes::OpenType& type) {

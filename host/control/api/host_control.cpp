@@ -10,7 +10,6 @@
 #include "host/config/type_settings.hpp"
 #include "host/control/api/blocking_status.hpp"
 #include "host/control/api/entity_history.hpp"
-#include "host/control/api/lane_gathering.hpp"
 #include "host/control/api/parked_entities.hpp"
 #include "host/control/loading/type_policies.hpp"
 #include "host/control/storage/shard_logs.hpp"
@@ -272,26 +271,14 @@ void HostControl::list_entities(std::string type, std::size_t limit,
                                 management::Callback<std::vector<std::string>> done) {
   const auto open = find_type(type);
   if (!open) return done(open.error());
-  const auto read = [limit, number = open.value()->number](lanes::Lane& lane) {
-    std::vector<std::string> ids;
-    lane.for_each_shard(number, [&](lanes::Shard& shard) { shard.list(limit, ids); });
-    return ids;
-  };
-  gather_from_lanes<std::string>(*options_.lanes, read,
-                                 [limit, done = std::move(done)](std::vector<std::string> all) {
-                                   all.resize(std::min(all.size(), limit));
-                                   done(std::move(all));
-                                 });
+  entities_.list(*open.value(), limit, std::move(done));
 }
 
 void HostControl::describe_entity(std::string type, std::string id, management::Callback<std::string> done) {
   const auto addressed = address(type, id);
   if (!addressed) return done(addressed.error());
   const Addressed& to = addressed.value();
-  options_.lanes->lane(*to.type, to.shard)
-      .put([number = to.type->number, shard = to.shard, id = std::move(id), done](lanes::Lane& lane) {
-        lane.describe_entity(number, shard, id, done);
-      });
+  entities_.describe(*to.type, to.shard, std::move(id), std::move(done));
 }
 
 void HostControl::entity_history(std::string type, std::string id, management::HistoryQuery query,

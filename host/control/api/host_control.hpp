@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "host/config/reload.hpp"
+#include "host/control/api/entity_queries.hpp"
 #include "host/control/api/foreign_types.hpp"
 #include "host/control/api/member_differences.hpp"
 #include "host/control/control_loop.hpp"
@@ -122,6 +123,8 @@ class HostControl : public management::HostApi {
   Options options_;
   ShardDirectory shards_{
       {options_.config, options_.lanes, options_.types, options_.loading, options_.sharding}};
+  EntityQueries entities_{options_.lanes, options_.control,
+                          options_.stores == nullptr ? nullptr : &options_.stores->store()};
   ForeignTypes foreign_types_{shards_, *options_.lanes, *options_.types};
   const std::vector<management::TopicBinding> sources_and_sinks_ = sources_and_sinks(*options_.config);
   MemberDifferences differences_{shards_};

@@ -33,6 +33,7 @@ class LaneStores {
 
   // [any-thread]
   management::StateStoreStatus status(const lanes::LaneGroup& lanes) const;
+  journal::StateStore& store() const { return *store_; }
   // Empty unless writes to the store are failing.
   std::string issue(const lanes::LaneGroup& lanes) const;
 

@@ -85,4 +85,13 @@ EntitySwitch::Adapted EntitySwitch::adapt(const Turn& turn, const journal::Share
   return {std::make_shared<const journal::ReadState>(std::move(converted).value())};
 }
 
+Result<std::string> EntitySwitch::describe(const Turn& turn, const journal::ReadState& state,
+                                           Side side) const {
+  ConstructorTurn constructor(context_, turn, state.entity);
+  const Generations& generations = context_.generations();
+  Result<std::string> description = describe_state(constructor.get(), generations[side], state);
+  if (description || !generations.are_two()) return description;
+  return describe_state(constructor.get(), generations[other_side(side)], state);
+}
+
 }  // namespace shoal::lanes

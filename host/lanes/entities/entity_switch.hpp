@@ -54,6 +54,8 @@ class EntitySwitch {
 
   // A state that neither generation can load is returned unchanged.
   Adapted adapt(const Turn& turn, const journal::SharedState& state, Side side) const;
+  // Describes a stored state with the generation on `side`, or with the other one if only that loads it.
+  Result<std::string> describe(const Turn& turn, const journal::ReadState& state, Side side) const;
 
   // Notes that an entity was constructed on a generation to which it does not belong.
   void note_stray() { has_strays_ = true; }

@@ -257,6 +257,15 @@ Result<std::string> Shard::describe(std::string_view id) const {
   return describe_slot(context_.type_of(*entity), ShardEntities::slot(*entity));
 }
 
+bool Shard::is_inactive(std::string_view id) const {
+  return is_open() && entities_.find(id, hash_of(id)) == nullptr && unrecovered_.find(id) == nullptr;
+}
+
+Result<std::string> Shard::describe(const Turn& turn, const journal::ReadState& state) const {
+  const WatchedTurn watch = context_.watched(state.entity);
+  return switches_.describe(turn, state, generations().side_of(hash_of(state.entity)));
+}
+
 void Shard::describe(std::string_view id, OnDescribed done) {
   if (!blocks()) return done(describe(id));
   pool_turns_.describe(id, std::move(done));

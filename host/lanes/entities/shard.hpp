@@ -173,6 +173,10 @@ class Shard {
   Result<std::string> describe(std::string_view id) const;
   // The same for any type. A blocking type answers between two turns of the entity.
   void describe(std::string_view id, OnDescribed done);
+  // Whether the shard is open and has no entity of this id in memory, so that its stored state is current.
+  bool is_inactive(std::string_view id) const;
+  // Describes an inactive entity from its stored state, without activating it.
+  Result<std::string> describe(const Turn& turn, const journal::ReadState& state) const;
 
   std::uint64_t entity_count() const { return entities_.size(); }
   // An estimate. The heap memory of the module's objects is approximated by their size in a checkpoint.

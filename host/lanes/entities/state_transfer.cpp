@@ -7,6 +7,7 @@
 #include <new>
 #include <utility>
 
+#include "host/lanes/entities/blocking_turn.hpp"
 #include "host/modules/logged_error.hpp"
 #include "shoal/base/bytes.hpp"
 
@@ -99,6 +100,13 @@ Result<void> transfer_object(Turn& turn, const TypedSlot& from, const TypedSlot&
 
 Result<void> try_load(Turn& turn, const modules::EntityType& type, const journal::ReadState& state) {
   return TemporaryObject(type).load(turn, state);
+}
+
+Result<std::string> describe_state(Turn& turn, const modules::EntityType& type,
+                                   const journal::ReadState& state) {
+  TemporaryObject object(type);
+  SHOAL_TRYV(object.load(turn, state));
+  return describe_slot(type, object.slot().slot);
 }
 
 Result<journal::ReadState> convert_state(Turn& turn, const modules::EntityType& from,

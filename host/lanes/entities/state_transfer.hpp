@@ -32,6 +32,10 @@ Result<void> transfer_object(Turn& turn, const TypedSlot& from, const TypedSlot&
 // Loads the state into a temporary object.
 Result<void> try_load(Turn& turn, const modules::EntityType& type, const journal::ReadState& state);
 
+// Loads the state into a temporary object, and returns that object's description as one JSON value.
+Result<std::string> describe_state(Turn& turn, const modules::EntityType& type,
+                                   const journal::ReadState& state);
+
 // Uses `from` to convert the state into a form that `to` can load. Requires: `from` can load it.
 Result<journal::ReadState> convert_state(Turn& turn, const modules::EntityType& from,
                                          const modules::EntityType& to, const journal::ReadState& state);

@@ -139,4 +139,12 @@ void StoredStates::clear() {
   tracked_.reset();
 }
 
+std::vector<std::string> StoredStates::ids(std::size_t limit) const {
+  std::vector<std::string> found;
+  for (auto entry = entries_.begin(); entry != entries_.end() && found.size() < limit; ++entry) {
+    if (entry->state->revision > 0) found.push_back(entry->state->entity);
+  }
+  return found;
+}
+
 }  // namespace shoal::lanes

@@ -95,6 +95,8 @@ class StoredStates {
   std::uint64_t puts() const { return puts_; }
   bool given_out(std::uint64_t puts) const;
 
+  // The ids of at most `limit` of the states that are in memory.
+  std::vector<std::string> ids(std::size_t limit) const;
   template <class Visit>
   void for_each(Visit&& visit) const {
     for (const Entry& entry : entries_) visit(*entry.state);

@@ -18,8 +18,8 @@ Error without_log() {
 
 }  // namespace
 
-void describe_entity(LaneContext& ctx, Outflow& outflow, Shard* shard, std::string_view id,
-                     OnDescribed done) {
+void describe_entity(LaneContext& ctx, Outflow& outflow, Shard* shard, std::string_view id, OnDescribed done,
+                     const journal::ReadState* stored) {
   if (shard == nullptr)
     return done(error(ErrorCode::unavailable, "the entity's shard is not open: try again"));
   ctx.turn.begin({});  // if the module crashes, no record is blamed
@@ -28,7 +28,7 @@ void describe_entity(LaneContext& ctx, Outflow& outflow, Shard* shard, std::stri
   if (!journal->is_open()) return done(without_log());
   if (!outflow.capacity().in_log || outflow.messages().ask_capacity() == 0)
     return done(error(ErrorCode::overloaded, "the entity's lane is overloaded: try again later"));
-  Result<std::string> state = shard->describe(id);
+  Result<std::string> state = stored == nullptr ? shard->describe(id) : shard->describe(ctx.turn, *stored);
   if (!state) return done(std::move(state));
   OnReply on_reply = [done = std::move(done)](Result<Reply> reply) {
     done(reply ? Result<std::string>(std::move(reply.value().body)) : reply.error());

@@ -73,7 +73,7 @@ struct EntityList {
 };
 
 inline void describe(Fields& fields, EntityList& list) {
-  fields.name("EntityList", "The active entities of a type.");
+  fields.name("EntityList", "The active and stored entities of a type.");
   fields.add("type", list.type, "The entity type.");
   fields.add("ids", list.ids, "The ids, percent-encoded.").percent_encoded();
   fields.add("truncated", list.is_truncated, "There are more entities than `limit`.");
@@ -184,7 +184,7 @@ inline constexpr Endpoint<ListQuery, EntityList> list_entities{{
     .method = Method::get,
     .path = "/v1/entities/{type}",
     .id = "listEntities",
-    .summary = "List the ids of active entities",
+    .summary = "List the ids of active and stored entities",
     .access = Access::read,
     .served_by = ServedBy::all_members,
     .merged_list = "ids",
@@ -195,7 +195,7 @@ inline constexpr Endpoint<EntityPath, EntityState> show_entity{{
     .method = Method::get,
     .path = "/v1/entities/{type}/{id}",
     .id = "describeEntity",
-    .summary = "Show the state of an active entity",
+    .summary = "Show the state of an active or stored entity, without activating it",
     .access = Access::read,
     .served_by = ServedBy::home,
     .errors = {500},

@@ -106,10 +106,12 @@ class HostApi {
   // Completes when the message is queued in the entity's shard, before its turn runs.
   virtual void tell(EntityMessage message, Callback<void> done) = 0;
 
-  // Ids of at most `limit` active entities, in no particular order. ErrorCode::not_found: no such type.
+  // Ids of at most `limit` active or stored entities, in no particular order. ErrorCode::not_found: no such
+  // type.
   virtual void list_entities(std::string type, std::size_t limit,
                              Callback<std::vector<std::string>> done) = 0;
-  // The entity's state as one JSON value. ErrorCode::not_found: no such type, or the entity is not active.
+  // The entity's state as one JSON value. ErrorCode::not_found: no such type, or the entity is neither active
+  // nor stored.
   virtual void describe_entity(std::string type, std::string id, Callback<std::string> done) = 0;
 
   // Reads the entity's log records, whether it is active or not, and waits until they are committed.

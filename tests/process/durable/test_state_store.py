@@ -2,6 +2,7 @@
 store, what was answered for is there. Method: a real host that may have few entities active serves many; it
 is killed again and again, and its store is deleted, damaged and taken by another host."""
 
+import json
 import os
 import pathlib
 import shutil
@@ -59,6 +60,35 @@ class StateStore(unittest.TestCase):
         self.expect_many(host)
         metrics = host.get("/metrics")
         self.assertIn("shoal_state_store_disk_bytes", str(metrics))
+
+    def expect_listed_and_shown(self, host, count):
+        host.wait(lambda: host.status()["entities"] <= 2 * ACTIVE_MAX, "the others have left memory")
+        active = host.status()["entities"]
+        for kind in TYPES:
+            code, out, err = host.shoal("entity", "list", kind, "--limit", "1000")
+            self.assertEqual((0, sorted(f"e{n}" for n in range(count))), (code, sorted(out.split())), err)
+            page = json.loads(host.get(f"/v1/entities/{kind}?limit={count - 1}")[1])
+            self.assertEqual((count - 1, True), (len(set(page["ids"])), page["truncated"]))
+            for number in range(count):
+                code, text = host.get(f"/v1/entities/{kind}/e{number}")
+                self.assertEqual(200, code, text)
+                self.assertEqual(number + 100, json.loads(text)["state"]["sum"])
+            self.assertEqual(404, host.get(f"/v1/entities/{kind}/nobody")[0])
+        self.assertLessEqual(host.status()["entities"], active)
+
+    def test_stored_entities_are_listed_and_shown_without_being_activated(self):
+        host = self.make_host().start_ready()
+        self.add_to_many(host, 60)
+        self.expect_listed_and_shown(host, 60)
+        host.kill()
+        self.expect_listed_and_shown(host.start_ready(), 60)
+
+    def test_inactive_entities_are_listed_and_shown_without_a_store(self):
+        host = self.make_host(state_store="memory").start_ready()
+        for number in range(60):
+            for kind in TYPES:
+                self.assertEqual(200, host.ask(kind, f"e{number}", "add", {"by": number + 100})[0])
+        self.expect_listed_and_shown(host, 60)
 
     def test_kills_lose_nothing_of_those_in_the_store(self):
         host = self.make_host().start_ready()

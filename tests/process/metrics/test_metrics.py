@@ -1,7 +1,7 @@
 """Goal: what a real host serves at /metrics is what happened. Method: records of a mock Kafka cluster and
 messages of the command line walk through a host with the aircraft module, in a cluster of one; its metrics
 are read as a scraper would read them and compared with the counts of both, with its status, and with what
-METRICS.md describes."""
+the reference page describes."""
 
 import http.client
 import json
@@ -141,7 +141,7 @@ class Metrics(unittest.TestCase):
         self.check_described(samples)
 
     def check_described(self, samples):
-        page = (ROOT / "host" / "management" / "METRICS.md").read_text(encoding="utf-8")
+        page = (ROOT / "docs" / "reference" / "metrics.md").read_text(encoding="utf-8")
         described = set(re.findall(r"^\| `(\w+)`", page, re.M))
         served = {re.sub(r"(?<=_seconds)_(bucket|sum|count)$", "", name) for name in samples}
         self.assertEqual(described, served)

@@ -43,6 +43,32 @@ TEST_F(ClientCommands, AskSendsIdBodyAndTimeoutAsTheyAre) {
   EXPECT_EQ(asked[0].timeout_ms, 3'000U);
 }
 
+TEST_F(ClientCommands, AnIdIsTakenAsTheListPrintsIt) {
+  host_.list_result = std::vector<std::string>{"a b/%41"};
+  std::string listed = run({"entity", "list", "aircraft"}).out;
+  ASSERT_EQ(listed, "a%20b%2F%2541\n");
+  listed.pop_back();
+  EXPECT_EQ(run({"ask", "aircraft", listed, "summary"}).exit_code, 0);
+  const auto& asked = stopped_host().asked;
+  ASSERT_EQ(asked.size(), 1U);
+  EXPECT_EQ(asked[0].id, "a b/%41");
+}
+
+TEST_F(ClientCommands, TheEnvironmentNamesTheHostUnlessTheOptionDoes) {
+  const std::vector<std::string> tell{"tell", "aircraft", "N1", "flight"};
+  ASSERT_EQ(run(tell).exit_code, 0);
+  const std::string address = "127.0.0.1:" + std::to_string(server_->port());
+  EXPECT_EQ(run_shoal(tell, {"SHOAL_MANAGEMENT=" + address}).out, "accepted\n");
+  std::vector<std::string> with_option = tell;
+  with_option.insert(with_option.end(), {"--management", address});
+  EXPECT_EQ(run_shoal(with_option, {"SHOAL_MANAGEMENT=127.0.0.1:1"}).out, "accepted\n");
+
+  const Outcome invalid = run_shoal(tell, {"SHOAL_MANAGEMENT=host:port"});
+  EXPECT_EQ(invalid.exit_code, 2);
+  EXPECT_THAT(invalid.err, HasSubstr("SHOAL_MANAGEMENT"));
+  EXPECT_EQ(run_shoal({"print-config"}, {"SHOAL_MANAGEMENT=host:port"}).exit_code, 0);
+}
+
 TEST_F(ClientCommands, AskWithoutABodySendsNoneAndWaitsFiveSeconds) {
   run({"ask", "aircraft", "--", "-1", "summary"});
   const auto& asked = stopped_host().asked;

@@ -52,7 +52,7 @@ TEST(StatusText, SaysWhyAHostIsNotReady) {
 TEST(StatusText, SaysHowMuchWasLost) {
   const std::string text = status_text(
       Json::parse(R"({"sources": [5, {"name": "a", "lost_total": 0}, {"name": "b", "lost_total": 95}]})"));
-  EXPECT_THAT(text, HasSubstr("\n  source b: at most 95 records were gone before they were read\n"));
+  EXPECT_THAT(text, HasSubstr("\n  source b: at most 95 records were deleted before they were read\n"));
   EXPECT_THAT(text, testing::Not(HasSubstr("source a")));
 }
 

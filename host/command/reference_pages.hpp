@@ -1,0 +1,15 @@
+#pragma once
+// Generates the pages of docs/reference, as Markdown, from the declarations of commands, configuration keys
+// and metrics. Pure.
+
+#include <string>
+
+#include "host/command/completion.hpp"
+
+namespace shoal::command {
+
+std::string commands_reference(const CommandDescription& root);
+std::string configuration_reference();
+std::string metrics_reference();
+
+}  // namespace shoal::command

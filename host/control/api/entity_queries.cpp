@@ -1,0 +1,123 @@
+#include "host/control/api/entity_queries.hpp"
+
+#include <memory>
+#include <optional>
+#include <set>
+#include <span>
+#include <string_view>
+#include <utility>
+
+#include "host/control/api/lane_gathering.hpp"
+
+namespace shoal::control {
+
+namespace {
+
+// What a lane knows about the entities of one shard.
+struct ShardListing {
+  std::vector<std::string> ids;             // an id may occur twice
+  std::optional<journal::LogShard> stored;  // set if the state store may have more
+};
+
+Error control_queue_full() { return error(ErrorCode::overloaded, "the control queue is full: try again"); }
+
+std::vector<ShardListing> list_in_memory(lanes::Lane& lane, journal::TypeNumber type, std::size_t limit) {
+  std::vector<ShardListing> listings;
+  std::size_t active = 0;
+  std::size_t inactive = 0;
+  lane.for_each_shard(type, [&](lanes::Shard& shard) {
+    ShardListing& listing = listings.emplace_back();
+    shard.list(limit - active, listing.ids);
+    active += listing.ids.size();
+    if (!shard.is_durable() || !shard.is_open()) return;
+    for (std::string& id : shard.states().ledger().ids(limit - inactive)) {
+      listing.ids.push_back(std::move(id));
+      ++inactive;
+    }
+    if (shard.states().is_store_open()) listing.stored = shard.journal()->log_shard();
+  });
+  return listings;
+}
+
+Result<void> add_stored_ids(journal::StateStore& store, journal::LogShard shard, std::size_t limit,
+                            std::set<std::string>& ids) {
+  const std::unique_ptr<journal::StoreWalk> walk = store.walk(shard);
+  while (ids.size() < limit) {
+    SHOAL_TRY(state, walk->next());
+    if (!state) break;
+    if (state->revision > 0) ids.insert(std::move(state->entity));
+  }
+  return success();
+}
+
+Result<std::vector<std::string>> merge_listings(const std::vector<ShardListing>& listings,
+                                                journal::StateStore* store, std::size_t limit) {
+  std::set<std::string> ids;
+  for (const ShardListing& listing : listings) {
+    for (const std::string& id : listing.ids) {
+      if (ids.size() < limit) ids.insert(id);
+    }
+  }
+  for (const ShardListing& listing : listings) {
+    if (listing.stored && ids.size() < limit) SHOAL_TRYV(add_stored_ids(*store, *listing.stored, limit, ids));
+  }
+  return std::vector<std::string>(ids.begin(), ids.end());
+}
+
+struct StateQuery {
+  // Describes `stored` if it holds a state, and otherwise the active entity. [lane]
+  void answer(lanes::Lane& lane, const journal::ReadState* stored) const {
+    lane.describe_entity(type, shard, id, done, stored != nullptr && stored->revision > 0 ? stored : nullptr);
+  }
+
+  journal::TypeNumber type;
+  ShardId shard;
+  std::string id;
+  management::Callback<std::string> done;
+};
+
+// The state was current at some instant of the query, even if the entity has been activated since. [control]
+void answer_from_store(journal::StateStore& store, journal::LogShard shard, lanes::Lane& lane,
+                       const StateQuery& query) {
+  const std::string_view id = query.id;
+  auto states = store.read(shard, std::span(&id, 1));
+  if (!states) return query.done(states.error());
+  lane.put([query, state = std::move(states.value().front())](lanes::Lane& owner) {
+    query.answer(owner, state ? &*state : nullptr);
+  });
+}
+
+}  // namespace
+
+void EntityQueries::list(const lanes::OpenType& type, std::size_t limit,
+                         management::Callback<std::vector<std::string>> done) const {
+  gather_from_lanes<ShardListing>(
+      *lanes,
+      [number = type.number, limit](lanes::Lane& lane) { return list_in_memory(lane, number, limit); },
+      [*this, limit, done = std::move(done)](std::vector<ShardListing> listings) {
+        const auto merge = [*this, limit, done, listings = std::move(listings)] {
+          done(merge_listings(listings, store, limit));
+        };
+        if (store == nullptr) return merge();
+        if (!control->put(merge)) done(control_queue_full());
+      });
+}
+
+void EntityQueries::describe(const lanes::OpenType& type, ShardId shard, std::string id,
+                             management::Callback<std::string> done) const {
+  StateQuery asked{type.number, shard, std::move(id), std::move(done)};
+  lanes->lane(type, shard).put([*this, query = std::move(asked)](lanes::Lane& lane) {
+    lanes::Shard* found = lane.find_shard(query.type, query.shard);
+    if (found == nullptr || !found->is_durable() || !found->is_inactive(query.id))
+      return query.answer(lane, nullptr);
+    const lanes::StoredStates& states = found->states().ledger();
+    if (!states.is_in_store(query.id, lanes::hash_of(query.id)))
+      return query.answer(lane, states.find(query.id).get());
+    const bool is_queued = control->put([*this, &lane, query, log_shard = found->journal()->log_shard()] {
+      answer_from_store(*store, log_shard, lane, query);
+    });
+    if (!is_queued) query.done(control_queue_full());
+  });
+}
+
+}  // namespace shoal::control

@@ -1,0 +1,32 @@
+#pragma once
+// EntityQueries: lists and describes the entities on this host, both active and stored ones, without
+// activating any.
+//
+// A lane knows its active entities and the states that are still in memory. A lane must not wait for the
+// disk, so the remaining states are read from the state store on the control thread. [any-thread]
+
+#include <cstddef>
+#include <string>
+#include <vector>
+
+#include "host/control/control_loop.hpp"
+#include "host/lanes/group/lane_group.hpp"
+#include "host/management/api/callback.hpp"
+#include "journal/state_store.hpp"
+
+namespace shoal::control {
+
+struct EntityQueries {
+  // The ids of at most `limit` entities, in no particular order.
+  void list(const lanes::OpenType& type, std::size_t limit,
+            management::Callback<std::vector<std::string>> done) const;
+  // The entity's state as one JSON value. not_found: it is neither active nor stored.
+  void describe(const lanes::OpenType& type, ShardId shard, std::string id,
+                management::Callback<std::string> done) const;
+
+  lanes::LaneGroup* lanes = nullptr;
+  ControlLoop* control = nullptr;
+  journal::StateStore* store = nullptr;  // null if states stay in memory
+};
+
+}  // namespace shoal::control
