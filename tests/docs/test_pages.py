@@ -1,4 +1,4 @@
-"""Pages are read as their conventions say, and quoted code matches its file. Nothing is built or run."""
+"""All links between pages resolve, quoted code matches its file, and pages are parsed as documented."""
 
 import pathlib
 import tempfile
@@ -56,6 +56,9 @@ class Reading(unittest.TestCase):
 
 class Tree(unittest.TestCase):
     maxDiff = None
+
+    def test_all_links_resolve(self):
+        self.assertEqual([], links.broken(ROOT))
 
     def test_quoted_code_matches_its_file(self):
         quoted = [
