@@ -45,7 +45,7 @@ struct Start {
   SHOAL_FIELDS(Start, targets, asks, outstanding, tells, adds, retries)
 };
 struct End {};
-struct Look {};
+struct Query {};
 
 struct Report {
   std::int64_t process = 0;  // of the driver's host
@@ -78,7 +78,7 @@ class Driver {
     ctx.reply(report_);
   }
 
-  void on(shoal::Context& ctx, const Look&) {
+  void on(shoal::Context& ctx, const Query&) {
     report_.process = ::getpid();
     ctx.reply(report_);
   }
@@ -149,4 +149,4 @@ SHOAL_MODULE("sharding_bench", "1.0.0",
              shoal::entity<Driver>("driver")
                  .on<Start>("start", shoal::json)
                  .on<End>("end", shoal::json)
-                 .on<Look>("look", shoal::json))
+                 .on<Query>("look", shoal::json))

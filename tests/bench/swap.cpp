@@ -61,7 +61,7 @@ class Traffic {
 
   // About once a millisecond it sends an ask, and the tells that are due at that rate. It waits for no reply,
   // so a pause delays every ask that falls into it.
-  void pace(double per_second, Latencies& asks, const Until& is_over) {
+  void throttle(double per_second, Latencies& asks, const Until& is_over) {
     std::int64_t sent_ns = steady_ns();
     const bool has_ended = comes_true([&] {
       const std::int64_t now_ns = steady_ns();
@@ -152,7 +152,7 @@ Figures measure_pause(const LocalLanes::Options& options) {
   Traffic traffic(lanes);
   const double half_rate = traffic.saturate(for_ns(baseline_ns)) / 2;
   Latencies asks;
-  traffic.pace(half_rate, asks, replace(lanes));
+  traffic.throttle(half_rate, asks, replace(lanes));
   return {asks.us(1) / 1e3, switch_at_once_ms(lanes.type(vehicle).behaviour)};
 }
 
@@ -164,9 +164,9 @@ Figures measure_durable_p99(LocalLanes::Options options, const std::filesystem::
   Traffic traffic(lanes);
   const double half_rate = traffic.saturate(for_ns(baseline_ns)) / 2;
   Latencies without;
-  traffic.pace(half_rate, without, for_ns(3 * baseline_ns));
+  traffic.throttle(half_rate, without, for_ns(3 * baseline_ns));
   Latencies during;
-  traffic.pace(half_rate, during, replace(lanes));
+  traffic.throttle(half_rate, during, replace(lanes));
   return {during.us(0.99) / 1e3, without.us(0.99) / 1e3};
 }
 

@@ -41,7 +41,7 @@ class Listener {
  public:
   static constexpr std::size_t held_bytes_max = 400;
 
-  void hear(const Greeting& greeting) {
+  void feed_frame(const Greeting& greeting) {
     if (const auto* hello = std::get_if<Hello>(&greeting)) session_ = sessions_.open("node", *hello, "");
     if (!std::holds_alternative<Reminder>(greeting)) return;
     std::vector<ReceivingSessions::Session> due;
@@ -54,7 +54,7 @@ class Listener {
     frames_ = bytes_ = {};
   }
 
-  void hear(const Batch& batch) {
+  void feed_frame(const Batch& batch) {
     if (!is_reliable(batch.channel())) return;
     const std::size_t channel = index_of(batch.channel());
     const FrameNumber next{session_->progress[channel].received.value + 1};
@@ -75,7 +75,7 @@ class Listener {
 // A frame of messages is a batch to send, to the uid in its number. A welcome begins a new connection.
 class Connector {
  public:
-  void hear(const Greeting& greeting) {
+  void feed_frame(const Greeting& greeting) {
     if (const auto* welcome = std::get_if<Welcome>(&greeting)) {
       outbox_.connecting();
       is_welcomed_ = outbox_.welcome(*welcome);
@@ -86,7 +86,7 @@ class Connector {
     send();
   }
 
-  void hear(const Batch& like) {
+  void feed_frame(const Batch& like) {
     Batch batch(like.channel());
     const std::string text = std::to_string(addressees_.size());
     batch.add(text);
@@ -136,11 +136,11 @@ void check_sessions(std::string_view input) {
     const std::string frame(input.substr(0, size));
     input.remove_prefix(frame.size());
     if (const auto greeting = decode_greeting(frame)) {
-      listener.hear(greeting.value());
-      connector.hear(greeting.value());
+      listener.feed_frame(greeting.value());
+      connector.feed_frame(greeting.value());
     } else if (const auto batch = Batch::decode(frame)) {
-      listener.hear(batch.value());
-      connector.hear(batch.value());
+      listener.feed_frame(batch.value());
+      connector.feed_frame(batch.value());
     } else {
       break;
     }

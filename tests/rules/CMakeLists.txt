@@ -3,10 +3,10 @@ set(python /usr/bin/python3 -B)
 set(checker ${CMAKE_CURRENT_SOURCE_DIR}/check.py)
 
 add_test(NAME rules.checker COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/test_rules.py)
-foreach(rule layers sizes words folders)
+foreach(rule layers sizes words terms folders)
   add_test(NAME rules.${rule} COMMAND ${python} ${checker} ${rule})
 endforeach()
 add_test(NAME rules.headers COMMAND ${python} ${checker} headers --build ${CMAKE_BINARY_DIR})
-set_tests_properties(rules.checker rules.layers rules.sizes rules.words rules.folders
+set_tests_properties(rules.checker rules.layers rules.sizes rules.words rules.terms rules.folders
                      PROPERTIES LABELS unit TIMEOUT 60)
 set_tests_properties(rules.headers PROPERTIES LABELS unit TIMEOUT 1800 PROCESSORS 2)

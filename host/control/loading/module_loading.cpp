@@ -279,7 +279,8 @@ Result<void> ModuleLoading::check_directory(const std::string& path) const {
 }
 
 std::string ModuleLoading::issue() const {
-  std::string text = late_module();
+  // A hot-loaded file whose `init` hangs is refused, and the running version keeps serving.
+  std::string text = has_loaded() ? "" : late_module();
   if (text.empty() && !has_loaded()) {
     const std::string path = current();
     text = path.empty() ? "modules are being loaded" : fmt::format("module {} is being loaded", path);
