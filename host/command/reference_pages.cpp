@@ -57,7 +57,8 @@ std::string option_usage(const OptionDescription& option) {
   return usage + ' ' + (option.value.placeholder.empty() ? "VALUE" : option.value.placeholder);
 }
 
-std::string command_section(const CommandDescription& command, const std::string& path) {
+std::string command_section(const CommandDescription& command, const std::string& path,
+                            const CommandDescription& root) {
   std::string usage = path;
   std::string rows;
   for (const ValueDescription& argument : command.arguments) {
@@ -75,19 +76,20 @@ std::string command_section(const CommandDescription& command, const std::string
   std::string text = fmt::format("\n## {}\n{}\n\n```console\n{}{}\n```\n", path, as_sentence(command.doc),
                                  usage, has_options ? " [OPTIONS]" : "");
   if (!rows.empty()) text += markdown_header({"argument", "description"}) + rows;
-  return command.footer.empty() ? text : text + '\n' + command.footer + '\n';
+  // Commands inherit the root's footer, which the page shows once.
+  return command.footer.empty() || command.footer == root.footer ? text : text + '\n' + command.footer + '\n';
 }
 
 // Adds a row of the index and a section for each command that has no subcommands.
-void add_command_sections(const CommandDescription& command, const std::string& path, std::string& index,
-                          std::string& sections) {
+void add_command_sections(const CommandDescription& command, const std::string& path,
+                          const CommandDescription& root, std::string& index, std::string& sections) {
   for (const CommandDescription& inner : command.commands)
-    add_command_sections(inner, path + ' ' + inner.name, index, sections);
+    add_command_sections(inner, path + ' ' + inner.name, root, index, sections);
   if (!command.commands.empty()) return;
   std::string anchor = path;
   std::ranges::replace(anchor, ' ', '-');
   index += markdown_row({fmt::format("[`{}`](#{})", path, anchor), as_sentence(command.doc)});
-  sections += command_section(command, path);
+  sections += command_section(command, path, root);
 }
 
 std::string metric_row(const management::MetricDescription& metric) {
@@ -102,7 +104,7 @@ std::string metric_row(const management::MetricDescription& metric) {
 std::string commands_reference(const CommandDescription& root) {
   std::string index = markdown_header({"command", "purpose"});
   std::string sections;
-  add_command_sections(root, root.name, index, sections);
+  add_command_sections(root, root.name, root, index, sections);
   return page_head("Commands", "Every command also accepts `--help`.\n") + root.footer + '\n' + index +
          sections;
 }
