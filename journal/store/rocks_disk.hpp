@@ -1,9 +1,10 @@
 #pragma once
 // RocksDisk: the file system through which RocksDB writes. After the first failed write it discards all
-// further writes and reports success, so the disk is left as after a machine crash at that moment.
+// further writes and reports success, so the disk is left as if the machine had crashed at that moment.
 //
-// RocksDB must not see a write fail. Some builds, including Debian's, abort the process on the next write to
-// such a file, which RocksDB makes by itself, even while opening a database.
+// RocksDB must never see a write fail. Some builds, including Debian's, abort the process on the next write
+// to the same file. The caller cannot prevent that write, because RocksDB issues it internally, even while it
+// opens a database.
 //
 // Thread-safe.
 
@@ -24,10 +25,10 @@ class RocksDisk final : public rocksdb::FileSystemWrapper {
 
   // Whether a write has failed. The database must then be closed, and reopened with a new RocksDisk.
   bool has_stopped() const { return has_stopped_.load(std::memory_order_acquire); }
-  // Why it has stopped; empty if it has not.
+  // Returns the error of the first failed write, or an empty string if no write has failed.
   std::string why() const;
 
-  // Performs the write unless it has stopped. Returns OK even if the write fails.
+  // Performs the write unless an earlier write has failed. Returns OK even if the write fails.
   template <class Write>
   rocksdb::IOStatus write(Write&& write) {
     if (has_stopped()) return rocksdb::IOStatus::OK();

@@ -1,8 +1,9 @@
 #pragma once
-// Recorder: turns a durable entity's changes into log records. There is one implementation per durability:
-// EventRecorder and StateRecorder.
+// Recorder: turns a durable entity's changes into log records. EventRecorder appends a turn's events at once.
+// StateRecorder stages the entity's new state: it buffers the state in memory, so that many turns share one
+// record.
 //
-// Owned by the shard's journal and used only on its lane.
+// A recorder is owned by the shard's journal and used only on the shard's lane.
 
 #include <cstdint>
 #include <optional>
@@ -13,12 +14,14 @@
 
 namespace shoal::lanes {
 
-// The bookkeeping that a durable entity has next to its slot.
+// The journal's bookkeeping for one durable entity. It is stored next to the entity's slot, which is the
+// memory that holds the entity's object.
 struct DurableState {
-  std::uint64_t revision = 0;    // the last one that was recorded
-  std::uint64_t saved_hash = 0;  // durability `state`: the state_hash of that revision
-  std::uint64_t staged = 0;      // durability `state`: 1 + its index among all states ever staged
-  bool is_remembered = false;    // the entity is known to be remembered
+  std::uint64_t revision = 0;    // the last recorded revision
+  std::uint64_t saved_hash = 0;  // StateRecorder only: the `state_hash` of that revision
+  std::uint64_t staged = 0;      // StateRecorder only: the 1-based number of its last staged state
+  // True if the entity is already registered for automatic restart (Akka's "remember entities").
+  bool is_remembered = false;
 };
 
 class Recorder {
@@ -30,10 +33,10 @@ class Recorder {
 
   virtual ~Recorder() = default;
 
-  // Appends or stages a successful turn; `slot` holds an object of the turn's type. On an error nothing is
-  // recorded, and the turn's error has the reason.
+  // Appends or stages the changes of a successful turn. `slot` points to the entity's object. On failure,
+  // nothing is recorded and the reason is set as the turn's error.
   virtual Outcome record(Turn& turn, std::string_view id, const void* slot, DurableState& state) = 0;
-  // Appends one record with everything that is staged, even if that is nothing.
+  // Appends one record with all staged states and effects. The record is appended even if it is empty.
   virtual void append_staged() = 0;
   // Returns the entity's last staged state, if any. The view is valid until the next turn.
   virtual std::optional<journal::StoredState> staged_state(const DurableState& state) const = 0;

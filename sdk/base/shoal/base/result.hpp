@@ -35,8 +35,7 @@ using Result =
 
 inline Error error(ErrorCode code, std::string message) { return Error{code, std::move(message)}; }
 
-// SHOAL_TRY(name, expression) declares `name` with the value, or returns the error. SHOAL_TRYV(expression) is
-// for results without a value. Outcome's own macros differ between the supported Boost versions.
+// Returns an Error whose message is formatted with fmt.
 template <class First, class... Rest>
 Error error(ErrorCode code, fmt::format_string<First, Rest...> format, First&& first, Rest&&... rest) {
   return Error{code, fmt::vformat(format, fmt::make_format_args(first, rest...))};
@@ -46,8 +45,10 @@ inline auto success() { return BOOST_OUTCOME_V2_NAMESPACE::success(); }
 
 }  // namespace shoal
 
-// SHOAL_TRY(name, expression): `name` is the value, or the error is returned. SHOAL_TRYV(expression) for no
-// value. Own macros, since Outcome's changed their meaning between the versions of Boost that we build with.
+// SHOAL_TRY(name, expression) evaluates a Result. On success it declares the variable `name` with the value;
+// on failure it returns the error from the enclosing function. SHOAL_TRYV(expression) does the same but
+// declares no variable. Boost.Outcome's own macros are not used, because they differ between the supported
+// Boost versions.
 #define SHOAL_TRY(name, ...)                                   \
   auto name##_result = (__VA_ARGS__);                          \
   if (!name##_result) return std::move(name##_result).error(); \
