@@ -22,7 +22,7 @@ inline constexpr std::chrono::seconds client_timeout_default{5};
 // The message names the host. The code is `unreachable` if the host did not reply in time, otherwise
 // `failed`.
 struct CallError : Error {
-  unsigned http_status = 0;  // 0: there was no error response
+  unsigned http_status = 0;  // 0 if the host sent no error response
 };
 
 template <class T>
@@ -64,12 +64,14 @@ struct Client {
   std::uint16_t port = 8558;
   std::chrono::milliseconds timeout = client_timeout_default;
   Format format = Format::text;
-  std::string idempotency_key{};  // empty: none
-  // If set, losing a host after connecting to it is `failed`, and this advice is added to the message.
+  std::string idempotency_key{};  // empty if the request has no key
+  // If this is set and a modifying request gets no reply after the connection was established, the error code
+  // is `failed` and this advice is appended to the message.
   std::string in_doubt_advice{};
 
  private:
-  // Fills `reply` if it is a described struct and the response has a body. Returns the body.
+  // Sends the request and returns the response body. Also parses the body into `reply` if that is a struct
+  // with a `describe` function (see fields.hpp).
   CallResult<std::string> exchange(const management::Operation& operation, management::Value request,
                                    management::Value reply) const;
 };

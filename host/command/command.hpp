@@ -35,7 +35,7 @@ namespace shoal::command {
 // An exit code, or an error that is reported on stderr and determines the exit code.
 using Exit = Result<int>;
 
-// Takes one argument. An error becomes a usage error.
+// Parses one argument. An error is reported as a usage error.
 using Parser = std::function<Result<void>(const std::string&)>;
 
 // The placeholder of an option that takes a configuration key. Shells complete the keys.
@@ -46,7 +46,8 @@ class Option {
   explicit Option(CLI::Option* option) : option_(option) {}
 
   const Option& required() const;
-  // The placeholder in the help. Shells complete FILE, PATH and DIR as file names, and a|b as a choice.
+  // Sets the placeholder shown in the help. Shells complete FILE, PATH and DIR as file names, and a|b as a
+  // choice.
   const Option& form(const std::string& placeholder) const;
   const Option& check(Parser validate) const;
   // Rejects an empty argument, such as a shell variable that is not set.
@@ -61,7 +62,7 @@ class Option {
   CLI::Option* option_;
 };
 
-// A handle. An option whose name has no leading dash is positional.
+// A non-owning handle to a command. An option whose name has no leading dash is positional.
 class Command {
  public:
   struct Tree;
@@ -87,13 +88,13 @@ class Command {
   Option parsed(const std::string& name, Parser parse, const std::string& doc) const;
   // `parse` is called for each occurrence, which takes one value.
   Option repeated(const std::string& name, Parser parse, const std::string& doc) const;
-  // The same, but an occurrence takes any number of values.
+  // Like `repeated`, but each occurrence takes any number of values.
   Option variadic(const std::string& name, Parser parse, const std::string& doc) const;
 
   Option option(const std::string& name, std::string& slot, const std::string& doc) const;
   Option option(const std::string& name, std::filesystem::path& slot, const std::string& doc) const;
   Option option(const std::string& name, std::vector<std::string>& slot, const std::string& doc) const;
-  // `read` converts the argument to a Result of the slot's type.
+  // `read` converts the argument to a Result<T>, whose value is stored in `slot`.
   template <class T, class Read>
   Option option(const std::string& name, T& slot, Read read, const std::string& doc) const {
     const auto parse = [&slot, read](const std::string& text) -> Result<void> {
@@ -116,12 +117,12 @@ class Command {
         name, range, [&slot](std::uint64_t value) { slot = static_cast<T>(value); }, doc);
   }
   void flag(const std::string& name, bool& slot, const std::string& doc) const;
-  // If this command is chosen and the variable is set, parses its value before the options, which therefore
-  // override it. Requires: at most one call for a command.
+  // If this command is chosen and the environment variable is set, its value is parsed before the options, so
+  // the options override it. Requires: at most one call per command.
   void environment(const std::string& variable, const Parser& parse) const;
 
   void footer(const std::string& text) const;
-  // Runs after the whole command line has been parsed, if it names this command.
+  // Sets the function that runs if this command is chosen, after the whole command line has been parsed.
   void action(std::function<Exit()> run) const;
 
   const Process& process() const;

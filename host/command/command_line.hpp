@@ -1,5 +1,5 @@
 #pragma once
-// The command line of `shoal`. Each group of commands is added by a source of its own, which holds their
+// The command line of `shoal`. Each group of commands has its own source file, which defines the group's
 // options and actions. Results go to stdout, and everything else to stderr as `shoal: …`. [main]
 
 #include "host/command/command.hpp"

@@ -16,23 +16,23 @@ namespace shoal::command {
 // A host waits 35 s for the coordinator, and then reports whether a change may have been applied.
 inline constexpr std::chrono::seconds coordinator_timeout{40};
 
-// --management and --timeout.
+// Adds --management and --timeout.
 Client& add_connection(const Command& command, std::chrono::seconds timeout = client_timeout_default);
-// The same, and --format.
+// Adds --management, --timeout and --format.
 Client& add_client(const Command& command, std::chrono::seconds timeout = client_timeout_default);
 void add_format(const Command& command, Format& format);
-// --config and --set.
+// Adds --config and --set.
 ConfigSource& add_config(const Command& command);
 Watch& add_watch(const Command& command);
-// --follow and --limit.
+// Adds --follow and --limit.
 Watch& add_follow(const Command& command, std::size_t& limit);
-// The positional argument `type`.
+// Adds the positional argument `type`.
 void add_entity_type(const Command& command, std::string& type);
-// The positional arguments `type` and `id`.
+// Adds the positional arguments `type` and `id`.
 void add_entity(const Command& command, management::EntityPath& entity);
 
 using Assignments = std::map<std::string, std::string>;
-// KEY=VALUE, repeatable. The last value of a key wins.
+// Adds a repeatable KEY=VALUE option. The last value of a key wins.
 void add_assignments(const Command& command, const std::string& name, Assignments& slot,
                      const std::string& doc);
 

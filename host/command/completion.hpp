@@ -12,7 +12,7 @@ struct ValueDescription {
   std::vector<std::string> choices;
   bool is_file = false;
   std::string placeholder{};  // the name of a positional argument, or the form of an option's value
-  std::string doc{};          // only of a positional argument
+  std::string doc{};          // set only for a positional argument
   bool is_required = false;
 };
 
@@ -32,7 +32,7 @@ struct CommandDescription {
   std::string footer{};
 };
 
-// Each returns the script for its shell. `root.name` is the program's name.
+// Each function returns the script for its shell. `root.name` is the program's name.
 std::string bash_completion(const CommandDescription& root);
 std::string zsh_completion(const CommandDescription& root);
 std::string fish_completion(const CommandDescription& root);

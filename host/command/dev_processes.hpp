@@ -1,6 +1,6 @@
 #pragma once
-// DevProcesses: the child processes of `shoal dev module`, which are a host and at most one build tool. All
-// waiting of that command happens here. The host's log is copied to stderr. The children are terminated when
+// DevProcesses: the child processes of `shoal dev module`, which are a host and at most one build tool. The
+// command blocks only in this class. The host's log is copied to stderr. The children are terminated when
 // this object is destroyed or this process exits. [main]
 
 #include <chrono>
@@ -27,7 +27,7 @@ class DevProcesses {
   // signal.
   bool pause(std::chrono::milliseconds time);
   bool is_stopping() const { return is_stopping_; }
-  // Whether a source was saved since the last `clear_saves`. True at first.
+  // Whether a source file was saved since the last `clear_saves`. Initially true.
   bool has_saves() const { return has_saves_; }
   void clear_saves() { has_saves_ = false; }
 
@@ -38,9 +38,10 @@ class DevProcesses {
   // Starts this program with `arguments`.
   Result<void> start_host(std::vector<std::string> arguments);
   bool has_host() const { return host_ != nullptr; }
-  // Returns how the host exited, once. Returns nothing while it is running.
+  // Returns a description of how the host exited, only once per exit. Returns nullopt while the host is
+  // running.
   std::optional<std::string> take_host_ending();
-  // Stops the host gracefully, and kills it after one second.
+  // Asks the host to stop, and kills it if it is still running after one second.
   void stop_host();
 
  private:

@@ -9,7 +9,8 @@
 
 namespace shoal::command {
 
-// A host replies to a load when all members have loaded the file, or after 30 s with the member that has not.
+// A host replies to a load when all members have loaded the file. After 30 s, it replies with an error that
+// names the member that is still loading.
 inline constexpr std::chrono::seconds deployment_timeout{60};
 
 using ModuleReply = Reply<management::ModuleAnswer>;
@@ -17,8 +18,8 @@ using ModuleReply = Reply<management::ModuleAnswer>;
 // Sleeps for the given time, and may show the latest state. Returns false to stop waiting.
 using ModulePause = std::function<bool(std::chrono::milliseconds, const management::ModuleOverview&)>;
 
-// Polls until the phase is neither `loading` nor `switching`. A host that is temporarily unavailable is
-// retried for the client's timeout.
+// Polls until the phase is neither `loading` nor `switching`. If the host is temporarily unavailable, the
+// request is retried until the client's timeout expires.
 Result<ModuleReply> await_module(const Client& client, ModuleReply reply, const ModulePause& pause);
 
 }  // namespace shoal::command

@@ -12,22 +12,22 @@ namespace shoal::command {
 
 class ModuleProject {
  public:
-  // Requires: `directory` is absolute; `process` outlives this.
+  // Requires: `directory` is absolute, and `process` outlives this object.
   ModuleProject(const std::filesystem::path& directory, const Process& process)
       : directory_(directory), build_directory_(directory / "build" / "dev"), process_(process) {}
 
   const std::filesystem::path& directory() const { return directory_; }
   const std::filesystem::path& build_directory() const { return build_directory_; }
 
-  // Both are arguments of env(1).
+  // These two functions return argument lists for env(1).
   std::vector<std::string> configure_command() const;
   std::vector<std::string> build_command() const;
 
   // The files that shoal_add_module builds. Requires: the project is configured.
   std::vector<std::filesystem::path> modules() const;
 
-  // A source that is saved while it is compiled is older than its stale object file, so the build tool would
-  // not compile it again.
+  // Removes the object files written at or after `time`. A source file that is saved during its compilation
+  // is older than the resulting stale object file, so the build tool would not recompile it.
   void remove_objects_since(std::filesystem::file_time_type time) const;
 
  private:

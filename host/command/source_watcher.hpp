@@ -1,6 +1,6 @@
 #pragma once
-// SourceWatcher: notices when a source file or a CMake file below a directory is saved, also by an editor
-// that renames a temporary file. It skips hidden directories and build directories. [main]
+// SourceWatcher: detects when a source file or a CMake file under a directory is saved, including by an
+// editor that saves by renaming a temporary file. It skips hidden directories and build directories. [main]
 
 #include <filesystem>
 #include <map>
@@ -14,9 +14,9 @@ class SourceWatcher {
  public:
   static Result<SourceWatcher> start(const std::filesystem::path& directory);
 
-  // Readable, for poll(2), while there are events.
+  // Returns a file descriptor for poll(2), which is readable while events are pending.
   int descriptor() const { return events_.number(); }
-  // Whether something was saved since the last call. Never blocks.
+  // Returns true if a file was saved since the last call. Never blocks.
   bool take_saves();
 
  private:

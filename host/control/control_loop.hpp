@@ -2,8 +2,8 @@
 // ControlLoop: the event loop of the control thread. It waits for signals and for tasks from other threads.
 //
 // The constructor blocks SIGTERM, SIGINT and SIGHUP for the whole process, so it must run before any thread
-// starts. The first two signals end `run_until`, and SIGHUP runs the `on_hangup` task. Tasks run in order on
-// the thread that calls `run_until`. At most `tasks_max` are queued.
+// starts. SIGTERM and SIGINT end `run_until`, and SIGHUP runs the `on_hangup` task. Tasks run in order on the
+// thread that calls `run_until`. At most `tasks_max` tasks are queued.
 
 #include <chrono>
 #include <deque>

@@ -1,10 +1,11 @@
 #pragma once
-// Finds everything that a host would reject in its settings and in the files that they name, without starting
-// a host. [main]
+// Finds everything that a host would reject in its settings and in the files that they refer to, without
+// starting a host. [main]
 //
-// It runs the same validation functions as the host's components. They contact no broker, take no lock or
-// port that a host needs, and copy modules only to a temporary directory, so a host with the same
-// configuration may be running. Modules are loaded and their `init` runs, as in `shoal module check`.
+// The check runs the same validation functions as the host's components. These functions contact no broker,
+// take no lock or port that a host needs, and copy modules only to a temporary directory, so the check is
+// safe while a host with the same configuration is running. Modules are loaded and their `init` runs, as in
+// `shoal module check`.
 
 #include "host/config/config.hpp"
 #include "shoal/base/result.hpp"

@@ -1,7 +1,7 @@
 #pragma once
-// Commands: executes the operators' module commands that this host has accepted. A command gathers the
-// members' reports, proposes the next deployment, and waits until the table shows the outcome. It is retried
-// after a conflict or a lost reply. Time is passed in. [control]
+// Commands: executes the operators' module commands that this host has accepted. Each command gathers the
+// members' reports, proposes the next deployment, and waits until the replicated table shows the outcome. A
+// command is retried after a conflict or a lost reply. The caller supplies the time. [control]
 
 #include <cstddef>
 #include <cstdint>
@@ -18,15 +18,16 @@ class Commands {
   static constexpr std::size_t pending_max = 64;
   using Done = management::Callback<management::ModuleAnswer>;
 
-  // Both outlive this object, and invoke no callback after it is destroyed.
+  // `deployer` and `peers` must outlive this object, and must not invoke a callback after its destruction.
   Commands(Deployer& deployer, Peers& peers) : deployer_(deployer), peers_(peers) {}
   Commands(const Commands&) = delete;
   Commands& operator=(const Commands&) = delete;
 
-  // For a `load`, `command.module` and `file` identify the file, and this host has a copy of it. The errors
-  // are those of HostApi::command_module, and overloaded beyond `pending_max`.
+  // Queues a command. For a `load`, `command.module` and `file` identify the file, and this host must have a
+  // copy of the file. `done` receives the errors of HostApi::command_module, or `overloaded` if `pending_max`
+  // commands are already in progress.
   void add(management::ModuleCommand command, std::optional<File> file, Done done);
-  // Call it periodically, after Deployer::poll.
+  // Must be called periodically, after Deployer::poll.
   void poll(std::int64_t now_ms);
   bool is_idle() const { return pending_.empty(); }
 
@@ -37,9 +38,12 @@ class Commands {
     Done done;  // empty once it has been called
     std::optional<std::int64_t> since_ms{};
     std::int64_t due_ms = 0;
-    bool is_calling = false;                // a call to the peers is in flight
-    std::optional<std::uint64_t> number{};  // of the deployment that has the command's effect
-    std::uint64_t attempt = 0;              // of the new file that it waits for; 0: none
+    bool is_calling = false;  // a call to the peers is in flight
+    // The number of the deployment that contains the command's effect; empty until that deployment is
+    // committed.
+    std::optional<std::uint64_t> number{};
+    // The `Deployment::attempt` of the load that the command waits for; 0 if it does not wait for a load.
+    std::uint64_t attempt = 0;
     management::ModuleAnswer::Outcome outcome = management::ModuleAnswer::Outcome::unchanged;
   };
 

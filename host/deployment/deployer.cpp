@@ -8,7 +8,7 @@ namespace shoal::deployment {
 
 namespace {
 
-// The coordinator asks for reports at a tenth of the deployment's age, within these bounds.
+// The coordinator polls for reports at an interval of one tenth of the deployment's age, within these bounds.
 constexpr std::int64_t gather_interval_min_ms = 20;
 constexpr std::int64_t gather_interval_max_ms = 1'000;
 constexpr std::int64_t gather_interval_divisor = 10;
@@ -31,7 +31,7 @@ std::string describe(const Deployment& deployment) {
   return deployment.note.empty() ? text : text + "; " + deployment.note;
 }
 
-// What the log says once where the configured file and the deployment differ.
+// Returns the warning that is logged once if the configured file differs from the deployment.
 std::string describe_difference(const Deployment& deployment, const Report& report) {
   if (deployment.is_empty() || !report.configured || deployment.step == Deployment::Step::loading) return "";
   if (report.configured == deployment.old_file || report.configured == deployment.new_file) return "";
@@ -81,7 +81,7 @@ void Deployer::accept(Module& module, Deployment deployment) const {
   options_.inform(describe(module.deployment));
 }
 
-// The highest number wins. Of two deployments with one number the table's does.
+// The deployment with the highest number wins. If the numbers are equal, the table wins over the local store.
 void Deployer::read_table() {
   std::optional<std::vector<Entry>> table = options_.peers->table();
   if (!table) return;
@@ -132,7 +132,7 @@ void Deployer::remedy_crash(Module& module) {
     options_.store->clear_crashes();
 }
 
-// The store comes first: a crash is judged by the deployment that it has.
+// The deployment is saved before it is applied, because a crash is attributed to the stored deployment.
 void Deployer::follow(Module& module) const {
   save(module);
   if (!module.follower.is_configured() && options_.runtime->is_starting()) return;
@@ -170,7 +170,8 @@ void Deployer::coordinate(Module& module) {
   });
 }
 
-// Whatever the outcome, the table shows it. A deployment from the store replaces any older entry.
+// The outcome of the proposal is read from the table later. A deployment from the local store replaces any
+// older entry.
 void Deployer::propose(Module& module, const Deployment& next) {
   module.is_calling = true;
   module.call_due_ms = now_.steady_ms + propose_retry_ms;

@@ -1,7 +1,7 @@
 #pragma once
-// Deployer: manages the deployments of all modules on one host. It synchronizes the replicated table with the
-// host's store, runs each module through a Follower, and rolls back after a crash. On the coordinator, it
-// also advances the deployments. Time is passed in. [control]
+// Deployer: manages the deployments of all modules on one host. It synchronizes the replicated table of
+// deployments with the host's store, runs each module through a Follower, and rolls back after a crash. On
+// the coordinator, it also advances each deployment to its next step. The caller supplies the time. [control]
 
 #include <cstdint>
 #include <functional>
@@ -23,14 +23,14 @@ struct Now {
 
 class Deployer {
  public:
-  // The referenced objects outlive this one, and invoke no callback after it is destroyed.
+  // The referenced objects must outlive the Deployer, and must not invoke a callback after its destruction.
   struct Options {
     std::string member;  // this host's name
     std::int64_t trial_ms = 0;
     Runtime* runtime = nullptr;
     Peers* peers = nullptr;
     Store* store = nullptr;
-    std::function<void(const std::string&)> inform;  // the log
+    std::function<void(const std::string&)> inform;  // writes an informational log message
     std::function<void(const std::string&)> warn;
   };
 
@@ -38,23 +38,23 @@ class Deployer {
   Deployer(const Deployer&) = delete;
   Deployer& operator=(const Deployer&) = delete;
 
-  // Call it periodically.
+  // Must be called periodically.
   void poll(Now now);
 
   Follower& follower(const std::string& module) { return module_of(module).follower; }
-  // The newest deployment that this host has seen; its number is 0 if there is none.
+  // Returns the newest deployment that this host has seen, or one with number 0 if it has seen none.
   Deployment deployment(const std::string& module) const;
   std::vector<Deployment> deployments() const;
   // Whether the table has the newest deployment that this host has seen.
   bool is_committed(const std::string& module) const;
 
-  // As of the last `poll`.
+  // Returns this host's report as of the last `poll`.
   Report report(const std::string& module) const;
   std::map<std::string, Report> reports() const;
   std::vector<std::string> health_issues() const;
   // True while a module's first file is being loaded, so that its types do not exist yet.
   bool is_loading_first_file() const;
-  // The hashes of the copies that must be retained; nullopt until the table has arrived.
+  // Returns the hashes of the module files that this host must keep, or nullopt until the table has arrived.
   std::optional<std::set<std::string>> needed_copies() const;
 
  private:
@@ -65,11 +65,11 @@ class Deployer {
     Deployment deployment;
     Follower follower;
     Report report{};
-    Entry entry{};             // of the table
+    Entry entry{};             // the module's entry in the replicated table
     std::string unreadable{};  // why that entry cannot be decoded
     std::string unsaved{};     // why saving the deployment failed
     std::string logged_issue{};
-    std::optional<Crash> crash{};  // the module does not run until this is resolved
+    std::optional<Crash> crash{};  // the module does not run until the crash has been handled
     Remedy remedy = Remedy::none;
     bool is_saved = true;
     bool is_calling = false;  // a call to the peers is in flight
@@ -90,7 +90,7 @@ class Deployer {
   Options options_;
   Now now_;
   bool has_table_ = false;
-  std::map<std::string, Module> modules_;  // the configured ones, and `entries_max` of the table
+  std::map<std::string, Module> modules_;  // the configured modules, and up to `entries_max` from the table
 };
 
 }  // namespace shoal::deployment

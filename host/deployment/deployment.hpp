@@ -1,7 +1,7 @@
 #pragma once
-// Deployment: which files of a module the hosts run, and with which share of the entities. It is a value:
-// each change increments its number, and the highest number wins. README.md describes its steps and its
-// encoding. Pure.
+// Deployment: specifies which files of a module the hosts run, and the share (percentage) of the entities
+// that run on the new file. A loaded file is called a generation. Each change increments the deployment's
+// number, and the highest number wins. README.md describes the steps and the encoding. Pure.
 
 #include <cstddef>
 #include <cstdint>
@@ -20,13 +20,13 @@ using management::Loss;
 using management::Losses;
 
 inline constexpr std::uint32_t full_share = 100;
-inline constexpr std::uint64_t number_max = std::uint64_t{1} << 62;  // far from overflow
+inline constexpr std::uint64_t number_max = std::uint64_t{1} << 62;  // leaves ample room before overflow
 inline constexpr std::size_t known_files_max = 32;
 inline constexpr std::size_t note_bytes_max = 2'048;
-inline constexpr std::size_t names_bytes_max = 8'192;  // of the types and the removed messages together
+inline constexpr std::size_t names_bytes_max = 8'192;  // for type names and removed messages combined
 
 struct File {
-  // "1.2.0 (3fa4c1d09b7e)"
+  // Returns the version and the abbreviated hash, such as "1.2.0 (3fa4c1d09b7e)".
   std::string text() const;
   bool operator==(const File& other) const { return sha256 == other.sha256; }
 
@@ -45,21 +45,22 @@ struct MessageName {
 
 struct Deployment {
   enum class Step : std::uint8_t {
-    steady,    // one generation runs, or none
+    steady,    // at most one generation runs
     loading,   // the members load the new file
-    switching  // entities follow the share
+    switching  // entities move between the generations according to the share
   };
   // The reason for the current or most recent new file.
   enum class Cause : std::uint8_t {
     load,
     rollback,  // the new file is the previous version
     repair,    // no member could run the old file, so the new one replaces it without a switch
-    refused    // the load was aborted: a member that lacks the new file does not load it
+    refused    // the load was aborted, so members that have not loaded the new file skip it
   };
 
-  // A host whose configured file is known follows the deployment.
+  // Whether the hash belongs to one of `files()`, or is in `configured` or `loaded`. A host follows the
+  // deployment if this is true for its configured file.
   bool knows(const std::string& sha256) const;
-  // The files of which hosts keep a copy.
+  // Returns the files of which hosts must keep a copy.
   std::vector<File> files() const;
   // True if the deployment has no content other than its number.
   bool is_empty() const { return !old_file && !new_file && configured.empty() && loaded.empty(); }
@@ -71,14 +72,14 @@ struct Deployment {
   Cause cause = Cause::load;
   std::optional<File> old_file{};     // empty: the module is unloaded, or new
   std::optional<File> new_file{};     // empty if and only if the step is `steady`
-  std::optional<File> former_file{};  // what a rollback of a completed replacement loads
+  std::optional<File> former_file{};  // the file that a rollback loads after a completed replacement
   std::uint32_t share = full_share;
   Losses allowed{};
   bool is_for_all = false;      // it was added as a new module, so members without it load it too
-  std::uint64_t attempt = 0;    // the number at which the last new file was added
+  std::uint64_t attempt = 0;    // the deployment's number when the latest load began
   std::int64_t ended_ms = 0;    // Unix time at which the last replacement completed
-  std::int64_t crashed_ms = 0;  // Unix time of the last crash that changed it
-  std::string note{};           // why it was rolled back or refused
+  std::int64_t crashed_ms = 0;  // Unix time of the last crash that changed the deployment
+  std::string note{};           // the reason for a rollback or a refused load
   // File hashes, oldest first. The lists are separate so that many loads cannot evict the members' configured
   // files.
   std::vector<std::string> configured{};
@@ -87,15 +88,16 @@ struct Deployment {
   std::vector<MessageName> removed_messages{};  // oldest first
 };
 
-// Moves the hash to the end of the list, and drops the oldest beyond `known_files_max`.
+// Moves the hash to the end of the list, and drops the oldest hashes if there are more than
+// `known_files_max`.
 void remember(std::vector<std::string>& known, const std::string& sha256);
 // Whether these type names fit into a deployment.
 bool fits(const std::vector<std::string>& types);
 // Truncates the note and drops the oldest removed messages until the deployment is within its limits.
-// Requires: its types fit.
+// Requires: `fits(deployment.types)`.
 void trim(Deployment& deployment);
 
-// Requires: it is trimmed.
+// Requires: `trim` has been applied to the deployment.
 Entry to_entry(const Deployment& deployment);
 // Fails with invalid_argument if the bytes are not a valid deployment.
 Result<Deployment> decode_deployment(std::string_view bytes);

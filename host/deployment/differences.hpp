@@ -17,15 +17,15 @@ struct Signature {
     bool may_block = false;
     bool keeps_state = true;
     std::uint32_t state_version = 1;
-    std::uint32_t state_version_min = 1;            // that it can write
-    std::map<std::string, std::uint32_t> codecs{};  // by message
+    std::uint32_t state_version_min = 1;            // the oldest state version that the type can write
+    std::map<std::string, std::uint32_t> codecs{};  // by message name
   };
 
   std::map<std::string, Type> types;
   bool has_strategies = false;
 };
 
-// Each text describes the first affected type, and is empty if there is none.
+// Each string describes the first type with that problem, and is empty if no type has the problem.
 struct Differences {
   static constexpr std::size_t messages_max = 256;  // in each list
 
@@ -41,8 +41,8 @@ struct Differences {
 
 Differences compare(const Signature& old_one, const Signature& new_one);
 
-// Fails with refused if the generations are incompatible, or if the share causes losses that are not allowed.
-// The message lists all of them.
+// Fails with `refused` if the generations are incompatible, or if a replacement with this share would cause
+// losses that are not in `allowed`. The error message lists all such losses.
 Result<void> check_losses(const Differences& differences, std::uint32_t share, Losses allowed);
 
 }  // namespace shoal::deployment

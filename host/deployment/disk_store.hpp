@@ -18,7 +18,7 @@ class DiskStore : public Store {
     std::filesystem::path crashes;      // lines of "UNIX_MS SHA256"
   };
 
-  // Fails if a deployment can't be read, because ignoring it would bring old code back.
+  // Fails if a stored deployment cannot be read, because ignoring it would make the host run outdated code.
   static Result<DiskStore> open(Paths paths);
 
   std::vector<Deployment> deployments() const override;

@@ -21,7 +21,8 @@ void Follower::configure(std::optional<File> file) {
   has_new_generation_ = true;
 }
 
-// A host that follows the table goes on following it, even if its file is pushed out of the known ones.
+// A host that follows the table's deployment keeps following it, even if the host's own file is later evicted
+// from the deployment's known hashes.
 void Follower::choose_role(Source source) {
   if (!has_followed_table_) is_following_ = false;
   if (deployment_.is_empty()) {
@@ -68,7 +69,7 @@ void Follower::follow(const Deployment& deployment, Source source, std::int64_t 
   };
   const bool is_only_loading = wanted.new_file && !wanted.is_switching;
   if (is_only_loading && !is_absent(wanted.old_file) && !is_absent(wanted.new_file)) check_new_file(wanted);
-  // A member that refuses the new file goes on with the old one.
+  // A member that rejects the new file keeps running the old one.
   if (is_only_loading && has_failed(wanted.new_file)) wanted.new_file.reset();
   std::vector<File> absent;
   for (const auto& file : {wanted.old_file, wanted.new_file}) {
@@ -84,7 +85,8 @@ void Follower::follow(const Deployment& deployment, Source source, std::int64_t 
   if (!is_loading_) run(std::move(wanted));
 }
 
-// All copies come first, so that no generation is made again and again while another file is missing.
+// Fetches all missing files before loading any. Otherwise a generation would be created repeatedly while the
+// other file is still missing.
 void Follower::obtain(const std::vector<File>& files) {
   if (files.empty() || is_fetching_ || is_in_runtime_) return;
   for (const File& file : files) {
@@ -109,7 +111,8 @@ void Follower::fetch(const File& file) {
     const bool is_nowhere = bytes.error().code == ErrorCode::not_found;
     Setback& setback = setbacks_[file.sha256];
     setback.retry_ms = now_ms_ + fetch_retry_ms;
-    // The coordinator's timeout decides how long a new file may take.
+    // A transient error in fetching the new file is not reported, because the coordinator's timeout limits
+    // the load.
     if (!is_nowhere && deployment_.step == Deployment::Step::loading && file == deployment_.new_file) return;
     setback.reason = fmt::format("file {} with the SHA-256 {}{}", file.version, file.sha256,
                                  is_nowhere ? " is not available on any member"

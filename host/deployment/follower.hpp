@@ -1,7 +1,8 @@
 #pragma once
-// Follower: makes one host run a module's deployment, or else the host's configured file, and reports its
-// progress. It keeps no history: for each deployment that it sees, it fetches and loads the files and gives
-// the runtime a plan. Until then, the previous plan stays in effect. [control]
+// Follower: makes one host run a module's deployment, and reports the progress. A host that does not follow
+// the deployment runs its configured file instead. The follower keeps no history: for each deployment, it
+// fetches and loads the files and then gives the runtime a new Plan. The previous plan stays in effect until
+// the files are loaded. [control]
 
 #include <cstdint>
 #include <map>
@@ -19,31 +20,33 @@ class Follower {
   // Where a deployment comes from.
   enum class Source : std::uint8_t { disk, table };
 
-  // Both outlive this object, and invoke no callback after it is destroyed.
+  // `runtime` and `peers` must outlive this object, and must not invoke a callback after its destruction.
   Follower(Runtime& runtime, Peers& peers) : runtime_(runtime), peers_(peers) {}
   Follower(const Follower&) = delete;
   Follower& operator=(const Follower&) = delete;
 
-  // Sets the configured file, of which the runtime has a copy; nullopt if the module is no longer configured.
+  // Sets the configured file, of which the runtime must have a copy. Pass nullopt if the module is no longer
+  // configured.
   void configure(std::optional<File> file);
   bool is_configured() const { return configured_.has_value(); }
-  // Makes a host without a configured file follow the deployment, even if that is not meant for all members.
+  // Makes a host without a configured file follow the deployment, even if `Deployment::is_for_all` is false.
   void invite() { is_invited_ = true; }
 
-  // Call it periodically.
+  // Must be called periodically.
   void follow(const Deployment& deployment, Source source, std::int64_t now_ms);
 
   Report report() const;
-  // True while it loads a file and runs none yet.
+  // True while the host is loading a file of the module and does not run one yet.
   bool is_loading_first_file() const { return is_in_runtime_ && !plan_.old_file; }
-  // Why this host cannot run the module's types; empty if it can, or is not meant to.
+  // Returns the reason why this host cannot run the module's types. The result is empty if the host runs them
+  // or is not supposed to.
   std::string health_issue() const;
-  // The files that it runs or may have to run.
+  // Returns the files that this host runs or may have to run.
   std::vector<File> files() const;
 
  private:
   struct Setback {
-    std::string reason;  // empty: not reported as a failure
+    std::string reason;  // if empty, the load is retried without reporting a failure
     std::int64_t retry_ms = 0;
   };
 
@@ -59,7 +62,9 @@ class Follower {
   Runtime& runtime_;
   Peers& peers_;
   std::optional<File> configured_;
-  std::optional<File> own_;  // the configured file, or what ran when the deployment was forgotten
+  // The file to run when the host follows no deployment: the configured file or, after `shoal module forget`,
+  // the file that was running.
+  std::optional<File> own_;
   bool is_invited_ = false;
   bool is_following_ = false;
   bool has_followed_table_ = false;
@@ -69,9 +74,9 @@ class Follower {
   bool is_fetching_ = false;
   bool is_in_runtime_ = false;              // the runtime is storing or loading a file
   bool is_loading_ = false;                 // the plan does not match the deployment yet
-  bool has_new_generation_ = false;         // since the last plan
-  Plan plan_;                               // its module is empty until there is one
-  std::optional<Differences> differences_;  // of the plan's files
+  bool has_new_generation_ = false;         // the runtime may have loaded a file since the last plan
+  Plan plan_;                               // `plan_.module` is empty until the first plan is applied
+  std::optional<Differences> differences_;  // between the plan's old and new file
 };
 
 }  // namespace shoal::deployment

@@ -1,6 +1,7 @@
 #pragma once
-// Peers: what deployments need from the cluster: a replicated table, the members' reports, and their files.
-// Entries and reports are opaque bytes at this level. A standalone host acts as a cluster of one.
+// Peers: the interface through which deployments use the cluster. It provides a replicated table with one
+// entry per module, the members' reports, and the members' module files. Entries and reports are opaque bytes
+// at this level. A standalone host acts as a cluster of one.
 //
 // No function blocks. Each callback is invoked once, later, on the same thread, unless the host stops.
 // [control]
@@ -23,10 +24,11 @@ inline constexpr std::size_t report_bytes_max = 1024 * 1024;
 
 // The deployment of one module. Entries are replaced, never removed.
 struct Entry {
-  std::string module;  // its id
+  std::string module;  // the module's id
   std::uint64_t number = 0;
   std::string bytes;
-  // The entity types of the module. A member opens no shard of them before its lanes follow `number`.
+  // The entity types of the module. A member opens no shard of these types until its lanes have applied the
+  // deployment with this `number`.
   std::vector<std::string> types;
 };
 
@@ -38,7 +40,7 @@ struct Member {
 
 struct MemberReport {
   Member member;
-  std::optional<std::string> bytes;  // empty: it is unreachable, or did not reply within 2 s
+  std::optional<std::string> bytes;  // empty if the member is unreachable or did not reply within 2 s
 };
 
 // Serves the requests of this host's peers. [any-thread]
@@ -66,7 +68,7 @@ class Peers {
   using Proposed = std::function<void(Result<void>)>;
   virtual void propose(Entry entry, std::uint64_t expected, Proposed done) = 0;
 
-  // The report of every member that is up or leaving, this host included.
+  // Collects the report of every member that is up or leaving, including this host.
   using Gathered = std::function<void(std::vector<MemberReport>)>;
   virtual void gather(const std::string& module, Gathered done) = 0;
 

@@ -1,6 +1,6 @@
 #pragma once
-// Report: one member's state of one module: which files it runs, and how far its shards have followed the
-// deployment. Pure.
+// Report: the state of one module on one member: which files the member runs, and how far its shards have
+// progressed in applying the deployment. Pure.
 
 #include <cstdint>
 #include <optional>
@@ -16,7 +16,7 @@ struct TypeProgress {
   bool operator==(const TypeProgress&) const = default;
 
   std::string name;
-  bool is_in_old = false;  // the generations that have it
+  bool is_in_old = false;  // whether the old generation has the type
   bool is_in_new = false;
   bool is_durable = false;
   std::uint32_t shard_count = 0;  // 0: the type is not open here yet
@@ -28,8 +28,8 @@ struct TypeProgress {
 struct Progress {
   bool operator==(const Progress&) const = default;
 
-  bool is_applied = false;  // the lanes follow the last plan, and the types that it drops have closed
-  std::vector<management::ModuleOverview::Generation> generations{};  // the loaded ones, old before new
+  bool is_applied = false;  // the lanes have applied the last plan, and the types that it drops have closed
+  std::vector<management::ModuleOverview::Generation> generations{};  // the loaded generations, old first
   std::vector<TypeProgress> types{};
   std::uint64_t stuck_count = 0;
   std::vector<management::ModuleOverview::Stuck> stuck{};
@@ -45,21 +45,21 @@ struct Failure {
 
 struct Report {
   enum class Role : std::uint8_t {
-    bystander,  // it lacks the module
-    own_file,   // it runs its own file, regardless of the deployment
+    bystander,  // the member does not have the module
+    own_file,   // the member runs its own file and ignores the deployment
     follower
   };
 
   bool operator==(const Report&) const = default;
 
-  std::uint64_t number = 0;  // of the deployment that this report refers to
+  std::uint64_t number = 0;  // the number of the deployment that this report refers to
   Role role = Role::bystander;
   bool allows_loading = false;
   std::optional<File> configured{};
-  std::optional<File> running{};  // of two generations, the old one
+  std::optional<File> running{};  // the old file if two generations are running
   bool is_loading = false;        // a load has neither succeeded nor failed yet
   std::vector<Failure> failures{};
-  std::optional<Differences> differences{};  // if it runs two generations
+  std::optional<Differences> differences{};  // set if the member runs two generations
   Progress progress{};
 };
 
@@ -68,9 +68,9 @@ std::string encode(const Report& report);
 Result<Report> decode_report(std::string_view bytes);
 
 struct Answer {
-  // True if the member has completed all its work for that deployment, except for switching entities.
+  // True if the member has completed all its work for deployment `number`, except for switching entities.
   bool has_settled(std::uint64_t number) const;
-  // Null if the member has not failed to run that file.
+  // Returns the member's failure to run `file`, or null if it has reported no such failure.
   const Failure* failure_of(const std::optional<File>& file) const;
 
   Member member;

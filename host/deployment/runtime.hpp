@@ -1,5 +1,5 @@
 #pragma once
-// Runtime: what deployments need from a host: its module files, generations and lanes.
+// Runtime: the interface through which deployments use a host's module files, generations and lanes.
 //
 // No function blocks. Each callback is invoked once, later, on the same thread, unless the host stops.
 // [control]
@@ -20,10 +20,10 @@ struct Plan {
   bool operator==(const Plan&) const = default;
 
   std::string module;
-  std::uint64_t number = 0;        // of the deployment
+  std::uint64_t number = 0;        // the deployment's number
   std::optional<File> old_file{};  // empty: the host does not run the module's types
   std::optional<File> new_file{};
-  bool is_switching = false;  // false: the new file is only loaded
+  bool is_switching = false;  // if false, the new file is loaded but no entity uses it
   std::uint32_t share = 0;
   bool resets_stuck = false;
   std::vector<MessageName> removed_messages{};
@@ -42,17 +42,17 @@ class Runtime {
   virtual bool has_copy(const File& file) const = 0;
   virtual void store_copy(const File& file, std::vector<std::byte> bytes, Done done) = 0;
 
-  // Creates a generation from the copy; it stays idle until a plan names it. The error unavailable is
-  // transient.
+  // Creates a generation from this host's copy of the file. The generation stays idle until a plan refers to
+  // it. The error `unavailable` is transient, so the call can be retried.
   virtual void load(const std::string& module, const File& file, Done done) = 0;
   virtual bool is_loaded(const File& file) const = 0;
-  // Requires: it is loaded.
+  // Requires: the file is loaded.
   virtual Signature signature_of(const File& file) const = 0;
 
-  // Applies the plan, and destroys the module's generations that it does not name. Requires: those that it
-  // names are loaded.
+  // Applies the plan, and destroys the module's generations that the plan does not refer to.
+  // Requires: the plan's files are loaded.
   virtual void run(const Plan& plan) = 0;
-  // The progress of the module's last plan. Requires: there is one.
+  // Returns the progress of the module's last plan. Requires: `run` has been called for the module.
   virtual Progress progress(const std::string& module) const = 0;
 };
 

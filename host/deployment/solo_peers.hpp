@@ -1,5 +1,6 @@
 #pragma once
-// SoloPeers: the Peers of a standalone host. Its table is the host's store. [control]
+// SoloPeers: the implementation of Peers for a standalone host. The table is backed by the host's store.
+// [control]
 
 #include <cstdint>
 #include <functional>
@@ -35,7 +36,7 @@ class SoloPeers : public Peers {
   const PeerService& service_;
   const std::function<void()> wake_;
   std::vector<Entry> table_;
-  std::vector<std::function<void()>> deferred_;  // the callers bound it: one for each command and module
+  std::vector<std::function<void()>> deferred_;  // at most one for each command and each module
 };
 
 }  // namespace shoal::deployment

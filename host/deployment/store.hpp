@@ -16,7 +16,7 @@ class Store {
   // When it returns, the deployment and this host's copies of its files survive a power failure.
   virtual Result<void> save(const Deployment& deployment) = 0;
 
-  // The crashes of earlier processes.
+  // Returns the crashes that earlier runs of this host have recorded.
   virtual std::vector<Crash> crashes() const = 0;
   virtual void clear_crashes() = 0;
 };

@@ -11,7 +11,7 @@
 namespace shoal::deployment {
 
 inline constexpr std::int64_t loading_timeout_ms = 30'000;
-// A rollback waits so long for the lanes of a member that has loaded the former file.
+// How long a rollback waits for the lanes of a member that has already loaded the former file.
 inline constexpr std::int64_t rollback_lanes_timeout_ms = 5'000;
 
 // The successor, with the next number; nullopt if nothing changes.
@@ -23,7 +23,7 @@ Result<Next> after_command(const Deployment& current, const management::ModuleCo
                            const std::optional<File>& file, const Report& asker, const Answers& answers);
 
 struct Age {
-  std::int64_t of_number_ms = 0;  // since the coordinator first saw the deployment's number
+  std::int64_t of_number_ms = 0;  // the time since the coordinator first saw this number
   std::int64_t unix_ms = 0;
 };
 // The coordinator's transition: it ends the step `loading`, and completes a replacement once all shards have
@@ -39,7 +39,7 @@ struct Crash {
 enum class Remedy : std::uint8_t {
   none,
   roll_back,
-  abandon  // the file crashed while it was being rolled back: the replacement ends without it
+  abandon  // the file crashed while it was being rolled back, so the replacement ends without that file
 };
 Remedy remedy_for(const Crash& crash, const Deployment& followed, std::int64_t trial_ms);
 // `member` names the crashed host.
@@ -47,7 +47,7 @@ Next after_crash(const Deployment& current, const Crash& crash, Remedy remedy, c
 
 // True if members follow the deployment but none of them can run it.
 bool is_missing(const Deployment& current, const Answers& answers);
-// Describes the first type with unfinished shards; empty if there is none.
+// Describes the first type with unfinished shards. Returns an empty string if all shards have finished.
 std::string unfinished_shards(const Deployment& current, const Answers& answers);
 
 }  // namespace shoal::deployment

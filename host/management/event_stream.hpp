@@ -1,9 +1,9 @@
 #pragma once
 // EventStream: a streaming response that lasts until the client disconnects. [management]
 //
-// It polls for new text every `poll_interval`, and sends a keep-alive comment after `silence_max` without
-// any. The stream ends if a write takes longer than `write_timeout`. Only the server, which owns the
-// connection, includes this header.
+// It polls for new text every `poll_interval`, and sends a keep-alive comment if it has sent nothing for
+// `silence_max`. The stream ends if a write takes longer than `write_timeout`. Only the server, which owns
+// the connection, includes this header.
 
 #include <sys/socket.h>
 

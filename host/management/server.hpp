@@ -22,10 +22,10 @@ struct ServerOptions {
   std::chrono::milliseconds stop_grace{1'000};        // for pending requests at shutdown
 };
 
-// `start` binds the port, and the server runs until `stop` or its destructor. `stop` closes the listener,
-// gives pending requests `stop_grace` to finish, closes the remaining connections and joins the thread. It is
-// idempotent, and may be called from any thread except [management]. The host must outlive the server. A
-// callback that arrives after the server has stopped is ignored.
+// `start` binds the port, and the server runs until it is stopped or destroyed. `stop` closes the listener,
+// gives pending requests `stop_grace` to finish, closes the remaining connections and joins the thread.
+// `stop` is idempotent, and may be called from any thread except [management]. The host must outlive the
+// server. A callback that arrives after the server has stopped is ignored.
 class Server {
  public:
   // Returns invalid_argument if the address is not a loopback address, and already_exists if the port is in

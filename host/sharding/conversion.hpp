@@ -1,5 +1,5 @@
 #pragma once
-// Converts between the lanes' and sharding's types for the same values. Pure.
+// Converts between the equivalent types of the lanes and of the sharding protocol. Pure.
 
 #include "cluster/sharding/protocol/deployment.hpp"
 #include "cluster/sharding/protocol/home.hpp"

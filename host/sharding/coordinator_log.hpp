@@ -1,15 +1,16 @@
 #pragma once
 // CoordinatorLog: executes sharding's `LogCommand`s on the single shard of the journal type `_coordinator`.
-// It claims the log without a decision or a lease, because a coordinator announces nothing before it is
-// committed.
+// To claim a log is to become its only writer; each try to do so is an attempt. Unlike an entity shard, this
+// log is claimed without a coordinator's decision or a lease, because a coordinator announces only what it
+// has committed.
 //
 //   idle ──claim──► claiming ─► reading ─► owned ──release──► closing ─► idle
-//                       └──────────┴─────────┴── refused, failed ─► idle; the attempt is told `lost`
+//                       └──────────┴─────────┴── refused, failed ─► idle; the attempt's answer is `lost`
 //
 // A claim waits until the previous ownership has ended. A released attempt gets no answer.
 //
-// It has no thread and is not thread-safe. The caller must call `poll` after each call of the log's wake
-// function. Bounds: one command in flight and, during recovery, the records since the last checkpoint.
+// The class has no thread and is not thread-safe. The caller must call `poll` after each call of the log's
+// wake function. Bounds: one command in flight and, during recovery, the records since the last checkpoint.
 
 #include <cstdint>
 #include <memory>
@@ -33,17 +34,17 @@ class CoordinatorLog final : private journal::LogListener {
     enum class Kind : std::uint8_t { claimed, committed, lost };
 
     Kind kind = Kind::lost;
-    std::uint64_t epoch = 0;             // claimed
-    std::vector<std::string> records{};  // claimed
-    std::string why{};                   // lost
+    std::uint64_t epoch = 0;             // set for Kind::claimed
+    std::vector<std::string> records{};  // set for Kind::claimed
+    std::string why{};                   // set for Kind::lost
   };
 
   // Requires: `log` has no other user.
   explicit CoordinatorLog(std::unique_ptr<journal::LaneLog> log) : log_(std::move(log)) {}
 
   void carry_out(const sharding::LogCommand& command);
-  // Passes a pending answer to `sharding`. Returns true if there was one, in which case `Sharding::step` is
-  // due.
+  // Passes a pending answer to `sharding`. Returns true if there was one; the caller must then call
+  // `Sharding::step`.
   bool poll(sharding::Sharding& sharding);
   // Returns the pending answer of the latest attempt, for callers without a `Sharding`.
   std::optional<Answer> poll();
@@ -65,21 +66,22 @@ class CoordinatorLog final : private journal::LogListener {
   void read_chunk(const journal::ReadChunk& chunk) override;
   void read_end(const journal::ReadEnd& outcome) override;
   void shard_closed(journal::LogShard shard) override;
-  // The command waits meanwhile. The coordinator goes silent, so another member tries to take over.
+  // The command waits while the disk is full. The coordinator stops responding, so another member tries to
+  // take over.
   void disk_full(const std::string&) override {}
   void disk_has_space() override {}
 
   std::unique_ptr<journal::LaneLog> log_;
   State state_ = State::idle;
-  std::optional<sharding::Attempt> wanted_;   // claimed, and neither released nor lost
+  std::optional<sharding::Attempt> wanted_;   // the latest attempt, until it is released or lost
   sharding::Attempt served_;                  // the attempt that `state_` refers to
   std::optional<journal::Sequence> awaited_;  // the last record of the command in flight
   std::optional<Answer> answer_;
 
-  // While the log is read.
+  // These members are used only while the log is being read.
   journal::RecordDecoder decoder_;
   Answer read_;
-  std::vector<std::string> checkpoint_;  // its end has not been read yet
+  std::vector<std::string> checkpoint_;  // the records of a checkpoint whose end has not been read yet
   std::string pieces_;
 };
 

@@ -1,9 +1,10 @@
 #pragma once
-// DownedHosts: the incarnations that the cluster has downed. Such a host may still be running, and its
-// messages must be rejected.
+// DownedHosts: the host incarnations (process runs, identified by uid) that the cluster has downed. A downed
+// host may still be running, and its messages must be rejected.
 //
 // A member that is removed without having been seen leaving is treated as downed, because this host may have
-// missed the intermediate state. An unknown incarnation is not, because it may be a new member.
+// missed the intermediate state. An unknown incarnation is not treated as downed, because it may be a new
+// member.
 //
 // Bounds: the last `retained_max` incarnations.
 

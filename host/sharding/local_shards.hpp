@@ -1,12 +1,13 @@
 #pragma once
-// LocalShards: the shards that this host's lanes were told to open. It passes the region's commands to the
-// lanes, and their results back. Each `open` ends with exactly one result: closed, lost or refused.
+// LocalShards: the shards that this host's lanes were told to open. It passes the commands of the shard
+// region to the lanes, and returns the results to the region. Each `open` ends with exactly one result:
+// closed, lost or refused.
 //
-// A shard that was fenced, or whose log has a newer state version than both the module and the command allow,
-// is closed before the region is informed.
+// A shard is closed before the region is informed if the shard was fenced, or if its log has a newer state
+// version than both the module and the command allow.
 //
-// Only `on_shard_event` is thread-safe. It outlives the lanes' threads. Bounds: one close in flight per
-// shard; results are buffered until the next `answer`.
+// Only `on_shard_event` is thread-safe. This object must outlive the lanes' threads. Bounds: one close in
+// flight per shard; results are buffered until the next call of `answer`.
 
 #include <chrono>
 #include <cstdint>
@@ -31,13 +32,13 @@ class LocalShards {
   LocalShards(lanes::LaneGroup& lanes, std::chrono::milliseconds close_limit, std::function<void()> wake)
       : lanes_(lanes), close_limit_(close_limit), wake_(std::move(wake)) {}
 
-  // Returns false if the type is withdrawn; no result follows then.
+  // Returns false if the type has been withdrawn. In that case, the region receives no result.
   bool open(std::shared_ptr<const lanes::OpenType> type, const sharding::ShardCommand& command);
   void close(sharding::ShardKey key);
   void on_shard_event(const lanes::ShardEvent& event) { put(event); }  // [any-thread]
   // Passes all buffered results to the region.
   void answer(sharding::Region& region, std::int64_t now_ms);
-  // The shards' latest published loads. It does not wait for the lanes.
+  // Returns the load that each shard last published, without waiting for the lanes.
   std::vector<sharding::Measures::Shard> measures() const;
   // True if a lane has reported that its log has failed permanently.
   bool has_broken_journal() const { return has_broken_journal_; }
@@ -51,11 +52,11 @@ class LocalShards {
   struct Local {
     std::shared_ptr<const lanes::OpenType> type;
     std::uint32_t commanded_version = 0;  // the command's state version, which is always allowed
-    std::uint32_t module_version = 0;     // the highest that the generations could read at that time
+    std::uint32_t module_version = 0;     // the highest state version that the module could read at `open`
     bool is_open = false;
     bool is_closing = false;
-    bool is_given_away = false;                    // the region has told it to close
-    std::optional<sharding::Decision> standing{};  // of the newer claim that defeated its own
+    bool is_given_away = false;                    // the region has requested the close
+    std::optional<sharding::Decision> standing{};  // the decision of the newer claim that fenced this host
   };
 
   static bool may_open_with(const Local& local, std::uint32_t state_version);

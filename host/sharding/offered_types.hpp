@@ -1,5 +1,6 @@
 #pragma once
-// OfferedTypes: reports the lanes' entity types to the coordinator.
+// OfferedTypes: tells the coordinator which entity types this host's lanes can run. The announcement of one
+// type is called an offer.
 //
 // Not thread-safe. Bounds: the types of the loaded modules.
 
@@ -18,23 +19,24 @@ namespace shoal::host_sharding {
 
 class OfferedTypes {
  public:
-  // Returns the value of types.NAME.role. It may be empty if no type has a role.
+  // Returns the value of types.NAME.role. The function may be empty if no type has a role.
   using RoleOf = std::function<std::string(const std::string& type)>;
 
   explicit OfferedTypes(RoleOf role_of) : role_of_(std::move(role_of)) {}
 
-  // Offers the types that are not withdrawn, each with the state version that its generations can read, and
-  // tells the region which deployments they follow. Returns true if the lanes have opened a type since the
-  // last call.
+  // Offers each type that has not been withdrawn, with the state version that its generations can read. Also
+  // tells the shard region which deployments the types follow. Returns true if the lanes have opened a type
+  // since the last call.
   bool offer(const lanes::LaneGroup& lanes, sharding::Sharding& sharding);
   // Returns null if the lanes don't have the type with this spec.
   std::shared_ptr<const lanes::OpenType> find(sharding::TypeNumber type,
                                               const sharding::TypeSpec& spec) const;
-  // True if the lanes have the type with a different spec, and therefore must not route by its homes.
+  // True if the lanes have the type with a different spec. The lanes must then ignore the cluster's shard
+  // assignments for that type.
   bool differs(sharding::TypeNumber type, const sharding::TypeSpec& spec) const {
     return types_.contains(type) && find(type, spec) == nullptr;
   }
-  // Why types could not be offered, with advice.
+  // Returns one message, with advice for the operator, for each type that could not be offered.
   const std::vector<std::string>& refusals() const { return refusals_; }
 
  private:
@@ -42,7 +44,7 @@ class OfferedTypes {
 
   RoleOf role_of_;
   std::map<sharding::TypeNumber, std::shared_ptr<const lanes::OpenType>> types_;
-  std::vector<sharding::Offer> wanted_;  // including the rejected ones
+  std::vector<sharding::Offer> wanted_;  // all offers, including rejected ones
   std::vector<std::string> refusals_;
 };
 

@@ -1,8 +1,8 @@
 #pragma once
-// RequestQueue: carries admin requests for the coordinator from any thread to the sharding thread, and their
-// replies back. Each request is answered exactly once.
+// RequestQueue: carries admin requests for the coordinator from any thread to the sharding thread, and
+// carries the replies back. Each request is answered exactly once.
 //
-// Bounds: at most `requests_max` are queued or in progress; more are rejected as overloaded.
+// Bounds: at most `requests_max` requests are queued or in progress; further requests fail with `overloaded`.
 
 #include <cstddef>
 #include <functional>
@@ -19,7 +19,7 @@ class RequestQueue {
  public:
   static constexpr std::size_t requests_max = 64;
 
-  // It may be called on any thread, with no lock held, and must not block.
+  // The callback may be invoked on any thread, with no lock held, and must not block.
   using Done = std::function<void(Result<sharding::Reply>)>;
 
   // `wake` schedules a call of `take`. [any-thread]
@@ -29,8 +29,8 @@ class RequestQueue {
   // Returns the new requests in order. [sharding]
   std::map<sharding::RequestId, sharding::Request> take();
   void answer(std::vector<sharding::Replied> replies);  // [sharding]
-  // Fails the remaining requests: with unreachable if they were taken, because they may have been committed,
-  // and otherwise with unavailable. Later requests also get unavailable. [any-thread]
+  // Fails all remaining requests. Requests that `take` has returned fail with `unreachable`, because they may
+  // have been committed. All others, including later ones, fail with `unavailable`. [any-thread]
   void close();
 
  private:
@@ -39,7 +39,7 @@ class RequestQueue {
   bool is_closed_ = false;
   sharding::RequestId last_;
   std::map<sharding::RequestId, sharding::Request> new_;
-  std::map<sharding::RequestId, Done> unanswered_;  // including the new ones
+  std::map<sharding::RequestId, Done> unanswered_;  // includes the requests in `new_`
 };
 
 }  // namespace shoal::host_sharding

@@ -1,14 +1,15 @@
 #pragma once
-// ShardReconciler: reconciles the shards on this host's lanes with the cluster's table of homes. It runs the
-// pure `sharding::Sharding`, executes its outputs, and feeds the results back.
+// ShardReconciler: reconciles the shards on this host's lanes with the cluster's table of homes. A shard's
+// home is the host to which it is assigned. The reconciler runs the pure state machine `sharding::Sharding`,
+// executes its outputs, and feeds the results back.
 //
 //   members, messages ─► Sharding ─► messages · the coordinator's log · Homes, open and close for the lanes
 //                           ▲                          │                           │
 //                           └──────────────────────────┴───────── answers ◄────────┘
 //
-// It has no thread and no clock, so a host and the simulator run the same code. Only functions marked
-// [any-thread] or [transport] are thread-safe. Call `step` after any input, after `wake`, and at `wakeup_ms`.
-// It outlives the lanes' threads.
+// The reconciler has no thread and no clock, so a host and the simulator run the same code. Only functions
+// marked [any-thread] or [transport] are thread-safe. Call `step` after any input, after `wake`, and at
+// `wakeup_ms`. This object must outlive the lanes' threads.
 
 #include <atomic>
 #include <cstdint>
@@ -41,25 +42,26 @@ class ShardReconciler {
     // The coordinator's log, which also calls `wake`. Null if this host has no journal.
     std::unique_ptr<journal::LaneLog> log;
     OfferedTypes::RoleOf role_of;
-    // Sends a message on the channel `sharding`. It may be lost.
+    // Sends a message on the channel `sharding`. Delivery is not guaranteed.
     std::function<void(const cluster::Profile& to, std::string_view bytes)> send;
-    // Returns the lanes' link to another member. If it returns null, it is called again later.
+    // Returns the lanes' link to another member. After a null result, the call is retried later.
     std::function<std::shared_ptr<lanes::HostLink>(const cluster::Profile& to)> link_to;
     std::function<void()> wake;  // [any-thread]
     // This host's memory limit; 0 if unknown.
     std::uint64_t memory_bytes_max = 0;
     std::function<std::uint64_t()> resident_bytes = [] { return std::uint64_t{0}; };
-    // The strategies of this host's modules, which also call `wake`. It may be null.
+    // The allocation strategies of this host's modules, which also call `wake`. May be null.
     strategies::Strategies* strategies = nullptr;
   };
 
   explicit ShardReconciler(Options options);
 
   void follow(const sharding::MembersView& members, std::int64_t now_ms);
-  // Handles a message of the channel `sharding`. An invalid one is dropped and counted, and returns
-  // invalid_argument.
+  // Handles a message from the channel `sharding`. An invalid message is dropped and counted, and the call
+  // fails with `invalid_argument`.
   Result<void> receive(cluster::Uid from, std::string_view bytes, std::int64_t now_ms);
-  // Passes a message of the channel `user` to the lanes. On error it is dropped and counted. [transport]
+  // Passes a message from the channel `user` to the lanes. On error, the message is dropped and counted.
+  // [transport]
   Result<void> receive_section(cluster::Uid from, std::string_view bytes);
   // For `LaneOptions::on_shard`. [any-thread]
   void on_shard_event(const lanes::ShardEvent& event) { shards_.on_shard_event(event); }
@@ -80,11 +82,11 @@ class ShardReconciler {
   void step(sharding::Now now);
   std::int64_t wakeup_ms() const;
 
-  // True when `Membership::release_leave` is due: this host is leaving, has no shards, and its lanes have
-  // flushed their messages to the other members or `handover_timeout_ms` has passed.
+  // True when the caller should call `Membership::release_leave`: this host is leaving, has no shards, and
+  // either its lanes have flushed their messages to the other members or `handover_timeout_ms` has passed.
   bool may_leave() const { return sharding_.may_leave() && has_parted_; }
   const sharding::Sharding& sharding() const { return sharding_; }
-  // As of the last step.
+  // Returns the snapshot that the last `step` produced.
   std::shared_ptr<const ShardingView> view() const { return view_; }
 
  private:
@@ -124,13 +126,13 @@ class ShardReconciler {
   bool has_parted_ = false;
 
   bool owes_homes_ = false;
-  sharding::Decision homes_version_;  // of the table that the lanes have
+  sharding::Decision homes_version_;  // the version of the table that was last sent to the lanes
 
-  // the latest; a retry is not counted as a move
+  // The decision with which each shard was last opened, so that a retry is not counted as a move.
   std::map<sharding::ShardKey, sharding::Decision> opened_with_;
   decltype(ShardingView::moves) moves_{};
   std::atomic<std::uint64_t> refused_messages_{0};
-  std::optional<Revisions> published_;  // of the view
+  std::optional<Revisions> published_;  // the revisions that `view_` reflects
   std::shared_ptr<const ShardingView> view_ = std::make_shared<const ShardingView>();
 };
 

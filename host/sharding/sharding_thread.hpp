@@ -2,9 +2,10 @@
 // ShardingThread: runs a ShardReconciler on a dedicated thread, "sharding", between a ClusterNode and the
 // lanes. It also delivers incoming entity messages to the lanes, on the transport's thread.
 //
-// The composition root creates it before the node, starts it once the host has joined, and stops it before
-// the lanes drain. It is destroyed after the node and after the lanes' threads have ended. Bounds: one
-// pending membership snapshot with all events since the previous one; messages are queued in the transport.
+// The application creates this object before the node, starts it once the host has joined, and stops it
+// before the lanes drain. The object is destroyed after the node and after the lanes' threads have ended.
+// Bounds: one pending membership snapshot with all events since the previous one; messages are queued in the
+// transport.
 
 #include <atomic>
 #include <condition_variable>
@@ -44,7 +45,7 @@ class ShardingThread {
     const config::Config* config = nullptr;  // read by `start` only
     node::ClusterNode* node = nullptr;
     lanes::LaneGroup* lanes = nullptr;
-    std::unique_ptr<journal::LaneLog> log;  // for the coordinator; null: this host has no journal
+    std::unique_ptr<journal::LaneLog> log;  // the coordinator's log; null if this host has no journal
     std::uint64_t memory_bytes_max = 0;     // 0: not known
     std::uint64_t (*resident_bytes)() = nullptr;
     strategies::Strategies* strategies = nullptr;
@@ -55,8 +56,8 @@ class ShardingThread {
   ShardingThread(const ShardingThread&) = delete;
   ShardingThread& operator=(const ShardingThread&) = delete;
 
-  // For the coordinator's log and the strategies. The function stays callable after this object is destroyed.
-  // [any-thread]
+  // Returns a function that wakes the thread, for use by the coordinator's log and the strategies. The
+  // function stays callable after this object is destroyed. [any-thread]
   std::function<void()> waker() const;
   // For `ClusterNodeOptions::on_members`. [any-thread]
   void follow(node::Members members);
@@ -73,8 +74,8 @@ class ShardingThread {
   void release_reports();
   // Closes all shards without a handover. [any-thread]
   void close_all();
-  // Stops sending commands and homes to the lanes. They still receive messages as long as the node exists.
-  // [control]
+  // Stops sending commands and shard assignments to the lanes. The lanes still receive messages as long as
+  // the node exists. [control]
   void stop();
 
   // The queue of admin requests for the coordinator. `stop` fails the remaining ones. [any-thread]
@@ -105,14 +106,15 @@ class ShardingThread {
   std::atomic<bool> closes_all_{false};
   std::atomic<bool> is_stopping_{false};
 
-  mutable std::mutex mutex_;  // guards the next three
+  mutable std::mutex mutex_;  // guards the next three members
   std::optional<node::Members> members_;
   std::optional<std::map<std::string, config::Strategy>> file_strategies_;
   std::shared_ptr<const ShardingView> view_;
 
   node::ChannelReader messages_{transport::Channel::sharding};  // [sharding]
   node::ChannelReader sections_{transport::Channel::user};      // [transport]
-  std::thread thread_;                                          // last: it uses all of the above
+  // declared last, because the thread uses all other members
+  std::thread thread_;
 };
 
 }  // namespace shoal::host_sharding

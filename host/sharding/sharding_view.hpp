@@ -37,7 +37,7 @@ struct ShardingView {
     std::uint64_t since_ms = 0;  // Unix time at which this phase began
   };
 
-  // By type, strategy and fault.
+  // The number of failures by entity type, strategy name and fault.
   using StrategyFailures = std::map<std::tuple<std::string, std::string, AllocationFault>, std::uint64_t>;
 
   // Returns null for an unknown or forgotten member.
@@ -56,12 +56,12 @@ struct ShardingView {
 
   cluster::Uid self;
   cluster::Uid coordinator;  // 0: unknown
-  // Never null. Its version is 0 until a coordinator has sent one.
+  // Never null. The table's version is 0 until a coordinator has sent a table.
   std::shared_ptr<const sharding::HomeTable> table = std::make_shared<const sharding::HomeTable>();
   std::vector<Member> members;  // sorted by uid; includes this host and recently removed members
   std::map<sharding::ShardKey, Shard> shards;
   std::vector<sharding::HealthIssue> issues;
-  // Shards that came to this host, by `sharding::Cause`.
+  // The number of shards that have moved to this host, indexed by `sharding::Cause`.
   std::array<std::uint64_t, sharding::cause_names.size()> moves{};
   StrategyFailures strategy_failures;  // plans discarded while this host was coordinator
   std::uint64_t refused_messages = 0;  // invalid sharding messages, and messages from downed hosts

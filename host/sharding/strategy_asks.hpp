@@ -1,6 +1,7 @@
 #pragma once
-// StrategyAsks: carries offers, plan requests and plans between `sharding::Sharding` and the strategies of
-// this host's modules. It logs and counts discarded plans. It has no thread and no clock.
+// StrategyAsks: connects `sharding::Sharding` to the allocation strategies of this host's modules. It
+// announces the available strategies, passes plan requests to them, and returns their plans. It logs and
+// counts discarded plans. It has no thread and no clock.
 
 #include <cstdint>
 #include <vector>
@@ -13,13 +14,13 @@ namespace shoal::host_sharding {
 
 class StrategyAsks {
  public:
-  // If `strategies` is null, this host offers none and gets no requests.
+  // If `strategies` is null, this host announces no strategies and receives no plan requests.
   StrategyAsks(strategies::Strategies* strategies, std::int64_t timeout_ms)
       : strategies_(strategies), timeout_ms_(timeout_ms) {}
 
-  // Call it before a step: it reports the available strategies and their answers.
+  // Reports the available strategies and their answers to `sharding`. Call it before each step.
   void poll(sharding::Sharding& sharding);
-  // Call it after a step: it moves the requests out of `outputs`.
+  // Moves the plan requests from `outputs` to the strategies. Call it after each step.
   void carry_out(sharding::Outputs& outputs);
 
   const ShardingView::StrategyFailures& failures() const { return failures_; }

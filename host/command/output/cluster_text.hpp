@@ -1,5 +1,5 @@
 #pragma once
-// Formats a cluster's members and events for people. Pure.
+// Formats a cluster's members and events as human-readable text. Pure.
 
 #include <string>
 
@@ -7,16 +7,16 @@
 
 namespace shoal::command {
 
-// A table of the members that marks the leader, the oldest member and unreachable ones.
+// Returns a table of the members that marks the leader, the oldest member and the unreachable members.
 std::string members_text(const management::ClusterOverview& overview);
 
-// 2026-11-22T12:00:00Z MemberUp host-1 (10.0.0.1:25520)
+// Example: 2026-11-22T12:00:00Z MemberUp host-1 (10.0.0.1:25520)
 std::string event_text(const management::ClusterEvent& event);
 
 // A member's state, its events, and each downing decision with its inputs.
 std::string explanation_text(const management::MemberExplanation& explanation);
 
-// Why the cluster is not healthy in this host's view. Empty if it is healthy.
+// Returns the reason why this host considers the cluster unhealthy, or an empty string if it is healthy.
 std::string cluster_issue(const management::ClusterOverview& overview);
 
 }  // namespace shoal::command

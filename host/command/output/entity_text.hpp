@@ -1,5 +1,5 @@
 #pragma once
-// Formats entities and dead letters for people. Pure.
+// Formats entities and dead letters as human-readable text. Pure.
 
 #include <string>
 
@@ -13,7 +13,7 @@ std::string state_text(const management::EntityState& entity);
 Frame ids_frame(const management::EntityList& list);
 Frame parked_frame(const management::ParkedList& list);
 
-// 2013-11-09T12:26:40Z ask aircraft/N1 summary, 12 bytes: parked: out of fuel, from aircraft/N2
+// Example: 2013-11-09T12:26:40Z ask aircraft/N1 summary, 12 bytes: parked: out of fuel, from aircraft/N2
 std::string dead_letter_text(const management::DeadLetter& letter);
 
 // Names the members that did not reply, with the reasons. Empty if all replied.

@@ -13,7 +13,7 @@ const nlohmann::ordered_json& list_of(const nlohmann::ordered_json& object, cons
 // A value as one printable cell: strings without quotes, lists joined with commas, and "-" for null or an
 // empty list.
 std::string cell_of(const nlohmann::ordered_json& value);
-// The same for a member of an object. A missing member is shown as "-".
+// Formats a member of an object as a cell. A missing member is shown as "-".
 std::string cell_of(const nlohmann::ordered_json& object, const char* member);
 
 struct Column {

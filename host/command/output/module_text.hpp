@@ -1,5 +1,5 @@
 #pragma once
-// Interprets a module's deployment, and formats it for people. Pure.
+// Interprets a module's deployment, and formats it as human-readable text. Pure.
 
 #include <cstdint>
 #include <string>
@@ -11,22 +11,23 @@ namespace shoal::command {
 // Whether the phase is `loading` or `switching`.
 bool is_in_progress(const management::ModuleOverview& module);
 bool is_stuck(const management::ModuleOverview& module);
-// The active entities of all generations.
+// Returns the number of active entities in all generations.
 std::uint64_t entity_count_of(const management::ModuleOverview& module);
 
 // The state that a command requests.
 struct ModuleTarget {
-  std::string sha256{};  // of the generation that remains, or of the canary; empty: none remains
+  std::string sha256{};  // the hash of the remaining or canary generation; empty if none remains
   std::uint32_t share = 100;
 };
 
 // The target of a command that set this share. `accepted` is the host's reply to the command.
 ModuleTarget target_of(const management::ModuleOverview& accepted, std::uint32_t share);
 ModuleTarget rollback_target_of(const management::ModuleOverview& accepted);
-// Why the module has not reached the target, with the next step. Empty if it has.
+// Explains why the module has not reached the target, and what to do next. Returns an empty string if the
+// target is reached.
 std::string shortfall_of(const management::ModuleOverview& module, const ModuleTarget& target);
 
-// One line, without a line break.
+// Returns one line, without a line break.
 std::string module_progress_text(const management::ModuleOverview& module);
 std::string module_text(const management::ModuleOverview& module);
 std::string modules_text(const management::ModuleList& list);

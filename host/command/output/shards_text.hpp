@@ -1,5 +1,5 @@
 #pragma once
-// Formats shards, their moves and their pins for people. Pure.
+// Formats shards, their moves and their pins as human-readable text. Pure.
 
 #include <cstdint>
 #include <string>

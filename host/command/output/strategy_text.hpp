@@ -1,5 +1,5 @@
 #pragma once
-// Formats allocation strategies and their plans for people. Pure.
+// Formats allocation strategies and their plans as human-readable text. Pure.
 
 #include <cstdint>
 #include <string>
@@ -15,12 +15,12 @@ std::string work_text(std::uint64_t work_us);
 std::string size_text(std::uint64_t bytes);
 
 std::string strategies_text(const sharding::Strategies& all);
-// One line for `type`, or one for each type if it is empty.
+// Returns one line for `type`, or one line for each type if `type` is empty.
 std::string pauses_text(const sharding::Strategies& all, const std::string& type);
 
-// Ends with the next step if the plan can be applied.
+// If the plan can be applied, the text ends with the operator's next step.
 std::string plan_text(const management::Plan& plan);
-// The same for a plan whose strategy ran locally from `file`.
+// Like `plan_text`, for a plan whose strategy ran locally from `file`.
 std::string trial_text(const management::Plan& plan, const std::string& file);
 
 }  // namespace shoal::command

@@ -19,10 +19,10 @@ std::string_view first_columns(std::string_view text, std::size_t columns);
 using Rows = std::vector<std::vector<std::string>>;
 
 std::string to_table(Rows rows);
-// The table after an empty line. Empty if it has only a heading.
+// Returns an empty line followed by the table, or an empty string if the table has only a heading.
 std::string table_below(const Rows& rows);
 
-// A printable value. An empty one is shown as "-", and a list is joined with commas.
+// Formats a value as a printable cell. An empty value is shown as "-", and a list is joined with commas.
 std::string cell(std::string_view text);
 std::string cell(const std::vector<std::string>& list);
 

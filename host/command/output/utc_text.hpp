@@ -17,7 +17,7 @@ inline std::string utc_text(std::int64_t since_ms) {
   return {text.data(), std::strftime(text.data(), text.size(), "%Y-%m-%dT%H:%M:%SZ", &utc)};
 }
 
-// The same for a time that is 0 if it is unknown.
+// Like `utc_text`, but returns "-" for 0, which means that the time is unknown.
 inline std::string time_cell(std::uint64_t since_ms) {
   return since_ms == 0 ? "-" : utc_text(static_cast<std::int64_t>(since_ms));
 }

@@ -12,7 +12,7 @@ namespace shoal::command {
 
 enum class Format { text, json };
 
-// The interval between polls. Empty: poll once.
+// The interval between polls, or nullopt to poll only once.
 using Watch = std::optional<std::chrono::milliseconds>;
 
 // The output of one poll.

@@ -1,5 +1,6 @@
 #pragma once
-// Reports on the threads of a blocking type, for the status, readiness and shutdown. Any thread.
+// Reports on the threads of an entity type whose turns may block, for the status, readiness and shutdown. May
+// be called from any thread.
 
 #include <optional>
 #include <string>
@@ -10,10 +11,10 @@
 
 namespace shoal::control {
 
-// Returns nothing for a type whose turns may not block.
+// Returns nullopt for a type whose turns are not allowed to block.
 std::optional<management::BlockingStatus> blocking_status(const lanes::OpenType& type);
 
-// Why no turn of the type can start. Empty if one can.
+// Returns the reason why no turn of the type can start, or an empty string if a turn can start.
 std::string blocking_issue(const lanes::OpenType& type);
 
 // The percent-encoded ids of the entities whose turns are running.

@@ -4,7 +4,8 @@
 // does not expose.
 //
 // Callbacks and the PeerService run only in `poll`. This object must outlive the OtherMembers that it was
-// given. The limits of MemberCalls bound its queue, because each task belongs to one call. [control]
+// given. Each queued task belongs to one call, so the limits of MemberCalls also bound the task queue.
+// [control]
 
 #include <chrono>
 #include <cstddef>
@@ -34,13 +35,14 @@ class ClusterPeers final : public deployment::Peers {
 
   explicit ClusterPeers(Options options) : options_(std::move(options)) {}
 
-  // Until this is called, proposals and fetches fail as unavailable.
+  // Connects this object to the other members. Until then, proposals and fetches fail with `unavailable`.
   void take_part(OtherMembers& others);
   void poll();
 
   std::optional<std::vector<deployment::Entry>> table() const override;
   bool is_coordinator() const override;
-  // After a success `table` has the entry, unless this host has lost contact with the coordinator.
+  // After a successful proposal, `table` contains the entry, unless this host has lost contact with the
+  // coordinator.
   void propose(deployment::Entry entry, std::uint64_t expected, Proposed done) override;
   void gather(const std::string& module, Gathered done) override;
   void fetch(const std::string& sha256, Fetched done) override;
@@ -58,7 +60,7 @@ class ClusterPeers final : public deployment::Peers {
   struct Download {
     std::string sha256;
     Fetched done;
-    std::vector<management::MemberName> untried;  // the last one is being called
+    std::vector<management::MemberName> untried;  // the last element is the member being called
     std::vector<std::byte> bytes{};
     std::string unanswered{};  // the last member that did not answer, and why
   };

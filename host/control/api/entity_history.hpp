@@ -12,11 +12,12 @@
 
 namespace shoal::control {
 
-// The limit for one reply. A single larger record is still returned.
+// The size limit of one reply. A single larger record is still returned.
 inline constexpr std::size_t history_bytes_max = 1024 * 1024;
 
-// not_found: the whole log has no records of the entity. refused: the type is not durable. unavailable: the
-// shard's log is not open on this host. overloaded: too many histories are being read.
+// Fails with `not_found` if the log has no record of the entity, with `refused` if the type is not durable,
+// with `unavailable` if the shard's log is not open on this host, and with `overloaded` if too many histories
+// are being read.
 void read_history(const config::Config& config, lanes::LaneGroup& lanes, const lanes::OpenType& type,
                   ShardId shard, std::string id, const management::HistoryQuery& query,
                   const management::Callback<management::EntityHistory>& done);

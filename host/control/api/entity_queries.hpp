@@ -17,10 +17,11 @@
 namespace shoal::control {
 
 struct EntityQueries {
-  // The ids of at most `limit` entities, in no particular order.
+  // Lists the ids of at most `limit` entities, in no particular order.
   void list(const lanes::OpenType& type, std::size_t limit,
             management::Callback<std::vector<std::string>> done) const;
-  // The entity's state as one JSON value. not_found: it is neither active nor stored.
+  // Returns the entity's state as one JSON value. Fails with `not_found` if the entity is neither active nor
+  // stored.
   void describe(const lanes::OpenType& type, ShardId shard, std::string id,
                 management::Callback<std::string> done) const;
 

@@ -1,7 +1,8 @@
 #pragma once
-// ForeignTypes: lets this host send to types whose modules it lacks. It fetches each such type's messages
-// from one of its homes, registers the type with the lanes, and fetches again whenever the module's
-// deployment changes. It must outlive the calls between members.
+// ForeignTypes: lets this host send messages to entity types whose modules it has not loaded. It fetches each
+// such type's message list from a member that hosts the type, registers the type with the lanes, and fetches
+// the list again whenever the module's deployment changes. This object must outlive the calls between
+// members.
 
 #include <chrono>
 #include <cstddef>
@@ -21,26 +22,26 @@ class ForeignTypes {
   ForeignTypes(ShardDirectory& shards, lanes::LaneGroup& lanes, lanes::TypeDirectory& types)
       : shards_(shards), lanes_(lanes), types_(types) {}
 
-  // Starts to serve the same request for other members.
+  // Starts answering the other members' requests for message lists.
   void take_part(OtherMembers& others);
-  // Fetches the missing types. After a failure, it retries with another home after a short delay. [control]
+  // Fetches the missing types. A failed fetch is retried with another member after a short delay. [control]
   void poll(Clock::time_point now);
-  // Names the types that have a home but are not known here yet. An empty `type` checks all types.
+  // Describes the types that run in the cluster but are not known here yet. An empty `type` checks all types.
   // [any-thread]
   std::string issue(const std::string& type = {}) const;
 
  private:
-  // A type as the table describes it.
+  // A type as the cluster's shard table describes it.
   struct Subject {
     sharding::TypeSpec spec;
-    std::vector<sharding::DeploymentVersion> deployments{};  // those that include the type
+    std::vector<sharding::DeploymentVersion> deployments{};  // the deployments that include the type
     friend bool operator==(const Subject&, const Subject&) = default;
   };
   struct Question {
     Subject learnt;  // has 0 shards until the first reply
     Clock::time_point due{};
     std::size_t count = 0;
-    std::string failure;  // the last one
+    std::string failure;  // the most recent error
   };
 
   bool has_module_of(const std::string& type) const;

@@ -1,10 +1,10 @@
 #pragma once
 // HostControl: implements the management API by delegating to the parts of this host.
 //
-// The composition root owns it. It is called on the management thread, and completes calls on a lane or on
-// the control thread. Module commands run on the control thread; asks, tells and entity queries go to the
-// lane that owns the shard. In a cluster, the routes have already forwarded an entity query to its home,
-// whereas the lanes route asks and tells themselves.
+// The application owns this object. It is called on the management thread, and completes calls on a lane or
+// on the control thread. Module commands run on the control thread; asks, tells and entity queries go to the
+// lane that owns the shard. In a cluster, the HTTP routes have already forwarded an entity query to the host
+// that runs the entity, whereas the lanes route asks and tells themselves.
 
 #include <array>
 #include <atomic>
@@ -69,7 +69,7 @@ class HostControl : public management::HostApi {
   // Fetches the cluster's types whose modules are not loaded here, and the members' sources and sinks. Call
   // it periodically. [control]
   void poll(ForeignTypes::Clock::time_point now);
-  // Whether the lanes know the sinks of all members that respond. [control]
+  // Whether the lanes have been given the sinks of all responding members. [control]
   bool knows_sinks() const { return knows_sinks_; }
 
   // Marks the host as not ready. [control]

@@ -13,23 +13,23 @@
 
 namespace shoal::control {
 
-// {"type", "shard", "claims", "epoch", "owner", "decision", "next", "closed"}. The fields from "epoch" on are
-// present only if the shard has had an owner.
+// Returns {"type", "shard", "claims", "epoch", "owner", "decision", "next", "closed"}. The fields from
+// "epoch" on are present only if the shard has had an owner.
 nlohmann::ordered_json json_of(const journal::ShardName& name, const journal::ShardFound& found);
 
-// {"generation", "segments", "bytes", "written", "named"}
+// Returns {"generation", "segments", "bytes", "written", "named"}.
 nlohmann::ordered_json json_of(const journal::VolumeFound& found);
 
-// {"type", "shard", "checkpoint", "claims"}. "claims" is the number of claims older than the checkpoint,
-// which are deleted.
+// Returns {"type", "shard", "checkpoint", "claims"}. "claims" is the number of claims older than the
+// checkpoint, which are deleted.
 nlohmann::ordered_json json_of(const journal::Compaction::OfShard& shard);
 
-// {"generation", "segments", "spares", "bytes", "goes"}
+// Returns {"generation", "segments", "spares", "bytes", "goes"}.
 nlohmann::ordered_json json_of(const journal::Compaction::OfVolume& volume);
 
-// {"type", "shard", "epoch", "sequence", "kind", …}, followed by the record's non-empty fields. Entity ids
-// are percent-encoded. Other bytes are a string if they are UTF-8 without control characters, otherwise
-// {"base64": "…"}.
+// Returns {"type", "shard", "epoch", "sequence", "kind", …}, followed by the record's non-empty fields.
+// Entity ids are percent-encoded. Other bytes are a string if they are UTF-8 without control characters,
+// otherwise {"base64": "…"}.
 nlohmann::ordered_json json_of(const std::string& type, const journal::Record& record);
 
 // Maps the numbers in records to names.
@@ -38,11 +38,11 @@ struct RecordNames {
   std::map<std::uint32_t, std::string> events;
 };
 
-// {"shard", "epoch", "sequence", "kind", …}: the part of a record that concerns one entity. "time_ms" is the
-// time of the turn, or of the batch's last turn. With durability `events`, "sources" is the origin of the
-// turn's record. With `state`, "batch_sources" is [{"source", "partition", "first", "last"}] for the whole
-// batch. A known topic is written as "topic" instead of "source", and a known event by name instead of by
-// number.
+// Returns the part of a record that concerns one entity, as {"shard", "epoch", "sequence", "kind", …}.
+// "time_ms" is the time of the turn, or of the batch's last turn. With durability `events`, "sources" is the
+// origin of the turn's record. With `state`, "batch_sources" is [{"source", "partition", "first", "last"}]
+// for the whole batch. A known topic is written as "topic" instead of "source", and a known event by name
+// instead of by number.
 nlohmann::ordered_json json_of_history(const journal::Record& record, std::string_view entity,
                                        const RecordNames& names);
 

@@ -1,6 +1,7 @@
 #pragma once
 // MemberDifferences: finds the sources and sinks that some members configure and others lack. It requests
-// each member's status only once, because these change only on a restart. It must outlive its pending calls.
+// each member's status only once, because sources and sinks change only on a restart. This object must
+// outlive its pending calls.
 
 #include <chrono>
 #include <cstdint>
@@ -26,10 +27,10 @@ class MemberDifferences {
 
   explicit MemberDifferences(management::ShardsApi& shards) : shards_(shards) {}
 
-  // Queries new members, retries those that have not responded, and forgets removed ones. [control]
+  // Queries new members, retries members that have not responded, and forgets removed members. [control]
   void poll(Clock::time_point now);
-  // A message for each source or sink that a member lacks. Only members that have responded are compared.
-  // [any-thread]
+  // Returns a message for each source or sink that a member lacks. Only members that have responded are
+  // compared. [any-thread]
   std::vector<std::string> messages() const;
   // The sink names of all members that have responded. [any-thread]
   std::vector<std::string> sinks() const;
@@ -40,7 +41,7 @@ class MemberDifferences {
   struct Member {
     std::string name;
     std::optional<Clock::time_point> asked{};
-    std::optional<std::set<management::TopicBinding>> bindings{};  // empty until it has responded
+    std::optional<std::set<management::TopicBinding>> bindings{};  // empty until the member has responded
     bool is_tried = false;
   };
 

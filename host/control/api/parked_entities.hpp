@@ -1,5 +1,5 @@
 #pragma once
-// Lists and unparks the parked entities of a type, which its lanes track.
+// Lists and unparks the parked entities of a type. A parked entity rejects messages after repeated failures.
 //
 // [any-thread]. The callback runs once on a lane, or never if a lane is stuck.
 
@@ -17,8 +17,8 @@ namespace shoal::control {
 void list_parked(lanes::LaneGroup& lanes, const lanes::OpenType& type, std::size_t limit,
                  management::Callback<std::vector<management::ParkedEntity>> done);
 
-// not_found: the entity is not parked. refused: it could not be recovered from its log, and a retry would not
-// help.
+// Fails with `not_found` if the entity is not parked, and with `refused` if the entity could not be recovered
+// from its log and a retry would not help.
 void unpark_entity(lanes::LaneGroup& lanes, const lanes::OpenType& type, ShardId shard, std::string id,
                    const management::Callback<void>& done);
 

@@ -1,6 +1,6 @@
 #pragma once
-// ShardDirectory: tells the management API where the shards are. A member uses the cluster's table of homes,
-// and a standalone host has all shards itself. [any-thread]
+// ShardDirectory: tells the management API where the shards are. A cluster member uses the table that assigns
+// each shard to its home host. A standalone host runs all shards itself. [any-thread]
 
 #include <atomic>
 #include <cstdint>
@@ -39,10 +39,10 @@ class ShardDirectory : public management::ShardsApi, public management::Coordina
   // Null on a standalone host, and until the host has joined.
   std::shared_ptr<const host_sharding::ShardingView> view() const;
 
-  // Why this host runs no shards of the type.
+  // Returns the reason why this host runs no shards of the type.
   Error why_not_open(const std::string& type) const;
-  // not_found: the type is unloaded, or the table says that no member can run it.
-  // unavailable: the same, while its module is expected.
+  // Fails with `not_found` if the type is unloaded, or if the shard table shows that no member can run it.
+  // The error is `unavailable` instead while the type's module is still expected to load.
   Result<void> check_runs(const std::string& type) const;
   std::uint32_t open_here(const lanes::OpenType& type) const;
   std::optional<management::ShardingStatus> status() const;

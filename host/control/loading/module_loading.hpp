@@ -3,7 +3,7 @@
 // commands, and connects the deployments (host/deployment) to the host's generations, types and peers. A load
 // is atomic: if any step fails, nothing of that module remains.
 //
-// The composition root owns it. Functions that are not marked [any-thread] run on the control thread.
+// The application owns this object. Functions that are not marked [any-thread] run on the control thread.
 // [control]
 
 #include <atomic>
@@ -39,18 +39,18 @@ class ModuleLoading : public deployment::PeerService {
     std::function<void()> wake;        // schedules a call of `poll` [any-thread]
     std::chrono::seconds timeout{30};  // a module whose init takes longer is reported
     std::function<Result<TriedModule>(const Trial&)> trial = try_module;
-    // Receives all active strategies after each change. It may be empty.
+    // Receives all active strategies after each change. The function may be empty.
     std::function<void(const std::vector<modules::Strategy>&)> on_strategies = {};
   };
 
   explicit ModuleLoading(Options options);
 
-  // Loads the configured modules; one that fails makes the host unready. A file that a deployment already
-  // knows is only copied. `then` is called when all have loaded or failed.
+  // Loads the configured modules. If a module fails to load, the host is not ready. A file that is already
+  // part of a deployment is copied but not loaded. `then` is called when all modules have loaded or failed.
   void load_configured(const std::vector<config::Module>& modules, const std::function<void()>& then = {});
-  // Like `load_configured`, after the configuration was reloaded as `next`; new generations get its settings.
-  // First, each configured strategy module whose file has changed is replaced. If that fails, the old version
-  // stays.
+  // Like `load_configured`, but for a configuration reload. New generations get the settings of `next`.
+  // First, each configured strategy module whose file has changed is replaced. If a replacement fails, the
+  // old version keeps running.
   void reload(const config::Config& next, const std::vector<config::Module>& modules,
               const std::function<void()>& then);
   // Implements HostApi::command_module.
@@ -70,7 +70,8 @@ class ModuleLoading : public deployment::PeerService {
   // True if a type that is not running is expected to run later: a deployment has it, or configured modules
   // are still being loaded. [any-thread]
   bool expects_type(const std::string& type) const;
-  // Empty if all configured and deployed modules are running and no other load is overdue. [any-thread]
+  // Returns an empty string if all configured and deployed modules are running and no other load is overdue.
+  // Otherwise describes the problem. [any-thread]
   std::string issue() const;
   // [any-thread]
   std::vector<management::ModuleInfo> list() const { return runtime_.list(); }
@@ -86,7 +87,7 @@ class ModuleLoading : public deployment::PeerService {
  private:
   // The state of a configured path.
   struct Configured {
-    std::string sha256{};  // when it was last read
+    std::string sha256{};  // the file's hash when it was last read
     std::string module{};
     bool has_strategies = false;
     std::string failure{};
@@ -115,13 +116,13 @@ class ModuleLoading : public deployment::PeerService {
   std::map<std::filesystem::path, Configured> configured_;
   std::vector<config::Module> waiting_modules_;  // failed modules that will be retried
   sources::Retry retry_{{500, 5'000}};
-  std::atomic<std::size_t> loading_configured_{0};  // modules
-  std::size_t unread_ = 0;                          // those of them that have not completed
+  std::atomic<std::size_t> loading_configured_{0};  // the number of configured modules being loaded
+  std::size_t unread_ = 0;                          // how many of those loads have not completed
   std::vector<std::function<void()>> after_follow_;
   bool is_shut_down_ = false;
   std::string named_;  // the overdue module that was logged last
 
-  mutable std::mutex mutex_;  // guards the next four, which `poll` updates
+  mutable std::mutex mutex_;  // guards the next four members, which `poll` updates
   std::vector<std::string> issues_;
   std::map<std::string, deployment::Report> reports_;
   std::vector<management::DeploymentStatus> deployments_;
@@ -133,7 +134,7 @@ class ModuleLoading : public deployment::PeerService {
   deployment::Peers& peers_;
   deployment::Deployer deployer_;
   deployment::Commands commands_{deployer_, peers_};
-  ModuleThread thread_{options_.wake};  // last: its jobs use the others
+  ModuleThread thread_{options_.wake};  // declared last, because its jobs use the other members
 };
 
 }  // namespace shoal::control

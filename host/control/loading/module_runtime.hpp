@@ -1,7 +1,7 @@
 #pragma once
-// ModuleRuntime: manages the file copies and generations of a host's modules. It loads the files that a
-// deployment names, translates each plan into rollouts of the module's types, and destroys a generation once
-// it is unused. File access and calls into modules happen on the module thread.
+// ModuleRuntime: manages the file copies and generations (loaded files) of a host's modules. It loads the
+// files of a deployment, translates each plan into rollouts of the module's types, and destroys a generation
+// once it is unused. File access and calls into modules happen on the module thread.
 //
 // Functions that are not marked [any-thread] run on the control thread. [control]
 
@@ -29,7 +29,8 @@ class ModuleRuntime : public deployment::Runtime {
     config::ModuleTable of_module;
     modules::Registry::TypeConfig of_type;
   };
-  // The referenced objects outlive this one, and the thread's jobs end before it is destroyed.
+  // The referenced objects must outlive the ModuleRuntime, and the thread's jobs must end before its
+  // destruction.
   struct Options {
     const config::Config* config = nullptr;
     modules::Registry* registry = nullptr;
@@ -39,7 +40,7 @@ class ModuleRuntime : public deployment::Runtime {
     std::function<Result<TriedModule>(const Trial&)> trial;  // [any-thread]
     std::function<Settings(const std::string& module)> settings_of;
     std::function<bool()> is_starting;
-    // Receives all active strategies after each plan. It may be empty.
+    // Receives all active strategies after each plan. The function may be empty.
     std::function<void(const std::vector<modules::Strategy>&)> on_strategies;
   };
   struct Inspected {
@@ -49,18 +50,19 @@ class ModuleRuntime : public deployment::Runtime {
 
   explicit ModuleRuntime(Options options);
 
-  // Copies a file that an operator has named, and identifies its module in a trial process.
+  // Copies a file that an operator has specified, and identifies its module in a child process (see
+  // module_trial.hpp).
   void inspect(const std::filesystem::path& path, management::Callback<Inspected> done);
-  // Adds an initialized generation. It stays idle until a plan names it.
+  // Adds an initialized generation, which stays idle until a plan refers to it.
   Result<void> add(modules::Registry::Begun begun);
   // Destroys unused generations. Call it periodically.
   void poll();
-  // Deletes all copies except those with these hashes and those that are loaded. Requires: the module thread
-  // is idle.
+  // Deletes every copy that is not loaded and whose hash is not in `hashes`. Requires: the module thread is
+  // idle.
   void retain_copies(const std::set<std::string>& hashes);
 
   const std::filesystem::path& copies_directory() const { return copies_; }  // [any-thread]
-  // The generations that the plans name. [any-thread]
+  // Lists the generations that the current plans refer to. [any-thread]
   std::vector<management::ModuleInfo> list() const;
   std::vector<management::ModuleMetric> metrics() const;
 
@@ -92,14 +94,14 @@ class ModuleRuntime : public deployment::Runtime {
   const Options options_;
   const std::filesystem::path copies_;
   std::map<std::string, Running> running_;  // by module
-  std::vector<Begun> retired_;              // until their last reference is gone
+  std::vector<Begun> retired_;              // kept until their last reference is released
   std::set<std::string> mapped_modules_;
-  std::string inspected_sha256_;  // of the last file that was inspected, until it is loaded
+  std::string inspected_sha256_;  // the hash of the last inspected file, until it is loaded
   std::filesystem::path inspected_path_;
   std::set<std::filesystem::path> retained_copies_;
   mutable std::mutex mutex_;  // guards the members below
   std::vector<management::ModuleInfo> listed_;
-  std::vector<std::shared_ptr<const modules::Generation>> measured_;  // those with types
+  std::vector<std::shared_ptr<const modules::Generation>> measured_;  // the generations that have types
 };
 
 }  // namespace shoal::control

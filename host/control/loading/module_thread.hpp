@@ -29,9 +29,10 @@ class ModuleThread {
   ModuleThread(const ModuleThread&) = delete;
   ModuleThread& operator=(const ModuleThread&) = delete;
 
-  // `path` names the module file that the job loads; it is empty for other work. The callers bound the queue.
+  // `path` is the module file that the job loads, or empty for other work. The queue has no limit, so callers
+  // must bound the number of jobs.
   void put(std::string path, Job job);
-  // The jobs that have not completed.
+  // The number of jobs that have not completed.
   std::size_t job_count() const { return job_count_; }
 
   // Runs a pending completion. Call it periodically.
@@ -60,7 +61,7 @@ class ModuleThread {
   std::optional<Current> current_;
   std::optional<Completion> completion_;
   bool is_ending_ = false;
-  std::thread thread_;  // last: it uses the others
+  std::thread thread_;  // declared last, because the thread uses the other members
 };
 
 }  // namespace shoal::control

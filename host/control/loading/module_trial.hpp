@@ -1,7 +1,7 @@
 #pragma once
-// The trial of a module file: a child process maps it together with the libraries that the host has loaded.
-// If its static constructors crash, or abort because the library is already in the process, only the child
-// dies. The module's `init` does not run in the trial.
+// A trial is a test load of a module file: a child process maps the file together with the libraries that the
+// host has loaded. If the file's static constructors crash, or abort because the library is already in the
+// process, only the child dies. The module's `init` does not run in the trial.
 
 #include <filesystem>
 #include <string>
@@ -13,7 +13,7 @@ namespace shoal::control {
 
 struct Trial {
   std::filesystem::path copy;    // in the host's directory of copies
-  std::filesystem::path source;  // for messages
+  std::filesystem::path source;  // the original path, for error messages
   std::vector<std::filesystem::path> loaded_copies;
   // Libraries are never unmapped, so a new file of one of these modules must survive being loaded twice.
   std::vector<std::string> mapped_modules;

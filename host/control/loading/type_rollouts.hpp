@@ -1,7 +1,7 @@
 #pragma once
-// TypeRollouts: reconciles each entity type of a host with its desired rollout. It opens a new type (unless
-// the type's sources do), passes each change to the lanes, and closes the shards of a type that has no
-// generation left.
+// TypeRollouts: reconciles each entity type of a host with its desired rollout, which specifies the
+// generations that run the type. It opens a new type (unless the type's Kafka sources open it), passes each
+// change to the lanes, and closes the shards of a type that has no generation left.
 //
 // Functions that are not marked [any-thread] run on the control thread. [control]
 
@@ -37,7 +37,7 @@ class TypeRollouts {
 
   // Validates the types of a generation before any of them runs.
   Result<void> admit(const modules::Registry::Types& types);
-  // Sets the module's rollouts. Its types that are not listed are closed.
+  // Sets the module's rollouts, and closes the module's types that are not listed.
   void set(const std::string& module, Rollouts rollouts, std::uint64_t deployment);
   bool has(const std::string& type) const;
   // Applies pending changes. Call it periodically.
@@ -50,7 +50,7 @@ class TypeRollouts {
   // Explains why types are not open. [any-thread]
   std::vector<std::string> health_issues() const;
 
-  // Adds the module's types to `progress`, and their counters to the generations that it lists.
+  // Adds the module's types to `progress`, and adds their counters to the generations in `progress`.
   void add_progress(const std::string& module, deployment::Progress& progress) const;
 
  private:
@@ -59,7 +59,7 @@ class TypeRollouts {
     modules::Rollout wanted;
     std::shared_ptr<const lanes::OpenType> open{};
     bool is_given = true;   // the lanes have `wanted`, or the type will open with it
-    std::string refusal{};  // the journal's error, after the join
+    std::string refusal{};  // the journal's error, if it rejected the type after the join
   };
 
   std::shared_ptr<const lanes::OpenType> find_open(const std::string& name) const;
@@ -75,7 +75,7 @@ class TypeRollouts {
 
   Options options_;
   std::map<std::string, Type> types_;
-  std::set<std::string> admitted_;  // by the journal
+  std::set<std::string> admitted_;  // the types that the journal has accepted
   std::atomic<bool> opens_types_{false};
   mutable std::mutex mutex_;
   std::vector<std::string> issues_;

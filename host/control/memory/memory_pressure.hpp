@@ -1,9 +1,9 @@
 #pragma once
 // MemoryPressure: decides whether entities must be passivated, and how many. Pure.
 //
-// Pressure begins at `shed_percent` of the limit and ends below `target_percent`. Meanwhile, `to_shed`
-// returns the share of the candidates that would reach the target if they accounted for all memory. They do
-// not, so it errs on the low side, and the next round passivates more.
+// Pressure begins at `shed_percent` of the limit and ends below `target_percent`. Under pressure, `to_shed`
+// returns how many candidates must be passivated to reach the target, assuming that the candidates use all of
+// the memory. They use less, so the estimate is low and the next round passivates more.
 
 #include <cstdint>
 
@@ -13,7 +13,7 @@ class MemoryPressure {
  public:
   struct Options {
     std::uint64_t limit_bytes = 0;
-    std::uint32_t shed_percent = 0;  // 0: never
+    std::uint32_t shed_percent = 0;  // 0 disables passivation under pressure
     std::uint32_t target_percent = 0;
   };
   enum class Change { none, begins, ends };
@@ -34,7 +34,7 @@ class MemoryPressure {
     return is_high_ || used_bytes >= share(options_.shed_percent);
   }
 
-  // Rounded up. Requires: is_high().
+  // The result is rounded up. Requires: is_high().
   std::uint64_t to_shed(std::uint64_t used_bytes, std::uint64_t candidates) const {
     const double surplus = static_cast<double>(used_bytes - share(options_.target_percent)) + 1;
     const double part = surplus / static_cast<double>(used_bytes) * static_cast<double>(candidates);

@@ -1,8 +1,8 @@
 #pragma once
 // JournalLock: records who uses a journal directory: standalone hosts, or the members of one cluster. Each
-// kind excludes the others, because they would fence each other's shards.
+// such group excludes all others, because they would fence each other's shards.
 //
-// It is a shared lock on one byte of the directory itself, so it needs no file and is released when the
+// The lock is a shared lock on one byte of the directory itself, so it needs no file and is released when the
 // process ends. [control]
 
 #include <filesystem>
@@ -15,17 +15,17 @@ namespace shoal::control {
 
 class JournalLock {
  public:
-  // Creates the directory if it is missing. Fails with bad_config if another kind of host uses it. If two
-  // kinds start simultaneously, both may fail.
+  // Takes the lock, and creates the directory if it is missing. Fails with `bad_config` if another group uses
+  // the directory. If hosts of two groups start simultaneously, both may fail.
   static Result<JournalLock> take(const std::filesystem::path& directory, const config::Cluster& cluster);
-  // Checks for that conflict without taking the lock.
+  // Checks whether another group uses the directory, without taking the lock.
   static Result<void> check(const std::filesystem::path& directory, const config::Cluster& cluster);
   ~JournalLock();
   JournalLock(JournalLock&& other) noexcept;
   JournalLock& operator=(JournalLock&&) = delete;
 
-  // Identifies the directory: it is equal in all processes that use it under this kernel, by any path. It
-  // differs for a copy of the directory, and for the same disk on another machine.
+  // Identifies the directory. The value is the same in all processes that use the directory under this
+  // kernel, by any path. It differs for a copy of the directory, and for the same disk on another machine.
   const std::string& place() const { return place_; }
 
  private:

@@ -21,8 +21,8 @@ journal::KafkaClientOptions journal_client(const config::Config& config);
 
 class KafkaShardLogs {
  public:
-  // `owner` is random for each start of the host. Does not wait for a broker. Fails with bad_config if
-  // librdkafka rejects a property. Requires: `[kafka.client]` has been validated.
+  // `owner` is a random id for this run of the host. The call does not wait for a broker. It fails with
+  // `bad_config` if librdkafka rejects a property. Requires: `[kafka.client]` has been validated.
   static Result<std::unique_ptr<KafkaShardLogs>> create(const config::Config& config, std::uint64_t owner);
   // Stops waking the lanes. Requires: the lanes still exist.
   ~KafkaShardLogs();
@@ -39,7 +39,7 @@ class KafkaShardLogs {
   Result<std::unique_ptr<journal::LaneLog>> coordinator_log(std::function<void()> wake) {
     return make_log(std::move(wake));
   }
-  // Creates or validates the type's topic, with retries. Its shards cannot open their logs until that
+  // Creates or validates the type's topic, with retries. The type's shards cannot open their logs until that
   // succeeds. [any-thread]
   void open_type(const std::string& type, std::uint32_t shards, journal::Writer writer,
                  journal::OtherTopics answer) {

@@ -28,13 +28,13 @@ class LaneStores {
   // intervals. Only cluster members need it. Requires: it has not been called before.
   void sweep_every(std::chrono::milliseconds interval);
   // `unwritten_bytes_max` limits the states that the lane buffers while the store cannot be written.
-  // Requires: the lane has not been started and has no types yet; this object outlives it.
+  // Requires: the lane has not been started and has no types yet; this object outlives the lane.
   void give(lanes::Lane& lane, std::size_t unwritten_bytes_max);
 
   // [any-thread]
   management::StateStoreStatus status(const lanes::LaneGroup& lanes) const;
   journal::StateStore& store() const { return *store_; }
-  // Empty unless writes to the store are failing.
+  // Describes the problem if writes to the store are failing, and otherwise returns an empty string.
   std::string issue(const lanes::LaneGroup& lanes) const;
 
  private:

@@ -20,14 +20,14 @@ namespace shoal::control {
 
 class ShardLogs {
  public:
-  // `owner` is random for each start of the host.
+  // `owner` is a random id for this run of the host.
   ShardLogs(std::filesystem::path directory, std::uint64_t owner)
       : directory_(std::move(directory)), owner_(owner) {}
 
-  // Gives a lane its logs. Requires: the lane has not been started; this outlives it.
+  // Gives a lane its logs. Requires: the lane has not been started; this object outlives the lane.
   Result<void> give(lanes::Lane& lane);
-  // Creates a log for `host_sharding::CoordinatorLog`, including its data file. This object must outlive it.
-  // The log's thread calls `wake` until the log is destroyed.
+  // Creates a log for `host_sharding::CoordinatorLog`, including its data file. This object must outlive the
+  // log. The log's thread calls `wake` until the log is destroyed.
   Result<std::unique_ptr<journal::LaneLog>> coordinator_log(std::function<void()> wake);
   // Requires: a lane has its logs.
   Result<std::optional<journal::JournalId>> identity() const { return journal::read_identity(*storage_); }
@@ -59,9 +59,10 @@ Result<void> check_journal(const std::filesystem::path& directory, const std::st
                            std::optional<std::uint32_t> shards, const journal::Writer& writer,
                            journal::OtherTopics answer);
 
-// Returns an empty string if every durable shard has a writable log and Kafka accepts what it emits. `topics`
-// describes problems with the journal topics, and is nullopt for file logs. `coming` shards are still moving
-// here from other members, and need not have their logs yet. [any-thread]
+// Returns an empty string if every durable shard has a writable log and Kafka accepts the shard's output.
+// `topics` describes problems with the journal topics, and is nullopt for file logs. `coming` is the number
+// of shards that are still moving here from other members, and that need not have their logs yet.
+// [any-thread]
 std::string journal_issue(const lanes::LaneGroup& lanes, const std::optional<std::string>& topics,
                           std::uint64_t coming);
 

@@ -7,8 +7,8 @@
 
 namespace shoal::management {
 
-// It is called exactly once, from any thread, possibly before the function that received it returns. It never
-// blocks and never throws.
+// A callback is invoked exactly once, from any thread, possibly before the function that received it returns.
+// It never blocks and never throws.
 template <class T>
 using Callback = std::function<void(Result<T>)>;
 

@@ -18,10 +18,10 @@ namespace shoal::management {
 // One node's view of the cluster.
 struct ClusterView {
   std::string cluster;                 // the cluster's name
-  ClusterMember self;                  // Joining until admitted, finally Removed
+  ClusterMember self;                  // its status is Joining until it is admitted, and Removed at the end
   std::vector<ClusterMember> members;  // sorted by address; includes `self`
-  std::string leader;                  // address; empty: none
-  std::string oldest;                  // address; empty: none
+  std::string leader;                  // the leader's address; empty if there is no leader
+  std::string oldest;                  // the oldest member's address; empty if there is no such member
   std::map<std::string, std::string> oldest_per_role;
   bool is_converged = false;  // all reachable members have this view, and no unreachable member blocks it
 
@@ -30,24 +30,25 @@ struct ClusterView {
 
 enum class MemberOperation { leave, down };
 
-// Functions are called on the management thread and do not block. not_found: no such member. overloaded: the
-// command queue is full. unavailable: this node is not a member at present.
+// The functions are called on the management thread and do not block. They fail with `not_found` if the
+// member does not exist, with `overloaded` if the command queue is full, and with `unavailable` if this node
+// is not currently a member.
 class ClusterApi {
  public:
   virtual ~ClusterApi() = default;
 
   virtual std::shared_ptr<const ClusterView> view() = 0;
-  // Returns the first `limit` events after `after`, or the latest `limit` if that is empty.
+  // Returns the first `limit` events after `after`, or the latest `limit` events if `after` is empty.
   virtual ClusterEventPage events(std::optional<std::uint64_t> after, std::size_t limit) = 0;
   // Returns the current state as a sequence of events.
   virtual ClusterEventPage initial_events() = 0;
 
   // `node` is an address, a name or a uid. The result is the member before the change.
   virtual void change_member(std::string node, MemberOperation operation, Callback<ClusterMember> done) = 0;
-  // Joins the cluster of the host at `address`. already_exists: this host has joined a cluster, or is joining
-  // one.
+  // Joins the cluster of the host at `address`. Fails with `already_exists` if this host has joined a cluster
+  // or is joining one.
   virtual void join(std::string address, Callback<void> done) = 0;
-  // Returns not_found also for a former member of which no history is retained.
+  // Also fails with `not_found` for a former member whose history is no longer retained.
   virtual void explain(std::string node, Callback<MemberExplanation> done) = 0;
 };
 

@@ -16,10 +16,11 @@ class CoordinatorApi {
  public:
   virtual ~CoordinatorApi() = default;
 
-  // Returns nothing if this host is the coordinator. unavailable: there is no coordinator, or it is
-  // unreachable.
+  // Returns the coordinator, or nullopt if this host is the coordinator. Fails with `unavailable` if there is
+  // no coordinator or it is unreachable.
   virtual Result<std::optional<MemberName>> other_coordinator() = 0;
-  // Uses the table of homes, so the type's module is not needed. not_found: no such type.
+  // Uses the cluster's shard table, so this host does not need the type's module. Fails with `not_found` for
+  // an unknown type.
   virtual Result<std::uint32_t> shard_of(const std::string& type, const std::string& id) = 0;
   // Sends the request to the coordinator on this host. Besides the errors of request.hpp, it returns
   // unreachable if the host stops meanwhile; a change may then have been applied.

@@ -19,16 +19,17 @@ namespace shoal::management {
 enum class Method : std::uint8_t { get, post, put, del };
 inline constexpr std::array<std::string_view, 4> method_names{"GET", "POST", "PUT", "DELETE"};
 
-// A change that may have been applied without a reply is reported as 504, never as 503, which clients retry.
+// If a change gets no reply but may have been applied, the status is 504. It is never 503, because clients
+// retry after 503.
 enum class Access : std::uint8_t { read, change };
 
 // The host that runs the handler. Members may call each other only on an endpoint that is not `here`.
 enum class ServedBy : std::uint8_t {
   here,
   any_member,   // like `here`, but other members may call it too
-  home,         // the home of the entity that the fields "type" and "id" name
+  home,         // the host that runs the entity given by the fields "type" and "id"
   coordinator,  // the shard coordinator
-  all_members   // the replies are merged, and the field "unanswered" lists the members that gave none
+  all_members   // the replies are merged, and the field "unanswered" lists the members that did not reply
 };
 
 struct ResponseSpec {
@@ -46,12 +47,12 @@ struct Operation {
   std::string_view summary;
   Access access;
   ServedBy served_by = ServedBy::here;
-  // With `all_members`: the reply's list that is merged by id, up to the request's "limit". If empty, the
-  // first reply represents all.
+  // For `all_members`: the name of the list in the replies that is merged by id, up to the request's "limit".
+  // If the name is empty, the first reply is returned.
   std::string_view merged_list{};
-  // The first is used unless the reply has a member function `http_status()`.
+  // The first response is used unless the reply has a member function `http_status()`.
   std::array<ResponseSpec, 3> responses{{{200, "The request succeeded."}}};
-  // The handler's error statuses. Those of parsing and forwarding are implied.
+  // The handler's error statuses. The statuses of parsing and forwarding errors need not be listed.
   std::array<std::uint16_t, 8> errors{};
   std::string_view content_type = "application/json";
   unsigned timeout_factor = 1;  // multiplies the server's timeout for the handler
@@ -59,7 +60,8 @@ struct Operation {
   bool accepts_idempotency_key = false;
 };
 
-// `In` and `Out` are described structs (fields.hpp). `Out` is std::string for a body that is not described.
+// `In` and `Out` are structs with a `describe` function (see fields.hpp). `Out` is std::string for a body
+// without such a description.
 template <class In, class Out>
 struct Endpoint {
   Operation operation;
@@ -100,7 +102,7 @@ bool has_body(const Operation& operation);
 
 // Requires: `path` starts with a slash.
 std::vector<std::string_view> split_path(std::string_view path);
-// "type" for `{type}` and `{type...}`. Empty for a literal segment.
+// Returns "type" for `{type}` and `{type...}`, and an empty string for a literal segment.
 std::string_view parameter_name(std::string_view segment);
 
 struct EncodedRequest {

@@ -58,7 +58,7 @@ struct Element {
   Value value;
 };
 
-// The operations on one C++ type. Only those of its kind are set.
+// The operations on one C++ type. Only the operations that apply to its kind are set.
 struct ValueType {
   Value::Kind kind = Value::Kind::object;
   std::int64_t min = 0;
@@ -99,12 +99,12 @@ struct Field {
   // The field is a path parameter that identifies a `noun`, by number or by a name like that of a type. A
   // malformed value is reported as not found.
   Field& identifies(std::string_view noun);
-  // The field of the status is also served as a Prometheus metric, with its description as the help text.
+  // Also exports this status field as a Prometheus metric, with the field's description as the help text.
   Field& counter(std::string_view metric_name);
   Field& gauge(std::string_view metric_name);
-  // The value labels the metrics of this object and of the objects inside it.
+  // Uses the field's value as a label on the metrics of this object and of its nested objects.
   Field& label(std::string_view new_label);
-  // The field is a map, and its keys label its metric.
+  // The field is a map, and its keys become label values of its metric.
   Field& by(std::string_view key_label);
   // The field's metrics do not get this label from the object.
   Field& without_label(std::string_view omitted_label);
@@ -233,7 +233,7 @@ Value value_of(const T& value) {
   return {const_cast<T*>(&value), &type};
 }
 
-// The name of an enumerator. Empty if only a later version knows it.
+// Returns the name of an enumerator, or an empty string for a value that only a later version defines.
 template <class Names, class Enum>
 std::string name_of(const Names& names, Enum value) {
   const auto index = static_cast<std::size_t>(value);

@@ -10,19 +10,21 @@
 
 namespace shoal::management {
 
-// Compact JSON with the fields in the order of their description. Invalid UTF-8 is replaced with U+FFFD.
+// Writes compact JSON, with the fields in the order of their description. Invalid UTF-8 is replaced with
+// U+FFFD.
 std::string write_json(Value value);
-// An object with only these fields.
+// Writes an object with only these fields.
 std::string write_json(std::span<const Field> fields);
-// The value of one field.
+// Writes the value of one field.
 std::string write_json(const Field& field);
 // Whether the writer omits the field.
 bool is_omitted(const Field& field);
 
-// Reads a request body. An unknown or missing field, an empty string and a violated constraint are
-// invalid_argument.
+// Reads a request body. Fails with `invalid_argument` for an unknown or missing field, an empty string, or a
+// violated constraint.
 Result<void> read_request(std::string_view json, std::span<const Field> fields);
-// Reads a path or query parameter, already percent-decoded, by the same rules. A list gains one element.
+// Reads a percent-decoded path or query parameter by the rules of `read_request`. If the field is a list, the
+// value is appended.
 Result<void> read_parameter(std::string_view text, const Field& field);
 // The error for a required field that a request lacks.
 Error missing_field(const Field& field);

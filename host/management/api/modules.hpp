@@ -182,7 +182,7 @@ inline void describe(Fields& fields, ModuleAnswer& answer) { describe(fields, an
 
 namespace endpoints {
 
-// The members need one full timeout just to load a file.
+// The timeout is doubled, because the members may need one full timeout just to load a file.
 inline constexpr unsigned module_timeout_factor = 2;
 inline constexpr ResponseSpec module_change_accepted{202,
                                                      "The change is committed and may still be in progress."};

@@ -14,7 +14,7 @@
 
 namespace shoal::management {
 
-// An incarnation of a host. A standalone host has only a name.
+// Identifies one incarnation (process run) of a host. For a standalone host, only the name is set.
 struct MemberName {
   std::uint64_t uid = 0;
   std::string name;
@@ -23,16 +23,16 @@ struct MemberName {
   std::string text() const { return name + " (" + address + ")"; }
 };
 
-// A shard's entry in the table of homes.
+// A shard's entry in the table of homes. A shard's home is the host to which it is assigned.
 struct ShardHome {
   std::string type;
   std::uint32_t shard = 0;
   std::optional<MemberName> home{};
-  std::optional<MemberName> former{};  // may still have the shard open
+  std::optional<MemberName> former{};  // the previous home, which may still have the shard open
   std::uint64_t since_ms = 0;          // Unix time; 0: unknown
-  std::string cause{};                 // one word: why it got its home
-  std::string reason{};                // why it has no home, or what its move waits for
-  std::string pin{};                   // the name of a host; empty: none
+  std::string cause{};                 // why the shard was assigned to its home, in one word
+  std::string reason{};                // why the shard has no home, or what its move is waiting for
+  std::string pin{};                   // the name of the host to which the shard is pinned, if any
 };
 
 struct ShardTable {
@@ -71,18 +71,19 @@ class ShardsApi {
  public:
   virtual ~ShardsApi() = default;
 
-  // An empty `type` selects all types. not_found: no such type. unavailable: this host has not joined yet.
+  // An empty `type` selects all types. Fails with `not_found` for an unknown type, and with `unavailable` if
+  // this host has not joined yet.
   virtual Result<ShardTable> table(const std::string& type) = 0;
   // An empty `type` selects all types. A type that is not open on this host yields no shards.
   virtual void shards_here(const std::string& type, Callback<std::vector<ShardHere>> done) = 0;
-  // not_found: this host does not know the type.
+  // Fails with `not_found` if this host does not know the type.
   virtual Result<std::vector<MessageInfo>> messages(const std::string& type) = 0;
 
-  // Returns the members that may have shards, including this host. Empty on a standalone host. unavailable:
-  // this host has not joined yet.
+  // Returns the members that may have shards, including this host. The list is empty on a standalone host.
+  // Fails with `unavailable` if this host has not joined yet.
   virtual Result<std::vector<MemberName>> members() = 0;
-  // Returns the home of the entity's shard, or nothing if this host serves the request. unavailable: the
-  // shard has no home, or is moving.
+  // Returns the home of the entity's shard, or nullopt if this host serves the request. Fails with
+  // `unavailable` if the shard has no home or is moving.
   virtual Result<std::optional<MemberName>> other_home(const std::string& type, const std::string& id) = 0;
   // See MemberCalls::call. Requires: `member` was returned by this interface or by CoordinatorApi.
   virtual void call(const MemberName& member, MemberRequest request, std::chrono::milliseconds timeout,

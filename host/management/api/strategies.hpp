@@ -131,7 +131,8 @@ inline void describe(Fields& fields, AnswerPlan& request) {
 }
 
 struct Plan {
-  // Later moves have no reason, so that the largest plan can still be forwarded between members.
+  // Once the reasons reach this size, the remaining moves are listed without a reason, so that even the
+  // largest plan can be forwarded between members.
   static constexpr std::size_t reasons_bytes_max = 1024 * 1024;
 
   struct Move : sharding::Plan::Move {

@@ -26,9 +26,10 @@ struct Answer {
   std::function<Response()> make;  // empty: the host dropped the call without an answer
 };
 
-// Each ticket pushes one answer, and the management thread pops it after `event_fd` wakes it. The server and
-// the outstanding tickets share ownership, so a late answer goes into a queue that is no longer read. At most
-// `tickets_max` tickets are outstanding; beyond that, the server responds with "overloaded".
+// A ticket is a reserved place in the queue for the answer to one request. The management thread pops the
+// answer after `event_fd` wakes it. The server and the outstanding tickets share ownership of the queue, so a
+// late answer is safe and is simply never read. While `tickets_max` tickets are outstanding, the server
+// responds with "overloaded".
 class AnswerQueue : public std::enable_shared_from_this<AnswerQueue> {
  public:
   explicit AnswerQueue(std::size_t tickets_max);
@@ -42,7 +43,8 @@ class AnswerQueue : public std::enable_shared_from_this<AnswerQueue> {
   // The next answer, if there is one. [management]
   std::optional<Answer> take();
 
-  // Becomes readable when an answer may be available. The queue owns it.
+  // Returns a descriptor that becomes readable when an answer may be available. The queue owns the
+  // descriptor.
   int event_fd() const { return event_fd_; }
   void clear_event() const;
 

@@ -12,10 +12,11 @@
 
 namespace shoal::management {
 
-// The parts of an HTTP request that the router needs. An absent header is empty, and so is a repeated `host`.
+// The parts of an HTTP request that the router needs. A header's field is nullopt if the header is absent.
+// `host` is also nullopt if the Host header is repeated.
 struct Request {
   std::string method;
-  std::string target;  // as sent: origin or absolute form
+  std::string target;  // as sent, in origin form or absolute form (RFC 9112)
   std::optional<std::string> host;
   std::optional<std::string> origin;
   std::optional<std::string> content_type;
@@ -29,25 +30,25 @@ struct Response {
   std::string content_type;  // empty: no body
   std::string allow;         // the Allow header of a 405
   std::string body;
-  // If set, the body is streamed. The function returns the next piece, an empty string if none is available
-  // yet, or nothing at the end of the stream.
+  // If set, the body is streamed. The function returns the next chunk, an empty string if no chunk is
+  // available yet, or nullopt at the end of the stream.
   std::function<std::optional<std::string>()> next = {};
 };
 
-// Passes a function that builds the response to the management thread, so that lanes never write JSON. It is
-// copyable, and is called at most once per request, from any thread.
+// Hands the management thread a function that builds the response, so that lanes never serialize JSON. A
+// Deliver is copyable, and is called at most once per request, from any thread.
 using Deliver = std::function<void(std::function<Response()>)>;
 
-// Either an immediate response, or the promise that `deliver` will be called. After `timeout`, the request
-// gets 504.
+// The result of a handler: either an immediate response, or a promise to call the request's Deliver later. If
+// that call does not come within `timeout`, the server responds with 504.
 struct Handling {
   std::optional<Response> response;
   std::chrono::milliseconds timeout{0};
-  // While the response is 503, the server retries the request for this long after its arrival.
+  // The server retries a request that results in 503 until this period has passed since the request arrived.
   std::chrono::milliseconds retry_period{0};
 };
 
-// The request of another member is served locally, and never forwarded again.
+// The sender of a request. A request from another member is served locally, and never forwarded again.
 enum class Asker : std::uint8_t { client, member };
 
 }  // namespace shoal::management

@@ -1,6 +1,6 @@
 #pragma once
-// Forwards a request to the home of its entity, to the coordinator, or to all members. A forwarded request is
-// never forwarded again. [management]
+// Forwards a request to its entity's home (the host that runs the entity's shard), to the coordinator, or to
+// all members. A forwarded request is never forwarded again. [management]
 
 #include <chrono>
 #include <cstddef>
@@ -33,18 +33,18 @@ class Merger {
   virtual ~Merger() = default;
   // Returns an error if the reply is malformed.
   virtual Result<void> add(const MemberName& member, std::string_view reply) = 0;
-  // Returns nothing if the result needs at least one reply and none was added.
+  // Returns nullopt if the result needs at least one reply and no reply was added.
   virtual std::optional<std::string> merged(std::vector<UnansweredMember> unanswered) = 0;
 };
 
-// Merges the lists named `list` in the order of their ids, and keeps the first `limit` items. Items are
-// copied verbatim, so fields from a later version survive.
+// Merges the replies' lists named `list`, sorted by item id, and keeps the first `limit` items. Items are
+// copied verbatim, so fields from a later version are preserved.
 std::shared_ptr<Merger> list_merger(std::string_view list, std::size_t limit);
 // Takes the first reply.
 std::shared_ptr<Merger> first_reply_merger();
 
-// A member that replies with 404 does not have the type, and is not listed as unanswered. `run_here` is used
-// on a standalone host and for the request of another member.
+// Sends the request to all members. A member that replies with 404 does not have the type, and is not listed
+// as unanswered. `run_here` is used on a standalone host and for a request from another member.
 Handling at_all_members(ShardsApi& shards, const RouteCall& call, std::shared_ptr<Merger> merger,
                         const RunHere& run_here);
 

@@ -16,8 +16,8 @@ struct ClientOptions {
   std::string host = "127.0.0.1";  // a name, an IPv4 address or an IPv6 address, with or without brackets
   std::uint16_t port = 8558;
   std::chrono::milliseconds timeout{10'000};  // for the whole call
-  std::string idempotency_key = {};           // empty: none
-  std::function<void()> on_connected = {};    // from then on the host may have received the request
+  std::string idempotency_key = {};           // empty if the request has no key
+  std::function<void()> on_connected = {};    // after this call, the host may have received the request
 };
 
 struct HttpReply {
@@ -25,8 +25,9 @@ struct HttpReply {
   std::string body;
 };
 
-// Sends `body` as application/json for POST and PUT. An HTTP error status is returned as a reply.
-// unreachable: the connection failed or broke. deadline: the call timed out. Both messages name host:port.
+// Sends `body` as application/json for POST and PUT. An HTTP error status is returned as a normal reply.
+// Fails with `unreachable` if the connection failed or broke, and with `deadline` if the call timed out. Both
+// error messages include host:port.
 Result<HttpReply> http_call(const ClientOptions& options, std::string_view method, std::string_view target,
                             std::string_view body = {});
 

@@ -14,11 +14,11 @@ namespace shoal::management {
 inline constexpr const char* idempotency_key_header = "Idempotency-Key";
 inline constexpr std::size_t idempotency_key_bytes_max = 255;
 
-// invalid_argument: the key is empty, is too long, or has a control character.
+// Fails with `invalid_argument` if the key is empty, is too long, or contains a control character.
 Result<void> check_idempotency_key(std::string_view key);
 
-// `values` has one entry for each occurrence of the header. Returns an empty key if there is none.
-// invalid_argument: the header is repeated, its quoting is malformed, or the key is invalid.
+// `values` has one entry for each occurrence of the header. Returns an empty key if the header is absent.
+// Fails with `invalid_argument` if the header is repeated, its quoting is malformed, or the key is invalid.
 Result<std::string> read_idempotency_key(std::span<const std::string> values);
 
 // The header's value for a valid key.

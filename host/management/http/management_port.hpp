@@ -13,11 +13,12 @@ struct BoundPort {
   bool is_v6 = false;
 };
 
-// invalid_argument: the address is not an IPv4 or IPv6 loopback address. already_exists: the port is in use.
+// Fails with `invalid_argument` if the address is not an IPv4 or IPv6 loopback address, and with
+// `already_exists` if the port is in use.
 Result<BoundPort> bind_port(const std::string& address, std::uint16_t port);
 
-// Checks that the port could be bound now, with the same errors. It does not interfere with a server that is
-// starting.
+// Checks that the port could be bound now, and fails like `bind_port`. The check does not interfere with a
+// server that is starting.
 Result<void> check_port(const std::string& address, std::uint16_t port);
 
 }  // namespace shoal::management

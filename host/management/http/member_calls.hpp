@@ -29,7 +29,7 @@ class MemberCalls {
  public:
   static constexpr std::size_t calls_max = 4'096;
   static constexpr std::size_t served_max = 256;
-  static constexpr std::size_t answer_bytes_max = 6 * 1024 * 1024;  // less than a link buffers
+  static constexpr std::size_t answer_bytes_max = 6 * 1024 * 1024;  // smaller than a link's send buffer
 
   // Returns an error for a malformed message, which is then ignored.
   using Receive = std::function<Result<void>(const MemberName& from, std::string_view bytes)>;
@@ -37,9 +37,10 @@ class MemberCalls {
   // All functions are called on the member-calls thread.
   struct Options {
     std::uint64_t self = 0;
-    // Delivers to that incarnation only, once and in order. Returns false if the send queue is full.
+    // Delivers the message only to that incarnation of the member, once and in order. Returns false if the
+    // send queue is full.
     std::function<bool(const MemberName& to, std::string_view bytes)> send;
-    // Passes on every received message with its authenticated sender.
+    // Calls its argument for each received message, with the authenticated sender.
     std::function<void(const Receive&)> take;
     std::function<bool(std::uint64_t uid)> is_reachable;
     std::function<Handling(const MemberRequest&, const Deliver&)> serve;
@@ -53,8 +54,9 @@ class MemberCalls {
 
   // Signals that `take` has messages. [any-thread]
   void wake() const;
-  // The member may be this host. Error messages refer to it as "it". After deadline or unreachable, the
-  // request may still be executed. After overloaded or invalid_argument, it was not sent. [any-thread]
+  // Sends a request to `member`, which may be this host. Error messages refer to the member as "it". After
+  // `deadline` or `unreachable`, the request may still be executed. After `overloaded` or `invalid_argument`,
+  // the request was not sent. [any-thread]
   void call(const MemberName& member, MemberRequest request, std::chrono::milliseconds timeout,
             Callback<MemberAnswer> done);
 
@@ -88,15 +90,15 @@ class MemberCalls {
   const Options options_;
   const int wake_fd_;
   const std::shared_ptr<AnswerQueue> answers_;
-  std::atomic<std::size_t> calls_{0};  // new and waiting
+  std::atomic<std::size_t> calls_{0};  // the number of calls in `new_calls_` and `waiting_`
   std::atomic<bool> is_stopping_{false};
   std::mutex mutex_;  // guards `new_calls_`
   std::vector<Waiting> new_calls_;
 
-  std::map<std::uint64_t, Waiting> waiting_;  // by number
-  std::map<std::uint64_t, Caller> served_;    // likewise
+  std::map<std::uint64_t, Waiting> waiting_;  // outgoing calls, by call number
+  std::map<std::uint64_t, Caller> served_;    // incoming calls, by a locally assigned number
   std::uint64_t last_number_ = 0;
-  std::thread thread_;  // last: it uses all of the above
+  std::thread thread_;  // declared last, because the thread uses all other members
 };
 
 }  // namespace shoal::management

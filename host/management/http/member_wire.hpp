@@ -16,7 +16,7 @@ namespace shoal::management {
 // The limit for a method, a target, a request's body and a piece of a reply.
 inline constexpr std::size_t member_field_bytes_max = cluster::wire_payload_bytes_max;
 
-// The caller numbers its calls.
+// `call` is a number that the caller assigns to match the reply to the request.
 struct WireRequest {
   std::uint64_t call = 0;
   MemberRequest request;

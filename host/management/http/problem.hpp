@@ -15,11 +15,11 @@ Response problem(unsigned status, std::string_view code, std::string_view detail
 
 Response problem(const Error& cause, std::string_view instance);
 
-// For a request that has side effects. If its receiver became unreachable, it may have run: that is 504,
-// because clients and proxies repeat a request after 503.
+// Builds the error for a request that has side effects. If the receiver became unreachable, the request may
+// have been executed. The status is then 504, because clients and proxies retry after 503.
 Response problem_of_change(const Error& cause, std::string_view instance);
 
-// For an entity's reply whose status is not OK.
+// Builds the error for an entity's reply whose status is not OK.
 Response problem(shoal_status status, std::string_view detail, std::string_view instance);
 
 }  // namespace shoal::management

@@ -13,7 +13,7 @@ namespace shoal::management {
 // because a tunnel has its own. A web page cannot choose such a name for its server.
 bool names_us(std::string_view host);
 
-// Rejects a request with a foreign or missing Host header. The message suggests `port`.
+// Rejects a request whose Host header is missing or fails `names_us`. The error message suggests `port`.
 std::optional<Response> refuse_foreign_host(const Request& request, std::uint16_t port);
 
 // Rejects a POST, PUT or DELETE with an Origin header, a POST that is not application/json, and a PUT that is

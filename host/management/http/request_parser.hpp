@@ -1,5 +1,6 @@
 #pragma once
-// Fills a described request from the path, query and body of an HTTP request. Pure.
+// Fills a request struct from the path, query and body of an HTTP request, as its `describe` function
+// specifies (see api/fields.hpp). Pure.
 
 #include <span>
 #include <string_view>

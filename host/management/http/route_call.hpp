@@ -1,5 +1,5 @@
 #pragma once
-// RouteCall: a request on its way through its handler. Responder: how a handler replies later. Pure.
+// RouteCall holds a request while its handler runs. Responder lets the handler reply asynchronously. Pure.
 
 #include <chrono>
 #include <string>
@@ -12,11 +12,11 @@
 
 namespace shoal::management {
 
-// What is needed to turn a handler's result into a response. It outlives the request.
+// The data needed to turn a handler's result into a response. The context outlives the request.
 struct ResponseContext {
   const Operation* operation = nullptr;
   std::string target;
-  Access access = Access::read;  // `read` also for the dry run of a change
+  Access access = Access::read;  // a dry run of a change is also `read`
   Deliver deliver;               // empty: too many requests are pending
 
   // `status` 0 selects the operation's first response.
@@ -43,14 +43,15 @@ struct RouteCall {
   Handling no_capacity() const;
 };
 
-// A handler calls `fail`, or passes the callback of `with` to the host, exactly once.
+// A handler must do exactly one of two things, once: call `fail`, or pass the callback from `with` to the
+// host.
 template <class Out>
 class Responder {
  public:
   explicit Responder(const RouteCall& call) : context_(call.context) {}
 
-  // Returns a callback for the host's result. `convert` makes the reply from that result; it runs on the
-  // management thread, so that lanes spend no time on it.
+  // Returns a callback for the host's result. `convert` builds the reply from that result. It runs on the
+  // management thread, to keep that work off the lanes.
   template <class T, class Convert>
   Callback<T> with(Convert convert) const {
     return [context = context_, convert](Result<T> result) {
@@ -76,7 +77,7 @@ class Responder {
   const ResponseContext& context_;
 };
 
-// Whether a request that failed like this may still have been executed.
+// Whether a request that failed with `cause` may still have been executed.
 bool is_in_doubt(const Error& cause);
 
 Response json_response(unsigned status, std::string body);

@@ -46,7 +46,7 @@ struct Route {
   std::vector<std::string_view> pattern{};  // the path's segments
 };
 
-// Endpoints and the host outlive the router.
+// The endpoints and the host must outlive the router.
 class Router {
  public:
   Router(HostApi& host, RouteOptions options) : host_(host), options_(options) {}
@@ -54,8 +54,8 @@ class Router {
   // Sets the heading under which the following endpoints are documented.
   void begin_section(std::string_view name) { section_ = name; }
 
-  // A handler that replies at once is `Result<Out>(const In&)`. One that waits for the host is
-  // `void(const In&, const Responder<Out>&)`.
+  // A synchronous handler has the signature `Result<Out>(const In&)`. An asynchronous handler has the
+  // signature `void(const In&, const Responder<Out>&)`.
   template <class In, class Out, class Handler>
   void add(const Endpoint<In, Out>& endpoint, Handler handler) {
     Route route = route_of(endpoint);
@@ -84,7 +84,8 @@ class Router {
     add_route(std::move(route));
   }
 
-  // `deliver` is empty if too many requests are pending. A request that needs it then gets 503.
+  // `deliver` is empty if too many requests are pending. A request with an asynchronous handler then gets
+  // 503.
   Handling handle(const Request& request, const Deliver& deliver) const;
   // Handles a request that another member has forwarded.
   Handling handle(const MemberRequest& request, const Deliver& deliver) const;

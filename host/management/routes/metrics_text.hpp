@@ -65,7 +65,7 @@ class MetricsText {
   void line(std::string_view suffix, const MetricLabels& labels, const MetricValue& value);
 
   std::string text_;
-  std::string head_;  // HELP and TYPE of the family, until its first sample
+  std::string head_;  // the family's HELP and TYPE lines, buffered until its first sample
   std::string name_;
 };
 

@@ -1,13 +1,13 @@
 #pragma once
-// Routes: the router with the handlers of all endpoints. Each resource registers its handlers in a source of
-// its own. [management]
+// Routes: the router with the handlers of all endpoints. Each resource registers its handlers in its own
+// source file. [management]
 
 #include "host/management/api/host_api.hpp"
 #include "host/management/http/router.hpp"
 
 namespace shoal::management {
 
-// Handlers refer to the router, so it is neither copied nor moved.
+// Handlers keep a reference to the router, so it cannot be copied or moved.
 class Routes : public Router {
  public:
   Routes(HostApi& host, RouteOptions options);
