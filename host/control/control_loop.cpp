@@ -33,7 +33,7 @@ sigset_t taken_signals() {
 ControlLoop::ControlLoop() : wake_fd_(eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC)) {
   const sigset_t signals = taken_signals();
   const int blocked = pthread_sigmask(SIG_BLOCK, &signals, nullptr);
-  // A connection that the other side has closed is an error of its write, not the end of the process.
+  // A write to a connection that the peer has closed must fail with an error instead of killing the process.
   std::signal(SIGPIPE, SIG_IGN);
   signal_fd_ = signalfd(-1, &signals, SFD_NONBLOCK | SFD_CLOEXEC);
   SHOAL_ASSERT(blocked == 0 && wake_fd_ >= 0 && signal_fd_ >= 0);
@@ -65,7 +65,7 @@ void ControlLoop::run_tasks() {
   for (const auto& task : tasks) task();
 }
 
-// True for a signal to stop.
+// Returns true if a stop signal has arrived.
 bool ControlLoop::take_signal() {
   signalfd_siginfo signal{};
   if (read(signal_fd_, &signal, sizeof signal) != static_cast<ssize_t>(sizeof signal)) return false;

@@ -34,7 +34,8 @@ namespace shoal::control {
 
 namespace {
 
-// librdkafka reads certificates, and sees whether its keys fit together, when it makes a client.
+// Creates a client, because only then does librdkafka read certificates and check that its properties are
+// consistent.
 void check_kafka(config::Config config, process::Problems& problems) {
   const auto keys = kafka::check_client_keys(config.kafka.client);
   problems.add(keys);
@@ -54,7 +55,8 @@ void check_cluster(const config::Config& config, process::Problems& problems) {
   if (options) problems.add(node::ClusterNode::check(options.value()));
 }
 
-// The topics that the configuration names; those that a pattern finds only Kafka knows.
+// Returns the type's configured topics. The result is empty if a source uses a pattern, because only the
+// broker can resolve patterns.
 std::vector<std::string> topics_of(const config::Config& config, const std::string& type) {
   std::vector<std::string> topics;
   for (const config::Source& source : config.sources) {
@@ -69,7 +71,7 @@ bool has_file_logs(const config::Config& config) {
   return needs_journal(config) && config.journal.log == "file";
 }
 
-// How many shards the type of a source has, its topics say.
+// The shard count of a type with a source depends on the source's topics, so it is not checked here.
 void check_type(const config::Config& config, const modules::EntityType& type, process::Problems& problems) {
   const auto policy = type_policy(config, type);
   problems.add(policy);
@@ -82,7 +84,8 @@ void check_type(const config::Config& config, const modules::EntityType& type, p
                              other_topics(config, type.name)));
 }
 
-// A host with this configuration may run, and have them.
+// The checks are skipped if a host with this configuration is running, because that host holds the port and
+// the journal.
 void check_port_and_journal(const config::Config& config, process::Problems& problems) {
   if (process::DataDirectory::is_locked(config.node.data_dir)) return;
   problems.add(management::check_port(management::ServerOptions().address, config.node.management_port));
@@ -90,7 +93,8 @@ void check_port_and_journal(const config::Config& config, process::Problems& pro
     problems.add(JournalLock::check(process::journal_directory(config), config.cluster));
 }
 
-// A type that no module here has may come with one that is loaded while the host runs.
+// If hot loading is enabled, a missing type is not an error, because a module that is loaded later may
+// provide it.
 void check_source(const config::Config& config, const config::Source& source,
                   const modules::Registry& registry, process::Problems& problems) {
   if (const auto type = registry.find_type(source.type))
@@ -116,7 +120,7 @@ void check_modules(const config::Config& config, process::Problems& problems) {
     offsets.add(loaded.value());
     for (const auto& type : registry.types_of(*loaded.value())) check_type(config, *type, problems);
   }
-  if (!are_loaded) return;  // who lacks a type or a keeper of offsets may lack that module
+  if (!are_loaded) return;  // the failed module may provide a missing type or offset store
   for (const config::Source& source : config.sources) {
     check_source(config, source, registry, problems);
     if (source.offsets == config::OffsetStorage::module && config.node.module_directories.empty())

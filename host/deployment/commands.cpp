@@ -27,7 +27,8 @@ Outcome outcome_of(Kind kind, const Deployment& next, const Report& asker) {
   return asker.running ? Outcome::unchanged : Outcome::created;
 }
 
-// What such a member runs is about to change, or is not known.
+// True if the files that the member runs are about to change, or are unknown although the member is
+// reachable.
 bool is_catching_up(const Answer& answer, const Deployment& current) {
   if (!answer.report) return answer.member.is_reachable;
   return answer.report->number < current.number || answer.report->is_loading;
@@ -113,8 +114,8 @@ void Commands::decide(Pending& pending, const Answers& answers) {
                  });
 }
 
-// A refusal waits until the deployment is steady again, and a new module until its types are there, so that
-// the caller's next command finds them so.
+// The reply to a refused load is delayed until the deployment is steady again, and the reply for a new module
+// until its types exist. The caller's next command can then rely on that state.
 void Commands::conclude(Pending& pending, const Answers& answers) const {
   const Deployment current = deployer_.deployment(pending.command.module);
   pending.due_ms = now_ms_ + check_interval_ms;

@@ -15,7 +15,7 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr const char* deployment_extension = ".deployment";
-constexpr std::size_t crashes_max = 64;  // the last ones
+constexpr std::size_t crashes_max = 64;  // only the most recent crashes are kept
 
 Result<Deployment> read_deployment(const fs::path& path) {
   std::ifstream in(path, std::ios::binary);
@@ -28,7 +28,7 @@ Result<Deployment> read_deployment(const fs::path& path) {
   return error(ErrorCode::failed, "it belongs to module {}", deployment.module);
 }
 
-// A line that the end of the process has cut off is skipped.
+// Skips a line that was truncated when the process died.
 std::vector<Crash> read_crashes(const fs::path& path) {
   std::vector<Crash> crashes;
   std::ifstream in(path);
@@ -99,7 +99,7 @@ Result<void> DiskStore::save(const Deployment& deployment) {
   return success();
 }
 
-// The file stays, since the signal handler has it open.
+// The file is truncated instead of deleted, because the signal handler keeps it open.
 void DiskStore::clear_crashes() {
   crashes_.clear();
   std::error_code ignored;

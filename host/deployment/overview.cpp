@@ -29,7 +29,7 @@ void add_member(ModuleOverview& overview, const Deployment& current, const std::
   for (const Failure& failure : report.failures) add_sentence(member.error, failure.reason);
   for (const ModuleOverview::Generation& generation : report.progress.generations) {
     member.sha256.push_back(generation.sha256);
-    // A member that lags may still run a generation that has ended.
+    // A lagging member may still run a generation that is no longer part of the deployment.
     if (report.number == current.number) add_generation(overview, generation);
   }
   overview.members.push_back(std::move(member));
@@ -59,7 +59,8 @@ ModuleOverview::Phase phase_of(const Deployment& current, const Answers& answers
   return is_ending ? Phase::switching : Phase::canary;
 }
 
-// Names the first member whose own file is not what the deployment or the other members run.
+// Describes the first member whose own file differs from the file that the deployment or the other members
+// run.
 std::string differing_files(const Deployment& current, const Answers& answers) {
   std::optional<File> expected = current.old_file;
   for (const Answer& answer : answers) {

@@ -12,7 +12,7 @@ using management::ModuleOverview;
 
 constexpr std::uint8_t report_format = 1;
 constexpr std::size_t generations_max = 2;
-constexpr std::size_t reported_types_max = 512;  // of two generations
+constexpr std::size_t reported_types_max = 512;  // for both generations together
 constexpr std::uint32_t shards_max = cluster::wire_list_max;
 
 void write_differences(const Differences& differences, FieldWriter& out) {

@@ -27,7 +27,7 @@ bool have_all_settled(const Deployment& current, const Answers& answers) {
                              [&](const Answer& answer) { return answer.has_settled(current.number); });
 }
 
-// The report of a member that runs both generations of the deployment; null where there is none.
+// Returns the report of a member that runs both generations of the deployment, or null if no member does.
 const Report* report_of_both(const Deployment& current, const Answers& answers) {
   for (const Answer& answer : answers) {
     if (answer.report && answer.report->number == current.number && answer.report->differences)
@@ -36,7 +36,7 @@ const Report* report_of_both(const Deployment& current, const Answers& answers) 
   return nullptr;
 }
 
-// The followers' types for which `is_wanted` holds.
+// Returns the reported types for which `is_wanted` is true.
 template <class Predicate>
 std::vector<std::string> reported_types(const Answers& answers, const Predicate& is_wanted) {
   std::set<std::string> names;
@@ -69,7 +69,7 @@ void begin_replacement(Deployment& next, File file, Cause cause) {
   next.note.clear();
 }
 
-// The share decides which generation stays.
+// Keeps the old generation if the share is 0, and the new generation otherwise.
 void end_replacement(Deployment& next) {
   if (next.share != 0) {
     next.former_file = next.cause == Cause::load ? next.old_file : std::nullopt;
@@ -83,7 +83,8 @@ void end_replacement(Deployment& next) {
   next.allowed = {};
 }
 
-// A member that has loaded the new file may have switched an entity for a message already.
+// Aborts the load. A member that has loaded the new file may already have switched an entity to it in order
+// to handle a message.
 void give_up(Deployment& next, std::string reason, bool may_have_switched) {
   const bool has_two_generations = next.old_file && next.cause != Cause::repair;
   next.step = Step::switching;
@@ -120,7 +121,7 @@ Result<void> check_all_allow_loading(const Answers& answers) {
   return success();
 }
 
-// The one file that the members run; none where no member has the module.
+// Returns the file that all members run, or nullopt if no member has the module.
 Result<std::optional<File>> common_file(const Deployment& current, const Answers& answers) {
   std::optional<File> common;
   std::string first;
@@ -139,7 +140,7 @@ Result<std::optional<File>> common_file(const Deployment& current, const Answers
   return common;
 }
 
-// From now on the members' own files do not run unless the deployment says so.
+// Adds the members' own files to the deployment, so that the members follow the deployment from now on.
 void adopt_members(Deployment& next, const Answers& answers) {
   for (const Answer& answer : answers) {
     if (!answer.report) continue;
@@ -179,7 +180,7 @@ Result<Next> after_load(const Deployment& current, const ModuleCommand& command,
   }
   SHOAL_TRY(running, common_file(current, answers));
   if (needs_repair && std::ranges::count(std::array{current.old_file, current.new_file}, file) > 0)
-    return successor(std::move(next));  // the members try again, and now the asker has the file
+    return successor(std::move(next));  // the members retry, and can now fetch the file from this host
   if (running && running != current.old_file) {
     next.old_file = running;
     next.former_file.reset();
@@ -249,7 +250,7 @@ Result<Next> after_forget(const Deployment& current, const Answers& answers) {
 
 // --- Reports
 
-// Empty where no member has refused the new file.
+// Returns an empty string if no member has refused the new file.
 std::string first_refusal(const Deployment& current, const Answers& answers) {
   for (const Answer& answer : answers) {
     if (!answer.report || answer.report->number != current.number) continue;
@@ -259,14 +260,14 @@ std::string first_refusal(const Deployment& current, const Answers& answers) {
   return "";
 }
 
-// Its lanes may not have the file yet.
+// True if the member has loaded the new file, even if its lanes have not received it yet.
 bool has_loaded_new_file(const Deployment& current, const Answer& answer) {
   return answer.report && answer.report->number == current.number && !answer.report->is_loading &&
          std::ranges::count(answer.report->progress.generations, current.new_file->sha256,
                             &management::ModuleOverview::Generation::sha256) > 0;
 }
 
-// `late` is null where no member has the new file.
+// `late` is null if no member has the new file.
 std::string timeout_reason(const Deployment& current, const Answer* late) {
   if (late != nullptr && has_loaded_new_file(current, *late)) {
     return fmt::format(
@@ -285,7 +286,7 @@ Next after_loading(const Deployment& current, const Answers& answers, Age age) {
     give_up(next, refused + refusal, !is_loaded_nowhere);
     return successor(std::move(next));
   }
-  // A turn that does not end may be the very reason for a rollback, so it must not prevent one.
+  // A hung turn may be the reason for the rollback, so it must not block the rollback.
   const bool skips_lanes = current.cause == Cause::rollback && age.of_number_ms >= rollback_lanes_timeout_ms;
   const auto is_ready = [&](const Answer& answer) {
     return answer.has_settled(current.number) || (skips_lanes && has_loaded_new_file(current, answer));
@@ -316,8 +317,8 @@ Next after_loading(const Deployment& current, const Answers& answers, Age age) {
   return successor(std::move(next));
 }
 
-// Without a member that runs both generations nothing can switch. The replacement then ends only if that is
-// the way back, or if no member runs the deployment at all.
+// No entity can switch unless a member runs both generations. Without such a member, the replacement ends
+// only if it is being reverted, if a state reset is allowed, or if no member follows the deployment.
 bool ends_without_switch(const Deployment& current, const Answers& answers) {
   if (!have_all_settled(current, answers)) return false;
   return current.share == 0 || current.cause == Cause::rollback || current.allowed.has(Loss::reset) ||
@@ -440,7 +441,7 @@ Next after_crash(const Deployment& current, const Crash& crash, Remedy remedy, c
     give_up(next, next.note, true);
     return successor(std::move(next));
   }
-  // No step `loading`: in it the crashed file would still run the turns.
+  // The step `loading` is skipped, because the crashed file would keep running turns during that step.
   const std::uint32_t share = goes_forward ? 0 : full_share;
   const bool is_on_its_way_back = current.step == Step::switching && current.share == share;
   if (is_on_its_way_back && remedy == Remedy::roll_back) return std::nullopt;
@@ -460,8 +461,9 @@ bool is_missing(const Deployment& current, const Answers& answers) {
   });
 }
 
-// A shard without a home has no entities. If its type is durable it has a log, though, that may need either
-// generation, so the end waits for it. `reset` gives up on a durable type that runs nowhere.
+// An unassigned shard has no entities. However, a durable shard has a log that may need either generation, so
+// the replacement waits for that shard. With `--allow reset`, it does not wait for a durable type that runs
+// on no member.
 std::string unfinished_shards(const Deployment& current, const Answers& answers) {
   const bool have_settled = have_all_settled(current, answers);
   for (const auto& [name, totals] : totals_of(current, answers)) {

@@ -42,9 +42,9 @@ using boost::system::error_code;
 constexpr std::size_t header_bytes_max = 8 * 1024;
 constexpr std::size_t buffer_bytes_max = 64 * 1024;
 constexpr std::size_t drained_bytes_max =
-    8 * 1024 * 1024;                      // what a client may still send after an early refusal
-constexpr std::size_t calls_max = 1'024;  // calls of the host without an answer
-constexpr std::size_t streams_max = 64;   // responses without an end
+    8 * 1024 * 1024;                      // how much input is discarded after a request is rejected early
+constexpr std::size_t calls_max = 1'024;  // pending calls to the host
+constexpr std::size_t streams_max = 64;   // concurrent streaming responses
 constexpr std::chrono::milliseconds drain_timeout{2'000};
 constexpr std::chrono::milliseconds accept_retry_interval{100};
 constexpr std::chrono::milliseconds repeat_interval{50};
@@ -52,7 +52,7 @@ constexpr const char* retry_after_seconds = "1";
 
 using Parser = http::request_parser<http::string_body>;
 
-// Boost's string views are not the standard's in every version.
+// Boost's string view is not std::string_view in every Boost version.
 template <class View>
 std::string text_of(View view) {
   return {view.data(), view.size()};
@@ -77,7 +77,7 @@ Request request_of(Parser::value_type& message) {
   return request;
 }
 
-// The refusal of bytes that were no acceptable request; none where nothing can be answered any more.
+// Returns the error response for a malformed request, or nullopt if no response can be sent any more.
 std::optional<Response> refusal_of(error_code failure, const std::string& target) {
   if (failure == http::error::header_limit || failure == http::error::buffer_overflow) {
     return problem(431, "header_too_large",
@@ -97,7 +97,7 @@ std::optional<Response> refusal_of(error_code failure, const std::string& target
 
 }  // namespace
 
-// Everything runs on the one thread [management], except what is marked.
+// All functions run on the [management] thread unless they are marked otherwise.
 class Server::Impl {
  public:
   Impl(ServerOptions options, HostApi& host) : options_(std::move(options)), host_(host) {}
@@ -127,25 +127,25 @@ class Server::Impl {
   asio::io_context context_{1};
   tcp::acceptor acceptor_{context_};
   asio::posix::stream_descriptor answers_ready_{context_};
-  asio::steady_timer timer_{context_};  // retries accepting, then bounds the stop
+  asio::steady_timer timer_{context_};  // for accept retries, and later for the shutdown grace period
   std::unordered_map<std::uint64_t, std::shared_ptr<Connection>> connections_;
   std::uint64_t connection_next_ = 1;
   std::uint64_t idle_next_ = 1;
   std::size_t streams_ = 0;
-  bool is_full_ = false;  // a client waits in the kernel's queue
+  bool is_full_ = false;  // a client is waiting in the accept queue
   bool is_stopping_ = false;
-  std::mutex stop_mutex_;  // of `stop` only
+  std::mutex stop_mutex_;  // serializes calls of `stop`
   std::thread thread_;
 };
 
-// A client. Kept alive by its pending operations and by the server's table; `server_` outlives both.
+// A client connection. Its pending operations and the server's table keep it alive; `server_` outlives both.
 class Server::Impl::Connection : public std::enable_shared_from_this<Connection> {
  public:
   Connection(Impl& server, tcp::socket socket, std::uint64_t id)
       : server_(server), stream_(std::move(socket)), deadline_(stream_.get_executor()), id_(id) {}
 
   void start() { wait_for_request(server_.options_.request_timeout); }
-  // Nothing is lost to the client where it is closed now.
+  // True if the connection can be closed now without losing a request or a response.
   bool is_idle() const { return state_ == State::idle || state_ == State::draining; }
   std::uint64_t idle_since() const { return idle_since_; }
   void take_answer(const Answer& answer);
@@ -171,10 +171,10 @@ class Server::Impl::Connection : public std::enable_shared_from_this<Connection>
 
   Impl& server_;
   beast::tcp_stream stream_;
-  asio::steady_timer deadline_;  // of the host's answer
+  asio::steady_timer deadline_;  // the timeout for the host's answer
   const std::uint64_t id_;
   State state_ = State::idle;
-  std::uint64_t idle_since_ = 0;  // an order, not a time
+  std::uint64_t idle_since_ = 0;  // a sequence number, not a time
   std::uint64_t request_number_ = 0;
   beast::flat_buffer buffer_{buffer_bytes_max};
   std::optional<Parser> parser_;
@@ -267,7 +267,7 @@ void Server::Impl::Connection::attempt() {
 void Server::Impl::Connection::respond_or_repeat(Response response) {
   const bool may_retry = !server_.is_stopping_ && std::chrono::steady_clock::now() < came_at_ + retry_period_;
   if (response.status != 503 || !may_retry) return respond(std::move(response));
-  ++request_number_;  // nothing more counts of this attempt
+  ++request_number_;  // ignore late answers to this attempt
   error_code ignored;
   stream_.socket().cancel(ignored);
   deadline_.expires_after(repeat_interval);
@@ -284,8 +284,8 @@ void Server::Impl::Connection::await_answer(std::chrono::milliseconds timeout) {
   });
 }
 
-// A client that hung up would hold its place until its deadline, which may be a day away. It may also have
-// closed only its own direction, so it keeps the usual time of a request.
+// Detects a client that has disconnected, which would otherwise occupy a connection until its deadline, up to
+// a day later. The client may have closed only its sending side, so it still gets the normal request timeout.
 void Server::Impl::Connection::watch_client(std::uint64_t number) {
   if (buffer_.size() > 0) return;
   stream_.socket().async_wait(
@@ -339,7 +339,7 @@ void Server::Impl::Connection::respond(Response response) {
   if (!response.content_type.empty()) response_.set(http::field::content_type, response.content_type);
   if (!response.allow.empty()) response_.set(http::field::allow, response.allow);
   if (response.status == 503) response_.set(http::field::retry_after, retry_after_seconds);
-  // RFC 9110: 204 has no body, and says nothing of its length.
+  // RFC 9110: a 204 response has neither a body nor a Content-Length header.
   if (response.status != 204) response_.content_length(response.body.size());
   response_.body() = std::move(response.body);
   serializer_.emplace(response_);
@@ -350,7 +350,7 @@ void Server::Impl::Connection::respond(Response response) {
 }
 
 void Server::Impl::Connection::written(error_code failure) {
-  // Where somebody waits for the place, the next request has to come on a new connection.
+  // If another client is waiting for a connection, this one is closed instead of kept alive.
   if (failure || server_.is_full_) return close();
   if (keep_alive_ && !server_.is_stopping_) return wait_for_request(server_.options_.idle_timeout);
   error_code ignored;
@@ -361,7 +361,7 @@ void Server::Impl::Connection::written(error_code failure) {
   drain(0);
 }
 
-// Closing while bytes are unread would reset the connection and could take the response away from the client.
+// Closing a socket with unread input would reset the connection, and the client could lose the response.
 void Server::Impl::Connection::drain(std::size_t drained_bytes) {
   buffer_.clear();
   stream_.async_read_some(buffer_.prepare(buffer_bytes_max),
@@ -371,7 +371,7 @@ void Server::Impl::Connection::drain(std::size_t drained_bytes) {
                           });
 }
 
-// A request that is being read or answered goes on; `finish_stop` bounds it.
+// A request that is being read or answered continues until `finish_stop` closes the connection.
 void Server::Impl::Connection::stop() {
   if (state_ == State::idle || state_ == State::streaming) close();
 }
@@ -430,7 +430,7 @@ void Server::Impl::accept() {
     connections_.emplace(id, connection);
     connection->start();
   } else if (failure != asio::error::would_block && failure != asio::error::connection_aborted) {
-    // The process has no file descriptor left: waiting for readiness would spin.
+    // The process is out of file descriptors. Waiting for readiness would busy-loop, so a timer is used.
     timer_.expires_after(accept_retry_interval);
     return timer_.async_wait([this](error_code cancelled) {
       if (!cancelled && !is_stopping_) wait_for_client();
@@ -439,7 +439,7 @@ void Server::Impl::accept() {
   wait_for_client();
 }
 
-// A kept connection without a request gives its place to a client that waits.
+// Closes the keep-alive connection that has been idle longest, to make room for a waiting client.
 void Server::Impl::close_one_idle() {
   std::shared_ptr<Connection> oldest;
   for (const auto& [id, connection] : connections_) {

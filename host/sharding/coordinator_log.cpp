@@ -11,7 +11,8 @@ namespace shoal::host_sharding {
 
 namespace {
 
-// What a record of the journal needs besides the bytes of its piece.
+// A large coordinator record is split into pieces, one per journal record. This is the overhead of each
+// piece.
 constexpr std::size_t piece_overhead_bytes = 128;
 
 journal::LogShard coordinator_shard() { return {journal::type_number(coordinator_type), ShardId{0}}; }
@@ -34,7 +35,7 @@ void CoordinatorLog::carry_out(const sharding::LogCommand& command) {
   advance();
 }
 
-// Ends an ownership that nobody wants, and begins the one that is wanted.
+// Closes the log if its attempt was released, and claims the log for the latest attempt.
 void CoordinatorLog::advance() {
   if (state_ == State::owned && !is_wanted()) {
     state_ = State::closing;
@@ -47,7 +48,7 @@ void CoordinatorLog::advance() {
   log_->claim({coordinator_type, ShardId{0}, std::nullopt, 0});
 }
 
-// A piece's `revision` is its number from 1, and its `version` the number of the last piece.
+// A piece's `revision` is its 1-based index, and its `version` is the index of the last piece.
 void CoordinatorLog::write(const sharding::LogCommand& command) {
   SHOAL_ASSERT(state_ == State::owned && is_wanted() && !awaited_ && !command.records.empty());
   const journal::LogShard shard = coordinator_shard();
@@ -110,8 +111,8 @@ void CoordinatorLog::read_chunk(const journal::ReadChunk& chunk) {
   log_->give_back(chunk);
 }
 
-// A crash may cut a checkpoint, or the pieces of a record. What is not whole has not counted, and is left
-// out.
+// A crash may leave a checkpoint or a multi-piece record incomplete. Incomplete data was never committed, and
+// is skipped.
 void CoordinatorLog::take(const journal::RecordBody& body) {
   if (const auto* states = std::get_if<journal::States>(&body)) {
     for (const journal::StoredState& piece : states->entities) take_piece(piece, read_.records);

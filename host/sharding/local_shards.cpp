@@ -17,9 +17,9 @@ bool LocalShards::open(std::shared_ptr<const lanes::OpenType> type, const shardi
   return true;
 }
 
-// Until the shard is open, the lane may have judged its log by the generations of the order's time, or by
-// today's. A shard that it has refused waits to be closed, and closing one needlessly costs only a second
-// recovery.
+// Until the shard is open, the lane may have validated its log against either the generations at the time of
+// `open` or the current ones, so the lower version applies. A shard that the lane has rejected waits until it
+// is closed, whereas an unnecessary close only costs a second recovery.
 bool LocalShards::may_open_with(const Local& local, std::uint32_t state_version) {
   const std::uint32_t current = local.type->rollout->current()->state_version_max();
   return state_version <=

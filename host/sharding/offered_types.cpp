@@ -27,7 +27,8 @@ bool OfferedTypes::offer(const lanes::LaneGroup& lanes, sharding::Sharding& shar
   return types_.size() > count_before;
 }
 
-// One at a time, so that a type that is refused takes no other one along.
+// If the list is rejected, the types are offered one at a time, so that one rejected type does not block the
+// others.
 void OfferedTypes::replace_offers(std::vector<sharding::Offer> wanted, sharding::Sharding& sharding) {
   wanted_ = std::move(wanted);
   const std::vector<std::string> logged = std::exchange(refusals_, {});

@@ -13,7 +13,8 @@ namespace shoal::host_sharding {
 
 namespace {
 
-// Troubles come with time alone, and a link that was refused is asked for again.
+// A periodic step is needed, because health issues can arise from timeouts alone and failed links must be
+// retried.
 constexpr std::int64_t check_interval_ms = 500;
 constexpr std::int64_t parting_interval_ms = 10;
 
@@ -38,7 +39,8 @@ ShardReconciler::ShardReconciler(Options options)
     : options_(std::move(options)),
       sharding_(options_.self, options_.config),
       types_(options_.role_of),
-      // The other half is for the commit, the last turns and the log, before the shard is taken by force.
+      // The other half of the timeout is reserved for the commit, the last turns and the log, before the
+      // shard is reassigned by force.
       shards_(*options_.lanes, std::chrono::milliseconds(options_.config.handover_timeout_ms / 2),
               options_.wake) {
   if (options_.log) log_.emplace(std::move(options_.log));
@@ -103,7 +105,7 @@ void ShardReconciler::send(const sharding::Send& send) {
   }
 }
 
-// It needs no wakeup of its own, since a look comes every `check_interval_ms`.
+// Measuring needs no timer, because `step` runs at least every `check_interval_ms`.
 void ShardReconciler::measure(std::int64_t now_ms) {
   if (measured_ms_ && now_ms - *measured_ms_ < sharding::measure_interval_ms) return;
   if (measured_ms_) options_.lanes->weigh(now_ms - *measured_ms_);
@@ -111,7 +113,8 @@ void ShardReconciler::measure(std::int64_t now_ms) {
   sharding_.measure({options_.resident_bytes(), options_.memory_bytes_max, shards_.measures()}, now_ms);
 }
 
-// Where shards close where they are, no message has anywhere to go.
+// Waits until the lanes of a leaving host have flushed their messages. If all shards close without a
+// handover, the messages have no destination, so there is no wait.
 void ShardReconciler::part(std::int64_t now_ms) {
   if (has_parted_ || !sharding_.may_leave()) return;
   if (!parts_until_ms_) {
@@ -154,7 +157,7 @@ void ShardReconciler::publish_homes() {
   options_.lanes->follow(std::move(homes));
 }
 
-// True where an order has its answer already, so that another step is due.
+// Returns true if a command has already been answered, so that another step is needed.
 bool ShardReconciler::carry_out(std::int64_t now_ms) {
   bool is_answered = false;
   std::size_t closed = 0;
@@ -183,8 +186,8 @@ bool ShardReconciler::carry_out(std::int64_t now_ms) {
   return (log_ && log_->poll(sharding_)) || is_answered;
 }
 
-// False where the table gives this host a shard of a type that it has not offered in that shape, or has
-// withdrawn.
+// Returns false if this host has not offered the shard's type with the table's spec, or has withdrawn the
+// type.
 bool ShardReconciler::open(const sharding::ShardCommand& command) {
   const sharding::HomeTable& table = sharding_.table();
   auto type = types_.find(command.key.type, table.find(command.key.type)->spec);
@@ -195,7 +198,8 @@ bool ShardReconciler::open(const sharding::ShardCommand& command) {
   return true;
 }
 
-// The view stays as it is where nothing in it has changed. `moves_` changes only with the region.
+// The view is rebuilt only if its contents have changed. `moves_` needs no check, because it changes only
+// with the region's revision.
 void ShardReconciler::publish(sharding::Now now) {
   std::vector<sharding::HealthIssue> issues;
   for (const std::string& refusal : types_.refusals())

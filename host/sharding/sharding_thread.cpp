@@ -114,7 +114,7 @@ void ShardingThread::start(Options options) {
   made.log = std::move(options.log);
   made.strategies = options.strategies;
   made.role_of = [roles = std::move(roles)](const std::string& type) mutable { return roles[type]; };
-  // A message that finds no room is lost. The next heartbeat shows what is missing.
+  // A message is dropped if the send queue is full. The next heartbeat reveals what is missing.
   made.send = [&transport](const cluster::Profile& to, std::string_view bytes) {
     static_cast<void>(transport.send(to.address, Channel::sharding, bytes, to.uid));
   };

@@ -26,7 +26,7 @@ static_assert(deployment::entry_bytes_max == sharding::deployment_bytes_max &&
 constexpr const char* propose_call = "propose";  // target: the expected number; body: the deployment
 constexpr const char* report_call = "report";    // target: the module
 constexpr const char* chunk_call = "chunk";      // target: the file's hash; body: the offset
-constexpr unsigned status_no_file = 410;         // 404 is the answer of a host that does not serve calls yet
+constexpr unsigned status_no_file = 410;         // not 404, which a host returns before it serves these calls
 
 constexpr std::chrono::milliseconds proposal_timeout{sharding::request_timeout_ms + 2'000};
 constexpr std::chrono::milliseconds report_timeout{2'000};
@@ -37,7 +37,7 @@ Error not_joined() {
   return error(ErrorCode::unavailable, "this host has not joined its cluster yet: see /readyz");
 }
 
-// The errors that say that the coordinator has changed nothing keep their code.
+// Errors that guarantee that the coordinator changed nothing keep their error code.
 Result<void> outcome_of_proposal(const management::MemberName& coordinator,
                                  const Result<MemberAnswer>& answer) {
   if (answer && answer.value().status == 200) return success();
@@ -49,7 +49,7 @@ Result<void> outcome_of_proposal(const management::MemberName& coordinator,
                (answer ? answer.value().body : answer.error().message));
 }
 
-// Shorter than a chunk at the end of the file.
+// The last chunk of a file is shorter than `chunk_bytes`.
 management::Response read_chunk(const std::filesystem::path& path, std::uint64_t offset) {
   std::ifstream file(path, std::ios::binary);
   std::string chunk(ClusterPeers::chunk_bytes, '\0');
@@ -177,7 +177,7 @@ void ClusterPeers::serve_report(const MemberRequest& request, const management::
   });
 }
 
-// A member that still joins may have the file on its disk.
+// Joining members are asked too, because they may have the file on disk.
 void ClusterPeers::fetch(const std::string& sha256, Fetched done) {
   const auto view = options_.sharding->view();
   if (others_ == nullptr || view->find(view->self) == nullptr) return post([done] { done(not_joined()); });
@@ -222,7 +222,7 @@ void ClusterPeers::on_chunk(const std::shared_ptr<Download>& download, const Res
   request_chunk(download);
 }
 
-// The file is read on the thread of the calls.
+// The file is read on the member-calls thread.
 void ClusterPeers::serve_chunk(const MemberRequest& request, const management::Deliver& deliver) {
   const std::optional<std::uint64_t> offset = OtherMembers::number_in(request.body);
   if (!deployment::is_sha256(request.target) || !offset || *offset > modules::module_file_bytes_max)

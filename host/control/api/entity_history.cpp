@@ -17,7 +17,7 @@ namespace {
 
 using Found = journal::EntityRecords::Found;
 
-// A page of an entity's history, until somebody writes it down.
+// A page of an entity's history that has not been formatted yet.
 struct Page {
   std::string id;
   RecordNames names;
@@ -41,7 +41,7 @@ std::vector<std::string> texts_of(const Page& page) {
   journal::RecordDecoder decoder;
   for (const std::string& bytes : page.found.records) {
     const auto record = decoder.decode(bytes);
-    SHOAL_ASSERT(record.has_value());  // it was read before
+    SHOAL_ASSERT(record.has_value());  // the record was decoded successfully before
     texts.push_back(line_of(json_of_history(*record.value(), page.id, page.names)));
   }
   return texts;

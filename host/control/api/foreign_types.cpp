@@ -53,7 +53,7 @@ void ForeignTypes::take_part(OtherMembers& others) {
                });
 }
 
-// The caller keeps the answer until its table has another deployment, so an outdated one must not be given.
+// The caller caches the answer until the deployment in its table changes, so the answer must not be outdated.
 Result<std::string> ForeignTypes::messages_for(const management::MemberRequest& request) const {
   const std::string& type = request.target;
   const auto open = types_.find(type);

@@ -52,7 +52,7 @@ void HostControl::poll(ForeignTypes::Clock::time_point now) {
   differences_.poll(now);
   const auto& hosts = options_.lanes->lane(LaneIndex{0}).options().hosts;
   if (!hosts) return;
-  knows_sinks_ = differences_.has_tried_all();  // first, since an answer may come in between
+  knows_sinks_ = differences_.has_tried_all();  // read first, because a reply may arrive meanwhile
   hosts->set_sinks(differences_.sinks());
 }
 
@@ -61,8 +61,8 @@ void HostControl::shut_down() {
   shutting_down_ = true;
 }
 
-// The checks are read in the order sources, lanes, journal. When the wait that one of them reports has ended,
-// the next one already reports whatever follows it.
+// The checks are read in the order in which startup passes them: sources, lanes, journal. When one check
+// stops reporting a wait, the next check already reports the following wait.
 std::vector<management::Check> HostControl::readiness() {
   std::vector<management::Check> of_sources;
   if (options_.sources != nullptr) of_sources = options_.sources->checks();
@@ -76,8 +76,8 @@ std::vector<management::Check> HostControl::readiness() {
     checks.push_back({"lanes", issue.empty(), issue});
   }
   if (needs_journal(*options_.config)) {
-    // Opening shards are excluded, or every handover would make the new home unready. The check `sharding`
-    // reports those that are overdue.
+    // Shards that are still opening are excluded, because otherwise every handover would make the receiving
+    // host unready. The check `sharding` reports overdue shards.
     const std::size_t coming = options_.sharding == nullptr ? 0 : options_.sharding->view()->coming();
     const std::string issue = journal_issue(
         *options_.lanes,

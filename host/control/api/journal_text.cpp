@@ -55,7 +55,7 @@ Json json_of_bytes(const std::optional<std::string_view>& bytes) {
   return bytes ? json_of_bytes(*bytes) : Json(nullptr);
 }
 
-// A list of what `json_of_each` makes of the items; nothing is added where there are none.
+// Adds the items as a JSON array, converting each with `json_of_each`. An empty list is omitted.
 template <class List, class Function>
 void add_list(Json& object, const char* member, const List& items, Function json_of_each) {
   if (items.empty()) return;
@@ -80,7 +80,7 @@ Json json_of_event(const journal::Event& event) {
   return {{"event", event.number}, {"version", event.version}, {"bytes", json_of_bytes(event.bytes)}};
 }
 
-// With the topic's name in the number's place, where it is known.
+// Replaces the source's number with the topic's name, if the name is known.
 Json named(Json object, const RecordNames& names) {
   const auto topic = names.topics.find(object["source"].get<std::uint32_t>());
   if (topic == names.topics.end()) return object;
@@ -199,11 +199,11 @@ struct AddBody {
   }
 };
 
-// The offsets of each partition that are among these, from the first to the last.
+// Returns the first and last offset of each partition in `sources`.
 Json json_of_batch(std::span<const journal::SourcePosition> sources, const RecordNames& names) {
   std::map<std::pair<std::uint32_t, std::int32_t>, std::pair<std::int64_t, std::int64_t>> partitions;
   for (const journal::SourcePosition& source : sources) {
-    if (source.offset < 0) continue;  // where a partition begins
+    if (source.offset < 0) continue;  // marks the start of a partition
     const std::int64_t first = source.offset - source.before;
     const auto [at, is_new] = partitions.try_emplace({source.source, source.partition}, first, source.offset);
     if (is_new) continue;
@@ -220,7 +220,7 @@ Json json_of_batch(std::span<const journal::SourcePosition> sources, const Recor
   return list;
 }
 
-// Adds the fields of a body that are of one entity to the record's object.
+// Adds the fields of a record body that concern one entity to the record's object.
 struct AddHistory {
   Json& object;
   std::string_view entity;
@@ -236,7 +236,7 @@ struct AddHistory {
       if (name != names.events.end()) each["event"] = name->second;
       return each;
     });
-    std::vector<journal::SourcePosition> taken;  // and not where a partition begins
+    std::vector<journal::SourcePosition> taken;  // excludes partition start markers
     std::copy_if(turn.effects.sources.begin(), turn.effects.sources.end(), std::back_inserter(taken),
                  [](const journal::SourcePosition& source) { return source.offset >= 0; });
     add_list(object, "sources", taken,

@@ -10,8 +10,8 @@ namespace shoal::control {
 namespace {
 
 constexpr std::chrono::milliseconds status_timeout{3'000};
-// A member ignores the calls of a host until gossip has told it of that host. The first call is therefore
-// retried early, because a new host receives no shards until it has tried every member.
+// A member ignores calls from a host until it has learned of that host through gossip. The first call is
+// therefore retried early, because a new host receives no shards until it has tried every member.
 constexpr std::chrono::milliseconds first_answer_timeout{250};
 
 using management::TopicBinding;

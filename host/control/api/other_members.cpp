@@ -75,7 +75,7 @@ std::optional<std::uint64_t> OtherMembers::number_in(std::string_view text) {
   return failure == std::errc{} && end == text.end() ? std::optional(number) : std::nullopt;
 }
 
-// A node that was never let into the cluster may ask nothing.
+// Messages from a node that is not a known member are ignored.
 void OtherMembers::take(const management::MemberCalls::Receive& receive) {
   const auto take_one = [&](const transport::Received& received, std::string_view bytes) -> Result<void> {
     const transport::Node& from = *received.from;

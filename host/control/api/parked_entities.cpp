@@ -13,7 +13,7 @@ namespace {
 using management::Callback;
 using management::ParkedEntity;
 
-// The entities that have failed too often, and those that could not be made again from the log.
+// Returns the entities that have failed too often, and those that could not be recovered from the log.
 std::vector<ParkedEntity> read(lanes::Lane& lane, lanes::TypeNumber type, std::uint32_t shard_count,
                                std::size_t limit) {
   const std::int64_t epoch_ms = (lanes::wall_clock_ns() - lanes::steady_ns()) / lanes::ns_per_ms;

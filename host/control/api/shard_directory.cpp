@@ -21,7 +21,7 @@ namespace {
 using host_sharding::ShardingView;
 using management::ShardHere;
 
-// By `sharding::Phase`.
+// Indexed by `sharding::Phase`.
 constexpr std::array phase_names{"opening", "open", "closing", "closed", "waiting", "refused"};
 
 management::ShardHome shown_home(const ShardingView& view, const sharding::HomeTable::Type& type,
@@ -37,7 +37,8 @@ management::ShardHome shown_home(const ShardingView& view, const sharding::HomeT
   return shown;
 }
 
-// A scraper sees the first failure as a rise only if it has seen a 0 before.
+// Adds a zero for every counter, because Prometheus detects the first failure as an increase only if it has
+// scraped a 0 before.
 auto failures_from_zero(const ShardingView& view) {
   auto failures = view.strategy_failures;
   for (const auto& [number, type] : view.table->types()) {
@@ -55,7 +56,7 @@ Result<std::uint32_t> shard_with(const sharding::TypeSpec& type, const std::stri
                type.partitioner, type.name);
 }
 
-// In a cluster the phases are those of the view, and the lanes only count.
+// In a cluster, the phases come from the sharding view, and the lanes supply only the entity counts.
 std::vector<ShardHere> with_phases(const ShardingView& view, const std::string& type,
                                    const std::vector<ShardHere>& on_lanes) {
   std::map<std::pair<std::string, std::uint32_t>, std::uint64_t> entities;
@@ -116,7 +117,7 @@ Error ShardDirectory::why_not_in_table(const std::string& type) const {
   return error(ErrorCode::unavailable, "type {} has no homes yet: see /readyz", type);
 }
 
-// The coordinator says in each home why nobody may have it.
+// For each shard that no member can run, the coordinator records the reason in `Home::text`.
 Result<void> ShardDirectory::check_runs(const std::string& type) const {
   const auto now = view();
   const sharding::HomeTable::Type* of = now ? sources::find_in_table(*now, type) : nullptr;

@@ -13,10 +13,11 @@ namespace shoal::control {
 
 namespace {
 
-// A command is refused while the module thread has so many jobs.
+// Commands are rejected while the module thread has this many jobs.
 constexpr std::size_t module_jobs_max = 256;
 
-// The module whose deployment knows that file, and the file's version; both are empty where there is none.
+// Returns the module whose deployment knows the file, and the file's version. Both are empty if no deployment
+// knows the file.
 TriedModule known_module(const std::vector<deployment::Deployment>& deployments, const std::string& sha256) {
   for (const deployment::Deployment& deployment : deployments) {
     if (!deployment.knows(sha256)) continue;
@@ -42,7 +43,7 @@ ModuleLoading::ModuleLoading(Options options)
   deployed_types_ = deployed_types();
 }
 
-// The module thread reads a copy: the configuration may be read again meanwhile.
+// The module thread gets a copy of the configuration, because the configuration may be reloaded concurrently.
 ModuleRuntime::Settings ModuleLoading::settings_of_module(const std::string& module) const {
   const auto config = last_read_ ? last_read_ : std::make_shared<const config::Config>(config_);
   ModuleRuntime::Settings settings{
@@ -57,7 +58,7 @@ ModuleRuntime::Settings ModuleLoading::settings_of_module(const std::string& mod
   return settings;
 }
 
-// A file that a deployment knows may be one that has crashed in its `init`, so nothing of it runs here.
+// A file that a deployment knows may have crashed in its `init` before, so none of its code runs here.
 void ModuleLoading::load(const config::Module& module, std::function<void(Result<void>)> done) {
   const Configured& before = configured_[module.path];
   const auto read = [this, module, of_type = settings_of_module("").of_type,
@@ -106,8 +107,9 @@ void ModuleLoading::configure(Configured& configured, const std::string& module,
   deployer_.follower(module).configure(deployment::File{configured.sha256, version});
 }
 
-// An old image's file may fail with today's settings, and the table may say only later that it need not run.
-// A path that an operator has loaded by hand is no failure any more either.
+// Clears load failures that no longer matter. The file in an old container image may fail with the current
+// settings, and the table may show only later that the file need not run. A failure is also cleared once an
+// operator has loaded the module manually.
 void ModuleLoading::adopt_known_files() {
   for (auto& [path, configured] : configured_) {
     if (configured.failure.empty() || !runtime_.allows_loading()) continue;
@@ -202,7 +204,8 @@ void ModuleLoading::poll(Clock::time_point now) {
   }
   if (!has_loaded()) return;
   retry_configured(now);
-  // Else the copy of a file that no deployment names yet would go.
+  // Pending work may need the copy of a file that no deployment refers to yet, so nothing is deleted until
+  // the work is done.
   if (thread_.job_count() > 0 || !commands_.is_idle()) return;
   if (const auto needed = deployer_.needed_copies()) runtime_.retain_copies(*needed);
 }
@@ -238,7 +241,7 @@ void ModuleLoading::follow(Clock::time_point now) {
   if (solo_) solo_->poll();
 }
 
-// A host that runs its own file ignores the deployment, whose types may never come.
+// A host that runs its own file ignores the deployment, so the deployment's types may never appear on it.
 std::set<std::string> ModuleLoading::deployed_types() const {
   std::set<std::string> types;
   for (const deployment::Deployment& one : deployer_.deployments()) {
@@ -258,7 +261,7 @@ void ModuleLoading::retry_configured(Clock::time_point now) {
   if (!retry_.is_due(now)) return;
   retry_.failed(now, 0);
   std::vector<config::Module> modules = std::exchange(waiting_modules_, {});
-  // Somebody may have loaded one of them by hand.
+  // An operator may have loaded some of these modules manually.
   std::erase_if(modules, [this](const auto& one) { return configured_[one.path].failure.empty(); });
   load_configured(modules);
 }
@@ -292,7 +295,7 @@ std::string ModuleLoading::issue() const {
   return text;
 }
 
-// Empty where the module that is about to begin, if there is one, has not taken long.
+// Returns an empty string unless the module that is initializing has exceeded the timeout.
 std::string ModuleLoading::late_module() const {
   const auto current = thread_.current();
   if (!current || Clock::now() - current->since < options_.timeout) return "";

@@ -35,7 +35,7 @@ management::ModuleInfo info_of(const Begun& begun) {
   return info;
 }
 
-// types.NAME.module says who must provide a type.
+// The setting types.NAME.module specifies which module is expected to provide a type.
 void warn_of_other_provider(const config::Config& config, const Begun& begun) {
   for (const config::EntityType& configured : config.types) {
     if (configured.module.empty() || configured.module == begun.generation->id()) continue;
@@ -136,7 +136,8 @@ void ModuleRuntime::load(const std::string& module, const deployment::File& file
   mapped_modules_.insert(module);
 }
 
-// A running source can't wait for the configuration to be corrected, as one at a start does.
+// At startup, a source can wait for the configuration to be corrected. A running source cannot, so a file
+// that does not match it is rejected.
 Result<void> ModuleRuntime::check_sources(const Begun& begun) const {
   const std::string restart = "; to use this file, change the configuration and restart the hosts";
   for (const config::Source& source : options_.config->sources) {
@@ -183,8 +184,8 @@ deployment::Signature ModuleRuntime::signature_of(const deployment::File& file) 
   return signature;
 }
 
-// A type that only one generation has runs wholly on that one: a dropped type until the end, an added one
-// from the first share above 0.
+// A type that exists in only one generation runs entirely on that generation. A dropped type runs until the
+// replacement ends, and an added type runs as soon as the share exceeds 0.
 TypeRollouts::Rollouts ModuleRuntime::rollouts_of(const Running& running) const {
   using modules::Rollout;
   const deployment::Plan& plan = running.plan;
@@ -217,7 +218,7 @@ void ModuleRuntime::run(const deployment::Plan& plan) {
   const Running& running = running_[plan.module] = {plan, keep(plan.old_file), keep(plan.new_file)};
   for (Begun& removed : options_.registry->remove(plan.module, retained))
     retired_.push_back(std::move(removed));
-  // Offsets stay with the old generation until the end.
+  // The old generation keeps managing the source offsets until the replacement ends.
   if (options_.sources != nullptr && running.old_one.generation && running.old_one.strategies.empty())
     options_.sources->module_loaded(running.old_one.generation);
   publish();
@@ -264,7 +265,7 @@ deployment::Progress ModuleRuntime::progress(const std::string& module) const {
   return progress;
 }
 
-// Nobody can get a new reference to a retired generation, so a count that has fallen stays so.
+// No new reference to a retired generation can be created, so its use count never increases.
 void ModuleRuntime::poll() {
   for (Begun& begun : std::exchange(retired_, {})) {
     const bool has_free_types =

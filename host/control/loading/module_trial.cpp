@@ -26,7 +26,7 @@ namespace {
 // The arguments: shoal try-module COPY SOURCE ,MAPPED,MODULES, LOADED_COPY…
 constexpr std::string_view trial_word = "try-module";
 constexpr std::size_t trial_arguments_min = 5;
-// The answer: "+ID VERSION" or "-REASON", and a NUL.
+// The child's answer is "+ID VERSION" or "-REASON", terminated by a NUL.
 constexpr char passed_mark = '+';
 constexpr char refused_mark = '-';
 
@@ -37,7 +37,7 @@ constexpr std::size_t output_bytes_max = 600;
 
 Result<std::string> map_in_child(std::span<char*> arguments) {
   const std::filesystem::path copy = arguments[2];
-  // A copy that is gone can't conflict in this trial.
+  // Errors are ignored, because a copy that has been deleted cannot conflict in this trial.
   for (const char* loaded : arguments.subspan(trial_arguments_min))
     std::ignore = modules::Library::open(loaded);
   SHOAL_TRY(file, modules::read_module_file(copy));
@@ -50,7 +50,7 @@ Result<std::string> map_in_child(std::span<char*> arguments) {
   return generation->id() + " " + generation->version();
 }
 
-// Keeps the first `bytes_max` bytes, and reads no more at once than a pipe holds.
+// Reads at most one pipe buffer per call, and keeps only the first `bytes_max` bytes in `text`.
 void read_available(int descriptor, std::string& text, std::size_t bytes_max) {
   std::array<char, 65'536> buffer{};
   const ssize_t count = ::read(descriptor, buffer.data(), buffer.size());
@@ -92,7 +92,7 @@ Result<TriedModule> try_module(const Trial& trial) {
   std::string output;
   const std::int64_t deadline_ms = process::steady_ms() + trial_timeout_ms;
   while (process::steady_ms() < deadline_ms) {
-    const std::optional<std::string> ending = child.ending();  // first: it has written all by then
+    const std::optional<std::string> ending = child.ending();  // checked first: output is complete on exit
     read_available(child.channel(), answer, answer_bytes_max);
     read_available(child.output(), output, output_bytes_max);
     if (answer.find('\0', 1) != std::string::npos) return read_trial_answer(answer);
@@ -106,7 +106,8 @@ Result<TriedModule> try_module(const Trial& trial) {
 void try_module_if_asked(int argument_count, char** arguments) {
   const std::span all(arguments, static_cast<std::size_t>(argument_count));
   if (all.size() < trial_arguments_min || all[1] != trial_word) return;
-  // A crash is an expected result. A limit of 1 byte also keeps the dump from a dump's program.
+  // A crash is an expected result, so core dumps are disabled. A limit of 1 byte, unlike 0, also suppresses
+  // dumps that are piped to a handler program.
   rlimit core{};
   ::getrlimit(RLIMIT_CORE, &core);
   core.rlim_cur = std::min<rlim_t>(1, core.rlim_max);

@@ -20,7 +20,7 @@ lanes::Durability durability(const std::string& text) {
   return text == "events" ? lanes::Durability::events : lanes::Durability::none;
 }
 
-// Whether the type can do what its durability asks of it.
+// Checks that the type supports the configured durability.
 Result<void> check_durable(lanes::Durability wanted, const modules::EntityType& type) {
   if (wanted == lanes::Durability::none) return success();
   const std::string key = "types." + type.name + ".durability";

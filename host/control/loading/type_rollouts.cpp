@@ -36,7 +36,8 @@ bool TypeRollouts::is_admitted_late(const modules::EntityType& type) const {
   return (options_.config->cluster.is_on() && !opens_types_) || lacks_role(type);
 }
 
-// The homes may have a source that this host lacks. A default that it offered would bind them.
+// The members that run the type may have a source that this host lacks. If this host offered a default spec,
+// those members would be bound to it.
 bool TypeRollouts::awaits_spec(const modules::EntityType& type) const {
   if (!lacks_role(type)) return false;
   const sources::AgreedSpec spec = sources::agreed_spec(*options_.config, options_.sharding, type.name);
@@ -174,7 +175,7 @@ std::vector<std::uint32_t> TypeRollouts::shards_here(const lanes::OpenType& type
   return shards;
 }
 
-// Requires: it is the last type of `progress`.
+// Requires: `type` is the last element of `progress.types`.
 void TypeRollouts::add_open_type(const Type& type, deployment::Progress& progress) const {
   const lanes::RolloutProgress lanes = type.open->rollout->progress();
   progress.is_applied = progress.is_applied && type.is_given && lanes.is_applied;

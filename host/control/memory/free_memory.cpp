@@ -2,7 +2,7 @@
 
 #include <malloc.h>
 
-// Only the executable links mimalloc; programs of tests and sanitizers have the C library's allocator.
+// Only the main executable links mimalloc. Test programs and sanitizer builds use the C library's allocator.
 extern "C" [[gnu::weak]] void mi_collect(bool force) noexcept;
 
 namespace shoal::control {

@@ -16,15 +16,15 @@ namespace fs = std::filesystem;
 
 constexpr std::uint64_t no_limit = UINT64_MAX;
 
-// The number in a file; no limit where there is none, as where it says "max".
+// Returns the number in the file, or `no_limit` if the file contains no number (for example, "max").
 std::uint64_t read_number(const fs::path& path) {
   std::ifstream file(path);
   std::uint64_t number = 0;
   return file >> number ? number : no_limit;
 }
 
-// A limit of a group holds for all below it. What a container shows of its groups may begin in their middle:
-// a path that is not there is passed over.
+// A cgroup's limit applies to all its descendants. A container may see only part of the hierarchy, so missing
+// paths are skipped.
 std::uint64_t least_limit(const fs::path& mount, std::string_view group, const char* file) {
   std::uint64_t least = no_limit;
   for (fs::path at = fs::path(group).relative_path();; at = at.parent_path()) {
@@ -62,7 +62,7 @@ std::uint64_t read_memory_limit(const fs::path& root) {
       limit = std::min(limit, least_limit(mount / "memory", path, "memory.limit_in_bytes"));
     }
   }
-  // Version 1 says "none" by a number beyond any memory.
+  // cgroup version 1 represents "no limit" as a number larger than any physical memory.
   const std::uint64_t machine = machine_memory(root);
   return machine == 0 ? (limit == no_limit ? 0 : limit) : std::min(limit, machine);
 }

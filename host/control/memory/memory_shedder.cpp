@@ -12,8 +12,8 @@ namespace {
 
 constexpr double bytes_per_mebibyte = 1024.0 * 1024.0;
 constexpr std::uint32_t ticks_per_second = 10;
-// Allocators keep what was freed for a while (mimalloc: half a second), so that a look right after a round
-// would let entities go whose memory is not needed.
+// Allocators retain freed memory for a while (mimalloc for half a second). A measurement immediately after a
+// round would therefore be too high and passivate too many entities.
 constexpr std::chrono::seconds settle_time{1};
 static_assert(lanes::IdleSweep::tick_ns * ticks_per_second == 1'000'000'000);
 
@@ -43,12 +43,12 @@ void MemoryShedder::poll(Clock::time_point now) {
   if (now < check_due_) return;
   check_due_ = now + options_.interval;
   const std::uint64_t process_bytes = options_.used_bytes();
-  // Only where it matters the lanes are asked how much of it is free for new entities.
+  // The lanes are asked for their reusable memory only if the usage is high enough for the answer to matter.
   if (pressure_.may_be_high(process_bytes)) return begin_count(now);
   update_pressure(process_bytes, 0);
 }
 
-// Says what has changed, and what the last round brought.
+// Updates the status, and logs any change in pressure and the result of the last round.
 void MemoryShedder::update_pressure(std::uint64_t used_bytes, std::uint64_t reusable_bytes) {
   const auto change = pressure_.update(used_bytes);
   {
@@ -105,7 +105,7 @@ void MemoryShedder::begin_count(Clock::time_point now) {
   }
 }
 
-// Requires: all lanes have counted.
+// Requires: all lanes have counted their idle entities.
 void MemoryShedder::choose() {
   const auto census = std::exchange(round_, nullptr);
   step_ = Step::idle;
@@ -138,7 +138,7 @@ void MemoryShedder::choose() {
   }
 }
 
-// Requires: all lanes have passivated what they were to.
+// Requires: all lanes have passivated the selected entities.
 void MemoryShedder::finish_round(Clock::time_point now) {
   const auto ended = std::exchange(round_, nullptr);
   step_ = Step::idle;

@@ -24,7 +24,7 @@ off_t byte_of(const config::Cluster& cluster) {
   return byte_of_lone_hosts + (cluster.is_on() ? 1 + off_t{journal::crc32c(cluster.name)} : 0);
 }
 
-// A length of 0 is all bytes from `start` on.
+// A length of 0 selects all bytes from `start` on.
 struct flock byte_range(short type, off_t start, off_t length) {
   struct flock range {};
   range.l_type = type;
@@ -34,7 +34,7 @@ struct flock byte_range(short type, off_t start, off_t length) {
   return range;
 }
 
-// Asking takes no lock, so that two hosts which ask at once do not see each other.
+// F_OFD_GETLK takes no lock, so two hosts that check at the same time do not see each other.
 std::optional<off_t> other_locked_byte(int fd, off_t own) {
   for (struct flock range : {byte_range(F_WRLCK, 0, own), byte_range(F_WRLCK, own + 1, 0)}) {
     if (::fcntl(fd, F_OFD_GETLK, &range) == 0 && range.l_type != F_UNLCK) return range.l_start;

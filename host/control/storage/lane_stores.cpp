@@ -57,7 +57,7 @@ void LaneStores::sweep_every(std::chrono::milliseconds interval) {
   });
 }
 
-// False: the thread is to end.
+// Sleeps for `interval`. Returns false if the thread must exit.
 bool LaneStores::waits(std::chrono::milliseconds interval) {
   std::unique_lock lock(mutex_);
   return !ended_.wait_for(lock, interval, [this] { return is_ending_; });

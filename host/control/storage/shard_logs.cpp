@@ -18,7 +18,7 @@ namespace shoal::control {
 namespace {
 
 constexpr std::uint64_t log_segment_bytes = 16 * 1024 * 1024;
-constexpr std::uint64_t coordinator_segment_bytes = 2 * 1024 * 1024;  // the longest record fits
+constexpr std::uint64_t coordinator_segment_bytes = 2 * 1024 * 1024;  // large enough for the longest record
 constexpr std::uint64_t slow_log_ms = 5'000;
 
 Error other_count(const std::filesystem::path& directory, const std::string& type, std::uint32_t stored,
@@ -71,7 +71,7 @@ Result<std::unique_ptr<journal::LaneLog>> ShardLogs::coordinator_log(std::functi
 Result<void> ShardLogs::open_type(const std::string& type, std::uint32_t shards, journal::Writer writer,
                                   journal::OtherTopics answer) const {
   SHOAL_TRY(stored, journal::register_shard_count(*storage_, type, shards, process::random_number));
-  // Hosts that share a directory may have the name of their machine in common.
+  // The process id is added because hosts that share a directory may also share a machine name.
   writer.host += fmt::format(" (process {})", ::getpid());
   if (stored == shards)
     return journal::register_writer(*storage_, type, writer, answer, process::random_number);

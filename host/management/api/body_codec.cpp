@@ -44,14 +44,15 @@ Result<std::string> bytes_of_json(const Document& value) {
                "the message takes bytes: give a JSON string, or {\"base64\": \"...\"} for binary data");
 }
 
-// Reads the structure of one MessagePack value without building it: what the converter would recurse on or
-// allocate for must be there, and no deeper than the bound.
+// Validates the structure of one MessagePack value without building it. Every declared element and length
+// must be present in the input, and nesting must be within the limit. This bounds the converter's recursion
+// and allocations.
 class MessagePackCheck {
  public:
   explicit MessagePackCheck(std::string_view bytes) : bytes_(bytes) {}
 
   bool is_one_value() {
-    std::vector<std::uint64_t> open{1};  // items still to come, a number for each open level
+    std::vector<std::uint64_t> open{1};  // the number of remaining items at each nesting level
     while (!open.empty()) {
       if (open.back() == 0) {
         open.pop_back();
@@ -206,7 +207,7 @@ Result<std::string> transcode(std::string_view json, shoal_codec to) {
     case SHOAL_CODEC_MSGPACK: {
       std::string packed;
       Document::to_msgpack(Document::parse(json), packed);
-      // Only MessagePack can be longer than the JSON that it is made of.
+      // MessagePack is the only codec whose output can be longer than the JSON input.
       if (packed.size() <= body_bytes_max) return packed;
       return error(ErrorCode::invalid_argument,
                    "the body has {} bytes as MessagePack, and a message has 1 MiB at most: send less",
@@ -222,7 +223,7 @@ Result<std::string> to_json(std::string_view body, shoal_codec from) {
   if (body.empty()) return std::string("null");
   if (from == SHOAL_CODEC_MSGPACK) return json_of_message_pack(body);
   if (from != SHOAL_CODEC_JSON) return error(ErrorCode::failed, "the body has the unknown codec {}", from);
-  // The parser takes a NUL for the end, whatever follows.
+  // The parser treats a NUL as the end of the input, and would ignore what follows.
   if (body.find('\0') != std::string_view::npos || !Document::accept(body))
     return error(ErrorCode::failed, "the body is not one JSON value in UTF-8");
   return std::string(body);

@@ -28,7 +28,7 @@ bool is_too_deep(std::string_view text, std::size_t depth_max) {
   return false;
 }
 
-// Walks text that is known to be valid JSON, so that it needs no checks of its own.
+// Iterates over text that is known to be valid JSON, and therefore performs no checks.
 class ValidText {
  public:
   explicit ValidText(std::string_view text) : text_(text) { skip_space(); }
@@ -59,7 +59,8 @@ class ValidText {
   }
 
  private:
-  // A string, an array and an object end with their last symbol; a number or a word with what follows it.
+  // A string, an array or an object ends with its closing character. A number or a literal ends at the
+  // following delimiter.
   bool ends_value(std::size_t begin) const {
     const char first = text_[begin];
     if (first == '"' || first == '{' || first == '[') return true;

@@ -8,7 +8,7 @@ namespace {
 
 constexpr std::string_view hex_digits = "0123456789ABCDEF";
 
-// RFC 3986 `pchar` without the escape itself.
+// The characters of RFC 3986 `pchar`, excluding percent escapes.
 constexpr std::array<bool, 256> stands_in_segment = [] {
   std::array<bool, 256> table{};
   for (const char byte :

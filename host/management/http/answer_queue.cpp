@@ -9,7 +9,8 @@
 
 namespace shoal::management {
 
-// The right to one answer. Gone without one, it says so, and the client need not wait for its deadline.
+// A reservation for one answer. A ticket that is destroyed unused pushes an empty answer, so that the client
+// does not wait until its timeout.
 class AnswerQueue::Ticket {
  public:
   Ticket(std::shared_ptr<AnswerQueue> queue, RequestId request)
@@ -50,7 +51,7 @@ Deliver AnswerQueue::ticket(RequestId request) {
 void AnswerQueue::push(Answer answer) {
   answers_.enqueue(std::move(answer));
   const std::uint64_t one = 1;
-  // A full counter means that the reader is awake already.
+  // The write fails only if the eventfd counter is full, and then the reader has already been woken.
   [[maybe_unused]] const auto written = ::write(event_fd_, &one, sizeof(one));
 }
 

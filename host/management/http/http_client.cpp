@@ -24,13 +24,13 @@ using boost::system::error_code;
 constexpr std::uint32_t answer_header_bytes_max = 16 * 1024;
 constexpr std::uint64_t answer_body_bytes_max = 64 * 1024 * 1024;
 
-// A line break or a space in the target would let its writer add headers.
+// A line break or a space in the target would allow header injection.
 bool is_token_text(std::string_view text) {
   return !text.empty() &&
          std::all_of(text.begin(), text.end(), [](char symbol) { return symbol > 0x20 && symbol < 0x7f; });
 }
 
-// A call; runs the context on the caller's thread, so nothing here needs a lock.
+// One HTTP call. It runs the I/O context on the caller's thread, so it needs no locks.
 class Call {
  public:
   explicit Call(const ClientOptions& options)
@@ -49,7 +49,8 @@ class Call {
     SHOAL_TRYV(connect());
     if (on_connected_) on_connected_();
     const error_code write_failure = write(method, target, body);
-    // A server that refuses a large body answers and closes before it has read everything: its answer counts.
+    // A server that rejects a large body responds and closes the connection before it has read the whole
+    // request. That response must still be read.
     if (write_failure && write_failure != asio::error::broken_pipe &&
         write_failure != asio::error::connection_reset) {
       return broken(write_failure);

@@ -12,7 +12,7 @@ namespace shoal::management {
 
 namespace {
 
-constexpr std::uint32_t loopback_network = 127;  // the first byte of its IPv4 addresses
+constexpr std::uint32_t loopback_network = 127;  // the first byte of an IPv4 loopback address
 
 Result<int> bind_to(int family, const void* address, socklen_t size) {
   const int socket = ::socket(family, SOCK_STREAM | SOCK_CLOEXEC, 0);

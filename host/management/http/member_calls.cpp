@@ -16,7 +16,7 @@
 namespace shoal::management {
 namespace {
 
-constexpr int expiry_check_ms = 50;  // while calls wait
+constexpr int expiry_check_ms = 50;  // the polling interval while calls are pending
 
 Error member_unreachable() { return error(ErrorCode::unreachable, "it is unreachable"); }
 
@@ -117,13 +117,13 @@ void MemberCalls::send_answers() {
   answers_->clear_event();
   while (const std::optional<Answer> made = answers_->take()) {
     const auto served = served_.extract(made->request.number);
-    if (served.empty()) continue;  // it was answered at once
+    if (served.empty()) continue;  // the request was answered synchronously
     const Error dropped = error(ErrorCode::failed, "the host dropped the request without an answer");
     send_answer(served.mapped(), made->make ? made->make() : problem(dropped, ""));
   }
 }
 
-// Where a piece finds no room, the caller's time runs out.
+// If the send queue has no room for a piece, the piece is dropped and the caller times out.
 void MemberCalls::send_answer(const Caller& caller, const Response& response) {
   if (caller.member.uid == options_.self)
     return end_call(caller.call, MemberAnswer{response.status, response.body});
@@ -136,7 +136,8 @@ void MemberCalls::send_answer(const Caller& caller, const Response& response) {
   }
 }
 
-// An answer that comes too late, or from another than who was asked, is void.
+// Ignores an answer that arrives after the timeout, or that comes from a different member than the one
+// called.
 void MemberCalls::take_answer(std::uint64_t from, const WireAnswer& piece) {
   const auto found = waiting_.find(piece.call);
   if (found == waiting_.end() || found->second.member.uid != from) return;

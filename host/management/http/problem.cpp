@@ -37,8 +37,8 @@ Kind kind_of(ErrorCode code) {
   return {500, "failed"};
 }
 
-// FAILED is the entity's own refusal, and so is a status that only a newer module knows. No reply maps to
-// 503, because the entity's turn has run.
+// FAILED means that the entity rejected the message. A status that only a newer module knows is treated the
+// same way. No reply maps to 503, because the entity's turn has run.
 Kind kind_of(shoal_status status) {
   switch (status) {
     case SHOAL_STATUS_UNSUPPORTED:

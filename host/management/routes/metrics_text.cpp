@@ -36,7 +36,7 @@ std::string escaped_value(const std::string& text) {
   return escaped;
 }
 
-// In a HELP line quotes stand for themselves.
+// Quotes are not escaped in a HELP line.
 std::string escaped_help(const std::string& text) {
   std::string escaped;
   for (const char symbol : utf8_of(text)) {
