@@ -33,7 +33,8 @@ ErrorCode error_code_of(rd_kafka_resp_err_t code) {
 
 namespace {
 
-// Rights that one user lacks others may have: the command names whoever it is for in capitals.
+// Returns advice for the operator. Suggested ACL commands have upper-case placeholders, such as NAME for the
+// user.
 std::string_view next_step(rd_kafka_resp_err_t code) {
   switch (code) {
     case RD_KAFKA_RESP_ERR__SSL:

@@ -16,7 +16,7 @@ namespace shoal::kafka {
 
 namespace {
 
-// A key that is refused whatever its value.
+// A key that is rejected regardless of its value.
 struct RefusedKey {
   std::string_view key;
   std::string_view reason;

@@ -35,7 +35,7 @@ std::string trimmed(const std::string& text) {
 
 }  // namespace
 
-// librdkafka tells scopes only through its printed table: "property | C/P | range | …".
+// librdkafka exposes the scope of a property only in its printed table: "property | C/P | range | …".
 KeyScopes::KeyScopes() {
   char* text = nullptr;
   std::size_t text_size = 0;

@@ -11,13 +11,13 @@ namespace shoal::kafka {
 
 namespace {
 
-// The group has members, and Kafka takes its offsets from them alone.
+// These errors mean that the group has active members, so Kafka accepts commits only from them.
 bool group_has_members(rd_kafka_resp_err_t code) {
   return code == RD_KAFKA_RESP_ERR_UNKNOWN_MEMBER_ID || code == RD_KAFKA_RESP_ERR_ILLEGAL_GENERATION ||
          code == RD_KAFKA_RESP_ERR_REBALANCE_IN_PROGRESS || code == RD_KAFKA_RESP_ERR_FENCED_INSTANCE_ID;
 }
 
-// The list frees it.
+// Sets the commit metadata. The partition list frees the memory.
 void set_note(rd_kafka_topic_partition_t& entry, std::string_view note) {
   if (note.empty()) return;
   entry.metadata = rd_kafka_mem_malloc(nullptr, note.size());

@@ -21,7 +21,7 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
-// How many records one call drops when a partition is taken away.
+// The number of records that one call discards when a partition is unassigned.
 constexpr std::size_t dropped_at_once = 256;
 
 constexpr Offset any_offset{std::numeric_limits<std::int64_t>::min()};
@@ -86,24 +86,25 @@ struct LaneConsumer::State {
     std::string topic;
     Partition partition;
     QueueHandle queue;      // null while the slot is free
-    Offset next;            // records below it have been taken already
-    std::uint64_t use = 0;  // tells this use of the slot from earlier ones
-    bool halted = false;    // a record was misrouted or damaged: nothing is taken before it is assigned anew
+    Offset next;            // records below this offset have been consumed
+    std::uint64_t use = 0;  // distinguishes this use of the slot from earlier ones
+    // Set after a misrouted or corrupt record. Nothing is consumed until the partition is reassigned.
+    bool halted = false;
   };
 
   explicit State(const std::string& of_group) : commits(of_group) {}
 
-  // Order of destruction: what borrows from the client goes first.
+  // Members that depend on the client are declared after it, so that they are destroyed first.
   ClientHandle client;
   QueueHandle consumer_queue;
-  std::optional<std::string> group;  // that records name
+  std::optional<std::string> group;  // the group name that records carry
   std::vector<Slot> slots;
   std::vector<rd_kafka_message_t*> taken;
   std::vector<ConsumerEvent> events;
   LaneCommits commits;
   Options options;
   std::optional<PartitionSlot>
-      taking;  // whose queue is being served: errors without a record are this partition's
+      taking;  // The partition whose queue is being polled. Errors without a record are attributed to it.
   std::uint64_t uses = 0;
   int wake_fd = -1;
 
@@ -146,7 +147,7 @@ struct LaneConsumer::State {
     rd_kafka_queue_io_event_enable(queue, wake_fd, &one, sizeof(one));
   }
 
-  // A partition's own queue, cut off from the consumer's queue.
+  // Returns the partition's own queue, detached from the consumer's queue.
   QueueHandle own_queue(const PartitionStart& start) const {
     QueueHandle queue(rd_kafka_queue_get_partition(client.get(), start.topic.c_str(), start.partition.value));
     if (queue) rd_kafka_queue_forward(queue.get(), nullptr);
@@ -165,8 +166,9 @@ struct LaneConsumer::State {
     return PartitionSlot{static_cast<std::uint32_t>(free_slot - slots.begin())};
   }
 
-  // With the removal librdkafka puts one more operation into a partition's queue. In the queue of a partition
-  // that its topic has no more nobody else would ever free it, and the handle would never end.
+  // On unassignment, librdkafka puts one more operation into the partition's queue. That operation must be
+  // drained here: if the partition no longer exists, nothing else frees it, and destroying the client would
+  // hang.
   Result<void> unassign(std::span<const PartitionSlot> indices) {
     const PartitionListHandle list(rd_kafka_topic_partition_list_new(static_cast<int>(indices.size())));
     for (const PartitionSlot index : indices) {
@@ -177,7 +179,7 @@ struct LaneConsumer::State {
       return broker_error(rd_kafka_error_code(failure.get()), "unassign",
                           rd_kafka_error_string(failure.get()));
     }
-    rd_kafka_topic_partition_list_t* assigned = nullptr;  // told when that operation is there
+    rd_kafka_topic_partition_list_t* assigned = nullptr;  // the reply arrives after that operation is queued
     static_cast<void>(rd_kafka_assignment(client.get(), &assigned));
     const PartitionListHandle told(assigned);
     for (const PartitionSlot index : indices) vacate(index);
@@ -208,7 +210,7 @@ struct LaneConsumer::State {
     ConsumerEvent event;
     event.slot = index;
     if (code == RD_KAFKA_RESP_ERR__BAD_MSG) {
-      slot.halted = true;  // librdkafka 2.0 reads on behind it, at offsets that are none
+      slot.halted = true;  // librdkafka 2.0 would continue at invalid offsets
       event.kind = ConsumerEvent::Kind::damaged;
       event.message = detail;
     } else if (code == RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET ||
@@ -233,7 +235,8 @@ struct LaneConsumer::State {
     partition_error(index, message.err, rd_kafka_message_errstr(&message), Offset{message.offset});
   }
 
-  // Where the last record is not the last of the log: everybody knows the other ends.
+  // Reports the end of the log only if it lies beyond the last record. Otherwise the records already imply
+  // it.
   void end_reached(PartitionSlot index, Offset end) {
     if (end <= slots[index.value].next) return;
     ConsumerEvent event;
@@ -244,7 +247,7 @@ struct LaneConsumer::State {
     wake();  // as above
   }
 
-  // Takes a message that came through the consumer's queue instead of a partition's.
+  // Handles a message that arrived on the consumer's queue instead of a partition's queue.
   void surfaced(const rd_kafka_message_t& message) {
     const auto index =
         message.rkt == nullptr ? std::nullopt : find(rd_kafka_topic_name(message.rkt), message.partition);
@@ -256,7 +259,7 @@ struct LaneConsumer::State {
       }
       return;
     }
-    if (!index || slots[index->value].halted) return;  // of a partition that was taken away
+    if (!index || slots[index->value].halted) return;  // the partition is unassigned or halted
     Slot& slot = slots[index->value];
     slot.halted = true;
     ConsumerEvent event;
@@ -318,8 +321,8 @@ struct LaneConsumer::State {
                         rd_kafka_topic_partition_list_t* offsets, void* opaque);
 };
 
-// Called inside serve() and take(), on the lane. librdkafka names each broker here; of what concerns no
-// partition only what stops the whole handle is an event.
+// Called on the lane, inside serve() and take(). librdkafka reports errors of every broker here. An error
+// that concerns no partition becomes an event only if it affects the whole client.
 void LaneConsumer::State::on_error(rd_kafka_t* client, int code, const char* reason, void* opaque) {
   const auto known = static_cast<rd_kafka_resp_err_t>(code);
   auto* state = static_cast<State*>(opaque);
@@ -377,7 +380,7 @@ Result<std::vector<PartitionSlot>> LaneConsumer::assign(std::span<const Partitio
     if (start.offset.value < offset_earliest.value || start.partition.value < 0) {
       return error(ErrorCode::invalid_argument, "{}: offset {} is invalid", name, start.offset.value);
     }
-    // Cut off before the fetch can start, so that no record goes to the consumer's queue.
+    // The queue is detached before fetching can start, so that no record goes to the consumer's queue.
     early.push_back(state_->own_queue(start));
     if (!early.back())
       return error(ErrorCode::invalid_argument, "{}: librdkafka refuses the topic's name", name);
@@ -388,13 +391,13 @@ Result<std::vector<PartitionSlot>> LaneConsumer::assign(std::span<const Partitio
     return broker_error(rd_kafka_error_code(failure.get()), "assign", rd_kafka_error_string(failure.get()));
   }
   for (const PartitionStart& start : starts) {
-    // A queue from before the assignment may be another one's by now.
+    // The queue is looked up again, because the assignment may have replaced the earlier one.
     QueueHandle queue = state_->own_queue(start);
     SHOAL_ASSERT(queue);
     state_->watch(queue.get());
     result.push_back(state_->occupy(start, std::move(queue)));
   }
-  state_->wake();  // for what came before the queues were watched
+  state_->wake();  // for records that arrived before the queues were watched
   return result;
 }
 
@@ -422,7 +425,7 @@ std::size_t LaneConsumer::take(PartitionSlot index, std::span<shoal_record> reco
         continue;
       }
       slot.next = Offset{message->offset + 1};
-      __builtin_prefetch(message->key);  // another thread has received it, and the lane hashes it next
+      __builtin_prefetch(message->key);  // written by another thread; the lane hashes it next
       rd_kafka_timestamp_type_t timestamp_type = RD_KAFKA_TIMESTAMP_NOT_AVAILABLE;
       const std::int64_t timestamp_ms = rd_kafka_message_timestamp(message, &timestamp_type);
       records[filled++] = {

@@ -10,8 +10,8 @@ namespace shoal::kafka {
 void log_line(const rd_kafka_t* client, int level, const char* facility, const char* text) {
   spdlog::level::level_enum severity = spdlog::level::debug;
   if (std::strcmp(facility, "AUTOCREATE") == 0) {
-    // Said of the mock cluster at each start: it creates what it is asked for, which the host avoids by
-    // itself.
+    // librdkafka logs this at each start against the mock cluster, which auto-creates topics. It is harmless,
+    // because the host avoids requests that would create a topic.
   } else if (level <= LOG_ERR) {
     severity = spdlog::level::err;
   } else if (level == LOG_WARNING) {

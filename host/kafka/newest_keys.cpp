@@ -17,10 +17,10 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
-constexpr std::size_t keys_max = 50'000;  // of all partitions together
-constexpr int ends_ms = 500;              // librdkafka waits as long before it asks for an end by itself
+constexpr std::size_t keys_max = 50'000;  // for all partitions together
+constexpr int ends_ms = 500;              // librdkafka's own delay before it queries an end offset
 
-// Where the logs of all partitions end. An entry without an answer keeps RD_KAFKA_OFFSET_END.
+// Returns the end offsets of all partitions. An entry without a response keeps RD_KAFKA_OFFSET_END.
 PartitionListHandle ends_of(rd_kafka_t* client, const std::map<std::string, std::uint32_t>& topics) {
   PartitionListHandle ends(rd_kafka_topic_partition_list_new(0));
   for (const auto& [topic, count] : topics) {
@@ -37,7 +37,7 @@ struct Reading {
   std::vector<std::size_t> left;  // records still wanted, by partition
 };
 
-// Requires: it goes before the queue and the client.
+// Requires: this object is destroyed before the queue and the client.
 class Readings {
  public:
   explicit Readings(std::size_t records_max) : records_max_(records_max) {}
@@ -50,7 +50,7 @@ class Readings {
   Readings(const Readings&) = delete;
   Readings& operator=(const Readings&) = delete;
 
-  // `end`: of a partition whose topic's earlier partitions were started.
+  // `end` is a partition with its end offset. Requires: the topic's lower partitions have been started.
   Result<void> start(rd_kafka_t* client, rd_kafka_queue_t* queue, const rd_kafka_topic_partition_t& end) {
     Reading& reading = by_topic_[end.topic];
     if (!reading.topic) reading.topic.reset(rd_kafka_topic_new(client, end.topic, nullptr));
@@ -69,7 +69,7 @@ class Readings {
   std::vector<PlacedKey> take_keys() { return std::move(keys_); }
 
   void take(const rd_kafka_message_t& message) {
-    if (message.rkt == nullptr || message.partition < 0) return;  // of the client as a whole: it tries again
+    if (message.rkt == nullptr || message.partition < 0) return;  // a client-level error, which is retried
     Reading& reading = by_topic_.at(rd_kafka_topic_name(message.rkt));
     const auto partition = static_cast<std::uint32_t>(message.partition);
     std::size_t& left = reading.left[partition];
@@ -80,7 +80,7 @@ class Readings {
         keys_.push_back({std::string(static_cast<const char*>(message.key), message.key_len), partition,
                          static_cast<std::uint32_t>(reading.left.size())});
     } else {
-      left = 0;  // its end, or an error that the source will say
+      left = 0;  // the end of the partition, or an error that the source will report
     }
     if (left == 0) --unfinished_;
     has_answer_ = true;

@@ -12,7 +12,7 @@ namespace {
 
 using Function = decltype(rd_kafka_msg_partitioner_murmur2);
 
-// The functions do not look at the topic handle or the opaque pointers.
+// librdkafka's partitioner functions do not use the topic handle or the opaque pointers.
 template <Function* function>
 std::uint32_t call(shoal_bytes key, std::uint32_t partition_count) {
   SHOAL_ASSERT(key.data != nullptr && partition_count > 0);

@@ -23,12 +23,12 @@ namespace shoal::kafka {
 
 namespace {
 
-// The longest time until a lane that was answered queue_full is told to try again.
+// The maximum delay before a lane that got queue_full is told to retry.
 constexpr int report_wait_ms = 50;
 constexpr std::size_t reports_at_once = 1'024;
 constexpr unsigned tag_bits = 48;
-// Above what topics take by default (1,048,588 bytes), so that not the client but the topic refuses. Not much
-// above it: librdkafka may allocate so much for each request.
+// This is above the default limit of a topic (1,048,588 bytes), so that the broker rejects a large record,
+// not the client. It is only slightly above, because librdkafka may allocate this much for each request.
 constexpr std::size_t record_bytes_max = 1'100'000;
 
 void* pack(LaneIndex lane, std::uint64_t tag) {
@@ -63,15 +63,15 @@ bool is_size(rd_kafka_resp_err_t code) {
   return code == RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE || code == RD_KAFKA_RESP_ERR_RECORD_LIST_TOO_LARGE;
 }
 
-// librdkafka does not divide a batch that a broker finds too large: it is refused with all its records.
+// librdkafka does not split a batch that a broker rejects as too large, so all records of the batch fail.
 const char* reason_of(rd_kafka_resp_err_t code) {
   if (code != RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE) return rd_kafka_err2str(code);
   return "Broker: Message size too large: the record, or the batch it was in, is larger than the topic's "
          "max.message.bytes; raise that, or for small records set batch.size in [kafka.client] below it";
 }
 
-// The compression that `[kafka.client]` sets counts. Where it says nothing: all clients read gzip without
-// further packages, and at level 1 it costs little. A librdkafka without it sends records as they are.
+// A compression codec in `[kafka.client]` takes precedence. The default is gzip, because all clients can read
+// it without extra packages and level 1 is cheap. A librdkafka built without gzip sends records uncompressed.
 TopicConfHandle compressing(rd_kafka_t* client) {
   TopicConfHandle conf(rd_kafka_default_topic_conf_dup(client));
   char text[512] = "";
@@ -83,9 +83,9 @@ TopicConfHandle compressing(rd_kafka_t* client) {
   return conf;
 }
 
-// librdkafka takes a refused batch for written when the next one is, and reports it without an offset. But a
-// broker that has nothing of a producer in a partition takes any batch, so the first may be missing
-// (confluent-kafka-go#921).
+// When a later batch succeeds, librdkafka assumes that a rejected earlier batch was written, and reports it
+// without an offset. However, a broker that has no state for a producer in a partition accepts any batch, so
+// the earlier batch may be missing (confluent-kafka-go#921).
 bool is_presumed_written(const rd_kafka_message_t& message) {
   return message.err == RD_KAFKA_RESP_ERR_NO_ERROR && message.offset == RD_KAFKA_OFFSET_INVALID;
 }
@@ -100,10 +100,10 @@ struct Outgoing {
   shoal_bytes key;
   shoal_bytes value;
   std::int64_t timestamp_ms;  // 0: now
-  void* opaque;               // comes back with the report
+  void* opaque;               // returned with the delivery report
 };
 
-// librdkafka copies key and value. It takes the headers where it takes the record, and only there.
+// librdkafka copies the key and the value. It takes ownership of the headers only if it accepts the record.
 rd_kafka_resp_err_t produce(rd_kafka_t* client, const Outgoing& record, HeadersHandle headers) {
   const auto code = rd_kafka_producev(
       client, RD_KAFKA_VTYPE_RKT, record.topic, RD_KAFKA_VTYPE_PARTITION, record.partition,
@@ -116,7 +116,7 @@ rd_kafka_resp_err_t produce(rd_kafka_t* client, const Outgoing& record, HeadersH
   return code;
 }
 
-// False where the client's queue does not take it.
+// Returns false if the client's queue rejects the record.
 bool send_again(rd_kafka_t* client, const rd_kafka_message_t& message) {
   rd_kafka_headers_t* headers = nullptr;
   HeadersHandle copied;
@@ -132,7 +132,8 @@ bool send_again(rd_kafka_t* client, const rd_kafka_message_t& message) {
   return produce(client, record, std::move(copied)) == RD_KAFKA_RESP_ERR_NO_ERROR;
 }
 
-// The record as it was sent. Its memory is librdkafka's, and goes with the report.
+// Returns a copy of the record as it was sent. librdkafka frees the original together with the delivery
+// report.
 std::shared_ptr<const RecordCopy> record_of(const rd_kafka_message_t& message) {
   std::vector<shoal_header> headers;
   rd_kafka_headers_t* list = nullptr;
@@ -143,7 +144,8 @@ std::shared_ptr<const RecordCopy> record_of(const rd_kafka_message_t& message) {
     while (rd_kafka_header_get_all(list, headers.size(), &name, &value, &size) == RD_KAFKA_RESP_ERR_NO_ERROR)
       headers.push_back({to_bytes(name), bytes_of(value, size)});
   }
-  // The time is only told of a message without an error.
+  // librdkafka returns the timestamp only for a message without an error, so the error is cleared
+  // temporarily.
   rd_kafka_message_t& timed = const_cast<rd_kafka_message_t&>(message);
   const rd_kafka_resp_err_t err = std::exchange(timed.err, RD_KAFKA_RESP_ERR_NO_ERROR);
   const std::int64_t timestamp_ms = rd_kafka_message_timestamp(&timed, nullptr);
@@ -152,8 +154,9 @@ std::shared_ptr<const RecordCopy> record_of(const rd_kafka_message_t& message) {
       bytes_of(message.key, message.key_len), bytes_of(message.payload, message.len), headers, timestamp_ms));
 }
 
-// librdkafka before 2.3 counts a request as written when its connection breaks. If the broker refuses the
-// retry, the request behind it raises a fatal error (librdkafka#4438). Idempotence allows five at most.
+// Before 2.3, librdkafka treats a request as written when its connection breaks. If the broker rejects the
+// retry, the next request raises a fatal error (librdkafka#4438). Idempotence allows at most five requests in
+// flight.
 const char* requests_in_flight_max() {
   constexpr int version_2_3 = 0x020300ff;
   return rd_kafka_version() < version_2_3 ? "1" : "5";
@@ -198,7 +201,7 @@ class ProducerTopic {
       TopicConfHandle conf;
       if (options_.always_compresses) conf = compressing(client);
       handle_.reset(rd_kafka_topic_new(client, name_.c_str(), conf.release()));
-      SHOAL_ASSERT(handle_);  // librdkafka refuses names only
+      SHOAL_ASSERT(handle_);  // librdkafka fails only for an invalid name
       borrowed_.store(handle_.get(), std::memory_order_release);
     }
     return handle_.get();
@@ -213,14 +216,14 @@ class ProducerTopic {
 };
 
 struct Producer::State {
-  // Order of destruction: what borrows from the client goes first.
+  // Members that depend on the client are declared after it, so that they are destroyed first.
   ClientHandle client;
   QueueHandle reports;
   Options options;
   std::mutex topics_mutex;
   std::map<std::string, ProducerTopic> topics;
-  std::vector<std::atomic<bool>> waiting;            // lanes that were answered queue_full
-  std::vector<std::vector<DeliveryReport>> by_lane;  // of the reporting thread, reused
+  std::vector<std::atomic<bool>> waiting;            // the lanes that got queue_full
+  std::vector<std::vector<DeliveryReport>> by_lane;  // a buffer that the reporting thread reuses
   mutable std::mutex fatal_mutex;
   std::optional<Error> fatal;
   journal::KafkaConnections connections;
@@ -238,7 +241,7 @@ struct Producer::State {
     stopping = true;
     rd_kafka_queue_yield(reports.get());
     reporting.join();
-    // Records that are still queued have nobody left who waits for them.
+    // Queued records are purged, because nothing waits for their delivery reports any more.
     static_cast<void>(rd_kafka_purge(
         client.get(), RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_INFLIGHT | RD_KAFKA_PURGE_F_NON_BLOCKING));
   }
@@ -264,7 +267,7 @@ struct Producer::State {
 
   void report(rd_kafka_event_t* event) {
     std::array<const rd_kafka_message_t*, reports_at_once> messages{};
-    const bool alone = rd_kafka_event_message_count(event) == 1;  // an event is of one batch
+    const bool alone = rd_kafka_event_message_count(event) == 1;  // one event covers one batch
     while (const std::size_t count = rd_kafka_event_message_array(event, messages.data(), messages.size())) {
       for (std::size_t i = 0; i < count; ++i) {
         const rd_kafka_message_t& message = *messages[i];
@@ -285,7 +288,7 @@ struct Producer::State {
     }
     for (std::uint32_t lane = 0; lane < options.lane_count; ++lane) {
       if (by_lane[lane].empty()) continue;
-      waiting[lane] = false;  // before the call: the lane may be answered queue_full again during it
+      waiting[lane] = false;  // cleared first: the lane may get queue_full again during the call
       options.on_reports(LaneIndex{lane}, by_lane[lane]);
       by_lane[lane].clear();
     }
@@ -300,9 +303,9 @@ struct Producer::State {
   void note_error(rd_kafka_event_t* event) {
     const auto code = rd_kafka_event_error(event);
     connections.take(event);
-    if (code == RD_KAFKA_RESP_ERR__TRANSPORT) return;  // in librdkafka's own log line already
+    if (code == RD_KAFKA_RESP_ERR__TRANSPORT) return;  // librdkafka has already logged it
     char text[512] = "";
-    // The event has the error that was fatal, not a code for "fatal".
+    // The event carries the underlying error code, so fatality must be queried separately.
     const auto cause = rd_kafka_fatal_error(client.get(), text, sizeof(text));
     if (cause == RD_KAFKA_RESP_ERR_NO_ERROR) {
       spdlog::warn("kafka client {}: {} ({})", rd_kafka_name(client.get()),

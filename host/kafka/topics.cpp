@@ -22,10 +22,10 @@ using std::chrono::milliseconds;
 
 constexpr std::size_t error_text_bytes = 512;
 
-// A topic whose leaders are being elected answers soon; so often it is asked.
+// The retry interval while a topic's leaders are being elected.
 constexpr milliseconds ask_again_after{100};
 
-// How long the first handle may take to tell the offsets of a group.
+// The timeout of the first attempt to fetch a group's offsets.
 constexpr milliseconds first_handle_timeout{300};
 
 constexpr const char* no_coordinator =
@@ -124,7 +124,7 @@ Result<std::unique_ptr<TopicClient>> TopicClient::create(const config::Kafka& ka
                                                          const std::string& client_id) {
   auto state = std::make_unique<State>(kafka);
   state->client_id = client_id;
-  // A consumer's handle: a producer's creates every topic it asks for.
+  // A consumer handle is used, because a producer's metadata requests auto-create topics.
   const std::vector<Setting> fixed{{"allow.auto.create.topics", "false"}};
   SHOAL_TRY(conf, make_conf(ClientKind::consumer, kafka, topic_defaults(client_id), fixed));
   state->connections.listen(conf.get());
@@ -134,9 +134,9 @@ Result<std::unique_ptr<TopicClient>> TopicClient::create(const config::Kafka& ka
   return std::unique_ptr<TopicClient>(new TopicClient(std::move(state)));
 }
 
-// A topic that was never seen is looked for among all: a request for it alone makes brokers before 0.11, and
-// the mock cluster, create it. One that was seen is asked for alone, which costs the same in a cluster of any
-// size.
+// An unknown topic is looked up in the metadata of all topics, because a request for that topic alone makes
+// the mock cluster and brokers before 0.11 create it. A known topic is requested alone, so that the cost does
+// not grow with the cluster.
 Result<std::uint32_t> TopicClient::State::count(const std::string& topic, const Deadline& deadline) {
   for (;;) {
     TopicHandle alone;
@@ -167,7 +167,7 @@ Result<std::uint32_t> TopicClient::State::count(const std::string& topic, const 
   }
 }
 
-// Of a request, with what librdkafka has told of its connections meanwhile.
+// Builds the error of a request, including the connection errors that librdkafka has reported meanwhile.
 Error TopicClient::State::failure(rd_kafka_resp_err_t code, const std::string& what,
                                   std::string_view detail) const {
   static_cast<void>(rd_kafka_poll(client.get(), 0));
@@ -179,7 +179,7 @@ void TopicClient::State::answered(const rd_kafka_metadata_t& metadata) const {
   connections.answered(metadata.orig_broker_name);
 }
 
-// Waits without sleeping: nothing is ever written to this queue.
+// Waits by polling a queue to which nothing is ever written.
 void TopicClient::State::wait_before_asking_again(const Deadline& deadline) const {
   const QueueHandle silent(rd_kafka_queue_new(client.get()));
   const EventHandle none(rd_kafka_queue_poll(
@@ -200,8 +200,8 @@ Result<EventHandle> TopicClient::State::answer(const Deadline& deadline, const s
   return event;
 }
 
-// Topics are created by the controller. The mock cluster names one that is none of its brokers, and
-// librdkafka would wait for that one until the deadline.
+// The controller creates topics. The mock cluster reports a controller that is not one of its brokers, and
+// librdkafka would wait for it until the deadline.
 bool TopicClient::State::has_controller(const Deadline& deadline) const {
   const rd_kafka_metadata_t* found = nullptr;
   const auto code = rd_kafka_metadata(client.get(), 0, nullptr, &found, std::max(deadline.left_ms(), 1));
@@ -214,7 +214,7 @@ bool TopicClient::State::has_controller(const Deadline& deadline) const {
   });
 }
 
-// Asks for the topic as a producer does, which creates it where the cluster allows that.
+// Requests the topic's metadata as a producer, which creates the topic if the cluster allows auto-creation.
 Result<void> TopicClient::State::create_on_first_use(const std::string& topic, const Deadline& deadline) {
   SHOAL_TRY(conf, make_conf(ClientKind::producer, kafka, topic_defaults(client_id), {}));
   SHOAL_TRY(producer, make_client(ClientKind::producer, std::move(conf)));
@@ -266,8 +266,8 @@ Result<void> TopicClient::create_topic(const std::string& topic, std::uint32_t p
   return state_->wait_until_seen(topic, deadline);
 }
 
-// A handle that finds no coordinator looks again after a second only. In a cluster in which no group has ever
-// committed, whose broker makes its topic of offsets just now, another handle is sooner.
+// A handle that finds no group coordinator retries only after a second. If no group has ever committed, the
+// broker is still creating its offsets topic, and a second handle gets the answer sooner.
 Result<std::vector<GroupOffset>> TopicClient::State::committed(const std::string& group,
                                                                std::span<const TopicPartition> partitions,
                                                                const Deadline& deadline) const {
@@ -276,7 +276,8 @@ Result<std::vector<GroupOffset>> TopicClient::State::committed(const std::string
   if (known || known.error().code != ErrorCode::unreachable || deadline.passed()) return known;
   known = committed_by_new_handle(group, partitions, deadline.left_ms());
   if (known || known.error().code != ErrorCode::unreachable) return known;
-  // Offsets that a transaction is about to commit have no answer before it ends. They have one without it.
+  // With read_committed, a request for offsets in an open transaction blocks until the transaction ends. A
+  // successful read_uncommitted request identifies that case.
   const int short_ms = static_cast<int>(first_handle_timeout.count());
   if (!committed_by_new_handle(group, partitions, short_ms, "read_uncommitted")) return known;
   return error(ErrorCode::unreachable,
@@ -285,8 +286,9 @@ Result<std::vector<GroupOffset>> TopicClient::State::committed(const std::string
                group, partitions.front().topic);
 }
 
-// By a consumer handle of the group, made for this one question: the admin request for a group's offsets runs
-// into an assertion of librdkafka 2.0.2, which ends the process, when the broker goes away before it is sent.
+// Uses a temporary consumer handle of the group. The admin request for a group's offsets is avoided, because
+// it hits an assertion in librdkafka 2.0.2 and aborts the process if the broker disconnects before the
+// request is sent.
 Result<std::vector<GroupOffset>> TopicClient::State::committed_by_new_handle(
     const std::string& group, std::span<const TopicPartition> partitions, int timeout_ms,
     const std::string& isolation) const {
@@ -302,7 +304,8 @@ Result<std::vector<GroupOffset>> TopicClient::State::committed_by_new_handle(
   const auto code = rd_kafka_committed(member.get(), asked.get(), std::max(timeout_ms, 1));
   if (code != RD_KAFKA_RESP_ERR_NO_ERROR) {
     static_cast<void>(rd_kafka_poll(member.get(), 0));
-    // The broker's no to who asks for the group's coordinator stands beside the answer, which never comes.
+    // If the broker rejects the coordinator lookup, the request just times out and the error arrives on the
+    // consumer's queue.
     while (const MessageHandle polled{rd_kafka_consumer_poll(member.get(), 0)}) {
       if (!journal::is_without_answer(polled->err)) return broker_error(polled->err, what);
     }
@@ -323,8 +326,9 @@ Result<std::vector<GroupOffset>> TopicClient::State::committed_by_new_handle(
   return offsets;
 }
 
-// The first record of each partition of its time or later, in one request a broker; none where there is no
-// such record. The times -2 and -1 mean the log's beginning and its end.
+// Returns the offset of each partition's first record at or after its timestamp, or nullopt if there is no
+// such record. One request is sent per broker. The timestamps -2 and -1 select the start and the end of the
+// log.
 Result<std::vector<std::optional<Offset>>> TopicClient::State::listed(
     std::span<const TopicPartition> partitions, std::span<const std::int64_t> times_ms,
     const Deadline& deadline) const {
@@ -347,7 +351,7 @@ Result<std::vector<std::optional<Offset>>> TopicClient::State::listed(
   return offsets;
 }
 
-// Not by librdkafka's query for watermarks: before 2.3 it waits longer than it is told to.
+// librdkafka's watermark query is not used, because before 2.3 it exceeds its timeout.
 Result<Watermarks> TopicClient::State::marks(const std::string& topic, Partition partition,
                                              const Deadline& deadline) const {
   const std::array<TopicPartition, 1> one{TopicPartition{topic, partition}};
@@ -376,7 +380,8 @@ Result<std::vector<std::optional<Offset>>> TopicClient::first_since(const std::s
   return state_->listed(partitions, times_ms, Deadline(timeout));
 }
 
-// The end is asked for before the time is: a record that is written meanwhile is then read, not passed over.
+// The end offset is fetched before the timestamp lookup, so that a record written in between is read, not
+// skipped.
 Result<std::vector<Offset>> TopicClient::State::without_commit(const StartQuestion& question,
                                                                std::span<const TopicPartition> partitions,
                                                                const Deadline& deadline) const {

@@ -25,7 +25,8 @@ AgreedSpec agreed_spec(const config::Config& config, const ViewOfSharding& shard
   const sharding::HomeTable::Type* known = find_in_table(*view, type);
   if (known == nullptr) return spec;
   if (!spec.shard_count) spec.shard_count = known->spec.shards;
-  // A later version may have one more. This host is no home of such a type.
+  // A later version may use a partitioner that this one does not know. This host runs no shards of such a
+  // type.
   const bool has_partitioner = kafka::find_partitioner(known->spec.partitioner) != nullptr;
   if (spec.partitioner.empty() && has_partitioner) spec.partitioner = known->spec.partitioner;
   return spec;

@@ -18,7 +18,7 @@ std::string hex_of(std::uint64_t number) {
   return {digits, end};
 }
 
-// Takes the first word off.
+// Removes the first word from `text` and returns it.
 std::string_view next_word(std::string_view& text) {
   const std::size_t end = std::min(text.find(' '), text.size());
   const std::string_view word = text.substr(0, end);

@@ -12,14 +12,14 @@ namespace shoal::sources {
 namespace {
 
 constexpr std::int64_t day_s = 24 * 60 * 60;
-constexpr std::size_t lines_max = 1'000;  // the last ones
+constexpr std::size_t lines_max = 1'000;  // only the most recent lines are kept
 
 struct Line {
   std::string text;
   CrashedRecord record;
 };
 
-// A line that the end of the process or of the disk has cut off is none.
+// Returns nullopt for a line that is older than a day, or that was truncated by a crash or a full disk.
 std::optional<Line> read_line(const std::string& text, std::int64_t now_s) {
   std::istringstream words(text);
   std::int64_t time_s = 0;
@@ -39,7 +39,7 @@ std::vector<Line> read_lines(const std::filesystem::path& file, std::int64_t now
   return lines;
 }
 
-// Where it cannot be written it stays as it was.
+// If the write fails, the file keeps its previous contents.
 void write_lines(const std::filesystem::path& file, const std::vector<Line>& lines) {
   std::filesystem::path beside = file;
   beside += ".new";

@@ -6,7 +6,8 @@ namespace shoal::sources {
 
 namespace {
 
-// An operator who has set offsets looks at the status some time later.
+// The warning is kept for this many timeouts, because an operator who has reset offsets may check the status
+// only later.
 constexpr int reset_timeout = 10;
 
 }  // namespace

@@ -13,14 +13,14 @@ std::optional<std::int64_t> LogIdentity::question(std::optional<std::int64_t> la
 LogAnswer LogIdentity::answer(std::optional<Offset> first) {
   if (!asked_ms_) return LogAnswer::unknown;
   if (least_) {
-    if (!first) return LogAnswer::unknown;  // nothing new, or nothing any more
+    if (!first) return LogAnswer::unknown;  // no new record, or the records were deleted
     if (*first < *least_) return LogAnswer::another;
     least_ = first;
     return LogAnswer::same;
   }
-  // Without an answer all that the log has is older, and it reaches to `next_` at least.
+  // If the lookup found no record, all records in the log are older, and the log extends at least to `next_`.
   const Offset least = first.value_or(next_);
-  if (least.value == 0) return LogAnswer::unknown;  // any log's answer could be the same
+  if (least.value == 0) return LogAnswer::unknown;  // offset 0 cannot distinguish two logs
   least_ = least;
   return LogAnswer::same;
 }

@@ -30,8 +30,8 @@ Error failed(const ModuleOffsets::Question& question, const std::string& topic, 
                reason);
 }
 
-// Hands the partitions of each topic to `call` as the ABI's table, with `offsets` in it, and gives the
-// tables.
+// Invokes `call` once per topic with an ABI table of its partitions, initialized from `offsets`. Returns the
+// offsets that the calls leave in the tables.
 template <class Call>
 Result<std::vector<Offset>> for_each_topic(const ModuleOffsets::Question& question,
                                            const std::vector<Offset>& offsets, Call call) {
@@ -159,7 +159,7 @@ Result<ModuleOffsets::Starts> ModuleOffsets::starts(const Question& question) {
     {
       const std::lock_guard answer_lock(mutex_);
       const auto current = asked_.find(question.source);
-      // Another question may have been asked meanwhile.
+      // A newer request may have replaced this one.
       if (current != asked_.end() && current->second.ticket == ticket)
         current->second.answer = std::move(answer);
     }
@@ -171,7 +171,7 @@ Result<ModuleOffsets::Starts> ModuleOffsets::starts(const Question& question) {
 void ModuleOffsets::release(const Question& question, const std::vector<Offset>& next) {
   const std::lock_guard lock(mutex_);
   const auto module = find(question.module);
-  if (!module) return;  // it was never asked, or was told when it was unloaded
+  if (!module) return;  // the module was never called, or was notified when it was unloaded
   const auto [unreleased, is_first] = unreleased_.try_emplace(question.source);
   for (std::size_t i = 0; i < next.size(); ++i)
     unreleased->second[{question.partitions[i].topic, question.partitions[i].partition}] = next[i];

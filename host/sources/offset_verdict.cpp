@@ -32,7 +32,7 @@ OffsetVerdict judge_offset(Offset next, kafka::Watermarks log, const config::Sou
   }
   verdict.at = next < log.low ? log.low : next;
   verdict.kind = OffsetVerdict::Kind::resume;
-  if (next >= log.low) return verdict;  // it is there after all
+  if (next >= log.low) return verdict;  // the offset is still in the log
   verdict.lost = static_cast<std::uint64_t>(log.low.value - next.value);
   verdict.reason = fmt::format(
       "offsets {} to {} were deleted (retention or DeleteRecords): up to {} records were never read",

@@ -16,10 +16,11 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr auto issue_interval = 500ms;  // while Kafka does not answer, or a source is held
-constexpr auto watch_interval = 1s;     // while all are read
-constexpr auto logs_timeout = 2s;       // of shards that have yet to tell how their ids are placed
-// Records in flight may wait so long: longer than a leader change or a broker's restart usually takes.
+constexpr auto issue_interval = 500ms;  // while Kafka is unreachable or a source is paused
+constexpr auto watch_interval = 1s;     // while all sources are being read
+constexpr auto logs_timeout = 2s;       // for shard logs that determine the partitioner
+// How long produced records may remain unacknowledged. This is longer than a typical leader change or broker
+// restart.
 constexpr auto output_timeout = 10s;
 
 CommitNote note_of(const std::string& node, std::uint64_t run) {
@@ -48,7 +49,7 @@ management::PartitionStatus status_of(const lanes::PartitionPlan& plan) {
   status.position = known(counters.position);
   status.high_watermark = known(counters.high_watermark);
   const auto next_commit = known(counters.next_commit);
-  // The fetched end may be a moment older than what was finished since.
+  // The high watermark may be slightly older than the commit position, so the lag is clamped at 0.
   if (status.high_watermark && next_commit) {
     status.lag = std::max<std::int64_t>(*status.high_watermark - *next_commit, 0);
   }
@@ -208,7 +209,7 @@ void SourceController::loop() {
   has_stopped_.store(true, std::memory_order_release);
 }
 
-// Sources that wait are tried again each in its own time; the others are looked at all together.
+// Each waiting source is retried on its own schedule. All other sources are checked together.
 SourceController::Clock::time_point SourceController::next_check(Clock::time_point now) const {
   bool has_issue_now = !kafka_reason_.empty();
   auto next = Clock::time_point::max();
@@ -220,7 +221,8 @@ SourceController::Clock::time_point SourceController::next_check(Clock::time_poi
   return std::min(next, now + (has_issue_now ? issue_interval : watch_interval));
 }
 
-// Why a source waits may last: who would ask as often as at first would only add to a broker's trouble.
+// A waiting source is retried with backoff, because the cause may persist and frequent requests would only
+// add load to a struggling broker.
 void SourceController::step(Source& source) {
   if (source.state != State::waiting) return watch(source);
   if (!source.opening.is_due(Clock::now())) return;
@@ -240,14 +242,15 @@ Result<void> SourceController::open(Source& source) {
   const config::Source& config = *source.config;
   SHOAL_TRY(type, require_generation(config.type));
   SHOAL_TRY(message, source_message(config, *type));
-  type.reset();  // a replaced generation must not wait for Kafka's answers
+  type.reset();  // do not keep a replaced generation alive during Kafka requests
   SHOAL_TRYV(find_topics(source));
   SHOAL_TRY(counts, partition_counts(source));
   SHOAL_TRY(shard_count, shards_for(source, counts));
   SHOAL_TRYV(require_outputs(source, shard_count));
   std::vector<PartitionRange> all;
   for (const auto& [topic, count] : counts) all.push_back({topic, 0, count});
-  // Before the type is opened: its shards look for their partitions when they have their logs.
+  // This must precede opening the type, because each shard looks up its partitions as soon as its log is
+  // open.
   SHOAL_TRY(partitions, plan_partitions(source, all, config.start));
   SHOAL_TRY(open_type, require_type(source, shard_count));
   {
@@ -269,7 +272,8 @@ Result<void> SourceController::open(Source& source) {
   return success();
 }
 
-// Every topic that records of this source may cause output to: without it a record could not finish.
+// Checks every topic to which this source's records may produce output. A record could not complete if one of
+// them were missing.
 Result<void> SourceController::require_outputs(const Source& source, std::uint32_t partition_count) const {
   for (const std::string& topic : source.topics) {
     const auto letters = dead_letter_topic(*source.config, topic);
@@ -299,7 +303,7 @@ Result<void> SourceController::require_sinks() const {
   return success();
 }
 
-// Where no source asks Kafka for anything.
+// Checks the sinks' topics when no source is making requests to Kafka.
 void SourceController::check_sinks() {
   const auto found = require_sinks();
   std::string reason = found ? "" : found.error().message;
@@ -363,7 +367,8 @@ void SourceController::report_issue(lanes::Issue issue) {
   if (issue.kind != lanes::Issue::Kind::stopped) source.questions.push_back(std::move(issue));
 }
 
-// Empty where a member is a home of the source's type, and without a cluster. Requires: the mutex is locked.
+// Returns an empty string if a member runs the source's type, or if the host is standalone.
+// Requires: the mutex is locked.
 std::string SourceController::why_no_member_reads(const Source& source) const {
   if (!is_in_cluster()) return "";
   const std::string& type = source.config->type;
@@ -372,7 +377,8 @@ std::string SourceController::why_no_member_reads(const Source& source) const {
   return no_member_can_run(*options_.config, type);
 }
 
-// Why the source is not read, or not all of it, or does not go on. Requires: the mutex is locked.
+// Explains why the source is not being read, is read only in part, or makes no progress.
+// Requires: the mutex is locked.
 std::string SourceController::whole_reason(const Source& source) const {
   if (!is_loaded(source.config->type))
     return is_in_cluster() ? why_no_member_reads(source) : type_not_loaded(source.config->type).message;
@@ -396,7 +402,7 @@ std::string SourceController::whole_reason(const Source& source) const {
   return whole;
 }
 
-// A member without the source's type has none of its partitions to read. Requires: the mutex is locked.
+// A member that lacks the source's type reads none of the source's partitions. Requires: the mutex is locked.
 std::string SourceController::state_of(const Source& source) const {
   if (is_loaded(source.config->type) ? source.state == State::waiting : !is_in_cluster()) return "waiting";
   if (!source.awaited_type.empty()) return "waiting";
@@ -437,7 +443,8 @@ std::vector<management::SourceStatus> SourceController::status() const {
     std::int64_t lag = 0;
     bool lag_known = !source->partitions.empty();
     for (const lanes::PartitionPlan& plan : source->partitions) {
-      // Ends before beginnings, so that no record is counted as ended that is not counted as taken.
+      // The completion counters are read before `in`, so that the totals never show more records completed
+      // than received.
       status.done_total += plan.counters->done.load(std::memory_order_acquire);
       status.dead_letters_total += plan.counters->dead_letters.load(std::memory_order_acquire);
       status.lost_total += plan.counters->lost.load(std::memory_order_acquire);

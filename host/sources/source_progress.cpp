@@ -13,10 +13,12 @@ namespace shoal::sources {
 
 namespace {
 
-// Hosts that commit to one group in turns see each other in half of their looks.
+// Checks are frequent, because two hosts that alternately commit to one group detect each other in only half
+// of their checks.
 constexpr int checks_per_timeout = 10;
 
-// A state that has lasted so long is told by the next look, which comes before `timeout` is over.
+// The timeout is shortened by one check interval, so that a condition is reported before `timeout` has
+// passed.
 std::chrono::milliseconds timeout_of(const SourceProgress::Options& options) {
   return options.timeout - options.timeout / checks_per_timeout;
 }
@@ -25,14 +27,15 @@ std::int64_t seconds_of(std::chrono::steady_clock::duration time) {
   return std::chrono::duration_cast<std::chrono::seconds>(time).count();
 }
 
-// A number that changes with whatever happens to the partition.
+// Returns a number that changes whenever the partition makes progress.
 std::uint64_t progress_of(const lanes::PartitionCounters& counters) {
   return counters.done.load(std::memory_order_relaxed) +
          counters.dead_letters.load(std::memory_order_relaxed) +
          static_cast<std::uint64_t>(counters.position.load(std::memory_order_relaxed));
 }
 
-// Brokers may take no notes beside offsets. One that this host has committed meanwhile is its own then.
+// Some brokers do not store commit metadata. An offset without metadata is treated as this host's own if it
+// lies in the range that this host has committed during the request.
 bool is_own_without_note(const kafka::GroupOffset& found, const lanes::PartitionCounters& counters,
                          std::int64_t before) {
   return found.note.empty() && found.next && found.next->value >= before &&
@@ -73,7 +76,8 @@ bool SourceProgress::check(kafka::TopicClient& topics, const Partitions& partiti
   return check_group(topics, partitions, now);
 }
 
-// Until something comes again: nothing else tells that it can be fetched.
+// A fetch error stays in effect until the partition's position advances, because there is no other sign of
+// recovery.
 bool SourceProgress::cannot_be_fetched(const lanes::PartitionPlan& partition) {
   const std::lock_guard lock(mutex_);
   const auto failed = fetches_.find(name_of(partition.topic, partition.partition));
@@ -83,8 +87,8 @@ bool SourceProgress::cannot_be_fetched(const lanes::PartitionPlan& partition) {
   return false;
 }
 
-// Which partitions have records that were not taken, as their brokers say: what fetches have told is of the
-// last one that was answered. None where nobody says it.
+// Asks the brokers which partitions have unconsumed records. The cached watermarks are not used, because they
+// date from the last successful fetch. If the brokers do not respond, no partition is reported.
 std::vector<bool> SourceProgress::find_behind(kafka::TopicClient& topics, const Partitions& partitions,
                                               std::chrono::milliseconds timeout) {
   std::vector<kafka::TopicPartition> asked;
@@ -131,7 +135,7 @@ void SourceProgress::find_stalled(kafka::TopicClient& topics, const Partitions& 
   set(&SourceProgress::stalled_, "");
 }
 
-// Empty where it has no records after all.
+// Returns an empty string if the partition turns out to have no unconsumed records.
 std::string SourceProgress::why_stalled(kafka::TopicClient& topics,
                                         const lanes::PartitionPlan& partition) const {
   const lanes::PartitionCounters& counters = *partition.counters;
@@ -173,7 +177,8 @@ std::string SourceProgress::why_stalled(kafka::TopicClient& topics,
       next.value);
 }
 
-// Commits that have no answer are told by nobody: what has finished, and is not committed, tells of them.
+// A commit that gets no response produces no error. It is detected here, as records that have completed but
+// are not committed.
 void SourceProgress::find_uncommitted(const Partitions& partitions, Clock::time_point now) {
   if (options_.source->offsets != config::OffsetStorage::group) return;
   const std::chrono::milliseconds interval(options_.source->commit_interval_ms);
@@ -182,7 +187,8 @@ void SourceProgress::find_uncommitted(const Partitions& partitions, Clock::time_
   for (std::size_t i = 0; i < partitions.size(); ++i) {
     const lanes::PartitionCounters& counters = *partitions[i].counters;
     const std::int64_t committed = counters.committed.load(std::memory_order_relaxed);
-    // The group gets its first offset of a durable type when the log has a record of the partition.
+    // For a durable type, the group's first offset is committed only once the shard's log has a record of the
+    // partition.
     const bool has_none = options_.is_durable && committed == lanes::unknown_offset &&
                           counters.done + counters.dead_letters == 0;
     const bool waits =
@@ -239,7 +245,7 @@ std::string SourceProgress::why_uncommitted(Clock::time_point now) const {
       oldest->second.reason.empty() ? connections_->no_answer() : oldest->second.reason);
 }
 
-// The log gets what is new, the status what is true.
+// The status always shows the current reason, but a warning is logged only when a problem first appears.
 void SourceProgress::set(std::string SourceProgress::*reason, std::string text) {
   const std::lock_guard lock(mutex_);
   if ((this->*reason).empty() && !text.empty()) spdlog::warn("source {}: {}", options_.source->name, text);
@@ -250,9 +256,9 @@ bool SourceProgress::check_group(kafka::TopicClient& topics, const Partitions& p
                                  Clock::time_point now) {
   std::vector<kafka::TopicPartition> asked;
   std::vector<const lanes::PartitionCounters*> counters;
-  std::vector<std::int64_t> before;  // what was committed then
+  std::vector<std::int64_t> before;  // the committed offsets before the request
   for (const lanes::PartitionPlan& plan : partitions) {
-    // The group's offsets from before this host's first commit say nothing of now.
+    // The group's offsets from before this host's first commit say nothing about current committers.
     if (plan.counters->commits.load(std::memory_order_acquire) == 0) continue;
     asked.push_back({plan.topic, plan.partition});
     counters.push_back(plan.counters.get());
@@ -260,7 +266,7 @@ bool SourceProgress::check_group(kafka::TopicClient& topics, const Partitions& p
   }
   if (asked.empty()) return false;
   const auto offsets = topics.committed(options_.source->group, asked, options_.request_timeout);
-  if (!offsets) return false;  // commits fail as well, and say why
+  if (!offsets) return false;  // commits fail too, and report the error
   std::vector<GroupWatch::Found> found;
   for (std::size_t i = 0; i < asked.size(); ++i) {
     const kafka::GroupOffset& offset = offsets.value()[i];

@@ -1,5 +1,5 @@
-// Where SourceController begins to read partitions: what is committed, what the configuration or a module
-// says.
+// The part of SourceController that determines the start offsets of partitions, from the committed offsets,
+// the configuration or a module.
 #include <fmt/core.h>
 #include <spdlog/spdlog.h>
 
@@ -13,7 +13,7 @@ namespace shoal::sources {
 
 namespace {
 
-// How long brokers may take to find the offsets of a time.
+// The timeout for looking up offsets by timestamp.
 constexpr std::chrono::seconds times_timeout{5};
 
 Error beyond(const std::string& topic, std::uint32_t partition, std::uint32_t count, const char* key) {
@@ -22,7 +22,7 @@ Error beyond(const std::string& topic, std::uint32_t partition, std::uint32_t co
                topic, count, key, partition);
 }
 
-// Why a partition of which the group has an offset is not read where the journal does not know it.
+// Explains why a partition is not read if the group has an offset for it but the journal has none.
 std::string lost_reason(const config::Source& source, Offset committed) {
   return fmt::format(
       "group {} has committed offset {}, but the journal of type {} has no offset for this partition: either "
@@ -48,7 +48,7 @@ ModuleOffsets::Starts configured_starts(const config::Source& source,
 
 }  // namespace
 
-// The partitions of the ranges that the source reads.
+// Returns the partitions within `ranges` that the source is configured to read.
 Result<std::vector<kafka::TopicPartition>> SourceController::chosen(
     const config::Source& source, const std::vector<PartitionRange>& ranges) {
   std::vector<kafka::TopicPartition> partitions;
@@ -68,7 +68,7 @@ Result<std::vector<kafka::TopicPartition>> SourceController::chosen(
   return partitions;
 }
 
-// The configuration's or a module's answer comes before anything that Kafka says.
+// Start offsets from the configuration or from a module take precedence over offsets from Kafka.
 Result<ModuleOffsets::Starts> SourceController::own_starts(
     const config::Source& source, const std::vector<kafka::TopicPartition>& partitions) {
   if (source.offsets != config::OffsetStorage::module) return configured_starts(source, partitions);
@@ -90,14 +90,16 @@ Result<std::vector<SourceController::Beginning>> SourceController::beginnings(
     Beginning& one = all.emplace_back(Beginning{own[i].value_or(starts[i].start), committed, ""});
     if (!committed) continue;
     if (asks_journal && !own[i] && *committed > Offset{0}) one.lost_reason = lost_reason(source, *committed);
-    // Another member may have read up to there, and died. Of a durable type the log would say so.
+    // Another member may have read up to the committed offset and then died. For a durable type, the shard's
+    // log has the position instead.
     if (is_in_cluster() && !is_durable) one.start = *committed;
   }
   return all;
 }
 
-// In a cluster no partition begins at these starts: it asks again when its shard comes. They say which
-// crashed records are worth a warning, and `lost_reason` keeps a shard with an empty log closed.
+// In a cluster, these start offsets are not used for reading, because each partition requests its offset
+// again when its shard arrives. They only determine which crashed records get a warning, and `lost_reason`
+// keeps a shard with an empty log closed.
 Result<std::vector<lanes::PartitionPlan>> SourceController::plan_partitions(
     const Source& source, const std::vector<PartitionRange>& ranges, config::Start start) {
   const config::Source& config = *source.config;
@@ -127,8 +129,8 @@ Result<std::vector<lanes::PartitionPlan>> SourceController::plan_partitions(
   return plans;
 }
 
-// All records of a topic or partition that was not there before are newer than the end at which the source
-// began.
+// A topic or partition that was added after the source started is read from the beginning even with `latest`,
+// because all its records are newer than the source's start.
 config::Start SourceController::start_of(const Source& source, const std::string& topic,
                                          Partition partition) {
   const auto first = source.first_counts.find(topic);
@@ -138,8 +140,8 @@ config::Start SourceController::start_of(const Source& source, const std::string
                                                                  : source.config->start;
 }
 
-// Answers the partitions that have come with their shards and have no start. Those that one request can
-// answer go together.
+// Finds start offsets for the partitions that have arrived with their shards and have none yet. Partitions
+// with the same start policy share one request.
 void SourceController::give_starts(Source& source) {
   if (!source.starting.is_due(Clock::now())) return;
   std::unique_lock lock(mutex_);
@@ -157,7 +159,7 @@ void SourceController::give_starts(Source& source) {
   if (!found) {
     source.starting.failed(Clock::now(), random_());
     source.start_lookup_error = found.error().message;
-    // A module that has yet to answer is asked the same again.
+    // If a module has not answered yet, the same request is repeated later.
     if (found.error().code == ErrorCode::unavailable) return;
     spdlog::warn("source {}: {} partitions are waiting for their start offsets: {}", source.config->name,
                  source.searched.size(), source.start_lookup_error);
@@ -187,7 +189,7 @@ Result<void> SourceController::search_starts(const Source& source) {
   return success();
 }
 
-// A partition has left with its shard. [lane]
+// Called when a partition has moved to another host together with its shard. [lane]
 void SourceController::forget(Source& source, const lanes::Issue& left) {
   const config::Source& config = *source.config;
   if (config.offsets == config::OffsetStorage::module && left.next >= Offset{0})
@@ -203,7 +205,7 @@ void SourceController::forget(Source& source, const lanes::Issue& left) {
   });
 }
 
-// Once of each partition that is read, and of what is read of it.
+// Logs one warning for each record at or after the partition's start offset that has crashed the process.
 void SourceController::log_crashes(const config::Source& source, const lanes::PartitionPlan& plan) const {
   const bool refuses = source.crashing_records == "refuse";
   for (const CrashedRecord& record : options_.crashed->of(plan.topic, plan.partition)) {

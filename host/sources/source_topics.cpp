@@ -1,5 +1,5 @@
-// How SourceController finds the topics of a source: those that are named, those that match a pattern, at
-// first and later, and whether their partition counts fit.
+// The part of SourceController that discovers a source's topics, by name or by pattern, at startup and later.
+// It also checks that their partition counts match the type's shard count.
 #include <fmt/core.h>
 #include <spdlog/spdlog.h>
 
@@ -27,8 +27,8 @@ std::string partitions_of(const std::string& topic, std::uint32_t count) {
 
 }  // namespace
 
-// Whether topics with so many partitions can feed so many shards: those of a durable type stay as many when
-// its topics grow, and so do those of a cluster.
+// Whether a topic with `partition_count` partitions can feed `shard_count` shards. A durable type, and any
+// type in a cluster, keeps its shard count when partitions are added to its topics.
 bool SourceController::takes(const config::Source& source, std::uint32_t partition_count,
                              std::uint32_t shard_count) const {
   const bool keeps_shards = is_in_cluster() || durability_of(*options_.config, source.type) != "none";
@@ -55,7 +55,7 @@ Result<SourceController::PartitionCounts> SourceController::partition_counts(Sou
   return counts;
 }
 
-// Topics that the host writes itself are never matched: its own output would come back to it.
+// Topics that the host writes are never matched, because the host would consume its own output.
 Result<SourceController::PartitionCounts> SourceController::matching_topics(const Source& source) {
   auto all = options_.topics->topics(request_timeout);
   set_kafka(!all && all.error().code == ErrorCode::unreachable ? all.error().message : "");
@@ -71,7 +71,8 @@ Result<SourceController::PartitionCounts> SourceController::matching_topics(cons
   return matching;
 }
 
-// How many partitions the topics must have; none where the first topic that matches decides.
+// Returns the partition count that the topics must have, or nullopt if the first matching topic determines
+// it.
 Result<std::optional<std::uint32_t>> SourceController::wanted_count(Source& source) {
   SHOAL_TRY(fixed, fixed_shard_count(source.config->type));
   if (fixed) return fixed;
@@ -85,7 +86,8 @@ Result<std::optional<std::uint32_t>> SourceController::wanted_count(Source& sour
   return std::optional(count);
 }
 
-// Why the source must not read what another one reads; empty where it may.
+// Returns why the source must not read the topic, given that another source reads it. Returns an empty string
+// if there is no conflict.
 std::string SourceController::why_not_read(const Source& source, const std::string& topic) const {
   const config::Source& own = *source.config;
   for (const auto& other : sources_) {
@@ -104,7 +106,7 @@ std::string SourceController::why_not_read(const Source& source, const std::stri
   return "";
 }
 
-// The topics that are not read yet and can be; the others are refused by name.
+// Returns the new topics that the source can read. Each of the other new topics is recorded as refused.
 SourceController::PartitionCounts SourceController::fitting(Source& source, const PartitionCounts& found,
                                                             std::uint32_t shard_count) {
   PartitionCounts fitting;
@@ -130,7 +132,7 @@ SourceController::PartitionCounts SourceController::fitting(Source& source, cons
   return fitting;
 }
 
-// Requires: nothing of the source is read yet.
+// Requires: the source has not started reading.
 Result<void> SourceController::find_topics(Source& source) {
   if (source.patterns.empty()) return success();
   SHOAL_TRY(found, matching_topics(source));
@@ -193,8 +195,8 @@ Result<void> SourceController::read_more(Source& source, const std::vector<Parti
   return success();
 }
 
-// The type keeps its shards, so that keys which go to other partitions from now on are misplaced there. What
-// cannot be read yet is tried again with the next look.
+// The type keeps its shard count, so keys that producers now send to other partitions are treated as
+// misplaced. A partition that cannot be read yet is retried at the next check.
 void SourceController::read_added_partitions(Source& source, const PartitionCounts& counts) {
   std::vector<PartitionRange> ranges;
   for (const auto& [topic, count] : counts) {

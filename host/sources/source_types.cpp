@@ -1,5 +1,5 @@
-// How SourceController opens the type that a source feeds: as many shards as its topics have partitions, and
-// each id in the shard whose partition its producers choose.
+// The part of SourceController that opens the type that a source feeds. The type gets one shard per
+// partition, and each entity id maps to the shard of the partition that the producers choose for that key.
 #include <fmt/core.h>
 #include <spdlog/spdlog.h>
 
@@ -39,7 +39,8 @@ std::shared_ptr<const lanes::OpenType> SourceController::type_loaded(const std::
   return nullptr;
 }
 
-// The newest one. Null where the type is not loaded, or is withdrawn. Requires: the mutex is locked.
+// Returns the type's newest generation, or null if the type is not loaded or has been withdrawn.
+// Requires: the mutex is locked.
 std::shared_ptr<const modules::EntityType> SourceController::generation_of(const std::string& type) const {
   const auto newest = [](const modules::Rollout& rollout) {
     return rollout.new_type ? rollout.new_type : rollout.old_type;
@@ -58,7 +59,8 @@ Result<std::shared_ptr<const modules::EntityType>> SourceController::require_gen
   return type_not_loaded(type);
 }
 
-// The partitioners that fit, the preferred one first. All sources of the type have a say.
+// Returns the partitioners that match the keys in the topics of all the type's sources, with the preferred
+// one first.
 Result<std::vector<kafka::Partitioner>> SourceController::choose_partitioners(const Source& source) {
   const std::string& type = source.config->type;
   const std::string agreed = agreed_spec(*options_.config, options_.sharding, type).partitioner;
@@ -74,7 +76,7 @@ Result<std::vector<kafka::Partitioner>> SourceController::choose_partitioners(co
   }
   const std::string client_id = "shoal-" + options_.config->node.name + "-keys";
   SHOAL_TRY(keys, kafka::newest_keys(options_.config->kafka, client_id, topics, request_timeout));
-  // Another member may have brought the type meanwhile.
+  // Another member may have registered the type in the meantime.
   if (const AgreedSpec now = agreed_spec(*options_.config, options_.sharding, type); !now.partitioner.empty())
     return std::vector{kafka::partitioner_of(now.partitioner)};
   auto fitting = kafka::fitting_partitioners(keys);
@@ -104,9 +106,9 @@ bool SourceController::is_placement_known(const lanes::OpenType& type) const {
          (!options_.lanes->is_opening() && type.sum(&lanes::TypeCounters::shards_closed) == 0);
 }
 
-// Where the keys leave it open how ids are placed, a durable type's entities tell: nobody may address it
-// before all of its shards have their logs. That takes a moment; where it takes longer, `watch` looks again.
-// In a cluster the placement is settled from the beginning.
+// If several partitioners match the keys, the stored entities of a durable type determine the right one. The
+// type therefore must not receive messages until all its shards have opened their logs. If that takes longer
+// than `timeout`, `watch` retries. In a cluster, the partitioner is fixed from the start.
 void SourceController::make_addressable(const std::shared_ptr<const lanes::OpenType>& type,
                                         std::chrono::milliseconds timeout) {
   if (options_.types->find(type->name) != nullptr) return;
@@ -143,7 +145,8 @@ std::string SourceController::awaited_type(const Source& source) const {
   return "";
 }
 
-// A source is opened on hold: a turn that addresses a type before it is open fails.
+// A source is paused until the types that it may address are open, because a turn that sends to an unopened
+// type fails.
 void SourceController::start_reading(Source& source) {
   if (source.awaited_type.empty()) return;
   std::string awaited = awaited_type(source);
@@ -171,7 +174,8 @@ Result<std::shared_ptr<const lanes::OpenType>> SourceController::require_type(co
                                                    std::string(fitting.front().name));
 }
 
-// How many shards the type has for good: here, in its cluster, or in its journal. None: its topics decide.
+// Returns the shard count if it is already fixed by this host, the cluster or the journal. Returns nullopt if
+// the topics determine it.
 Result<std::optional<std::uint32_t>> SourceController::fixed_shard_count(const std::string& type) {
   if (const auto opened = opened_.find(type); opened != opened_.end())
     return std::optional(opened->second->shard_count);
@@ -187,7 +191,8 @@ Result<std::optional<std::uint32_t>> SourceController::fixed_shard_count(const s
   return found_count.error();
 }
 
-// A topic of more partitions than a durable type has shards has grown since.
+// A topic may have more partitions than a durable type has shards, if partitions were added after the type
+// was created.
 Result<std::uint32_t> SourceController::shards_for(const Source& source, const PartitionCounts& counts) {
   const std::string& type = source.config->type;
   const std::string& first = source.topics.front();

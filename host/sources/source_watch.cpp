@@ -1,5 +1,5 @@
-// The watch of SourceController over sources that are read: partition counts, whether a topic is still the
-// one that was read, offsets that are gone, outputs that nobody acknowledges.
+// The part of SourceController that monitors running sources. It detects changed partition counts, recreated
+// or truncated topics, offsets that are out of range, and unacknowledged output.
 #include <fmt/core.h>
 #include <spdlog/spdlog.h>
 
@@ -25,7 +25,7 @@ OutputTotals SourceController::totals_of(std::size_t output) const {
   OutputTotals totals;
   for (std::uint32_t lane = 0; lane < options_.lanes->count(); ++lane) {
     const auto& counters = options_.lanes->lane(LaneIndex{lane}).counters().outputs[output];
-    // Ends before beginnings, so that the difference is never negative.
+    // Completions are read before starts, so that the difference is never negative.
     totals.acknowledged += counters.acknowledged.load(std::memory_order_acquire);
     totals.failed += counters.failed.load(std::memory_order_acquire);
     totals.emitted += counters.emitted.load(std::memory_order_acquire);
@@ -63,7 +63,7 @@ void SourceController::check_outputs() {
   outputs_reason_ = std::move(reason);
 }
 
-// Why nothing of the source may be read; empty where all of its topics have what was read of them.
+// Returns why the source must be paused, or an empty string if none of its topics has lost partitions.
 std::string SourceController::why_hold(const Source& source, const Result<PartitionCounts>& counts_now) {
   if (!counts_now) return counts_now.error().message;
   for (const auto& [topic, count] : counts_now.value()) {
@@ -113,8 +113,8 @@ void SourceController::watch(Source& source) {
   set_state(source, fits ? State::running : State::held, reason);
 }
 
-// Whether every topic is known to be the one that was read, with all that was read of it. False where one is
-// not, and where nobody answers.
+// Returns true if no topic has been recreated or truncated since it was read. Returns false if one has, or if
+// the brokers do not respond.
 bool SourceController::check_topics(Source& source) {
   for (const std::string& topic : source.topics) {
     switch (is_same(source, topic)) {
@@ -132,10 +132,12 @@ bool SourceController::check_topics(Source& source) {
   return true;
 }
 
-// By the partitions' logs. A topic that has been away and whose logs do not tell is another one, unless
-// nothing of it was read, or it has older records only: then it has lost its end at most.
+// Determines from the partitions' logs whether the topic was recreated. If the topic was temporarily missing
+// and the logs are inconclusive, it is treated as recreated, unless nothing was read from it or it has only
+// older records. In those cases it has at most been truncated.
 SourceController::Same SourceController::is_same(Source& source, const std::string& topic) {
-  // The logs' answers of now are of the topic as it is now: only what was known before tells.
+  // A log can be compared only if its identity was known before this request, because the new answers
+  // describe the topic as it is now.
   std::vector<bool> comparable;
   for (const LogIdentity& log : source.logs) comparable.push_back(log.is_known());
   const auto found = ask(source, topic, source.logs);
@@ -148,13 +150,14 @@ SourceController::Same SourceController::is_same(Source& source, const std::stri
     const auto marks = options_.topics->watermarks(topic, plan.partition, request_timeout);
     if (!marks) return Same::unanswered;
     const Offset next{plan.counters->position.load(std::memory_order_relaxed)};
-    if (next <= marks.value().low) continue;  // nothing was read of it
+    if (next <= marks.value().low) continue;  // nothing was read from this partition
     if (!comparable[i] || marks.value().high == marks.value().low) return Same::no;
   }
   return Same::yes;
 }
 
-// The answers of the topic's logs to their questions, by partition; none where nobody answers.
+// Sends each partition's `LogIdentity` query to the brokers. Returns the findings by partition, or nullopt if
+// the brokers do not respond.
 std::optional<std::vector<SourceController::LogFinding>> SourceController::ask(
     const Source& source, const std::string& topic, std::vector<LogIdentity>& logs) const {
   std::vector<kafka::PartitionTime> times;
@@ -180,8 +183,8 @@ std::optional<std::vector<SourceController::LogFinding>> SourceController::ask(
   return found;
 }
 
-// Whether the topic still has what was read of it when this was last asked. The question is then put anew, so
-// that the next look is about what is read until then.
+// Returns true if the topic still contains the records that had been read at the previous check. The query is
+// then updated, so that the next check covers the records read since.
 bool SourceController::check_not_truncated(Source& source, const std::string& topic) {
   const auto found = ask(source, topic, source.ends);
   if (!found) return false;
@@ -203,7 +206,7 @@ bool SourceController::check_not_truncated(Source& source, const std::string& to
   return !has_grown || ask(source, topic, source.ends).has_value();
 }
 
-// Where nobody says where the new topic begins, nothing follows: it is tried again.
+// If the brokers do not report the new topic's start offsets, nothing changes and the check is retried.
 void SourceController::hold_recreated_topic(Source& source, const std::string& topic) {
   std::map<std::size_t, Offset> lows;
   for (std::size_t i = 0; i < source.partitions.size(); ++i) {
@@ -221,8 +224,9 @@ void SourceController::hold_recreated_topic(Source& source, const std::string& t
                                                                         : "its beginning"));
 }
 
-// Some partitions have lost the end of what was read, and perhaps have other records there already: `lost`
-// has the first of those. Where nobody says where the others end, nothing follows: it is tried again.
+// Handles a topic in which some partitions were truncated below the consumed position, and may already have
+// new records at those offsets. `lost` has the first such offset of each partition. If the brokers do not
+// report the end offsets of the other partitions, nothing changes and the check is retried.
 void SourceController::hold_truncated_topic(Source& source, const std::string& topic,
                                             std::map<std::size_t, Offset> lost) {
   for (std::size_t i = 0; i < source.partitions.size(); ++i) {
@@ -247,13 +251,14 @@ void SourceController::hold_truncated_topic(Source& source, const std::string& t
                       : "restart the host to resume at that offset"));
 }
 
-// `starts`: where the group goes on, by partition. Offsets in flight, ledgers and entities are of what was
-// there before: a restart ends them all together.
+// `starts` has the offset at which the group resumes, by partition. In-flight offsets, offset tracking and
+// entities all refer to the old contents of the topic, and only a restart resets them together.
 void SourceController::hold_until_restart(Source& source, const std::string& topic,
                                           const std::map<std::size_t, Offset>& starts, std::string reason) {
   source.needs_restart = true;
   {
-    // Troubles of its partitions ask for other steps than the one that mends all.
+    // The partitions' issues are dropped, because their advice would distract from the restart that fixes all
+    // of them.
     const std::lock_guard lock(mutex_);
     std::erase_if(source.issues, [&topic](const auto& one) { return one.first.starts_with(topic + "/"); });
     source.questions.clear();
@@ -282,14 +287,14 @@ void SourceController::answer_questions(Source& source) {
   }
 }
 
-// Whether records of the topic were taken since the host started.
+// Whether any record of the topic has been consumed since the host started.
 bool SourceController::was_read(const Source& source, const std::string& topic) {
   return std::any_of(source.partitions.begin(), source.partitions.end(), [&topic](const auto& plan) {
     return plan.topic == topic && plan.counters->in.load(std::memory_order_relaxed) > 0;
   });
 }
 
-// False where Kafka does not say what is needed for an answer.
+// Returns false if Kafka does not provide the information needed for an answer.
 bool SourceController::answer(Source& source, const lanes::Issue& question) {
   const std::string name = name_of(question.topic, question.partition);
   OffsetVerdict verdict{OffsetVerdict::Kind::resume, question.next, 0, {}};
@@ -297,7 +302,7 @@ bool SourceController::answer(Source& source, const lanes::Issue& question) {
     const auto marks = options_.topics->watermarks(question.topic, question.partition, request_timeout);
     if (!marks) return false;
     if (question.next > marks.value().high && was_read(source, question.topic)) {
-      // Shorter than what was read of it: as if it had been away.
+      // The partition ends before the consumed position, so the topic is treated as if it had been missing.
       source.gone.insert(question.topic);
       const Same same = is_same(source, question.topic);
       if (same == Same::unanswered) return false;
@@ -314,7 +319,7 @@ bool SourceController::answer(Source& source, const lanes::Issue& question) {
     const std::lock_guard lock(mutex_);
     const auto reported = source.issues.find(name);
     if (reported == source.issues.end() || reported->second != question.reason)
-      return true;  // worse has followed
+      return true;  // a more serious issue has replaced this one
     reported->second = verdict.reason;
     if (verdict.kind == OffsetVerdict::Kind::hold) return true;
     source.issues.erase(reported);

@@ -28,7 +28,7 @@ Result<CsvInput> CsvInput::open(const std::filesystem::path& file) {
   if (std::filesystem::is_directory(kind)) {
     return error(ErrorCode::invalid_argument, "cannot read {}: it is a directory", file.string());
   }
-  // A pipe has no size; then no time left is shown.
+  // A pipe has no size, so no remaining time is shown for it.
   const auto size = std::filesystem::is_regular_file(kind) ? std::filesystem::file_size(file, status) : 0;
   errno = 0;
   gzFile handle = gzopen(file.c_str(), "rb");

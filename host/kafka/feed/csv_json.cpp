@@ -8,7 +8,7 @@
 namespace shoal::kafka {
 namespace {
 
-// Where the digits that begin at `begin` end; `begin` itself if there are none.
+// Returns the end of the run of digits at `begin`, which is `begin` itself if there is no digit.
 std::size_t skip_digits(std::string_view text, std::size_t begin) {
   while (begin < text.size() && text[begin] >= '0' && text[begin] <= '9') {
     ++begin;

@@ -86,7 +86,7 @@ Result<void> CsvReader::check_row_bound() const {
   return error_at(row_line_, "the row is longer than 1 MiB");
 }
 
-// A read may give less than the mark's three bytes.
+// A single read may return fewer than the three bytes of the byte order mark.
 Result<void> CsvReader::skip_byte_order_mark() {
   while (!ended_ && filled_ < byte_order_mark.size()) {
     SHOAL_TRY(got, fill_(std::span{buffer_}.subspan(filled_)));
@@ -109,7 +109,7 @@ Result<bool> CsvReader::fill() {
   return !ended_;
 }
 
-// Takes the characters that mean only themselves in one go; what is left is take()'s.
+// Consumes a run of ordinary characters at once, and leaves special characters to take().
 void CsvReader::take_run() {
   if (carriage_return_held_ || state_ == State::quote_closed) {
     return;
@@ -126,7 +126,8 @@ void CsvReader::take_run() {
   }
 }
 
-// Takes one character. A held CR is settled first, so that CRLF cut in two by a read is one row's end.
+// Consumes one character. A pending CR is resolved first, so that a CRLF split across two reads ends only one
+// row.
 Result<CsvReader::Step> CsvReader::take(char character) {
   if (std::exchange(carriage_return_held_, false) && character != '\n') {
     if (state_ == State::quote_closed) {

@@ -28,7 +28,7 @@ constexpr const char* client_id = "shoal-feed";
 constexpr LaneIndex only_lane{0};
 constexpr std::uint32_t queue_records_max = 100'000;
 constexpr std::uint32_t queue_kbytes_max = 65'536;
-// How many rows go out at full speed between two looks at the signals and the reports.
+// The number of rows sent at full speed between two polls for signals and delivery reports.
 constexpr std::uint64_t poll_interval_rows = 256;
 constexpr auto wait_step = 100ms;
 
@@ -42,8 +42,8 @@ Result<void> check_options(const FeedOptions& options) {
   return success();
 }
 
-// Of a feed that is stopped and whose broker does not answer; `acknowledged` is empty before anything is
-// sent. On a terminal the progress line has no end yet.
+// The final message of a feed that is stopped while its broker does not respond. `acknowledged` is empty if
+// nothing has been sent. On a terminal, the progress line must be terminated first.
 process::LastWords interruption_message(const FeedOptions& options,
                                         std::optional<std::uint64_t> acknowledged) {
   const bool is_inside_line = acknowledged && options.progress && isatty(STDERR_FILENO) == 1;
@@ -54,7 +54,7 @@ process::LastWords interruption_message(const FeedOptions& options,
                       begin, with_thousands(*acknowledged))};
 }
 
-// A run of the feed. [main] The members' order is that of their starts.
+// One run of the feed. Members are declared in the order in which they start. [main]
 class Feed {
  public:
   Feed(const FeedOptions& options, const process::StopSignals& signals, CsvRows& rows,
@@ -85,7 +85,7 @@ class Feed {
   ProgressLine progress_line_;
   FeedTotals totals_;
   Clock::time_point started_at_{};
-  Clock::time_point settled_at_{};  // when a report last came, or nothing was outstanding
+  Clock::time_point settled_at_{};  // when a report last arrived, or nothing was outstanding
   std::uint64_t settled_ = 0;
   bool stopping_ = false;
 };
@@ -120,7 +120,7 @@ Result<FeedTotals> Feed::run(const config::Kafka& kafka) {
   return totals_;
 }
 
-// Until the file's end, the limit, a stop signal or the first record that was not delivered.
+// Sends rows until the end of the file, the limit, a stop signal or the first delivery failure.
 Result<void> Feed::send_rows() {
   while (!stopping_ && (!options_.limit || totals_.records < *options_.limit)) {
     SHOAL_TRY(record, rows_.next());
@@ -138,7 +138,7 @@ Result<void> Feed::send_rows() {
   return success();
 }
 
-// Record n is due at start + n / rate, so that a late one does not delay those after it.
+// Record n is due at start + n / rate, so that a late record does not delay the following ones.
 Result<void> Feed::wait_for_turn() {
   if (totals_.records % poll_interval_rows == 0) {
     SHOAL_TRYV(poll_events(0ns));
@@ -178,8 +178,7 @@ Result<void> Feed::send(const CsvRecord& record) {
   return success();
 }
 
-// Waits until everything sent is acknowledged or has failed; after a stop signal no longer than StopSignals
-// lets it.
+// Waits until every record is acknowledged or has failed. After a stop signal, StopSignals limits the wait.
 Result<void> Feed::deliver() {
   while (unsettled() > 0) {
     SHOAL_TRYV(poll_events(wait_step));
@@ -198,7 +197,7 @@ Result<void> Feed::check_reports() {
                acknowledgements_.first_failure());
 }
 
-// The one place that waits: for reports, a stop signal or the timeout.
+// The only function that blocks. It waits for delivery reports, a stop signal or the timeout.
 Result<void> Feed::poll_events(std::chrono::nanoseconds timeout) {
   pollfd readable[] = {{acknowledgements_.descriptor(), POLLIN, 0}, {signals_.descriptor(), POLLIN, 0}};
   const auto seconds = std::chrono::floor<std::chrono::seconds>(timeout);

@@ -25,7 +25,7 @@ std::string duration_text(double seconds) {
   return std::to_string((minutes + 59) / 60) + " h";
 }
 
-// 0 while nothing is known.
+// Returns the completed fraction, or 0 if it is unknown.
 double done_part(const FeedProgress& progress) {
   double part = progress.file_fraction.value_or(0);
   if (progress.records_max && *progress.records_max > 0) {
@@ -67,7 +67,7 @@ ProgressLine::ProgressLine() : terminal_(isatty(STDERR_FILENO) == 1) {
 }
 
 void ProgressLine::show(const std::string& text, std::chrono::steady_clock::time_point now) {
-  // "\r" back to the line's begin, "ESC [ K" clears what a longer text left.
+  // "\r" returns to the start of the line, and "ESC [ K" erases the rest of a longer previous text.
   std::fprintf(stderr, terminal_ ? "\r%s\033[K" : "%s\n", text.c_str());
   std::fflush(stderr);
   next_ = now + interval_;

@@ -1,7 +1,7 @@
 #include "host/kafka/feed/mock_cluster.hpp"
 
 #include <librdkafka/rdkafka.h>
-// It needs rdkafka.h before it.
+// This header must be included after rdkafka.h.
 #include <librdkafka/rdkafka_mock.h>
 
 #include <cstdio>
@@ -23,7 +23,7 @@ using MockClusterHandle =
     std::unique_ptr<rd_kafka_mock_cluster_t, HandleDeleter<rd_kafka_mock_cluster_destroy>>;
 
 struct MockCluster {
-  ClientHandle client;  // the cluster hangs on it
+  ClientHandle client;  // the mock cluster depends on this client
   MockClusterHandle cluster;
 };
 
@@ -31,7 +31,7 @@ Result<MockCluster> start_cluster() {
   char text[512] = "";
   MockCluster started;
   ConfHandle conf{rd_kafka_conf_new()};
-  // The client itself connects to nothing, and would say so.
+  // Logging is disabled, because the client would warn that it has no brokers.
   rd_kafka_conf_set_log_cb(conf.get(), nullptr);
   started.client.reset(rd_kafka_new(RD_KAFKA_PRODUCER, conf.get(), text, sizeof text));
   if (!started.client) {
@@ -60,7 +60,7 @@ Result<void> create_topics(rd_kafka_mock_cluster_t* cluster, const MockClusterOp
   return success();
 }
 
-// Readers see the whole file or none: it is written beside its place and renamed.
+// The file is written under a temporary name and then renamed, so that readers never see a partial file.
 Result<void> write_bootstrap_file(const std::filesystem::path& file, const std::string& bootstrap_servers) {
   auto beside = file;
   beside += ".new";
@@ -81,7 +81,7 @@ Result<void> write_bootstrap_file(const std::filesystem::path& file, const std::
 }
 
 Result<void> serve(const MockClusterOptions& options) {
-  // librdkafka may take seconds to end. Nothing is lost where that is cut short.
+  // librdkafka may take seconds to shut down. Exiting earlier loses nothing.
   const process::StopSignals signals([] { return process::LastWords{.exit_code = 0}; });
   SHOAL_TRY(started, start_cluster());
   SHOAL_TRYV(create_topics(started.cluster.get(), options));
