@@ -59,11 +59,11 @@ namespace {
 using std::chrono::steady_clock;
 using namespace std::chrono_literals;
 
-constexpr std::chrono::milliseconds stop_step_quiet = 1s;  // shorter steps of a stop are not worth a line
-constexpr std::uint64_t unwritten_share = 4;  // of memory, for states that their store does not take: one in
+constexpr std::chrono::milliseconds stop_step_quiet = 1s;  // shorter shutdown steps are not logged
+constexpr std::uint64_t unwritten_share = 4;               // unwritten states may use 1/4 of the memory
 constexpr std::chrono::milliseconds flush_slice = 100ms;
-constexpr std::chrono::seconds join_timeout = 30s;  // for the modules, whose types the cluster compares
-constexpr std::chrono::milliseconds end_timeout_min = 5s;  // of threads and handles, when all is committed
+constexpr std::chrono::seconds join_timeout = 30s;         // the longest wait for modules before joining
+constexpr std::chrono::milliseconds end_timeout_min = 5s;  // for stopping threads after the final commit
 
 void log_of_module(shoal_log_level level, std::string_view module, std::string_view text) {
   const auto severity = level >= SHOAL_LOG_ERROR     ? spdlog::level::err
@@ -73,7 +73,7 @@ void log_of_module(shoal_log_level level, std::string_view module, std::string_v
   spdlog::log(severity, "module {}: {}", module, text);
 }
 
-// Threads of the parts that did start must not be waited for.
+// Exits without running destructors, because the threads of the parts that did start must not be joined.
 [[noreturn]] void end_at_start(const Error& why) {
   std::istringstream problems(why.message);
   for (std::string problem; std::getline(problems, problem);) spdlog::error("{}", problem);
@@ -81,7 +81,7 @@ void log_of_module(shoal_log_level level, std::string_view module, std::string_v
   std::_Exit(process::exit_code_of(why.code));
 }
 
-// The parts of a host in the order they are made; they go in the reverse order.
+// The parts of a host, in order of construction. They are destroyed in reverse order.
 class Host {
  public:
   Host(config::Loaded loaded, const ReadAgain& read_again)
@@ -123,19 +123,18 @@ class Host {
   int end_parts(std::chrono::milliseconds timeout);
   int exit_code_of_cluster() const;
 
-  std::optional<process::StopGuard> guard_;         // first: it sees the others end
-  std::optional<process::StopGuard> signal_guard_;  // of signals that the control thread does not take
-  control::ControlLoop::End stop_ =
-      control::ControlLoop::End::condition;  // how the last step of the stop has ended
-  std::string late_step_;                    // of the stop, that did not end in time
-  config::Loaded loaded_;                    // what runs: only `reload` changes it
+  std::optional<process::StopGuard> guard_;         // declared first, to time the others' destruction
+  std::optional<process::StopGuard> signal_guard_;  // for signals that the control thread cannot handle
+  control::ControlLoop::End stop_ = control::ControlLoop::End::condition;  // how the last shutdown step ended
+  std::string late_step_;                                                  // the shutdown step that timed out
+  config::Loaded loaded_;  // the running configuration; only `reload` changes it
   const config::Config& config_ = loaded_.config;
   const ReadAgain& read_again_;
-  const std::uint64_t host_number_ = process::random_number();  // of this start; the uid of the member
-  control::ControlLoop control_;  // first: it blocks the signals before any thread starts
+  const std::uint64_t host_number_ = process::random_number();  // identifies this run; the member's uid
+  control::ControlLoop control_;  // blocks the signals, so it must precede all threads
   process::ServiceNotifier notifier_{process::ServiceNotifier::options_of_environment()};
   std::optional<process::DataDirectory> data_;
-  std::optional<control::JournalLock> journal_lock_;  // of file logs
+  std::optional<control::JournalLock> journal_lock_;  // for file logs
   sources::CrashedRecords crashed_;
   std::optional<deployment::DiskStore> deployments_;
   std::optional<modules::Registry> registry_;
@@ -144,21 +143,21 @@ class Host {
   std::optional<lanes::DeadLetterLog> dead_letters_;
   sources::OutputTopics output_topics_;
   std::vector<lanes::Output> outputs_;           // sinks, then dead-letter topics
-  std::optional<control::ShardLogs> logs_;       // where a type is durable
-  std::unique_ptr<control::LaneStores> stores_;  // there, unless states stay in memory
-  // Reports and troubles come from other threads as soon as the producer and the lanes run.
+  std::optional<control::ShardLogs> logs_;       // set if a type is durable
+  std::unique_ptr<control::LaneStores> stores_;  // for durable types, unless states stay in memory
+  // Delivery reports and issues arrive from other threads as soon as the producer and the lanes run.
   std::unique_ptr<lanes::LaneGroup> lanes_;
   std::unique_ptr<control::KafkaShardLogs> kafka_logs_;      // instead of logs_
-  std::optional<strategies::StrategyPool> strategies_;       // none: the host runs alone
-  std::unique_ptr<host_sharding::ShardingThread> sharding_;  // null: the host runs alone
+  std::optional<strategies::StrategyPool> strategies_;       // empty on a standalone host
+  std::unique_ptr<host_sharding::ShardingThread> sharding_;  // null on a standalone host
   std::optional<lanes::TurnWatchdog> watchdog_;
   std::optional<control::MemoryShedder> shedder_;
   std::unique_ptr<sources::SourceController> sources_;
   std::unique_ptr<kafka::Producer> producer_;
-  std::unique_ptr<node::ClusterNode> cluster_;  // null: the host runs alone, or has not joined yet
-  steady_clock::time_point join_due_{};         // with the modules that are loaded then
+  std::unique_ptr<node::ClusterNode> cluster_;  // null on a standalone host, and before the join
+  steady_clock::time_point join_due_{};         // then it joins even if modules are still loading
   node::NodeLoad load_;
-  std::optional<control::ClusterPeers> peers_;  // none: the host runs alone
+  std::optional<control::ClusterPeers> peers_;  // empty on a standalone host
   std::optional<control::ModuleLoading> loading_;
   std::unique_ptr<control::HostControl> host_control_;
   std::optional<control::OtherMembers> other_members_;
@@ -330,7 +329,8 @@ void Host::make_shedder() {
   options.count = [this](std::uint32_t lane, std::uint32_t now_tick, lanes::Shedding::OnCensus done) {
     lanes_->lane(LaneIndex{lane}).put([now_tick, done = std::move(done)](lanes::Lane& self) {
       self.count_sheddable(now_tick, [done](const lanes::ShedCandidates& candidates) {
-        // Memory that this thread has freed would be taken for memory that is in use.
+        // Memory that this thread has freed is released first, because it would otherwise be measured as in
+        // use.
         control::release_free_memory();
         done(candidates);
       });
@@ -377,9 +377,9 @@ void Host::make_loading() {
   loading_.emplace(std::move(options));
 }
 
-// The types of the configured modules are compared with the other members'. Those of a module that begins
-// late, or is loaded by hand, are compared with the table of homes. A host that is to be refused opens no
-// type, in the journal or in Kafka.
+// The types of the configured modules are compared with those of the other members. The types of a module
+// that loads late, or is loaded manually, are compared with the cluster's shard table. No type is opened
+// before the join, so a rejected host leaves no trace in the journal or in Kafka.
 Result<void> Host::join() {
   if (!sharding_) {
     open_types();
@@ -394,18 +394,20 @@ Result<void> Host::join() {
     SHOAL_TRYV(start_sharding());
   }
   if (!loading_->opens_types() && !awaits_table()) open_types();
-  // The first report names the types of sources, too: else the fastest host would get all their shards.
+  // The first report must include the types that sources feed. Otherwise the fastest host would get all their
+  // shards.
   const bool has_types =
       loading_->opens_types() && !loading_->awaits_deployed_file() && (!sources_ || sources_->has_tried());
-  // An emit to another member's sink waits in a log or a partition, from the first turn on.
+  // The members' sinks must be known before the first turn, because a record emitted to another member's sink
+  // has to be held in a log or a partition.
   if ((needs_journal(config_) || !config_.sources.empty()) && !host_control_->knows_sinks()) return success();
   // A coordinator without a log has no table until every member has reported.
   if (has_types || (!loading_->opens_types() && !has_durable_types(config_))) sharding_->release_reports();
   return success();
 }
 
-// This host takes the shard counts and partitioners of a cluster that runs already, or of the coordinator's
-// log.
+// Whether this host must wait for the shard table, in order to adopt the shard counts and partitioners of a
+// running cluster or of the coordinator's log.
 bool Host::awaits_table() const {
   const auto is_up = [this](const auto& member) {
     return member.uid != host_number_ && member.status == "Up";
@@ -471,8 +473,8 @@ Result<void> Host::make_management() {
   return success();
 }
 
-// A configuration that cannot be read changes nothing. A module that is new and cannot be loaded is a reason
-// not to be ready, as at the start.
+// A configuration that cannot be read changes nothing. A new module that fails to load makes the host
+// unready, as it does at startup.
 void Host::reload() {
   const auto next = read_again_();
   if (!next) {
@@ -514,7 +516,7 @@ bool Host::is_ready() const {
   return std::all_of(checks.begin(), checks.end(), [](const auto& check) { return check.ok; });
 }
 
-// The other side counts on this: it acts for this host's entities from now on.
+// A downed host must exit immediately, because the remaining members rely on that and take over its entities.
 void Host::end_if_downed() const {
   if (!has_left() || !node::is_unwanted(cluster_->ended()->reason)) return;
   spdlog::critical("this host was downed ({}) and exits immediately: restart it to rejoin the cluster",
@@ -538,7 +540,7 @@ void Host::poll_parts() {
   notifier_.poll(steady_clock::now(), [this] { return is_ready(); });
 }
 
-// So that the other members know.
+// Publishes this host's load to the other members.
 void Host::publish_load() {
   node::LoadSample sample;
   sample.at = steady_clock::now();
@@ -575,9 +577,14 @@ int Host::wait(const MoveShards& move_shards) {
   end_at_start(joined.error());
 }
 
-// In order: no new orders; the host gives its shards away and leaves its cluster; no new asks or records;
-// what was taken finishes, is acknowledged and committed; modules that keep offsets are told them; the
-// outputs of the entities' last turns are acknowledged; threads end.
+// Shuts down in this order:
+//   1. Stop accepting commands.
+//   2. Hand over the shards and leave the cluster.
+//   3. Stop accepting asks and source records.
+//   4. Finish, acknowledge and commit the work in flight.
+//   5. Pass the final offsets to the modules that store offsets.
+//   6. Wait until the output of the entities' last turns is acknowledged.
+//   7. Stop the threads.
 int Host::stop() {
   end_if_downed();
   spdlog::info("stopping: no longer accepting input, draining in-flight work for at most {} ms",
@@ -620,8 +627,8 @@ int Host::stop() {
   return end_parts(std::max(left, end_timeout_min));
 }
 
-// Waits for a step of the stop, unless an earlier one did not end. Where it takes more than a moment, the log
-// says what for.
+// Waits for a shutdown step, unless an earlier step did not complete. A slow step is logged with the
+// description from `what`.
 void Host::wait_for(const std::function<std::string()>& what, const std::function<bool()>& is_over,
                     steady_clock::time_point deadline) {
   if (stop_ != control::ControlLoop::End::condition) return;
@@ -637,7 +644,7 @@ void Host::wait_for(const std::function<std::string()>& what, const std::functio
   if (stop_ != control::ControlLoop::End::condition) late_step_ = what();
 }
 
-// The control thread may wait for a disk that never answers.
+// A separate guard enforces stop signals, because the control thread may be blocked on an unresponsive disk.
 void Host::guard_signals() {
   const auto timeout = std::max(std::chrono::milliseconds(config_.node.shutdown_grace_ms), end_timeout_min);
   signal_guard_.emplace(
@@ -652,7 +659,7 @@ void Host::guard_signals() {
       process::StopGuard::From::signal);
 }
 
-// A lane may be inside a turn that never ends, so nothing can be joined any more.
+// Exits without joining threads, because a lane may be stuck in a turn that never ends.
 void Host::force_stop(const std::string& late_step) const {
   spdlog::error(
       "forced shutdown ({}) while waiting for {}: unfinished records will be read again after the restart",
@@ -666,8 +673,8 @@ void Host::force_stop(const std::string& late_step) const {
   std::_Exit(process::exit_failed);
 }
 
-// All is finished and committed. What is left are ends of threads and handles, the reverse of the start; what
-// is not named here ends with this object.
+// Stops threads and closes handles in reverse order of startup, after all work is finished and committed.
+// Parts that are not listed here are destroyed with this object.
 int Host::end_parts(std::chrono::milliseconds timeout) {
   guard_.emplace(timeout, [](const std::string& step) {
     spdlog::error(
@@ -707,8 +714,9 @@ int Host::end_parts(std::chrono::milliseconds timeout) {
   return code;
 }
 
-// The shards move to other members while the lanes still work. After half of the time, those that are left
-// close where they are. Only a host without shards exits, since the others then open them at once.
+// The shards are handed over to other members while the lanes still run. After half of the time, the
+// remaining shards are closed without a handover. The host leaves only when it has no shards, because the
+// other members then open them immediately.
 void Host::leave(steady_clock::time_point deadline) {
   using End = control::ControlLoop::End;
   if (!cluster_ || has_left()) return;

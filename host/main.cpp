@@ -1,4 +1,4 @@
-// The `shoal` command. What it does is in host/command, what a running host is made of in host/app.cpp.
+// The entry point of `shoal`. The commands are in host/command, and host/app.cpp assembles a running host.
 
 #include <fcntl.h>
 #include <signal.h>
@@ -30,26 +30,26 @@ std::string host_name_of_machine() {
   return ::gethostname(name, sizeof(name) - 1) == 0 && name[0] != '\0' ? name : "localhost";
 }
 
-// A file that is opened gets the least free number: without this, the log of a process that was started
-// without stderr would be written into the first one.
+// Opens /dev/null on any closed standard stream. A new file gets the lowest free descriptor, so a process
+// started without stderr would otherwise write its log into the first file that it opens.
 void open_standard_streams() {
   int opened = ::open("/dev/null", O_RDWR);
   while (opened >= 0 && opened <= STDERR_FILENO) opened = ::open("/dev/null", O_RDWR);
   if (opened >= 0) ::close(opened);
 }
 
-// The first process of a container is not ended by a signal that it has no handler for.
+// A handler is needed because PID 1 of a container ignores signals for which it has no handler.
 void end_by(int signal) {
-  ::raise(signal);  // the handler is gone: everybody else ends here, and who waits sees why
+  ::raise(signal);  // the default action applies now, and ends any process but PID 1
   ::_exit(128 + signal);
 }
 
-// SIGINT and SIGTERM end every command that does not take them over.
+// SIGINT and SIGTERM terminate every command that does not handle them itself.
 void end_by_stop_signals() {
   for (const int signal : {SIGINT, SIGTERM}) {
     struct sigaction action {};
     ::sigaction(signal, nullptr, &action);
-    if (action.sa_handler != SIG_DFL) continue;  // whoever started this wants it ignored
+    if (action.sa_handler != SIG_DFL) continue;  // the parent wants the signal ignored
     action.sa_handler = end_by;
     action.sa_flags = static_cast<int>(SA_RESETHAND | SA_NODEFER);
     ::sigaction(signal, &action, nullptr);

@@ -122,7 +122,7 @@ Result<std::optional<std::uint32_t>> read_type_setting(std::string_view text) {
 }
 
 std::string setting_json(std::string_view text) {
-  // A longer one is refused in any form, and may be nested too deeply to be written.
+  // Longer text is not parsed: it is rejected later anyway, and may be nested too deeply to serialize.
   const bool is_json = text.size() <= sharding::choice_bytes_max && check_json(text);
   const nlohmann::json value = is_json ? nlohmann::json::parse(text) : nlohmann::json(text);
   return value.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);

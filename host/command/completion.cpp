@@ -6,7 +6,7 @@
 namespace shoal::command {
 namespace {
 
-// A command and where it stands: "shoal/entity/list".
+// Receives a command and its place, which is its path in the command tree, such as "shoal/entity/list".
 using Visit = std::function<void(const CommandDescription& command, const std::string& place)>;
 
 void walk(const CommandDescription& command, const std::string& place, const Visit& visit) {
@@ -22,7 +22,7 @@ std::string joined(const std::vector<std::string>& words, std::string_view betwe
   return text;
 }
 
-// In single quotes; `quote` is how a single quote is written there.
+// Wraps the text in single quotes. `quote` is the shell's escape sequence for a single quote.
 std::string quoted(std::string_view text, std::string_view quote) {
   std::string shown = "'";
   for (const char symbol : text) {
@@ -38,14 +38,14 @@ std::string quoted(std::string_view text, std::string_view quote) {
 constexpr std::string_view shell_quote = "'\\''";
 constexpr std::string_view fish_quote = "\\'";
 
-// Pattern of a case over "place:option", for each option that takes a value.
+// Returns a shell `case` pattern that matches "place:name" for each name of the option.
 std::string option_pattern(const std::string& place, const OptionDescription& option) {
   std::vector<std::string> patterns;
   for (const std::string& name : option.names) patterns.push_back(place + ":" + name);
   return joined(patterns, "|");
 }
 
-// Every word that leads from one command to another, as a pattern of a case over "place/word".
+// Returns a shell `case` pattern that matches "place/word" for every subcommand.
 std::string place_pattern(const CommandDescription& root) {
   std::vector<std::string> places;
   walk(root, [&](const CommandDescription& command, const std::string& place) {
@@ -54,7 +54,7 @@ std::string place_pattern(const CommandDescription& root) {
   return joined(places, "|");
 }
 
-// Commands, options and the choices of arguments that may stand at a place.
+// Returns the subcommands, options and argument choices that may follow the command.
 std::vector<std::string> words_at(const CommandDescription& command) {
   std::vector<std::string> words;
   for (const CommandDescription& inner : command.commands) words.push_back(inner.name);
@@ -84,7 +84,7 @@ std::string zsh_value(const ValueDescription& value) {
   return value.choices.empty() ? "_message value" : "compadd -- " + joined(value.choices, " ");
 }
 
-// The form that `_describe` takes: 'word:what it is'.
+// Formats a candidate for zsh's `_describe`: 'word:description'.
 std::string zsh_candidate(const std::string& word, const std::string& doc) {
   std::string escaped;
   for (const char symbol : word) escaped.append(symbol == ':' ? "\\:" : std::string(1, symbol));

@@ -1,4 +1,5 @@
-// `shoal dev module`: builds a project after each save, and loads what has changed into a host of its own.
+// `shoal dev module`: rebuilds a project after each save, and loads the changed modules into a host that it
+// starts itself.
 
 #include <algorithm>
 #include <chrono>
@@ -32,7 +33,8 @@ constexpr std::chrono::milliseconds host_check_interval{200};
 constexpr std::chrono::milliseconds host_start_interval{10};
 // Editors write several files for one save.
 constexpr std::chrono::milliseconds save_debounce{15};
-// The limit between two saves, so that a host that keeps crashing is not restarted forever.
+// The maximum number of host starts between two saves, so that a host that keeps crashing is not restarted
+// forever.
 constexpr int host_starts_max = 5;
 
 void print_line(const std::string& line) { std::cout << printable(line) << '\n' << std::flush; }
@@ -82,8 +84,8 @@ class EditLoop {
 
  private:
   struct Module {
-    std::string id;              // the file's stem until a host has named it
-    fs::file_time_type built{};  // of the file that was last given to the host
+    std::string id;              // the file's stem until the host reports the id
+    fs::file_time_type built{};  // the modification time of the last file loaded
   };
 
   // --- Building
@@ -110,7 +112,7 @@ class EditLoop {
   }
 
   bool build() {
-    // Later the build tool runs CMake when it has to.
+    // CMake is run explicitly only once. After that, the build tool reruns it when necessary.
     is_configured_ = is_configured_ || processes_.run_tool(project_.configure_command());
     if (!is_configured_) return false;
     const fs::file_time_type began = fs::file_time_type::clock::now();
@@ -146,7 +148,7 @@ class EditLoop {
     return arguments;
   }
 
-  // It does not wait until the host is ready, which may need the modules that come next.
+  // Does not wait until the host is ready, because readiness may depend on the modules that are loaded next.
   bool start_host() {
     ++host_starts_;
     if (const auto started = processes_.start_host(host_arguments()); !started) {
@@ -163,7 +165,7 @@ class EditLoop {
     return false;
   }
 
-  // The host's deployments bring the modules back, and roll back one that has crashed it.
+  // The host reloads the modules from its stored deployments, and rolls back a module that crashed it.
   void restart_host(const std::string& ending) {
     if (processes_.is_stopping()) return;
     if (host_starts_ >= host_starts_max)
@@ -241,7 +243,8 @@ class EditLoop {
     return after;
   }
 
-  // A host parks durable entities rather than lose their state. Only a new journal makes them empty.
+  // A host parks durable entities instead of discarding their state, so resetting them requires a new
+  // journal.
   Result<ModuleOverview> reset(const ModuleOverview& stuck) {
     const std::string id = stuck.id;
     SHOAL_TRY(after, await(client_.call(endpoints::share_module, {{id}, 100, all_losses()})));
@@ -297,7 +300,8 @@ int run_edit_loop(const DevModule& request, const Process& process) {
                       "{} has no CMakeLists.txt: name a project that calls shoal_add_module",
                       request.directory.string()));
   }
-  // The host's data is this command's own, so that its unoptimized builds do not outlive it in a deployment.
+  // The host uses a separate data directory, so that unoptimized builds do not remain deployed after this
+  // command ends.
   ConfigSource source{request.config, {"node.data_dir=" + (project.build_directory() / "data").string()}};
   if (const fs::path file = project.directory() / "host.toml"; !source.file && fs::exists(file, ignored))
     source.file = file;

@@ -14,9 +14,9 @@ namespace {
 
 constexpr std::size_t tool_output_bytes_max = std::size_t{1024} * 1024;
 constexpr std::chrono::milliseconds child_check_interval{100};
-// Between the end of a child's output and its exit.
+// The polling interval between the end of a child's output and its exit.
 constexpr std::chrono::milliseconds child_exit_interval{1};
-// Within the time that StopSignals leaves a command.
+// This must be shorter than the time that StopSignals allows a command to exit.
 constexpr std::chrono::milliseconds child_stop_timeout{1'000};
 
 }  // namespace

@@ -89,7 +89,7 @@ Result<Next> read_directory(const HistoryOptions& request, const Process& proces
     journal::RecordDecoder decoder;
     for (const std::string& bytes : found.records) {
       const auto record = decoder.decode(bytes);
-      SHOAL_ASSERT(record.has_value());  // it was read before
+      SHOAL_ASSERT(record.has_value());  // the record was decoded successfully before
       std::cout << control::line_of(control::json_of_history(*record.value(), request.id, {})) << '\n';
     }
     printed += found.records.size();

@@ -11,7 +11,7 @@
 namespace shoal::command {
 namespace {
 
-// 64 hexadecimal digits, or a file with a key pair.
+// Accepts 64 hexadecimal digits, or the path of a file with a key pair.
 Result<transport::PublicKey> read_key(const std::string& text, const std::filesystem::path& directory) {
   if (const auto key = transport::key_from_hex(text)) return *key;
   std::error_code ignored;

@@ -10,7 +10,7 @@
 namespace shoal::command {
 namespace {
 
-// What the user's own build directory knows about the SDK and the compiler, as arguments of cmake.
+// Returns the SDK and compiler settings from the user's CMake cache, as arguments for cmake.
 std::vector<std::string> settings_of_cache(const std::filesystem::path& file) {
   std::vector<std::string> settings;
   std::ifstream cache(file);
@@ -32,8 +32,8 @@ std::string ModuleProject::variable(const std::string& name) const {
   return "";
 }
 
-// The user's own prefixes, then the SDK beside this program: in Shoal's build directory, or installed with
-// it.
+// Returns the user's prefixes, followed by the SDK that belongs to this program, either in Shoal's build
+// directory or in the installation prefix.
 std::string ModuleProject::prefix_path() const {
   std::error_code ignored;
   const auto prefix = std::filesystem::read_symlink("/proc/self/exe", ignored).parent_path().parent_path();
@@ -59,7 +59,8 @@ std::vector<std::string> ModuleProject::configure_command() const {
                                    "-DSHOAL_DEV_MODULE=ON"};
   std::error_code ignored;
   if (std::filesystem::exists(build_directory_ / "CMakeCache.txt", ignored)) return command;
-  // Only the first time, so that the user can change them. Line tables are enough for a stack trace.
+  // These defaults are set only on the first run, so that the user can change them. Line tables (-g1) are
+  // enough for a stack trace.
   command.insert(command.end(), {"-G", has_ninja() ? "Ninja" : "Unix Makefiles", "-DCMAKE_BUILD_TYPE=Debug",
                                  "-DCMAKE_CXX_FLAGS_DEBUG=-g1"});
   const std::vector<std::string> settings = settings_of_cache(directory_ / "build" / "CMakeCache.txt");

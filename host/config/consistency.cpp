@@ -12,7 +12,7 @@
 namespace shoal::config {
 namespace {
 
-// Elements whose `name_of` somebody before them has too.
+// Reports each element whose `name_of` duplicates that of an earlier element.
 template <class T, class NameOf>
 void check_unique(const std::vector<T>& elements, const char* list, const char* what, NameOf name_of,
                   const Places& places, std::vector<Problem>& problems) {
@@ -33,7 +33,7 @@ void check_memory(const Node& node, std::vector<Problem>& problems) {
                                             node.memory_shed_target_percent, node.memory_shed_percent)});
 }
 
-// A type that keeps nothing cannot be remembered.
+// `remember_entities` requires a durable type.
 void check_remembered(const Config& config, std::vector<Problem>& problems) {
   for (const EntityType& type : config.types) {
     if (!type.remember_entities || type.durability != "none") continue;

@@ -9,7 +9,7 @@ namespace {
 
 constexpr std::uint64_t duration_ms_max = std::uint64_t{30} * 24 * 60 * 60 * 1'000;
 
-// Milliseconds of one unit, 0 for an unknown one.
+// Returns the milliseconds per unit, or 0 for an unknown unit.
 std::uint64_t unit_ms(std::string_view unit) {
   if (unit == "ms") return 1;
   if (unit == "s") return 1'000;

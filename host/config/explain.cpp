@@ -15,7 +15,7 @@ bool is_index(std::string_view word) {
          std::all_of(word.begin(), word.end(), [](char letter) { return letter >= '0' && letter <= '9'; });
 }
 
-// Takes the word before the first dot; the rest keeps what is behind it.
+// Removes the text up to and including the first dot from `rest`, and returns it without the dot.
 std::string_view take_word(std::string_view& rest) {
   const std::size_t end = std::min(rest.find('.'), rest.size());
   const std::string_view word = rest.substr(0, end);
@@ -23,7 +23,7 @@ std::string_view take_word(std::string_view& rest) {
   return word;
 }
 
-// The key as patterns are written: without the index or the name of an element.
+// Converts a key to its pattern, which omits the index or name of the element.
 std::string pattern_of(std::string_view written) {
   std::string_view rest = written;
   std::string_view first = take_word(rest);

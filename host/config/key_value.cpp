@@ -26,7 +26,8 @@ Result<std::string> without_nul(std::string text) {
   return text;
 }
 
-// The environment and --set have no quotes: what they write is the text, even where it reads as a number.
+// Values from the environment and --set are unquoted, so they are taken as text even if they look like
+// numbers.
 Result<std::string> read_text(const Value& value) {
   if (const auto* text = std::get_if<std::string>(&value.data)) return without_nul(*text);
   if (!value.written.empty() && !is_container(value)) return without_nul(value.written);
@@ -80,7 +81,8 @@ Result<std::vector<T>> read_list(const Value& value, const char* wanted, Read re
   return elements;
 }
 
-// librdkafka reads its `….location` keys relative to the working directory, configuration means the file.
+// Resolves librdkafka's `….location` paths relative to the configuration file. librdkafka itself would
+// resolve them relative to the working directory.
 std::string located(std::string_view name, const std::string& text, const std::filesystem::path& base) {
   const bool is_path = name.ends_with(".location") && !text.empty() && text != "probe";
   return is_path ? (base / text).lexically_normal().string() : text;

@@ -23,7 +23,7 @@ std::string lowered(std::string_view text) {
   return result;
 }
 
-// The whole of the text as an index of a list.
+// Parses the whole text as a list index.
 std::optional<std::size_t> index_of(std::string_view text) {
   std::size_t index = 0;
   const auto [end, code] = std::from_chars(text.data(), text.data() + text.size(), index);
@@ -51,7 +51,7 @@ void flatten_into(Table& flat, const std::string& prefix, Value&& value) {
 
 std::string overlay(Value& below, Value&& above);
 
-// Lays `0 = …, 1 = …` over the elements of a list. The index behind the last element adds one.
+// Merges `0 = …, 1 = …` into the elements of a list. An index equal to the list's size appends an element.
 std::string overlay_elements(List& below, Table&& above) {
   for (auto& [key, member] : above) {
     const auto index = index_of(key);
@@ -68,7 +68,8 @@ std::string overlay_elements(List& below, Table&& above) {
   return "";
 }
 
-// Tables are laid key by key, all else replaces what is below. Gives what is wrong, or nothing.
+// Tables are merged key by key, and any other value replaces the lower layer's value. Returns an error
+// message, or an empty string on success.
 std::string overlay(Value& below, Value&& above) {
   auto* members = std::get_if<Table>(&above.data);
   if (auto* list = std::get_if<List>(&below.data); list != nullptr && members != nullptr) {
@@ -90,7 +91,8 @@ std::string overlay(Value& below, Value&& above) {
   return "";
 }
 
-// Lists of the schema that nobody wrote yet, so that `sources.0.name` has something to be laid on.
+// Creates the schema's lists that no layer has defined yet, so that `sources.0.name` has a list to merge
+// into.
 void add_missing_lists(Value& root, const Table& above) {
   auto& table = std::get<Table>(root.data);
   for (const Section& section : sections()) {
@@ -100,7 +102,7 @@ void add_missing_lists(Value& root, const Table& above) {
   }
 }
 
-// A file that is not UTF-8 is not TOML, and what is laid over it is printed as TOML.
+// TOML must be UTF-8. Overrides must be UTF-8 too, because the merged configuration is printed as TOML.
 constexpr std::string_view not_utf8 = "is not valid UTF-8";
 
 void overlay_root(Value& root, Value&& above, const Origin& origin, std::vector<Problem>& problems) {
@@ -112,7 +114,7 @@ void overlay_root(Value& root, Value&& above, const Origin& origin, std::vector<
   if (!problem.empty()) problems.push_back({origin, "'" + section + "' " + problem});
 }
 
-// The existing key that equals `name` whatever the case, else `name` in lower case.
+// Returns the existing key that equals `name` ignoring case, or else `name` in lower case.
 std::string existing_key(const Value* place, std::string_view name) {
   const std::string wanted = lowered(name);
   if (const auto* table = place == nullptr ? nullptr : std::get_if<Table>(&place->data)) {
@@ -134,7 +136,8 @@ const Value* child(const Value* place, const std::string& key) {
   return list != nullptr && index && *index < list->size() ? &(*list)[*index] : nullptr;
 }
 
-// The keys a variable names, from the root; empty if it is not the configuration's.
+// Returns the key path that an environment variable sets, or an empty path if it is not a configuration
+// variable.
 std::vector<std::string> keys_of_variable(const Value& root, std::string_view variable) {
   if (!variable.starts_with(variable_prefix)) return {};
   variable.remove_prefix(variable_prefix.size());
@@ -170,7 +173,7 @@ void flatten_text_maps(Value& root) {
 }
 
 void overlay_environment(Value& root, const Environment& environment, std::vector<Problem>& problems) {
-  // In the order of their names, so that a section's variable comes before those of its keys.
+  // Variables are sorted by name, so that a section's variable is applied before the variables of its keys.
   Environment sorted = environment;
   std::ranges::sort(sorted);
   for (const auto& [variable, text] : sorted) {
@@ -181,7 +184,7 @@ void overlay_environment(Value& root, const Environment& environment, std::vecto
       problems.push_back({origin, std::string{not_utf8}});
       continue;
     }
-    // print-config writes it into a comment.
+    // print-config writes the variable's name into a comment, which a control character could break.
     if (std::ranges::any_of(variable, [](unsigned char letter) { return letter < ' ' || letter == 0x7f; })) {
       problems.push_back({origin, "the variable's name contains a control character: remove it"});
       continue;

@@ -19,7 +19,8 @@
 namespace shoal::config {
 namespace {
 
-// A module's element or a type's table on its way through the schema.
+// One table of the configuration (a section, a list element or a type) that is being checked against the
+// schema.
 struct Element {
   const Section& section;
   Table members;
@@ -29,7 +30,7 @@ struct Element {
   Target target;
 };
 
-// Walks the layered tree along the schema. Used once, for one load.
+// Reads the merged configuration tree according to the schema. Each load uses a new Reader.
 class Reader {
  public:
   Reader(const LoadOptions& options, std::filesystem::path base)
@@ -176,7 +177,7 @@ class Reader {
         read_value(element, key, Value{std::int64_t{std::max(options_.hardware_threads, 1U)}, {}, {}, {}});
         break;
       case Default::type_of_source:
-        // Without a type there is an error about that already.
+        // A missing type has already been reported as an error.
         if (!element.target.source->type.empty()) {
           read_value(element, key, Value{element.target.source->type, {}, {}, {}});
         }
@@ -200,7 +201,7 @@ class Reader {
     if (key.store != nullptr) key.store(element.target, std::move(parsed).value());
   }
 
-  // The value as it counts: paths in full, texts as texts.
+  // Returns the effective value: paths are resolved, and text values are strings.
   static Value shown_value(const Parsed& parsed, const Value& value) {
     Value shown = value;
     if (const auto* text = std::get_if<std::string>(&parsed)) {
@@ -224,7 +225,7 @@ class Reader {
       add_setting(element.header, path, key.name, value);
       return;
     }
-    // `[modules.config]` behind `[[modules]]` belongs to that element.
+    // A `[modules.config]` table belongs to the preceding `[[modules]]` element.
     const std::string& owner =
         element.section.kind == SectionKind::list ? std::string{element.section.name} : element.path;
     for (const auto& [name, member] : std::get<Table>(value.data)) {
@@ -257,7 +258,7 @@ class Reader {
     report_unknown(value, element.path + "." + name, meant);
   }
 
-  // A key that was written into the wrong table.
+  // Finds a key with this name in another table, in case the user put it in the wrong one.
   static std::string same_name_elsewhere(std::string_view name) {
     const auto all = keys();
     const auto found = std::ranges::find(all, name, &Key::name);
@@ -283,8 +284,8 @@ Result<std::string> read_file(const std::filesystem::path& path) {
                  path.string());
   }
   std::ostringstream text;
-  // Into the stream's buffer: whatever goes wrong on the way is a state of the stream, not an exception. An
-  // empty file gives nothing to write, which is no error.
+  // Copying through the stream buffer reports errors as stream state instead of exceptions. An empty file is
+  // skipped, because copying nothing would count as a failure.
   if (stream.peek() != std::ifstream::traits_type::eof()) text << stream.rdbuf();
   if (stream.bad() || text.fail()) {
     return error(ErrorCode::bad_config, "{}: cannot read the file: is it a directory?", path.string());

@@ -12,7 +12,7 @@ namespace {
 
 bool is_alphanumeric(char c) { return detail::is_letter(c) || detail::is_digit(c); }
 
-// Of one that has no port of its own, librdkafka takes 9092.
+// librdkafka uses port 9092 for a broker address without a port.
 bool is_broker(std::string_view text) {
   const std::size_t address_end = text.rfind(']');
   const std::size_t colon = text.find(':', address_end == std::string_view::npos ? 0 : address_end);

@@ -13,7 +13,8 @@ namespace {
 
 bool is_of_module(const Setting& setting) { return setting.path.starts_with("modules["); }
 
-// A type without a table has the defaults, too: a table that comes or goes differs only in what it sets.
+// A type without a table also gets the defaults, so adding or removing a table changes only the keys that it
+// sets.
 bool is_default_of_type(const Setting& setting) {
   return setting.path.starts_with("types.") && setting.origin == to_text(Origin{});
 }
@@ -26,7 +27,7 @@ std::map<std::string_view, std::size_t> digests_of(const std::vector<Setting>& s
   return digests;
 }
 
-// The paths whose values differ, also where one side has none, in their order.
+// Returns the paths whose values differ, including paths that only one side has, in order.
 std::vector<std::string> different_paths(const std::vector<Setting>& running,
                                          const std::vector<Setting>& next) {
   const auto before = digests_of(running);
@@ -50,8 +51,8 @@ std::vector<std::string> different_paths(const std::vector<Setting>& running,
   return paths;
 }
 
-// "node.lanes", "types.NAME.shards" and "types.NAME.strategy_config.threshold" each belong to a key. Null:
-// the path is one of a list's element.
+// Returns the schema key for a path such as "node.lanes", "types.NAME.shards" or
+// "types.NAME.strategy_config.threshold". Returns null for a path inside a list element.
 const Key* key_at(std::string_view path) {
   const auto next_part = [&path] {
     const std::string_view part = path.substr(0, path.find('.'));
@@ -63,15 +64,15 @@ const Key* key_at(std::string_view path) {
   return find_key(section, next_part());
 }
 
-// Null where there is none of the name.
+// Returns null if no type has the name.
 template <class Types>
 auto* find_type(Types& types, std::string_view name) {
   const auto found = std::ranges::find(types, name, &EntityType::name);
   return found == types.end() ? nullptr : &*found;
 }
 
-// A key of a type that both have; threads that look at a type's table hold on to it, so that none can be
-// added.
+// Applies a key of a type that both configurations have. Types cannot be added, because other threads hold
+// references to the type tables.
 bool apply_type_key(Config& running, const Config& next, std::string_view path) {
   const Key* key = key_at(path);
   if (key == nullptr || key->apply_to_type == nullptr) return false;
@@ -84,7 +85,7 @@ bool apply_type_key(Config& running, const Config& next, std::string_view path) 
   return true;
 }
 
-// The settings of one key become those of `next`: a key without a default may be set in one only.
+// Copies one setting from `next` to `running`. A key without a default may be present in only one of them.
 void apply_setting(std::vector<Setting>& running, const std::vector<Setting>& next, std::string_view path) {
   const auto before = std::ranges::find(running, path, &Setting::path);
   const auto after = std::ranges::find(next, path, &Setting::path);

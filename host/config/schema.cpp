@@ -196,7 +196,7 @@ constexpr Key cluster_text(std::string_view name, std::string_view literal,
              .doc = doc};
 }
 
-// An integer of a type; without `literal` it has no default.
+// Declares an integer key of a type. If `literal` is empty, the key has no default.
 template <auto member>
 constexpr Key type_integer(std::string_view name, std::string_view literal, std::uint64_t min,
                            std::uint64_t max, std::string_view unit, std::string_view doc) {
@@ -213,7 +213,7 @@ constexpr Key live_type_integer(std::string_view name, std::string_view literal,
   return key;
 }
 
-// Tables stand last in their section, so that print-config can write a section's keys in this order.
+// Tables come last in their section, so that print-config can write a section's keys in this order.
 constexpr std::array all_keys = {
     Key{.section = "node",
         .name = "name",

@@ -10,7 +10,7 @@ constexpr std::array<std::string_view, 12> secret_parts = {
     "password", "passwd",      "passphrase", "secret",    "token",  "credential",
     "key.pem",  "private.key", "api.key",    "sasl.jaas", "apikey", "oauthbearer.config"};
 
-// librdkafka's in-memory private key has a short name that is the beginning of harmless ones.
+// The name of librdkafka's in-memory private key is a prefix of harmless keys, so it must match exactly.
 constexpr std::string_view secret_whole = "ssl.key";
 
 char normalized(char c) {
@@ -38,7 +38,7 @@ std::string mask_urls(std::string_view text) {
     const std::size_t begin = scheme_end + 3;
     shown.append(text.substr(0, begin));
     text.remove_prefix(begin);
-    // The last '@' before the end of the authority: a password may hold an '@' itself.
+    // The last '@' in the authority is used, because a password may itself contain an '@'.
     const std::string_view authority = text.substr(0, text.find_first_of("/?# \t\r\n\"'<>,"));
     const std::size_t at = authority.rfind('@');
     if (at == std::string_view::npos) continue;

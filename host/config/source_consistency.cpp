@@ -12,7 +12,7 @@
 namespace shoal::config {
 namespace {
 
-// Collects what is wrong with one source.
+// Collects the configuration problems of one source.
 class SourceChecker {
  public:
   SourceChecker(const Source& source, Origin place, std::vector<Problem>& problems)
@@ -88,7 +88,7 @@ class SourceChecker {
   std::vector<Problem>& problems_;
 };
 
-// A pattern that another pattern may match as well is found when topics are there.
+// An overlap between two different patterns is detected only at run time, when the topics are known.
 bool share_a_topic(const std::string& one, const std::string& other) {
   if (one == other) return true;
   if (is_topic_pattern(one) == is_topic_pattern(other)) return false;

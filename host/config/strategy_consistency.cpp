@@ -13,14 +13,14 @@ namespace {
 
 constexpr std::string_view with_prefix = "with:";
 
-// The type whose shards those of `type` go with.
+// Returns the type with whose shards the shards of `type` are co-located.
 std::optional<std::string> anchor_of(const Config& config, const std::string& type) {
   const auto found = config.strategies.find(type);
   if (found == config.strategies.end() || !found->second.name.starts_with(with_prefix)) return std::nullopt;
   return found->second.name.substr(with_prefix.size());
 }
 
-// As `sharding::Choice::bytes` counts.
+// Computes the size in the same way as `sharding::Choice::bytes`.
 std::size_t bytes_of(const Strategy& strategy) {
   std::size_t sum = 10 + strategy.name.size();
   for (const auto& [key, value] : strategy.settings) sum += 6 + key.size() + value.size();
@@ -42,7 +42,8 @@ std::string setting_problem(const Strategy& strategy, const std::string& key, co
   return is_threshold(value) ? "" : fmt::format("must be an integer from 1 to 4294967295, not {}", value);
 }
 
-// "a -> b -> a" where the leaders of `type` lead back to it, else empty.
+// Returns a path such as "a -> b -> a" if the `with:` references of `type` lead back to it, and otherwise an
+// empty string.
 std::string cycle_of(const Config& config, const std::string& type) {
   std::string path = type;
   std::optional<std::string> next = anchor_of(config, type);

@@ -8,7 +8,7 @@
 namespace shoal::config {
 namespace {
 
-// A longer key is not a typing mistake; it also bounds the work on hostile input.
+// A longer key is unlikely to be a typo. The limit also bounds the work on hostile input.
 constexpr std::size_t compared_length_max = 128;
 
 // The optimal string alignment distance.

@@ -7,12 +7,12 @@
 namespace shoal::config {
 namespace {
 
-// Reads from the front; once anything was wrong, all that follows is.
+// Parses text from left to right. After the first error, the reader stays in the failed state.
 class Digits {
  public:
   explicit Digits(std::string_view text) : rest_(text) {}
 
-  // A number of exactly so many digits.
+  // Reads a number with exactly `digits` digits.
   int number(std::size_t digits) {
     int value = 0;
     for (std::size_t i = 0; i < digits; ++i) {
@@ -26,7 +26,7 @@ class Digits {
     return value;
   }
 
-  // Reads one of these characters, and gives it.
+  // Consumes one of these characters and returns it.
   char one_of(std::string_view characters) {
     if (rest_.empty() || characters.find(rest_.front()) == std::string_view::npos) {
       good_ = false;
@@ -37,7 +37,8 @@ class Digits {
     return found;
   }
 
-  // ".5" as 500, ".0001" as 1; nothing as 0.
+  // Reads a fraction of a second as milliseconds, rounded up: ".5" is 500, ".0001" is 1, and no fraction is
+  // 0.
   int fraction_ms() {
     if (rest_.empty() || rest_.front() != '.') return 0;
     rest_.remove_prefix(1);

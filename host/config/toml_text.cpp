@@ -1,10 +1,10 @@
 #include "host/config/toml_text.hpp"
 
 #define TOML_EXCEPTIONS 0
-// What the library believes of its input is not so, and undefined behaviour on what a file may say: its
-// tables of characters end in "unreachable" for most beyond ASCII, such as an accented letter where a key may
-// begin, and it takes for granted that `[` is followed by a key, which it then checks. There "unreachable"
-// means no, and nothing is taken for granted.
+// toml++ makes assumptions that valid or invalid input can violate, which is undefined behaviour. Its
+// character tables reach "unreachable" for most non-ASCII characters, such as an accented letter at the start
+// of a key. It also assumes that `[` is followed by a key before it checks that. These macros make
+// "unreachable" return false and disable the assumptions.
 #if __has_include(<toml++/impl/preprocessor.hpp>)
 #include <toml++/impl/preprocessor.hpp>
 #else
@@ -112,7 +112,7 @@ std::optional<Value> read_toml_value(std::string_view text) {
 }
 
 std::optional<Value> read_toml_key(std::string_view key, Value value) {
-  // A key with a line break or an equals sign would bring a second entry with it.
+  // A key with a line break or an equals sign could inject a second entry.
   if (key.find_first_of("\n\r=#[]") != std::string_view::npos) return std::nullopt;
   const toml::parse_result parsed = toml::parse(std::string{key} + " = 0");
   if (!parsed) return std::nullopt;

@@ -7,7 +7,7 @@
 namespace shoal::config {
 namespace {
 
-constexpr std::size_t pattern_bytes_max = 249;  // as long as a topic's name
+constexpr std::size_t pattern_bytes_max = 249;  // the maximum length of a topic name
 
 bool compile(regex_t& expression, std::string_view pattern) {
   return regcomp(&expression, std::string{pattern}.c_str(), REG_EXTENDED | REG_NOSUB) == 0;

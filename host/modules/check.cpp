@@ -18,9 +18,9 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::size_t listed_max = 10;  // names of one list in a report
+constexpr std::size_t listed_max = 10;  // names shown per list in a report
 
-// The report while it grows.
+// Accumulates the text of the report.
 class Report {
  public:
   void line(const std::string& name, const std::string& value) {
@@ -77,7 +77,7 @@ void report_exports(const ElfSummary& elf, Report& report) {
   std::vector<std::string> others = elf.exported;
   std::erase(others, SHOAL_MODULE_ENTRY_NAME);
   const std::uint64_t count = elf.exported_count - 1;
-  if (elf.exports_entry && count != 0) {  // without an entry it is no module, and that is all to say
+  if (elf.exports_entry && count != 0) {  // a file without the entry point gets only that error
     report.problem(fmt::format(
         "it exports more than " SHOAL_MODULE_ENTRY_NAME
         ": {}; another module could bind to these symbols. Build it with shoal_add_module(), or link it with "
@@ -86,7 +86,7 @@ void report_exports(const ElfSummary& elf, Report& report) {
   }
 }
 
-// The functions a type may leave out and has not.
+// Lists the optional functions that the type implements.
 std::string optional_functions(const shoal_entity_type& type) {
   std::string text;
   const auto add = [&](bool is_there, const char* name) {

@@ -21,7 +21,7 @@ using nlohmann::json;
 struct ConfigView::Content {
   std::string text;
   json table;
-  std::deque<std::string> texts;  // JSON of what was asked for as OTHER; a deque, so that views stay
+  std::deque<std::string> texts;  // JSON texts of OTHER values; a deque keeps views valid
 };
 
 namespace {
@@ -57,7 +57,7 @@ void fill_other(const json& found, std::deque<std::string>& texts, shoal_value& 
   value.string = to_bytes(texts.emplace_back(found.dump()));
 }
 
-// Requires: all fields of `value` but its size are zero.
+// Requires: all fields of `value` except `size` are zero.
 void fill_value(const json& found, std::deque<std::string>& texts, shoal_value& value) {
   switch (found.type()) {
     case json::value_t::string:
@@ -107,7 +107,8 @@ ConfigView::ConfigView(std::unique_ptr<Content> content)
 ConfigView::~ConfigView() = default;
 
 shoal_status ConfigView::get(const void* state, shoal_bytes path, shoal_value* value) {
-  // The const is the ABI's: the texts handed out are kept in the content, which is never const itself.
+  // The ABI passes a const pointer, but the content itself is never const. It stores the texts that are
+  // returned.
   auto& content = *static_cast<Content*>(const_cast<void*>(state));
   if (value == nullptr || value->size < sizeof(shoal_value) || is_null(path)) {
     return SHOAL_STATUS_INVALID_ARGUMENT;
@@ -123,7 +124,7 @@ shoal_status ConfigView::get(const void* state, shoal_bytes path, shoal_value* v
   } catch (const std::bad_alloc&) {
     return SHOAL_STATUS_OUT_OF_MEMORY;
   } catch (const std::exception&) {
-    return SHOAL_STATUS_FAILED;  // the dump refuses text that is not UTF-8
+    return SHOAL_STATUS_FAILED;  // serialization fails on invalid UTF-8
   }
 }
 

@@ -28,12 +28,12 @@ constexpr const char* host_machine_name = "AArch64";
 #endif
 
 constexpr std::size_t program_headers_max = 256;
-constexpr std::uint64_t memory_bytes_max = std::uint64_t{1} << 32;  // of all segments together
+constexpr std::uint64_t memory_bytes_max = std::uint64_t{1} << 32;  // for all segments together
 constexpr const char* truncated = "the file is truncated: copy it again";
 
 Error refuse(std::string reason) { return error(ErrorCode::failed, std::move(reason)); }
 
-// Bounded reads of a file; every offset may be any 64-bit number.
+// Bounds-checked reads of a file. Offsets are untrusted and may be any 64-bit number.
 class Image {
  public:
   explicit Image(std::span<const std::byte> bytes) : bytes_(bytes) {}
@@ -112,8 +112,8 @@ Result<std::vector<Elf64_Phdr>> read_program_headers(const Image& image, const E
   return segments;
 }
 
-// The linker does not read sections, but they stand at the end of the file: where they are missing, so is
-// more.
+// The dynamic linker does not read sections, but they are at the end of the file, so missing sections reveal
+// a truncated file.
 Result<void> check_sections(const Image& image, const Elf64_Ehdr& header) {
   if (header.e_shoff == 0) {
     return success();
@@ -135,8 +135,8 @@ Result<void> check_sections(const Image& image, const Elf64_Ehdr& header) {
   return success();
 }
 
-// Checks the properties that the linker takes for granted of segments it maps: whole in the file, ascending,
-// not overlapping, aligned.
+// Checks what the dynamic linker assumes about the segments that it maps: they lie entirely within the file,
+// are in ascending order, do not overlap, and are aligned.
 Result<void> check_load_segment(const Image& image, const Elf64_Phdr& segment, const std::string& name,
                                 std::uint64_t memory_end) {
   if (!image.holds(segment.p_offset, segment.p_filesz)) {
@@ -207,7 +207,7 @@ class Dynamic {
   std::uint64_t symbol_size_ = sizeof(Elf64_Sym);
   std::uint64_t flags_1_ = 0;
   std::vector<std::uint64_t> needed_;  // offsets into the strings
-  // Tables the linker reads while it relocates: start and size.
+  // The start and size of the relocation tables.
   std::pair<std::uint64_t, std::uint64_t> relocations_{};
   std::pair<std::uint64_t, std::uint64_t> jump_relocations_{};
 };
@@ -318,7 +318,7 @@ Result<void> Dynamic::check_tables() {
   return success();
 }
 
-// The symbol table does not say how long it is; the hash tables do.
+// The symbol table does not store its length, so the length is derived from a hash table.
 Result<std::uint64_t> Dynamic::symbol_count() const {
   std::uint64_t count = 0;
   if (hash_.address != 0) {
@@ -335,8 +335,9 @@ Result<std::uint64_t> Dynamic::symbol_count() const {
   return count;
 }
 
-// Table: bucket count, first hashed symbol, bloom size in 64-bit words, shift; bloom; buckets; chains. The
-// last symbol is the end of the chain that starts last; the lowest bit marks an end.
+// The GNU hash table has a header (bucket count, first hashed symbol, Bloom filter size in 64-bit words,
+// shift), followed by the Bloom filter, the buckets and the chains. The last symbol ends the chain that
+// starts last. The lowest bit marks the end of a chain.
 Result<std::uint64_t> Dynamic::gnu_hash_symbol_count() const {
   const auto header = image_.read<std::array<Elf64_Word, 4>>(gnu_hash_.offset);
   if (!header) {
@@ -355,7 +356,7 @@ Result<std::uint64_t> Dynamic::gnu_hash_symbol_count() const {
                                    image_.read<Elf64_Word>(buckets + index * sizeof(Elf64_Word)).value_or(0));
   }
   if (last < first_hashed) {
-    return first_hashed;  // nothing is exported; what is below is imported
+    return first_hashed;  // nothing is exported; lower indexes are imports
   }
   while (true) {
     const auto chain = image_.read<Elf64_Word>(chains + (last - first_hashed) * sizeof(Elf64_Word));

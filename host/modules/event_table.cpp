@@ -21,7 +21,8 @@ EventTable::EventTable(const shoal_entity_type& type) : type_(&type) {
   std::ranges::sort(rows_, {}, &Row::key);
 }
 
-// The place behind the last row of this number, or where it would stand.
+// Returns the position after the last row with this number, or the position where such a row would be
+// inserted.
 std::vector<EventTable::Row>::const_iterator EventTable::behind(std::uint32_t number) const {
   return std::ranges::upper_bound(rows_, key_of({number, UINT32_MAX}), {}, &Row::key);
 }

@@ -44,7 +44,7 @@ Result<std::shared_ptr<Generation>> Generation::open(const ModuleFile& file, con
   }
   const auto module = shake_hands(*library.value());
   if (!module) {
-    library.value()->close();  // none of its functions but the entry has run
+    library.value()->close();  // only its entry function has run
     return not_loaded(file.source, module.error().message);
   }
   return std::shared_ptr<Generation>{

@@ -20,7 +20,7 @@ constexpr std::size_t built_with_bytes_max = 256;
 
 Error bad_table(std::string reason) { return error(ErrorCode::failed, std::move(reason)); }
 
-// The string at `text`, or nothing where it is null or longer than `bytes_max`.
+// Returns the string at `text`, or nullopt if it is null or longer than `bytes_max`.
 std::optional<std::string_view> bounded_string(const char* text, std::size_t bytes_max) {
   if (text == nullptr) {
     return std::nullopt;
@@ -32,8 +32,8 @@ std::optional<std::string_view> bounded_string(const char* text, std::size_t byt
   return std::string_view{text, length};
 }
 
-// A table's elements are as far apart as its first one says it is long; that must hold our fields and keep
-// them aligned.
+// The stride of a table is the size that its first element declares. It must be large enough for the fields
+// that this host knows, and keep them aligned.
 bool is_stride(std::uint32_t stride, std::size_t known_size) {
   constexpr std::uint32_t stride_max = 65'536;
   return stride >= known_size && stride <= stride_max && stride % 8 == 0;
@@ -47,10 +47,11 @@ Result<void> check_factory_size(const Factory& factory, const std::string& id) {
                   factory.size, sizeof(Factory)));
 }
 
-// Names of one kind, each of which has its own number: journals and other hosts know them by that.
+// Checks that names of one kind have distinct numbers, because journals and other hosts identify them by
+// number.
 class Numbered {
  public:
-  // `kind`: of the names. `of` begins the refusal.
+  // `kind` describes the names, and `of` is the prefix of the error message.
   Result<void> add(std::string_view name, std::string_view kind, const std::string& of) {
     const auto same = by_number_.emplace(event_number(name), name).first;
     if (same->second == name) return success();

@@ -53,7 +53,7 @@ void HostTable::log(shoal_log_level level, std::string_view text) const {
   try {
     log_(level, module_, text);
   } catch (...) {
-    // A line that cannot be logged is lost: the caller is the module, and no exception may cross into it.
+    // A line that cannot be logged is dropped, because no exception may propagate into the calling module.
   }
 }
 

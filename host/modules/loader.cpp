@@ -14,14 +14,15 @@
 
 namespace shoal::modules {
 
-// Boost's shared_library is copyable, and each copy would count as one more opening: it stays in here.
+// Boost's shared_library is hidden here, because it is copyable and each copy would open the library again.
 struct Library::Handle {
   boost::dll::shared_library library;
 };
 
 namespace {
 
-// The linker's reason for the last failure. Boost reports "Bad file descriptor" for every one.
+// Returns the dynamic linker's reason for the last failure. Boost reports "Bad file descriptor" for every
+// failure.
 std::string linker_error() {
   const char* text = ::dlerror();
   return text == nullptr ? "the dynamic linker gave no reason" : text;
@@ -62,7 +63,7 @@ Result<std::unique_ptr<Library>> Library::open(const std::filesystem::path& copy
 
 Library::~Library() {
   if (handle_ != nullptr) {
-    // This takes one more reference that nobody gives back: the handle's own goes with it, the code stays.
+    // This deliberately leaks a reference, so that the code stays mapped after the handle is destroyed.
     ::dlopen(copy_.c_str(), RTLD_LAZY | RTLD_NOLOAD);
   }
 }

@@ -19,7 +19,7 @@ struct LoggedLine {
 
 constinit thread_local LoggedLine error_of_thread;
 constinit thread_local bool is_capturing = false;
-constinit thread_local const HostTable* withheld_from = nullptr;  // null where no error is withheld
+constinit thread_local const HostTable* withheld_from = nullptr;  // null if no error is withheld
 
 void log_withheld_error() {
   if (const HostTable* table = std::exchange(withheld_from, nullptr))

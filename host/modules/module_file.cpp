@@ -27,9 +27,9 @@ Error failed(const fs::path& path, const std::string& reason) {
   return error(ErrorCode::failed, about_file(path) + reason);
 }
 
-// A file that shrinks or grows meanwhile gives what was there while it was read; the ELF check judges that.
+// If the file changes size during the read, the result may be inconsistent. The ELF check validates it.
 Result<std::vector<std::byte>> read_bytes(const fs::path& path) {
-  // Without O_NONBLOCK the opening of a pipe would wait for its writer.
+  // Without O_NONBLOCK, opening a named pipe would block until it has a writer.
   const Descriptor file{::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK)};
   if (file.number() < 0) {
     const int number = errno;
@@ -75,7 +75,7 @@ bool has_content(const fs::path& path, const std::vector<std::byte>& content) {
          (content.empty() || std::memcmp(bytes.value().data(), content.data(), content.size()) == 0);
 }
 
-// Another attempt may succeed, as soon as somebody has seen to the directory.
+// The error is `unavailable`, because a retry may succeed once an operator has fixed the directory.
 Error not_copied(const fs::path& source, const fs::path& copy, const std::string& reason) {
   return error(ErrorCode::unavailable, "{}cannot be copied to {}: {}: check that directory and its disk",
                about_file(source), copy.string(), reason);

@@ -24,10 +24,10 @@ struct EndOfTable {
 
 }  // namespace
 
-// The last mount of the longest path counts: it covers the others.
+// The last mount with the longest matching path applies, because it hides the others.
 Result<void> check_executable(const fs::path& directory, const std::string& key, const char* mounts) {
   const std::unique_ptr<std::FILE, EndOfTable> table(::setmntent(mounts, "r"));
-  if (!table) return success();  // nothing is known
+  if (!table) return success();  // the mount table is unreadable
   std::error_code failed;
   const fs::path path = fs::weakly_canonical(fs::absolute(directory, failed), failed);
   std::string nearest;

@@ -30,7 +30,7 @@ bool replaces(const Registry::Begun& next, const Registry::Begun& loaded) {
 
 Registry::Registry(Options options) : options_(std::move(options)) {}
 
-// Newest first.
+// Destroys the modules in reverse order of loading.
 Registry::~Registry() {
   while (!loaded_.empty()) {
     loaded_.pop_back();

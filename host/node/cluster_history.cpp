@@ -51,7 +51,7 @@ management::ClusterEventPage ClusterHistory::events(std::optional<std::uint64_t>
                                                     std::size_t limit) const {
   const std::lock_guard lock(mutex_);
   management::ClusterEventPage page;
-  const std::uint64_t first = last_ - events_.size();  // everything after it is kept
+  const std::uint64_t first = last_ - events_.size();  // all later events are retained
   const std::uint64_t wanted =
       after ? std::min(*after, last_) : last_ - std::min<std::uint64_t>(last_, limit);
   const std::uint64_t begin = std::max(wanted, first);

@@ -27,9 +27,9 @@ using process::unix_ms;
 
 constexpr std::int64_t welcome_timeout_ms = 2'000;
 constexpr std::int64_t wait_ms_max = 60'000;
-constexpr std::int64_t forget_after_ms = 30'000;     // a farewell may still be on its way
-constexpr std::int64_t metrics_interval_ms = 1'000;  // the view of a large cluster is not made for each
-constexpr std::int64_t linger_ms = 500;              // for what waits at the end, such as who else is to go
+constexpr std::int64_t forget_after_ms = 30'000;     // a final message may still be in flight
+constexpr std::int64_t metrics_interval_ms = 1'000;  // limits how often the cluster view is rebuilt
+constexpr std::int64_t linger_ms = 500;              // time to flush queued messages at shutdown
 
 Error no_member_now() {
   return error(
@@ -108,7 +108,7 @@ Result<void> ClusterNode::open() {
   return success();
 }
 
-// Other threads
+// Functions called from other threads
 
 void ClusterNode::wake() const {
   const std::uint64_t one = 1;
@@ -154,7 +154,7 @@ void ClusterNode::leave() {
   wake();
 }
 
-// Where too many orders wait, the next ones say it.
+// If the command queue is full, these metrics are dropped and the next update replaces them.
 void ClusterNode::publish_metrics(cluster::NodeMetrics metrics) {
   put([this, metrics] {
     if (!membership_) return;
@@ -235,7 +235,7 @@ void ClusterNode::explain(std::string node, management::Callback<management::Mem
   if (!taken) done(error(ErrorCode::overloaded, "the membership command queue is full: retry later"));
 }
 
-// The membership thread
+// Functions of the membership thread
 
 void ClusterNode::run() {
   pthread_setname_np(pthread_self(), "membership");
@@ -272,7 +272,8 @@ void ClusterNode::run_commands() {
   for (const auto& command : commands) command();
 }
 
-// The member that was asked may have let this host in. Without a word it would stay there, unreachable.
+// A leave waits for the reply to a pending join, because the seed may already have admitted this host.
+// Otherwise the host would remain in the cluster as an unreachable member.
 void ClusterNode::take_leave() {
   if (membership_ && !membership_->is_member() && steady_ms() < welcome_due_ms_) return;
   const bool releases = releases_leave_.exchange(false);
@@ -280,10 +281,11 @@ void ClusterNode::take_leave() {
   if (membership_ && releases) membership_->release_leave(steady_ms(), outputs_);
   const bool is_leaving = membership_ && membership_->leave(self_->uid, steady_ms(), outputs_);
   follow();
-  if (!is_leaving) end({cluster::StopReason::left, ""});  // nobody knows it yet
+  if (!is_leaving) end({cluster::StopReason::left, ""});  // no member knows this host yet
 }
 
-// Messages that a member sent before its connection was lost do not speak against that.
+// Signs of life are applied before connection changes, so that messages sent before a connection was lost do
+// not mask the loss.
 void ClusterNode::take_signs_and_changes() {
   changes_.clear();
   signs_.clear();
@@ -299,7 +301,7 @@ void ClusterNode::take_signs_and_changes() {
   }
 }
 
-// Refuses what cannot be read, and a node that speaks for another.
+// Rejects a message that cannot be decoded, or whose claimed sender is not the node that sent it.
 Result<void> ClusterNode::take_message(const transport::Received& received, std::string_view bytes) {
   if (!membership_) return success();
   SHOAL_TRY(message, cluster::decode(bytes));
@@ -321,7 +323,7 @@ void ClusterNode::tick() {
   follow();
 }
 
-// Does what the membership wants done after an input.
+// Executes the outputs that the membership state machine produced for an input.
 void ClusterNode::follow() {
   for (const cluster::MemberEvent& event : outputs_.events) note(event);
   for (const cluster::Send& each : outputs_.sends) send(each);
@@ -330,7 +332,7 @@ void ClusterNode::follow() {
   outputs_.clear();
 }
 
-// Messages that do not get through are lost: the protocol lives with that.
+// Undeliverable messages are dropped, because the protocol tolerates message loss.
 void ClusterNode::send(const cluster::Send& send) {
   if (send.message.kind == cluster::MessageKind::join && !begins_leave_ && !releases_leave_)
     welcome_due_ms_ = steady_ms() + welcome_timeout_ms;

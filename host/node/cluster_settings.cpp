@@ -13,7 +13,8 @@ cluster::Settings cluster_settings(const config::Config& config,
   cluster::Settings settings;
   for (const modules::ModuleInfo& module : modules) {
     for (const std::string& type : module.types) {
-      // The partitions of a source's topics are known only when a broker answers, and sources may differ.
+      // The shard count of a type with a source is compared only if it is configured, because partition
+      // counts are unknown until a broker responds, and members may have different sources.
       if (!has_source(config, type) || settings_of(config, type).shards)
         settings.emplace_back("types." + type + ".shards",
                               std::to_string(shards_without_source(config, type)));

@@ -8,7 +8,7 @@ namespace shoal::node {
 
 namespace {
 
-// An accuser may be gone meanwhile.
+// Falls back to the uid, because a member that reported a suspicion may have been removed since.
 std::string address_of(cluster::Uid uid, const cluster::MemberTable& table) {
   const cluster::Member* member = table.find(uid);
   return member == nullptr ? std::to_string(uid.value) : member->profile->address;

@@ -22,7 +22,7 @@ bool is_in_files(const config::Config& config) { return config.journal.log == "f
 
 std::string journal_role_prefix() { return std::string(journal_role) + "_"; }
 
-// Empty where the member has no journal.
+// Returns an empty string if the member has no journal.
 std::string identity_of(const management::ClusterMember& member) {
   const std::string prefix = journal_role_prefix();
   const auto found =

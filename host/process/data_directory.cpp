@@ -28,7 +28,7 @@ fs::path or_default(const fs::path& configured, const config::Config& config, co
   return configured.empty() ? config.node.data_dir / name : configured;
 }
 
-// The path itself, or what of the way to it is there.
+// Returns the path if it exists, and otherwise its nearest existing ancestor.
 fs::path nearest_that_exists(const fs::path& path) {
   std::error_code failed;
   fs::path there = fs::absolute(path, failed);
@@ -44,7 +44,7 @@ Result<void> check_directory(const std::string& key, const fs::path& directory) 
     return error(ErrorCode::bad_config, "{} cannot be created: {} is not a directory: choose another path",
                  named, there.string());
   }
-  // A lock may be left of a host that another user has run.
+  // The lock file is checked too, because a host run by another user may have left it behind.
   for (const fs::path& written : {there, nearest_that_exists(directory / lock_name)}) {
     if (::access(written.c_str(), fs::is_directory(written, failed) ? W_OK | X_OK : W_OK) == 0) continue;
     return error(ErrorCode::bad_config,
@@ -76,7 +76,7 @@ fs::path state_store_directory(const config::Config& config) {
   return or_default(config.journal.state_store_directory, config, "state-store");
 }
 
-// Folders in a data directory that cannot be written are not named beside it.
+// If the data directory is not writable, its subdirectories are not reported separately.
 Result<void> check_directories(const config::Config& config) {
   const Result<void> own = check_directory("node.data_dir", config.node.data_dir);
   Problems problems;
@@ -115,8 +115,8 @@ Result<DataDirectory> DataDirectory::lock(const fs::path& path) {
   return DataDirectory(fd);
 }
 
-// A line of /proc/locks: "1: FLOCK  ADVISORY  WRITE 4711 fe:00:1234 0 EOF", the file's number behind the
-// second colon of its device's; see proc_locks(5).
+// A line of /proc/locks looks like "1: FLOCK  ADVISORY  WRITE 4711 fe:00:1234 0 EOF", where 1234 is the inode
+// number. See proc_locks(5).
 bool DataDirectory::is_locked(const fs::path& path) {
   struct stat file {};
   if (::stat((path / lock_name).c_str(), &file) != 0) return false;

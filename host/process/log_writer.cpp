@@ -12,10 +12,10 @@ namespace shoal::process {
 
 namespace {
 
-constexpr std::size_t retained_bytes_max = 64 * 1024;  // of memory that a burst has taken
+constexpr std::size_t retained_bytes_max = 64 * 1024;  // buffer capacity kept after a burst
 
-// The piece has as many whole lines as a pipe takes at once, so that no line of another process that writes
-// there comes to stand inside of one.
+// Returns the size of as many whole lines as a pipe writes atomically, so that the output of another process
+// cannot appear in the middle of a line.
 std::size_t next_piece(std::string_view text) {
   if (text.size() <= PIPE_BUF) return text.size();
   const std::size_t last = text.rfind('\n', PIPE_BUF - 1);
@@ -25,7 +25,7 @@ std::size_t next_piece(std::string_view text) {
 }  // namespace
 
 LogWriter::LogWriter(Options options) : options_(std::move(options)) {
-  // It is there before the host's threads, whose signals are not for it.
+  // The log thread blocks all signals, because it starts before the host blocks the signals that it handles.
   sigset_t all;
   sigset_t before;
   sigfillset(&all);
@@ -47,7 +47,7 @@ LogWriter::~LogWriter() {
 void LogWriter::put(std::string_view line) {
   {
     const std::lock_guard lock(mutex_);
-    // A line that is lost takes all that follow with it: so the missing ones stand together.
+    // Once a line is dropped, the following lines are dropped too, so that the missing lines form one gap.
     if (lost_behind_ > 0 || line.size() > options_.bytes_max - waiting_.size()) {
       ++lost_behind_;
       lost_.fetch_add(1, std::memory_order_relaxed);
@@ -64,7 +64,7 @@ bool LogWriter::flush(std::chrono::milliseconds timeout) const {
   const std::uint64_t through = put_.load();
   while (done_.load() < through) {
     if (std::chrono::steady_clock::now() >= until) return false;
-    // A signal handler may take no lock, so there is nothing that could wake it.
+    // This polls instead of waiting on a condition variable, because a signal handler must not take a lock.
     ::poll(nullptr, 0, 1);
   }
   return true;
@@ -100,7 +100,7 @@ void LogWriter::report_lost() {
   if (write_lines(line) == 0) unreported_ = 0;
 }
 
-// Gives how many lines the descriptor has refused, in whole or in part.
+// Returns the number of lines that could not be written completely.
 std::uint64_t LogWriter::write_lines(std::string_view text) {
   while (!text.empty()) {
     const ssize_t written = ::write(options_.fd, text.data(), next_piece(text));
@@ -108,7 +108,7 @@ std::uint64_t LogWriter::write_lines(std::string_view text) {
       is_in_line_ = text[static_cast<std::size_t>(written) - 1] != '\n';
       text.remove_prefix(static_cast<std::size_t>(written));
     } else if (written < 0 && errno == EAGAIN) {
-      // Somebody who shares the descriptor has made it non-blocking.
+      // Another process that shares the descriptor has made it non-blocking.
       pollfd capacity{options_.fd, POLLOUT, 0};
       ::poll(&capacity, 1, -1);
     } else if (written == 0 || errno != EINTR) {

@@ -21,7 +21,7 @@ namespace {
 
 constexpr std::chrono::seconds last_lines_timeout{2};
 
-// Of the process's one log, as spdlog's default logger is.
+// This is process-wide, like spdlog's default logger.
 std::atomic<bool> writes_json{false};
 
 std::string line_of_format(const LogEvent& event) {
@@ -42,7 +42,7 @@ std::string_view level_name(spdlog::level::level_enum level) {
   }
 }
 
-// The log's lines about itself, which would not be of the format otherwise.
+// Formats a message from the log writer itself in the configured log format.
 std::string own_line(std::string_view level, const std::string& text) {
   return line_of_format({std::chrono::system_clock::now(), level, spdlog::details::os::thread_id(), text});
 }
@@ -54,13 +54,13 @@ std::string lost_line(std::uint64_t lines) {
                   lines));
 }
 
-// There until the process ends, however it ends: its thread may wait for a reader for ever.
+// The writer is never destroyed, because its thread may be blocked forever on a pipe that nobody reads.
 LogWriter& writer() {
   static LogWriter& only = *new LogWriter({.lost_line = lost_line});
   return only;
 }
 
-// Lines are made by the threads that log, each for itself.
+// Each logging thread formats its own lines, so the sink needs no mutex.
 class WriterSink final : public spdlog::sinks::base_sink<spdlog::details::null_mutex> {
  private:
   void sink_it_(const spdlog::details::log_msg& message) override {

@@ -12,8 +12,8 @@
 namespace shoal::process {
 namespace {
 
-// Fields of /proc/self/stat behind the process's name, which may hold any byte (man 5 proc; the numbers are
-// those of the page less 3).
+// Indexes of the fields in /proc/self/stat after the process name, which may contain any byte. Each is the
+// field number in proc(5) minus 3.
 constexpr std::size_t user_ticks = 11;
 constexpr std::size_t system_ticks = 12;
 constexpr std::size_t threads_field = 17;
@@ -26,7 +26,7 @@ std::vector<double> stat_fields() {
   std::string text{std::istreambuf_iterator<char>(file), {}};
   const std::size_t name_end = text.rfind(')');
   if (name_end == std::string::npos || name_end + 4 > text.size()) return {};
-  std::istringstream words(text.substr(name_end + 4));  // behind the one letter of the state
+  std::istringstream words(text.substr(name_end + 4));  // skips the one-letter state
   std::vector<double> fields{0};
   for (double field = 0; words >> field;) fields.push_back(field);
   return fields;
@@ -49,7 +49,7 @@ std::uint64_t open_fds() {
        entry.increment(failed)) {
     ++count;
   }
-  return count == 0 ? 0 : count - 1;  // less the one that lists them
+  return count == 0 ? 0 : count - 1;  // excludes the descriptor used for the listing
 }
 
 }  // namespace

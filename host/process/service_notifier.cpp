@@ -20,7 +20,7 @@ std::string variable(const char* name) {
   return value == nullptr ? "" : value;
 }
 
-// Half of the time after which the service manager gives the process up.
+// Returns half of the service manager's watchdog timeout.
 std::optional<std::chrono::microseconds> watchdog_interval(const ServiceNotifier::Options& options) {
   if (!options.watchdog_pid.empty() && options.watchdog_pid != std::to_string(::getpid()))
     return std::nullopt;
@@ -59,7 +59,7 @@ Result<void> ServiceNotifier::open(const std::string& name) {
     return error(ErrorCode::invalid_argument,
                  "it is neither an absolute path nor an abstract name that begins with @");
   }
-  // A path ends with a NUL, an abstract name with the address.
+  // A path needs a terminating NUL, whereas the address length delimits an abstract name.
   if (name.size() + (is_abstract ? 0 : 1) > sizeof(address.sun_path)) {
     return error(ErrorCode::invalid_argument, "it is too long for a socket address");
   }

@@ -78,8 +78,8 @@ void StopSignals::watch() const {
   }
 }
 
-// Other threads may hold locks, also those of the standard streams, and stderr may be a pipe that nobody
-// reads.
+// This must not block: other threads may hold locks, including those of the standard streams, and stderr may
+// be a pipe that nobody reads.
 void StopSignals::end_process() const {
   const LastWords words = last_words_();
   pollfd writable{STDERR_FILENO, POLLOUT, 0};

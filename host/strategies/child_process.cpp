@@ -29,7 +29,7 @@ Error not_started(int number) {
 
 struct Ends {
   Descriptor ours;
-  Descriptor theirs;  // above the numbers that the child gets, so that none overwrites another
+  Descriptor theirs;  // numbered above the child's descriptors, to avoid collisions
 };
 
 Result<Ends> ends_of(Descriptor ours, const Descriptor& theirs) {
@@ -57,7 +57,8 @@ std::vector<std::string> environment_of_child() {
   std::vector<std::string> entries;
   for (char** entry = environ; *entry != nullptr; ++entry) entries.emplace_back(*entry);
 #ifdef __SANITIZE_ADDRESS__
-  // The sanitizer keeps 256 MiB of what was freed, which would count as the child's memory.
+  // By default, AddressSanitizer quarantines 256 MiB of freed memory, which would count towards the child's
+  // usage.
   const char* const options = std::getenv("ASAN_OPTIONS");
   std::erase_if(entries, [](const std::string& entry) { return entry.starts_with("ASAN_OPTIONS="); });
   entries.push_back("ASAN_OPTIONS=" + std::string(options == nullptr ? "" : options) +
@@ -73,7 +74,7 @@ std::vector<char*> pointers_to(std::vector<std::string>& texts) {
   return pointers;
 }
 
-// What the child is given.
+// The file actions and attributes for posix_spawn.
 class Spawning {
  public:
   Spawning() {
@@ -119,8 +120,8 @@ class Spawning {
   int failure_ = 0;
 };
 
-// Whoever has started this process may have ignored SIGCHLD. The kernel would then forget how a child has
-// ended, and give its id to another process.
+// The parent of this process may have set SIGCHLD to be ignored. The kernel would then discard a child's exit
+// status, and could reuse its process id.
 void keep_ended_children() {
   struct sigaction action {};
   if (::sigaction(SIGCHLD, nullptr, &action) == 0 && action.sa_handler == SIG_IGN) ::signal(SIGCHLD, SIG_DFL);
@@ -145,7 +146,8 @@ Result<std::unique_ptr<ChildProcess>> ChildProcess::start(const std::filesystem:
   child->channel_ = std::move(channel.ours);
   child->output_ = std::move(output.ours);
   child->lifeline_ = std::move(lifeline.ours);
-  // Nobody writes to the lifeline, so its only event is that the writing end is closed.
+  // The lifeline is a pipe that kills the child when the host exits. Nothing is written to it, so its only
+  // event is the closing of the write end.
   const int watched = lifeline.theirs.number();
   if (::fcntl(watched, F_SETOWN, -id) != 0 || ::fcntl(watched, F_SETSIG, SIGKILL) != 0 ||
       ::fcntl(watched, F_SETFL, O_ASYNC) != 0)
@@ -153,8 +155,8 @@ Result<std::unique_ptr<ChildProcess>> ChildProcess::start(const std::filesystem:
   return child;
 }
 
-// The id belongs to the child until it has been waited for. Its forks are waited for, too: they become the
-// children of a host that is the first process of a container.
+// The process id cannot be reused until the child has been reaped. The child's own forks are reaped too,
+// because they are reparented to a host that runs as PID 1 in a container.
 ChildProcess::~ChildProcess() {
   if (id_ == 0) return;
   ::kill(-id_, SIGKILL);

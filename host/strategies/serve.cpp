@@ -39,7 +39,7 @@ class HostChannel {
   }
 
   void answer(std::string_view text) const {
-    if (::getpid() != own_id_) std::_Exit(process::exit_ok);  // the strategy has forked, and both came back
+    if (::getpid() != own_id_) std::_Exit(process::exit_ok);  // a fork of the strategy returned here too
     std::string bytes;
     append_frame(bytes, exchange_, text);
     for (std::size_t done = 0; done < bytes.size();)
@@ -66,14 +66,16 @@ class HostChannel {
 
 void prepare_process() {
   ::prctl(PR_SET_NAME, "shoal-strategy");
-  // A service manager, or `pkill shoal`, sends these to all. The host ends this process when it stops.
+  // A service manager, or `pkill shoal`, sends these signals to all processes. They are ignored, because the
+  // host terminates this process when it stops.
   for (const int signal : {SIGHUP, SIGINT, SIGTERM}) ::signal(signal, SIG_IGN);
-  // A core dump takes seconds, and would be written at each ask. 1 byte also keeps it from a dump's program.
+  // Core dumps are disabled, because one takes seconds and could be written for every request. A limit of 1
+  // byte, unlike 0, also suppresses dumps that are piped to a handler program.
   rlimit core{};
   ::getrlimit(RLIMIT_CORE, &core);
   core.rlim_cur = std::min<rlim_t>(1, core.rlim_max);
   ::setrlimit(RLIMIT_CORE, &core);
-  std::ofstream("/proc/self/oom_score_adj") << 1'000;  // where memory runs out, this goes before the host
+  std::ofstream("/proc/self/oom_score_adj") << 1'000;  // the OOM killer picks this before the host
   std::setvbuf(stdout, nullptr, _IONBF, 0);
 }
 
@@ -138,7 +140,7 @@ void serve_if_asked(int argument_count, char** arguments) {
   const Result<Served> served = load_strategy(channel, arguments[2]);
   if (!served) {
     channel.answer(not_initialized_mark + served.error().message);
-    channel.receive();  // the host kills this process when it has read that
+    channel.receive();  // the host kills this process after reading the answer
     std::_Exit(process::exit_failed);
   }
   channel.answer(initialized_mark + std::string(served.value().table->name));

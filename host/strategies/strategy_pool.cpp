@@ -7,7 +7,7 @@ namespace shoal::strategies {
 StrategyPool::StrategyPool(std::function<void()> wake, ProcessOptions options)
     : wake_(std::move(wake)), options_(std::move(options)) {}
 
-// All threads end at the same time.
+// All threads are told to stop first, so that they stop in parallel.
 StrategyPool::~StrategyPool() {
   for (const auto& [name, running] : running_) running.thread->retire();
 }

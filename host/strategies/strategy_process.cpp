@@ -18,12 +18,12 @@ namespace shoal::strategies {
 
 namespace {
 
-constexpr int watch_interval_ms = 2;            // a process takes some 10 MiB in that time, at most
-constexpr std::size_t read_bytes_max = 65'536;  // at once; as much as a pipe holds
+constexpr int watch_interval_ms = 2;            // a process allocates at most about 10 MiB in this time
+constexpr std::size_t read_bytes_max = 65'536;  // per read; the capacity of a pipe
 constexpr std::size_t last_words_bytes_max = 200;
 constexpr const char* garbage = "it sent the host an invalid response";
 
-// False: the other end is closed.
+// Returns false if the other end is closed.
 bool read_more(int descriptor, std::string& bytes) {
   std::array<char, read_bytes_max> chunk;
   const ssize_t count = ::read(descriptor, chunk.data(), chunk.size());
@@ -31,7 +31,7 @@ bool read_more(int descriptor, std::string& bytes) {
   return count > 0 || (count < 0 && (errno == EAGAIN || errno == EINTR));
 }
 
-// What is left of `bytes`. Nothing is where the other end is closed.
+// Returns the unsent part of `bytes`, or an empty view if the other end is closed.
 std::string_view send_more(int descriptor, std::string_view bytes) {
   const ssize_t count = ::send(descriptor, bytes.data(), bytes.size(), MSG_NOSIGNAL);
   if (count >= 0) return bytes.substr(static_cast<std::size_t>(count));
@@ -50,7 +50,7 @@ Received judge(std::string_view bytes, std::uint64_t exchange) {
   return text_bytes == head.text_bytes ? Received::whole : Received::part;
 }
 
-// An assertion says there what has failed.
+// Returns the last line of the output, where a failed assertion prints its message.
 std::string last_words_of(std::string_view output) {
   output = output.substr(0, output.find_last_not_of('\n') + 1);
   output.remove_prefix(output.rfind('\n') + 1);
@@ -107,7 +107,8 @@ StrategyProcess::Reply StrategyProcess::exchange(const std::vector<std::string_v
   auto& [channel, output] = watched;
   const std::int64_t deadline_ms = process::steady_ms() + timeout_ms;
   for (std::int64_t watch_at_ms = 0;;) {
-    // The clock is read first: an answer counts that has come while this process stood still.
+    // The clock is read before the channel, so that an answer that arrived while this process was paused is
+    // not treated as a timeout.
     const std::int64_t now_ms = process::steady_ms();
     if (!unsent.empty()) unsent = send_more(child_->channel(), unsent);
     channel.events = unsent.empty() ? POLLIN : POLLIN | POLLOUT;
@@ -122,7 +123,7 @@ StrategyProcess::Reply StrategyProcess::exchange(const std::vector<std::string_v
     watch_at_ms = now_ms + watch_interval_ms;
     if (auto dropped = check()) return std::move(*dropped);
     if (is_cancelled && is_cancelled()) return kill(AllocationFault::died, "the request was cancelled");
-    // A long answer takes several reads.
+    // A long answer takes several reads, so the timeout does not apply while full reads are arriving.
     if (now_ms >= deadline_ms && reply.size() - bytes_before < read_bytes_max) {
       return kill(AllocationFault::timeout, fmt::format("it did not respond within {} ms", timeout_ms));
     }
@@ -142,7 +143,7 @@ std::optional<AllocationAnswer> StrategyProcess::check() {
   return kill(AllocationFault::memory, fmt::format("it used more than {} MiB of memory", memory_mib_max));
 }
 
-// False: no more will come.
+// Returns false at the end of the output.
 bool StrategyProcess::read_output() {
   const bool is_open = read_more(child_->output(), output_);
   if (output_.size() > output_bytes_max) output_.erase(0, output_.size() - output_bytes_max);

@@ -15,7 +15,7 @@ namespace shoal::strategies {
 namespace {
 
 constexpr std::chrono::milliseconds idle_check_interval{200};
-// Between two starts without an ask in between. It doubles.
+// The backoff between two process starts with no request in between. It doubles each time.
 constexpr std::int64_t start_pause_ms_min = 200;
 constexpr std::int64_t start_pause_ms_max = 60'000;
 
@@ -95,7 +95,7 @@ void StrategyThread::run(StrategyProcess& process) {
   }
 }
 
-// Null where none has come in a while.
+// Returns null if no job arrives within `idle_check_interval`.
 std::shared_ptr<const StrategyThread::Job> StrategyThread::await_job() {
   std::unique_lock lock(mutex_);
   changed_.wait_for(lock, idle_check_interval, [this] { return is_retired_ || (job_ && !answer_); });

@@ -20,7 +20,7 @@ constexpr std::string_view to_top = "\x1b[H";
 constexpr std::string_view clear_to_line_end = "\x1b[K";
 constexpr std::string_view clear_to_screen_end = "\x1b[J";
 
-// True where the key q was pressed; the other keys are forgotten.
+// Returns true if the key q was pressed. Other keys are discarded.
 bool takes_quit_key() {
   std::array<char, 64> keys{};
   const ssize_t size = ::read(STDIN_FILENO, keys.data(), keys.size());
@@ -46,7 +46,7 @@ LiveScreen::LiveScreen() : is_on_(writes_to_terminal()) {
     keys.c_lflag &= ~static_cast<tcflag_t>(ICANON | ECHO);
     keys.c_cc[VMIN] = 0;
     keys.c_cc[VTIME] = 0;
-    // A stopped program would leave the terminal as it is now.
+    // Ctrl-Z is disabled, because a suspended program would not restore the terminal.
     keys.c_cc[VSUSP] = _POSIX_VDISABLE;
     ::tcsetattr(STDIN_FILENO, TCSANOW, &keys);
   }
@@ -79,7 +79,7 @@ process::LastWords host_was_silent() {
 
 WaitEnd wait_for(std::chrono::milliseconds time, const process::StopSignals& signals) {
   const auto until = std::chrono::steady_clock::now() + time;
-  // Keys are for the terminal's view only; a script's stdin is the script's.
+  // Keys are read only in the interactive view, so that the command does not consume a script's stdin.
   const bool has_keys = writes_to_terminal() && ::isatty(STDIN_FILENO) == 1;
   for (;;) {
     const auto left = std::chrono::ceil<std::chrono::milliseconds>(until - std::chrono::steady_clock::now());

@@ -32,7 +32,7 @@ std::optional<double> rate_of(const Json& before, const Json& now, const char* m
   return (*to - *from) / seconds;
 }
 
-// The element of the document's list that has the same key as `element`; null where there is none.
+// Returns the element of the document's list that has the same key as `element`, or null if no element does.
 Json same_element(const Json& document, const char* list, const char* key, const Json& element) {
   if (!document.is_object() || !document.contains(list) || !document[list].is_array()) return nullptr;
   for (const Json& candidate : document[list]) {
@@ -43,10 +43,10 @@ Json same_element(const Json& document, const char* list, const char* key, const
 
 struct Rate {
   const char* counter;
-  const char* name;  // of the member that is added
+  const char* name;  // the name of the JSON member to add
 };
 
-// `now` with a member more for each rate in each element of the list.
+// Adds one member per rate to each element of the list in `now`.
 void add_rates(Json& now, const Json& before, const char* list, const char* key,
                const std::vector<Rate>& rates, double seconds) {
   if (!now.contains(list) || !now[list].is_array()) return;

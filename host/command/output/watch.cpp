@@ -30,7 +30,7 @@ int show(const Watch& watch, Format format, const std::function<Result<Frame>()>
     return first.value().exit_code;
   }
   const bool draws = format == Format::text && writes_to_terminal();
-  std::optional<LiveScreen> screen;  // the signals' last words use it
+  std::optional<LiveScreen> screen;  // also used on a forced exit after a signal
   const process::StopSignals signals([&screen] {
     if (screen) screen->leave();
     return host_was_silent();
@@ -43,7 +43,7 @@ int show(const Watch& watch, Format format, const std::function<Result<Frame>()>
     if (draws) {
       draw(screen_page(found));
     } else if (found) {
-      // Pages of text are told apart by an empty line, JSON documents have a line each.
+      // Text pages are separated by an empty line. Each JSON document is one line.
       if (!is_first && format == Format::text) std::cout << '\n';
       print(found.value());
       is_first = false;
