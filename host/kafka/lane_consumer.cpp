@@ -88,7 +88,7 @@ struct LaneConsumer::State {
     QueueHandle queue;      // null while the slot is free
     Offset next;            // records below this offset have been consumed
     std::uint64_t use = 0;  // distinguishes this use of the slot from earlier ones
-    // Set after a misrouted or corrupt record. Nothing is consumed until the partition is reassigned.
+    // set by a misrouted or corrupt record; cleared on reassignment
     bool halted = false;
   };
 
@@ -103,8 +103,7 @@ struct LaneConsumer::State {
   std::vector<ConsumerEvent> events;
   LaneCommits commits;
   Options options;
-  std::optional<PartitionSlot>
-      taking;  // The partition whose queue is being polled. Errors without a record are attributed to it.
+  std::optional<PartitionSlot> taking;  // being polled; errors without a record belong to it
   std::uint64_t uses = 0;
   int wake_fd = -1;
 
@@ -166,9 +165,8 @@ struct LaneConsumer::State {
     return PartitionSlot{static_cast<std::uint32_t>(free_slot - slots.begin())};
   }
 
-  // On unassignment, librdkafka puts one more operation into the partition's queue. That operation must be
-  // drained here: if the partition no longer exists, nothing else frees it, and destroying the client would
-  // hang.
+  // On unassignment, librdkafka queues one more operation for the partition. If the partition no longer
+  // exists, only this function frees that operation, and the client would otherwise hang on destruction.
   Result<void> unassign(std::span<const PartitionSlot> indices) {
     const PartitionListHandle list(rd_kafka_topic_partition_list_new(static_cast<int>(indices.size())));
     for (const PartitionSlot index : indices) {
@@ -321,8 +319,8 @@ struct LaneConsumer::State {
                         rd_kafka_topic_partition_list_t* offsets, void* opaque);
 };
 
-// Called on the lane, inside serve() and take(). librdkafka reports errors of every broker here. An error
-// that concerns no partition becomes an event only if it affects the whole client.
+// Called on the lane, inside serve() and take(). An error that concerns no partition becomes an event only if
+// it affects the whole client, not just one broker.
 void LaneConsumer::State::on_error(rd_kafka_t* client, int code, const char* reason, void* opaque) {
   const auto known = static_cast<rd_kafka_resp_err_t>(code);
   auto* state = static_cast<State*>(opaque);
