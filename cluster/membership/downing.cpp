@@ -50,7 +50,7 @@ const DowningRecord* Downing::tick(const MemberTable& table, const Bits& acknowl
   record.decision = is_unstable
                         ? decide(*down_all(), record.split, 0)
                         : decide(*strategy_, record.split, config_.down_all_when_indirectly_connected);
-  start_over(now_ms);  // where nothing comes of it, it is asked again after another wait
+  start_over(now_ms);  // if the decision has no effect, it is retried after another wait
   if (records_.size() == records_max) records_.pop_front();
   records_.push_back(std::move(record));
   return &records_.back();

@@ -117,7 +117,7 @@ void FailureDetector::forgive(std::int64_t late_ms) {
 void FailureDetector::watch_again() {
   ring_changed_ = false;
   std::vector<Uid> wanted = ring_.watched_by(self_, config_.watchers_max);
-  // Nodes that stay keep their turn of the round; new ones get one at random.
+  // Nodes that are still watched keep their position in the probe order. New nodes get a random position.
   std::erase_if(watched_,
                 [&](Uid uid) { return std::find(wanted.begin(), wanted.end(), uid) == wanted.end(); });
   for (const Uid uid : wanted) {
@@ -169,7 +169,7 @@ void FailureDetector::follow_probes(const MemberTable& table, std::int64_t now_m
   std::vector<Probe> failed;
   for (Probe& probe : probes_) {
     if (contacts_[probe.subject].last_contact_ms >= probe.sent_ms) {
-      probe.deadline_ms = 0;  // anything that came from it is life
+      probe.deadline_ms = 0;  // any message from the node is a sign of life
       note_outcome(true);
     } else if (now_ms >= probe.deadline_ms) {
       failed.push_back(probe);
@@ -198,7 +198,8 @@ void FailureDetector::ask_others(const MemberTable& table, Probe& probe, Detecto
 }
 
 void FailureDetector::fail(const Probe& probe, const MemberTable& table, DetectorActions& actions) {
-  // Mediators that are silent, too, are a hint that the fault is ours; a closed connection is none.
+  // If the relays of an indirect probe are silent too, the fault is probably local. A closed connection is no
+  // such evidence.
   if (!is_lost(probe.subject)) local_health_.worsen(probe.asked == 0 ? 1 : probe.asked - probe.nacks);
   note_outcome(false);
   ++contacts_[probe.subject].unanswered;
@@ -223,7 +224,8 @@ void FailureDetector::follow_suspicions(const MemberTable& table, std::int64_t n
 void FailureDetector::follow_unreachable(const MemberTable& table, std::int64_t now_ms,
                                          DetectorActions& actions) {
   if (2 * unreachable_since_ms_.size() >= table.members().size()) {
-    for (auto& [uid, since_ms] : unreachable_since_ms_) since_ms = now_ms;  // it may be this node
+    // this node may be the isolated one
+    for (auto& [uid, since_ms] : unreachable_since_ms_) since_ms = now_ms;
     return;
   }
   std::vector<Uid> lost;
@@ -239,8 +241,8 @@ void FailureDetector::follow_unreachable(const MemberTable& table, std::int64_t 
 
 bool FailureDetector::has_enough_observers(const MemberTable& table, const Member& member) const {
   const std::vector<Uid> watchers = ring_.watchers_of(member.uid(), config_.watchers_max);
-  // Possible accusers are this node, and those of its watchers that are not suspect themselves. Where the
-  // network has split, those on the other side never will.
+  // Only this node and the member's watchers that are not suspect themselves can confirm the suspicion. In a
+  // network partition, the watchers on the other side never will.
   std::size_t possible = 1;
   for (const Uid watcher : watchers) {
     const Member* other = table.find(watcher);
@@ -263,7 +265,7 @@ bool FailureDetector::is_lost(Uid subject) const {
   return contact != contacts_.end() && contact->second.is_lost;
 }
 
-// How long an accused one has to refute.
+// Returns how long a suspected member has to refute the suspicion.
 std::int64_t FailureDetector::allowed_ms(const MemberTable& table, const Member& member) const {
   const Observers& observers = member.health.observers;
   if (is_lost(member.uid()) && observers.contains(self_)) return 0;
@@ -281,7 +283,7 @@ void FailureDetector::plan_wakeup(const MemberTable& table, std::int64_t now_ms)
   }
   for (const auto& [uid, suspicion] : suspicions_) {
     const std::int64_t due_ms = suspicion.since_ms + allowed_ms(table, *table.find(uid));
-    // A node that waits for a second accuser is looked at with the next probe.
+    // A suspicion that is waiting for a second observer is checked again at the next probe.
     if (due_ms > now_ms) wakeup_ms_ = std::min(wakeup_ms_, due_ms);
   }
   wakeup_ms_ = std::max(wakeup_ms_, now_ms + 1);

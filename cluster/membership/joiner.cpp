@@ -33,7 +33,7 @@ void Joiner::tick(std::int64_t now_ms, JoinActions& actions) {
       return;
     }
     state_ = State::asking;
-    asking_since_ms_ = now_ms;  // the cluster that did not let this node in may still be there
+    asking_since_ms_ = now_ms;  // the cluster that did not admit this node may still exist
   }
   const bool has_waited = other_seeds_.empty() || now_ms - asking_since_ms_ >= config_.seed_timeout_ms;
   if (is_first_ && has_waited) return form(actions);
@@ -43,7 +43,7 @@ void Joiner::tick(std::int64_t now_ms, JoinActions& actions) {
 void Joiner::on_contact(const std::string& address, Uid uid, std::int64_t now_ms, JoinActions& actions) {
   if (state_ != State::requesting || address != member_address_ || uid == member_uid_) return;
   state_ = State::asking;
-  asking_since_ms_ = now_ms;  // the rest of its cluster may still be there
+  asking_since_ms_ = now_ms;  // the rest of the seed's cluster may still exist
   next_ms_ = now_ms + config_.ask_again_ms;
   ask_all(actions);
 }

@@ -9,7 +9,8 @@ namespace shoal::cluster {
 
 namespace {
 
-// Parts of a node draw from seeds of their own, so that one more draw in one does not change all the others.
+// Each component has its own random seed, so that an extra draw in one does not change the sequences of the
+// others.
 enum class SeedOf : std::uint64_t { membership = 1, detector = 2 };
 
 std::uint64_t seed_of(std::uint64_t seed, SeedOf part) {
@@ -17,7 +18,8 @@ std::uint64_t seed_of(std::uint64_t seed, SeedOf part) {
 }
 
 constexpr std::int64_t prune_interval_ms = 60'000;
-// Exiting members wait this long for each other where nobody stays: some of them may have ended already.
+// When all members are exiting, each waits at most this long for the others, because some may have stopped
+// already.
 constexpr std::int64_t leave_together_ms = 500;
 constexpr std::size_t told_of_exit_max = 16;
 
@@ -140,7 +142,8 @@ bool Membership::apply(const Record& told, Spread spread) {
   const Uid uid = told.member.uid();
   if (spread == Spread::told) rumours_.add(uid);
   tell_change(told, change);
-  // Nobody speaks to a member that is down, and it may have no working link to those who would answer it.
+  // A downed member is notified directly, because no member gossips to it and it may have no working link to
+  // a member that would reply.
   const bool goes_down =
       change.was && *change.was < MemberState::exiting && told.member.state >= MemberState::down;
   if (goes_down && detector_.watches(uid)) send_leave_notice(told);
@@ -157,7 +160,7 @@ void Membership::tell_change(const Record& told, const MemberTable::Change& chan
   if (is_known && (!change.was || *change.was != state)) {
     outputs_->events.push_back({told.member.profile, MemberEvent::Kind::state, state});
   }
-  if (member == nullptr || state == MemberState::exiting) return;  // its silence is no failure
+  if (member == nullptr || state == MemberState::exiting) return;  // an exiting member may go silent
   const bool is_unreachable = member->health.is_unreachable();
   if (is_unreachable != change.was_unreachable) {
     const auto kind = is_unreachable ? MemberEvent::Kind::unreachable : MemberEvent::Kind::reachable;
@@ -165,7 +168,7 @@ void Membership::tell_change(const Record& told, const MemberTable::Change& chan
   }
 }
 
-// A node that is accused and lives says so, with a number that voids the accusation.
+// A node that learns that it is suspected refutes the suspicion by publishing a higher number.
 void Membership::refute() {
   const Member* self = table_.find(self_->uid);
   if (self == nullptr || self->state >= MemberState::down) return;
@@ -179,7 +182,7 @@ void Membership::refute() {
   apply(refuted, Spread::told);
 }
 
-// Brings all that follows from the table up to date; ends when nothing follows any more.
+// Updates all state that is derived from the member table, and repeats until nothing changes.
 void Membership::settle() {
   while (is_member()) {
     const Member* self = table_.find(self_->uid);
@@ -205,8 +208,9 @@ void Membership::settle() {
   }
 }
 
-// Moves this node from leaving to exiting once its work has ended. True where it moved.
-// It waits until all have seen it leave, unless an unreachable member or the exits of others delay agreement.
+// Moves this node from leaving to exiting once its work has ended, and returns true if it did. The node waits
+// until all members have seen it leave, unless an unreachable member or the exits of other members delay
+// convergence.
 bool Membership::begin_exit(const Member& self) {
   if (self.state != MemberState::leaving || holds_leave_) return false;
   const bool others_exit = std::ranges::any_of(
@@ -215,7 +219,7 @@ bool Membership::begin_exit(const Member& self) {
   Record record{self, 0};
   record.member.state = MemberState::exiting;
   apply(record, Spread::told);
-  // A rumour alone may go only to members that have just left.
+  // The exit is also sent directly, because gossip alone might reach only members that have just left.
   std::vector<Uid> told;
   while (told.size() < told_of_exit_max) {
     const auto listener = draw_listener(told);
@@ -228,7 +232,7 @@ bool Membership::begin_exit(const Member& self) {
   return true;
 }
 
-// Moves members where this node is the leader. True where something moved.
+// Performs the leader's state transitions if this node is the leader. Returns true if a member changed state.
 bool Membership::lead() {
   if (agreement_.view().leader != self_->uid) return false;
   std::vector<Member> moves;
@@ -243,7 +247,8 @@ bool Membership::lead() {
   for (Member& move : moves) {
     const bool is_removed = move.state == MemberState::removed;
     const Record record{std::move(move), 0};
-    // It may be waiting to hear this, and nobody gossips to one that is gone.
+    // A removed member is notified directly, because it may be waiting for its removal and no longer receives
+    // gossip.
     if (is_removed) send_leave_notice(record);
     apply(record, spread);
   }
@@ -260,7 +265,8 @@ void Membership::follow_downing() {
   if (!is_member()) return;
   const DowningRecord* record = downing_.tick(table_, agreement_.acknowledged(), now_ms_);
   if (record == nullptr) return;
-  // The leader of a side acts for it; who is to go down does not wait for that.
+  // The leader of each side of a partition downs the members. A node that must go down itself does not wait
+  // for the leader.
   const bool is_leader = agreement_.view().leader == self_->uid;
   for (const Uid uid : record->decision.to_down) {
     const Member* member = table_.find(uid);
@@ -269,14 +275,15 @@ void Membership::follow_downing() {
     downed.member.state = MemberState::down;
     apply(downed, Spread::told);
   }
-  gossip();  // before this node stops: its side hears at once
+  gossip();  // informs this side before the node stops
   settle();
-  // No decision downs an exiting member, and it must not outlive its side.
+  // A downing decision never includes an exiting member, so that member stops itself if its side has lost.
   const bool has_lost = record->decision.verdict != Verdict::down_unreachable;
   if (has_lost && is_member() && exiting_since_ms_ >= 0) stop(StopReason::left, "");
 }
 
-// An exiting node waits for its removal. Where no leader can remove it, it waits only until the others know.
+// An exiting node waits for its removal. If no leader can remove it, it waits only until the other members
+// know of its exit.
 void Membership::follow_leave() {
   if (!is_member() || exiting_since_ms_ < 0) return;
   const View& view = agreement_.view();
@@ -284,7 +291,7 @@ void Membership::follow_leave() {
   const bool is_last = !view.leader && now_ms_ - agreement_.since_ms() >= leave_together_ms;
   const bool is_late = now_ms_ - exiting_since_ms_ >= config_.leave_deadline_ms;
   if (!is_known && !is_last && !is_late) return;
-  gossip();  // others may wait for the same
+  gossip();  // other exiting members may be waiting too
   stop(StopReason::left, "");
 }
 

@@ -1,4 +1,4 @@
-// Messages between members: probes and their answers, and news within a byte budget.
+// Messages between members: probes, their replies, and gossip within a byte budget.
 
 #include <algorithm>
 #include <utility>
@@ -22,7 +22,7 @@ void Membership::receive(const Message& message, const std::string& from_address
   }
   if (!is_member()) return;
   if (table_.is_removed(message.from)) {
-    // It does not know that it is gone.
+    // The sender does not know that it has been removed.
     Message leave_notice = message_of(MessageKind::gossip);
     leave_notice.to = message.from;
     leave_notice.records.push_back(*table_.record_of(message.from, now_ms));
@@ -40,7 +40,8 @@ void Membership::receive(const Message& message, const std::string& from_address
   settle();
 }
 
-// News that a comparison brings in bulk is not told on: others find it as this node did.
+// Records that a table synchronization delivers in bulk are not gossiped further, because other members get
+// them in the same way.
 void Membership::apply_all(const Message& message) {
   if (message.kind != MessageKind::records) {
     for (const Record& record : message.records) apply(record, Spread::told);
@@ -76,7 +77,7 @@ void Membership::answer(const Message& message) {
       return send(message.from, std::move(ack));
     }
     case MessageKind::ping_request: {
-      // The nack must be there before the asker gives up.
+      // The nack must arrive before the requester times out.
       const DetectorConfig& detector = config_.detector;
       const std::int64_t timeout_ms = (detector.probe_deadline_ms - detector.probe_timeout_ms) * 2 / 3;
       const auto sequence =
@@ -123,7 +124,7 @@ void Membership::gossip() {
   }
 }
 
-// A member at random, or the next one on, that is not gone and answers this node.
+// Returns the first member, starting from a random position, that is not gone and responds to this node.
 std::optional<Uid> Membership::draw_listener(const std::vector<Uid>& besides) {
   const auto& members = table_.members();
   const std::size_t first = random_.below(members.size());
@@ -149,7 +150,7 @@ void Membership::send(Uid to, Message message) {
   if (const auto record = table_.record_of(to, now_ms_)) {
     address = &record->member.profile->address;
   } else if (to == speaker_) {
-    address = &speaker_address_;  // a member that this node has yet to hear of
+    address = &speaker_address_;  // the sender is not in this node's table yet
   } else {
     return;
   }
@@ -158,15 +159,16 @@ void Membership::send(Uid to, Message message) {
   outputs_->sends.push_back({*address, std::move(message)});
 }
 
-// Adds the hashes, what is known of the agreement, and news as far as the byte budget goes. Who is accused
-// hears of it first.
+// Adds the table's hashes, the convergence state, and as much gossip as fits into the byte budget. A
+// suspected recipient gets its own suspicion first.
 void Membership::fill(Message& message) {
   message.content = table_.content();
   message.view = table_.view();
   message.is_view_agreed = agreement_.is_acknowledged() && agreed_view_hash_ == table_.view();
   if (message.kind == MessageKind::records || message.kind == MessageKind::digest) return;
   if (view_tellings_ > 0) --view_tellings_;
-  // Also after the last telling: all of them may have gone to members that are gone or hold another view.
+  // The acknowledgements are sent even after the last gossip round, because all rounds may have gone to
+  // members that are gone or have another view.
   if (!message.is_view_agreed && agreed_view_hash_ == table_.view()) {
     message.acknowledged = agreement_.acknowledged();
   }
@@ -178,7 +180,7 @@ void Membership::fill(Message& message) {
   const std::uint32_t tellings = tellings_of(config_.gossip.tellings_factor, table_.members().size());
   rumours_.tell(tellings, [&](Uid uid) {
     auto record = table_.record_of(uid, now_ms_);
-    if (!record) return true;  // forgotten meanwhile
+    if (!record) return true;  // the record has been pruned
     const std::size_t record_bytes = wire_bytes(*record);
     if (bytes + record_bytes > config_.gossip.message_bytes_max) return false;
     bytes += record_bytes;

@@ -1,4 +1,4 @@
-// How a node becomes a member, on both sides: what the joiner wants done, and what a member answers.
+// Both sides of the join protocol: the actions of the joining node, and the replies of a member.
 
 #include <algorithm>
 
@@ -67,7 +67,8 @@ void Membership::receive_joining(const Message& message, const std::string& from
   }
 }
 
-// A node that may be a member in a moment does not answer: it has found a member, or may begin a cluster.
+// A node that is about to become a member does not reply. Such a node has found a member, or may form a new
+// cluster.
 void Membership::answer_seed_query(const Message& query, const std::string& from_address) {
   if (!is_member() && !joiner_.is_outsider()) return;
   Message answer = message_of(MessageKind::seed_answer);
@@ -92,7 +93,8 @@ void Membership::admit(const Message& message, const std::string& from_address) 
   }
   const Member* former = table_.find_address(record.member.profile->address);
   if (former != nullptr && former->uid() != uid) {
-    // Another process had this address. It is gone; the new one asks again until the old one is removed.
+    // An earlier process had this address, so it must be dead. The new process retries until the old one is
+    // removed.
     if (former->state >= MemberState::exiting) return;
     Record downed{*former, 0};
     downed.member.state = MemberState::down;
@@ -107,8 +109,8 @@ void Membership::admit(const Message& message, const std::string& from_address) 
   outputs_->sends.push_back({from_address, std::move(answer)});
 }
 
-// Members at random, as far as the byte budget goes: those that join together ask different ones for the
-// rest.
+// Adds random members up to the byte budget, so that nodes that join together ask different members for the
+// rest of the table.
 void Membership::add_anybody(Message& welcome) {
   std::vector<Uid> told = {welcome.to};
   std::size_t bytes = wire_bytes(welcome);
@@ -121,8 +123,8 @@ void Membership::add_anybody(Message& welcome) {
   }
 }
 
-// Names the first setting that is not alike; empty where all are. What only one of them has is no difference:
-// a node need not have every entity type.
+// Describes the first setting that differs, or returns an empty string if all match. A setting that only one
+// node has is not a difference, because a node need not have every entity type.
 std::string Membership::difference_of(const Settings& theirs) const {
   for (const auto& here : config_.settings) {
     const auto there = std::find_if(theirs.begin(), theirs.end(),

@@ -1,8 +1,8 @@
-// How tables that differ are made alike: a digest of all buckets, then whole buckets one way, then what is
-// missing the other way.
+// Anti-entropy between member tables that differ. One node sends a digest of all buckets, the other replies
+// with the buckets that differ, and the first sends back what the other lacks.
 //
-//   digest (hashes of my buckets) ──► records (each bucket in which we differ, whole; `wanted` names them)
-//                                 ◄── records (what I know more of those buckets)
+//   digest (the hashes of all buckets) ──► records (each differing bucket in full; `wanted` lists them)
+//                                      ◄── records (the newer or missing records of those buckets)
 
 #include <algorithm>
 #include <utility>
@@ -14,7 +14,7 @@ namespace shoal::cluster {
 
 namespace {
 
-// The content of one message, by which the receiver finds what the sender lacks.
+// An index of one message's records, which the receiver uses to find what the sender lacks.
 class Told {
  public:
   explicit Told(const std::vector<Record>& records) {
@@ -28,7 +28,7 @@ class Told {
   }
 
  private:
-  // All tombstones of an incarnation are alike, whatever their age.
+  // All tombstones of an incarnation are equal, regardless of their age.
   static std::uint64_t hash_of(const Record& record) {
     return record.member.state == MemberState::removed ? 0 : content_hash(record.member);
   }
@@ -38,7 +38,8 @@ class Told {
 
 }  // namespace
 
-// Tables that still differ when there is nothing left to tell, or too much, are compared.
+// Starts a synchronization if the tables differ and gossip will not fix that soon, because its queue is
+// either empty or too long.
 void Membership::offer_sync(const Message& message) {
   const bool is_told_soon = !rumours_.empty() && rumours_.size() <= config_.gossip.told_on_max;
   if (message.content == table_.content() || is_told_soon) return;
@@ -52,8 +53,8 @@ void Membership::offer_sync(const Message& message) {
   send(message.from, std::move(digest));
 }
 
-// This node answers one comparison an interval, so that a member whom all ask (the seed of a cluster that
-// forms) is not asked for more than it can tell; who gets no answer asks somebody else.
+// This node answers one digest per interval, so that a member that all others contact, such as the seed of a
+// new cluster, is not overloaded. A node that gets no answer asks another member.
 void Membership::answer_digest(const Message& message) {
   if (message.buckets.size() != MemberTable::bucket_count || now_ms_ < next_answer_ms_) return;
   std::uint64_t mask = 0;
@@ -65,8 +66,8 @@ void Membership::answer_digest(const Message& message) {
   send_buckets(message.from, mask);
 }
 
-// Whole buckets, as many as fit a message, from a random one on: what is over `sync_bytes_max` is found by
-// another digest.
+// Sends whole buckets, starting at a random one and packed into messages. Buckets beyond `sync_bytes_max` are
+// left for a later digest.
 void Membership::send_buckets(Uid to, std::uint64_t mask) {
   const MemberTable::UidsOfBuckets uids = table_.uids_of_buckets(mask);
   const std::size_t first = random_.below(MemberTable::bucket_count);
@@ -90,7 +91,7 @@ void Membership::send_buckets(Uid to, std::uint64_t mask) {
   if (message.wanted != 0) send(to, std::move(message));
 }
 
-// Sends what this node knows more of the buckets that it was told whole.
+// For the buckets that were received in full, replies with the records that the sender lacks.
 void Membership::answer_records(const Message& message) {
   if (message.wanted == 0) return;
   const Told told(message.records);
@@ -110,8 +111,8 @@ void Membership::answer_records(const Message& message) {
   if (!answer.records.empty()) send(message.from, std::move(answer));
 }
 
-// Nodes that watch each other compare tables whenever they speak; this compares with anybody, so that nodes
-// whom the ring does not bring together hear of each other's news even where it was told in vain.
+// Nodes that watch each other compare tables with every message. This function compares with a random member,
+// so that nodes that are not neighbours on the ring converge even if gossip was lost.
 void Membership::compare_with_anybody() {
   next_compare_ms_ = now_ms_ + config_.gossip.compare_interval_ms;
   if (const auto listener = draw_listener({})) send(*listener, message_of(MessageKind::gossip));

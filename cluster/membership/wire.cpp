@@ -15,10 +15,10 @@ constexpr std::uint8_t accepted_flag = 1;
 constexpr std::uint8_t view_agreed_flag = 2;
 constexpr std::uint8_t known_flags = accepted_flag | view_agreed_flag;
 
-// The smallest of each, by which a count is checked before anything is made for it.
+// The minimum encoded size, which is used to validate a count before anything is allocated.
 constexpr std::size_t record_bytes_min = 8 + 8 + 4 + 4 + 4 + 1 + 1 + 2 * wire_text_bytes_min + 2;
 
-// Seconds, rounded down; the longest there is for more.
+// Returns the age in seconds, rounded down and capped at UINT32_MAX.
 std::uint32_t age_s(const Record& record) {
   const std::int64_t seconds = record.removed_age_ms / milliseconds_per_second;
   return static_cast<std::uint32_t>(std::clamp<std::int64_t>(seconds, 0, UINT32_MAX));

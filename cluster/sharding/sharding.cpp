@@ -11,16 +11,17 @@ namespace shoal::sharding {
 
 namespace {
 
-// A report names all shards of the host, so changes that come close together share one.
+// A report lists all shards of the host, so changes that occur close together share one report.
 constexpr std::int64_t report_interval_ms = 5;
-// The whole table may be on its way already.
+// Requests for the full table are rate-limited, because the table may already be in flight.
 constexpr std::int64_t table_request_interval_ms = 100;
 
-// Epochs and numbers count up from the highest that was heard. One message must not use them up.
+// Epochs and decision numbers continue from the highest received value. A single message must not exhaust
+// their range.
 constexpr std::uint64_t jump_max = std::uint64_t{1} << 32;
 constexpr std::uint64_t first_received_max = std::uint64_t{1} << 60;
 
-// The highest epoch or number that a message names as seen.
+// Returns the highest epoch or decision number in a message.
 std::uint64_t highest_of(const Message& message) {
   std::uint64_t highest = 0;
   const auto see = [&](Decision decision) { highest = std::max({highest, decision.epoch, decision.number}); };
@@ -136,7 +137,7 @@ Result<void> Sharding::receive(Uid from, const Message& message, std::int64_t no
   return success();
 }
 
-// False where a later coordinator is known.
+// Returns false if a newer coordinator is known.
 bool Sharding::on_coordinator(Uid from, std::uint64_t epoch, std::int64_t now_ms) {
   const Election::Announcement announcement = election_.on_announcement(from, epoch, now_ms);
   if (coordinator_ && from != member_list_.self()) coordinator_->on_epoch(epoch);
@@ -150,7 +151,7 @@ bool Sharding::on_coordinator(Uid from, std::uint64_t epoch, std::int64_t now_ms
 
 Result<void> Sharding::take_update(Uid from, const Update& update, std::int64_t now_ms) {
   if (!on_coordinator(from, update.version.epoch, now_ms)) return success();
-  // A coordinator has noted its own changes already.
+  // A coordinator has already recorded its own changes.
   if (from != member_list_.self() || update.is_whole())
     history_.note(update, table_, member_list_, at(now_ms).wall_ms);
   const HomeTable::Applied applied = table_.apply(update);
@@ -170,7 +171,7 @@ void Sharding::take_heartbeat(Uid from, const Heartbeat& heartbeat, std::int64_t
   if (!on_coordinator(from, heartbeat.version.epoch, now_ms)) return;
   if (heartbeat.version.number > 0 && heartbeat.version > table_.version()) wants_table_ = true;
   if (heartbeat.report_sequence != report_sequence_) owes_report_ = true;
-  // They are sent again with each heartbeat, since any of them may have been lost.
+  // The deployments are resent after each heartbeat, because any of them may have been lost.
   owes_deployments_ = true;
 }
 
@@ -197,7 +198,7 @@ void Sharding::step(Now now, Outputs& outputs) {
   member_list_.tick(now.ms);
   if (member_list_.is_leaving(member_list_.self())) {
     region_.stop_opening();
-    // Shards close where they are if no member can take them, or no coordinator can give them away.
+    // Shards are closed without a handover if no member can take them, or no coordinator can reassign them.
     const bool has_coordinator = coordinator_ || election_.has_holder(now.ms) || election_.has_candidate();
     if (member_list_.heirs().empty() || !member_list_.would_go_on() || !has_coordinator) region_.close_all();
   }
@@ -242,7 +243,8 @@ void Sharding::step_member(std::int64_t now_ms, Outputs& outputs) {
   if (std::exchange(reported_revision_, region_.revision()) != region_.revision()) owes_report_ = true;
   if (superseded_ != Uid{}) outputs.sends.push_back({{std::exchange(superseded_, Uid{})}, make_report()});
   const Uid holder = election_.holder();
-  // A report that is not sent has its number all the same. So the next heartbeat shows that it is missing.
+  // A report consumes a sequence number even if it is not sent, so the next heartbeat reveals that it is
+  // missing.
   const bool listens =
       member_list_.is_living(holder) && member_list_.presence(holder) != Presence::unreachable;
   if (now_ms >= report_due_ms()) {
@@ -283,7 +285,7 @@ Report Sharding::make_report() const {
           .deployments = std::move(deployments)};
 }
 
-// The coordinator's own host gets its messages as all others do, but not over the network.
+// The coordinator's own host receives the same messages as all others, but not over the network.
 bool Sharding::deliver_own(std::vector<Send>& sends, std::size_t first, std::int64_t now_ms) {
   bool has_delivered = false;
   for (std::size_t index = first; index < sends.size(); ++index) {
@@ -301,7 +303,7 @@ std::int64_t Sharding::wakeup_ms() const {
                    wants_table_ ? next_table_request_ms_ : never_ms});
 }
 
-// While the table names this host, the next owners have yet to get its handovers.
+// While the table refers to this host, the next owners have not yet received its handovers.
 bool Sharding::may_leave() const {
   if (!member_list_.is_leaving(member_list_.self()) || region_.has_running_shards()) return false;
   if (region_.closes_all()) return true;

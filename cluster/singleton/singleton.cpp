@@ -62,7 +62,7 @@ void SingletonManager::update_members(const MemberTable& table, std::int64_t now
   update_removed(table, now_ms);
 }
 
-// Members that were removed before this node heard of them may still run it, too.
+// A member that was removed before this node learned of it may also still be running the singleton.
 void SingletonManager::update_removed(const MemberTable& table, std::int64_t now_ms) {
   for (const Record& removed : table.removed(now_ms)) {
     if (!config_.role.empty() && !removed.member.profile->has_role(config_.role)) continue;
@@ -81,8 +81,8 @@ bool SingletonManager::is_younger(const Other& other) const {
   return std::tie(own_up_number_, own_address_) < std::tie(other.up_number, other.address);
 }
 
-// The younger ones first: who may run it is asked only when nobody else stands in the way, so that it runs on
-// until then.
+// Younger members are asked first. A member that may be running the singleton is asked only after they have
+// agreed, so that the singleton keeps running until then.
 void SingletonManager::ask(SingletonOutputs& outputs) {
   for (const bool of_younger : {true, false}) {
     bool is_waiting = false;
@@ -103,7 +103,7 @@ void SingletonManager::receive(const SingletonMessage& message, SingletonOutputs
       if (state_ != State::asking || message.attempt != attempt_) return;
       words_.insert(message.from);
       if (const auto gone = gone_ms_.find(message.from); gone != gone_ms_.end()) gone->second = 0;
-      next_ask_ms_ = 0;  // whoever is to be asked after it
+      next_ask_ms_ = 0;  // ask the next member immediately
       return;
     case SingletonMessageKind::identify:
       return send(state_ == State::running ? SingletonMessageKind::here : SingletonMessageKind::not_here,
@@ -117,12 +117,12 @@ void SingletonManager::receive(const SingletonMessage& message, SingletonOutputs
       }
       return;
     default:
-      return;  // for a proxy
+      return;  // the message is for a proxy
   }
 }
 
-// A member that this node does not know as up is not answered: a later look at the members would pass it
-// over.
+// A request from a member that this node does not know as up is not answered, because a later scan of the
+// members would skip that member.
 void SingletonManager::on_hand_over(const SingletonMessage& message, SingletonOutputs& outputs) {
   const auto asker = others_.find(message.from);
   if (asker == others_.end() || asker->second.state != MemberState::up) return;

@@ -59,7 +59,7 @@ Result<void> Admission::check_claim(const Caller& caller, const Node& claimed) c
                  "it advertises {}, which is this node's address: give {} an address of its own",
                  self_.address, in_quotes(claimed.name));
   }
-  // A connection speaks for one node as long as it lasts.
+  // A connection belongs to one node for its whole lifetime.
   if (const auto known = by_connection_.find(caller.connection);
       known != by_connection_.end() && *known->second->speaker.node != claimed) {
     return error(ErrorCode::refused, "its connection already belongs to {}",

@@ -23,7 +23,7 @@ std::string line_of(const AllowedNode& node) {
 
 Error bad(std::string problem) { return error(ErrorCode::bad_config, std::move(problem)); }
 
-// The text without the line of that number.
+// Returns the text without line `number`, counted from 1.
 std::string without_line(std::string_view text, std::size_t number) {
   std::size_t begin = 0;
   for (std::size_t line = 1; line < number; ++line) begin = text.find('\n', begin) + 1;
@@ -32,7 +32,7 @@ std::string without_line(std::string_view text, std::size_t number) {
          std::string(end == std::string_view::npos ? std::string_view{} : text.substr(end + 1));
 }
 
-// The number of the line of a key; 0: none.
+// Returns the number of the line that has the key, or 0 if no line has it.
 std::size_t line_with(std::string_view text, const PublicKey& key) {
   for (const FileLine& line : lines_of(text)) {
     if (key_from_hex(line.words[0]) == key) return line.number;
@@ -92,7 +92,7 @@ std::vector<PublicKey> AllowList::keys_for(std::string_view address, std::string
   const std::string_view expected = owner.empty() ? name : owner;
   std::vector<PublicKey> keys;
   for (const AllowedNode& node : nodes_) {
-    // A line that fixes another address is not that of a node here.
+    // An entry with a different fixed address does not apply to this node.
     if (node.name == expected && (node.address.empty() || node.address == address)) keys.push_back(node.key);
   }
   std::ranges::reverse(keys);
@@ -105,7 +105,7 @@ Result<void> allow(const std::filesystem::path& path, const AllowedNode& node) {
   std::string text = file ? std::move(file).value().text : "";
   if (const std::size_t number = line_with(text, node.key)) text = without_line(text, number);
   if (!text.empty() && text.back() != '\n') text += '\n';
-  // A text that cannot stand in the file as one line is refused before it is put there.
+  // The entry is validated first, so that a value that does not fit on one line is never written to the file.
   AllowList alone;
   SHOAL_TRYV(alone.add(node));
   text += line_of(node);

@@ -11,7 +11,7 @@ namespace {
 // In the order of the alternatives of Greeting.
 constexpr std::array greeting_kinds{FrameKind::hello, FrameKind::welcome, FrameKind::refusal,
                                     FrameKind::acknowledgement, FrameKind::reminder};
-// A sender counts on from the number in a welcome, and must not come to the end of a u64.
+// A sender continues from the number in a welcome, and must not overflow 64 bits.
 constexpr std::uint64_t frame_number_max = UINT64_MAX / 2;
 
 bool is_greeting_kind(std::uint8_t kind) {

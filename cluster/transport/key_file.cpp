@@ -30,7 +30,7 @@ bool write_all(int fd, std::string_view text) {
   return ::fsync(fd) == 0;
 }
 
-// The complete text under a name that nobody else uses, beside where it is to be.
+// Writes the text to a uniquely named temporary file next to `path`, and returns that file's name.
 Result<std::string> write_beside(const std::filesystem::path& path, std::string_view text, mode_t mode) {
   std::string name = path.string() + ".XXXXXX";
   const Descriptor file(::mkostemp(name.data(), O_CLOEXEC));
@@ -41,7 +41,7 @@ Result<std::string> write_beside(const std::filesystem::path& path, std::string_
   return failed;
 }
 
-// A rename is on disk when its directory is.
+// A rename is durable only after its directory has been synced.
 Result<void> sync_directory(const std::filesystem::path& path) {
   const std::filesystem::path parent = path.has_parent_path() ? path.parent_path() : ".";
   const Descriptor directory(::open(parent.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
@@ -72,7 +72,7 @@ Result<FileText> read_file(const std::filesystem::path& path) {
 
 Result<void> create_file(const std::filesystem::path& path, std::string_view text, mode_t mode) {
   SHOAL_TRY(name, write_beside(path, text, mode));
-  // Unlike a rename, a link never takes the place of a file.
+  // Unlike rename(2), link(2) never replaces an existing file.
   const bool linked = ::link(name.c_str(), path.c_str()) == 0;
   const int code = errno;
   ::unlink(name.c_str());

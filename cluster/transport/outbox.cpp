@@ -72,7 +72,7 @@ void Outbox::send_new(Channel channel, const Send& send) {
   auto& waiting = waiting_[index_of(channel)];
   SendingSession& session = sessions_[index_of(channel)];
   const FrameNumber number = is_reliable(channel) ? session.next_number() : FrameNumber{};
-  // The first batch gives the header, the others their messages.
+  // The first batch provides the frame header, and the other batches add only their messages.
   waiting.front().batch.set_number(number);
   pieces_.assign(1, waiting.front().batch.frame());
   for (std::size_t bytes = pieces_[0].size(); pieces_.size() < waiting.size();) {

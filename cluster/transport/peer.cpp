@@ -11,7 +11,8 @@ namespace shoal::transport {
 namespace {
 
 constexpr unsigned unanswered_heartbeats_max = 2;
-// Greeting bytes that may be read before the queue is empty: tens of thousands of acknowledgements.
+// The maximum size of the greetings read before the queue is empty. It fits tens of thousands of
+// acknowledgements.
 constexpr std::size_t greetings_bytes_max = 4 * 1024 * 1024;
 
 std::string how_to_allow(const PublicKey& key, const std::string& name, const std::string& address) {
@@ -59,7 +60,7 @@ bool Peer::serve(std::int64_t now_ms) {
   return has_more;
 }
 
-// True where a batch was for an incarnation that is replaced.
+// Returns true if a batch was addressed to an incarnation that has been replaced.
 bool Peer::settle_all() {
   outbox_.take_settled(settled_);
   const bool has_replaced =
@@ -68,7 +69,7 @@ bool Peer::settle_all() {
   return has_replaced;
 }
 
-// Reads and sends on the connection. True: there is more to do.
+// Receives and sends on the connection. Returns true if there is more to do.
 bool Peer::exchange(std::int64_t now_ms) {
   remind(now_ms);
   for (std::size_t sent = 0; sent < frames_at_once; ++sent) {
@@ -104,7 +105,7 @@ std::int64_t Peer::wakeup_ms() const {
   if (!connection_->welcomed) return connection_->deadline_ms;
   const std::int64_t heartbeat_ms = connection_->heartbeat_ms;
   if (outbox_.keeps_frames()) return std::min(heartbeat_ms, connection_->remind_ms);
-  // The socket says when there is room.
+  // The socket signals when it can accept more data.
   if (!outbox_.empty()) return heartbeat_ms;
   return std::min(heartbeat_ms, connection_->used_ms + shared_.options.limits.idle_close_ms);
 }
@@ -127,7 +128,7 @@ Result<void> Peer::connect(std::int64_t now_ms) {
                    "the allow list {0} has no key for {1}: shoal key allow {0} NAME KEY --address {1}",
                    options.security->allow_list.string(), link_->address());
     }
-    // While a node changes its key, it has one of several.
+    // During a key rotation the peer has several keys, so each attempt tries the next.
     other = keys[failures_ % keys.size()];
   }
   SHOAL_TRY(socket, shared_.zeromq.connector(shared_.bounds, own, other ? &*other : nullptr));
@@ -161,7 +162,7 @@ void Peer::receive_greetings(std::int64_t now_ms) {
   }
 }
 
-// Takes in what became of the connection.
+// Processes the connection's monitor events.
 void Peer::watch(std::int64_t now_ms) {
   bool has_ended = false;
   std::string warning;
@@ -179,7 +180,7 @@ void Peer::watch(std::int64_t now_ms) {
           link_->address());
     }
   }
-  // It may have said why before it closed.
+  // The peer may have sent a reason before it closed the connection.
   if (has_ended) receive_greetings(now_ms);
   if (!has_ended || !connection_) return;
   if (connection_->welcomed) {
@@ -233,7 +234,7 @@ void Peer::refuse_progress(std::int64_t now_ms) {
                    link_->address()));
 }
 
-// The answer makes up for a lost acknowledgement, or says that the connection no longer counts.
+// The reply to a reminder replaces a lost acknowledgement, or reports that the connection is no longer valid.
 void Peer::remind(std::int64_t now_ms) {
   if (!connection_->welcomed) return;
   if (outbox_.keeps_frames()) {
@@ -243,8 +244,8 @@ void Peer::remind(std::int64_t now_ms) {
   connection_->remind_ms = now_ms + shared_.options.limits.remind_ms;
 }
 
-// A heartbeat is a reminder. Heartbeats are counted instead of timed, so that a pause of this node ends no
-// connection.
+// A heartbeat is sent as a Reminder. Unanswered heartbeats are counted instead of timed, so that a pause of
+// this node does not close any connection.
 void Peer::send_heartbeat(std::int64_t now_ms) {
   if (!connection_->welcomed || now_ms < connection_->heartbeat_ms) return;
   if (connection_->unanswered_heartbeats == unanswered_heartbeats_max) return end(now_ms);

@@ -34,7 +34,7 @@ void Poller::wait(std::int64_t timeout_ms, std::vector<std::uint64_t>& tokens) c
   const int count = ::epoll_wait(epoll_fd_, events.data(), static_cast<int>(events.size()), timeout);
   tokens.clear();
   for (int i = 0; i < count; ++i) {
-    // The kernel's struct is packed: nothing may refer to its number where it stands.
+    // The kernel's struct is packed, so the field is copied instead of bound to a reference.
     const std::uint64_t token = events[static_cast<std::size_t>(i)].data.u64;
     tokens.push_back(token);
   }

@@ -9,9 +9,9 @@ namespace shoal::transport {
 
 namespace {
 
-constexpr std::size_t listener_parts = 2;  // who, and a frame
+constexpr std::size_t listener_parts = 2;  // the sender's identity and a frame
 
-// HOST:PORT of an endpoint that was bound, an IPv4 address in its own form.
+// Returns HOST:PORT of a bound endpoint. An IPv4-mapped address is converted to plain IPv4.
 std::string address_of(const std::string& endpoint) {
   constexpr std::string_view tcp = "tcp://";
   if (!endpoint.starts_with(tcp)) return endpoint;
@@ -108,7 +108,7 @@ std::int64_t Receiver::wakeup_ms() const {
   return std::ranges::any_of(reliable_channels, has_taken) ? next_acknowledgement_ms_ : never_ms;
 }
 
-// An acknowledgement that does not get through is made up for by the next one, a reminder or a welcome.
+// A lost acknowledgement is replaced by the next one, or by the reply to a reminder or a hello.
 void Receiver::acknowledge(std::int64_t now_ms) {
   next_acknowledgement_ms_ = now_ms + limits_.acknowledge_ms;
   for (const Channel channel : reliable_channels)
@@ -203,7 +203,7 @@ void Receiver::take_messages(std::string frame, std::int64_t now_ms) {
   arrived_[index_of(channel)] = true;
 }
 
-// False where the frame is dropped; it is counted then.
+// Returns false if the frame is dropped. The drop is counted.
 bool Receiver::accept(const Speaker& speaker, const Batch& batch, std::int64_t now_ms) {
   const Channel channel = batch.channel();
   if (batch.frame().size() > frame_bytes_max_) {
@@ -239,7 +239,7 @@ bool Receiver::accept(const Speaker& speaker, const Batch& batch, std::int64_t n
   return false;
 }
 
-// The sender still keeps what was dropped, and its next connection goes on behind the last good frame.
+// The sender still has the dropped frames, and its next connection resumes after the last valid frame.
 void Receiver::dismiss(const Speaker& speaker, const std::string& what, std::int64_t now_ms) {
   warnings_.tell(
       fmt::format("{} sent {}: run compatible Shoal versions on all hosts", in_words(*speaker.node), what),

@@ -17,7 +17,7 @@ void SendQueue::put(Item item) {
   auto& items = items_[index_of(item.batch.channel())];
   items.enqueue(std::move(item));
   wake();
-  // Either `close` has seen what was put in, or this sees that it was closed.
+  // Either `close` sees the enqueued item, or this check sees that the queue is closed.
   if (is_closed_.load()) drop_all();
 }
 
@@ -34,8 +34,8 @@ void SendQueue::drop_all() {
 }
 
 void SendQueue::wake() {
-  // This exchange and the one in `clear_wake` have an order: either the thread sees what was put in before
-  // this one, or this one sees that it has to be woken.
+  // This exchange and the one in `clear_wake` are ordered: either the thread sees the items enqueued before
+  // this call, or this call sees that the thread must be woken.
   if (!is_woken_.exchange(true)) ::eventfd_write(wake_fd_, 1);
 }
 

@@ -51,7 +51,7 @@ void SendingSession::drop_all(Outcome outcome, std::vector<Settled>& settled) {
   settle_through(last_, outcome, settled);
 }
 
-// Requires: no repeat of those frames is due.
+// Requires: none of these frames is waiting to be resent.
 void SendingSession::settle_through(FrameNumber number, Outcome outcome, std::vector<Settled>& settled) {
   while (!unacknowledged_.empty() && unacknowledged_.front().number() <= number) {
     settled.push_back(

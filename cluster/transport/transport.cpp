@@ -53,7 +53,7 @@ Result<AllowList> read_allow_list(const Options& options) {
   return list;
 }
 
-// Gives the keys that are let in; none where the nodes have no keys.
+// Returns the allowed keys. The list is empty if the nodes use no keys.
 Result<AllowList> check_options(const Options& options) {
   if (!options.security && !is_local(options.bind)) {
     return error(ErrorCode::bad_config,
@@ -73,7 +73,8 @@ Result<AllowList> check_options(const Options& options) {
 
 }  // namespace
 
-// The port may be this node's own, which runs: any other one tells whether the machine has the address.
+// Binds an ephemeral port to check that the machine has the address, because a running node may hold the
+// configured port.
 Result<void> Transport::check(const Options& options) {
   SHOAL_TRYV(check_options(options));
   ZeroMq zeromq(1);

@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::int64_t sleep_max_ms = 60'000;
 constexpr std::size_t items_at_once = 4'096;
-// Tokens of the poller; a peer's is the address of its link. Their monitors add `Poller::monitor_bit`.
+// Poller tokens. A peer's token is the address of its link, and a monitor's token adds `Poller::monitor_bit`.
 constexpr std::uint64_t wake_event = 0;
 constexpr std::uint64_t receiver_event = 2;
 
@@ -31,7 +31,7 @@ std::int64_t now_ms() { return now_us() / 1'000; }
 
 std::uint64_t token_of(const Link* link) { return reinterpret_cast<std::uint64_t>(link); }
 
-// A connector and its monitor, which has two ends.
+// Each link needs a connector socket and the two ends of its monitor.
 std::size_t sockets_max(const Limits& limits) { return 3 * limits.links_max + 16; }
 
 SocketBounds bounds_of(const Limits& limits) {
@@ -83,7 +83,7 @@ std::shared_ptr<Link> TransportLoop::link(const std::string& address) {
 
 void TransportLoop::take(Channel channel, std::vector<Received>& received) {
   const bool is_acknowledgement_due = receiver_->inbox(channel).take(received) && is_reliable(channel);
-  // A hook that takes runs on the thread itself, which looks at what is due before it sleeps.
+  // No wake-up is needed if the caller is the transport thread, which checks for due work before it sleeps.
   if (is_acknowledgement_due && running_loop != this) send_queue_->wake();
 }
 
@@ -127,7 +127,7 @@ void TransportLoop::stop(std::int64_t linger_ms) {
   tell([this, linger_ms] { stop_ms_ = now_ms() + linger_ms; });
   thread_.join();
   send_queue_->close();
-  // The address is free, and what lingered has gone, when the library has ended.
+  // The address is released, and lingering messages are flushed, only when ZeroMQ has terminated.
   receiver_->close();
   zeromq_.reset();
 }
@@ -149,7 +149,7 @@ void TransportLoop::run() {
   for (const auto& [link, peer] : peers_) peer->set_linger(std::max<std::int64_t>(stop_ms_ - now, 0));
   busy_.clear();
   peers_.clear();
-  // The links are closed, so what is still in the queue is given up.
+  // The links are closed, so the items that remain in the queue are dropped.
   for (bool has_more = true; has_more;) has_more = hand_out();
 }
 
@@ -162,13 +162,13 @@ void TransportLoop::wait(std::int64_t now_ms, std::vector<std::uint64_t>& tokens
     poller_.wait(0, tokens);
     const std::int64_t from_us = std::exchange(at_us, now_us());
     spin_.yielded(from_us, at_us);
-    // A deadline may have come while another thread had the core.
+    // A deadline may have passed while another thread was using the core.
     if (!tokens.empty() || at_us / 1'000 >= now_ms + rest) return;
   }
   poller_.wait(rest, tokens);
 }
 
-// A look at a socket costs two system calls, so a monitor is read only when its descriptor has said so.
+// Checking a socket costs two system calls, so a monitor is read only when its descriptor is ready.
 void TransportLoop::notice(std::uint64_t token) {
   const bool is_monitor = (token & Poller::monitor_bit) != 0;
   token &= ~Poller::monitor_bit;
@@ -192,7 +192,7 @@ void TransportLoop::obey() {
   for (Command& command : commands) command();
 }
 
-// Null for a link that takes nothing more, unless it has a connection to end.
+// Returns null for a closed link, unless the link still has a connection to shut down.
 Peer* TransportLoop::peer_of(const std::shared_ptr<Link>& link) {
   const auto found = peers_.find(link.get());
   if (found != peers_.end()) return found->second.get();
@@ -201,7 +201,7 @@ Peer* TransportLoop::peer_of(const std::shared_ptr<Link>& link) {
   return peers_.emplace(link.get(), std::move(peer)).first->second.get();
 }
 
-// True: there may be more.
+// Returns true if the queue may have more items.
 bool TransportLoop::hand_out() {
   SendQueue::Item item;
   std::size_t taken = 0;

@@ -22,11 +22,11 @@ namespace {
 constexpr const char* zap_endpoint = "inproc://zeromq.zap.01";
 constexpr const char* zap_domain_name = "shoal";
 constexpr const char* zap_version = "1.0";
-// The header keeps this option among its drafts; the library has it in every build.
+// zmq.h declares this option only as a draft, but every build of the library supports it.
 constexpr int zap_enforce_domain = 93;
 
-constexpr int frames_max = 8;                  // that wait to be sent on one connection
-constexpr int greeting_bytes_max = 64 * 1024;  // what who connects takes
+constexpr int frames_max = 8;                  // queued for sending, per connection
+constexpr int greeting_bytes_max = 64 * 1024;  // the largest message that a connector accepts
 constexpr std::size_t queue_entry_bytes = sizeof(zmq_msg_t);
 constexpr int keepalive_idle_s = 30;
 constexpr int keepalive_interval_s = 10;
@@ -41,7 +41,8 @@ void set_bounds(zmq::socket_t& socket, const SocketBounds& bounds) {
   socket.set(zmq::sockopt::linger, 0);
   socket.set(zmq::sockopt::ipv6, true);
   socket.set(zmq::sockopt::sndhwm, frames_max);
-  // The library aborts at a PING that waits behind a full receive queue on a broken connection.
+  // The receive queue is unbounded, because ZeroMQ aborts if a PING waits behind a full queue on a broken
+  // connection.
   socket.set(zmq::sockopt::rcvhwm, 0);
   socket.set(zmq::sockopt::sndbuf, send_buffer_bytes);
   socket.set(zmq::sockopt::handshake_ivl, static_cast<int>(bounds.handshake_ms));
@@ -73,7 +74,7 @@ bool is_accepted_on(int descriptor, const std::string& endpoint) {
     return endpoint == std::string("ipc://") + reinterpret_cast<const sockaddr_un*>(&local)->sun_path;
   }
   if (local.ss_family != AF_INET && local.ss_family != AF_INET6) return false;
-  sockaddr_in internet{};  // both families have the port at the same place
+  sockaddr_in internet{};  // both families store the port at the same offset
   std::memcpy(&internet, &local, sizeof internet);
   return endpoint.ends_with(":" + std::to_string(ntohs(internet.sin_port)));
 }
@@ -85,7 +86,7 @@ class Socket::Implementation {
   Implementation(zmq::context_t& context, zmq::socket_type type)
       : context_(context), socket_(context, type) {}
   ~Implementation() {
-    // Before the socket goes: what it would still say is read by nobody.
+    // The monitor is stopped before the socket is destroyed, because nothing would read its remaining events.
     if (is_monitored_) ::zmq_socket_monitor(socket_.handle(), nullptr, 0);
   }
   Implementation(const Implementation&) = delete;
@@ -163,7 +164,7 @@ bool Socket::receive(Parts& message, std::size_t parts_max) {
       return false;
     }
     message.queued_bytes += queue_entry_bytes + part.size();
-    if (++count > parts_max) continue;  // to its end, so that the next message begins with its first part
+    if (++count > parts_max) continue;  // discard the rest, to stay aligned with the next message
     if (message.parts.size() < count) message.parts.emplace_back();
     message.parts[count - 1].assign(part.data<char>(), part.size());
   } while (part.more());
@@ -174,8 +175,9 @@ bool Socket::receive(Parts& message, std::size_t parts_max) {
   return true;
 }
 
-// The library has no call for this. Its thread may close the descriptor at any time, so the check that
-// decides is made on a duplicate. The first check spares other files: closing a duplicate drops their locks.
+// ZeroMQ has no API for this. Its I/O thread may close the descriptor at any time, so the decisive check is
+// made on a duplicate. The first check protects unrelated files, because closing a duplicate would release
+// their locks.
 void Socket::close_connection(int descriptor) const {
   const std::string endpoint = implementation_->socket_.get(zmq::sockopt::last_endpoint);
   if (!is_accepted_on(descriptor, endpoint)) return;
@@ -194,7 +196,7 @@ Result<Socket> Socket::monitor() {
     }
     implementation_->is_monitored_ = true;
     auto made = std::make_unique<Implementation>(implementation_->context_, zmq::socket_type::pair);
-    // With a bound the library's thread would wait for room.
+    // With a bounded queue, ZeroMQ's I/O thread could block.
     made->socket_.set(zmq::sockopt::rcvhwm, 0);
     made->socket_.set(zmq::sockopt::linger, 0);
     made->socket_.connect(endpoint);
@@ -228,7 +230,8 @@ Socket ZeroMq::listener(const SocketBounds& bounds, const KeyPair* own) {
   auto made = std::make_unique<Socket::Implementation>(context_->context, zmq::socket_type::router);
   zmq::socket_t& socket = made->socket_;
   set_bounds(socket, bounds);
-  // The library counts what encryption adds, and does not say whose frame was too long: the receiver does.
+  // The limit is doubled because ZeroMQ includes the encryption overhead and does not report who sent an
+  // oversized frame. The Receiver enforces the real limit.
   socket.set(zmq::sockopt::maxmsgsize, static_cast<std::int64_t>(2 * bounds.frame_bytes_max));
   socket.set(zmq::sockopt::router_mandatory, true);
   socket.set(zmq::sockopt::router_handover, false);
@@ -271,7 +274,7 @@ Socket ZeroMq::authenticator() {
 }
 
 bool receive_question(Socket& authenticator, KeyQuestion& question) {
-  // Version, request, domain, address, identity, mechanism, key.
+  // The parts of a ZAP request: version, request id, domain, address, identity, mechanism and key.
   constexpr std::size_t parts_count = 7;
   Parts message;
   if (!authenticator.receive(message, parts_count)) return false;

@@ -11,8 +11,8 @@ namespace shoal::sharding {
 
 namespace {
 
-// The host ends a strategy at `plan_timeout_ms`. It has so much longer to start one, and to say what came of
-// it.
+// The host kills a strategy after `plan_timeout_ms`. This is the extra time for starting the strategy and
+// reporting the result.
 constexpr std::int64_t host_timeout_ms = 15'000;
 
 }  // namespace

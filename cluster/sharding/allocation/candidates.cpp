@@ -43,7 +43,7 @@ Candidates::Candidates(const CoordinatorState& known, TypeNumber type, const Wha
   required_max_ = std::max(newest.state_version, newest_unreachable_version());
 }
 
-// Of the members that may come back.
+// Returns the highest state version among the unreachable members, which may come back.
 std::uint32_t Candidates::newest_unreachable_version() const {
   std::uint32_t newest = 0;
   for (const auto& [uid, entry] : known_.member_list.entries()) {
@@ -57,7 +57,8 @@ std::uint32_t Candidates::newest_unreachable_version() const {
   return newest;
 }
 
-// Why the member may have no shard of the type, whatever the others are like. Empty: it may.
+// Returns why the member is ineligible for shards of the type, regardless of the other members. Returns an
+// empty string if it is eligible.
 std::string Candidates::why_barred(Uid member) const {
   const MemberList::Entry& entry = *known_.member_list.find(member);
   if (entry.presence != Presence::reachable) return "it is unreachable";

@@ -18,7 +18,8 @@ struct HostLoad {
   std::vector<std::uint32_t> movable;
 };
 
-// Shards a lane of this type, then of all types, with `more` of them. Scaled to be compared with `other`.
+// Returns the host's shards per lane, first for this type and then for all types, after adding `more` shards.
+// The values are scaled for comparison with `other`.
 auto weight(const HostLoad& host, std::uint64_t more, const HostLoad& other) {
   return std::pair{(host.shards + more) * other.lanes,
                    (host.shards + host.other_shards + more) * other.lanes};
@@ -32,7 +33,7 @@ std::uint32_t lightest(const std::vector<HostLoad>& hosts) {
   return found;
 }
 
-// Of those that have a shard to give.
+// Returns the most loaded host among those that have a movable shard.
 std::uint32_t heaviest(const std::vector<HostLoad>& hosts) {
   std::uint32_t found = no_member;
   for (std::uint32_t index = 0; index < hosts.size(); ++index) {

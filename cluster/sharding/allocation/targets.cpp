@@ -11,13 +11,13 @@ namespace shoal::sharding {
 
 namespace {
 
-// The shards of a dead host run nowhere, so they wait no longer for a strategy.
+// The shards of a dead host are unavailable, so they wait at most this long for a strategy.
 constexpr std::int64_t failover_timeout_ms = 50;
-// After a failure. It doubles with each further one.
+// The backoff after a strategy fails. It doubles with each further failure.
 constexpr std::int64_t retry_ms_min = 60'000;
 constexpr std::uint32_t retry_doublings_max = 6;
 
-// The shard needs a home, could have one, and neither a pin nor the goal names it.
+// True if the shard needs a home, some member is eligible, and neither a pin nor the target assigns it.
 bool is_unplaced(const TypeSnapshot& snapshot, const Target& target, std::uint32_t index) {
   const TypeSnapshot::Shard& shard = snapshot.shards()[index];
   return shard.needs_home() && shard.hold != Hold::pinned &&
@@ -25,7 +25,7 @@ bool is_unplaced(const TypeSnapshot& snapshot, const Target& target, std::uint32
          !snapshot.candidates().may_have(target.home_of(index), shard.state_version);
 }
 
-// How long the unplaced shards may wait for the strategy. Empty where there is none.
+// Returns how long the unplaced shards may wait for the strategy, or nullopt if all shards are placed.
 std::optional<std::int64_t> timeout_ms(const TypeSnapshot& snapshot, const Target& target,
                                        const Config& config) {
   std::optional<std::int64_t> timeout;
@@ -38,7 +38,7 @@ std::optional<std::int64_t> timeout_ms(const TypeSnapshot& snapshot, const Targe
   return timeout;
 }
 
-// No shard that could move is still away from its goal.
+// True if every movable shard is at its target.
 bool is_reached(const TypeSnapshot& snapshot, const Target& target) {
   for (std::uint32_t shard = 0; shard < target.homes.size(); ++shard) {
     const bool is_there =
@@ -82,7 +82,7 @@ const Target& Targets::review(const TypeSnapshot& snapshot, const std::string& b
   const bool may_ask = !waits_until(entry.retry_ms, now);
   std::optional<std::int64_t> timeout = timeout_ms(snapshot, target, known_.config);
   if (may_ask && !entry.is_asking && asks_.is_free(entry.choice)) {
-    // An answer for shards without a home is carried out before the next ask.
+    // An answer for unassigned shards is applied before the strategy is asked again.
     const bool is_placing = !timeout && entry.homeless_since_ms != never_ms;
     const bool is_for_balance = brake.empty() && !is_placing && is_due(entry, snapshot, now);
     if (is_placing) waits_until(now.ms + 1, now);
@@ -105,7 +105,7 @@ const Target& Targets::review(const TypeSnapshot& snapshot, const std::string& b
   return target;
 }
 
-// A follower's shards wait as long as its leader's do.
+// The shards of a co-located type wait as long as those of its anchor type.
 void Targets::review_colocated(Entry& entry, const TypeSnapshot& snapshot, const Update& decided, Now now) {
   const Result<TypeNumber> anchor = known_.anchor_for(snapshot.number(), entry.choice);
   entry.target = anchor ? with(snapshot, anchor.value(), decided) : Target{};
@@ -128,7 +128,8 @@ void Targets::review_colocated(Entry& entry, const TypeSnapshot& snapshot, const
     place_remaining(entry, snapshot, fmt::format("strategy {} cannot be applied now", entry.choice.strategy));
 }
 
-// The entry, without a goal that was made for other members, another strategy or another version of it.
+// Returns the type's entry, after dropping a target that was computed for other members, another strategy or
+// another version of the strategy.
 Targets::Entry& Targets::current(const TypeSnapshot& snapshot) {
   Entry& entry = entries_[snapshot.number()];
   const Choice& choice = known_.table.policy(snapshot.number()).choice;
@@ -151,7 +152,8 @@ void Targets::drop(Entry& entry) {
   entry.revision = ++revisions_;
 }
 
-// One type is asked at a time, or all would take their shards from the same busy host.
+// Only one type is rebalanced at a time. Otherwise all types would move their shards away from the same busy
+// host.
 bool Targets::is_due(Entry& entry, const TypeSnapshot& snapshot, Now now) {
   const auto& members = snapshot.candidates().members();
   const auto has_measured = [this](const Candidates::Member& one) {
@@ -174,7 +176,7 @@ void Targets::ask(Entry& entry, const TypeSnapshot& snapshot, Now now) {
                 const AllocationView& asked, AllocationAnswer answer, Now then) {
               Entry& same = entries_[number];
               same.is_asking = false;
-              // A failure counts also where members or pins have changed meanwhile.
+              // A failure is recorded even if the members or pins have changed meanwhile.
               if (same.choice != choice || same.version != version) return;
               if (!answer.ok()) return fail(same, asked.type, answer, then);
               if (same.revision != revision) return;
@@ -190,7 +192,8 @@ void Targets::ask(Entry& entry, const TypeSnapshot& snapshot, Now now) {
             });
 }
 
-// It counts the shards of other types where they are to go, and a goal has changed that.
+// The built-in strategy counts the shards of other types at their targets, so it must run again when a target
+// changes.
 void Targets::ask_built_in_again() {
   for (auto& [number, entry] : entries_) {
     if (entry.choice.is_built_in()) entry.due_ms = 0;
@@ -252,14 +255,14 @@ void Targets::adopt(const TypeSnapshot& snapshot, Target target, Now now) {
   entry.retry_ms = 0;
 }
 
-// An answer that is under way is for a view without this move.
+// A pending answer is dropped, because it is based on a view without this move.
 void Targets::keep(ShardKey key, Uid member) {
   Entry& entry = entries_[key.type];
   if (entry.is_asking) drop(entry);
   if (!entry.target.homes.empty()) entry.target.homes[key.shard.value] = member;
 }
 
-// A follower's shards go where its leader's go, so their loads count with those.
+// Co-located shards move with the shards of their anchor type, so their loads are added to the anchor's.
 AllocationView Targets::view(const TypeSnapshot& snapshot) {
   AllocationView view = snapshot.view();
   const std::vector<Candidates::Member>& members = snapshot.candidates().members();

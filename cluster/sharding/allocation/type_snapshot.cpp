@@ -21,7 +21,7 @@ TypeSnapshot::TypeSnapshot(const CoordinatorState& known, TypeNumber number, Now
   for (std::uint32_t shard = 0; shard < shards_.size(); ++shard) inspect(shard, now, what_if);
 }
 
-// Of two hosts with one name the older has the pins.
+// If two hosts have the same name, the pins apply to the older one.
 void TypeSnapshot::find_pins() {
   const auto pins = known_.table.pins(number_);
   if (pins.begin() == pins.end()) return;
@@ -38,7 +38,7 @@ void TypeSnapshot::find_pins() {
   }
 }
 
-// Shards are looked at in the order of the reports, so none is searched.
+// Shards are inspected in the order in which reports list them, so no search is needed.
 const LocalShard* TypeSnapshot::next_reported(std::uint32_t candidate, ShardKey key) {
   std::span<const LocalShard>& unread = unread_[candidate];
   while (!unread.empty() && unread.front().key < key) unread = unread.subspan(1);
@@ -55,7 +55,8 @@ void TypeSnapshot::inspect(std::uint32_t shard, Now now, const WhatIf& what_if) 
       is_candidate ? next_reported(found.owner, key) : known_.reported(home.owner.member, key);
   const LocalShard* last = home.former.exists() ? known_.reported(home.former.member, key) : there;
   found.state_version = std::max(home.state_version, last == nullptr ? 0 : last->state_version);
-  // Only an owner that has read the log under the current decision can know that the version has fallen.
+  // Only an owner that has read the log under the current decision can know that the state version has
+  // decreased.
   if (is_open_at(home, there)) found.state_version = there->state_version;
   const bool stays = is_candidate && candidates_.may_have(home.owner.member, found.state_version);
   if (stays) {
@@ -82,7 +83,7 @@ void TypeSnapshot::inspect(std::uint32_t shard, Now now, const WhatIf& what_if) 
   }
 }
 
-// Of a shard whose owner may not be given it now. Empty where it stays there all the same.
+// For a shard whose owner is not eligible now, returns why it must move, or nullopt if it stays anyway.
 std::optional<Cause> TypeSnapshot::cause_to_leave(const Home& home) const {
   const MemberList& member_list = known_.member_list;
   const Uid member = home.owner.member;
@@ -90,7 +91,7 @@ std::optional<Cause> TypeSnapshot::cause_to_leave(const Home& home) const {
   const Presence presence = member_list.presence(member);
   if (presence == Presence::gone) return Cause::gone;
   if (presence == Presence::unreachable) {
-    // Nothing but a log can stop an owner that may have opened the shard.
+    // Only a log can fence an owner that may have opened the shard.
     return type_.spec.has_log() || home.former.exists() ? std::optional(Cause::unreachable) : std::nullopt;
   }
   if (member_list.is_leaving(member)) return Cause::leaving;

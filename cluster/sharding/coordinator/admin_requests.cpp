@@ -12,7 +12,8 @@ namespace shoal::sharding {
 
 namespace {
 
-// Of a request for its plan. So the reply comes before a management port gives up, at 30 s.
+// The longest that a request waits for its plan, so that the reply precedes the management port's 30 s
+// timeout.
 constexpr std::int64_t plan_timeout_ms_max = 15'000;
 
 template <class Value>
@@ -21,14 +22,13 @@ Result<Reply> as_reply(Result<Value> result) {
   return Reply(std::move(result).value());
 }
 
-// The pins of the type as the request wants them, by shard. A pin that stays may name a host that is away.
+// Returns the type's pins after the request, by shard. An unchanged pin may refer to an absent host.
 Result<std::map<std::uint32_t, std::string>> wanted_pins(const CoordinatorState& known, TypeNumber type,
                                                          const PinsRequest& request) {
   std::map<std::uint32_t, std::string> before;
   for (const auto& [key, host] : known.table.pins(type)) before[key.shard.value] = host;
   std::map<std::uint32_t, std::string> pins;
-  std::map<std::string, std::string>
-      stored_as;  // a host's name, or its address where another one has that name
+  std::map<std::string, std::string> stored_as;  // a host's name, or its address if the name is ambiguous
   for (const auto& [shard, host] : request.pins) {
     const auto old = before.find(shard);
     const bool stays = host.empty() || (old != before.end() && old->second == host);
@@ -50,7 +50,8 @@ Result<std::map<std::uint32_t, std::string>> wanted_pins(const CoordinatorState&
   return pins;
 }
 
-// Such a host is not away. It has just joined, or the coordinator is new.
+// True if the pinned host is present but has not reported yet, because it has just joined or the coordinator
+// is new.
 bool is_pinned_at_silent_host(const CoordinatorState& known, ShardKey key) {
   const auto pin = known.table.pins().find(key);
   if (pin == known.table.pins().end()) return false;
@@ -92,7 +93,7 @@ void AdminRequests::serve(Now now) {
   }
 }
 
-// A plan that is to be used becomes a request to apply it.
+// In the mode `use`, the finished plan becomes a request to apply it.
 void AdminRequests::plan(RequestId id, const PlanRequest& request, Now now) {
   pending_.at(id).state = Pending::State::planning;
   const bool is_used = request.mode == PlanRequest::Mode::use;
@@ -153,7 +154,7 @@ void AdminRequests::committed(const Update& update, Now now) {
   if (const auto written = std::exchange(writing_, std::nullopt)) reply(written->first, written->second(now));
 }
 
-// A clock that is set back makes a pause no longer than it was asked for.
+// A pause never exceeds its requested duration, even if the clock is set back.
 void AdminRequests::review_pauses(Update& update, Now now) {
   pause_ends_ms_ = never_ms;
   for (const auto& [type, before] : known_.table.policies()) {
@@ -170,12 +171,12 @@ void AdminRequests::review_pauses(Update& update, Now now) {
   }
 }
 
-// Members may change while the log is written. The strategy is then asked again.
+// The members may change while the log is written. The strategy is then asked again.
 Result<AdminRequests::Then> AdminRequests::apply(const ApplyRequest& request, Update& update, Now now) {
   SHOAL_TRY(applicable, plans_.to_apply(request.plan, now));
   Policy policy = known_.table.policy(applicable.type);
   policy.choice = applicable.plan.choice;
-  // What the files say now is older than this command, also if it has not counted.
+  // The current configuration files are older than this command, even if their setting has not taken effect.
   if (const auto files = files_.of(applicable.type); files.size() == 1 && files_.are_all_known()) {
     policy.files = files.front().choice;
     policy.files_differ_among = 0;
@@ -249,7 +250,8 @@ Result<AdminRequests::Then> AdminRequests::pin(const PinsRequest& request, Updat
                  pins_bytes_max);
   }
   if (bytes + former_bytes > pins_bytes_max) std::ranges::move(of_former_types, std::back_inserter(records));
-  // Another coordinator may have changed the pins. Only a write shows that this one still has the log.
+  // Another coordinator may have changed the pins. Only a write proves that this coordinator still owns the
+  // log.
   const bool only_reads = request.mode == PinsRequest::Mode::change && request.pins.empty();
   if (records.empty() && !only_reads) update.policies.push_back({type, known_.table.policy(type)});
   update.pins = std::move(records);
@@ -293,7 +295,7 @@ Result<AdminRequests::Then> AdminRequests::deploy(const DeployRequest& request, 
   return Then([version](Now) { return Deployed{version}; });
 }
 
-// The policies of types that have left the table go when the room is needed.
+// The policies of types that have left the table are deleted when space is needed.
 void AdminRequests::free_capacity(Update& update) const {
   const HomeTable& table = known_.table;
   const auto is_new = [&](const PolicyRecord& record) { return !table.policies().contains(record.type); };

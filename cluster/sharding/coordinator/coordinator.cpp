@@ -11,14 +11,15 @@ namespace shoal::sharding {
 
 namespace {
 
-// A review looks at every shard, so reports that come close together share one.
+// A review inspects every shard, so reports that arrive close together share one review.
 constexpr std::int64_t review_interval_ms = 5;
-// A new coordinator waits so long for reports: else the first member to report would get all free shards.
+// A new coordinator waits this long for reports. Otherwise the first member to report would get all
+// unassigned shards.
 constexpr std::int64_t report_timeout_ms = 1'000;
-// A checkpoint is written when the log has grown by the size of the last one and this.
+// A checkpoint is written when the log has grown by the size of the last checkpoint plus this amount.
 constexpr std::size_t checkpoint_after_bytes = 64 * 1024;
-// Lanes tell decisions apart by their numbers alone. Without a log a predecessor may have used numbers that
-// nobody has reported, so a new coordinator leaves these out.
+// Lanes distinguish decisions only by their numbers. Without a log, the previous coordinator may have used
+// numbers that no member has reported, so a new coordinator skips this many.
 constexpr std::uint64_t numbers_left_out = 10'000;
 
 }  // namespace
@@ -62,7 +63,7 @@ void Coordinator::log_committed() {
 
 void Coordinator::on_epoch(std::uint64_t epoch) {
   epoch_seen_ = std::max(epoch_seen_, epoch);
-  // A claim under way goes on: it may have fenced the other one already.
+  // A claim in progress continues, because it may already have fenced the other coordinator.
   if (epoch >= epoch_ && state_ > State::claiming) is_superseded_ = true;
 }
 
@@ -112,7 +113,7 @@ void Coordinator::step(Now now, Outputs& outputs) {
   }
   decide(now, outputs);
   if (table_.version().epoch == epoch_) admin_requests_.serve(now);
-  // A plan that is to be used may have become a change.
+  // Serving the requests may have turned a plan into a change that needs a review.
   if (now.ms >= review_due_ms()) review(now, outputs);
   admin_requests_.send(now, outputs);
   targets_.send(outputs);
@@ -172,7 +173,7 @@ bool Coordinator::has_all_reports() const {
   if (!std::ranges::all_of(member_list_.entries(), [&](const auto& each) { return is_known(each.first); })) {
     return false;
   }
-  // Only a table says which members that this host has never seen may have shards.
+  // Only a table reveals whether members that this host has never seen may have shards.
   const auto has_table = [](const auto& each) { return each.second.version != Decision{}; };
   if (last_.version() == Decision{} && std::ranges::any_of(reports_, has_table))
     return member_list_.are_strangers_gone();
@@ -184,7 +185,7 @@ bool Coordinator::has_all_reports() const {
   return true;
 }
 
-// A module that the table has no capacity for is not waited for.
+// A module that does not fit into the table is not waited for.
 bool Coordinator::has_all_deployments() const {
   const auto is_gathered = [this](const DeploymentVersion& listed) {
     const auto found = gathered_.find(listed.module);
@@ -217,7 +218,7 @@ std::int64_t Coordinator::review_due_ms() const {
   if (due_ms == never_ms) return never_ms;
   const auto silent = static_cast<std::size_t>(
       std::ranges::count_if(member_list_.active(), [&](Uid member) { return !reports_.contains(member); }));
-  // A host that is cut off may claim the log before it calls anybody unreachable.
+  // An isolated host may claim the log before it has marked any member unreachable.
   if (2 * silent > member_list_.active().size()) return never_ms;
   return silent == 0 ? due_ms : std::max(due_ms, reports_due_ms_);
 }
@@ -273,7 +274,8 @@ void Coordinator::send_whole(const std::vector<Uid>& to, Outputs& outputs) const
   for (Update& piece : table_.whole()) outputs.sends.push_back({to, std::move(piece)});
 }
 
-// A coordinator whose log does not answer falls silent, so that another member tries.
+// A coordinator whose log does not respond stops sending heartbeats, so that another member tries to take
+// over.
 void Coordinator::send_heartbeats(std::int64_t now_ms, Outputs& outputs) {
   const bool is_due = now_ms >= next_heartbeat_ms_;
   if (!std::exchange(greets_, false) && !is_due) return;

@@ -36,7 +36,8 @@ bool Election::has_holder(std::int64_t now_ms) const {
 }
 
 std::int64_t Election::due_ms(std::int64_t now_ms) {
-  // Without a log, a successor needs the holder's report. So it does not help against a silent one.
+  // Without a log, a successor needs a report from the current coordinator, so replacing a silent coordinator
+  // would not help.
   const bool may_be_silent = !config_.has_journal && holder_ != member_list_.self();
   const bool is_there =
       may_be_silent ? member_list_.presence(holder_) == Presence::reachable : has_holder(now_ms);
@@ -71,7 +72,8 @@ bool Election::must_yield() const {
          std::ranges::any_of(member_list_.active(), [&](Uid member) { return has_role(member); });
 }
 
-// How many candidates are older than this host. Empty where it is none. A silent holder is passed over.
+// Returns how many candidates are older than this host, or nullopt if this host is not a candidate. A silent
+// coordinator is skipped.
 std::optional<std::uint32_t> Election::rank() const {
   if (!member_list_.may_decide()) return std::nullopt;
   std::uint32_t older = 0;

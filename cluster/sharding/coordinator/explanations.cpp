@@ -12,7 +12,7 @@ namespace shoal::sharding {
 
 namespace {
 
-// What keeps the shard from running.
+// Explains what prevents the shard from running.
 std::string why_not_open(const CoordinatorState& known, const TypeSnapshot& snapshot, ShardKey key) {
   const Home& home = *known.table.find(key);
   const TypeSnapshot::Shard& shard = snapshot.shards()[key.shard.value];

@@ -27,8 +27,9 @@ bool Files::are_all_known() const {
   return std::ranges::all_of(known_.living(), [this](Uid member) { return known_.reports.contains(member); });
 }
 
-// Files do not come to agree because the member with the other file has gone. Members that join meanwhile
-// are not counted, since a roll-out may start each new host before it stops an old one.
+// A disagreement between configuration files does not end just because the member with the different file has
+// gone. Members that join meanwhile are not counted, because a rolling update may start each new host before
+// it stops an old one.
 Policy Files::policy_of(TypeNumber type, Now now) {
   Policy policy = known_.table.policy(type);
   const std::vector<Strategies::Files> files = of(type);
@@ -58,8 +59,8 @@ Policy Files::policy_of(TypeNumber type, Now now) {
   return policy;
 }
 
-// A module's strategy is asked first whether it takes its settings, unless the type still waits for its
-// homes.
+// A module's strategy must first validate its settings, unless the type is still waiting for its shards to be
+// assigned.
 bool Files::accepts(TypeNumber type, const Choice& choice, Now now) {
   if (const Result<void> usable = known_.check(type, choice); !usable) {
     refusals_[type] = usable.error().message;

@@ -32,7 +32,8 @@ void History::note(const Update& update, const HomeTable& table, const MemberLis
   }
 }
 
-// A type stays while the table or the update has it, since a whole table may come in pieces.
+// A type is kept while either the table or the update has it, because a full table may arrive in several
+// updates.
 void History::forget_removed(const Update& update, const HomeTable& table) {
   std::erase_if(types_, [&](const auto& each) {
     const auto type = std::ranges::find(update.types, each.first, &TypeRecord::number);

@@ -30,8 +30,8 @@ std::string text_of(Cause cause, const std::string& former) {
   }
 }
 
-// The state version in a home tells its owner to open the shard even if its module is older. So an owner that
-// is about to be replaced is not told.
+// The state version in a home tells the owner to open the shard even if the owner's module is older. It is
+// therefore not updated for an owner that is about to be replaced.
 void note_state_version(const TypeSnapshot& snapshot, const TypeSnapshot::Shard& found, const Home& before,
                         Home& home) {
   if (found.cause == Cause::ineligible && home.owner == before.owner) {
@@ -68,8 +68,8 @@ Update Planner::review(Decision version, Now now, const std::optional<MoveComman
   if (!has_placed_) return std::move(update_);
   if (now.ms < known_.quiet_at_ms) wakeup_ms_ = known_.quiet_at_ms;
   admit_types(table);
-  // Leaders go first, then the types with more shards. Else a small type would move to a new host only
-  // because the others have yet to.
+  // Anchor types are planned first, then the types with more shards. Otherwise a small type would move to a
+  // new host only because the larger types have not moved yet.
   std::multimap<std::pair<std::size_t, std::size_t>, TypeNumber> sorted;
   for (const auto& [number, type] : table.types()) {
     if (is_abandoned(number, type)) {
@@ -119,7 +119,7 @@ Update Planner::rebuild(const HomeTable& last, Decision version, Now now) {
   return std::move(update_);
 }
 
-// Of two shapes of a new type, that of the older member holds.
+// If members offer different specs for a new type, the spec of the oldest member wins.
 void Planner::admit_types(const HomeTable& table) {
   std::set<TypeNumber> known;
   for (const auto& [number, type] : table.types()) known.insert(number);
@@ -136,8 +136,9 @@ void Planner::admit_types(const HomeTable& table) {
   }
 }
 
-// A type that nobody runs or offers in this shape leaves the table. It may then come back in another. A
-// durable type leaves only for another shape, since nothing else keeps the partitioner of its logs.
+// A type that no member runs or offers with this spec is removed from the table, and may then return with
+// another spec. A durable type is removed only in favour of another spec, because nothing else records the
+// partitioner of its logs.
 bool Planner::is_abandoned(TypeNumber number, const HomeTable::Type& type) const {
   const auto is_used = [](const Home& home) { return home.owner.exists() || home.former.exists(); };
   if (std::ranges::any_of(type.homes, is_used)) return false;
@@ -177,7 +178,7 @@ void Planner::review_type(const TypeSnapshot& snapshot, Throttle& throttle,
     if (is_settled && !moves && !is_commanded) continue;
     Home home = before;
     home.state_version = found.state_version;
-    // A clock that was set back makes no rest longer than `cooldown_ms`.
+    // A cooldown never exceeds `cooldown_ms`, even if the clock is set back.
     home.cooldown_until_ms = std::min(home.cooldown_until_ms, cooldown_end_ms());
     if (is_commanded) {
       move(snapshot, target, shard, desired, home);
@@ -197,7 +198,7 @@ void Planner::review_type(const TypeSnapshot& snapshot, Throttle& throttle,
   }
 }
 
-// For a shard that needs a new decision. It gets none while it waits for its strategy.
+// Assigns a shard that needs a new decision, unless the shard is still waiting for its strategy.
 void Planner::give_home(const TypeSnapshot& snapshot, const Target& target, std::uint32_t shard,
                         const DesiredMove& desired, Home& home) const {
   const TypeSnapshot::Shard& found = snapshot.shards()[shard];
@@ -205,14 +206,15 @@ void Planner::give_home(const TypeSnapshot& snapshot, const Target& target, std:
   if (cause == Cause::claim_refused) return decide(home, home.owner.member, cause);
   if (desired.member != Uid{}) return decide(home, desired.member, cause, desired.reason(target, shard));
   if (snapshot.candidates().any_may_have(found.state_version)) return;
-  // An unreachable owner may come back, and one that leaves may yet hand over. Both are better than none.
+  // An unreachable owner may come back, and a leaving owner may still hand the shard over. Either is better
+  // than no owner.
   const bool keeps = cause == Cause::unreachable || (cause == Cause::leaving && awaits_heir());
   if (home.owner.exists() && !keeps) decide(home, Uid{}, cause);
   if (!home.owner.exists() && !home.is_overdue)
     home.text = snapshot.candidates().why_nobody(home.state_version);
 }
 
-// A rest after a move by hand holds whatever the members are.
+// The cooldown after a manual move applies even if the members change.
 void Planner::move(const TypeSnapshot& snapshot, const Target& target, std::uint32_t shard,
                    const DesiredMove& desired, Home& home) const {
   if (desired.member != home.owner.member)
@@ -222,15 +224,15 @@ void Planner::move(const TypeSnapshot& snapshot, const Target& target, std::uint
   home.cooldown_members = desired.cause == Cause::balance ? snapshot.candidates().digest() : 0;
 }
 
-// A member still joins, or has not said yet what it can run.
+// True if a member that could take over is still joining, or has not yet reported which types it can run.
 bool Planner::awaits_heir() const {
   return std::ranges::any_of(member_list_.heirs(), [this](Uid member) {
     return member_list_.find(member)->state != cluster::MemberState::up || !reports_.contains(member);
   });
 }
 
-// An owner that still waited for a former one has opened nothing, so one member is waited for. A second one,
-// as after a rebuild, is found by `wait_for_other_holder`.
+// An owner that was still waiting for a former owner has not opened the shard, so only one member needs to be
+// waited for. `wait_for_other_holder` finds a second one, for example after the table was rebuilt.
 void Planner::decide(Home& home, Uid member, Cause cause, const std::string& reason) const {
   if (!home.is_overdue) {
     home.text = text_of(cause, member_list_.name_of(home.owner.member));
@@ -243,12 +245,13 @@ void Planner::decide(Home& home, Uid member, Cause cause, const std::string& rea
   home.owner = {member, update_.version};
   home.cause = cause;
   home.decided_at_ms = now_.wall_ms;
-  // The handover still holds if the former owner turns out not to have opened the shard.
+  // The handover stays valid if the former owner turns out not to have opened the shard.
   if (!home.owner.exists() || !home.former.exists()) home.handover.clear();
 }
 
-// Lets the owner open the shard once the former one has closed it, or can do no harm. A member that gets a
-// shard without a log back is waited for like any other, since only its report has the handover.
+// Lets the owner open the shard once the former owner has closed it or can do no harm. If a shard without a
+// log returns to its former owner, that member is waited for like any other, because only its report contains
+// the handover.
 void Planner::follow_former(ShardKey key, Home& home, const TypeSpec& spec) {
   const Uid member = home.former.member;
   const LocalShard* there = known_.reported(member, key);
@@ -285,7 +288,8 @@ void Planner::follow_former(ShardKey key, Home& home, const TypeSpec& spec) {
   home.is_overdue = false;
 }
 
-// Says why a shard has left such a member, or does not run there.
+// If a member's journal is broken, records that as the reason why the shard has left the member or does not
+// run there.
 void Planner::name_broken_journal(const Home& before, Home& home) const {
   const auto is_broken = [this](Uid member) {
     const auto report = reports_.find(member);
@@ -300,7 +304,7 @@ void Planner::name_broken_journal(const Home& before, Home& home) const {
   }
 }
 
-// A coordinator without a log knows only from the reports who else has a shard.
+// A coordinator without a log learns only from the reports that another member still has a shard.
 void Planner::wait_for_other_holder(ShardKey key, Home& home) const {
   if (!home.owner.exists() || home.former.exists()) return;
   for (const auto& [uid, report] : reports_) {

@@ -12,10 +12,10 @@ namespace shoal::sharding {
 
 namespace {
 
-// A plan's number begins with the epoch, so that the next coordinator has no plan of that number.
+// A plan's number includes the epoch, so that the next coordinator never reuses it.
 constexpr std::uint64_t numbers_an_epoch = 1'000'000;
 
-// A follower's goal, as an answer to the view.
+// Converts the target of a co-located type into an answer for the view.
 AllocationAnswer answer_of(const Target& target, const TypeSnapshot& snapshot, const AllocationView& view) {
   AllocationAnswer answer{{}, target.reasons};
   for (std::uint32_t shard = 0; shard < view.shards.size(); ++shard) {
@@ -105,7 +105,7 @@ Plans::StoredPlan Plans::begin(const PlanRequest& request, const TypeSnapshot& s
     stored.owner_names.push_back(snapshot.candidates().name_of(stored.owners.back()));
     stored.holds.push_back(snapshot.shards()[shard].hold);
   }
-  // Its report would end the plan at once, although the members stay the same.
+  // The first report of a silent member would invalidate the plan, even though the members stay the same.
   const std::vector<Uid>& active = known_.member_list.active();
   const auto silent = std::ranges::find_if(active, [this](Uid uid) { return !known_.reports.contains(uid); });
   if (request.mode == PlanRequest::Mode::trial) {
@@ -154,7 +154,7 @@ void Plans::add_notes(Plan& plan, const TypeSnapshot& snapshot, Now now) const {
     plan.notes.push_back(fmt::format("the moves would wait: {}", brake));
 }
 
-// Sums the answer up, and keeps the plan.
+// Summarizes the strategy's answer, and stores the plan.
 Result<Plan> Plans::finish(StoredPlan stored, AllocationAnswer answer) {
   Plan& plan = stored.plan;
   if (!answer.ok()) {
@@ -211,8 +211,9 @@ Result<Plan> Plans::complete(const TrialRequest& request) {
   return finish(*stored, checked(stored->plan.view, request.answer));
 }
 
-// A shard that the plan leaves alone stays where it is now, also if it has moved since. A plan that is used
-// at once holds although the former strategy has moved shards meanwhile: else that one could not be stopped.
+// A shard that the plan does not move stays where it is now, even if it has moved since. A plan that is
+// applied immediately stays valid even if the previous strategy has moved shards meanwhile; otherwise that
+// strategy could never be replaced.
 Result<Plans::Applicable> Plans::to_apply(std::uint64_t number, Now now) {
   SHOAL_TRY(stored, find(number));
   const auto refuse = [&](const std::string& why) {

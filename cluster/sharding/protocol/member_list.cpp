@@ -10,8 +10,9 @@ using cluster::MemberState;
 
 namespace {
 
-// A member that returns brings its accusations of all others along. They need this long to refute them. The
-// same time passes between two such waits, so that members that come and go cannot stop all decisions.
+// A member that returns from a partition brings its suspicions of all other members, which need this long to
+// refute them. Two such waits are separated by the same time, so that flapping members cannot block all
+// decisions.
 constexpr std::int64_t healing_ms = 1'500;
 
 }  // namespace
@@ -27,7 +28,8 @@ void MemberList::follow(const MembersView& view, std::int64_t now_ms) {
   if (!learns_all && view.table.view() == view_hash_ && view.would_go_on == would_go_on_) return;
   view_hash_ = view.table.view();
   would_go_on_ = view.would_go_on;
-  // Before `knows_all_` is set: who leaves in the view that ends the join has left during the join.
+  // This precedes setting `knows_all_`, so that a member that leaves in the view that completes the join is
+  // treated as having left during the join.
   take_members(view, now_ms);
   if (learns_all) {
     knows_all_ = true;

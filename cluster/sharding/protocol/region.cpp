@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::int64_t pause_ms_min = 50;
 constexpr std::int64_t pause_ms_max = 5'000;
-// Of one report. Further shards are reported as closing, until the table has taken these.
+// The limit per report. Further shards are reported as closing until the table has accepted these handovers.
 constexpr std::size_t handover_bytes_of_a_report = 64 * 1024;
 
 bool is_running(Phase phase) { return phase <= Phase::closing; }
@@ -50,7 +50,7 @@ void Region::closed(ShardKey key, std::string handover) {
 void Region::lost(ShardKey key, std::int64_t now_ms) {
   const bool was_open = running(key).shard.phase == Phase::open;
   Entry& entry = end(key, Phase::waiting);
-  // A shard that is lost soon after each opening pauses longer and longer, too.
+  // The backoff also keeps growing for a shard that is lost soon after each open.
   if (was_open && now_ms - entry.since_ms > 2 * pause_ms_max) entry.pause_ms = 0;
   if (was_open) entry.since_ms = now_ms;
   entry.pause_ms = std::clamp(2 * entry.pause_ms, pause_ms_min, pause_ms_max);
@@ -118,7 +118,8 @@ void Region::reconcile(ShardKey key, std::int64_t now_ms, Outputs& outputs) {
   const Home* home = table_.find(key);
   if (!opens_ || home == nullptr || home->owner.member != self_ || home->former.exists()) {
     if (entry == nullptr) return;
-    // The coordinator takes a former owner that does not report a shard for one that has never opened it.
+    // The entry is kept, because the coordinator assumes that a former owner that does not report a shard
+    // never opened it.
     if (home != nullptr &&
         (home->former.member == self_ || home->owner == Owner{self_, entry->shard.decision})) {
       entry->shard.phase = Phase::closed;
@@ -134,7 +135,7 @@ void Region::reconcile(ShardKey key, std::int64_t now_ms, Outputs& outputs) {
     retry_ms_ = std::min(retry_ms_, entry->retry_ms);
     return;
   }
-  // A handover says where the sources stood before the first opening.
+  // A handover holds the source positions from before the first open, so it is not reused for a retry.
   std::string handover = is_again ? "" : home->handover;
   if (!is_again) entry = &(entries_[key] = Entry{.shard = {}, .since_ms = now_ms});
   const std::uint32_t state_version = std::max(entry->shard.state_version, home->state_version);
@@ -143,8 +144,8 @@ void Region::reconcile(ShardKey key, std::int64_t now_ms, Outputs& outputs) {
       {ShardCommand::Kind::open, key, home->owner.decision, std::move(handover), home->state_version});
 }
 
-// A shard with a log that has a new decision here may have been elsewhere meanwhile. It closes and claims
-// anew.
+// A shard with a log that gets a new decision for this host may have run elsewhere meanwhile. It is closed,
+// and claims its log again.
 void Region::reconcile_running(Entry& entry, std::int64_t now_ms, Outputs& outputs) {
   LocalShard& shard = entry.shard;
   if (shard.phase == Phase::closing) return;

@@ -17,7 +17,7 @@ using cluster::WireWriter;
 
 constexpr std::uint8_t wire_version = 1;
 constexpr std::uint8_t about_homes = 2;
-// Epochs and numbers count up from what was heard, and must never wrap around.
+// Epochs and decision numbers continue from received values, and must never wrap around.
 constexpr std::uint64_t counter_max = std::uint64_t{1} << 62;
 constexpr std::uint32_t lanes_max = 65'536;
 
@@ -74,7 +74,7 @@ class Decoder {
   void require(bool condition, const char* field, const char* problem) {
     reader_.require(condition, field, problem);
   }
-  // False where an earlier version has written the bytes, and they end here.
+  // False if the input ends here because an earlier version wrote it.
   bool has_more() const { return !reader_.at_end(); }
 
   template <class Element>
@@ -282,11 +282,11 @@ void fields(Codec& codec, Field<Codec, Report>& report) {
   if (codec.has_more()) codec.list("deployments", report.deployments, deployments_max);
 }
 
-// Its size takes four bytes instead of two.
+// The size prefix of such an element has four bytes instead of two.
 template <class Element>
 constexpr bool is_long_part = std::is_same_v<Element, Deployment>;
 
-// Each element is a part: its size, then its fields.
+// Each element is written as its size followed by its fields.
 template <class Element>
 void Encoder::list(const char*, const std::vector<Element>& elements, std::size_t) {
   cluster::put_count(writer_, elements.size());
