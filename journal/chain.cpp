@@ -6,8 +6,8 @@
 namespace shoal::journal {
 namespace {
 
-// Null where it is gone. In the place of a deleted one somebody who was stopped in the middle of a claim may
-// have made the file anew; it is never sealed.
+// Returns null if the claim has been deleted. A process that was paused in the middle of a claim may have
+// recreated the deleted file, but such a file is never sealed.
 const FoundClaim* find(std::span<const FoundClaim> found, Epoch epoch) {
   const auto at =
       std::lower_bound(found.begin(), found.end(), epoch,
@@ -19,7 +19,7 @@ Error contradiction(const Claim& claim, const std::string& what) {
   return error(ErrorCode::refused, "the claim of epoch {} {}", claim.epoch.value, what);
 }
 
-// Where the predecessor is gone, it was deleted below a checkpoint, and the claim was seen to hold before.
+// A missing predecessor was deleted after a checkpoint, which means that the claim was validated earlier.
 Result<bool> follows(std::span<const FoundClaim> found, const Claim& claim) {
   if (!claim.predecessor) return true;
   if (claim.predecessor->epoch >= claim.epoch) {

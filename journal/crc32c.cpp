@@ -15,7 +15,7 @@ constexpr std::uint32_t polynomial = 0x82f63b78;  // reflected
 
 using Table = std::array<std::uint32_t, 256>;
 
-// tables[k][b]: what byte b does to the sum when k bytes come after it.
+// tables[k][b] is the contribution of byte b to the checksum when k bytes follow it.
 constexpr std::array<Table, 8> make_tables() {
   std::array<Table, 8> tables{};
   for (std::uint32_t byte = 0; byte < 256; ++byte) {
@@ -37,12 +37,12 @@ constexpr std::array<Table, 8> tables = make_tables();
 using Function = std::uint32_t (*)(std::string_view bytes, std::uint32_t before);
 using FunctionOfThree = Crc32cSums (*)(const Crc32cPieces& pieces, const Crc32cSums& before);
 
-// How many bytes all of them have, in whole numbers of 8.
+// Returns the length of the shortest piece, rounded down to a multiple of 8.
 std::size_t common_bytes(const Crc32cPieces& pieces) {
   return std::min({pieces[0].size(), pieces[1].size(), pieces[2].size()}) / 8 * 8;
 }
 
-// The instructions take the bytes of a number from the lowest on.
+// The CRC instructions process the bytes of a word from the least significant one.
 #if defined(__x86_64__)
 
 __attribute__((target("sse4.2"))) std::uint32_t by_instruction(std::string_view bytes, std::uint32_t before) {
@@ -55,7 +55,7 @@ __attribute__((target("sse4.2"))) std::uint32_t by_instruction(std::string_view 
     sum = __builtin_ia32_crc32di(sum, word);
   }
   auto narrow = static_cast<std::uint32_t>(sum);
-  // The rest takes at most three steps, each of which waits for the one before.
+  // The remaining bytes take at most three dependent steps.
   if ((left & 4) != 0) {
     std::uint32_t word = 0;
     std::memcpy(&word, at, 4);

@@ -41,7 +41,7 @@ bool concerns_entity(const Record& record, std::string_view entity) {
   return std::visit(ConcernsEntity{entity}, record.body);
 }
 
-// A record that does not have the id's bytes need not be read.
+// A record that does not contain the entity id's bytes is skipped without decoding.
 void EntityRecords::record(LogShard, std::string_view bytes) {
   if (failed_ || found_.next || bytes.find(wanted_.entity) == std::string_view::npos) return;
   const auto record = decoder_.decode(bytes);

@@ -11,7 +11,7 @@ namespace {
 
 // --- Writing --------------------------------------------------------------------------------------
 
-// Puts a body into a sink, which counts its bytes or writes them.
+// Serializes a record body into a sink, which either counts the bytes or writes them.
 template <class Sink>
 class BodyWriter {
  public:
@@ -101,7 +101,7 @@ class BodyWriter {
     for (const Element& element : elements) put(element);
   }
 
-  // Answers and asks end their record, so a record without either omits their counts, too.
+  // Answers and asks come last in a record, so a record with neither also omits their counts.
   void put_requests(std::span<const AskAnswer> answers, std::span<const OpenAsk> asks) {
     if (answers.empty() && asks.empty()) [[likely]]
       return;
@@ -224,7 +224,7 @@ SourcePosition read_position(FieldReader& reader) {
 
 bool is_done(const FieldReader& reader) { return reader.ok() && reader.at_end(); }
 
-// The fields keep the values of the record before, where that was of this kind, too.
+// If the previous record was of the same kind, the fields keep its values.
 template <class Kind>
 Kind& made(RecordBody& body) {
   Kind* const before = std::get_if<Kind>(&body);
@@ -256,8 +256,8 @@ std::size_t encoded_bytes_max(const RecordBody& body) {
   return record_header_bytes + size.bytes();
 }
 
-// In one piece, so that the writer's place stays in a register: in memory, any byte written might be a part
-// of it, and it would be read again for the next one.
+// Flattened so that the writer's position stays in a register. In memory, any written byte could alias the
+// position, which would force a reload after each write.
 [[gnu::flatten]] std::size_t encode(const RecordHeader& header, const RecordBody& body, char* to) {
   SHOAL_ASSERT(header.kind == kind_of(body));
   FieldWriter writer(to + record_header_bytes);
@@ -350,7 +350,8 @@ void RecordDecoder::read_effects(FieldReader& reader, Effects& effects) {
   effects.reminders = reminders_;
 }
 
-// The lists of lists have their places only once all of them are read.
+// The spans into `headers_` are set only after all headers are read, because the vector may reallocate until
+// then.
 void RecordDecoder::lay_headers() {
   std::size_t first = 0;
   for (std::size_t i = 0; i < headers_end_.size(); ++i) {
@@ -360,8 +361,8 @@ void RecordDecoder::lay_headers() {
   }
 }
 
-// All that reads is compiled into it, so that the place in the bytes stays in a register: a recovery does
-// this for every record of a log.
+// Flattened so that the reader's position stays in a register, because recovery calls this for every record
+// of a log.
 [[gnu::flatten, gnu::noinline]] bool RecordDecoder::read(std::string_view fields, TurnRecord& turn) {
   FieldReader reader(fields);
   turn.entity = reader.text();
@@ -420,7 +421,7 @@ std::span<const std::string_view> RecordDecoder::read_entities(FieldReader& read
   return entities_;
 }
 
-// False: they are not what FORMAT.md says.
+// Returns false if the fields do not match FORMAT.md.
 bool RecordDecoder::read_body(std::string_view fields, RecordKind kind, RecordBody& body) {
   FieldReader reader(fields);
   switch (kind) {

@@ -13,13 +13,13 @@ namespace {
 
 constexpr std::size_t summed_from = record_sum_at + sizeof(std::uint32_t);
 constexpr std::size_t cache_line_bytes = 64;
-// Far enough ahead for what another processor has written to be here in time.
+// The prefetch distance. It is large enough for data written by another core to arrive in time.
 constexpr std::size_t lookahead_bytes = 1536;
 
-// Sums of records that stand one behind the other, as many at once as crc32c takes.
+// The checksums of consecutive records, as many as crc32c computes in parallel.
 struct RecordSums {
-  // Takes them off the front: while the first of them have at most `bytes_max` bytes together, but at least
-  // one. None where a length cannot be one.
+  // Removes records from the front of `records` up to a total of `bytes_max` bytes, but at least one. It
+  // stops at an invalid length.
   RecordSums(std::string_view& records, std::size_t bytes_max, std::uint32_t seed) {
     Crc32cPieces lengths;
     Crc32cPieces tails;

@@ -10,11 +10,12 @@ MarkVerdict judge(const StoreMark& mark, std::span<const OwnedEpoch> epochs) {
                                [&mark](const OwnedEpoch& each) { return each.epoch == mark.epoch; });
   if (at == epochs.end()) return MarkVerdict::unknown_epoch;
   if (at->owner != mark.owner) return MarkVerdict::other_owner;
-  // An owner begins with what stood before it: its first mark may be of the record before its own first.
+  // An owner starts from the state before its epoch, so its first mark may refer to the record just before
+  // its first own record.
   if (mark.committed.value + 1 < at->first.value) return MarkVerdict::unknown_epoch;
   if (mark.committed < at->end) return MarkVerdict::stands;
-  // The last commit of an owner may stand in the epoch after it, whose owner has nothing of its own there
-  // yet.
+  // An owner's last commit may have been appended again in the next epoch, whose owner has not written its
+  // own records yet.
   const auto next = std::next(at);
   const bool is_again = next != epochs.end() && std::next(next) == epochs.end() && mark.committed < next->end;
   return is_again ? MarkVerdict::stands : MarkVerdict::past_its_end;

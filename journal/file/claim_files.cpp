@@ -8,7 +8,7 @@
 namespace shoal::journal {
 namespace {
 
-// None: it is no number in decimal.
+// Returns nullopt if the name is not a decimal number.
 template <class Number>
 std::optional<Number> named(const std::string& name) {
   Number number;
@@ -27,8 +27,8 @@ std::string ClaimFiles::path(const std::string& directory, Epoch epoch) {
   return directory + "/" + std::to_string(epoch.value);
 }
 
-// A process that comes with such a name makes its directory first and looks then, so that of two the one that
-// looks last sees both.
+// Each process creates its type's directory before this check. If two processes add colliding names
+// concurrently, the later check therefore sees both.
 Result<void> ClaimFiles::check_number(const std::string& type) {
   SHOAL_TRY(types, storage_.list(shards_directory));
   for (const std::string& other : types) {
@@ -82,7 +82,8 @@ Result<std::optional<FoundClaim>> ClaimFiles::read(const std::string& directory,
   return std::optional<FoundClaim>({epoch, claim.value()});
 }
 
-// From the newest to the oldest: whom a sealed claim names was sealed before, and so is found sealed.
+// Claims are read from newest to oldest. The predecessor of a sealed claim was sealed earlier, so it is
+// always found sealed.
 Result<std::vector<FoundClaim>> ClaimFiles::read(const std::string& directory) {
   SHOAL_TRY(standing, epochs(directory));
   std::vector<FoundClaim> found;

@@ -30,7 +30,7 @@ Result<std::unique_ptr<Compaction>> Compaction::plan(Storage& storage) {
   return compaction;
 }
 
-// Before anything is read: what has no writer now will never have one again.
+// The locks are taken before anything is read, because a volume that has no writer now never gets one again.
 Result<void> Compaction::lock_all() {
   SHOAL_TRY(all, list_volumes(storage_));
   for (const auto& [volume, indexes] : all) {
@@ -56,7 +56,8 @@ Result<void> Compaction::plan_shards() {
   return success();
 }
 
-// A checkpoint whose end is not known to be synced would not be there after a power failure.
+// Only a checkpoint whose end is known to be synced is used, because any other could be lost in a power
+// failure.
 Result<void> Compaction::plan_shard(const ShardName& name) {
   SHOAL_TRY(found, reader_->find(name));
   SHOAL_TRYV(read_whole(name, found));
@@ -97,9 +98,9 @@ Result<void> Compaction::plan_volumes() {
   return success();
 }
 
-// The segment in which a volume ends stays with it: where there is none, a claim that names it is damage.
-// There is none either where a claim is there again after a power failure, of what had gone; nobody reads
-// that.
+// The last segment of a volume is kept as long as the volume is, because a claim that refers to a volume
+// without segments indicates corruption. The exception is a deleted claim that reappears after a power
+// failure, and such a claim is never read.
 Result<void> Compaction::plan_volume(OfVolume& planned, const std::vector<std::uint64_t>& indexes) {
   SHOAL_TRY(spares, list_spares(storage_, planned.volume));
   SHOAL_TRY(segment_bytes, reader_->segment_bytes(planned.volume));
@@ -118,8 +119,9 @@ Result<void> Compaction::plan_volume(OfVolume& planned, const std::vector<std::u
   return success();
 }
 
-// Claims first, for good, so that nothing goes that a claim on the disk names. Then segments from the oldest
-// up, and a lock last: who begins in the middle finds what owners leave who were stopped there.
+// Claims are deleted first, and durably, so that no claim on disk refers to deleted data. Segments follow
+// from oldest to newest, and the lock file is last. An interrupted compaction thus leaves the same state as
+// an owner that was interrupted while deleting.
 Result<void> Compaction::run() {
   ClaimFiles claims(storage_, journal());
   for (const OfShard& shard : shards_) {

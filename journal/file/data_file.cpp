@@ -18,7 +18,7 @@ constexpr std::string_view spare_ending = ".spare";
 
 struct DataName {
   Volume volume;
-  std::optional<std::uint64_t> index;  // none: the lock
+  std::optional<std::uint64_t> index;  // empty for the lock file
   bool is_spare = false;
 };
 
@@ -99,7 +99,8 @@ Result<std::unique_ptr<DataFile>> DataFile::create(Storage& storage, const Journ
     std::unique_ptr<DataFile> file(new DataFile(storage, journal, volume, options));
     file->lock_ = std::move(lock).value();
     SHOAL_TRY(segment, file->make_segment({0, std::nullopt}));
-    // A process that collects what no claim names may have been here between the creation and the lock.
+    // Another process may have deleted the volume as unreferenced between the creation of the lock file and
+    // the lock.
     SHOAL_TRY(stands, storage.exists(lock_path(volume)));
     if (!stands) continue;
     const Sector head = encode_segment_head({journal, volume, 0, options.segment_bytes, Position(0)});
@@ -132,16 +133,15 @@ Result<std::unique_ptr<File>> DataFile::make_of_zeros(const std::string& path) c
   if (made) made = segment->datasync();
   if (made) made = storage_.sync_directory(data_directory);
   if (!made) {
-    // Another try makes it anew.
+    // The file is removed, so that a retry can create it again.
     SHOAL_TRYV(storage_.remove(path));
     return std::move(made).error();
   }
   return segment;
 }
 
-// The directory is synced before anything is written there: after a power failure nothing of the new segment
-// stands under an old name, and who still reads the old one sees that its name is gone when its bytes are
-// others.
+// The directory is synced before the segment is written. After a power failure, no new data is then found
+// under the old name, and a reader of the old segment sees its name disappear before its contents change.
 Result<std::unique_ptr<File>> DataFile::make_of_spare(const std::string& spare,
                                                       const std::string& path) const {
   auto made = storage_.rename(spare, path);
@@ -151,7 +151,7 @@ Result<std::unique_ptr<File>> DataFile::make_of_spare(const std::string& spare,
     if (segment) return segment;
     made = std::move(segment).error();
   }
-  // Whichever name it has, it goes: another try makes the segment of another one.
+  // The file is deleted under both names, and a retry builds the segment from another file.
   SHOAL_TRYV(storage_.remove(spare));
   SHOAL_TRYV(storage_.remove(path));
   return std::move(made).error();
@@ -161,7 +161,7 @@ std::size_t DataFile::commit_bytes_max() const {
   return std::min<std::uint64_t>(segment_bytes_ - sector_bytes - 2 * commit_head_bytes, commit_bytes_limit);
 }
 
-// A mark has room behind every commit.
+// Space for an empty commit (a mark) is reserved after every commit.
 std::uint64_t DataFile::capacity_behind(Position end, std::uint64_t index) const {
   const std::uint64_t left = (index + 1) * segment_bytes_ - end.value;
   return left < 2 * commit_head_bytes ? 0 : left - 2 * commit_head_bytes;
@@ -176,7 +176,7 @@ Result<void> DataFile::commit(CommitBuffer& buffer, const BesideSync& beside_syn
   return success();
 }
 
-// `bytes` are records behind their heads.
+// `bytes` consists of `heads_bytes` of headers followed by the records.
 Result<void> DataFile::write_records(File& segment, std::uint64_t at, std::span<char> bytes,
                                      std::size_t heads_bytes, std::uint32_t seed) const {
   std::size_t summed = heads_bytes;
@@ -216,7 +216,8 @@ Result<Position> DataFile::write(const CommitBuffer::Piece& piece, const BesideS
   const std::uint64_t at = fits_here ? end_.value - index_ * segment_bytes_ : 0;
   File& segment = fits_here ? *current_ : *next_;
   const std::size_t heads_bytes = bytes.size() - piece.bytes;
-  // Nothing else has been tried since, nor has that sync failed: then it would have another number.
+  // The records were already written during the previous sync if `writes_` is unchanged. Any later attempt,
+  // or a failure of that sync, would have changed it.
   const bool is_there = piece.beside_sync == writes_;
   ++writes_;
   if (is_there) {
@@ -230,7 +231,7 @@ Result<Position> DataFile::write(const CommitBuffer::Piece& piece, const BesideS
     beside_sync({&segment, index, end, capacity, writes_});
   }
   SHOAL_TRYV(segment.datasync());
-  // Only now: where the disk was full, the same is tried again.
+  // The state advances only after the sync, so that the same commit can be retried if the disk was full.
   if (!fits_here) {
     current_ = std::move(next_);
     index_ = index;

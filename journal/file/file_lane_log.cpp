@@ -93,7 +93,8 @@ bool FileLaneLog::is_gathering() const {
   return !waiting_.empty() && waiting_.back()->bytes() < options_.gather_bytes;
 }
 
-// Where another buffer waits that may get more, this one goes on filling, and follows when that one is taken.
+// If a waiting buffer can still take more records, the current buffer keeps filling and is handed over after
+// that one has been taken.
 void FileLaneLog::hand_over() {
   if (!is_commit_wanted_) return;
   {
@@ -109,8 +110,8 @@ void FileLaneLog::hand_over() {
   on_command();
 }
 
-// Takes the last buffer back until the lane's next commit, if the log is busy with another one and this one
-// may get more. Requires: nothing is in the one that is filled.
+// Takes back the last waiting buffer until the lane's next commit, if the log is busy writing another buffer
+// and this one can take more records. Requires: `filling_` is empty.
 void FileLaneLog::gather() {
   const std::lock_guard lock(mutex_);
   if (writing_ == nullptr || !is_gathering()) return;
@@ -208,7 +209,7 @@ bool FileLaneLog::has_commands() const {
          (reading_ != nullptr && chunks_out_ < options_.chunks_out_max);
 }
 
-// Takes over the reads that were ordered, and the next commit. Requires: `mutex_` is held.
+// Takes the queued read requests and the next commit. Requires: `mutex_` is held.
 void FileLaneLog::take_reads_and_commit() {
   for (const FileLog::ReadRequest& request : queued_reads_) {
     reads_.push_back(request);
@@ -240,7 +241,7 @@ bool FileLaneLog::work() {
       spare_.push_back(std::move(writing_));
       is_silent = outcomes_.empty();
     }
-    // The lane may have one more to hand over, and nothing else tells it that there is a place for it.
+    // The lane may have another buffer to hand over, and this is its only notification that there is room.
     if (is_silent) options_.wake();
   }
   const bool has_started = reading_ == nullptr && !reads_.empty() && start_reading();
@@ -255,7 +256,7 @@ void FileLaneLog::idle() {
   if (!log_->broken().empty()) fail_all(log_->broken());
 }
 
-// Stops when a commit waits, but does one claim or one step of its scan at least.
+// Yields when a commit is waiting, but always performs at least one claim or one step of a claim's scan.
 void FileLaneLog::do_claims() {
   while (!claims_.empty()) {
     if (!log_->scan_for_claim(claims_.front(), options_.scan_step_bytes)) {
@@ -269,7 +270,7 @@ void FileLaneLog::do_claims() {
 }
 
 void FileLaneLog::do_claim(const ClaimRequest& request) {
-  take_segment();  // a claim may need one as well
+  take_segment();  // a claim may need a segment too
   ClaimOutcome outcome = log_->claim(request);
   show_end();
   const auto* claimed = std::get_if<Claimed>(&outcome);
@@ -280,7 +281,7 @@ void FileLaneLog::do_claim(const ClaimRequest& request) {
   is_marked_ = false;
 }
 
-// False: the disk is full, the buffer stays.
+// Returns false if the disk is full. The buffer is then kept for a retry.
 bool FileLaneLog::write(CommitBuffer& buffer) {
   prepare_segment(buffer);
   std::future<void> ahead;
@@ -299,7 +300,8 @@ bool FileLaneLog::write(CommitBuffer& buffer) {
     return true;
   }
   show_end();
-  // Before it is said that the checkpoint counts, so that nobody takes the one before for the last.
+  // This is reported before the checkpoint's commit, so that the previous checkpoint is not mistaken for the
+  // latest.
   for (const CommitBuffer::Part& part : buffer.parts()) {
     if (part.ends_checkpoint && log_->owns(part.shard, part.epoch)) report_needed(part.shard);
   }
@@ -310,7 +312,7 @@ bool FileLaneLog::write(CommitBuffer& buffer) {
   return true;
 }
 
-// Has the next commit's records written, if it has gathered enough.
+// Starts writing the records of the next commit, if its buffer is full enough.
 std::future<void> FileLaneLog::write_ahead(const DataFile::Place& place) {
   CommitBuffer* next = nullptr;
   {
@@ -321,7 +323,7 @@ std::future<void> FileLaneLog::write_ahead(const DataFile::Place& place) {
   return std::async(options_.ahead, [this, next, place] { log_->data().write_ahead(*next, place); });
 }
 
-// Takes the segment that was ordered, if one was.
+// Takes the segment that was being prepared in the background, if any.
 void FileLaneLog::take_segment() {
   if (!next_segment_.valid()) return;
   auto made = next_segment_.get();
@@ -332,9 +334,8 @@ void FileLaneLog::take_segment() {
   }
 }
 
-// The one after the current segment is made by a thread of its own, and waited for where it is needed now.
-// Where there was no room for it, or the commit at hand needs one that nobody has begun, the commit makes it
-// itself.
+// The next segment is prepared on a separate thread, and this function waits for it if the commit needs it.
+// If the preparation ran out of space, or was never started, the commit creates the segment itself.
 void FileLaneLog::prepare_segment(const CommitBuffer& buffer) {
   DataFile& data = log_->data();
   if (next_segment_.valid()) {
@@ -346,7 +347,8 @@ void FileLaneLog::prepare_segment(const CommitBuffer& buffer) {
   }
 }
 
-// Before a later commit is written, so that a checkpoint in it leaves what these reads begin with.
+// Protects the data of pending reads before a later commit is written, so that a checkpoint in that commit
+// does not delete it.
 void FileLaneLog::hold_what_is_read() {
   std::map<LogShard, Sequence> held;
   const auto hold = [&held](const FileLog::ReadRequest& request) {
@@ -358,9 +360,10 @@ void FileLaneLog::hold_what_is_read() {
   log_->hold(std::move(held));
 }
 
-// Begins the reads whose commits count, one of each shard; the others stay. Shards that are taken over
-// together are read in one go, where their records stand among each other: so it begins when their claims are
-// done, and all that were claimed are asked for. True: it has begun, or has done a step of a scan first.
+// Starts the reads whose records are committed, one per shard; the others stay queued. Shards that are taken
+// over together are read in one pass, because their records are interleaved. The pass therefore starts only
+// when all claims are done and a read has been requested for every claimed shard. Returns true if it started
+// a pass or performed a step of a preparatory scan.
 bool FileLaneLog::start_reading() {
   std::erase_if(unread_, [this](const auto& claimed) { return !log_->owns(claimed.first, claimed.second); });
   if (!claims_.empty() || !unread_.empty()) return false;
@@ -372,7 +375,7 @@ bool FileLaneLog::start_reading() {
   std::vector<FileLog::ReadRequest> requests;
   std::vector<ReadPlan> plans;
   std::erase_if(reads_, [&](const FileLog::ReadRequest& request) {
-    if (!log_->owns(request.shard, request.epoch)) return true;  // its end has been said
+    if (!log_->owns(request.shard, request.epoch)) return true;  // already reported as ended
     if (log_->committed(request.shard) < request.through) return false;
     const auto is_same = [&](const auto& other) { return other.shard == request.shard; };
     if (std::any_of(requests.begin(), requests.end(), is_same)) return false;
@@ -394,7 +397,7 @@ bool FileLaneLog::start_reading() {
   return true;
 }
 
-// The next owner may have deleted what was to be read, and nothing is damaged.
+// The fence is checked first: if the next owner has deleted the data, the log is not corrupt.
 void FileLaneLog::fail_read(const FileLog::ReadRequest& request, const Error& why) {
   if (std::optional<Failed> failed = log_->check_fence(request.shard)) return report(std::move(*failed));
   log_->abandon(request.shard);
@@ -404,7 +407,7 @@ void FileLaneLog::fail_read(const FileLog::ReadRequest& request, const Error& wh
 
 void FileLaneLog::fail_reading(const Error& why) {
   LogFailure reason = why.code == ErrorCode::refused ? LogFailure::damaged : LogFailure::storage;
-  // The next owner of one of them may have deleted what was to be read, and nothing is damaged.
+  // The fences are checked first: if the next owner of a shard has deleted the data, the log is not corrupt.
   reading_->for_each([&](const FileLog::ReadRequest& request, std::uint64_t) {
     if (!log_->owns(request.shard, request.epoch)) {
       reason = LogFailure::storage;
@@ -421,7 +424,7 @@ void FileLaneLog::fail_reading(const Error& why) {
   reading_.reset();
 }
 
-// False: nothing can be handed over now.
+// Returns false if no chunk can be delivered now.
 bool FileLaneLog::read_on() {
   for (;;) {
     {

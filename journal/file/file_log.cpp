@@ -20,8 +20,8 @@ Result<std::unique_ptr<FileLog>> FileLog::open(Storage& storage, const FileLogOp
     SHOAL_TRY(made, make_identity(storage, options.data.random));
     found = made;
   }
-  // Also where another host has made the identity: it may not have come to this yet, and a power failure
-  // would leave what is written from here on to a journal that is another one.
+  // The directory is synced even if another host created the identity, because that host may not have synced
+  // it yet. A power failure could otherwise leave this log's data in a journal with a different identity.
   SHOAL_TRYV(storage.sync_directory("."));
   std::unique_ptr<FileLog> log(new FileLog(storage, *found, options));
   SHOAL_TRY(volumes, list_volumes(storage));
@@ -56,8 +56,8 @@ ClaimOutcome stale(const ClaimRequest& request, const Claim& standing) {
       standing.decision};
 }
 
-// The host that has opened the type last has taken its shards. Where a coordinator decides, any member may
-// have.
+// Without a coordinator, the host that opened the type last has taken its shards. With a coordinator, it may
+// be any member.
 std::string new_owner(Storage& storage, const std::string& type, const Decision& own) {
   const std::string host = own.coordinator_epoch == 0 ? read_writer(storage, type).host : "";
   return host.empty() ? "another host" : "host " + host;
@@ -86,7 +86,8 @@ Result<ClaimOutcome> FileLog::try_claim(const ClaimRequest& request) {
   SHOAL_TRY(directory, claims_.directory(request.type, request.shard));
   SHOAL_TRY(found, claims_.read(directory));
   if (request.decision && !found.empty()) {
-    // Seen before the file is made, such a claim takes nothing from who owns the shard.
+    // A stale decision is rejected before the claim file is created, so that it does not fence the current
+    // owner.
     SHOAL_TRY(chain, valid_chain(found));
     if (!chain.empty() && !may_follow(*request.decision, options_.owner, chain.back().claim)) {
       return stale(request, chain.back().claim);
@@ -111,8 +112,8 @@ Result<ClaimOutcome> FileLog::try_claim(const ClaimRequest& request) {
   return outcome;
 }
 
-// From here on the claim's file stands, and the predecessor can answer nothing more. `file` is taken once
-// anything is written for the claim: until then another try may go on with it.
+// The claim file exists at this point, so the previous owner can no longer acknowledge commits. `file` is
+// consumed as soon as anything is written for the claim; until then, a retry may reuse it.
 Result<ClaimOutcome> FileLog::seal(const ClaimRequest& request, LogShard shard, const std::string& directory,
                                    Epoch epoch, std::unique_ptr<File>& file) {
   SHOAL_TRY(found, claims_.read(directory));
@@ -140,8 +141,8 @@ Result<ClaimOutcome> FileLog::seal(const ClaimRequest& request, LogShard shard, 
   std::unique_ptr<File> own = std::move(file);
   SHOAL_TRYV(append_again(shard, epoch, predecessor.again));
   const Position again_end = data_->end();
-  // The claim stays needed, whatever becomes of it here: once it is sealed others read what it has appended
-  // again.
+  // The claim's data is retained whatever happens next, because once the claim is sealed, other owners read
+  // the records that it has appended again.
   needs_[{shard, epoch}] = {ClaimFiles::path(directory, epoch), claim.start};
   if (auto sealed = claims_.seal(*own, claim); !sealed) {
     note_failure(sealed.error());
@@ -181,7 +182,8 @@ Result<FileLog::Predecessor> FileLog::read_predecessor(LogShard shard, const Lin
   predecessor.link.end = std::max(index.synced_end(), link.claim.start);
   const EpochSummary* summary = index.find(shard, link.claim.epoch);
   if (summary == nullptr) return predecessor;
-  // Where none of what is there is known to be synced, all before it is, or was deleted below a checkpoint.
+  // If none of the remaining records is known to be synced, all earlier ones are, or were deleted after a
+  // checkpoint.
   predecessor.last_synced =
       summary->last_synced.value != 0 ? summary->last_synced : Sequence(summary->first.value - 1);
   if (summary->is_closed) predecessor.lease_ms = 0;
@@ -193,8 +195,8 @@ Result<FileLog::Predecessor> FileLog::read_predecessor(LogShard shard, const Lin
   return predecessor;
 }
 
-// Records that were whole in the predecessor's last commit may have counted; so they are on the disk again
-// before the claim makes the predecessor end before them.
+// Intact records in the previous owner's last commit may have been acknowledged. They are therefore written
+// and synced again before the claim ends the previous epoch ahead of them.
 Result<void> FileLog::append_again(LogShard shard, Epoch epoch, std::string_view records) {
   if (records.empty()) return success();
   CommitBuffer buffer;
@@ -250,10 +252,10 @@ std::optional<Failed> FileLog::check_fence(LogShard shard) {
   return failed;
 }
 
-// The rule: the records are synced, and only now is looked.
+// The commit rule: ownership is checked only after the records have been synced.
 void FileLog::settle(const CommitBuffer::Part& part, Position commit, CommitOutcome& outcome) {
   const auto at = owned_.find(part.shard);
-  if (at == owned_.end() || at->second.claim.epoch != part.epoch) return;  // its end has been said
+  if (at == owned_.end() || at->second.claim.epoch != part.epoch) return;  // already reported as ended
   if (std::optional<Failed> failed = check_fence(part.shard)) {
     outcome.failed.push_back(std::move(*failed));
     return;
@@ -309,7 +311,7 @@ Result<void> FileLog::idle() {
   return marked;
 }
 
-// After any but want of room nobody knows what the disk has.
+// After any error except a full disk, the state of the disk is unknown, so the log accepts no more writes.
 void FileLog::note_failure(const Error& failure) {
   if (failure.code == ErrorCode::overloaded) return;
   broken_ = fmt::format("{}: this log accepts no more writes; check the disk and restart the host",
@@ -323,8 +325,7 @@ void FileLog::hold(std::map<LogShard, Sequence> held) {
   delete_what_may_go();
 }
 
-// A file that cannot be deleted now is tried again with the next checkpoint, or by who opens the journal
-// next.
+// A failed deletion is retried at the next checkpoint, or by the next process that opens the journal.
 void FileLog::deleted(const Result<void>& outcome) {
   if (outcome || outcome.error().message == undeleted_) return;
   undeleted_ = outcome.error().message;
@@ -343,7 +344,7 @@ void FileLog::delete_what_may_go() {
   }
 }
 
-// Requires: a checkpoint that begins in the commit at `begin` counts.
+// Requires: a checkpoint that begins in the commit at `begin` is committed.
 void FileLog::delete_below(const Owned& owned, Position begin) {
   needs_[{owned.claim.shard, owned.claim.epoch}].from = begin;
   auto named = claims_.remove_before(owned.directory, owned.claim.epoch);
@@ -373,11 +374,12 @@ Result<void> FileLog::delete_own_segments() {
   return data_->remove_before(needed);
 }
 
-// Deletes those that no claim names, and the spares of all. Their locks tell that nobody writes them, so that
-// no claim will name them, nor anybody use a spare; so the claims are read once all locks are held. One that
-// cannot be read may name any of them: then they stay, and its shard says so when it is claimed.
+// Deletes the volumes that no claim refers to, and the spares of all given volumes. Holding a volume's lock
+// proves that it has no writer, so no new claim will refer to it and no spare will be reused. The claims are
+// therefore read after all locks are held. An unreadable claim could refer to any volume, so the volumes are
+// then kept, and the error is reported when that shard is claimed.
 Result<void> FileLog::collect(const std::set<Volume>& volumes) {
-  std::map<Volume, std::unique_ptr<File>> left;  // by their writers; null: the lock has gone
+  std::map<Volume, std::unique_ptr<File>> left;  // no writer; null if the lock file is gone
   for (const Volume volume : volumes) {
     auto lock = storage_.open(lock_path(volume), Access::read_and_write);
     if (!lock && lock.error().code != ErrorCode::not_found) return std::move(lock).error();
@@ -414,9 +416,9 @@ bool FileLog::scan_for_plan(LogShard shard, std::uint64_t bytes) {
   });
 }
 
-// The plan leaves out all that comes after `through`, a checkpoint too. Each volume is looked at once:
-// another look may begin anew, and what the plan has been told of it would be gone. The newest link comes
-// first, and ends last in its volume.
+// The plan excludes everything after `through`, including checkpoints. Each volume's index is refreshed only
+// once, because a second refresh could restart the scan and invalidate what the plan has read from it. The
+// newest link is visited first, and ends last in its volume.
 Result<std::optional<ReadPlan>> FileLog::plan(const ReadRequest& request) {
   const auto at = owned_.find(request.shard);
   SHOAL_ASSERT(at != owned_.end() && request.through <= committed(request.shard));

@@ -15,7 +15,8 @@ constexpr const char* identity_path = "journal";
 std::string directory_of(const std::string& type) { return std::string(shards_directory) + "/" + type; }
 std::string count_path(const std::string& type) { return directory_of(type) + "/count"; }
 
-// The file has its content before it has its name. Nothing where it is there.
+// Creates the file atomically: the content is written under a temporary name first. Does nothing if the file
+// exists.
 Result<void> make_once(Storage& storage, const std::string& path, const Sector& content,
                        const std::function<std::uint64_t()>& random) {
   const std::string draft = path + "." + std::to_string(random());
@@ -73,7 +74,8 @@ Result<std::uint32_t> register_shard_count(Storage& storage, const std::string& 
   SHOAL_TRY(is_there, storage.exists(count_path(type)));
   if (!is_there)
     SHOAL_TRYV(make_once(storage, count_path(type), encode_shard_count(*journal, count), random));
-  // Also where another host has made it: it may not have come to this yet.
+  // The directories are synced even if another host created the file, because that host may not have synced
+  // them yet.
   SHOAL_TRYV(storage.sync_directory(directory));
   SHOAL_TRYV(storage.sync_directory(shards_directory));
   SHOAL_TRY(standing, read_shard_count(storage, type));

@@ -22,8 +22,8 @@ Result<std::unique_ptr<JournalReader>> JournalReader::open(Storage& storage) {
 
 Result<std::vector<ShardName>> JournalReader::shards() { return ClaimFiles(storage_, journal_).shards(); }
 
-// The last link ends as its successor would find it, with what stands whole in the last commit: the successor
-// writes that again.
+// The last link ends where a successor would end it, including the intact records of the last commit, which
+// the successor would write again.
 Result<ShardFound> JournalReader::find(const ShardName& name) {
   ClaimFiles claims(storage_, journal_);
   SHOAL_TRY(files, claims.read(ClaimFiles::directory_of(name)));
@@ -39,7 +39,8 @@ Result<ShardFound> JournalReader::find(const ShardName& name) {
   return found;
 }
 
-// Not from before the link of the last one, synced or not: what was below that may have gone when it counted.
+// The search does not go back beyond the link of the newest checkpoint, synced or not, because older data may
+// have been deleted when that checkpoint was committed.
 Result<std::optional<FoundCheckpoint>> JournalReader::synced_checkpoint(const ShardFound& found) {
   if (found.chain.empty()) return std::optional<FoundCheckpoint>();
   SHOAL_TRY(newest, find_checkpoint(found.chain, finder(found.shard)));
@@ -106,8 +107,8 @@ Result<std::uint64_t> JournalReader::segment_bytes(Volume volume) {
   return bytes_of_a_segment(volume, listed[volume]);
 }
 
-// The size that the first head says that can be read; the segment that waits to be used has none. 0: there is
-// no such head.
+// Returns the segment size from the first readable segment header, or 0 if no header is readable. A
+// preallocated segment has no header yet.
 Result<std::uint64_t> JournalReader::bytes_of_a_segment(Volume volume,
                                                         const std::vector<std::uint64_t>& indexes) {
   for (const std::uint64_t index : indexes) {
@@ -121,7 +122,7 @@ Result<std::uint64_t> JournalReader::bytes_of_a_segment(Volume volume,
   return 0;
 }
 
-// Found once: what is written later is not looked for.
+// Each volume is scanned once, so later writes are not seen.
 Result<VolumeIndex*> JournalReader::index_of(Volume volume) {
   const auto [at, is_new] = indexes_.try_emplace(volume, storage_, journal_, volume);
   if (is_new) {

@@ -12,7 +12,8 @@ LogRead::LogRead(Storage& storage, const JournalId& journal, std::vector<ReadPla
   for (ReadPlan& plan : plans) readings_.push_back({std::move(plan), Sequence(0)});
 }
 
-// Takes the volume of the first shard that is not done, and all shards that come to it next.
+// Starts scanning the next volume of the first unfinished shard, together with all shards that need the same
+// volume next.
 Result<bool> LogRead::begin_scan() {
   std::optional<Volume> volume;
   Position from;

@@ -12,13 +12,13 @@
 namespace shoal::journal {
 namespace {
 
-constexpr std::size_t window_bytes = 256 * 1024;  // stays in a processor's cache until it is looked at
+constexpr std::size_t window_bytes = 256 * 1024;  // fits in the CPU cache
 
-// Whether a commit's head stands in bytes that begin at that position.
+// Whether `bytes`, which start at position `begin`, contain a valid commit header.
 bool has_head(std::string_view bytes, Position begin, std::uint32_t seed) {
   std::array<char, commit_head_bytes> pattern;
   encode_commit_head({}, 0, pattern.data());
-  // A head begins with the same four bytes everywhere.
+  // Every commit header begins with the same four magic bytes.
   const std::string_view magic(pattern.data(), 4);
   for (std::size_t at = bytes.find(magic); at != std::string_view::npos; at = bytes.find(magic, at + 1)) {
     if (decode_commit_head(bytes.substr(at), Position(begin.value + at), seed)) return true;
@@ -26,8 +26,8 @@ bool has_head(std::string_view bytes, Position begin, std::uint32_t seed) {
   return false;
 }
 
-// Of the segment of that index. None: its name is gone, so that what stands in the file may be another
-// segment's.
+// Reads the header of the segment with that index. Returns nullopt if the segment's name no longer exists,
+// because the file may then have been reused for another segment.
 Result<std::optional<SegmentHead>> read_head(Storage& storage, const JournalId& journal, Volume volume,
                                              std::uint64_t index) {
   const std::string path = segment_path(volume, index);
@@ -47,7 +47,8 @@ Result<std::optional<SegmentHead>> read_head(Storage& storage, const JournalId& 
                path);
 }
 
-// None: no head of this journal stands there. That it cannot be read is an error, which says nothing of it.
+// Returns nullopt if the file has no valid header of this journal. A read failure is an error instead,
+// because it proves nothing about the header.
 Result<std::optional<SegmentHead>> find_head(File& segment, const JournalId& journal) {
   Sector sector{};
   SHOAL_TRY(read, segment.read_at(0, sector));
@@ -55,8 +56,8 @@ Result<std::optional<SegmentHead>> find_head(File& segment, const JournalId& jou
   return head ? std::optional(head.value()) : std::nullopt;
 }
 
-// Segments are deleted from the oldest up, and what was deleted may be there again after a power failure: all
-// before the last gap is such. Requires: there is one.
+// Returns the first index after the last gap. Segments are deleted oldest first, so any segments before a gap
+// are deleted ones that reappeared after a power failure. Requires: `indexes` is not empty.
 std::uint64_t first_of(const std::vector<std::uint64_t>& indexes) {
   std::size_t first = indexes.size() - 1;
   while (first > 0 && indexes[first - 1] + 1 == indexes[first]) --first;
@@ -76,7 +77,7 @@ Result<LogScan> LogScan::begin(Storage& storage, const JournalId& journal, Volum
     }
     const std::uint64_t first = first_of(found->second);
     SHOAL_TRY(head, read_head(storage, journal, volume, first));
-    if (!head) continue;  // it has gone since it was listed
+    if (!head) continue;  // deleted since it was listed
     LogScan scan(storage, journal, volume);
     scan.segment_bytes_ = head->bytes;
     const Position earliest(first * scan.segment_bytes_ + sector_bytes);
@@ -97,13 +98,13 @@ Result<void> LogScan::open_segment(std::uint64_t index) {
   return success();
 }
 
-// So many bytes of the segment, fewer at its end; they live until the next call.
+// Returns `wanted` bytes of the segment, or fewer at its end. The view is valid until the next call.
 Result<std::string_view> LogScan::bytes_at(std::uint64_t offset, std::size_t wanted) {
   wanted = static_cast<std::size_t>(std::min<std::uint64_t>(wanted, segment_bytes_ - offset));
   if (offset < window_at_ || offset + wanted > window_at_ + window_used_) {
     const std::uint64_t rest = segment_bytes_ - offset;
     const std::uint64_t size = std::min<std::uint64_t>(rest, std::max(wanted, window_bytes));
-    // The part that has been read stays.
+    // Bytes that are already in the window are kept.
     std::uint64_t retained = 0;
     if (window_at_ <= offset && offset < window_at_ + window_used_) {
       retained = window_at_ + window_used_ - offset;
@@ -120,7 +121,7 @@ Result<std::string_view> LogScan::bytes_at(std::uint64_t offset, std::size_t wan
   return std::string_view(window_.data() + at, std::min(wanted, window_used_ - at));
 }
 
-// None: no whole commit stands here.
+// Returns nullopt if there is no complete commit at this position.
 Result<std::optional<ScannedCommit>> LogScan::read_commit() {
   SHOAL_TRY(head_bytes, bytes_at(offset(), commit_head_bytes));
   const std::optional<CommitHead> head = decode_commit_head(head_bytes, position_, seed_);
@@ -132,7 +133,7 @@ Result<std::optional<ScannedCommit>> LogScan::read_commit() {
   return std::optional<ScannedCommit>({position_, Position(position_.value + bytes.size()), records});
 }
 
-// Where the commits go on in the next segment. None: they do not.
+// Returns the position at which the commits continue in the next segment, or nullopt if they do not continue.
 Result<std::optional<Position>> LogScan::next_segment() {
   const std::uint64_t next = index() + 1;
   auto segment = storage_.open(segment_path(volume_, next), Access::read);
@@ -144,7 +145,7 @@ Result<std::optional<Position>> LogScan::next_segment() {
   return std::optional<Position>(Position(next * segment_bytes_ + sector_bytes));
 }
 
-// Segments go from the oldest up, and never the one that is written.
+// Segments are deleted oldest first, and the segment that is being written is never deleted.
 Result<bool> LogScan::is_cut_off() const {
   SHOAL_TRY(volumes, list_volumes(storage_));
   const std::vector<std::uint64_t>& indexes = volumes[volume_];
@@ -155,7 +156,7 @@ Result<bool> LogScan::is_cut_off() const {
   return !is_there(index()) || !is_there(index() + 1);
 }
 
-// Whether the segment has a head of a commit at an offset of at least `from`.
+// Whether the segment has a commit header at or after offset `from`.
 Result<bool> LogScan::head_stands(std::uint64_t index, std::uint64_t from) {
   auto opened = storage_.open(segment_path(volume_, index), Access::read);
   if (!opened && opened.error().code == ErrorCode::not_found) return false;
@@ -163,7 +164,7 @@ Result<bool> LogScan::head_stands(std::uint64_t index, std::uint64_t from) {
   const std::uint64_t end = std::min(segment_bytes_, from + commit_bytes_limit + 2 * commit_head_bytes);
   const std::uint32_t seed = sum_seed(journal_, volume_, index);
   std::vector<char> bytes(window_bytes);
-  // A head may lie across the end of what is read, and then stands whole at the begin of what is read next.
+  // Reads overlap, so that a header that straddles the end of one read is complete at the start of the next.
   for (; from < end; from += bytes.size() - commit_head_bytes) {
     const std::uint64_t size = std::min<std::uint64_t>(bytes.size(), end - from);
     SHOAL_TRY(read, opened.value()->read_at(from, std::span(bytes).first(size)));
@@ -172,7 +173,7 @@ Result<bool> LogScan::head_stands(std::uint64_t index, std::uint64_t from) {
   return false;
 }
 
-// Whether the segment has been begun.
+// Whether writing to the segment has started.
 Result<bool> LogScan::segment_stands(std::uint64_t index) {
   auto segment = storage_.open(segment_path(volume_, index), Access::read);
   if (!segment && segment.error().code == ErrorCode::not_found) return false;
@@ -181,8 +182,9 @@ Result<bool> LogScan::segment_stands(std::uint64_t index) {
   return head && head->volume == volume_ && head->index == index;
 }
 
-// The first commit of the next segment is no proof: it is written together with the segment's head. The one
-// after that was begun when it was synced; but where the next one is gone, it was deleted.
+// Looks for proof that the current position was synced. The first commit of the next segment is no proof,
+// because it is written together with that segment's header. The segment after the next one is proof, because
+// it is started only after a sync, unless the next segment is missing and was therefore deleted.
 Result<bool> LogScan::later_head_stands() {
   SHOAL_TRY(here, head_stands(index(), offset() + 1));
   if (here) return true;
@@ -214,7 +216,8 @@ Result<std::optional<ScannedCommit>> LogScan::advance(std::optional<Position> en
   std::optional<Position> doubted;
   while (!end || position_ < *end) {
     SHOAL_TRY(commit, read_commit());
-    // The first one of a segment was written with its head, which is not known to be synced either.
+    // The first commit of a segment proves nothing, because it was written with the segment's header, which
+    // may not be synced either.
     if (commit && offset() != sector_bytes) synced_end_ = commit->position;
     if (commit && !commit->records.empty()) {
       position_ = commit->end;
@@ -231,14 +234,16 @@ Result<std::optional<ScannedCommit>> LogScan::advance(std::optional<Position> en
     }
     if (commit) break;  // a mark
     if (at_break == AtBreak::stop) break;
-    // Only now: what was read before may be what another segment has there already.
+    // The name is checked only after the read, because the bytes may already belong to a segment that reuses
+    // the file.
     SHOAL_TRY(stands, storage_.exists(path()));
     if (!stands && end) return gone();
     if (!stands) break;
     if (end) return damaged();
     SHOAL_TRY(later, later_head_stands());
     if (!later) break;
-    // The owner of the file may have gone on, here or in the next segment, after the first look.
+    // The writer may have appended more since the first read, here or in the next segment, so the position is
+    // read once more before it is reported as corrupt.
     if (doubted == position_) return damaged();
     doubted = position_;
     window_used_ = 0;

@@ -10,7 +10,7 @@ namespace shoal::journal {
 
 namespace {
 
-// A lane that waits for what has just counted comes with the next commit before that.
+// A lane that was waiting for the last commit normally submits its next commit within this time.
 constexpr std::chrono::milliseconds idle_after{10};
 
 }  // namespace
@@ -44,7 +44,7 @@ void LogThread::run() {
   idle();
 }
 
-// False: the thread is to end.
+// Returns false if the thread must exit.
 bool LogThread::wait_for_commands() {
   std::unique_lock lock(mutex_);
   const auto is_wanted = [this] { return is_stopping_ || has_commands(); };

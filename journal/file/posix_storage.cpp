@@ -36,7 +36,7 @@ ErrorCode code_of(int number) {
 
 Error failure(const char* what, const std::string& path) {
   const int number = errno;
-  // The process has raised its own limit as far as it may.
+  // The process has already raised its soft limit to the hard limit.
   const char* const advice =
       number == EMFILE ? "; raise the hard limit of open files (ulimit -Hn or LimitNOFILE=)" : "";
   return error(code_of(number), "{}: {}: {}{}", path, what, std::strerror(number), advice);
@@ -44,7 +44,8 @@ Error failure(const char* what, const std::string& path) {
 
 class PosixFile final : public File {
  public:
-  // `root`: the directory of the storage, which lives longer; `path`: below it; `full_path`: for messages.
+  // `root` is the descriptor of the storage's directory, which outlives the file. `path` is relative to it,
+  // and `full_path` is for error messages.
   PosixFile(int root, Descriptor fd, std::string path, std::string full_path)
       : root_(root), fd_(std::move(fd)), name_(std::move(path)), path_(std::move(full_path)) {}
 
@@ -71,8 +72,8 @@ class PosixFile final : public File {
     return success();
   }
 
-  // Room alone would do to know that there is enough; zeros spare the file system from noting, at every sync,
-  // which of the room has been written.
+  // Allocating would be enough to reserve the space. Writing zeros also saves the file system from updating
+  // the extent metadata at every sync.
   Result<void> fill_with_zeros(std::uint64_t bytes) override {
     static const std::string zeros(1024 * 1024, '\0');
     errno = ::posix_fallocate(fd_.number(), 0, static_cast<off_t>(bytes));
@@ -95,7 +96,7 @@ class PosixFile final : public File {
     return failure("cannot be locked", path_);
   }
 
-  // No other file has its number as long as it is open.
+  // Compares inode numbers, which is safe because an inode is not reused while the file is open.
   Result<bool> stands() override {
     struct stat own {};
     struct stat named {};

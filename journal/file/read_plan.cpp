@@ -19,8 +19,8 @@ std::optional<FoundCheckpoint> find_begin(const std::vector<Link>& chain, const 
   return std::nullopt;
 }
 
-// Finds as `find_checkpoint` does, of the links whose summaries are there. An end that is void in its epoch
-// may stand in the next one, again.
+// Like `find_checkpoint`, but considers only the links that have a summary. A checkpoint end that is invalid
+// in its own epoch may have been appended again in the next one.
 std::optional<FoundCheckpoint> last_checkpoint(const std::vector<Link>& chain, const Summaries& summaries) {
   for (std::size_t link = chain.size(); link > 0; --link) {
     const EpochSummary* summary = summaries[link - 1];

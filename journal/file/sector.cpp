@@ -9,7 +9,7 @@
 namespace shoal::journal {
 namespace {
 
-// Each eight bytes; the kind of file is seen at once in a dump.
+// Each magic string has eight bytes, and makes the kind of file visible in a hex dump.
 constexpr std::string_view identity_magic = "shoaljnl";
 constexpr std::string_view claim_magic = "shoalclm";
 constexpr std::string_view type_magic = "shoaltyp";
@@ -25,7 +25,7 @@ std::uint32_t sum_of(std::string_view sector) {
   return crc32c(sector.substr(journal_at), crc32c(sector.substr(0, sector_sum_at)));
 }
 
-// Fields one after the other; what is left of the sector is zeros.
+// Writes fields consecutively. The rest of the sector is zero.
 class SectorWriter {
  public:
   SectorWriter(std::string_view magic, const JournalId& journal) {

@@ -53,7 +53,7 @@ Result<void> VolumeIndex::scan_on() {
   }
 }
 
-// True: there may be more.
+// Returns true if there may be more to scan.
 Result<bool> VolumeIndex::scan_some(std::uint64_t bytes) {
   SHOAL_TRYV(resume());
   for (const Position until(end().value + bytes); end() < until;) {
@@ -84,8 +84,8 @@ void VolumeIndex::forget() {
   epochs_.clear();
 }
 
-// A scan that has failed, perhaps at a segment that was just deleted, stands nowhere: the next one begins
-// anew.
+// A failed scan, for example at a segment that was just deleted, has no valid position, so the next scan
+// starts over.
 Result<void> VolumeIndex::refresh() {
   has_failed_ahead_ = false;
   auto refreshed = find_what_is_new();
@@ -93,8 +93,9 @@ Result<void> VolumeIndex::refresh() {
   return refreshed;
 }
 
-// Where the segments have gone that follow the place it came to, it begins anew with what is there, until it
-// comes to the end: each time there are fewer, and none goes that the next owner of a shard needs.
+// If the segments after the scan's position have been deleted, the scan restarts with the remaining ones
+// until it reaches the end. Each restart has fewer segments, and no segment that a shard's next owner needs
+// is ever deleted.
 Result<void> VolumeIndex::find_what_is_new() {
   SHOAL_TRYV(scan_on());
   for (;;) {

@@ -22,12 +22,12 @@ using AdminClock = std::chrono::steady_clock;
 using std::chrono::milliseconds;
 
 constexpr milliseconds admin_ask_again{100};
-constexpr std::size_t partitions_at_once = 32;  // that are fetched; each has a queue of 4 MiB
+constexpr std::size_t partitions_at_once = 32;  // fetched concurrently, with a 4 MiB queue each
 
 class AdminDeadline {
  public:
   explicit AdminDeadline(milliseconds timeout) : end_(AdminClock::now() + timeout) {}
-  // At least 1, since 0 and less mean other things to librdkafka.
+  // Returns at least 1, because 0 and negative timeouts have special meanings in librdkafka.
   int left_ms() const {
     const auto left = std::chrono::duration_cast<milliseconds>(end_ - AdminClock::now()).count();
     return static_cast<int>(std::max<std::int64_t>(left, 1));
@@ -38,7 +38,7 @@ class AdminDeadline {
   AdminClock::time_point end_;
 };
 
-// While a partition's leader is chosen, or not all brokers know of the topic yet.
+// These errors occur during a leader election, or before all brokers know of the topic.
 bool has_no_leader_yet(rd_kafka_resp_err_t code) {
   return code == RD_KAFKA_RESP_ERR_LEADER_NOT_AVAILABLE ||
          code == RD_KAFKA_RESP_ERR_NOT_LEADER_FOR_PARTITION ||
@@ -76,7 +76,7 @@ struct KafkaAdmin::State {
   };
   struct Described {
     KafkaTopicSettings all;
-    KafkaTopicSettings own;  // that were set for this topic
+    KafkaTopicSettings own;  // the topic-level overrides
   };
 
   Result<Found> find(const std::string& topic, const AdminDeadline& deadline) const;
@@ -88,7 +88,8 @@ struct KafkaAdmin::State {
   Result<KafkaEventHandle> answer(rd_kafka_queue_t* answers, const std::string& what,
                                   const AdminDeadline& deadline) const;
   Error failure(rd_kafka_resp_err_t code, const std::string& what, const char* detail = nullptr) const;
-  // `which`: RD_KAFKA_OFFSET_BEGINNING or _END. Of the partitions from `first` on.
+  // Returns the start or end offsets of `count` partitions from `first` on. `which` is
+  // RD_KAFKA_OFFSET_BEGINNING or RD_KAFKA_OFFSET_END.
   Result<std::vector<std::int64_t>> ends_of(const std::string& topic, std::int32_t first, std::uint32_t count,
                                             std::int64_t which, const AdminDeadline& deadline) const;
   Result<FirstMessages::Found> first_messages(const std::string& topic, const FirstMessages::Starts& starts,
@@ -108,7 +109,7 @@ struct KafkaAdmin::State {
   KafkaHandle producer;
   KafkaQueueHandle reports;
   KafkaHandle consumer;
-  KafkaQueueHandle errors;  // of the consumer
+  KafkaQueueHandle errors;  // the consumer's errors
 };
 
 Result<std::unique_ptr<KafkaAdmin>> KafkaAdmin::create(KafkaClientOptions options) {
@@ -127,7 +128,7 @@ KafkaAdmin::~KafkaAdmin() {
   rd_kafka_purge(state_->producer.get(), RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_INFLIGHT);
 }
 
-// Of a request, with what librdkafka has told of its connections meanwhile.
+// Builds the error of a request, including the connection errors that librdkafka has reported meanwhile.
 Error KafkaAdmin::State::failure(rd_kafka_resp_err_t code, const std::string& what,
                                  const char* detail) const {
   if (!is_without_answer(code)) return admin_error(code, what, detail);
@@ -136,13 +137,13 @@ Error KafkaAdmin::State::failure(rd_kafka_resp_err_t code, const std::string& wh
   return error(ErrorCode::unreachable, "the journal {}: {}", what, connections.no_answer());
 }
 
-// Nothing is ever put into this queue.
+// Waits by polling a queue to which nothing is ever written.
 void KafkaAdmin::State::wait() const {
   const KafkaQueueHandle silent(rd_kafka_queue_new(consumer.get()));
   const KafkaEventHandle none(rd_kafka_queue_poll(silent.get(), static_cast<int>(admin_ask_again.count())));
 }
 
-// Among all: a request for it alone could create it.
+// Requests the metadata of all topics, because a request for this topic alone could auto-create it.
 Result<KafkaAdmin::State::Found> KafkaAdmin::State::find(const std::string& topic,
                                                          const AdminDeadline& deadline) const {
   for (;;) {
@@ -165,7 +166,7 @@ Result<KafkaAdmin::State::Found> KafkaAdmin::State::find(const std::string& topi
   }
 }
 
-// Of one request, so that no late answer is taken for another one's.
+// Each request has its own queue, so that a late response is not mistaken for that of another request.
 Result<KafkaEventHandle> KafkaAdmin::State::answer(rd_kafka_queue_t* answers, const std::string& what,
                                                    const AdminDeadline& deadline) const {
   KafkaEventHandle event(rd_kafka_queue_poll(answers, deadline.left_ms()));
@@ -234,7 +235,7 @@ Result<KafkaAdmin::State::Described> KafkaAdmin::State::settings(const std::stri
   return found;
 }
 
-// Kafka takes back each setting of the topic that is not among these.
+// Kafka resets every setting of the topic that is not in `all` to its default.
 Result<void> KafkaAdmin::State::set(const std::string& topic, const KafkaTopicSettings& all,
                                     const AdminDeadline& deadline) const {
   const KafkaResourceHandle resource(rd_kafka_ConfigResource_new(RD_KAFKA_RESOURCE_TOPIC, topic.c_str()));
@@ -259,7 +260,8 @@ Result<void> KafkaAdmin::State::set(const std::string& topic, const KafkaTopicSe
 
 // --- Which journal it is --------------------------------------------------------------------------
 
-// librdkafka's own query for both ends gives wrong offsets after one of its requests has failed.
+// librdkafka's watermark query is not used, because it returns wrong offsets after one of its requests has
+// failed.
 Result<std::vector<std::int64_t>> KafkaAdmin::State::ends_of(const std::string& topic, std::int32_t first,
                                                              std::uint32_t count, std::int64_t which,
                                                              const AdminDeadline& deadline) const {
@@ -292,8 +294,8 @@ Result<FirstMessages::Found> KafkaAdmin::State::first_messages(const std::string
   return reader.found();
 }
 
-// None: there has never been one. It is asked for by its offset: the client would go to the beginning that it
-// saw last, which may have been deleted since.
+// Returns nullopt if the partition has never had a message. The message is fetched by explicit offset,
+// because the client would otherwise use a cached start offset that may have been deleted since.
 Result<std::optional<FirstMessage>> KafkaAdmin::State::first_message(const std::string& topic,
                                                                      std::int32_t partition,
                                                                      const AdminDeadline& deadline) const {
@@ -302,9 +304,9 @@ Result<std::optional<FirstMessage>> KafkaAdmin::State::first_message(const std::
   return found.empty() ? std::optional<FirstMessage>() : std::optional(found.begin()->second);
 }
 
-// A copy of a topic begins at offset 0 in every partition. Its shards would find out by themselves, but those
-// whose offsets happen to fit would go on, and write to the copy. Each group of partitions has the whole
-// timeout.
+// Detects a copy of a topic, which starts at offset 0 in every partition. Most shards would detect that
+// themselves, but a shard whose offsets happen to match would continue and write to the copy. Each group of
+// partitions gets the full timeout.
 Result<void> KafkaAdmin::State::check_offsets(const std::string& topic, std::uint32_t partitions,
                                               milliseconds timeout) const {
   const AdminDeadline deadline(timeout);
@@ -395,10 +397,10 @@ Result<KafkaTopicState> KafkaAdmin::check(const std::string& type, const Journal
   if (found.partitions == 0) return KafkaTopicState::gone;
   SHOAL_TRY(begins, state_->ends_of(topic, 0, 1, RD_KAFKA_OFFSET_BEGINNING, deadline));
   SHOAL_TRY(ends, state_->ends_of(topic, 0, 1, RD_KAFKA_OFFSET_END, deadline));
-  if (begins.front() > 0 && begins == ends) return KafkaTopicState::intact;  // emptied: a new one begins at 0
+  if (begins.front() > 0 && begins == ends) return KafkaTopicState::intact;  // a new topic starts at 0
   SHOAL_TRY(first, state_->first_message(topic, 0, deadline));
-  // A journal begins with its identity. Else a host that knew the former topic has written into
-  // this one.
+  // A journal begins with its identity message. Any other first message means that a host that knew the
+  // previous topic has written to this one.
   const bool is_intact = first && first->head.journal == journal &&
                          (first->is_cut || first->head.kind == KafkaMessageKind::identity);
   return is_intact ? KafkaTopicState::intact : KafkaTopicState::recreated;

@@ -1,4 +1,4 @@
-// The rules for the settings of a journal topic: pure.
+// The rules for the settings of a journal topic. Pure.
 
 #include "journal/kafka/kafka_admin.hpp"
 

@@ -53,7 +53,8 @@ Result<KafkaTaken> KafkaChain::take(Offset offset, const KafkaHead& head, const 
   return KafkaTaken::passed;
 }
 
-// An owner writes records only after it has seen its claim hold. That claim may have been deleted since.
+// An owner writes records only after it has confirmed that its claim is valid. That claim may have been
+// deleted since.
 bool KafkaChain::has_claim_of(const KafkaHead& records) const {
   const auto found = std::ranges::lower_bound(epochs_, records.epoch, {}, &OwnedEpoch::epoch);
   if (found == epochs_.end()) return false;
@@ -112,7 +113,7 @@ void KafkaChain::note_marks(Offset offset, const KafkaHead& head, const KafkaMar
     begun_.clear();
   }
   if (!marks.begins_checkpoint || marks.begins_checkpoint == marks.ends_checkpoint) return;
-  // A checkpoint that begins anew makes the one before it moot.
+  // A new checkpoint supersedes an unfinished earlier one.
   begun_.assign(1, {*marks.begins_checkpoint, offset});
 }
 

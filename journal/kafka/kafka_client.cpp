@@ -25,7 +25,7 @@ constexpr std::size_t fetched_at_once = 64;
 constexpr int events_at_once = 256;
 constexpr std::chrono::seconds away_after{2};
 
-// Goes through librdkafka with the message, and comes back with its report.
+// The tag is passed to librdkafka with the message, and is returned with the delivery report.
 void* tag_of(KafkaPlace place, KafkaTicket ticket) {
   SHOAL_ASSERT(place.value < 1U << place_bits && ticket.value < std::uint64_t{1} << (64 - place_bits));
   return reinterpret_cast<void*>(ticket.value << place_bits | place.value);
@@ -43,15 +43,15 @@ KafkaTicket ticket_of(void* tag) { return KafkaTicket(reinterpret_cast<std::uint
 struct KafkaClient::State {
   struct Fetch {
     KafkaQueueHandle queue;
-    std::deque<KafkaMessageHandle> taken;  // and not handed on
-    std::optional<Offset> next;            // none: the log's beginning
+    std::deque<KafkaMessageHandle> taken;  // fetched but not yet delivered
+    std::optional<Offset> next;            // empty: the start of the log
     bool is_held = false;
-    std::uint64_t use = 0;  // tells it from another fetch of the place
+    std::uint64_t use = 0;  // distinguishes fetches of the same partition
   };
   struct Place {
     std::string topic;
     std::int32_t partition = 0;
-    // Where the client would look for the log's beginning has been deleted since.
+    // The log's start offset after a deletion. The client's own cached start offset may have been deleted.
     std::int64_t beginning = RD_KAFKA_OFFSET_BEGINNING;
     KafkaTopicHandle to_write;
     KafkaTopicHandle to_read;
@@ -95,7 +95,7 @@ struct KafkaClient::State {
   const KafkaClientOptions options;
   const std::function<void()> wake;
   KafkaConnections connections;
-  // Objects that borrow from a client go before it.
+  // Members that depend on a client are declared after it, so that they are destroyed first.
   KafkaHandle producer;
   KafkaQueueHandle reports;
   KafkaQueueHandle answers;
@@ -105,7 +105,7 @@ struct KafkaClient::State {
   std::vector<Place> places;
   std::vector<Refused> refused;
   std::size_t under_way = 0;
-  std::chrono::steady_clock::time_point waits_since;  // for the next report
+  std::chrono::steady_clock::time_point waits_since;  // for the next delivery report
   bool is_producer_dead = false;
   std::uint64_t uses = 0;
   std::vector<KafkaPlace> fetching;
@@ -209,14 +209,14 @@ void KafkaClient::State::take_error(rd_kafka_event_t* event) {
   connections.take(event);
 }
 
-// All that it has comes back as failed; then another one takes its place.
+// Purges the producer, so that all its messages are reported as failed. A new producer then replaces it.
 void KafkaClient::State::give_up_producer(const char* why) {
   if (std::exchange(is_producer_dead, true)) return;
   warn(fmt::format("replacing the journal's producer after a fatal error: {}", why));
   rd_kafka_purge(producer.get(), RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_INFLIGHT);
 }
 
-// Once a second, when librdkafka tells its statistics.
+// Called once a second, when librdkafka reports its statistics.
 void KafkaClient::State::check_clock(KafkaEvents& events) {
   connections.take_all(consumer_errors.get());
   if (under_way == 0 || std::chrono::steady_clock::now() - waits_since < away_after) return;
@@ -245,7 +245,7 @@ bool KafkaClient::State::serve_producer(KafkaEvents& events) {
   if (!is_producer_dead || under_way > 0) return came;
   end_producer();
   const auto made = make_producer();
-  SHOAL_ASSERT(made.has_value());  // the same configuration was good before
+  SHOAL_ASSERT(made.has_value());  // this configuration was accepted before
   return true;
 }
 
@@ -276,7 +276,7 @@ bool KafkaClient::State::serve_answers() const {
   const rd_kafka_topic_partition_list_t* list = rd_kafka_DeleteRecords_result_offsets(result);
   for (int i = 0; i < list->cnt; ++i) {
     const rd_kafka_topic_partition_t& one = list->elems[i];
-    // Another owner has deleted more.
+    // An offset is out of range if another owner has already deleted more.
     if (one.err == RD_KAFKA_RESP_ERR_NO_ERROR || one.err == RD_KAFKA_RESP_ERR_OFFSET_OUT_OF_RANGE) continue;
     warn(
         fmt::format("topic {} partition {}: the journal could not delete the records before a checkpoint, "
@@ -299,7 +299,7 @@ void KafkaClient::fetch(KafkaPlace place, std::optional<Offset> from) {
   state_->wake_on(fetch.queue.get());
   const std::int64_t offset = from ? from->value : at.beginning;
   const int failed = rd_kafka_consume_start_queue(at.to_read.get(), at.partition, offset, fetch.queue.get());
-  SHOAL_ASSERT(failed == 0);  // it fails for what is no partition's number or offset
+  SHOAL_ASSERT(failed == 0);  // fails only for an invalid partition or offset
   at.fetch = std::move(fetch);
   state_->fetching.push_back(place);
 }
@@ -329,8 +329,9 @@ void KafkaClient::State::hand_on(KafkaPlace place, const rd_kafka_message_t& mes
   events.fetch_failed(place, named(places[place.value]) + ": " + rd_kafka_message_errstr(&message));
 }
 
-// Whether the fetch's next offset has no record, and has not been deleted: the marker of a foreign producer's
-// transaction is there. The response that brought the message has also updated the log's start offset.
+// Whether the fetch's next offset has no record although it has not been deleted, because it holds another
+// producer's transaction marker. The response that delivered the message has also updated the log's start
+// offset.
 bool KafkaClient::State::is_in_gap(const Place& place, const rd_kafka_message_t& message) const {
   const std::optional<Offset> next = place.fetch->next;
   if (message.err != RD_KAFKA_RESP_ERR_NO_ERROR || !next || message.offset <= next->value) return false;
@@ -340,7 +341,7 @@ bool KafkaClient::State::is_in_gap(const Place& place, const rd_kafka_message_t&
   return start >= 0 && start <= next->value;
 }
 
-// The listener may end the fetch, hold it, or begin another one.
+// The listener may stop the fetch, pause it, or start another one.
 bool KafkaClient::State::serve_fetch(KafkaPlace place, KafkaEvents& events) {
   std::optional<Fetch>& fetch = places[place.value].fetch;
   if (!fetch || fetch->is_held) return false;
@@ -370,7 +371,8 @@ bool KafkaClient::poll(KafkaEvents& events) {
   if (!state_->has_more.exchange(false)) return false;
   bool came = state_->serve_producer(events);
   came = state_->serve_answers() || came;
-  // The events of one fetch may end or begin others: they are served the next time.
+  // The events of one fetch may stop or start other fetches. A fetch that is skipped as a result is served by
+  // the next poll.
   for (std::size_t i = 0; i < state_->fetching.size(); ++i) {
     came = state_->serve_fetch(state_->fetching[i], events) || came;
   }

@@ -8,7 +8,8 @@
 namespace shoal::journal {
 namespace {
 
-// librdkafka's name without what it is to it: "HOST:PORT/bootstrap" becomes "HOST:PORT/1" when it knows more.
+// Strips the suffix from librdkafka's broker name, because "HOST:PORT/bootstrap" becomes "HOST:PORT/1" once
+// the broker's id is known.
 std::string_view address_of(std::string_view broker) {
   const std::size_t end = broker.rfind('/');
   return end == std::string_view::npos || broker.substr(0, end).ends_with(":/") ? broker
@@ -42,7 +43,7 @@ void KafkaConnections::listen(rd_kafka_conf_t* conf) {
 }
 
 void KafkaConnections::failed(rd_kafka_resp_err_t code, std::string_view text, Clock::time_point now) {
-  // The news that all brokers are down says less than what came before it.
+  // "All brokers down" is ignored, because the preceding errors are more specific.
   const bool is_relevant = is_without_answer(code) || code == RD_KAFKA_RESP_ERR__BAD_MSG;
   if (!is_relevant || code == RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN) return;
   const std::string broker(address_of(text.substr(0, text.find(": "))));
@@ -67,7 +68,7 @@ void KafkaConnections::answered(std::string_view broker) {
   std::erase_if(failures_, [&](const Failure& failure) { return failure.broker == address_of(broker); });
 }
 
-// Whether the text is of a broker that the configuration names.
+// Whether the error text refers to one of the configured bootstrap servers.
 bool KafkaConnections::is_bootstrap(std::string_view text) const {
   for (std::string_view rest = bootstrap_; !rest.empty();) {
     const std::size_t end = std::min(rest.find(','), rest.size());
@@ -79,7 +80,8 @@ bool KafkaConnections::is_bootstrap(std::string_view text) const {
   return false;
 }
 
-// Where the named addresses answer, another one is what a request lacks.
+// An error of a broker that is not a bootstrap server is preferred, because if the bootstrap servers respond,
+// that broker is what blocks the request.
 std::string KafkaConnections::failure(Clock::time_point now) const {
   const std::lock_guard lock(mutex_);
   const Failure* shown = nullptr;

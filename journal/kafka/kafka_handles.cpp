@@ -27,7 +27,7 @@ Result<void> set(rd_kafka_conf_t* conf, const std::string& key, const std::strin
   std::array<char, 512> text{};
   if (rd_kafka_conf_set(conf, key.c_str(), value.c_str(), text.data(), text.size()) == RD_KAFKA_CONF_OK)
     return success();
-  // librdkafka's words may hold the value, which may be a secret.
+  // librdkafka's error text is omitted, because it may contain the value, which may be a secret.
   return error(ErrorCode::bad_config,
                "journal: librdkafka rejects the key \"{}\" or its value: correct [kafka.client]", key);
 }
@@ -58,7 +58,7 @@ Result<KafkaHandle> make(rd_kafka_type_t type, const KafkaClientOptions& options
 Result<KafkaHandle> make_kafka_producer(const KafkaClientOptions& options) {
   return make(RD_KAFKA_PRODUCER, options,
               {{"client.id", options.client_id},
-               {"linger.ms", "0"},  // the lane has put a batch into each message
+               {"linger.ms", "0"},  // each message is already a batch
                {"socket.nagle.disable", "true"},
                {"socket.timeout.ms", "10000"},
                {"reconnect.backoff.max.ms", "1000"}},
@@ -66,8 +66,8 @@ Result<KafkaHandle> make_kafka_producer(const KafkaClientOptions& options) {
               {{"enable.idempotence", "true"},
                {"acks", "all"},
                {"message.timeout.ms", std::to_string(options.message_timeout_ms)},
-               {"message.max.bytes", "1114112"},    // the record limit and a head
-               {"statistics.interval.ms", "1000"},  // a clock: whether something waits for too long
+               {"message.max.bytes", "1114112"},    // the record limit plus a header
+               {"statistics.interval.ms", "1000"},  // drives the timeout checks
                {"queue.buffering.max.messages", "100000"},
                {"queue.buffering.max.kbytes", "65536"}});
 }
@@ -80,12 +80,12 @@ Result<KafkaHandle> make_kafka_consumer(const KafkaClientOptions& options) {
                {"fetch.error.backoff.ms", "100"},
                {"reconnect.backoff.max.ms", "1000"}},
               options.consumer,
-              {{"fetch.wait.max.ms", "10"},  // so long it takes to see that the end is the end
+              {{"fetch.wait.max.ms", "10"},  // the delay in detecting the end of a partition
                {"queued.min.messages", "1000000"},
                {"queued.max.messages.kbytes", "4096"},
                {"enable.auto.commit", "false"},
                {"enable.partition.eof", "true"},
-               {"auto.offset.reset", "earliest"},  // the log sees that it is another place
+               {"auto.offset.reset", "earliest"},  // the log detects the jump in offsets
                {"allow.auto.create.topics", "false"},
                {"isolation.level", "read_uncommitted"},
                {"check.crcs", "true"}});

@@ -24,7 +24,7 @@ void KafkaLog::claim(ClaimRequest request) {
   wake_for(before);
 }
 
-// Begins the claims whose topic is known to be as it must.
+// Starts the claims whose topic has been validated.
 void KafkaLog::start_claims() {
   for (auto at = claims_.begin(); at != claims_.end();) {
     const auto journal = options_.journal_of(at->type);
@@ -123,7 +123,7 @@ void KafkaLog::take_ends() {
   }
 }
 
-// With what had to wait for others.
+// Resumes the work that was waiting for other shards.
 void KafkaLog::go_on() {
   while (shared_.fetches < options_.fetches_max && !shared_.to_fetch.empty()) {
     KafkaShard* const next = shared_.to_fetch.front();
@@ -198,7 +198,7 @@ void KafkaLog::fetch_failed(KafkaPlace place, const std::string& message) {
   if (KafkaShard* const shard = shard_at(place)) shard->fetch_failed(message);
 }
 
-// Where nothing waits, the next thing that is appended finds out.
+// If no write is pending, the outage is reported at the next append instead.
 void KafkaLog::broker_away(const std::string& message) {
   if (is_away_ || shared_.bytes_waiting == 0) return;
   is_away_ = true;

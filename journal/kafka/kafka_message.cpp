@@ -40,7 +40,7 @@ bool has_magic(std::string_view bytes) {
   return bytes.size() >= sizeof kafka_magic && load<std::uint32_t>(bytes.data()) == kafka_magic;
 }
 
-// The begin that an end names; decoding an end allocates nothing.
+// Returns the sequence number of the checkpoint begin that this end record refers to, without allocating.
 Result<Sequence> begin_of(std::string_view end) {
   FieldReader reader(end.substr(record_header_bytes));
   const Sequence begin(reader.number());
@@ -48,7 +48,7 @@ Result<Sequence> begin_of(std::string_view end) {
   return begin;
 }
 
-// Each is as long as it says, of this epoch, and follows the one before it.
+// Checks that each record has its declared length, belongs to this epoch, and has the next sequence number.
 Result<void> scan_records(KafkaMessage& message) {
   std::string_view rest = message.records;
   Sequence expected = message.head.first;
@@ -116,13 +116,15 @@ Result<KafkaMessage> decode_kafka_message(std::string_view bytes) {
   const char* const from = bytes.data();
   KafkaMessage message;
   if (!has_magic(bytes)) {
-    // The checksum does not cover the magic bytes. Skipping a message of ours would void all that follow.
+    // The checksum does not cover the magic bytes. Skipping a corrupt journal message as foreign would
+    // invalidate all later ones.
     if (bytes.size() >= kafka_head_bytes && has_right_checksum(bytes))
       return not_ours("has damaged magic bytes");
     message.head.kind = KafkaMessageKind::foreign;
     return message;
   }
-  // The version is read before the head's size is checked: the head of another version may be shorter.
+  // The version is read before the header's size is checked, because another version may have a shorter
+  // header.
   if (bytes.size() < kafka_kind_at) return not_ours("is truncated");
   if (!has_right_checksum(bytes)) return not_ours("is damaged: its checksum does not match");
   if (load<std::uint32_t>(from + kafka_version_at) != kafka_version) {

@@ -36,7 +36,8 @@ std::string KafkaShard::named(const std::string& what) const {
   return fmt::format("shard {} of {}: {}", shard_.shard.value, request_.type, what);
 }
 
-// All that was there has been read: the claim may be made, and what it says is known.
+// Called once the partition has been read to its end, so that the current owner and the claim's contents are
+// known.
 void KafkaShard::send_claim() {
   const auto& owner = chain_.owner();
   Decision decision{0, 1};
@@ -49,7 +50,7 @@ void KafkaShard::send_claim() {
   claim_.decision = decision;
   claim_.attempt = shared_.options.random();
   claim_.lease_ms = request_.lease_ms;
-  // Seen before it is written, such a claim takes no room.
+  // A stale claim is rejected before it is written, so that it takes no space in the log.
   if (owner && !may_follow(decision, claim_.owner, *owner)) return refuse_void();
   claim_ticket_ = KafkaTicket(shared_.next_ticket++);
   phase_ = Phase::claiming;
@@ -107,13 +108,14 @@ void KafkaShard::claim_written(const KafkaWritten& outcome) {
   }
   claim_offset_ = outcome.offset;
   if (outcome.offset) return miss_claim();
-  // It is there, somewhere: what is fetched anew ends behind it.
+  // The claim was written at an unknown offset, so a new fetch to the end of the partition must include it.
   is_last_check_ = true;
   end_fetch();
   fetch_on();
 }
 
-// It is found by what it says; where it is said to be, it must be.
+// The claim is recognized by its contents. It is missing if the fetch has passed its acknowledged offset
+// without finding it.
 void KafkaShard::miss_claim() {
   if (phase_ != Phase::claiming || !claim_offset_ || !chain_.next_offset()) return;
   if (*chain_.next_offset() > *claim_offset_) refuse(ClaimRefusal::storage, claim_is_missing);
@@ -124,7 +126,7 @@ void KafkaShard::own() {
   epoch_ = chain_.owner()->epoch;
   next_ = chain_.next();
   submitted_ = committed_ = Sequence(next_.value - 1);
-  in_flight_.clear();  // the claim, where it was found before it was acknowledged
+  in_flight_.clear();  // the claim, if it was fetched before its acknowledgement
   end_fetch();
   shared_.outcomes.emplace_back(Claimed{shard_, epoch_, claim_.decision, next_,
                                         chain_.owner()->earlier_lease_ms, chain_.epochs(), journal_});
@@ -133,7 +135,8 @@ void KafkaShard::own() {
   delete_what_may_go();
   const bool was_in_cluster = claim_.decision.coordinator_epoch > 0;
   if (was_in_cluster) shared_.options.watch(request_.type);
-  // A member may take the shard back at once. Each of its fetches waits 100 ms if the beginning is gone.
+  // A cluster member may take the shard back at once, and each of its fetches would wait 100 ms if the start
+  // of the log had been deleted.
   skips_deletion_ = was_in_cluster && !request_.decision;
   fetch_on();
 }
@@ -167,7 +170,7 @@ Sequence KafkaShard::append(const RecordBody& body) {
   return sequence;
 }
 
-// The message that is filled holds what comes before `next_`, or before the record that did not fit.
+// The current message holds the records before `next_`, or before the record that did not fit.
 void KafkaShard::finish_message() {
   KafkaHead head = claim_;
   head.kind = KafkaMessageKind::records;
@@ -203,7 +206,7 @@ void KafkaShard::send() {
       shared_.is_blocked = true;
       return;
     }
-    if (fetching_ == Fetching::peek) end_fetch();  // the acknowledgement tells the same
+    if (fetching_ == Fetching::peek) end_fetch();  // the acknowledgement replaces it
     if (shared_.spare.size() < spare_max) shared_.spare.push_back(std::move(message.bytes));
     message.bytes = {};
     in_flight_.push_back(std::move(message));
@@ -214,7 +217,7 @@ void KafkaShard::send() {
 void KafkaShard::written(const KafkaWritten& outcome) {
   const auto at = std::find_if(in_flight_.begin(), in_flight_.end(),
                                [&](const Message& message) { return message.ticket == outcome.ticket; });
-  if (at == in_flight_.end()) return;  // of an epoch that is over, or found already
+  if (at == in_flight_.end()) return;  // from an ended epoch, or already fetched
   if (outcome.ticket == claim_ticket_) {
     in_flight_.erase(at);
     return claim_written(outcome);
@@ -225,10 +228,10 @@ void KafkaShard::written(const KafkaWritten& outcome) {
   at->is_acknowledged = true;
   at->offset = outcome.offset;
   settle();
-  fetch_on();  // a read may have waited for it
+  fetch_on();  // a read may have been waiting for this write
 }
 
-// In order, as far as it is clear what counts.
+// Commits acknowledged messages in order, as long as their validity is certain.
 void KafkaShard::settle() {
   while (!in_flight_.empty() && in_flight_.front().is_acknowledged && !wants_read_back_) {
     const Message& front = in_flight_.front();
@@ -263,7 +266,7 @@ void KafkaShard::commit_front() {
   end();
 }
 
-// None: the epoch has failed.
+// Returns nullopt if the epoch has failed.
 std::optional<KafkaTaken> KafkaShard::take_as_owner(Offset offset, const KafkaMessage& message) {
   const auto taken = chain_.take(offset, message.head, message.marks);
   if (!taken || !chain_.owner()) {
@@ -317,7 +320,7 @@ void KafkaShard::take_for_peek(Offset offset, const KafkaMessage& message) {
   if (take_as_owner(offset, message) && chain_.owner()->epoch != epoch_) fail_overtaken(*chain_.owner());
 }
 
-// An own claim that came late is no other owner: the shard may be claimed again.
+// A delayed claim of this host is not another owner, so the shard may be claimed again.
 void KafkaShard::fail_overtaken(const Claim& newer) {
   const bool is_own = newer.owner == shared_.options.owner;
   fail(is_own ? LogFailure::storage : LogFailure::newer_claim,
@@ -339,7 +342,8 @@ void KafkaShard::read(Sequence from) {
   fetch_on();
 }
 
-// From the last checkpoint that there is now, when all that is asked for counts and nothing later is known.
+// A read becomes ready once all its records are committed. It starts at the latest checkpoint at that moment,
+// before any later one is known.
 void KafkaShard::make_reads_ready() {
   for (ReadCommand& command : reads_) {
     if (command.is_ready || command.through > committed_) continue;
@@ -358,7 +362,7 @@ void KafkaShard::begin_read() {
 void KafkaShard::take_for_read(Offset offset, const KafkaMessage& message) {
   const ReadCommand& command = reads_.front();
   if (offset != reading_->expected) {
-    // Only a newer owner deletes what this one still reads.
+    // Only a newer owner deletes messages that this owner is still reading.
     const bool is_newer = message.head.epoch > epoch_ && message.head.owner != shared_.options.owner;
     if (is_newer) note_owner(message, KafkaTaken::records_hold);
     return fail(is_newer ? LogFailure::newer_claim : LogFailure::damaged,
@@ -431,10 +435,10 @@ KafkaShard::Fetching KafkaShard::wanted() const {
 }
 
 void KafkaShard::fetch_on() {
-  // A look does not keep the place of a read that waits: it goes to the front below.
+  // A read-back does not use the queue position of a waiting read, because it is put at the front below.
   if (wants_read_back_ && std::exchange(is_queued_, false)) std::erase(shared_.to_fetch, this);
   if (fetching_ != Fetching::nothing || is_queued_) return;
-  // Nothing to be read needs no fetch.
+  // An empty read needs no fetch.
   while (wanted() == Fetching::read && reads_.front().first > reads_.front().through) {
     shared_.outcomes.emplace_back(ReadEnd{shard_, 0});
     reads_.pop_front();
@@ -443,7 +447,7 @@ void KafkaShard::fetch_on() {
   if (wanted() == Fetching::nothing) return;
   if (shared_.fetches < shared_.options.fetches_max) return start_fetch();
   is_queued_ = true;
-  // Records that others wait for come first.
+  // A read-back has priority, because commits are waiting for it.
   const auto place = wants_read_back_ ? shared_.to_fetch.begin() : shared_.to_fetch.end();
   shared_.to_fetch.insert(place, this);
 }
@@ -509,7 +513,7 @@ void KafkaShard::fetch_failed(const std::string& message) {
   if (phase_ != Phase::over) refuse(ClaimRefusal::damaged, message);
 }
 
-// Nothing more comes of the shard.
+// The shard produces no further outcomes after this.
 void KafkaShard::end() {
   phase_ = Phase::over;
   Offset& known_end = shared_.known_ends[shard_];

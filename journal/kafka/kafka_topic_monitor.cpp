@@ -83,7 +83,7 @@ std::shared_ptr<const KafkaEnds> KafkaTopicMonitor::ends_after(std::uint64_t& re
   return ends_;
 }
 
-// A broker that does not answer is named by `check`.
+// Errors are ignored here, because `check` reports a broker that does not respond.
 void KafkaTopicMonitor::ask_ends() {
   std::map<std::string, std::uint32_t> shards;
   std::unique_lock lock(mutex_);
@@ -101,8 +101,8 @@ void KafkaTopicMonitor::ask_ends() {
   wake_all();
 }
 
-// The next topic to look at: new ones; after a while all that are not right, and now and then all. None: the
-// thread ends. Meanwhile it asks for the ends.
+// Returns the next topic to check: a new topic immediately, a topic with an issue after a delay, and every
+// topic periodically. While waiting, it polls the end offsets. Returns nullopt if the thread must exit.
 std::optional<KafkaTopicMonitor::Topic> KafkaTopicMonitor::next_topic() {
   std::unique_lock lock(mutex_);
   auto try_at = std::chrono::steady_clock::now() + options_.try_again_after;
@@ -155,7 +155,7 @@ void KafkaTopicMonitor::prepare(const Topic& topic) {
   set_issue(topic, "");
 }
 
-// While nobody can tell, what was known last holds.
+// If the brokers do not respond, the last known state stays in effect.
 void KafkaTopicMonitor::check(const Topic& topic) {
   const auto topic_state = admin_->check(topic.request.type, *topic.journal, options_.timeout);
   {
@@ -171,7 +171,8 @@ void KafkaTopicMonitor::check(const Topic& topic) {
                         topic_state.value() == KafkaTopicState::gone ? "deleted" : "recreated"));
 }
 
-// Once they are right, it is looked once more: Kafka may have been at it.
+// After the settings have been corrected, the topic is checked once more, because Kafka may have deleted data
+// under the wrong settings.
 void KafkaTopicMonitor::check_settings(const Topic& topic) {
   const std::string& type = topic.request.type;
   const std::string name = options_.client.topic_prefix + type;

@@ -12,7 +12,7 @@ using rocksdb::IOOptions;
 using rocksdb::IOStatus;
 using rocksdb::Slice;
 
-// Stands for a file that the disk did not make.
+// A placeholder for a file that could not be created.
 class NoFile final : public rocksdb::FSWritableFile {
  public:
   using FSWritableFile::Append;
@@ -50,13 +50,13 @@ class WatchedFile final : public rocksdb::FSWritableFileOwnerWrapper {
                      IODebugContext* context) override {
     return disk_.write([&] { return target()->RangeSync(offset, bytes, options, context); });
   }
-  // The file's room was asked for in advance: where there is none, the write says so.
+  // A failed preallocation is ignored, because the later write reports a full disk.
   IOStatus Allocate(std::uint64_t offset, std::uint64_t bytes, const IOOptions& options,
                     IODebugContext* context) override {
     if (!disk_.has_stopped()) target()->Allocate(offset, bytes, options, context).PermitUncheckedError();
     return IOStatus::OK();
   }
-  // Also when nothing is written any more: it gives the descriptor back.
+  // The file is closed even after writes have stopped, to release its descriptor.
   IOStatus Close(const IOOptions& options, IODebugContext* context) override {
     const IOStatus closed = target()->Close(options, context);
     return disk_.write([&] { return closed; });
@@ -141,12 +141,12 @@ IOStatus RocksDisk::Truncate(const std::string& name, std::size_t size, const IO
   return write([&] { return target()->Truncate(name, size, options, context); });
 }
 
-// A file that is deleted after a write that failed may still be needed.
+// Nothing is deleted after a failed write, because the file may still be needed.
 IOStatus RocksDisk::DeleteFile(const std::string& name, const IOOptions& options, IODebugContext* context) {
   return has_stopped() ? IOStatus::OK() : target()->DeleteFile(name, options, context);
 }
 
-// The database cannot be opened then, but nothing is wrong with it.
+// If the disk is too full for the lock file, the database cannot be opened, but it is not corrupt.
 IOStatus RocksDisk::LockFile(const std::string& name, const IOOptions& options, rocksdb::FileLock** lock,
                              IODebugContext* context) {
   IOStatus status = target()->LockFile(name, options, lock, context);

@@ -27,7 +27,7 @@ namespace {
 
 constexpr int open_files_max = 256;
 constexpr int background_jobs = 2;
-constexpr int filter_bits_a_key = 10;  // one read in a hundred looks for what is not there
+constexpr int filter_bits_a_key = 10;  // a false positive rate of about 1%
 
 rocksdb::Slice slice(std::string_view bytes) { return {bytes.data(), bytes.size()}; }
 std::string_view view(const rocksdb::Slice& bytes) { return {bytes.data(), bytes.size()}; }
@@ -36,7 +36,7 @@ std::string name_of(LogShard shard) {
   return fmt::format("type number {} shard {}", shard.type.value, shard.shard.value);
 }
 
-// A block of the database that does not have its checksum is as damaged as a value that does not.
+// A checksum mismatch in a database block is treated as corruption, like one in a value.
 Error failed_to(std::string_view what, LogShard shard, const rocksdb::Status& status) {
   const ErrorCode code = status.IsCorruption() ? ErrorCode::refused : ErrorCode::failed;
   return error(code, "the state store cannot {} {}: {}", what, name_of(shard), status.ToString());
@@ -52,7 +52,7 @@ Result<ReadState> state_from(LogShard shard, std::string_view key, std::string_v
   return ReadState{std::string(state->entity), state->revision, state->version, std::string(state->bytes)};
 }
 
-// RocksDB's log would be one more file that a disk may refuse; what matters of it comes back with each call.
+// RocksDB's info log is disabled, because writing it could fail, and each call returns its own errors.
 class NoLog final : public rocksdb::Logger {
  public:
   using rocksdb::Logger::Logv;
@@ -81,11 +81,11 @@ rocksdb::Options database_options(const StoreOptions& options, rocksdb::Env* env
   return database;
 }
 
-// An opening of the database. Its parts go in the reverse order.
+// An open instance of the database. Its members are destroyed in reverse order.
 struct Opening {
   std::shared_ptr<RocksDisk> disk = std::make_shared<RocksDisk>();
   std::unique_ptr<rocksdb::Env> env = rocksdb::NewCompositeEnv(disk);
-  std::unique_ptr<rocksdb::DB> database;  // null: there is none, or it cannot be read
+  std::unique_ptr<rocksdb::DB> database;  // null if the database is missing or unreadable
   rocksdb::Status status;
   bool is_writable = false;
 
@@ -108,7 +108,7 @@ struct Found {
   std::string why;
 };
 
-// Whether a database that could be opened is such a store.
+// Checks that an open database is a state store with a known format version.
 Found inspect(rocksdb::DB& database) {
   std::string value;
   const rocksdb::Status status = database.Get({}, slice(version_key()), &value);
@@ -117,7 +117,7 @@ Found inspect(rocksdb::DB& database) {
   return {};
 }
 
-// A database without the file that says what it consists of: what lies there beside it is not believed.
+// If the CURRENT file is missing, the other files in the directory are not trusted.
 Found inspect(const std::filesystem::path& directory) {
   std::error_code unseen;
   if (std::filesystem::exists(directory / "CURRENT", unseen)) return {};
@@ -136,7 +136,7 @@ Opening open_to_write(const StoreOptions& options) {
   return opening;
 }
 
-// Tables that were being written when the disk refused a write belong to nothing, and take room.
+// Deletes table files that were being written when a write failed. They are unreferenced and waste space.
 void delete_remains(const StoreOptions& options, Opening& opening) {
   rocksdb::FileLock* lock = nullptr;
   if (!opening.env->LockFile(options.directory + "/LOCK", &lock).ok()) return;
@@ -154,7 +154,7 @@ void delete_remains(const StoreOptions& options, Opening& opening) {
   opening.env->UnlockFile(lock);
 }
 
-// Opens the files that were there when the disk refused a write. Nothing is written for it.
+// Opens the database read-only, in the state that it had when a write failed.
 Opening open_to_read(const StoreOptions& options) {
   Opening opening;
   rocksdb::DB* database = nullptr;
@@ -170,17 +170,17 @@ Opening open_to_read(const StoreOptions& options) {
 struct Begun {
   Opening opening;
   Found found;
-  std::string refused;  // why it can be read only; empty: it takes writes
+  std::string refused;  // why it is read-only; empty if it is writable
 };
 
-// An opening that the disk has refused is closed before another one begins.
+// Closes the instance whose write failed, and then reopens the database read-only.
 Begun read_only(const StoreOptions& options, Opening refused, Found found) {
   std::string why = refused.disk->why();
   refused.database.reset();
   return {open_to_read(options), std::move(found), std::move(why)};
 }
 
-// Opens the database as it was left, or makes it anew.
+// Opens the existing database, or recreates it.
 Result<Begun> begin(const StoreOptions& options) {
   Found found = inspect(std::filesystem::path(options.directory));
   if (found.beginning == StoreBeginning::as_left) {
@@ -190,7 +190,7 @@ Result<Begun> begin(const StoreOptions& options) {
                                 : Found{StoreBeginning::damaged, opening.status.ToString()};
     if (found.beginning == StoreBeginning::as_left) return Begun{std::move(opening), {}, {}};
   }
-  // It takes the database's lock first, so that one which another process has stays as it is.
+  // DestroyDB takes the database's lock first, so a database that another process has open is left intact.
   Opening destroying;
   destroying.status = rocksdb::DestroyDB(options.directory, database_options(options, destroying.env.get()));
   if (destroying.disk->has_stopped()) return read_only(options, std::move(destroying), std::move(found));
@@ -211,7 +211,7 @@ Result<Begun> begin(const StoreOptions& options) {
   return Begun{std::move(opening), std::move(found), {}};
 }
 
-// Whether the disk takes what the opening of a database may write: all that its logs hold, once more.
+// Whether the disk has room to open the database, which may write a second copy of its write-ahead logs.
 bool has_capacity(const StoreOptions& options) {
   std::uintmax_t bytes = options.cache_bytes / 8;
   std::error_code failed;
@@ -230,8 +230,8 @@ bool has_capacity(const StoreOptions& options) {
   return has_capacity;
 }
 
-// Where the disk refuses a write, the database is opened anew: to be read, as long as there is no room, and
-// to be written as soon as there is.
+// After a failed write, the database is reopened: read-only while the disk is full, and writable as soon as
+// there is space.
 class RocksStateStore final : public StateStore {
  public:
   RocksStateStore(StoreOptions options, Begun begun)
@@ -242,7 +242,7 @@ class RocksStateStore final : public StateStore {
   Result<std::optional<StoreMark>> mark(LogShard shard) override {
     return reading([&](rocksdb::DB* database) -> Result<std::optional<StoreMark>> {
       if (is_hidden(shard) || database == nullptr) return std::optional<StoreMark>();
-      // From now on what is there is what its owner knows of.
+      // From now on, the shard's owner knows what the store contains.
       know(shard, Known::as_stored);
       std::string value;
       const rocksdb::Status status = database->Get({}, slice(mark_key(shard)), &value);
@@ -283,7 +283,7 @@ class RocksStateStore final : public StateStore {
 
   std::unique_ptr<StoreWalk> walk(LogShard shard) override { return std::make_unique<Walk>(*this, shard); }
 
-  // States that cannot be deleted yet are passed over from now on.
+  // States that cannot be deleted yet are hidden from now on.
   Result<void> drop(LogShard shard) override {
     const std::shared_lock lock(mutex_);
     if (opening_.takes_writes()) {
@@ -300,7 +300,7 @@ class RocksStateStore final : public StateStore {
     return success();
   }
 
-  // Nothing, while the database is opened anew: nobody waits for that to see a number.
+  // Returns zeros while the database is being reopened, so that a status request does not block.
   StoreSize size() override {
     const std::shared_lock lock(mutex_, std::try_to_lock);
     if (!lock || opening_.database == nullptr) return {};
@@ -308,8 +308,8 @@ class RocksStateStore final : public StateStore {
   }
 
  private:
-  // The owner's knowledge of a shard's states here. `hidden`: it was dropped, and is still on the disk.
-  // `lost`: it is gone, and the owner does not know that yet.
+  // How a shard's stored states relate to what its owner expects. `hidden`: the shard was dropped but is
+  // still on disk. `lost`: the states are gone, and the owner does not know that yet.
   enum class Known : std::uint8_t { as_stored, hidden, lost };
 
   class Walk final : public StoreWalk {
@@ -320,7 +320,7 @@ class RocksStateStore final : public StateStore {
       store_.walks_.push_back(this);
     }
     ~Walk() override {
-      const std::shared_lock open(store_.mutex_);  // the iterator goes before its database
+      const std::shared_lock open(store_.mutex_);  // destroy the iterator before its database
       at_.reset();
       const std::lock_guard lock(store_.known_mutex_);
       std::erase(store_.walks_, this);
@@ -334,7 +334,7 @@ class RocksStateStore final : public StateStore {
       if (state) from_ = state_key(shard_, state->entity) + '\0';
       return state;
     }
-    // The database is about to be closed: it goes on in the next one. Requires: nobody reads.
+    // Called before the database closes; the walk resumes after reopening. Requires: no read is in progress.
     void release() { at_.reset(); }
 
    private:
@@ -344,7 +344,7 @@ class RocksStateStore final : public StateStore {
       if (at_ == nullptr) {
         rocksdb::ReadOptions options;
         options.iterate_upper_bound = &end_slice_;
-        options.fill_cache = false;  // what is walked over is not what comes back
+        options.fill_cache = false;  // a scan must not evict hot blocks
         at_.reset(database->NewIterator(options));
         at_->Seek(slice(from_));
       } else if (is_at_last_ && at_->Valid()) {
@@ -361,15 +361,15 @@ class RocksStateStore final : public StateStore {
 
     RocksStateStore& store_;
     const LogShard shard_;
-    std::string from_;  // the least key that has not been given out
+    std::string from_;  // the smallest key not yet returned
     const std::string end_;
-    const rocksdb::Slice end_slice_ = slice(end_);  // the iterator looks at it
-    std::unique_ptr<rocksdb::Iterator> at_;         // null: it is yet to begin, or to go on
-    bool is_at_last_ = false;                       // the iterator stands at what was given out
+    const rocksdb::Slice end_slice_ = slice(end_);  // the iterator refers to it
+    std::unique_ptr<rocksdb::Iterator> at_;         // null before the start, and after `release`
+    bool is_at_last_ = false;                       // the iterator is at the last returned key
   };
 
-  // Gives the answer of `read`, which looks at the database. One whose disk has refused a write may have
-  // files that are half written: it is opened anew first.
+  // Returns the result of `read`, which queries the database. After a failed write the database may have
+  // partially written files, so it is reopened first.
   template <class Read>
   auto reading(Read&& read) -> decltype(read(nullptr)) {
     for (;;) {
@@ -412,7 +412,7 @@ class RocksStateStore final : public StateStore {
     return opening_.takes_writes();
   }
 
-  // Readers and writers wait meanwhile.
+  // Readers and writers are blocked while the database is reopened.
   void reopen() {
     const bool may_write = [this] {
       const std::lock_guard lock(capacity_mutex_);
@@ -468,11 +468,11 @@ class RocksStateStore final : public StateStore {
   }
 
   const StoreOptions options_;
-  std::mutex capacity_mutex_;        // of the file that asks the disk for room
-  mutable std::shared_mutex mutex_;  // alone: who opens the database anew
+  std::mutex capacity_mutex_;        // guards the file that probes for free space
+  mutable std::shared_mutex mutex_;  // held exclusively to reopen the database
   Opening opening_;
-  std::string refused_;             // why it takes no writes
-  mutable std::mutex known_mutex_;  // of what follows
+  std::string refused_;             // why the store is read-only
+  mutable std::mutex known_mutex_;  // guards the members below
   std::map<LogShard, Known> known_;
   std::vector<Walk*> walks_;
 };

@@ -16,7 +16,7 @@ constexpr std::size_t shard_bytes = 8;
 constexpr std::size_t crc_bytes = sizeof(std::uint32_t);
 constexpr std::uint64_t store_version = 1;
 
-// Numbers of a key have their high byte first: the order of the keys is theirs.
+// Numbers in keys are big-endian, so that keys sort in numeric order.
 void put_ordered(std::string& key, std::uint32_t number) {
   for (int shift = 24; shift >= 0; shift -= 8) key.push_back(static_cast<char>(number >> shift & 0xff));
 }
@@ -35,7 +35,7 @@ std::string key_of(char kind, LogShard shard) {
   return key;
 }
 
-// `put(sink)` puts the fields.
+// `put(sink)` writes the fields.
 template <class Put>
 std::string value_of(std::string_view key, Put&& put) {
   FieldSize size;
@@ -65,8 +65,8 @@ std::optional<LogShard> shard_of_mark(std::string_view key) {
   return LogShard{TypeNumber(ordered_at(key, 1)), ShardId(ordered_at(key, 1 + shard_bytes / 2))};
 }
 
-// The key after all that begin as those of the shard: one more, carried over. The kind's byte takes the last
-// carry.
+// Returns the first key after all keys with the shard's prefix, by incrementing the prefix with carry. The
+// kind byte absorbs the last carry.
 std::string states_end(LogShard shard) {
   std::string key = states_begin(shard);
   for (auto at = key.rbegin(); at != key.rend(); ++at) {

@@ -82,8 +82,8 @@ bool StoreQueue::work() {
   return true;
 }
 
-// Reads first: messages wait for them. What was ordered of a shard before it is opened, closed or discarded
-// is void.
+// Reads run first, because messages are waiting for them. Opening, closing or discarding a shard cancels its
+// earlier commands.
 bool StoreQueue::work_beside_write() {
   take_commands();
   bool has_done = !to_read_.empty();
@@ -109,7 +109,7 @@ bool StoreQueue::work_beside_write() {
   return has_done;
 }
 
-// False: it has to be tried again.
+// Returns false if the command must be retried.
 bool StoreQueue::done(Command& command) {
   if (const auto* open = std::get_if<Open>(&command)) {
     do_open(*open);
@@ -206,8 +206,8 @@ bool StoreQueue::has_failed(const StoreShard& of) const {
   return found != failed_.end() && found->second >= of.ownership;
 }
 
-// The shard's states in the store are not believed any more. Where it cannot even be dropped, the mark may
-// stand again later: so it is tried again when the shard is opened the next time.
+// The shard's stored states are no longer trusted. If they cannot be dropped either, the shard's mark could
+// appear valid later, so the drop is retried when the shard is next opened.
 void StoreQueue::fail(const StoreShard& of, const Error& why) {
   walks_.erase(of.shard);
   failed_[of.shard] = of.ownership;

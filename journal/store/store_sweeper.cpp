@@ -16,7 +16,7 @@ void StoreSweeper::closed(LogShard shard) {
   closed_[shard] = sweeps_;
 }
 
-// The lock is held while a shard is dropped: whoever opens it meanwhile finds nothing of it.
+// The lock is held while a shard is dropped, so that a concurrent open never sees a partially dropped shard.
 std::size_t StoreSweeper::sweep() {
   const std::lock_guard lock(mutex_);
   const std::size_t dropped = std::erase_if(closed_, [this](const auto& each) {

@@ -8,8 +8,8 @@ namespace shoal::journal {
 
 namespace {
 
-// A disk that is nearly full takes a little now and then: the pauses double up to so many times the first
-// one, until it has gone on for longer than that.
+// A nearly full disk accepts a few writes now and then. The retry delay therefore doubles up to this multiple
+// of the first delay, and is reset only after writes have succeeded for longer than that.
 constexpr std::int64_t pauses_max = 16;
 
 }  // namespace
@@ -32,7 +32,7 @@ void StoreThread::run() {
   using Clock = std::chrono::steady_clock;
   const std::chrono::milliseconds first_pause(retry_ms_);
   std::chrono::milliseconds pause = first_pause;
-  Clock::time_point retry;  // of a write that failed
+  Clock::time_point retry;  // when to retry a failed write
   for (;;) {
     {
       std::unique_lock lock(mutex_);
