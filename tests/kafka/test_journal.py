@@ -358,7 +358,7 @@ class Topics(OnBroker, unittest.TestCase):
     def test_another_partition_count_is_refused(self):
         topics.create(self.broker.bootstrap, {self.topic(): 3})
         host = self.make_host(self.REGISTER).start()
-        wanted = f"topic {self.topic()} has 3 partitions, and type register has 1 shards"
+        wanted = f"topic {self.topic()} has 3 partitions, but type register has 1 shards"
         host.wait(lambda: wanted in host.log(1000), "the host names the counts")
         host.wait(lambda: self.says(host, wanted), "so does /readyz")
         self.assertEqual(0, host.stop())

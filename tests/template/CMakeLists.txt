@@ -22,7 +22,7 @@ out_of_tree(missing_library_is_named refusal
 out_of_tree(missing_msgpack_is_named refusal
             "component msgpack: msgpack-c for C\\+\\+ was not found" msgpack
             -DCMAKE_DISABLE_FIND_PACKAGE_msgpack=ON -DCMAKE_DISABLE_FIND_PACKAGE_msgpack-cxx=ON)
-out_of_tree(unknown_component_is_named refusal "component yaml: there is no such component" yaml)
+out_of_tree(unknown_component_is_named refusal "component yaml: unknown component" yaml)
 out_of_tree(undefined_symbol_fails_the_build undefined_symbol)
 out_of_tree(msgpack_has_two_names newer_msgpack)
 out_of_tree(target_settings_apply target_settings)

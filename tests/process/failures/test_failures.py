@@ -100,7 +100,7 @@ class Failures(unittest.TestCase):
         self.assertEqual((0, "processed\n", ""), tell("processed", "a b", "ping"))
         code, out, err = tell("persisted", "a b", "ping")
         self.assertEqual((1, ""), (code, out))
-        self.assertIn('the durability of type trouble is none, ask for "processed" (HTTP 501)', err)
+        self.assertIn('the durability of type trouble is none: use "processed" (HTTP 501)', err)
         self.assertIn("turn_failed: told so (HTTP 500)", tell("processed", "c", "fail", '"told so"')[2])
         self.assertEqual((0, "accepted\n", ""), tell("accepted", "a b", "fail", '"told so"'))
         for level in ("accepted", "processed"):

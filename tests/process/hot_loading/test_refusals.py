@@ -39,7 +39,7 @@ class Refusals(TallyCase):
         host = self.start("1 singleton", "none", settings={"refuse": "2"})
         self.assert_all(host, 1, "1 singleton")
         self.post_load(host, 422, "2 blocking", "block", "restart")
-        self.post_load(host, 422, "2 msgpack", "codec", "restart")
+        self.post_load(host, 422, "2 msgpack", "codec", "Restarting")
         self.post_load(host, 422, "2", "member test", "told to refuse")
         self.post_load(host, 422, "2 singleton", "in a process twice")
         (self.files / "text.so").write_text("no library", encoding="utf-8")

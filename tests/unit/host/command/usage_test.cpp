@@ -175,7 +175,7 @@ TEST_F(ConfigCommands, AFileThatIsNotThereEndsWith78) {
 TEST_F(ConfigCommands, ExplainSaysWhatAKeyMeansAndReadsNoFile) {
   const Outcome outcome = run_shoal({"print-config", "--explain", "node.lanes"}, {"SHOAL_NODE__LANES=none"});
   EXPECT_EQ(outcome.exit_code, 0) << outcome.err;
-  EXPECT_THAT(outcome.out, StartsWith("node.lanes: Worker threads that run entities.\n"));
+  EXPECT_THAT(outcome.out, StartsWith("node.lanes: The number of worker threads that run entities.\n"));
   EXPECT_THAT(outcome.out, HasSubstr("an integer, 1 to 1024 threads\n"));
   const Outcome unknown = run_shoal({"print-config", "--explain", "node.lane"});
   EXPECT_EQ(unknown.exit_code, 78);

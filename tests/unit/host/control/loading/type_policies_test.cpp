@@ -43,8 +43,9 @@ TEST_F(TypePoliciesTest, WhoBlocksIsNotDurable) {
 }
 
 TEST_F(TypePoliciesTest, WhoCannotSaveItsStateIsNotDurable) {
-  EXPECT_THAT(refusal("other", "other", "state"), HasSubstr("cannot save and load its state"));
-  EXPECT_THAT(refusal("other", "other", "state"), HasSubstr(".state(shoal::json)"));
+  const std::string message = refusal("other", "other", "state");
+  EXPECT_THAT(message, HasSubstr("cannot save and load its state"));
+  EXPECT_THAT(message, HasSubstr(".state(shoal::json)"));
 }
 
 TEST_F(TypePoliciesTest, WhoHasNoEventsHasAState) {
