@@ -36,7 +36,11 @@ Result<std::string> call_host(const Client& client, const Call& call) {
   options.port = client.port;
   options.timeout = client.timeout + answer_margin;
   options.idempotency_key = call.idempotency_key;
+  bool has_connected = false;
+  options.on_connected = [&has_connected] { has_connected = true; };
   auto reply = management::http_call(options, call.method, call.target, call.body);
+  if (!reply && has_connected && !call.in_doubt_advice.empty())
+    return error(ErrorCode::failed, reply.error().message + "\n" + call.in_doubt_advice);
   if (!reply) {
     // The message names the host. One that says nothing in time is as good as none.
     const bool silent = reply.error().code == ErrorCode::deadline;

@@ -16,6 +16,8 @@ struct Call {
   std::string target;
   std::string body;
   std::string idempotency_key = {};  // empty: none
+  // Advice for a change whose outcome is unknown. With it, losing a connected host is `failed`.
+  std::string in_doubt_advice = {};
 };
 
 // The body of the host's answer. Errors name the host: unreachable when it could not be reached or did not

@@ -52,8 +52,8 @@ Result<Json> await_with_progress(const Client& client, const Json& answer) {
   });
 }
 
-int change_module(const Client& client, const Call& call,
-                  const std::function<ModuleTarget(const Json&)>& target) {
+int change_module(const Client& client, Call call, const std::function<ModuleTarget(const Json&)>& target) {
+  call.in_doubt_advice = "the change may have been accepted: see `shoal module show ID` for what runs";
   const auto answer = call_host_for_json(client, call);
   if (!answer) return fail(answer.error());
   const auto module = await_with_progress(client, answer.value());

@@ -34,7 +34,11 @@ bool is_token_text(std::string_view text) {
 class Call {
  public:
   explicit Call(const ClientOptions& options)
-      : name_(options.host), port_(options.port), timeout_(options.timeout), key_(options.idempotency_key) {
+      : name_(options.host),
+        port_(options.port),
+        timeout_(options.timeout),
+        key_(options.idempotency_key),
+        on_connected_(options.on_connected) {
     if (name_.size() > 2 && name_.front() == '[' && name_.back() == ']')
       name_ = name_.substr(1, name_.size() - 2);
     place_ = (name_.find(':') == std::string::npos ? name_ : "[" + name_ + "]") + ":" + std::to_string(port_);
@@ -43,6 +47,7 @@ class Call {
 
   Result<HttpReply> run(std::string_view method, std::string_view target, std::string_view body) {
     SHOAL_TRYV(connect());
+    if (on_connected_) on_connected_();
     const error_code write_failure = write(method, target, body);
     // A server that refuses a large body answers and closes before it has read everything: its answer counts.
     if (write_failure && write_failure != asio::error::broken_pipe &&
@@ -136,6 +141,7 @@ class Call {
   std::string place_;  // host:port, as in messages and in the Host header
   std::chrono::milliseconds timeout_;
   std::string key_;
+  std::function<void()> on_connected_;
   asio::io_context context_{1};
   beast::tcp_stream stream_{context_};
 };

@@ -4,6 +4,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <string_view>
 
@@ -16,6 +17,7 @@ struct ClientOptions {
   std::uint16_t port = 8558;
   std::chrono::milliseconds timeout{10'000};  // for the whole call
   std::string idempotency_key = {};           // empty: none
+  std::function<void()> on_connected = {};    // from then on the host may have received the request
 };
 
 struct HttpReply {

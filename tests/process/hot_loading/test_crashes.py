@@ -57,7 +57,7 @@ class Crashes(TallyCase):
         for version in ("2 abort-init", "2 cents abort-migrate"):
             with self.subTest(version):
                 host = self.start_counted()
-                self.assertNotEqual(0, host.shoal("module", "load", self.file(version))[0])
+                self.assertEqual(1, host.shoal("module", "load", self.file(version))[0])
                 self.restart_after_crash(host)
                 self.assert_rolled_back(host)
 
