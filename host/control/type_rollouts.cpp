@@ -62,7 +62,14 @@ Result<void> TypeRollouts::admit_to_journal(const modules::EntityType& type) {
 }
 
 Result<void> TypeRollouts::admit(const modules::Registry::Types& types) {
-  for (const auto& type : types) SHOAL_TRYV(type_policy(*options_.config, *type));
+  for (const auto& type : types) {
+    const auto policy = type_policy(*options_.config, *type);
+    if (policy) continue;
+    if (!find_open(type->name)) return policy.error();
+    return error(
+        policy.error().code,
+        policy.error().message + "; a restart with the new file and a changed configuration can do it");
+  }
   for (const auto& type : types) {
     const auto open = find_open(type->name);
     if (open && (open->pool != nullptr) != type->behaviour.may_block()) {

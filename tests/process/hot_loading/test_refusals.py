@@ -48,6 +48,14 @@ class Refusals(TallyCase):
         self.assert_all(host, 2, "1 singleton")
         self.assertEqual(0, host.stop())
 
+    def test_a_durable_type_cannot_become_blocking(self):
+        host = self.start()
+        self.post_load(host, 422, "2 blocking", "durability", "a restart with the new file and a changed")
+        self.edit_configuration(host, self.file("1"), self.file("2 blocking"))
+        self.edit_configuration(host, '"state"', '"none"')
+        self.restart(host)
+        self.assert_all(host, 1, "2 blocking")
+
     def test_conflicts_name_the_next_step(self):
         host = self.start()
         self.post(host, 409, f"{ROUTE}/rollback", {}, "no former file")
