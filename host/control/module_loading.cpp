@@ -37,7 +37,9 @@ ModuleLoading::ModuleLoading(Options options)
                                  : solo_.emplace(config_.node.name, *options_.store, *this, options_.wake)),
       deployer_({config_.node.name, config_.node.module_trial_ms, &runtime_, &peers_, options_.store,
                  [](const std::string& text) { spdlog::info("{}", text); },
-                 [](const std::string& text) { spdlog::warn("{}", text); }}) {}
+                 [](const std::string& text) { spdlog::warn("{}", text); }}) {
+  deployed_types_ = deployed_types();
+}
 
 // The module thread reads a copy: the configuration may be read again meanwhile.
 ModuleRuntime::Settings ModuleLoading::settings_of_module(const std::string& module) const {
@@ -223,14 +225,31 @@ void ModuleLoading::follow(Clock::time_point now) {
     deployments.push_back(
         {one.module, one.number, progress.generations.size(), one.share, progress.stuck_count});
   }
+  std::set<std::string> types = deployed_types();
   {
     const std::lock_guard lock(mutex_);
+    deployed_types_ = std::move(types);
     issues_ = std::move(issues);
     reports_ = std::move(reports);
     deployments_ = std::move(deployments);
   }
   commands_.poll(now_ms);
   if (solo_) solo_->poll();
+}
+
+// A host that runs its own file ignores the deployment, whose types may never come.
+std::set<std::string> ModuleLoading::deployed_types() const {
+  std::set<std::string> types;
+  for (const deployment::Deployment& one : deployer_.deployments()) {
+    if (deployer_.report(one.module).role != deployment::Report::Role::own_file)
+      types.insert(one.types.begin(), one.types.end());
+  }
+  return types;
+}
+
+bool ModuleLoading::expects_type(const std::string& type) const {
+  const std::lock_guard lock(mutex_);
+  return !has_loaded() || deployed_types_.contains(type);
 }
 
 void ModuleLoading::retry_configured(Clock::time_point now) {

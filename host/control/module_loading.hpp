@@ -13,6 +13,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -64,6 +65,9 @@ class ModuleLoading : public deployment::PeerService {
   bool has_loaded() const { return loading_configured_ == 0; }
   // Whether a deployment's file is being loaded for a module that does not run yet.
   bool awaits_deployed_file() const { return deployer_.is_loading_first_file(); }
+  // Whether a type that nobody runs is expected to run later: a deployment has it, or the configured modules
+  // are still being loaded. [any-thread]
+  bool expects_type(const std::string& type) const;
   // Empty where all modules of the configuration and the deployments run, and no other one is late.
   // [any-thread]
   std::string trouble() const;
@@ -99,6 +103,7 @@ class ModuleLoading : public deployment::PeerService {
   void adopt_known_files();
   void retry_configured(Clock::time_point now);
   void follow(Clock::time_point now);
+  std::set<std::string> deployed_types() const;
   ModuleRuntime::Settings settings_of_module(const std::string& module) const;
   Result<void> check_directory(const std::string& path) const;
   std::string late_module() const;
@@ -115,10 +120,11 @@ class ModuleLoading : public deployment::PeerService {
   bool is_shut_down_ = false;
   std::string named_;  // late, by the log's last line of one
 
-  mutable std::mutex mutex_;  // of the next three, which are as of the last `look`
+  mutable std::mutex mutex_;  // of the next four, which are as of the last `look`
   std::vector<std::string> issues_;
   std::map<std::string, deployment::Report> reports_;
   std::vector<management::DeploymentStatus> deployments_;
+  std::set<std::string> deployed_types_;
 
   TypeRollouts types_{options_.types};
   ModuleRuntime runtime_;

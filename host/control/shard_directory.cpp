@@ -89,6 +89,13 @@ bool ShardDirectory::is_withdrawn(const std::string& type) const {
   return open != nullptr && options_.lanes->is_withdrawn(*open);
 }
 
+// Clients retry after 503 and give up after 404, so a restart or a rollback must not look like an unknown
+// type.
+Error ShardDirectory::runs_nowhere(const std::string& type, std::string reason) const {
+  if (!options_.loading->expects_type(type)) return error(ErrorCode::not_found, std::move(reason));
+  return error(ErrorCode::unavailable, "type " + type + " waits for its module: see /readyz");
+}
+
 Error ShardDirectory::why_not_open(const std::string& type) const {
   for (const management::ModuleInfo& info : options_.loading->list()) {
     if (std::find(info.types.begin(), info.types.end(), type) == info.types.end()) continue;
@@ -98,11 +105,10 @@ Error ShardDirectory::why_not_open(const std::string& type) const {
     return error(ErrorCode::unavailable, "type " + type + " waits for " + what + ": see /readyz");
   }
   if (!options_.config->cluster.is_on())
-    return error(ErrorCode::not_found,
-                 "no loaded module has a type '" + type + "': load the module that has it");
+    return runs_nowhere(type, "no loaded module has a type '" + type + "': load the module that has it");
   if (const auto now = view(); !now || now->table->version() == sharding::Decision{})
     return error(ErrorCode::unavailable, "this host has no table of homes yet: see /readyz");
-  return error(ErrorCode::not_found, sources::nobody_can_run(*options_.config, type));
+  return runs_nowhere(type, sources::nobody_can_run(*options_.config, type));
 }
 
 Error ShardDirectory::why_not_in_table(const std::string& type) const {
@@ -119,7 +125,7 @@ Result<void> ShardDirectory::check_runs(const std::string& type) const {
     return !home.owner.exists() && !home.former.exists() && !home.text.empty();
   };
   if (of == nullptr || !std::ranges::all_of(of->homes, is_hopeless)) return success();
-  return error(ErrorCode::not_found, of->homes.front().text);
+  return runs_nowhere(type, of->homes.front().text);
 }
 
 std::vector<std::shared_ptr<const lanes::OpenType>> ShardDirectory::open_types(

@@ -41,6 +41,7 @@ class ShardDirectory : public management::ShardsApi, public management::Coordina
   // Why this host runs no shards of the type.
   Error why_not_open(const std::string& type) const;
   // not_found: the type is unloaded, or the table says that no member can run it.
+  // unavailable: the same, while its module is expected.
   Result<void> check_runs(const std::string& type) const;
   std::uint32_t open_here(const lanes::OpenType& type) const;
   std::optional<management::ShardingStatus> status() const;
@@ -64,6 +65,7 @@ class ShardDirectory : public management::ShardsApi, public management::Coordina
   // All where `type` is empty.
   std::vector<std::shared_ptr<const lanes::OpenType>> open_types(const std::string& type) const;
   bool is_withdrawn(const std::string& type) const;
+  Error runs_nowhere(const std::string& type, std::string reason) const;
   Error why_not_in_table(const std::string& type) const;
 
   Options options_;

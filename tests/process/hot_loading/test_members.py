@@ -77,6 +77,24 @@ class Members(TallyCase):
         self.post_load(a, 422, "5", "member c forbids loading")
         self.assert_all(b, 5, "3")
 
+    def test_asks_can_be_retried_while_no_member_has_the_file(self):
+        a, b, c = self.make_cluster("1")
+        self.cluster.start()
+        self.wait_settled()
+        self.load(a, "2")
+        self.assert_all(a, 1, "2")
+        for host in (a, b, c):
+            host.kill()
+        for host in (a, b, c):
+            shutil.rmtree(host.folder / "data")
+        self.cluster.start()
+        self.wait_runs(a, "missing", "2")
+        a.wait(lambda: "no member can run type tally" in a.get("/readyz")[1], "the shards have no homes")
+        self.assertEqual(503, a.ask("tally", "a", "look")[0])
+        self.load(b, "3")
+        self.wait_settled()
+        self.assert_all(c, 2, "3")
+
     def test_new_modules_go_to_all(self):
         a, b, c = self.make_cluster(None)
         self.cluster.start().wait_up()

@@ -63,8 +63,16 @@ class Starts(TallyCase):
         code, text = host.get("/readyz?verbose")
         self.assertEqual(503, code)
         self.assertIn("no home", text)
-        self.assertNotEqual(200, host.ask("tally", "a", "look")[0])
+        self.assertEqual(503, host.ask("tally", "a", "look")[0])
+        self.assertEqual(404, host.ask("nothing", "a", "look")[0])
         return host
+
+    def test_an_ask_can_be_retried_while_the_configured_file_loads(self):
+        host = self.start()
+        host.kill()
+        self.edit_configuration(host, self.file("1"), self.file("2 hang-init"))
+        host.start().wait(lambda: "is being loaded" in host.get("/readyz")[1], "the host loads the file")
+        self.assertEqual(503, host.ask("tally", "a", "look")[0])
 
     def test_load_ends_the_phase_missing(self):
         host = self.lose_the_deployed_file()
