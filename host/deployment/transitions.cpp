@@ -257,6 +257,23 @@ std::string first_refusal(const Deployment& current, const Answers& answers) {
   return "";
 }
 
+// Its lanes may not have the file yet.
+bool has_loaded_new_file(const Deployment& current, const Answer& answer) {
+  return answer.report && answer.report->number == current.number && !answer.report->is_loading &&
+         std::ranges::count(answer.report->progress.generations, current.new_file->sha256,
+                            &management::ModuleOverview::Generation::sha256) > 0;
+}
+
+// `late` is null where no member has the new file.
+std::string timeout_reason(const Deployment& current, const Answer* late) {
+  if (late != nullptr && has_loaded_new_file(current, *late)) {
+    return "the lanes of member " + late->member.name +
+           " have not taken it within 30 s: see its /readyz for a turn that does not end";
+  }
+  return (late == nullptr ? "no member has" : "member " + late->member.name + " has not") +
+         " loaded it within 30 s: see its log, and what the module's init waits for";
+}
+
 Next after_loading(const Deployment& current, const Answers& answers, Age age) {
   Deployment next = current;
   const std::string refused = current.new_file->text() + " was refused: ";
@@ -265,20 +282,19 @@ Next after_loading(const Deployment& current, const Answers& answers, Age age) {
     give_up(next, refused + refusal, !is_loaded_nowhere);
     return successor(std::move(next));
   }
-  const auto late = std::ranges::find_if(answers, [&](const Answer& answer) {
-    return answer.member.is_reachable && !answer.has_settled(current.number);
-  });
+  // A turn that does not end may be the very reason for a rollback, so it must not prevent one.
+  const bool skips_lanes = current.cause == Cause::rollback && age.of_number_ms >= rollback_lanes_timeout_ms;
+  const auto is_ready = [&](const Answer& answer) {
+    return answer.has_settled(current.number) || (skips_lanes && has_loaded_new_file(current, answer));
+  };
+  const auto late = std::ranges::find_if(
+      answers, [&](const Answer& answer) { return answer.member.is_reachable && !is_ready(answer); });
   const bool is_loaded = std::ranges::any_of(answers, [&](const Answer& answer) {
-    return answer.has_settled(current.number) &&
-           std::ranges::count(answer.report->progress.generations, current.new_file->sha256,
-                              &management::ModuleOverview::Generation::sha256) > 0;
+    return is_ready(answer) && has_loaded_new_file(current, answer);
   });
   if (late != answers.end() || !is_loaded) {
     if (age.of_number_ms < loading_timeout_ms) return std::nullopt;
-    const std::string who =
-        late == answers.end() ? "no member has" : "member " + late->member.name + " has not";
-    give_up(next, refused + who + " loaded it within 30 s: see its log, and what the module's init waits for",
-            true);
+    give_up(next, refused + timeout_reason(current, late == answers.end() ? nullptr : &*late), true);
     return successor(std::move(next));
   }
   next.types = reported_types(

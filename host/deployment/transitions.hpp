@@ -11,6 +11,8 @@
 namespace shoal::deployment {
 
 inline constexpr std::int64_t loading_timeout_ms = 30'000;
+// A rollback waits so long for the lanes of a member that has loaded the former file.
+inline constexpr std::int64_t rollback_lanes_timeout_ms = 5'000;
 
 // It has the next number. None: nothing changes.
 using Next = std::optional<Deployment>;

@@ -6,7 +6,7 @@
 //   picky         `migrate` refuses a count of 13
 //   no-save, no-add, blocking, msgpack, spare
 //                 no state is saved; "add" is missing; turns may block; its codec differs; a second type
-//   abort-init, abort-migrate, hang-init
+//   abort-init, abort-migrate, hang-init, hang-add
 //   singleton     its static constructor aborts where a second copy is in the process
 
 #include <unistd.h>
@@ -86,7 +86,10 @@ struct Plain {
   std::int64_t count = 0;
   SHOAL_FIELDS(Plain, count)
 
-  void on(shoal::Context& ctx, const Add& add) { reply(ctx, count += add.by, ""); }
+  void on(shoal::Context& ctx, const Add& add) {
+    while (has("hang-add")) ::pause();
+    reply(ctx, count += add.by, "");
+  }
   void on(shoal::Context& ctx, const Look&) const { reply(ctx, count, ""); }
   void on(shoal::Context&, const Crash&) const { std::abort(); }
 };

@@ -37,6 +37,17 @@ class Replacement(TallyCase):
                 self.assert_all(host, 6, "1")
                 self.assertEqual(0, host.stop())
 
+    def test_a_version_whose_turn_hangs_is_rolled_back(self):
+        host = self.start(turn_warning_ms=100)
+        self.assert_all(host, 1, "1")
+        self.load(host, "2 hang-add")
+        host.shoal("tell", "tally", "hangs", "add", '{"by": 1}')
+        host.wait(lambda: "entity hangs" in host.get("/readyz")[1], "the turn hangs")
+        self.post(host, 202, f"{ROUTE}/rollback", {}, "switching")
+        host.kill()
+        self.wait_runs(host.start_ready(), "steady", "1")
+        self.assert_all(host, 2, "1")
+
     def test_the_statuses_of_the_routes(self):
         host = self.start(None)
         self.post_load(host, 201, "1")

@@ -146,6 +146,23 @@ TEST_F(TransitionsTest, LoadingWaitsThirtySecondsForAReachableMemberOnly) {
   EXPECT_EQ(now_.share, full_share);
 }
 
+TEST_F(TransitionsTest, ALaneThatHangsRefusesALoadButNoRollback) {
+  switch_to(v2_);
+  advance();
+  command(Kind::load, v3_);
+  report(1).progress.is_applied = false;
+  EXPECT_FALSE(advance(loading_timeout_ms - 1));
+  EXPECT_TRUE(advance(loading_timeout_ms));
+  EXPECT_THAT(now_.note, HasSubstr("the lanes of member b have not taken it"));
+  advance();
+  command(Kind::rollback);
+  report(1).progress.is_applied = false;
+  EXPECT_FALSE(advance(rollback_lanes_timeout_ms - 1));
+  EXPECT_TRUE(advance(rollback_lanes_timeout_ms));
+  EXPECT_EQ(now_.new_file, v1_);
+  EXPECT_EQ(now_.share, full_share);
+}
+
 TEST_F(TransitionsTest, ALoadNeedsMembersThatAgreeAndAllowIt) {
   EXPECT_EQ(command(Kind::load, v1_), "");
   EXPECT_EQ(now_.number, 0U) << "it runs already";
