@@ -305,7 +305,7 @@ void Host::make_watchdog() {
       const auto rollout = open->rollout->current();
       names.type = open->name;
       if (const modules::EntityType* type = rollout->newest())
-        names = {open->name, type->module_id, type->module_version};
+        names = {open->name, type->module_id, rollout->versions_text()};
     }
     return names;
   };

@@ -29,7 +29,7 @@ void make_pool(OpenType& opened, const TypePolicy& policy, std::uint32_t lanes) 
     const auto current = rollout->current();
     const modules::EntityType* newest = current->newest();
     return newest == nullptr ? TurnWatchdog::Names{name, "", ""}
-                             : TurnWatchdog::Names{name, newest->module_id, newest->module_version};
+                             : TurnWatchdog::Names{name, newest->module_id, current->versions_text()};
   };
   options.warn = [](const std::string& text) { spdlog::warn("{}", text); };
   options.text = blocking_text_of;

@@ -29,6 +29,10 @@ struct Rollout {
 
   // The generation that describes the type, where one has to be named; null where there is none.
   const EntityType* newest() const { return new_type ? new_type.get() : old_type.get(); }
+  // "1.0.0", or "1.0.0 or 1.1.0" while a turn may run on either generation. Requires: there is a generation.
+  std::string versions_text() const {
+    return old_type->module_version + (new_type ? " or " + new_type->module_version : "");
+  }
   // The highest state version that this host can read.
   std::uint32_t state_version_max() const {
     const std::uint32_t of_old = old_type ? old_type->behaviour.state_version() : 0;

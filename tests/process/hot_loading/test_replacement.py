@@ -44,6 +44,7 @@ class Replacement(TallyCase):
         host.shoal("tell", "tally", "hangs", "add", '{"by": 1}')
         host.wait(lambda: "entity hangs" in host.get("/readyz")[1], "the turn hangs")
         self.post(host, 202, f"{ROUTE}/rollback", {}, "switching")
+        self.assertIn("module tally 2 hang-add or 1", host.get("/readyz")[1])
         host.kill()
         self.wait_runs(host.start_ready(), "steady", "1")
         self.assert_all(host, 2, "1")
