@@ -103,7 +103,14 @@ ModuleOverview overview_of(const Deployment& current, const Answers& answers) {
                  "the deployment with `shoal module forget " +
                      current.module + "`");
   } else if (overview.phase == ModuleOverview::Phase::switching && current.new_file) {
-    add_sentence(overview.note, unfinished_shards(current, answers));
+    const std::string unfinished = unfinished_shards(current, answers);
+    add_sentence(overview.note, unfinished);
+    const auto absent =
+        std::ranges::find_if(answers, [](const Answer& one) { return !one.member.is_reachable; });
+    if (!unfinished.empty() && absent != answers.end()) {
+      add_sentence(overview.note, "member " + absent->member.name + " is unreachable: wait for it, or " +
+                                      "`shoal cluster down " + absent->member.name + "`");
+    }
   }
   add_sentence(overview.note, differing_files(current, answers));
   return overview;

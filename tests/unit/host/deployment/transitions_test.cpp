@@ -98,6 +98,14 @@ TEST_F(TransitionsTest, TheEndWaitsForEveryShardOfADurableType) {
   EXPECT_TRUE(advance()) << "a silent member without shards delays nothing";
 }
 
+TEST_F(TransitionsTest, TheNoteNamesAnUnreachableMemberThatDelaysTheEnd) {
+  switch_to(v2_);
+  answers_[1].report.reset();
+  answers_[1].member.is_reachable = false;
+  EXPECT_FALSE(advance());
+  EXPECT_THAT(overview_of(now_, answers_).note, HasSubstr("`shoal cluster down b`"));
+}
+
 TEST_F(TransitionsTest, AShardWithoutHomeAndLogDelaysNothing) {
   switch_to(v2_);
   report(0).progress.types[0].is_durable = false;
