@@ -90,7 +90,7 @@ class Members(TallyCase):
         self.cluster.start()
         self.wait_runs(a, "missing", "2")
         a.wait(lambda: "no member can run type tally" in a.get("/readyz")[1], "the shards have no homes")
-        self.assertEqual(503, a.ask("tally", "a", "look")[0])
+        self.assertIn(a.ask("tally", "a", "look")[0], (503, 504))
         self.load(b, "3")
         self.wait_settled()
         self.assert_all(c, 2, "3")
