@@ -25,6 +25,8 @@ class MemoryStates final : public journal::StateStore {
  public:
   std::atomic<bool> fails_writes{false};
   std::atomic<bool> is_damaged{false};    // whatever is read; until it is dropped
+  std::atomic<bool> stalls_walks{false};  // a walk repeats its first state, while reads and writes proceed
+  std::atomic<bool> has_stalled{false};
   std::atomic<std::uint64_t> reads{0};    // of entities
   std::atomic<std::uint64_t> written{0};  // states
   std::atomic<std::uint64_t> dropped{0};  // shards, with something in them
@@ -63,6 +65,7 @@ class MemoryStates final : public journal::StateStore {
   std::unique_ptr<journal::StoreWalk> walk(journal::LogShard shard) override {
     const std::lock_guard lock(mutex_);
     auto walk = std::make_unique<Walk>();
+    walk->store = this;
     for (const auto& [id, state] : look_at(shard).states) walk->states.push_back(state);
     return walk;
   }
@@ -105,7 +108,12 @@ class MemoryStates final : public journal::StateStore {
   struct Walk final : journal::StoreWalk {
     std::vector<journal::ReadState> states;
     std::size_t at = 0;
+    MemoryStates* store = nullptr;
     Result<std::optional<journal::ReadState>> next() override {
+      if (store->stalls_walks && !states.empty()) {
+        store->has_stalled = true;
+        return std::optional(states.front());
+      }
       return at == states.size() ? std::nullopt : std::optional(states[at++]);
     }
   };

@@ -352,6 +352,33 @@ TEST_P(DurableReplacementTest, AStoredStateThatTheNewGenerationCannotLoadIsStuck
   EXPECT_EQ(roll_out({one.type, two.type, 0}).finished_shards.size(), shards);
 }
 
+TEST_P(DurableReplacementTest, AConvertedStateDoesNotOverwriteANewerOneInTheStore) {
+  const Tally& one = make({.name = "a"});
+  const Tally& two = make({.name = "bb", .state_version = 2});
+  const auto is_stored_as = [&](std::string_view bytes) {
+    return comes_true([&] {
+      const auto state = states_.state({two.type->number, ShardId{0}}, "last0");
+      return state && state->bytes == bytes;
+    });
+  };
+  start({two.type});
+  for (const std::string id : {"first0", "last0"}) {
+    ask(id, id == "first0" ? "+" + std::string(10'000, 'x') : "+x");
+    ask(id, "passivate");
+  }
+  ASSERT_TRUE(is_stored_as("2x"));
+  states_.stalls_walks = true;
+  group_->roll_out(*type_, {one.type, two.type, 0});
+  ASSERT_TRUE(comes_true([&] { return states_.has_stalled.load(); }));
+  ask("last0", "+y");
+  ask("last0", "passivate");
+  ASSERT_TRUE(is_stored_as("1xy"));
+  pass_hours(0);
+  states_.stalls_walks = false;
+  EXPECT_EQ(settled().finished_shards.size(), shards);
+  EXPECT_EQ(ask("last0"), "a:xy");
+}
+
 using EventsReplacementTest = ReplacementTest;
 
 TEST_P(EventsReplacementTest, AnEntityWithAnUnreadableEventIsTriedAgainByTheNextGeneration) {
