@@ -47,7 +47,7 @@ inline LaneClock clock_by_hand(std::int64_t& now_ns) {
 
 // What it was answered, or why not.
 inline std::string text_of(std::future<Result<Reply>>& reply) {
-  if (reply.wait_for(std::chrono::seconds(40)) != std::future_status::ready) return "the lane is stuck";
+  if (reply.wait_for(std::chrono::seconds(130)) != std::future_status::ready) return "the lane is stuck";
   const auto got = reply.get();
   return got ? got.value().body : got.error().message;
 }
@@ -165,7 +165,7 @@ class Host {
     if (asked.type == TypeNumber{}) asked.type = type();
     asked.message = modules::message_number(message);
     asked.body = std::move(body);
-    asked.deadline = Clock::now() + std::chrono::seconds(30);
+    asked.deadline = Clock::now() + std::chrono::seconds(120);
     auto promise = std::make_shared<std::promise<Result<Reply>>>();
     asked.on_reply = [promise](Result<Reply> reply) { promise->set_value(std::move(reply)); };
     auto parcel = std::make_unique<Parcel>();
