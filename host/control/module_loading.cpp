@@ -278,7 +278,8 @@ Result<void> ModuleLoading::check_directory(const std::string& path) const {
 }
 
 std::string ModuleLoading::trouble() const {
-  std::string text = late_module();
+  // A hot-loaded file whose `init` hangs is refused, and the running version keeps serving.
+  std::string text = has_loaded() ? "" : late_module();
   if (text.empty() && !has_loaded()) {
     const std::string path = current();
     text = path.empty() ? "modules are being loaded" : "module " + path + " is being loaded";

@@ -119,6 +119,8 @@ class Refusals(TallyCase):
             code, _, err = host.shoal("module", "load", self.file("2 hang-init"))
             self.assertEqual(1, code)
             self.assertIn("member test has not loaded it within 30 s", err)
+            host.wait(lambda: "has not begun within" in host.log(), "the init is reported")
+            self.assertEqual(200, host.get("/readyz")[0])
             self.assert_all(host, 1, "1")
 
 
