@@ -63,7 +63,7 @@ Result<void> Sharding::offer(std::vector<Offer> offers) {
                    spec.shards, shards_max);
     }
     if (std::max({spec.name.size(), spec.partitioner.size(), offer.role.size()}) > name_bytes_max) {
-      return error(ErrorCode::invalid_argument, "type {}: shorten its name and its role to {} bytes",
+      return error(ErrorCode::invalid_argument, "type {}: its name or role is too long: use at most {} bytes",
                    spec.name, name_bytes_max);
     }
     if (spec.has_log() && !config_.has_journal) {

@@ -114,8 +114,8 @@ Result<void> check_all_allow_loading(const Answers& answers) {
   for (const Answer& answer : answers) {
     if (!answer.report || answer.report->role == Role::bystander || answer.report->allows_loading) continue;
     return error(ErrorCode::refused,
-                 "member {} forbids loading: set its node.module_directories, or restart it with the files "
-                 "that it should run",
+                 "hot-loading is disabled on member {}: set node.module_directories there, or restart that "
+                 "member with the new module file in its configuration",
                  answer.member.name);
   }
   return success();

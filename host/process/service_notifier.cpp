@@ -57,11 +57,11 @@ Result<void> ServiceNotifier::open(const std::string& name) {
   const bool is_abstract = name.front() == '@';
   if (!is_abstract && name.front() != '/') {
     return error(ErrorCode::invalid_argument,
-                 "it is neither an absolute path nor an abstract name that begins with @");
+                 "the socket name is neither an absolute path nor an abstract name that begins with @");
   }
   // A path needs a terminating NUL, whereas the address length delimits an abstract name.
   if (name.size() + (is_abstract ? 0 : 1) > sizeof(address.sun_path)) {
-    return error(ErrorCode::invalid_argument, "it is too long for a socket address");
+    return error(ErrorCode::invalid_argument, "the socket name is too long for a socket address");
   }
   std::memcpy(address.sun_path, name.data(), name.size());
   if (is_abstract) address.sun_path[0] = '\0';
@@ -71,7 +71,7 @@ Result<void> ServiceNotifier::open(const std::string& name) {
   if (::connect(made, reinterpret_cast<const sockaddr*>(&address), static_cast<socklen_t>(size)) != 0) {
     const std::string reason = why();
     ::close(made);
-    return error(ErrorCode::unreachable, "connecting to it failed: {}", reason);
+    return error(ErrorCode::unreachable, "cannot connect to the notification socket: {}", reason);
   }
   socket_ = made;
   return success();

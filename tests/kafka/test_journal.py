@@ -99,7 +99,7 @@ class Owners(OnBroker, test_owners.Owners):
         self.assertEqual(1, self.look(member, "register/a", "add")[1]["changes"])
         alone = self.make_host(policies).start()  # neither gets a message from here on
         member.says("another host has claimed its log")
-        alone.says("the shard stays closed here", "has owned it since epoch")
+        alone.says("the shard stays closed on this host", "has owned it since epoch")
         self.assertNotEqual(200, self.look(alone, "register/a", "add")[0])
         self.assertEqual(2, self.look(member, "register/a", "add")[1]["changes"])
 
@@ -267,7 +267,7 @@ class Topics(OnBroker, unittest.TestCase):
         host.start_ready()
         self.assertEqual(3, self.add(host))
         self.assertNotIn("offset reset", host.log(1000))
-        self.assertNotIn("its log is lost", host.log(1000))
+        self.assertNotIn("can no longer write the shard's log", host.log(1000))
 
     def begins_with_a_checkpoint(self):
         """Behind the claim, only a message in which a checkpoint begins ends with the name of its host."""
@@ -453,7 +453,7 @@ class Topics(OnBroker, unittest.TestCase):
         self.broker.stop()
         code, _ = self.ask_long(host, 10_000)
         self.assertEqual(504, code)
-        host.says("its log is lost, claiming it again")
+        host.says("can no longer write the shard's log (claiming the log again)")
         self.broker.start()
         host.wait(lambda: host.get("/readyz")[0] == 200, "the host has its log again")
         code, reply = host.ask("register", "a", "look", {})

@@ -9,8 +9,8 @@ Result<void> Deployment::check() const {
       std::ranges::all_of(types, is_name))
     return success();
   return error(ErrorCode::invalid_argument,
-               "the deployment of module {} is out of bounds: it needs a number, and is limited to {} bytes, "
-               "{} types, and names of {} bytes",
+               "the deployment of module {} is invalid: it must have a nonzero version number, at most {} "
+               "bytes, at most {} types, and no name longer than {} bytes",
                version.module, deployment_bytes_max, types_max, name_bytes_max);
 }
 

@@ -113,8 +113,8 @@ void DurableShards::claim_refused(const journal::ClaimRefused& outcome) {
   if (is_taken && hand_back(shard, outcome.standing, outcome.message)) return;
   const bool is_final =
       outcome.reason == journal::ClaimRefusal::newer_claim || outcome.reason == journal::ClaimRefusal::broken;
-  spdlog::error("type {} shard {}: its log cannot be claimed, {}: {}", outcome.type, outcome.shard.value,
-                is_final ? "the shard stays closed here" : "retrying", outcome.message);
+  spdlog::error("type {} shard {}: cannot claim the shard's log ({}): {}", outcome.type, outcome.shard.value,
+                is_final ? "the shard stays closed on this host" : "retrying", outcome.message);
   revoke(shard, is_final ? After::nothing : After::claim);
   if (outcome.reason == journal::ClaimRefusal::broken)
     ctx_.report({ShardEvent::Kind::broken, shard.type_number(), shard.id()});
@@ -277,8 +277,9 @@ void DurableShards::failed(const journal::Failed& outcome) {
   // The host that has taken the log has a newer decision than this one could make.
   const bool is_taken = outcome.reason == journal::LogFailure::newer_claim;
   if (is_taken && hand_back(shard, std::nullopt, outcome.message)) return;
-  spdlog::error("type {} shard {}: its log is lost, {}: {}", shard.type().name, outcome.shard.shard.value,
-                is_taken ? "the shard stays closed here" : "claiming it again", outcome.message);
+  spdlog::error("type {} shard {}: this host can no longer write the shard's log ({}): {}", shard.type().name,
+                outcome.shard.shard.value,
+                is_taken ? "the shard stays closed on this host" : "claiming the log again", outcome.message);
   revoke(shard, is_taken ? After::nothing : After::claim);
 }
 

@@ -76,7 +76,7 @@ inline void describe(Fields& fields, MemoryStatus& memory) {
   fields.name("Memory", "Memory pressure. Near its limit, the host passivates entities.");
   fields
       .add("limit_bytes", memory.limit_bytes,
-           "The memory limit. Without a limit, the field is null and the metric is 0.")
+           "The memory limit. If there is none, the metric is 0 and the JSON field is null.")
       .null_if_empty()
       .gauge("shoal_memory_limit_bytes");
   fields

@@ -22,8 +22,8 @@ Error member_unreachable() { return error(ErrorCode::unreachable, "it is unreach
 
 Error answer_too_long() {
   return error(ErrorCode::invalid_argument,
-               "the answer has more than {} bytes and cannot be forwarded between hosts: lower the limit, or "
-               "ask the home itself",
+               "the response exceeds the {} bytes that can be forwarded between hosts: request fewer items "
+               "with the limit parameter, or send the request to the host that owns the shard",
                MemberCalls::answer_bytes_max);
 }
 

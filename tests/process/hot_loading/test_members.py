@@ -74,7 +74,7 @@ class Members(TallyCase):
         self.edit_configuration(c, self.file("4"), self.file("3"))
         self.edit_configuration(c, f'["{self.files}"]', "[]")
         self.rejoin(c)  # with the file that runs, and loading forbidden
-        self.post_load(a, 422, "5", "member c forbids loading")
+        self.post_load(a, 422, "5", "hot-loading is disabled on member c")
         self.assert_all(b, 5, "3")
 
     def test_asks_can_be_retried_while_no_member_has_the_file(self):

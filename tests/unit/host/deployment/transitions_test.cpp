@@ -175,7 +175,7 @@ TEST_F(TransitionsTest, ALoadNeedsMembersThatAgreeAndAllowIt) {
   EXPECT_EQ(command(Kind::load, v1_), "");
   EXPECT_EQ(now_.number, 0U) << "it runs already";
   report(1).allows_loading = false;
-  EXPECT_THAT(command(Kind::load, v2_), HasSubstr("member b forbids loading"));
+  EXPECT_THAT(command(Kind::load, v2_), HasSubstr("hot-loading is disabled on member b"));
   report(1).running = v3_;
   EXPECT_THAT(command(Kind::load, v2_), HasSubstr("runs from different files"));
 }

@@ -137,7 +137,7 @@ TEST_F(MemberCallsTest, ALongAnswerGoesInPiecesAndOneThatIsTooLongNeitherGoesNor
   const WireAnswer full{7, 200, false, std::string(member_field_bytes_max, 'x')};
   EXPECT_TRUE(take_sent(2) == (std::vector<MemberMessage>{full, WireAnswer{7, 200, true, "x"}}));
   arrive(other_, encode(WireRequest{8, {"GET", std::to_string(MemberCalls::answer_bytes_max + 1)}}));
-  EXPECT_THAT(std::get<WireAnswer>(take_sent(1).at(0)).piece, testing::HasSubstr("lower the limit"));
+  EXPECT_THAT(std::get<WireAnswer>(take_sent(1).at(0)).piece, testing::HasSubstr("request fewer items"));
 
   Outcome outcome = call(other_, "/x");
   const std::string piece = encode(WireAnswer{number_of_call(), 200, false, full.piece});
