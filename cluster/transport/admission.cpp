@@ -20,8 +20,8 @@ Admission::Admission(Node self, std::string cluster_name, const AllowList* allow
 Result<void> Admission::hello(const Caller& caller, const Hello& hello) {
   if (hello.cluster_name != cluster_name_) {
     return error(ErrorCode::refused,
-                 "it belongs to cluster {}, but this node belongs to {}: use the same cluster name on both, "
-                 "or different seeds",
+                 "the peer belongs to cluster {}, but this node belongs to {}: use the same cluster name on "
+                 "both, or different seeds",
                  in_quotes(hello.cluster_name), in_quotes(cluster_name_));
   }
   SHOAL_TRYV(check_claim(caller, hello.from));
@@ -34,7 +34,7 @@ Result<void> Admission::hello(const Caller& caller, const Hello& hello) {
   } else {
     if (std::ranges::find(admitted->replaced, hello.from.uid) != admitted->replaced.end()) {
       return error(ErrorCode::refused,
-                   "a later incarnation of {} at {} has replaced it: stop or restart this process",
+                   "a later incarnation of {} at {} has replaced the peer: stop or restart that process",
                    in_quotes(hello.from.name), hello.from.address);
     }
     if (admitted->speaker.node->uid != hello.from.uid) {
@@ -56,13 +56,13 @@ Result<void> Admission::check_claim(const Caller& caller, const Node& claimed) c
   }
   if (claimed.address == self_.address) {
     return error(ErrorCode::refused,
-                 "it advertises {}, which is this node's address: give {} an address of its own",
+                 "the peer advertises {}, which is this node's address: give {} an address of its own",
                  self_.address, in_quotes(claimed.name));
   }
   // A connection belongs to one node for its whole lifetime.
   if (const auto known = by_connection_.find(caller.connection);
       known != by_connection_.end() && *known->second->speaker.node != claimed) {
-    return error(ErrorCode::refused, "its connection already belongs to {}",
+    return error(ErrorCode::refused, "the peer's connection already belongs to {}",
                  in_quotes(known->second->speaker.node->name));
   }
   return allow_list_ == nullptr ? success() : check_key(caller, claimed);
@@ -71,11 +71,12 @@ Result<void> Admission::check_claim(const Caller& caller, const Node& claimed) c
 Result<void> Admission::check_key(const Caller& caller, const Node& claimed) const {
   const auto key = key_from_hex(caller.key);
   const AllowedNode* allowed = key ? allow_list_->find(*key) : nullptr;
-  if (allowed == nullptr) return error(ErrorCode::refused, "its key is not on the allow list");
+  if (allowed == nullptr) return error(ErrorCode::refused, "the peer's key is not on the allow list");
   if (allowed->name != claimed.name) {
-    return error(ErrorCode::refused,
-                 "its key belongs to {}, but it identifies itself as {}: correct its name or the allow list",
-                 in_quotes(allowed->name), in_quotes(claimed.name));
+    return error(
+        ErrorCode::refused,
+        "the peer's key belongs to {}, but it identifies itself as {}: correct its name or the allow list",
+        in_quotes(allowed->name), in_quotes(claimed.name));
   }
   if (!allowed->address.empty() && allowed->address != claimed.address) {
     return error(ErrorCode::refused, "the allow list has {} at {}, but it advertises {}: correct one of them",

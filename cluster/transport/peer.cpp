@@ -125,7 +125,7 @@ Result<void> Peer::connect(std::int64_t now_ms) {
         shared_.allow_list.keys_for(link_->address(), shared_.directory.name_at(link_->address()));
     if (keys.empty()) {
       return error(ErrorCode::not_found,
-                   "the allow list {0} has no key for {1}: shoal key allow {0} NAME KEY --address {1}",
+                   "the allow list {0} has no key for {1}: run `shoal key allow {0} NAME KEY --address {1}`",
                    options.security->allow_list.string(), link_->address());
     }
     // During a key rotation the peer has several keys, so each attempt tries the next.

@@ -41,7 +41,7 @@ Result<AllowList> read_allow_list(const Options& options) {
 
   if (self == nullptr) {
     return error(ErrorCode::bad_config,
-                 "the allow list {0} lacks this node's own key: shoal key allow {0} {1} {2}",
+                 "the allow list {0} lacks this node's own key: run `shoal key allow {0} {1} {2}`",
                  security.allow_list.string(), options.self.name, to_hex(security.own.public_key));
   }
   if (self->name != options.self.name) {

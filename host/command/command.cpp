@@ -81,7 +81,7 @@ const Option& Option::check(Parser validate) const {
 
 const Option& Option::not_empty() const {
   return check([](const std::string& text) -> Result<void> {
-    if (text.empty()) return error(ErrorCode::invalid_argument, "it must not be empty");
+    if (text.empty()) return error(ErrorCode::invalid_argument, "the value must not be empty");
     return success();
   });
 }

@@ -266,7 +266,7 @@ class EditLoop {
       if (failed)
         return error(ErrorCode::failed, "cannot delete {}: {}", directory.string(), failed.message());
     }
-    if (!start_host()) return error(ErrorCode::failed, "the host has not started again");
+    if (!start_host()) return error(ErrorCode::failed, "the host failed to restart: see its log above");
     return settled(id);
   }
 

@@ -45,7 +45,8 @@ Result<void> check_unused(journal::JournalReader& reader, const std::filesystem:
   SHOAL_TRY(volumes, reader.volumes());
   for (const journal::VolumeFound& volume : volumes) {
     if (!volume.is_written) continue;
-    return error(ErrorCode::unavailable, "{}: a host uses it: omit --dir to query that host",
+    return error(ErrorCode::unavailable,
+                 "{}: a running host is using this journal: omit --dir to query that host",
                  directory.string());
   }
   return success();
@@ -68,7 +69,7 @@ Result<journal::EntityRecords::Found> records_of_shard(journal::JournalReader& r
 Error no_such_type(const std::string& type, const std::set<std::string>& types) {
   std::string names;
   for (const std::string& name : types) names += (names.empty() ? "" : ", ") + name;
-  return error(ErrorCode::not_found, "the journal has no type '{}', it has {}", type,
+  return error(ErrorCode::not_found, "the journal has no type '{}'; its types: {}", type,
                names.empty() ? "none" : names);
 }
 

@@ -78,7 +78,8 @@ Result<ModuleReply> await_with_progress(const Client& client, const ModuleReply&
 Exit finish_change(const Client& client, const ModuleReply& accepted, const ModuleTarget& target) {
   const auto reply = await_with_progress(client, accepted);
   if (!reply) {
-    return error(ErrorCode::failed, "{}: the change was accepted, and `shoal module show {}` has its result",
+    return error(ErrorCode::failed,
+                 "{}: the change was accepted; run `shoal module show {}` to see the result",
                  reply.error().message, cell(accepted.value.overview.id));
   }
   const ModuleOverview& module = reply.value().value.overview;

@@ -52,7 +52,7 @@ Result<AllocationView> view_of(const Plan& plan) {
   try {
     return view_from_json(plan.view.value_or(""));
   } catch (const DecodeError& failure) {
-    return error(ErrorCode::failed, "the plan has no valid view ({}): see 'shoal shard list'",
+    return error(ErrorCode::failed, "the plan's cluster snapshot is invalid ({}): see 'shoal shard list'",
                  failure.what());
   }
 }
@@ -63,8 +63,9 @@ Result<void> save_view(const Plan& plan, const std::filesystem::path& path) {
   file << view_to_json(view);
   file.close();
   if (file) return success();
-  return error(ErrorCode::failed, "the view cannot be written to {}: {}; give --save another file",
-               path.string(), std::strerror(errno));
+  return error(ErrorCode::failed,
+               "cannot write the cluster snapshot to {}: {}; specify another file with --save", path.string(),
+               std::strerror(errno));
 }
 
 // As on the coordinator, `--set` is merged into the type's settings if the strategy stays the same.
@@ -98,7 +99,7 @@ Result<Plan> try_module(const Client& client, const PlanOptions& options, const 
   SHOAL_TRY(result, run_module(options, trial, process, options.request.strategy));
   std::cerr << result.output << (result.output.empty() || result.output.ends_with('\n') ? "" : "\n");
   if (!result.answer.ok()) {
-    return error(ErrorCode::failed, "strategy {} of {} gives no plan: {}{}", result.strategy,
+    return error(ErrorCode::failed, "strategy {} of {} produced no plan: {}{}", result.strategy,
                  options.module_file.string(), result.answer.failure,
                  options.view_file.empty() ? "; --save FILE saves its view for a test" : "");
   }

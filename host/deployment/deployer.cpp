@@ -94,7 +94,9 @@ void Deployer::read_table() {
     module.entry = std::move(entry);
     auto read = decode_deployment(module.entry.bytes);
     if (read && (read.value().module != module.entry.module || read.value().number != module.entry.number))
-      read = error(ErrorCode::invalid_argument, "its module or number differs from that of its table entry");
+      read = error(
+          ErrorCode::invalid_argument,
+          "the deployment's module or version number does not match its entry in the coordinator's table");
     module.unreadable = read ? "" : read.error().message;
     if (!read || read.value().number < module.deployment.number) continue;
     if (!has_table_ && !read.value().is_empty()) module.follower.invite();

@@ -25,7 +25,7 @@ Result<Deployment> read_deployment(const fs::path& path) {
   bytes.resize(static_cast<std::size_t>(in.gcount()));
   SHOAL_TRY(deployment, decode_deployment(bytes));
   if (deployment.module == path.stem()) return deployment;
-  return error(ErrorCode::failed, "it belongs to module {}", deployment.module);
+  return error(ErrorCode::failed, "the stored deployment belongs to module {}", deployment.module);
 }
 
 // Skips a line that was truncated when the process died.

@@ -42,8 +42,8 @@ Result<void> Registry::refuse_loaded_path(const std::filesystem::path& path) con
   for (const Begun& loaded : loaded_) {
     if (loaded.strategies.empty() && loaded.generation->source() == path) {
       return error(ErrorCode::already_exists,
-                   "{}it is already loaded as {}: a host cannot load the same path twice", about_file(path),
-                   about(*loaded.generation));
+                   "{}the file is already loaded as {}: a host cannot load the same path twice",
+                   about_file(path), about(*loaded.generation));
     }
   }
   return success();
@@ -65,8 +65,8 @@ Result<void> Registry::refuse_loaded_id(const Begun& begun) const {
   for (const Begun& loaded : loaded_) {
     if (loaded.generation->id() != begun.generation->id() || replaces(begun, loaded)) continue;
     return error(ErrorCode::already_exists,
-                 "{}its id is already used by {} from {}: give it another id, or replace that module with "
-                 "`shoal module load`",
+                 "{}the module's id is already used by {} from {}: give it another id, or replace that "
+                 "module with `shoal module load`",
                  about_file(begun.generation->source()), about(*loaded.generation),
                  loaded.generation->source().string());
   }
@@ -107,8 +107,8 @@ Result<void> Registry::refuse_strategies(const Begun& begun) const {
     for (const Strategy& other : loaded.strategies) {
       if (std::ranges::count(begun.strategies, other.name, &Strategy::name) == 0) continue;
       return error(ErrorCode::already_exists,
-                   "{}strategy {} is already provided by {} from {}: rename it, or give its module that id "
-                   "to replace that one",
+                   "{}strategy {} is already provided by {} from {}: rename the strategy, or give the new "
+                   "module the same id so that it replaces the old one",
                    file, other.name, about(*loaded.generation), other.source.string());
     }
   }

@@ -26,8 +26,8 @@ bool is_same(const ModuleOffsets::Question& one, const ModuleOffsets::Question& 
 }
 
 Error failed(const ModuleOffsets::Question& question, const std::string& topic, const std::string& reason) {
-  return error(ErrorCode::failed, "module {}, asked for the offsets of topic {}: {}", question.module, topic,
-               reason);
+  return error(ErrorCode::failed, "module {} failed to return the offsets of topic {}: {}", question.module,
+               topic, reason);
 }
 
 // Invokes `call` once per topic with an ABI table of its partitions, initialized from `offsets`. Returns the

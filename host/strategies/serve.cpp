@@ -104,7 +104,7 @@ Result<Served> load_strategy(HostChannel& channel, std::string_view name) {
     names += (names.empty() ? "" : ", ") + std::string(table->name);
   }
   const std::string about = modules::about_file(source);
-  if (tables.empty()) return error(ErrorCode::not_found, "{}it has no strategies", about);
+  if (tables.empty()) return error(ErrorCode::not_found, "{}the module has no strategies", about);
   return error(ErrorCode::not_found, "{}{}: specify one of {}", about,
                name.empty() ? "it has several strategies" : fmt::format("it has no strategy {}", name),
                names);

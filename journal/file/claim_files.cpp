@@ -76,7 +76,7 @@ Result<std::optional<FoundClaim>> ClaimFiles::read(const std::string& directory,
   auto claim = decode_claim({bytes.data(), read}, journal_);
   if (!claim) return error(claim.error().code, "{}: {}", path, claim.error().message);
   if (claim.value() && claim.value()->epoch != epoch) {
-    return error(ErrorCode::refused, "{}: it contains the claim of epoch {}", path,
+    return error(ErrorCode::refused, "{}: the file contains the claim of epoch {}", path,
                  claim.value()->epoch.value);
   }
   return std::optional<FoundClaim>({epoch, claim.value()});

@@ -43,8 +43,8 @@ Result<std::optional<SegmentHead>> read_head(Storage& storage, const JournalId& 
   SHOAL_TRY(stands, storage.exists(path));
   if (!stands) return std::optional<SegmentHead>();
   if (!head) return error(head.error().code, "{}: {}", path, head.error().message);
-  return error(ErrorCode::refused, "{}: it contains a different segment: restore the original directory",
-               path);
+  return error(ErrorCode::refused,
+               "{}: the file contains a different segment: restore the original directory", path);
 }
 
 // Returns nullopt if the file has no valid header of this journal. A read failure is an error instead,

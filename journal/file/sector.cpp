@@ -65,17 +65,17 @@ class SectorReader {
 
 Result<JournalId> check(std::string_view bytes, std::string_view magic) {
   if (bytes.size() != sector_bytes) {
-    return error(ErrorCode::refused, "it has {} bytes instead of 512", bytes.size());
+    return error(ErrorCode::refused, "the header has {} bytes instead of 512", bytes.size());
   }
-  if (!bytes.starts_with(magic)) return error(ErrorCode::refused, "it does not begin with {}", magic);
+  if (!bytes.starts_with(magic)) return error(ErrorCode::refused, "the header does not begin with {}", magic);
   if (load<std::uint32_t>(bytes.data() + sector_sum_at) != sum_of(bytes)) {
-    return error(ErrorCode::refused, "its checksum does not match");
+    return error(ErrorCode::refused, "the header's checksum does not match");
   }
   const auto version = load<std::uint32_t>(bytes.data() + version_at);
   if (version != format_version) {
     return error(ErrorCode::refused,
-                 "it has format {}, but this host supports format {}: run the version that wrote it", version,
-                 format_version);
+                 "the file has format {}, but this host supports format {}: run the version that wrote it",
+                 version, format_version);
   }
   JournalId journal;
   std::copy_n(bytes.begin() + journal_at, journal.size(), reinterpret_cast<char*>(journal.data()));
@@ -85,7 +85,7 @@ Result<JournalId> check(std::string_view bytes, std::string_view magic) {
 Result<SectorReader> check(std::string_view bytes, std::string_view magic, const JournalId& journal) {
   SHOAL_TRY(found, check(bytes, magic));
   if (found != journal) {
-    return error(ErrorCode::refused, "it belongs to another journal: restore the original directory");
+    return error(ErrorCode::refused, "the file belongs to another journal: restore the original directory");
   }
   return SectorReader(bytes);
 }

@@ -40,7 +40,7 @@ bool Plans::make(const PlanRequest& request, Now now, const Done& done) {
     if (!is_trial && choice.follows() && (request.joining > 0 || !request.leaving.empty())) {
       const std::string anchor = choice.strategy.substr(with_prefix.size());
       return error(ErrorCode::refused,
-                   "the shards of {0} are co-located with those of {1}: plan {1} with these hosts",
+                   "the shards of {0} are co-located with those of {1}: make the plan for {1} instead",
                    request.type, anchor);
     }
     if (!is_trial && !asks_.is_free(choice)) return false;
@@ -205,8 +205,8 @@ Result<const Plans::StoredPlan*> Plans::find(std::uint64_t number) const {
 Result<Plan> Plans::complete(const TrialRequest& request) {
   SHOAL_TRY(stored, find(request.plan));
   if (stored->plan.may_apply) {
-    return error(ErrorCode::refused, "plan {} already has its strategy's result: request a trial plan first",
-                 request.plan);
+    return error(ErrorCode::refused,
+                 "plan {} was already computed by its strategy: request a trial plan first", request.plan);
   }
   return finish(*stored, checked(stored->plan.view, request.answer));
 }

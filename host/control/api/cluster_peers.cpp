@@ -56,7 +56,8 @@ management::Response read_chunk(const std::filesystem::path& path, std::uint64_t
   file.seekg(static_cast<std::streamoff>(offset));
   file.read(chunk.data(), static_cast<std::streamsize>(chunk.size()));
   if (!file && !file.eof())
-    return OtherMembers::response_of(error(ErrorCode::failed, "it cannot read its copy"));
+    return OtherMembers::response_of(
+        error(ErrorCode::failed, "the member cannot read its copy of the module file"));
   chunk.resize(static_cast<std::size_t>(file.gcount()));
   return OtherMembers::response_of(std::move(chunk));
 }
@@ -123,7 +124,8 @@ void ClusterPeers::propose(deployment::Entry entry, std::uint64_t expected, Prop
   const auto view = options_.sharding->view();
   if (others_ == nullptr) return fail(not_joined());
   if (view->coordinator == cluster::Uid{})
-    return fail(error(ErrorCode::unavailable, "this host knows no coordinator yet: see /readyz"));
+    return fail(
+        error(ErrorCode::unavailable, "this host has not discovered the coordinator yet: see /readyz"));
   const management::MemberName coordinator = name_in(*view, view->coordinator);
   call(coordinator, {propose_call, std::to_string(expected), sharding::encode(proposed)}, proposal_timeout,
        [this, coordinator, version = proposed.version, done](const Result<MemberAnswer>& answer) {

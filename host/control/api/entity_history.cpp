@@ -59,7 +59,7 @@ void read_history(const config::Config& config, lanes::LaneGroup& lanes, const l
   }
   const auto rollout = type.rollout->current();
   if (rollout->newest() == nullptr)
-    return done(error(ErrorCode::not_found, "type {} is unloaded: load a module that has it", name));
+    return done(error(ErrorCode::not_found, "type {} is unloaded: load a module that provides it", name));
   journal::EntityRecords::Wanted wanted{id, journal::Sequence(query.from), query.limit, history_bytes_max};
   auto page = std::make_shared<Page>(Page{std::move(id), names_of(config, rollout->newest()->behaviour), {}});
   const bool wants_all = query.from <= 1;

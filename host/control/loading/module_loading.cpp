@@ -277,7 +277,7 @@ Result<void> ModuleLoading::check_directory(const std::string& path) const {
     if (end == allowed.end()) return success();
   }
   return error(ErrorCode::refused,
-               "module file {} is outside of node.module_directories: add its directory to that key",
+               "module file {} is outside of node.module_directories: add its directory to that setting",
                file.string());
 }
 

@@ -115,7 +115,7 @@ Result<Begun> ModuleRuntime::begin(const std::string& module, const deployment::
   if (tried != file.sha256) SHOAL_TRYV(options_.trial(trial));
   SHOAL_TRY(begun, options_.registry->begin_beside(read.value(), settings.of_module, settings.of_type));
   if (begun.generation->id() == module) return begun;
-  return error(ErrorCode::refused, "{}it is module {}, not {}", modules::about_file(trial.source),
+  return error(ErrorCode::refused, "{}the file contains module {}, not {}", modules::about_file(trial.source),
                begun.generation->id(), module);
 }
 

@@ -72,7 +72,7 @@ Result<JournalLock> JournalLock::take(const std::filesystem::path& directory,
   if (lock.fd_ < 0 || ::fcntl(lock.fd_, F_OFD_SETLK, &own) != 0 || ::fstat(lock.fd_, &about) != 0) {
     const std::string why = std::strerror(errno);
     return error(ErrorCode::failed,
-                 "journal.directory {} cannot be locked: {}: choose a directory on a local disk",
+                 "cannot lock journal.directory {} ({}): choose a directory on a local disk",
                  directory.string(), why);
   }
   SHOAL_TRYV(check_other_users(lock.fd_, directory, cluster));

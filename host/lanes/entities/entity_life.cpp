@@ -269,8 +269,8 @@ void EntityLife::last_turn(Turn& turn, Entity& entity, shoal_stop_reason reason)
   if (context_.journal) {
     if (record(turn, entity) != SHOAL_STATUS_OK) {
       if (turn.sends()) turn.roll_back_to(turn.sending_from());
-      spdlog::error("type {} entity {}: the outputs of its last turn are lost: {}", context_.type->name,
-                    entity.id(), turn.error());
+      spdlog::error("type {} entity {}: the outputs of the entity's final turn are lost: {}",
+                    context_.type->name, entity.id(), turn.error());
     }
     snapshots_.retain(turn, entity);
   }

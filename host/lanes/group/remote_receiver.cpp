@@ -24,7 +24,7 @@ void RemoteReceiver::make_known(const Catalogue::Entry& type) {
 Result<void> RemoteReceiver::receive(std::uint64_t from, std::string_view bytes) {
   const LaneOptions& options = lanes_.front()->options();
   if (from == 0 || from == options.host_number)
-    return error(ErrorCode::invalid_argument, "a received section has no valid sender");
+    return error(ErrorCode::invalid_argument, "a received batch has a section without a valid sender");
   SHOAL_TRY(reader, SectionReader::open(bytes, *options.hosts, options.clock.steady_ns()));
   const LaneAddress sender{reader.lane(), options.hosts->add(from)};
   std::unique_lock lock(mutex_);

@@ -24,8 +24,8 @@ std::optional<std::uint64_t> resendable_through(const Shard& shard, std::int64_t
 bool cannot_send(const Shard& shard, TellWindows::Window& window, const StoredTell& tell) {
   if (!std::exchange(window.is_reported, true)) {
     spdlog::error(
-        "type {} shard {}: {} tells wait for type {}, which is not open here, not durable, or has no message "
-        "'{}': load a module that has it",
+        "type {} shard {}: {} tells are waiting for type {}, which is not open on this host, is not durable, "
+        "or has no message '{}': load a module that provides it",
         shard.type().name, shard.id().value, window.queue.size(), window.type(), tell.message);
   }
   return false;

@@ -95,8 +95,9 @@ void OutputSender::not_sent(const kafka::DeliveryReport& report) {
     // If its shard or partition has been reopened since, the output is produced again.
     if (origin_number_of(report.tag) == 0)
       spdlog::error(
-          "an output to topic {} is lost, because no source record can be replayed to repeat it: {}", topic,
-          report.reason);
+          "an output to topic {} is lost, because it did not come from a Kafka record that could be "
+          "replayed: {}",
+          topic, report.reason);
     return;
   }
   if (output_of(report.tag) >= ctx_.options.sinks.size())

@@ -209,9 +209,10 @@ Result<std::string> transcode(std::string_view json, shoal_codec to) {
       Document::to_msgpack(Document::parse(json), packed);
       // MessagePack is the only codec whose output can be longer than the JSON input.
       if (packed.size() <= body_bytes_max) return packed;
-      return error(ErrorCode::invalid_argument,
-                   "the body has {} bytes as MessagePack, and a message has 1 MiB at most: send less",
-                   packed.size());
+      return error(
+          ErrorCode::invalid_argument,
+          "the body is {} bytes as MessagePack, but the limit for a message is 1 MiB: send a smaller message",
+          packed.size());
     }
     default:
       return error(ErrorCode::invalid_argument, "the message has the unknown codec {}", to);

@@ -13,7 +13,8 @@ std::string messages_json(const std::string& type, const std::vector<MessageInfo
 
 Result<std::vector<MessageInfo>> read_messages(std::string_view text) {
   SHOAL_TRY(type, read_reply<TypeMessages>(text));
-  if (type.type.empty()) return error(ErrorCode::invalid_argument, "the document names no entity type");
+  if (type.type.empty())
+    return error(ErrorCode::invalid_argument, "the document does not name an entity type");
   std::set<std::uint32_t> numbers;
   for (const MessageInfo& message : type.messages) {
     if (message.codec > SHOAL_CODEC_MSGPACK)

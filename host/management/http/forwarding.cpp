@@ -52,7 +52,7 @@ Handling try_at_home(ShardsApi& shards, const RouteCall& call, const EntityPath&
   if (call.asker == Asker::member) {
     return call.refuse(
         error(ErrorCode::unavailable,
-              "the entity's shard is moving, and the hosts do not agree on its home yet: retry"));
+              "the entity's shard is moving, and the hosts do not agree on its owner yet: retry"));
   }
   return forward(
       shards, call, *home,
@@ -114,7 +114,8 @@ class ListMerger : public Merger {
   Result<void> add(const MemberName&, std::string_view reply) override {
     AnyList part{merged_.list_name};
     SHOAL_TRYV(read_reply(reply, value_of(part)));
-    if (part.type.empty()) return error(ErrorCode::invalid_argument, "the reply names no entity type");
+    if (part.type.empty())
+      return error(ErrorCode::invalid_argument, "the reply does not name an entity type");
     merged_.type = part.type;
     merged_.is_truncated = merged_.is_truncated || part.is_truncated;
     for (std::string& item : part.items) {

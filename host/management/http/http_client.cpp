@@ -154,7 +154,7 @@ Result<HttpReply> http_call(const ClientOptions& options, std::string_view metho
                             std::string_view body) {
   if (!is_token_text(method) || !is_token_text(target) || !is_token_text(options.host)) {
     return error(ErrorCode::invalid_argument,
-                 "method, target and host of a request are printable ASCII without spaces");
+                 "the method, target and host of a request must be printable ASCII without spaces");
   }
   if (!options.idempotency_key.empty()) SHOAL_TRYV(check_idempotency_key(options.idempotency_key));
   try {

@@ -25,8 +25,9 @@ Result<std::string> unquote(std::string_view value) {
 
 Result<void> check_idempotency_key(std::string_view key) {
   if (key.empty() || key.size() > idempotency_key_bytes_max) {
-    return error(ErrorCode::invalid_argument, "an idempotency key has 1 to {} bytes, this one has {}",
-                 idempotency_key_bytes_max, key.size());
+    return error(ErrorCode::invalid_argument,
+                 "an idempotency key must have 1 to {} bytes, but this one has {}", idempotency_key_bytes_max,
+                 key.size());
   }
   if (std::ranges::any_of(key, [](unsigned char symbol) { return symbol < 0x20 || symbol == 0x7f; }))
     return error(ErrorCode::invalid_argument, "an idempotency key must not contain control characters");

@@ -215,7 +215,7 @@ class Durable(unittest.TestCase):
         self.assertIn("(HTTP 404)", errors)
         code, _, errors = self.history(host, "account", "a b", "--dir", directory)
         self.assertEqual(1, code)
-        self.assertIn("a host uses it", errors)
+        self.assertIn("a running host is using this journal", errors)
 
         host.kill()
         # Without its module the names of events are not known.

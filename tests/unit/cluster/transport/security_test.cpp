@@ -106,7 +106,7 @@ TEST_F(SecurityTest, AnAddressWithoutAKeyIsNotSpokenTo) {
   TestNode c(keys_.options("c", 3));
   reload();
   ASSERT_TRUE(a_->send(c, "to whom"));
-  ASSERT_TRUE(a_->wait_for_warning("has no key for " + c.address() + ": shoal key allow "));
+  ASSERT_TRUE(a_->wait_for_warning("has no key for " + c.address() + ": run `shoal key allow "));
   // Who is there is known: then it is the key of that name.
   a_->transport().introduce(c.address(), "c");
   ASSERT_TRUE(a_->send_and_wait(c, "to c"));
@@ -239,9 +239,9 @@ TEST_F(SecurityTest, WhoSpeaksForAnother) {
   ASSERT_TRUE(told);
   EXPECT_TRUE(std::holds_alternative<Refusal>(decode_greeting(*told).value()));
 
-  EXPECT_NE(
-      c.greet(hello("a", a_->address(), 1)).find("its key belongs to 'c', but it identifies itself as 'a'"),
-      std::string::npos);
+  EXPECT_NE(c.greet(hello("a", a_->address(), 1))
+                .find("the peer's key belongs to 'c', but it identifies itself as 'a'"),
+            std::string::npos);
   EXPECT_NE(c.greet(hello("c", a_->address(), 3)).find("is the address of 'a'"), std::string::npos);
   EXPECT_NE(c.greet(hello("c", b_->address(), 3)).find("which is this node's address"), std::string::npos);
   EXPECT_NE(c.greet(hello("c", "127.0.0.1:1", 2)).find("is this node itself"), std::string::npos);
@@ -335,9 +335,11 @@ TEST(ClusterNameTest, ANodeOfAnotherClusterIsNamedOnBothSides) {
   options.cluster_name = "other";
   TestNode b(options);
   ASSERT_TRUE(a.send(b, "evil"));
-  ASSERT_TRUE(b.wait_for_warning("'a' at " + a.address() + " is refused: it belongs to cluster 'test'"));
+  ASSERT_TRUE(
+      b.wait_for_warning("'a' at " + a.address() + " is refused: the peer belongs to cluster 'test'"));
   ASSERT_TRUE(a.wait_for_warning(
-      b.address() + " refuses this node: it belongs to cluster 'test', but this node belongs to 'other'"));
+      b.address() +
+      " refuses this node: the peer belongs to cluster 'test', but this node belongs to 'other'"));
   EXPECT_TRUE(b.letters_.empty());
 }
 

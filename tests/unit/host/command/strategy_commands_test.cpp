@@ -97,7 +97,8 @@ TEST_F(StrategyCommands, APlanThatCannotBeAppliedDoesNotSayToApplyIt) {
   EXPECT_FALSE(plan.contains("view"));
   const Outcome unsaved = run({"strategy", "plan", "aircraft", "--save", "/no/such/view.json"});
   EXPECT_EQ(unsaved.exit_code, 1);
-  EXPECT_THAT(unsaved.err, HasSubstr("cannot be written to /no/such/view.json: No such file"));
+  EXPECT_THAT(unsaved.err,
+              HasSubstr("cannot write the cluster snapshot to /no/such/view.json: No such file"));
 }
 
 TEST_F(StrategyCommands, AFileRunsHereAndOnlyItsHomesAreSent) {

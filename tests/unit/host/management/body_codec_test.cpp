@@ -41,7 +41,7 @@ TEST(BodyCodec, RefusesWhatGrowsBeyondTheLargestMessage) {
   for (int i = 0; i < 120'000; ++i) numbers += ",0.1";
   const auto packed = transcode(numbers + "]", SHOAL_CODEC_MSGPACK);
   ASSERT_FALSE(packed.has_value());
-  EXPECT_NE(packed.error().message.find("1 MiB at most"), std::string::npos);
+  EXPECT_NE(packed.error().message.find("the limit for a message is 1 MiB"), std::string::npos);
 }
 
 TEST(BodyCodec, JsonStringsBecomeBytes) {

@@ -105,7 +105,7 @@ TEST_F(ModuleOffsetsTest, AFailureHasTheModulesOwnText) {
   const auto failed = answer(question("offset_store"));
   ASSERT_FALSE(failed);
   EXPECT_THAT(failed.error().message,
-              HasSubstr("module offset_store, asked for the offsets of topic flights: "));
+              HasSubstr("module offset_store failed to return the offsets of topic flights: "));
   EXPECT_THAT(failed.error().message, HasSubstr("has the line 'not a line of offsets'"));
   // Asked once more, it is called once more.
   std::ofstream(directory_ / "kept") << "flights-source flights 1 7\n";

@@ -188,7 +188,7 @@ TEST(AskFile, AsksTheNamedOrTheOnlyStrategyOrSaysWhatThereIs) {
                 ": it has several strategies: specify one of hashing, ranges");
   EXPECT_THAT(asked_file("placing", "other"),
               HasSubstr("it has no strategy other: specify one of hashing, ranges"));
-  EXPECT_THAT(asked_file("good", ""), HasSubstr("good.so: it has no strategies"));
+  EXPECT_THAT(asked_file("good", ""), HasSubstr("good.so: the module has no strategies"));
   EXPECT_THAT(asked_file("none", ""), HasSubstr("none.so: cannot be read"));
 }
 

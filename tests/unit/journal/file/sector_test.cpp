@@ -82,7 +82,7 @@ TEST(SectorTest, AClaimOfTheFormatWithOneLeaseIsRefusedByName) {
   store(&sector[12], crc32c(view_of(sector).substr(16), crc32c(view_of(sector).substr(0, 12))));
   const auto claim = decode_claim(view_of(sector), journal);
   ASSERT_FALSE(claim);
-  EXPECT_THAT(claim.error().message, testing::HasSubstr("it has format 1"));
+  EXPECT_THAT(claim.error().message, testing::HasSubstr("the file has format 1"));
 }
 
 TEST(SectorTest, ASegmentHeadComesBackAsItWas) {
