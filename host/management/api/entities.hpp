@@ -172,10 +172,11 @@ inline constexpr Endpoint<TellRequest, Receipt> tell_entity{{
     .id = "tell",
     .summary = "Send a message without waiting for a reply",
     .access = Access::change,
-    .responses =
-        {{{200, "The requested receipt level was reached."},
-          {202, "No receipt was requested. The message is queued; with an Idempotency-Key, it was processed.",
-           ResponseSpec::Body::none}}},
+    .responses = {{{200, "The requested receipt level was reached."},
+                   {202,
+                    "No receipt was requested. The message has been queued, or processed if it has an "
+                    "Idempotency-Key.",
+                    ResponseSpec::Body::none}}},
     .errors = {409, 410, 422, 500, 501, 503, 504},
     .accepts_idempotency_key = true,
 }};

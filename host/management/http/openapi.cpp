@@ -125,8 +125,8 @@ class OpenApiWriter {
 
   Node idempotency_key_parameter() {
     const std::string key;
-    Field field{idempotency_key_header, "A retry with the same key gets the first reply. May be quoted.",
-                value_of(key)};
+    Field field{idempotency_key_header,
+                "A retry with the same key gets the same response as the first request.", value_of(key)};
     return parameter(field.range(1, idempotency_key_bytes_max).optional(), "header");
   }
 
