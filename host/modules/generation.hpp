@@ -1,8 +1,10 @@
 #pragma once
-// Generation: one loaded copy of a module. The control side creates and destroys it, and any thread may read
-// it in between. The registry and every EntityType share ownership, so its code and instance outlive all its
-// entities. The destructor calls the module's `quiesce` and `deinit` but leaves the library mapped; to unmap
-// it, keep `library()` and close that afterwards. It cannot be copied or moved.
+// A Generation is one loaded copy of a module (a shared library). The host's control code creates and
+// destroys the generation, and any thread may read it in between. The module registry and every EntityType of
+// the module share its ownership, so the module's code and instance outlive all of the module's entities. The
+// destructor calls the module's `quiesce` and `deinit` functions but leaves the library mapped. To unmap the
+// library, keep the result of `library()` and close it after the generation has been destroyed. A generation
+// cannot be copied or moved.
 
 #include <cstdint>
 #include <filesystem>
@@ -19,13 +21,13 @@
 #include "shoal/base/ids.hpp"
 #include "shoal/base/result.hpp"
 
-struct shoal_offsets_factory;  // shoal/abi/offsets.h
-struct shoal_strategy;         // shoal/abi/allocation.h
+struct shoal_offsets_factory;  // defined in shoal/abi/offsets.h
+struct shoal_strategy;         // defined in shoal/abi/allocation.h
 
 namespace shoal::modules {
 
-// Numbers the loads of one host from 1. It is never derived from a library handle, because the linker reuses
-// those.
+// Identifies a generation: a host counts its module loads from 1. The number is never derived from a library
+// handle, because the dynamic linker reuses handles.
 using GenerationNumber = StrongId<struct GenerationTag, std::uint64_t>;
 
 class Generation {
@@ -35,33 +37,36 @@ class Generation {
     std::filesystem::path copies_dir;
     std::string host_version;
     LogFunction log;
-    std::string copies_key = "node.data_dir";  // the setting that determines `copies_dir`, for messages
+    std::string copies_key = "node.data_dir";  // the setting behind `copies_dir`, named in error messages
   };
 
-  // Copies and maps the file and checks its handshake, without running the module's `init`. Each generation
-  // has its own copy, and therefore its own static variables. Errors name the file.
+  // Copies the module's file, maps the copy and checks that the module is compatible with this host, without
+  // running the module's `init`. Each generation has its own copy of the file, and therefore its own static
+  // variables. Error messages name the file.
   static Result<std::shared_ptr<Generation>> open(const ModuleFile& file, const Options& options);
 
   ~Generation();
   Generation(const Generation&) = delete;
   Generation& operator=(const Generation&) = delete;
 
-  // Runs the module's `init`; call it once. The error includes the module's own message.
+  // Runs the module's `init` function. Call this only once. An error includes the module's own error message.
   Result<void> init(const config::ModuleTable& table);
 
   // The module's validated entity types. Requires: `init` has succeeded.
   Result<std::vector<const shoal_entity_type*>> entity_types() const;
 
-  // The module's validated strategies; empty if it has entity types. Requires: `init` has succeeded.
+  // The module's validated shard allocation strategies. The list is empty for a module that provides entity
+  // types. Requires: `init` has succeeded.
   Result<std::vector<const shoal_strategy*>> strategies() const;
 
-  // Runs `quiesce` and `deinit` now. The module's id, version and other metadata stay readable.
+  // Runs the module's `quiesce` and `deinit` now. The module's id, version and other metadata stay readable.
   void end();
 
-  // The module's validated offset storage, or null. Requires: `init` has succeeded.
+  // The module's validated implementation of a storage for Kafka offsets, or null if the module has none.
+  // Requires: `init` has succeeded.
   const shoal_offsets_factory* offsets() const { return offsets_; }
 
-  // Closes the registration of metrics.
+  // Ends the period in which the module may register metrics.
   void finish_loading() { host_->close_registration(); }
 
   GenerationNumber number() const { return number_; }

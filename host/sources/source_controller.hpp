@@ -1,22 +1,23 @@
 #pragma once
-// SourceController: takes each configured source from "its type is not loaded" to "its partitions are being
-// read", and then monitors its topics.
+// SourceController starts each configured source and then monitors the source's topics. A source is a set of
+// Kafka topics that feeds one entity type.
 //
-// It has a dedicated thread [sources], because Kafka's admin requests block. It makes the decisions, and the
-// lanes do the reading: partition n of a topic feeds shard n of the source's type, which belongs to one lane.
-// In a cluster it plans all partitions and monitors those whose shards are on this host. A source has one of
-// these states, with a reason that advises the operator:
+// The controller has its own thread, called [sources], because Kafka's admin requests block. The controller
+// makes the decisions, and the lanes (worker threads) do the consuming: partition n of a topic feeds shard n
+// of the source's entity type, and that shard belongs to one lane. In a cluster, the controller prepares a
+// plan for every partition, but monitors only the partitions whose shards are on this host. A source is in
+// one of these states, and has a reason text that advises the operator:
 //
 //   waiting (for its module, a broker, its topics, its sinks' and dead-letter topics) → running ⇄ held
 //
-// Partitions that are added to a topic are read too, but the type keeps its shard count, so a record whose
-// key belongs to another shard pauses its partition. A source is held if its topic is deleted or recreated.
-// If a partition's next offset was deleted, the source's `lost_records` decides whether it is paused. No
-// record is ever skipped silently.
+// A source is held (suspended) if its topic is deleted or recreated. Partitions that are added to a topic are
+// consumed too. The entity type keeps its shard count, however, so a partition is paused at a Kafka record
+// whose key belongs to another shard. If Kafka has deleted a partition's next offset, the source's
+// `lost_records` setting decides whether the partition is paused. No Kafka record is ever skipped silently.
 //
 // source_controller.cpp opens sources and reports their status, source_topics.cpp finds their topics,
-// source_types.cpp opens their types, source_starts.cpp finds their start offsets, and source_watch.cpp
-// monitors running sources. SourceProgress detects stalls.
+// source_types.cpp opens their entity types, source_starts.cpp finds their start offsets, and
+// source_watch.cpp monitors running sources. SourceProgress detects stalls.
 
 #include <atomic>
 #include <chrono>
@@ -55,7 +56,8 @@
 
 namespace shoal::sources {
 
-// The source's dead-letter topic for records of `topic`; nullopt if they are only counted and logged.
+// Returns the source's dead-letter topic for Kafka records from `topic`, or nullopt if such dead letters are
+// only counted and logged.
 std::optional<std::string> dead_letter_topic(const config::Source& source, const std::string& topic);
 
 class SourceController {
@@ -70,7 +72,7 @@ class SourceController {
     std::unique_ptr<kafka::TopicClient> topics;
     OutputTopics outputs;
     const kafka::Producer* producer = nullptr;
-    JournalShards journal_shards;  // empty: no type is durable, or their logs are in Kafka
+    JournalShards journal_shards;  // empty if no type is durable, or if the journal is stored in Kafka
     std::uint64_t random_seed = 0;
     const CrashedRecords* crashed = nullptr;
     ViewOfSharding sharding = {};
@@ -82,29 +84,33 @@ class SourceController {
   SourceController& operator=(const SourceController&) = delete;
 
   void start();
-  // True once every source is either running or has found what it is waiting for. [any-thread]
+  // True once every source either is running or knows why it is blocked. [any-thread]
   bool has_tried() const { return has_tried_; }
-  // Stops the thread after its current request; `has_stopped` reports when. The lanes continue to read
-  // running sources.
+  // Asks the controller's thread to stop after its current Kafka request; poll `has_stopped` to learn when it
+  // has. The lanes continue to consume the running sources.
   void begin_stop();
   bool has_stopped() const { return has_stopped_.load(std::memory_order_acquire); }
 
-  // Makes the generation its module's offset storage, if it provides one. [control]
+  // Called when a generation (a loaded version of a module) is ready. If the generation implements offset
+  // storage, sources that store their offsets in this module use that generation from now on. [control]
   void module_loaded(std::shared_ptr<const modules::Generation> module);
-  // Gives the module the current offsets of its sources, and releases it. [control]
+  // Passes the current offsets to the module, for the sources that store their offsets there, and then drops
+  // the reference to the module. [control]
   void module_unloaded(const std::string& id);
-  // Sets the rollout with which a source will open the type; one without a generation unloads it. If a source
-  // has already opened the type, this returns the type instead, and the caller applies the rollout. [control]
+  // Sets the rollout (the module versions that run an entity type) that a source will use when it opens the
+  // type. A rollout without any version unloads the type. Returns null, unless a source has already opened
+  // the type: then the open type is returned, and the caller must apply the rollout to it. [control]
   std::shared_ptr<const lanes::OpenType> type_loaded(const std::string& name, modules::Rollout rollout);
-  // The known topics of the type's sources. [any-thread]
+  // Returns the topics that are known to feed the entity type. [any-thread]
   std::vector<std::string> topics_of(std::string_view type) const;
 
-  // Gives the modules that store offsets the final offsets of this host's partitions. Requires: the thread
-  // and the lanes have stopped. [control]
+  // Passes the final offsets of this host's partitions to the modules that store offsets.
+  // Requires: the controller's thread and the lanes have stopped. [control]
   void release_offsets();
   bool are_offsets_released() const { return module_offsets_.is_idle(); }
 
-  // Reports that a partition is paused, keeps failing, or has arrived or left with its shard. [lane]
+  // Reports that a partition is paused or keeps failing, or that it has moved to or from this host with its
+  // shard. [lane]
   void report_issue(lanes::Issue issue);
 
   std::vector<management::Check> checks() const;         // [any-thread]
@@ -113,8 +119,8 @@ class SourceController {
  private:
   enum class State { waiting, running, held };
   using Clock = std::chrono::steady_clock;
-  using PartitionCounts = std::map<std::string, std::uint32_t>;  // by topic
-  // Some partitions of a topic: [first, end).
+  using PartitionCounts = std::map<std::string, std::uint32_t>;  // keyed by topic
+  // The partitions [first, end) of a topic.
   struct PartitionRange {
     std::string topic;
     std::uint32_t first = 0;
@@ -124,43 +130,50 @@ class SourceController {
     const config::Source* config = nullptr;
     lanes::SourceIndex index;
     std::vector<config::TopicPattern> patterns;
-    // Written by [sources] and read by any thread, under the mutex.
+    // The [sources] thread writes this group of members, and any thread may read them, under the mutex.
     State state = State::waiting;
     std::string reason;
     std::unique_ptr<SourceProgress> progress;
-    std::map<std::string, std::string> issues;           // by "topic/partition"
-    std::vector<lanes::Issue> questions;                 // issues that this thread has yet to resolve
-    std::vector<std::string> topics;                     // that are read
-    std::map<std::string, std::string> refused;          // why matching topics are not read
-    std::vector<lanes::PartitionPlan> partitions;        // that are read, here or by other members
-    std::map<std::string, lanes::Issue> awaiting_start;  // partitions without a start offset, by name
-    std::string start_lookup_error;                      // of the last lookup
-    std::string awaited_type;                            // reading starts when turns can address it
-    // Only [sources] uses these.
+    std::map<std::string, std::string> issues;  // keyed by "topic/partition"
+    // issues that the [sources] thread has yet to resolve
+    std::vector<lanes::Issue> questions;
+    std::vector<std::string> topics;  // the topics that are consumed
+    // for each matching topic that is not consumed, the reason
+    std::map<std::string, std::string> refused;
+    std::vector<lanes::PartitionPlan> partitions;  // the partitions that this or another host consumes
+    // partitions that have no start offset yet, keyed by name
+    std::map<std::string, lanes::Issue> awaiting_start;
+    std::string start_lookup_error;  // the error of the last lookup of start offsets
+    // consuming starts once entities can send messages to this type
+    std::string awaited_type;
+    // Only the [sources] thread uses the remaining members.
     Retry opening{{500, 5'000}};
     Retry starting{{500, 5'000}};
-    bool is_refused = false;             // it failed to open, and not because Kafka was unavailable
+    bool is_refused = false;             // the source failed to open, and not because Kafka was unavailable
     std::vector<lanes::Issue> searched;  // the partitions whose start offsets are being looked up
     std::shared_ptr<const lanes::OpenType> type;
-    PartitionCounts counts;        // of the topics that are read
-    PartitionCounts first_counts;  // when the source was opened
+    PartitionCounts counts;        // the current partition count of each consumed topic
+    PartitionCounts first_counts;  // the partition counts at the time when the source was opened
     lanes::MessageNumber message;
-    Clock::time_point refresh_due;  // when the patterns are matched again
-    std::vector<LogIdentity> logs;  // of `partitions`
-    std::vector<LogIdentity> ends;  // detect truncation of what was read before the last check
-    std::set<std::string> gone;     // topics that were missing at the last check
-    bool needs_restart = false;     // a topic was recreated or truncated: held until the host restarts
+    Clock::time_point refresh_due;  // when the topic patterns will be matched again
+    std::vector<LogIdentity> logs;  // one for each entry of `partitions`, to detect a recreated topic
+    // One for each entry of `partitions`, to detect the truncation of Kafka records that had been consumed
+    // before the last check.
+    std::vector<LogIdentity> ends;
+    std::set<std::string> gone;  // topics that were missing at the last check
+    // a topic was recreated or truncated, so the source is held until a restart
+    bool needs_restart = false;
   };
-  // Where a partition starts unless its shard's log has an offset.
+  // Where consuming a partition starts if the shard's own log has no offset for that partition.
   struct Beginning {
     Offset start;
     std::optional<Offset> committed;
-    std::string lost_reason;  // as in PartitionPlan
+    std::string lost_reason;  // see PartitionPlan::lost_reason
   };
   enum class Same { yes, no, unanswered };
   struct LogFinding {
     LogAnswer answer = LogAnswer::unknown;
-    Offset first;  // the broker's answer
+    Offset first;  // the offset that the broker returned
   };
 
   bool is_in_cluster() const { return static_cast<bool>(options_.sharding); }
@@ -250,22 +263,25 @@ class SourceController {
   std::thread thread_;
   mutable std::mutex mutex_;
   std::condition_variable changed_;
-  std::map<std::string, std::string> module_of_type_;  // of all loaded types
-  std::map<std::string, modules::Rollout> unopened_;   // the loaded types of sources, until they are opened
-  // Written by [sources] under the mutex. Some of these types are not addressable yet.
+  std::map<std::string, std::string> module_of_type_;  // the module id of each loaded entity type
+  // loaded entity types that their sources have not opened yet
+  std::map<std::string, modules::Rollout> unopened_;
+  // The entity types that sources have opened. Some of them cannot receive messages from entities yet. The
+  // [sources] thread writes this map under the mutex.
   std::map<std::string, std::shared_ptr<const lanes::OpenType>> opened_;
-  // Only [sources] uses these.
+  // Only the [sources] thread uses the next two members.
   std::vector<ProgressWatch> output_watches_;
-  std::map<std::size_t, LazyTopic> lazy_topics_;  // by output
+  std::map<std::size_t, LazyTopic> lazy_topics_;  // keyed by the index of the output topic
   std::string outputs_reason_;
-  std::string kafka_reason_ = "no broker has responded yet";  // empty: Kafka is reachable
+  std::string kafka_reason_ = "no broker has responded yet";  // empty while Kafka is reachable
   bool stopping_ = false;
-  std::atomic<bool> has_stopped_{true};  // no thread runs
+  std::atomic<bool> has_stopped_{true};  // true while the controller's thread is not running
   std::atomic<bool> has_tried_{false};
   bool check_now_ = false;
-  std::mt19937_64 random_;        // only for [sources]
-  CommitNote note_;               // the metadata of this host's commits
-  ModuleOffsets module_offsets_;  // last: its thread wakes this one
+  std::mt19937_64 random_;  // used only by the [sources] thread
+  CommitNote note_;         // the metadata that this host attaches to its offset commits
+  // Declared last, and so destroyed first, because its thread wakes the controller's thread.
+  ModuleOffsets module_offsets_;
 };
 
 // The timeout of a Kafka admin request.

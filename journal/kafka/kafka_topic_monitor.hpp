@@ -1,14 +1,17 @@
 #pragma once
-// KafkaTopicMonitor: a thread that creates and validates the journal topics of a host's types. It retries
-// until a topic is usable; until then the type's shards have no log, and the reason is logged once. After
-// that it checks the topic periodically:
-// - If the topic was deleted or recreated, its shards can no longer claim logs. It is never recreated while
-//   the host runs.
-// - Settings that would lose records are restored.
-// - Shards that have lost records are told to write a checkpoint.
-// It also polls the end offsets of the watched topics.
+// KafkaTopicMonitor runs a thread that creates and validates the journal topics of a host's durable entity
+// types. Each type has one topic, and each partition holds the log of one shard. The monitor retries until a
+// topic is usable. Until then the type's shards have no log, and the reason is reported once in the host's
+// log output. Afterwards the monitor checks the topic periodically:
+// - If the topic was deleted or recreated, the type's shards can no longer claim (take ownership of) their
+//   logs. The monitor never recreates a topic while the host runs.
+// - If a topic setting was changed to a value that would make Kafka delete needed records, the change is
+//   reverted.
+// - Shards whose log records Kafka has deleted are told to write a checkpoint (a full copy of their state).
 //
-// Bounds: one topic per durable type, handled one at a time.
+// The monitor also polls the end offsets of the topics that were passed to `watch`.
+//
+// Bounds: there is one topic per durable type, and the topics are handled one at a time.
 
 #include <atomic>
 #include <chrono>
@@ -35,47 +38,50 @@ class KafkaTopicMonitor {
   struct Options {
     KafkaClientOptions client;
     std::uint32_t replication_factor = 0;
-    std::chrono::milliseconds timeout{5'000};  // per topic
+    std::chrono::milliseconds timeout{5'000};  // the time limit for each topic
     std::chrono::milliseconds try_again_after{2'000};
-    std::chrono::milliseconds check_interval{10'000};  // for topics that are healthy
+    std::chrono::milliseconds check_interval{10'000};  // how often a healthy topic is checked
     std::chrono::milliseconds ask_ends_after{100};
   };
 
-  // Does not wait for a broker. [control]
+  // Starts the monitor's thread, without waiting for a broker. [control]
   static Result<std::unique_ptr<KafkaTopicMonitor>> start(Options options);
   ~KafkaTopicMonitor();
   KafkaTopicMonitor(const KafkaTopicMonitor&) = delete;
   KafkaTopicMonitor& operator=(const KafkaTopicMonitor&) = delete;
 
-  // Ends the thread after its current request. No wake function is called afterwards.
+  // Ends the thread after its current Kafka request. No callback from `add_wake` is called afterwards.
   void stop();
 
   // `wake` is called on the monitor's thread when a topic becomes ready or an end offset changes.
   // [any-thread]
   void add_wake(std::function<void()> wake);
-  // `cut` is called on the monitor's thread for each shard whose recovery data Kafka has deleted, so that a
-  // checkpoint can rewrite it. Requires: no topic has been added yet.
+  // `cut` is called on the monitor's thread for each shard that needs log records which Kafka has deleted, so
+  // that the shard can write its state again in a checkpoint. Requires: no topic has been added yet.
   void on_cut(std::function<void(const LogShard&)> cut) { cuts_.push_back(std::move(cut)); }
   // Starts monitoring a topic. The replication factor is taken from the options. [any-thread]
   void add_topic(KafkaAdmin::TopicRequest request);
-  // Returns the journal id of the type's topic, or nothing while the topic is not usable. [any-thread]
+  // Returns the id of the journal in the type's topic, or nullopt while the topic is not usable. [any-thread]
   std::optional<JournalId> journal_of(const std::string& type) const;
-  // The writer, as text. [any-thread]
+  // Returns the text form of the Writer that was given to `add_topic`: the name of this host, and the topics
+  // that feed the type. Returns an empty string for an unknown type. [any-thread]
   std::string writer_of(const std::string& type) const;
-  // Returns why types have no log or their topics cannot be checked, or an empty string. [any-thread]
+  // Returns the reason why some types have no log or why their topics cannot be checked. Returns an empty
+  // string if all is well. [any-thread]
   std::string issue() const;
-  // Includes the type's partitions in `ends_after` from now on. Requires: its topic was added. [any-thread]
+  // Starts polling the end offsets of the type's topic, for `ends_after`.
+  // Requires: the topic has been added. [any-thread]
   void watch(const std::string& type);
-  // Returns null, without locking, if no end offset has changed since the call that set `revision`.
-  // [any-thread]
+  // Returns the end offsets of the watched topics, and updates `revision`. Returns null, without locking, if
+  // no end offset has changed since the call that set `revision`. [any-thread]
   std::shared_ptr<const KafkaEnds> ends_after(std::uint64_t& revision) const;
 
  private:
   struct Topic {
     KafkaAdmin::TopicRequest request;
-    std::optional<JournalId> journal;  // set once the topic was usable
-    std::string issue;                 // empty: it is healthy
-    bool may_be_cut = false;           // records may have been lost while its settings were wrong
+    std::optional<JournalId> journal;  // set when the topic first becomes usable
+    std::string issue;                 // empty while the topic is healthy
+    bool may_be_cut = false;           // Kafka may have deleted records while the topic's settings were wrong
     bool is_watched = false;
   };
 
@@ -97,7 +103,7 @@ class KafkaTopicMonitor {
   std::condition_variable changed_;
   std::map<std::string, Topic> topics_;
   std::vector<std::string> to_try_;
-  std::string unanswered_;  // why the last check got no answer; empty if it got one
+  std::string unanswered_;  // why the last check got no answer from Kafka; empty if Kafka answered
   std::chrono::steady_clock::time_point check_at_;
   std::chrono::steady_clock::time_point ask_ends_at_ = std::chrono::steady_clock::time_point::max();
   std::shared_ptr<const KafkaEnds> ends_;

@@ -1,8 +1,10 @@
 #pragma once
-// Checkpoint: decides when a shard rewrites its whole state, so that its older log can be deleted, and writes
-// everything except the entities. The shard appends their snapshots between `begin` and `try_end`.
+// Checkpoint decides when a shard writes its whole state to its log again, so that the older log records can
+// be deleted. This class writes every part of the checkpoint except the entities: the shard appends their
+// snapshots between `begin` and `try_end`.
 //
-// Owned by the shard's journal and used only on its lane. checkpoints.md has the rules.
+// The object is owned by the shard's journal and used only on the shard's lane (worker thread).
+// checkpoints.md describes the rules.
 
 #include <algorithm>
 #include <cstddef>
@@ -21,12 +23,12 @@
 
 namespace shoal::lanes {
 
-// A checkpoint is due after this many bytes of a shard's log.
+// By default, a checkpoint is due when a shard's log has grown by this many bytes.
 inline constexpr std::size_t checkpoint_bytes_default = 4 * 1024 * 1024;
 
 class Checkpoint {
  public:
-  // All of these outlive the checkpoint.
+  // These objects must outlive the Checkpoint.
   struct Needs {
     LogAppender& log;
     const LogOwnership& ownership;
@@ -36,7 +38,7 @@ class Checkpoint {
     const OpenAsks& asks;
     ShardRequests& requests;
     Reminders& reminders;
-    Remembered* remembered;  // null unless the type remembers entities
+    Remembered* remembered;  // null unless the type uses "remember entities"
   };
 
   Checkpoint(const Needs& needs, std::size_t interval_bytes_min)
@@ -46,13 +48,15 @@ class Checkpoint {
   // Abandons a checkpoint that is under way.
   void revoke();
 
-  // Whether the log has grown enough since the last checkpoint, under this owner or earlier ones.
+  // Whether the log has grown enough since the last checkpoint, counting what earlier owners of the log
+  // wrote.
   bool is_due() const {
     return needs_.ownership.is_open() && !begin_ && needs_.log.new_bytes() >= interval_bytes_;
   }
-  // Makes a checkpoint due regardless of the log's size, unless one is in progress or not yet committed.
+  // Makes a checkpoint due regardless of the log's size. Does nothing while a checkpoint is under way or not
+  // yet committed.
   void request();
-  // The size of the last checkpoint, or of the one under way if that is larger already.
+  // The size of the last checkpoint, or of the checkpoint under way if that is already larger.
   std::size_t bytes() const { return std::max(last_bytes_, needs_.log.repeated_bytes()); }
 
   // Estimates what a new owner has to replay: everything from the start of the last complete checkpoint.
@@ -62,14 +66,14 @@ class Checkpoint {
 
   void begin();
   bool is_under_way() const { return begin_.has_value(); }
-  // No checkpoint is under way, and the last one is committed.
+  // Whether the last checkpoint is committed and no other checkpoint is under way.
   bool is_committed() const { return !begin_ && needs_.ownership.committed() >= last_end_; }
   std::optional<journal::Sequence> first_record() const { return begin_; }
-  // Takes the next step after all entities have been written. Returns false if more steps are needed: for
-  // remembered entities, reminders or requests, or until the emits from before the checkpoint are
-  // acknowledged.
+  // Writes the next part of the checkpoint; call it after all entities have been written. Returns false if it
+  // must be called again, either because remembered entities, reminders or request outcomes remain to be
+  // written, or because Kafka has yet to acknowledge records that were emitted before the checkpoint began.
   bool try_end();
-  // Appends the open asks with their remaining timeouts.
+  // Appends the shard's unanswered asks with their remaining timeouts.
   void append_asks() const;
 
  private:
@@ -82,12 +86,13 @@ class Checkpoint {
 
   Needs needs_;
   std::size_t interval_bytes_min_;
-  std::size_t interval_bytes_;  // new bytes that make the next checkpoint due
+  std::size_t interval_bytes_;  // the next checkpoint is due when the log has grown by this much
   std::optional<journal::Sequence> begin_;
-  // The size and the last record of the last complete checkpoint.
+  // The size of the last complete checkpoint, and the sequence number of its last log record.
   std::size_t last_bytes_ = 0;
   std::uint64_t last_end_ = 0;
-  // the part of `log_bytes` that is neither new nor in the current checkpoint
+  // The part of `log_bytes()` that was written before the latest checkpoint began, or as part of a completed
+  // checkpoint.
   std::size_t earlier_bytes_ = 0;
 };
 

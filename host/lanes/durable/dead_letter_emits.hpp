@@ -1,8 +1,9 @@
 #pragma once
-// DeadLetterEmits: turns a durable shard's dead letters into emits in its log. A letter is logged no later
-// than the position of its record or tell, or the end of its ask, so that a crash cannot lose it.
+// DeadLetterEmits writes a durable shard's dead letters to the shard's log as emits (Kafka records that are
+// produced once the log record is committed). A dead letter is logged no later than the fact that its Kafka
+// record, tell or ask has been handled, so that a crash cannot lose the dead letter.
 //
-// Owned by the shard's journal and used only on its lane.
+// The object is owned by the shard's journal and used only on the shard's lane (worker thread).
 
 #include <functional>
 #include <utility>
@@ -18,30 +19,33 @@ namespace shoal::lanes {
 
 class DeadLetterEmits {
  public:
-  // All of these outlive the object.
+  // These objects must outlive the DeadLetterEmits.
   struct Needs {
     TypeNumber type;
-    const DeadLetterRoutes* routes;  // null: there is no topic for tells and replies
+    const DeadLetterRoutes* routes;  // null if tells and replies have no dead-letter topic
     DurableTurn* recorded;
     NextRecord& next;
     Positions& positions;
     Recorder& recorder;
-    bool takes_events;                              // if so, nothing stays staged between turns
-    std::function<void(const Turn&)> hold_outputs;  // holds the turn's outputs until the commit
+    // the type is event-sourced, so nothing stays buffered between turns
+    bool takes_events;
+    std::function<void(const Turn&)> hold_outputs;  // holds back the turn's outputs until the commit
   };
 
   explicit DeadLetterEmits(Needs needs) : needs_(std::move(needs)) {}
 
-  // Called before a turn that refused its record is recorded. Requires: `lacks_dead_letter(turn)`, which
-  // stays true if the letter does not fit.
+  // Adds the dead letter for a Kafka record that the turn (the entity's handler) has refused. Call it before
+  // the turn is logged. Requires: `lacks_dead_letter(turn)`, which stays true if the dead letter does not
+  // fit.
   void add_to_turn(Turn& turn) const;
-  // Called for a record that has become a dead letter, which is emitted if its source has a dead-letter
-  // topic. Returns false, without a change, if it does not fit into a log record.
+  // Called for a Kafka record that has become a dead letter. The dead letter is emitted if the record's
+  // source has a dead-letter topic. Returns false, and changes nothing, if it does not fit into a log record.
   bool add(Turn& turn, const shoal_record& record, DeadLetterReason reason) const;
 
-  // Called before a turn that refused its reliable tell is recorded. Returns false if the outbox is full.
+  // Adds the dead letter for a reliable (retransmitted) tell that the turn has refused. Call it before the
+  // turn is logged. Returns false if the lane's buffer of outgoing Kafka records is full.
   bool add_tell_to_turn(Turn& turn) const;
-  // Stages the dead letter of a reliable tell or a reply whose turn failed, or which got no turn.
+  // Adds a dead letter to the next log record, for a reliable tell or a reply whose turn failed or never ran.
   void add(Turn& turn, const Envelope& tell, DeadLetterReason reason) const;
   void add(Turn& turn, const AskReply& reply, DeadLetterReason reason) const;
 

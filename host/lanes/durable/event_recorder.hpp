@@ -1,5 +1,6 @@
 #pragma once
-// EventRecorder: the recorder for durability `events`. It appends one record per turn, immediately.
+// EventRecorder writes the log records for event-sourced entity types (durability `events`). It appends one
+// log record for each turn (the handling of one message), as soon as the turn has ended.
 
 #include <optional>
 #include <string_view>
@@ -12,7 +13,7 @@ namespace shoal::lanes {
 
 class EventRecorder final : public Recorder {
  public:
-  // `next` outlives this.
+  // `next` must outlive this object.
   explicit EventRecorder(NextRecord& next) : next_(next) {}
 
   Outcome record(Turn& turn, std::string_view id, const void* slot, DurableState& state) override;
@@ -24,7 +25,7 @@ class EventRecorder final : public Recorder {
 
  private:
   NextRecord& next_;
-  std::vector<journal::Event> events_;  // reused for each record
+  std::vector<journal::Event> events_;  // this buffer is reused for each log record
 };
 
 }  // namespace shoal::lanes

@@ -1,10 +1,11 @@
 #pragma once
-// HeldOutputs: holds back the outputs of durable shards' turns, and the source records that caused them,
-// until the turns' changes are committed.
+// HeldOutputs holds back the outputs of durable shards until the changes that caused them are committed to
+// the shards' logs. The consumed Kafka records do not count as finished until then either.
 //
-// Owned and used by one lane. It uses no clock and no I/O. Turns send into the open batch, which `seal`
-// closes. Sealed batches are released in order, each once all of its parts are ready. A part is the output of
-// consecutive turns of one shard.
+// One lane (worker thread) owns and uses the object, which needs no clock and no I/O. Each turn (the handling
+// of one message) adds its outputs to the open batch, which `seal` closes. A batch consists of parts, and a
+// part is the output of consecutive turns of one shard. Sealed batches are released in order, each as soon as
+// all of its parts are ready.
 
 #include <cstdint>
 #include <deque>
@@ -19,13 +20,13 @@ namespace shoal::lanes {
 
 class ShardJournal;
 
-// The stages of a durable batch, in their order. DurableBatches takes each batch through them.
+// The stages of a batch, in order. DurableBatches takes each batch through these stages.
 enum class BatchStage : std::uint8_t {
-  run,        // its turns are running, and their outputs are held
+  run,        // the batch's turns are running, and their outputs are held back
   appended,   // the turns' changes have been appended to their shards' logs
-  submitted,  // these records have been submitted to the lane's log as one group commit
-  committed,  // they are durable, and shards that changed nothing hold their lease
-  released,   // outputs and messages have been sent, and the source records are finished
+  submitted,  // the log records have been submitted to the lane's log as one group commit
+  committed,  // the log records are durable, and shards that wrote nothing have a valid read lease
+  released,   // the outputs and messages have been sent, and the consumed Kafka records are finished
 };
 constexpr BatchStage next_stage(BatchStage stage) {
   return static_cast<BatchStage>(static_cast<std::uint8_t>(stage) + 1);
@@ -36,16 +37,18 @@ class HeldOutputs {
   struct Part {
     ShardJournal* journal;
     std::uint64_t ownership;  // LogOwnership::number at the time of the turns
-    std::uint64_t needs = 0;  // the sequence that must be committed; set when the batch ends
-    bool appended = false;    // it appended in this batch, so its commit proves ownership
+    std::uint64_t needs = 0;  // the log sequence number that must be committed; set when the batch ends
+    bool appended = false;    // the shard wrote in this batch, so the commit proves that it owns its log
     Outputs::Mark begin;
-    std::uint32_t tells = 0;               // the plain tells that these turns handled
-    std::vector<ReplyAddress> deferred{};  // the askers whose reply tokens these turns have taken
+    std::uint32_t tells = 0;               // how many plain (not retransmitted) tells these turns handled
+    std::vector<ReplyAddress> deferred{};  // the askers whose replies these turns have deferred
 
-    // Whether the shard has lost its log since.
+    // Whether the shard has lost ownership of its log since these turns ran.
     bool is_lost() const;
   };
-  // Consecutive records of one origin. Each has one outstanding output in its ledger until the release.
+  // Consecutive Kafka records of one partition (`origin`). Until the batch is released, the partition's
+  // OffsetLedger counts one unacknowledged output for each record, which keeps its offset from being
+  // committed.
   struct Records {
     std::uint64_t origin;
     Ticket first;
@@ -56,19 +59,20 @@ class HeldOutputs {
     Outputs outputs;
     std::vector<Part> parts;
     std::vector<Records> records;
-    std::size_t bytes = 0;          // of the outputs, when it was sealed
-    std::int64_t committed_ns = 0;  // steady clock
+    std::size_t bytes = 0;          // the size of the outputs when the batch was sealed
+    std::int64_t committed_ns = 0;  // the time of the commit, on the steady clock
 
     bool empty() const { return parts.empty() && records.empty() && outputs.empty(); }
     // Discards the parts and outputs of shards that lost their logs before the commit, and calls `reply_lost`
-    // for each asker that waits for them. Returns the number of plain tells that they had handled or sent.
+    // for each asker that waits for a discarded reply. Returns the number of plain tells that the discarded
+    // turns had handled or sent.
     std::uint64_t drop_lost(const std::function<void(const ReplyAddress&)>& reply_lost);
   };
 
   Batch& open() { return open_; }
   const Batch& open() const { return open_; }
-  // Called after a turn that has sent or changed something. The outputs from `begin` on belong to this shard,
-  // until the next part.
+  // Called after a turn that has sent or changed something. The outputs from `begin` up to the start of the
+  // next part belong to the shard of `journal`.
   void add_part(ShardJournal& journal, std::uint64_t ownership, const Outputs::Mark& begin) {
     if (!open_.parts.empty()) {
       const Part& last = open_.parts.back();
@@ -90,19 +94,20 @@ class HeldOutputs {
   void seal();
   // Returns the oldest sealed batch, or null.
   Batch* front() { return sealed_.empty() ? nullptr : &sealed_.front(); }
-  // Removes that batch, and recycles its memory. Requires: its outputs have been taken.
+  // Removes the oldest sealed batch, and recycles its memory. Requires: its outputs have been taken.
   void pop();
 
-  // Whether any batch has a part of that shard.
+  // Whether any batch has a part that belongs to the shard of `journal`.
   bool has_part_of(const ShardJournal& journal) const;
   bool empty() const { return open_.empty() && sealed_.empty(); }
   // The size of all batches.
   std::size_t bytes() const { return sealed_bytes_ + open_.outputs.bytes(); }
   std::size_t batches() const { return sealed_.size(); }
-  // Batches are numbered from 1. These return the newest non-empty batch and the newest released one.
+  // Batches are numbered from 1. `newest_number` returns the number of the newest non-empty batch, and
+  // `left_number` that of the newest released batch.
   std::uint64_t newest_number() const { return left_number_ + sealed_.size() + (open_.empty() ? 0 : 1); }
   std::uint64_t left_number() const { return left_number_; }
-  // The ask capacity that is reserved by held asks.
+  // How much of the lane's limit on open asks is reserved by asks that are still held back.
   std::size_t claimed_asks() const;
 
  private:

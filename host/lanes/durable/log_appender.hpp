@@ -1,8 +1,9 @@
 #pragma once
-// LogAppender: the only path by which a shard's records enter the lane's log. It counts their bytes, which
-// decide when a checkpoint is due, and tracks the newest state version in them.
+// LogAppender appends a shard's log records to the log of the shard's lane (worker thread); no other code
+// does. It counts the appended bytes, which decide when a checkpoint (a full copy of the shard's state) is
+// due. It also tracks the newest format version of the states and events in the log.
 //
-// Owned by the shard's journal and used only on its lane.
+// The object is owned by the shard's journal and used only on that lane.
 
 #include <algorithm>
 #include <cstddef>
@@ -18,7 +19,7 @@ namespace shoal::lanes {
 
 class LogAppender {
  public:
-  // `log` and `ownership` outlive this.
+  // `log` and `ownership` must outlive this object.
   LogAppender(journal::LaneLog* log, journal::LogShard shard, LogOwnership& ownership)
       : log_(log), shard_(shard), ownership_(ownership) {}
 
@@ -30,14 +31,15 @@ class LogAppender {
     return journal::encoded_bytes_max(body) <= bytes_max || journal::encoded_bytes(body) <= bytes_max;
   }
 
-  // Requires: the body fits.
+  // Requires: `fits(body)`.
   void append(const journal::RecordBody& body) { new_bytes_ += write(body); }
-  // Appends a checkpoint record, which repeats what the log already has. Requires: the body fits.
+  // Appends a log record of a checkpoint, which repeats data that the log already has. Requires:
+  // `fits(body)`.
   void append_repeated(const journal::RecordBody& body) { repeated_bytes_ += write(body); }
-  // Records that are replayed during recovery count as new bytes.
+  // Counts log records that are replayed during recovery towards the next checkpoint.
   void replayed(std::size_t bytes) { new_bytes_ += bytes; }
 
-  // Called for each record that is replayed or appended.
+  // Called for each log record that is replayed or appended.
   void note_state_version(const journal::RecordBody& body) {
     if (const auto* turn = std::get_if<journal::TurnRecord>(&body)) {
       if (!turn->events.empty()) note_state_version(turn->state_version);
@@ -47,20 +49,20 @@ class LogAppender {
       note_state_version(snapshot->state.version);
     }
   }
-  // The newest version of the states and events that a new owner would read, or 0 if there are none. It
-  // decreases when a checkpoint without newer states is committed.
+  // The newest format version among the states and events that a new owner of the log would read, or 0 if
+  // there are none. The result decreases when a checkpoint that contains only older versions is committed.
   std::uint32_t state_version() const {
     const bool is_committed = checkpoint_end_ != 0 && ownership_.committed() >= checkpoint_end_;
     return is_committed ? state_version_ : std::max(state_version_, earlier_state_version_);
   }
-  // Called before the first and after the last record of a checkpoint.
+  // Called before the first and after the last log record of a checkpoint, respectively.
   void checkpoint_begins() {
     earlier_state_version_ = state_version();
     state_version_ = 0;
     checkpoint_end_ = 0;
   }
   void checkpoint_ended() { checkpoint_end_ = ownership_.appended(); }
-  // Called when the log is lost, together with its uncommitted records.
+  // Called when the shard loses ownership of its log, and with it the uncommitted log records.
   void revoke() {
     checkpoint_begins();
     new_bytes_ = 0;
@@ -86,9 +88,10 @@ class LogAppender {
   LogOwnership& ownership_;
   std::size_t new_bytes_ = 0;
   std::size_t repeated_bytes_ = 0;
-  std::uint32_t state_version_ = 0;          // since the last checkpoint began
-  std::uint32_t earlier_state_version_ = 0;  // before that
-  std::uint64_t checkpoint_end_ = 0;         // its last record; 0: it has not ended
+  std::uint32_t state_version_ = 0;          // the newest version since the last checkpoint began
+  std::uint32_t earlier_state_version_ = 0;  // the newest version before that checkpoint
+  // the sequence number of that checkpoint's last log record; 0 until it ends
+  std::uint64_t checkpoint_end_ = 0;
 };
 
 }  // namespace shoal::lanes

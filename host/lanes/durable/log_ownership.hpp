@@ -1,9 +1,13 @@
 #pragma once
-// LogOwnership: tracks whether a shard owns its log, which of its records are committed, and when it may
-// reply.
+// LogOwnership tracks whether a shard on this host owns its log, which of its log records are committed, and
+// when the shard may reply. A host takes ownership by writing a claim record, which fences earlier owners.
 //
-// Pure: time is an argument. Owned by the shard's journal and used only on its lane. The lease starts when
-// the last committed append was submitted, and ends as soon as it has expired on any of the clocks.
+// The owner also has a lease: a period in which it may answer reads without writing to the log. The lease
+// starts at the time when the last committed append was submitted, and ends as soon as it has expired on any
+// of the clocks in ClockReading.
+//
+// The class reads no clock; the caller passes the time. The object is owned by the shard's journal and used
+// only on the shard's lane (worker thread). The phases are:
 //
 //   lost ─► claiming ─► recovering ─► open ─► closing ─► closed
 //     └─► given_up          `revoke` leads from each phase back to lost
@@ -33,42 +37,44 @@ class LogOwnership {
   Phase phase() const { return phase_; }
   bool is_open() const { return phase_ == Phase::open; }
   bool is_leaving() const { return is_leaving_ && phase_ == Phase::closing; }
-  // Increases whenever the shard loses its log. Work that carries an earlier number is stale.
+  // Identifies the current period of ownership, and increases whenever the shard loses its log. Work that
+  // carries a lower number is stale.
   std::uint64_t number() const { return number_; }
   // Whether the shard's log was empty when it was claimed.
   bool was_empty() const { return was_empty_; }
 
-  // Requires: lost.
+  // Requires: the phase is `lost`.
   void claim();
-  // Requires: claiming.
+  // Requires: the phase is `claiming`.
   void claimed(const journal::Claimed& outcome, std::int64_t now_ns);
   void replayed(journal::RecordKind kind) {
     if (kind != journal::RecordKind::closed) was_empty_ = false;
   }
-  // Requires: recovering.
+  // Requires: the phase is `recovering`.
   void recovered();
   void revoke();
-  // Requires: lost.
+  // Requires: the phase is `lost`.
   void give_up();
-  // Like `revoke`, but the log has yet to be closed. Requires: open or recovering.
+  // Like `revoke`, but the log has yet to be closed. Requires: the phase is `open` or `recovering`.
   void leave();
   void close() { phase_ = Phase::closing; }
   void closed() { phase_ = Phase::closed; }
 
-  // The sequences of the next record, the last appended one, and the last committed one.
+  // The sequence numbers of the next, the last appended, and the last committed log record.
   std::uint64_t next() const { return next_; }
   std::uint64_t appended() const { return next_ - 1; }
   std::uint64_t committed() const { return committed_; }
   // Called after each append.
   void advance() { ++next_; }
-  // Whether records were appended since the last `handed_over`.
+  // Whether log records were appended since the last call of `handed_over`.
   bool has_uncommitted() const { return next_ != uncommitted_from_; }
-  // Called when the records have been submitted to the log. `now` was read before the submission.
+  // Called when the appended log records have been submitted for a commit. `now` must have been read before
+  // the submission.
   void handed_over(const ClockReading& now);
   void count_through(journal::Sequence through);
 
-  // Whether the former owner's lease has expired, so that it can no longer serve stale reads. Only the steady
-  // clock decides this, because it never jumps ahead.
+  // Whether the previous owner's lease has expired, so that the previous owner can no longer serve stale
+  // reads. Only the steady clock is used here, because that clock never jumps ahead.
   bool may_reply(std::int64_t now_ns) const { return now_ns >= answers_from_ns_; }
   // Whether the shard may answer reads without writing to its log.
   bool has_lease(const ClockReading& now) const;
@@ -89,7 +95,7 @@ class LogOwnership {
   std::int64_t lease_ns_;
   std::int64_t answers_from_ns_ = 0;
   std::optional<ClockReading> lease_start_;
-  std::deque<HandedOver> handed_over_;  // submitted, and not yet committed
+  std::deque<HandedOver> handed_over_;  // the submissions that are not committed yet
 };
 
 }  // namespace shoal::lanes

@@ -1,9 +1,10 @@
 #pragma once
-// LogReads: the reads that a lane has requested from the logs of its open shards, either to reload entities
-// after failed turns or to show an entity's history. [lane]
+// LogReads tracks the reads that a lane (worker thread) has requested from the logs of its open shards. A
+// read is either a reload, which restores entities after their handlers have failed, or a history read, which
+// shows one entity's log records. [lane]
 //
-// A log serves a shard's reads in order, so incoming data belongs to the oldest unfinished one. A lane has at
-// most `histories_max` history reads in progress, and a shard at most one reload.
+// A log serves a shard's reads in order, so incoming data belongs to the shard's oldest unfinished read. A
+// lane has at most `histories_max` history reads in progress, and a shard has at most one reload.
 
 #include <cstddef>
 #include <deque>
@@ -23,16 +24,16 @@ class LogReads {
 
   bool has_capacity() const { return histories_ < histories_max; }
 
-  // Call these in the order in which the reads are requested from the log.
+  // Call `begin_reload` and `begin_history` in the order in which the reads are requested from the log.
   void begin_reload(const journal::LogShard& shard);
   // Requires: has_capacity().
   void begin_history(const journal::LogShard& shard, journal::EntityRecords::Wanted wanted, Done done);
 
-  // Returns the reader for the shard's incoming data, or null if it is for a reload.
+  // Returns the object that collects the shard's incoming data, or null if the data belongs to a reload.
   journal::EntityRecords* history_of(const journal::LogShard& shard);
-  // Ends the shard's oldest read. Returns false if it was a reload.
+  // Ends the shard's oldest read. Returns false if that read was a reload.
   bool end(const journal::LogShard& shard);
-  // Fails the shard's pending reads, when no more data will come.
+  // Fails the shard's pending reads. Call it when no more data will come.
   void drop(const journal::LogShard& shard);
 
  private:
@@ -40,7 +41,7 @@ class LogReads {
     journal::EntityRecords records;
     Done done;
   };
-  using Reads = std::deque<std::optional<History>>;  // nullopt: a reload
+  using Reads = std::deque<std::optional<History>>;  // a nullopt entry stands for a reload
 
   std::size_t histories_ = 0;
   std::unordered_map<journal::LogShard, Reads> of_shards_;

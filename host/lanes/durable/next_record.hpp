@@ -1,9 +1,12 @@
 #pragma once
-// NextRecord: the log record that a shard is assembling. It collects the effects of turns (positions, emits,
-// tells, asks, answers, reminders) and estimates the size; a recorder adds events or states.
+// NextRecord assembles a shard's next log record. It stages (collects) the effects of turns, where a turn is
+// the handling of one message, and estimates the log record's size. The effects are the positions (partitions
+// and offsets) of consumed Kafka records, emitted Kafka records, tells, asks, answers and reminders. A
+// Recorder adds the events or states.
 //
-// Owned by the shard's journal and used only on its lane. Emits are not copied: they stay in the open batch
-// of the held outputs, so the record has to be appended before that batch is sealed.
+// The object is owned by the shard's journal and used only on the shard's lane (worker thread). Emitted
+// records are not copied. They stay in the open batch of HeldOutputs, so the log record has to be appended
+// before that batch is sealed.
 
 #include <cstddef>
 #include <cstdint>
@@ -25,11 +28,11 @@
 
 namespace shoal::lanes {
 
-// An upper bound on the overhead of one turn's effects in a record.
+// An upper bound on the overhead of one turn's effects in a log record.
 inline constexpr std::size_t effects_bytes_beside = 96;
 
-// Whether the turn refused its record without a dead letter so far. The position must not be logged before
-// it.
+// Whether the turn has refused its Kafka record, but the dead letter has not been emitted yet. The record's
+// position must not be logged before the dead letter.
 inline bool lacks_dead_letter(const Turn& turn) {
   if (!turn.dead_lettered() || turn.has_sent_dead_letter()) return false;
   const DurableTurn& recorded = *turn.durable();
@@ -38,7 +41,7 @@ inline bool lacks_dead_letter(const Turn& turn) {
 
 class NextRecord {
  public:
-  // All of these outlive the record.
+  // These objects must outlive the NextRecord.
   struct Needs {
     LogAppender& log;
     Positions& positions;
@@ -54,7 +57,7 @@ class NextRecord {
 
   explicit NextRecord(const Needs& needs) : needs_(needs) {}
 
-  // Whether something is staged that has to be appended before the batch ends.
+  // Whether something is staged that has to be appended before the current batch of turns ends.
   bool has_content() const {
     return state_bytes_ > 0 || !emits_.empty() || !reminders_.empty() || needs_.tells.staged() > 0 ||
            needs_.asks.has_staged() || needs_.requests.has_staged() ||
@@ -65,18 +68,20 @@ class NextRecord {
   void add_state_bytes(std::size_t more) { state_bytes_ += more; }
   void add_effect_bytes(std::size_t more) { effect_bytes_ += more; }
 
-  // Numbers the turn's emits within this record, and returns their tag.
+  // Numbers the turn's emits within this log record. Returns the tag that will identify these emits in
+  // Kafka's delivery reports.
   std::uint64_t number_emits(DurableTurn& recorded) const {
     recorded.number_emits(needs_.emits.log_name(), needs_.log.next().value, emit_count_);
     return needs_.emits.next_tag();
   }
 
-  // Whether the turn needs a record even if it has not changed its entity.
+  // Whether the turn needs a log record even if the entity's state has not changed.
   bool is_needed_by(const Turn& turn) const {
     return turn.emits() + turn.durable()->reminders() + turn.durable()->tells() > 0 ||
            turn.durable()->needs_record() || needs_.tells.is_finished_by(turn);
   }
-  // Called for a turn that has nothing to log. Its position is kept as an unlogged one.
+  // Called for a turn that has nothing to log. The position of its Kafka record is kept for a later log
+  // record.
   void skip_turn(const Turn& turn) const;
   // Stages all effects of a turn of the entity `id`.
   void add_turn(Turn& turn, std::string_view id) {
@@ -97,10 +102,11 @@ class NextRecord {
       emit_count_ += count;
     }
   }
-  // Stages the completion of a reliable tell.
+  // Stages the fact that a received reliable (retransmitted) tell has been handled.
   void add_tell(const TellMark& tell) const;
-  // Called once the added turn is certain to be appended. Its reminders, tell and requests take effect
-  // immediately, so that none runs again before the record is committed.
+  // Called once the turn that was given to `add_turn` is sure to be appended. The turn's changes to
+  // reminders, and the deduplication of its tell or request, take effect immediately, so that the same input
+  // does not run again while the log record waits for its commit.
   void accept_turn(const Turn& turn, std::string_view id) const {
     const DurableTurn& recorded = *turn.durable();
     for (std::size_t i = 0; i < recorded.reminders(); ++i) needs_.reminders.apply(id, recorded.reminder(i));
@@ -110,11 +116,11 @@ class NextRecord {
     if (recorded.ended_ask() != 0) needs_.asks.accept_end(recorded.ended_ask());
   }
 
-  // Returns the effects for the record's body. The views are valid until `append` or `discard`, one of which
-  // has to follow.
+  // Returns the staged effects, for the body of the log record. The result points into internal buffers, and
+  // is valid until `append` or `discard`. The caller must call one of these two next.
   journal::Effects effects();
   bool fits(const journal::RecordBody& body) const { return needs_.log.fits(body); }
-  // Appends the body, which has the `effects`, and begins a new record.
+  // Appends `body`, which must contain the result of `effects()`, and begins a new log record.
   void append(const journal::RecordBody& body);
   // Discards everything that is staged.
   void discard();
@@ -144,7 +150,7 @@ class NextRecord {
   std::uint32_t emit_count_ = 0;
   std::vector<StagedEmits> emits_;
   std::vector<StagedReminder> reminders_;
-  // The views are reused for each record.
+  // These buffers hold the result of `effects()`, and are reused for each log record.
   std::vector<journal::Emit> emit_views_;
   std::vector<journal::Header> header_views_;
   std::vector<journal::Reminder> reminder_views_;

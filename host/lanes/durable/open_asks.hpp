@@ -1,8 +1,10 @@
-// OpenAsks: the asks of a durable shard's entities, from the record of the turn that makes one to the record
-// of its `on_reply`. requests.md has the protocol.
+// OpenAsks tracks the unanswered asks that the entities of a durable shard have made. An ask is open from the
+// log record of the turn (the handling of one message) that makes the ask, until the log record of the turn
+// that runs its `on_reply`. requests.md describes the protocol.
 //
-// Owned by the shard's journal and used only on its lane. The lane's AskTable waits for the replies; this is
-// what a new owner needs in order to wait for them again.
+// The object is owned by the shard's journal and used only on the shard's lane (worker thread). The lane's
+// AskTable does the waiting for replies. This class holds what must be in the log so that the shard's next
+// owner can resume the waiting.
 #pragma once
 
 #include <cstddef>
@@ -19,12 +21,12 @@
 
 namespace shoal::lanes {
 
-// A shard takes no records while it has this many open asks.
+// A shard consumes no Kafka records while it has this many open asks.
 inline constexpr std::size_t shard_asks_max = 16 * 1024;
 
 class OpenAsks {
  public:
-  // An ask as the log stores it. The views are valid until it has ended.
+  // An ask as read back from the log. The string views are valid until the ask has ended.
   struct Recovered {
     std::uint64_t number = 0;
     std::int64_t deadline_ns = 0;
@@ -32,68 +34,73 @@ class OpenAsks {
     std::string_view asker_id;
     std::uint32_t continuation_id = 0;
     std::string_view payload;
-    std::optional<EnvelopeParts> message;  // none: it must not be sent again
+    std::optional<EnvelopeParts> message;  // nullopt if the ask must not be sent again
     AskId id;
   };
 
-  // Numbers continue above all that earlier owners have committed. `next` is the log's next sequence.
+  // Called when this host has taken over the log; `next` is the sequence number of the next log record. Makes
+  // sure that new asks get higher numbers than any ask that an earlier owner has committed.
   void claimed(journal::Sequence next) { last_number_ = next.value << number_bits; }
   void set_time(std::int64_t now_ns) { now_ns_ = now_ns; }
   std::size_t size() const { return open_.size(); }
-  // The number of asks that would end in doubt if the shard closed now.
+  // The number of open asks that cannot be retried. If the shard closed now, these asks would end in doubt:
+  // the asker would not learn whether they took effect.
   std::size_t unrepeatable() const { return unrepeatable_; }
-  // Whether the shard's records are paused.
+  // Whether the shard must pause consuming Kafka records because of its open asks.
   bool holds() const { return size() >= shard_asks_max || bytes_ >= bytes_max || !recovered_.empty(); }
 
-  // --- The next record
-  // Numbers and stages the asks of a turn that has succeeded.
+  // --- The next log record
+  // Gives a number to each ask that a successful turn has made, and stages the ask for the next log record.
   void collect(Turn& turn);
   void stage_end(std::uint64_t number) { staged_.push_back({number, 0, {}}); }
-  // Called once the end of the ask is certain to be appended.
+  // Forgets an ask that has ended. Call it once the log record that ends the ask is sure to be appended.
   void accept_end(std::uint64_t number);
   bool has_staged() const { return !staged_.empty(); }
   std::span<const journal::OpenAsk> staged() const { return staged_; }
   void recorded() { staged_.clear(); }
-  // Undoes the staging, because the record will not be appended.
+  // Undoes the staging, because the log record will not be appended.
   void take_back();
-  // Returns all open asks with their remaining timeouts, for a checkpoint. Requires: none is staged.
+  // Returns all open asks with their remaining timeouts, for a checkpoint. Requires: no ask is staged.
   std::vector<journal::OpenAsk> all() const;
 
   // --- Recovery
   void replay(std::span<const journal::OpenAsk> asks);
-  // Called when the whole log has been read. The open asks then wait for `take_recovered`.
+  // Called when the whole log has been read. The caller then fetches the open asks with `take_recovered`.
   void recovered();
-  // Returns the oldest ask of an earlier owner. Its timeout resumes at `now_ns`.
+  // Returns the oldest ask from the log that has not been returned yet. The ask's timeout resumes at
+  // `now_ns`.
   std::optional<Recovered> take_recovered(std::int64_t now_ns);
   void clear() { *this = {}; }
 
  private:
-  static constexpr unsigned number_bits = 20;  // enough for the asks of one record
+  static constexpr unsigned number_bits = 20;  // this many bits can number all asks of one log record
   static constexpr std::size_t bytes_max = 16 * 1024 * 1024;
-  // This entry is not an ask. Its content distinguishes the log from an earlier, lost log of the same shard.
+  // The log entry with this number is not an ask. Its content distinguishes this log from an earlier, lost
+  // log of the same shard.
   static constexpr std::uint64_t identity_number = 0;
 
-  // The slots of the asks to one shard.
+  // The deduplication slots for the asks to one receiving shard. Each open ask occupies a numbered slot, and
+  // the receiver stores only the latest outcome for each slot.
   struct Slots {
     std::uint32_t count = 0;
     std::vector<std::uint32_t> free;
   };
   struct Open {
     std::string content;
-    std::int64_t timeout_ms = 0;   // remaining when the ask was staged or read
-    std::int64_t deadline_ns = 0;  // 0: it waits for `take_recovered`
-    Slots* slots = nullptr;        // null: it has no ask id
+    std::int64_t timeout_ms = 0;   // the time that remained when the ask was staged or read from the log
+    std::int64_t deadline_ns = 0;  // 0 until `take_recovered` has returned a recovered ask
+    Slots* slots = nullptr;        // null if the ask has no AskId, and so cannot be retried
     std::uint32_t slot = 0;
   };
 
   std::uint64_t add(const Turn& turn, Envelope& ask, const AskStart& start);
   std::uint64_t session_of(TypeNumber type, ShardId shard) const;
 
-  std::map<std::uint64_t, Open> open_;  // by number
+  std::map<std::uint64_t, Open> open_;  // keyed by ask number
   std::map<std::pair<TypeNumber, ShardId>, Slots> slots_;
-  std::string identity_;  // empty until the first ask
+  std::string identity_;  // the content of the `identity_number` entry; empty until the first ask
   std::vector<journal::OpenAsk> staged_;
-  std::vector<std::uint64_t> recovered_;  // the oldest last
+  std::vector<std::uint64_t> recovered_;  // the asks that `take_recovered` has yet to return, oldest last
   std::uint64_t last_number_ = 0;
   std::size_t bytes_ = 0;
   std::size_t unrepeatable_ = 0;

@@ -1,9 +1,10 @@
 #pragma once
-// Origins: maps the origin number in an output's tag to what caused the output: a source partition or a
-// durable shard.
+// Origins maps an origin number to the source partition or durable shard that caused an output. Each record
+// that is produced to Kafka carries this number in a tag, which comes back in the delivery report.
 //
-// Pure. Owned and used by one lane. A removed origin may still have outputs in flight, whose reports must
-// match nothing. Numbers are therefore reused round-robin, as late as possible.
+// One lane (worker thread) owns and uses the object, which does no I/O. A removed origin may still have
+// outputs in flight, and their delivery reports must not be credited to another origin. Numbers are therefore
+// reused round-robin, as late as possible.
 
 #include <cstddef>
 #include <cstdint>
@@ -18,7 +19,7 @@ class Shard;
 class SourceReader;
 struct LanePartition;
 
-// A partition sets the first two members. A free entry sets none.
+// For a partition, `reader` and `partition` are set. In a free entry, all members are null.
 struct Origin {
   SourceReader* reader = nullptr;
   LanePartition* partition = nullptr;

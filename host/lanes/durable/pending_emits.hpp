@@ -1,9 +1,10 @@
 #pragma once
-// PendingEmits: the emits in a shard's log that Kafka has not acknowledged: those in flight, those found
-// during recovery, and those that were rejected.
+// PendingEmits tracks the emits (records for Kafka output topics) that are in a shard's log but that Kafka
+// has not acknowledged. Such an emit is in flight, was found during recovery, or was rejected by Kafka.
 //
-// Owned by the shard's journal and used only on its lane. The emits of one log record share a ticket, which
-// comes back in the tags of their delivery reports.
+// The object is owned by the shard's journal and used only on the shard's lane (worker thread). The emits of
+// one log record share a number, the ticket. Each emit is sent with a tag that contains the ticket, and the
+// tag comes back in the delivery report.
 
 #include <cstdint>
 #include <map>
@@ -22,23 +23,23 @@ namespace shoal::lanes {
 
 class PendingEmits {
  public:
-  // `outputs` has the names of the lane's outputs. It and `type` outlive this.
+  // `outputs` has the names of the lane's output topics. `outputs` and `type` must outlive this object.
   PendingEmits(std::string_view type, ShardId shard, const SinkNames* outputs)
       : type_(type), shard_(shard), outputs_(outputs) {}
 
   void claimed(const journal::Claimed& outcome);
-  // Forgets the emits that were recovered or refused.
+  // Called when the shard loses its log. Forgets the emits that were recovered or rejected.
   void revoke();
 
-  // The origin routes a delivery report to this shard.
+  // The origin is the number in a tag that routes the delivery report to this shard.
   void set_origin(std::uint64_t origin) { origin_ = origin; }
   std::uint64_t origin() const { return origin_; }
-  // JOURNAL/TYPE/SHARD, with which the id of each emit begins.
+  // Returns "JOURNAL/TYPE/SHARD", the prefix of each emit's id.
   std::string_view log_name() const { return log_name_; }
-  // The tag for the emits of the next record.
+  // The tag for the emits of the next log record.
   std::uint64_t next_tag() const { return tag_of_emit(origin_, ledger_.next_ticket().value); }
 
-  // Called when a record with `count` emits has been appended.
+  // Called when a log record with `count` emits has been appended.
   void add(journal::Sequence record, std::uint32_t count) {
     ledger_.add(offset_of(record), count, RecordEnd::done);
   }
@@ -48,28 +49,32 @@ class PendingEmits {
     return awaits_reports() && ledger_.committable() < offset_of(record);
   }
 
-  // Returns the last emit that need not be resent after a crash, for a record that is about to be appended.
+  // Returns the id of the emit up to which nothing has to be resent after a crash. The caller stores the id
+  // in the log record that it is about to append.
   const std::optional<journal::EmitId>& note_done() { return noted_ = done(); }
   // Whether the result of the last `note_done` is still current.
   bool is_done_noted() const { return done() == noted_; }
 
-  // Retains a rejected emit, and retries it until Kafka accepts it. Requires: the report has the record.
+  // Keeps an emit that Kafka has rejected, and retries the emit until Kafka accepts it.
+  // Requires: the report contains the Kafka record.
   void retain_refused(const kafka::DeliveryReport& report);
-  // Retains an emit until the shard has a home with its sink, or a dead letter that stays in the log.
-  // Requires: its output is `foreign_sink`.
+  // Keeps an emit whose sink is not configured on this host, until the shard moves to a host that has the
+  // sink. Also keeps a dead letter that has no topic and therefore stays in the log.
+  // Requires: the record's output is `foreign_sink`.
   void retain_foreign(OutboxRecord record);
   const RefusedEmits& refused() const { return refused_; }
-  // The newest dead letters for which there is no topic: at most 1,000 and 8 MiB.
+  // The newest dead letters for which there is no topic. At most 1,000 letters and 8 MiB are kept.
   const std::map<journal::EmitId, RetainedEmit>& retained_letters() const { return retained_letters_; }
   // Adds the rejected emits that are due for a retry to `outbox`.
   void send_refused(Outbox& outbox, std::int64_t now_ns);
 
-  // Called during recovery for an emit, for a `note_done`, and at the end of the log.
+  // These three functions are called during recovery: for each logged emit, for each logged result of
+  // `note_done`, and at the end of the log.
   void replay(const journal::EmitId& id, const journal::Emit& emit);
   void replay_done(const std::optional<journal::EmitId>& through);
   void recovered();
-  // Adds as many recovered emits to `outbox` as fit, and returns false if some are left. Requires: the former
-  // owner's lease has expired.
+  // Adds as many recovered emits to `outbox` as fit, and returns false if some are left.
+  // Requires: the lease of the log's previous owner has expired.
   bool resend(Outbox& outbox);
 
  private:
@@ -85,9 +90,9 @@ class PendingEmits {
   const SinkNames* outputs_;
   std::string log_name_;
   std::uint64_t origin_ = 0;
-  OffsetLedger ledger_{Offset{1}};  // its offsets are sequences of the log
-  RefusedEmits::Emits recovered_;   // until they are sent again
-  Ticket next_resent_;              // the ticket of the first of them
+  OffsetLedger ledger_{Offset{1}};  // here an offset is the sequence number of a log record
+  RefusedEmits::Emits recovered_;   // emits from recovery that have not been resent yet
+  Ticket next_resent_;              // the ticket of the first emit in `recovered_`
   RefusedEmits refused_;
   std::map<journal::EmitId, RetainedEmit> retained_letters_;
   std::size_t retained_letter_bytes_ = 0;

@@ -1,11 +1,14 @@
 #pragma once
-// Positions: tracks which source records a durable shard has processed, and writes that to its log.
+// Positions tracks which Kafka records a durable shard has processed, and supplies that information for the
+// shard's log. A position is the topic, partition and offset of a Kafka record. It is in one of three states:
+// - staged: the turn that handled the Kafka record has changes to log, and the next log record will contain
+//   both the changes and the position;
+// - unlogged: the turn has nothing to log, so the position waits for the next log record that is written
+//   anyway;
+// - logged: the position is in the log.
 //
-// Pure: time is an argument. Owned by the shard's journal and used only on its lane. A position is in one of
-// three states:
-// - staged: its turn has something to log, and the next record contains both;
-// - unlogged: its turn has nothing to log, so it is added to the next record that is written anyway;
-// - logged: it is in the log.
+// The class reads no clock; the caller passes the time. The object is owned by the shard's journal and used
+// only on the shard's lane (worker thread).
 
 #include <cstddef>
 #include <cstdint>
@@ -23,7 +26,7 @@ namespace shoal::lanes {
 
 class Positions {
  public:
-  // `ownership` outlives this.
+  // `ownership` must outlive this object.
   explicit Positions(const LogOwnership& ownership) : ownership_(ownership) {}
 
   SourcePositions& logged() { return logged_; }
@@ -31,48 +34,52 @@ class Positions {
   const SourcePositions::Position* find(std::uint32_t source, Partition partition) const {
     return logged_.find(source, partition);
   }
-  // Whether a position of the partition is committed, so that the next owner does not consider the log lost.
+  // Whether the log has a committed position for the partition. If so, the shard's next owner will not
+  // conclude that the log was lost.
   bool knows(std::uint32_t source, Partition partition) const;
-  // Notes that the partition is read from `from` on. This is logged before any of its records finishes, so a
-  // log that does not know a partition with finished records must have been lost.
+  // Notes that the partition is consumed from offset `from` on. This start is logged before any Kafka record
+  // of the partition finishes. So if a partition has finished records but the log does not mention the
+  // partition, the earlier log must have been lost.
   void begin_partition(std::uint32_t source, Partition partition, Offset from);
 
-  // Consecutive positions are merged into one run. The function is inline, so that the caller's position
-  // stays in registers.
+  // Stages a position. Consecutive positions are merged into one run (a range of offsets). The function is
+  // inline, so that the caller's position stays in registers.
   void stage(const journal::SourcePosition& position) {
     if (staged_.empty() || !is_followed(staged_.back(), position)) return begin_run(position);
     const std::uint32_t before = staged_.back().before;
     staged_.back() = position;
     staged_.back().before = before + 1;
   }
-  // Requires: the record stays valid until `sum_up_record`, or until the next one is staged.
+  // Requires: `record` stays valid until `sum_up_record` is called or the next Kafka record is staged.
   void stage(const DurableTurn::SourceMark& source, const shoal_record& record) {
     stage(position_of(source, record));
     unsummed_ = &record;
   }
-  // Computes the CRC of the last staged record before its bytes are freed. Only the last of a run needs one.
+  // Computes the CRC of the last staged Kafka record; call it before the record's bytes are freed. Only the
+  // last record of a run needs a CRC.
   void sum_up_record() {
     if (unsummed_ == nullptr) return;
     staged_.back().crc = record_crc(*unsummed_);
     unsummed_ = nullptr;
   }
-  // An upper bound on the size of the staged positions in a record.
+  // An upper bound on the size of the staged positions in a log record.
   std::size_t staged_bytes() const { return staged_bytes_; }
 
   void add_unlogged(const DurableTurn::SourceMark& source, const shoal_record& record);
   bool has_unlogged() const { return !unlogged_.runs().empty(); }
-  // Returns true if unlogged positions have waited for a minute, which is long before retention can delete
-  // their records. Call it at each tick.
+  // Returns true if unlogged positions have waited for a minute, which is long before Kafka's retention can
+  // delete the records at these positions. Call it at each periodic tick of the lane.
   bool check_overdue(std::int64_t now_ns);
 
-  // Whether the positions alone require a record: some are staged, a partition begins, or many are unlogged.
+  // Whether the positions alone require a log record. That is so if positions are staged, if the start of a
+  // partition has to be logged, or if many positions are unlogged.
   bool needs_record(std::size_t record_bytes_max) const {
     return !staged_.empty() || begins_partition_ || unlogged_.bytes() > record_bytes_max / unlogged_share;
   }
-  // Returns the positions for the next record: the staged ones, `note`, and the unlogged ones. The view is
-  // valid until `appended` or `drop_staged`, one of which has to follow.
+  // Returns the positions for the next log record: the staged positions, `note`, and the unlogged positions.
+  // The span is valid until `appended` or `drop_staged`. The caller must call one of these two next.
   std::span<const journal::SourcePosition> collect(const std::optional<journal::SourcePosition>& note);
-  // Called when the record with the collected positions has been appended.
+  // Called when the log record with the collected positions has been appended.
   void appended();
   void drop_staged() {
     staged_.clear();
@@ -85,15 +92,15 @@ class Positions {
   void clear();
 
  private:
-  static constexpr std::size_t unlogged_share = 16;  // they may take 1/16 of a log record
+  static constexpr std::size_t unlogged_share = 16;  // unlogged positions may fill 1/16 of a log record
 
-  // The offsets are compared in the middle. Otherwise g++ loads source and partition as one word, which
-  // stalls on the two preceding stores.
+  // The offsets are deliberately compared between `source` and `partition`. Otherwise g++ loads these two
+  // fields as one word, and that load stalls on the two preceding stores.
   static bool is_followed(const journal::SourcePosition& last, const journal::SourcePosition& position) {
     return last.source == position.source && last.offset + 1 == position.offset &&
            last.partition == position.partition;
   }
-  // The position has no CRC yet.
+  // The returned position has no CRC yet.
   static journal::SourcePosition position_of(const DurableTurn::SourceMark& source,
                                              const shoal_record& record) {
     return {source.source, record.partition, record.offset, source.finished_below.value, record.timestamp_ms};
@@ -104,11 +111,12 @@ class Positions {
   SourcePositions logged_;
   std::vector<journal::SourcePosition> staged_;
   std::size_t staged_bytes_ = 0;
-  const shoal_record* unsummed_ = nullptr;  // the last staged record, while it has no CRC
+  const shoal_record* unsummed_ = nullptr;  // the last staged Kafka record, until its CRC is computed
   UnloggedRecords unlogged_;
-  std::int64_t unlogged_from_ns_ = 0;  // the last tick at which there were none
-  bool begins_partition_ = false;      // an unlogged position is the start of a partition
-  std::uint64_t begun_ = 0;            // the sequence of the last record with such a start
+  std::int64_t unlogged_from_ns_ = 0;  // the last tick at which no position was unlogged
+  bool begins_partition_ = false;      // one of the unlogged positions is the start of a partition
+  // the sequence number of the last log record with the start of a partition
+  std::uint64_t begun_ = 0;
 };
 
 }  // namespace shoal::lanes

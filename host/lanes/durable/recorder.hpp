@@ -1,9 +1,9 @@
 #pragma once
-// Recorder: turns a durable entity's changes into log records. EventRecorder appends a turn's events at once.
-// StateRecorder stages the entity's new state: it buffers the state in memory, so that many turns share one
-// record.
+// A Recorder converts the changes that a durable entity makes in a turn (the handling of one message) into
+// log records. EventRecorder appends a turn's events at once. StateRecorder stages the entity's new state: it
+// buffers the state in memory, so that many turns share one log record.
 //
-// A recorder is owned by the shard's journal and used only on the shard's lane.
+// A recorder is owned by the shard's journal and used only on the shard's lane (worker thread).
 
 #include <cstdint>
 #include <optional>
@@ -19,7 +19,8 @@ namespace shoal::lanes {
 struct DurableState {
   std::uint64_t revision = 0;    // the last recorded revision
   std::uint64_t saved_hash = 0;  // StateRecorder only: the `state_hash` of that revision
-  std::uint64_t staged = 0;      // StateRecorder only: the 1-based number of its last staged state
+  // StateRecorder only: the 1-based serial number of the entity's last staged state
+  std::uint64_t staged = 0;
   // True if the entity is already registered for automatic restart (Akka's "remember entities").
   bool is_remembered = false;
 };
@@ -28,7 +29,7 @@ class Recorder {
  public:
   struct Outcome {
     shoal_status status = SHOAL_STATUS_OK;
-    bool names_entity = false;  // the appended or staged record contains the entity's id
+    bool names_entity = false;  // the appended or staged log record contains the entity's id
   };
 
   virtual ~Recorder() = default;
@@ -36,9 +37,10 @@ class Recorder {
   // Appends or stages the changes of a successful turn. `slot` points to the entity's object. On failure,
   // nothing is recorded and the reason is set as the turn's error.
   virtual Outcome record(Turn& turn, std::string_view id, const void* slot, DurableState& state) = 0;
-  // Appends one record with all staged states and effects. The record is appended even if it is empty.
+  // Appends one log record with all staged states and effects, even if nothing is staged.
   virtual void append_staged() = 0;
-  // Returns the entity's last staged state, if any. The view is valid until the next turn.
+  // Returns the entity's last staged state, if any. The result points into a buffer that is valid until the
+  // next turn.
   virtual std::optional<journal::StoredState> staged_state(const DurableState& state) const = 0;
   virtual void drop_staged_states() = 0;
 };

@@ -1,8 +1,9 @@
 #pragma once
-// RememberedLog: keeps a shard's remembered entities in sync with its log. A record with an entity's events
-// or state implies that the entity is running; other starts, and all stops, get records of their own.
+// RememberedLog keeps a shard's set of remembered entities (as in Akka's "remember entities") in sync with
+// the shard's log. A log record with an entity's events or state implies that the entity is running. All
+// other starts of entities, and all stops, get log records of their own.
 //
-// Owned by the shard's journal and used only on its lane.
+// The object is owned by the shard's journal and used only on the shard's lane (worker thread).
 
 #include <cstddef>
 #include <cstdint>
@@ -18,24 +19,25 @@
 
 namespace shoal::lanes {
 
-// An upper bound on the overhead of an id in a record.
+// An upper bound on the overhead of an entity id in a log record.
 inline constexpr std::size_t id_bytes_beside = 8;
 
 class RememberedLog {
  public:
-  // `log` outlives this.
+  // `log` must outlive this object.
   explicit RememberedLog(LogAppender& log) : log_(log) {}
 
   Remembered& entities() { return remembered_; }
 
-  // Called when an entity's first turn has succeeded. The start is `implied` if that turn's record has its
-  // id.
+  // `started` is called when an entity has handled its first message successfully. The start is `implied` if
+  // the log record for that message contains the entity's id.
   enum class Start : std::uint8_t { implied, unrecorded };
   void started(std::string_view id, Start start);
   // Returns false if the entity was not remembered.
   bool stopped(std::string_view id);
   bool has_starts() const { return !started_.empty(); }
-  // Appends the starts and stops of the batch. Requires: its other records have been appended.
+  // Appends the starts and stops that happened in the current batch of messages.
+  // Requires: the batch's other log records have been appended.
   void append_changes();
 
   void replay(const journal::RecordBody& body);
@@ -49,10 +51,10 @@ class RememberedLog {
 
   LogAppender& log_;
   Remembered remembered_;
-  // The changes that the log does not have yet. No entity is in both.
+  // The starts and stops that are not in the log yet. No entity is in both sets.
   Ids started_;
   Ids stopped_;
-  std::vector<std::string_view> id_views_;  // reused for each record
+  std::vector<std::string_view> id_views_;  // this buffer is reused for each log record
 };
 
 }  // namespace shoal::lanes

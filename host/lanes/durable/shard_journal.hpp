@@ -1,10 +1,12 @@
 #pragma once
-// ShardJournal: a durable shard's interface to its log. It owns the components in this folder, and
-// coordinates the steps that involve several of them: claim, recovery, a turn, the end of a batch, and close.
+// ShardJournal is a durable shard's interface to its log. It owns the components in this folder, and
+// coordinates the steps that involve several components: claiming (taking ownership of) the log, recovery, a
+// turn (the handling of one message), the end of a batch of turns, and closing.
 //
-// Owned by the shard and used only on its lane. The outputs of the shard's turns go to the lane's held
-// outputs, and are released when the turns' records are committed. Turns that changed nothing are answered
-// without a write while the lease is valid.
+// The object is owned by the shard and used only on the shard's lane (worker thread). The outputs of the
+// shard's turns go to the lane's HeldOutputs, and are released when the turns' log records are committed. The
+// log's owner has a lease, during which no other owner may reply. While the lease is valid, turns that
+// changed nothing are answered without a write.
 
 #include <cstddef>
 #include <cstdint>
@@ -43,24 +45,29 @@ class ShardJournal {
   struct Options {
     std::shared_ptr<const modules::NamedType> type;
     ShardId shard;
-    bool takes_events = false;  // otherwise its durability is `state`
-    bool remembers = false;     // the type remembers its entities
+    bool takes_events = false;  // true for durability `events`, false for durability `state`
+    bool remembers = false;     // the type uses "remember entities"
     journal::LaneLog* log = nullptr;
     HeldOutputs* held = nullptr;
     DurableTurn* turn = nullptr;
-    const SinkNames* outputs = nullptr;  // the names of the lane's outputs in the log
+    const SinkNames* outputs = nullptr;  // the names that the log uses for the lane's output topics
     std::int64_t lease_ns = 0;
-    std::size_t checkpoint_bytes = checkpoint_bytes_default;  // raised to twice the last checkpoint's size
+    // The log growth after which a checkpoint is due. The value is raised to twice the last checkpoint's
+    // size.
+    std::size_t checkpoint_bytes = checkpoint_bytes_default;
     TellTimes tell_times;
     RequestWindow::Options requests{};
     const DeadLetterRoutes* dead_letter_routes = nullptr;
-    // the first LogOwnership::number; unique among the shard's stays on this lane
+    // The first value of LogOwnership::number. It must differ each time that the shard is opened on this
+    // lane.
     std::uint64_t ownership = 0;
-    std::optional<journal::Decision> decision{};  // for its claims; none without a cluster
+    // The coordinator's assignment of the shard to this host, which is written in claims. It is nullopt
+    // without a cluster.
+    std::optional<journal::Decision> decision{};
   };
 
   explicit ShardJournal(Options options);
-  // The components refer to each other.
+  // The journal cannot be copied, because its components refer to each other.
   ShardJournal(const ShardJournal&) = delete;
   ShardJournal& operator=(const ShardJournal&) = delete;
 
@@ -80,7 +87,8 @@ class ShardJournal {
   Remembered& remembered() { return remembered_.entities(); }
   Reminders& reminders() { return reminders_; }
 
-  // Sets the module version for log records. Records with events name their own generation instead.
+  // Sets the module version that is written in log records. A log record with events instead names the
+  // version that produced the events.
   void set_module_version(const std::string& version) { module_version_ = version; }
 
   // --- Common queries; LogOwnership documents most of them
@@ -94,93 +102,98 @@ class ShardJournal {
   std::uint64_t appended() const { return ownership_.appended(); }
   std::uint32_t state_version() const { return appender_.state_version(); }
   bool may_reply(std::int64_t now_ns) const { return ownership_.may_reply(now_ns); }
-  // The sequence that has to be committed for all turns so far to be durable.
+  // The log sequence number that has to be committed for all turns so far to be durable.
   std::uint64_t needed() const { return next_.has_content() ? ownership_.next() : appended(); }
-  // Whether Kafka has rejected so many outputs that the shard accepts no record and no reliable tell, and
-  // other turns may not emit.
+  // Whether Kafka has rejected so many outputs that the shard accepts no Kafka records and no reliable
+  // (retransmitted) tells. Turns for other messages then may not emit.
   bool holds() const { return emits_.refused().is_full(); }
-  // Back-pressure: messages other than reliable tells and replies wait. Once one does, later ones wait behind
-  // it until `stop_deferring`.
+  // Whether back-pressure makes incoming messages wait, except for reliable tells and replies. Once a message
+  // waits, later messages wait behind it until `stop_deferring`.
   bool defers_messages() const { return is_deferring_ || tells_.windows().is_blocked(); }
   void begin_deferring() { is_deferring_ = true; }
   void stop_deferring() { is_deferring_ = false; }
 
   // --- Acquiring the log
-  // Requires: lost.
+  // Requires: the phase is `lost`.
   void claim();
   void claimed(const journal::Claimed& outcome, std::int64_t now_ns);
   // Starts reading the log's records.
   void read() const { options_.log->read(log_shard(), journal::Sequence{1}); }
-  // Called for each record that has been read, with its encoded size.
+  // Called for each log record that has been read, with its encoded size.
   void replayed(const journal::Record& record, std::size_t bytes) {
     appender_.replayed(bytes);
     appender_.note_state_version(record.body);
     ownership_.replayed(record.header.kind);
     if (options_.remembers) remembered_.replay(record.body);
   }
-  // Replays a record's positions, emits and reminders.
+  // Replays the consumed offsets, the emits and the reminders in a log record.
   void replay(const journal::RecordHeader& header, const journal::Effects& effects);
   void replay(const journal::CheckpointPart& part);
-  // Called when all records have been read.
+  // Called when all log records have been read.
   void recovered();
 
   // --- Losing the log
   // Called when the log has another owner, or has failed. No more outputs are released, and all components
   // are reset.
   void revoke();
-  // Appends what is left, and a record that ends the shard's lease. A shard that still waits for an earlier
-  // owner's lease appends nothing, so that the next owner waits as well.
+  // Appends any remaining data, and then a `closed` record that ends the shard's lease. A shard that is still
+  // waiting for an earlier owner's lease to expire appends nothing, so that the next owner waits as well.
   void close(std::int64_t now_ns);
-  // Revokes in order to claim again. The shard owns the log until `give_back`. Requires: open or recovering.
+  // Resets the journal like `revoke`, so that the log can be claimed again later. The shard still owns the
+  // log until `give_back`. Requires: the phase is `open` or `recovering`.
   void leave();
   // Closes the log after `leave`. Returns false while an earlier owner's lease may still be valid, because
-  // the `closed` record would declare it over.
+  // the `closed` record would declare that lease to be over.
   bool give_back(std::int64_t now_ns) const;
 
   // --- Turns
-  // Directs the turn's outputs to the held outputs, and returns the tag for its emits.
+  // Directs the turn's outputs to HeldOutputs. Returns the tag that will identify the turn's emits in Kafka's
+  // delivery reports.
   std::uint64_t begin(Turn& turn);
-  // Returns a new tag if a record was appended since the turn began. Requires: the turn has emitted nothing.
+  // Returns the tag for the turn's emits again. The tag changes if a log record was appended since the turn
+  // began. Requires: the turn has emitted nothing.
   std::uint64_t number_emits() const { return next_.number_emits(*options_.turn); }
-  // `slot` holds the object of the entity whose turn it is.
+  // `slot` points to the object of the entity that runs the turn.
   void enter(const Turn& turn, void* slot) const {
     options_.turn->enter(*turn.entity().type, slot, options_.takes_events);
   }
-  // Cancels or reschedules the reminder that causes the turn, provided that the turn succeeds.
+  // Cancels or reschedules the reminder that triggered the turn. This takes effect only if the turn succeeds.
   void reminder_fires(const Reminders::Due& due, std::int64_t now_ms) const;
-  // Appends or stages the effects of a successful turn. Returns TOO_LARGE if they do not fit into a log
-  // record, and FAILED if an event could not be applied or the state could not be saved. The turn has then
-  // failed.
+  // Appends the effects of a successful turn, or stages (buffers) them for the next log record. Returns
+  // TOO_LARGE if the effects do not fit into a log record, and FAILED if an event could not be applied or the
+  // state could not be saved. In both cases the turn counts as failed.
   shoal_status turn_ended(Turn& turn, std::string_view id, const void* slot, DurableState& state);
   // Holds the outputs of a turn that has sent or appended something, until the commit.
   void add_part(const Turn& turn) {
     options_.held->add_part(*this, ownership(), turn.sends() ? turn.sending_from() : turn.mark_now());
   }
-  // Returns the staged state, if any, to which the entity reverts after a failed turn. Valid until the next
-  // turn.
+  // Returns the entity's staged state, if any, to which the entity reverts after a failed turn. The result is
+  // valid until the next turn.
   std::optional<journal::StoredState> staged_state(const DurableState& state) const {
     return recorder_->staged_state(state);
   }
-  // Called when an entity has stopped itself, so that it is no longer remembered. Requires: open.
+  // Called when an entity has stopped itself, so that it is no longer remembered. Requires: `is_open()`.
   void entity_stopped(const Turn& turn, std::string_view id) {
     if (remembered_.stopped(id)) add_part(turn);
   }
-  // Logs the completion of the tell, unless a turn's record already has it.
+  // Logs that the received tell has been handled, unless a turn's log record already says so.
   void end_tell(const TellMark& tell);
   // Logs the end of an ask whose `on_reply` did not succeed.
   void end_ask(const Turn& turn, std::uint64_t number);
 
-  // --- Batches and ticks
-  // Adds acknowledgements for the senders of tells, which are released when this batch is committed.
+  // --- Batches and periodic ticks
+  // Queues acknowledgements for the senders of tells. The acknowledgements are sent when the current batch is
+  // committed.
   void acknowledge_tells();
-  // Appends what is staged, and sets the sequence that the shard's part of the batch waits for.
+  // Appends what is staged, and sets the log sequence number that the shard's part of the batch waits for.
   void batch_ended(HeldOutputs::Part& part);
-  // Whether the part is committed, and its outputs may be released.
+  // Whether the part is committed, so that its outputs may be released.
   bool may_leave(const HeldOutputs::Part& part, const ClockReading& now) const;
-  // Renews the lease by appending a record for the part to wait for. Returns false if the part is waiting for
-  // something other than the lease.
+  // Renews the lease by appending a log record, whose commit the part then waits for. Returns false if the
+  // part is waiting for something other than the lease.
   bool renew(HeldOutputs::Part& part, std::int64_t now_ns);
-  // Appends unlogged positions that are overdue. Call it at each tick, when nothing is staged.
+  // Logs the offsets of Kafka records that changed nothing, if these offsets have waited too long for a log
+  // record. Call it at each tick, when nothing is staged.
   void append_unlogged(std::int64_t now_ns);
   void append_snapshot(const journal::StoredState& state);
 
@@ -190,7 +203,7 @@ class ShardJournal {
   void replay(const journal::EmitId& id, const journal::Emit& emit);
   void replay(std::span<const journal::Reminder> changes);
 
-  // Each component depends only on those above it.
+  // Each component depends only on the members that are declared above it.
   Options options_;
   std::string module_version_;
   LogOwnership ownership_;

@@ -1,8 +1,10 @@
-// ShardRequests: deduplicates the requests of one shard. A request is a message with a caller's key, with an
-// ask id of the host, or with both. requests.md has the protocol.
+// ShardRequests deduplicates the requests that one shard receives. A request is a message that carries an
+// idempotency key chosen by the caller, an ask id assigned by the host, or both. requests.md describes the
+// protocol.
 //
-// Owned by the shard's journal, or by the shard if it has none. Used only on its lane. With a log, the
-// outcome of a turn that has an effect is part of that turn's record.
+// The object is owned by the shard's journal, or by the shard itself if there is no journal, and is used only
+// on the shard's lane (worker thread). In a shard with a log, if a turn (the handling of one request) has an
+// effect, the request's outcome is stored in that turn's log record.
 #pragma once
 
 #include <array>
@@ -20,8 +22,8 @@
 
 namespace shoal::lanes {
 
-// How long a receiver keeps the outcome of an ask that is in its asker's log. Kafka keeps a transactional id
-// as long.
+// How long a receiver keeps the outcome of an ask that a durable asker has logged. By default, Kafka keeps a
+// transactional id for the same time.
 inline constexpr std::int64_t logged_ask_retention_ms = std::int64_t{7} * 24 * 60 * 60 * 1000;
 
 class ShardRequests {
@@ -32,38 +34,41 @@ class ShardRequests {
 
   RequestWindow& window() { return window_; }
 
-  // Decides whether the turn's request runs. If it does not, returns why; `none` means that it is a repeat,
-  // and that the turn has answered it.
+  // Decides whether the turn's request runs, and returns nullopt if it does. Otherwise returns the reason.
+  // The reason `none` means that the request is a duplicate and has been answered from the stored outcome.
   std::optional<DeadLetterReason> admit(Turn& turn);
   // Called when the turn's request has run, has been queued for its entity, or was refused.
   void settle(const Turn& turn, const TurnResult& result);
-  // Forgets a queued request that will get no turn, so that it may be retried.
+  // Forgets a queued request that will never run, so that the caller may retry the request.
   void forget(const Envelope& request);
-  // Without a log: stores the replies that the turn has sent with reply tokens.
+  // For a shard without a log: stores the deferred replies, which the turn has sent to earlier requests by
+  // using their reply tokens.
   void keep_deferred_replies(const Turn& turn);
 
-  // --- With a log, in this order
-  // Computes the outcomes of a successful turn, and reserves space for them in its DurableTurn.
+  // --- For a shard with a log; call these functions in this order
+  // Computes the request outcomes of a successful turn, and reserves space for them in the turn's
+  // DurableTurn.
   void prepare(const Turn& turn);
   bool has_prepared() const { return !prepared_.empty(); }
-  // Stages the outcomes, when the turn goes into the next record.
+  // Stages (buffers) the prepared outcomes for the next log record.
   void stage() { staged_.insert(staged_.end(), prepared_.begin(), prepared_.end()); }
-  // Called once the turn is certain to be appended.
+  // Makes the outcomes take effect. Call it once the turn's log record is sure to be appended.
   void accept();
   void drop_prepared() { prepared_.clear(); }
   bool has_staged() const { return !staged_.empty(); }
-  // Returns the answers for the next record. The views are valid until the next call of any member.
+  // Returns the staged outcomes for the next log record. The span is valid until the next call of any method.
   std::span<const journal::AskAnswer> answers();
-  // Called when that record was appended or discarded.
+  // Called when the log record with the staged outcomes was appended or discarded.
   void drop_staged() { staged_.clear(); }
 
   void replay(std::span<const journal::AskAnswer> answers);
-  // Returns about `bytes` of further outcomes for a checkpoint. The views are valid until the next call.
+  // Returns the next stored outcomes for a checkpoint, about `bytes` in total. The span is valid until the
+  // next call.
   std::span<const journal::AskAnswer> walk(std::size_t bytes);
   void clear();
 
  private:
-  // One identity of a request: its caller's key or its ask id.
+  // One identifier of a request: either the caller's key or the ask id.
   struct Name {
     RequestKey key;
     std::uint64_t check = 0;
@@ -94,9 +99,9 @@ class ShardRequests {
 
   RequestWindow window_;
   std::size_t retained_limit_bytes_;
-  std::vector<Staged> prepared_;  // of the current turn
+  std::vector<Staged> prepared_;  // the outcomes of the current turn
   std::vector<Staged> staged_;
-  std::vector<KeyBytes> keys_;  // of `views_`
+  std::vector<KeyBytes> keys_;  // the key bytes that `views_` points to
   std::vector<journal::AskAnswer> views_;
 };
 

@@ -1,9 +1,11 @@
 #pragma once
-// ShardTells: a shard's part in reliable tells: those it sends, from the turn that sends them until they are
-// acknowledged, and those it receives. A shard without a log only sends them.
+// ShardTells handles the reliable tells that one shard sends and receives. A reliable tell is a one-way
+// message that the sender retransmits until the receiver has committed it to its log and acknowledged it. A
+// shard without a log can send reliable tells, but cannot receive them.
 //
-// Owned by the shard's journal, or by the shard if it has none. Used only on its lane. A tell first leaves
-// with the other outputs of its turn; the copy here is for retransmissions.
+// The object is owned by the shard's journal, or by the shard itself if there is no journal, and is used only
+// on the shard's lane (worker thread). A tell is first sent with the other outputs of its turn (the handling
+// of one message). The copy that this class keeps is for retransmissions.
 
 #include <cstdint>
 #include <string>
@@ -26,7 +28,8 @@ class ShardTells {
     TellTimes times;
   };
 
-  // `positions` are those of the shard's log. They outlive this.
+  // `positions` holds the offsets that the shard's log has recorded as processed, and must outlive this
+  // object.
   ShardTells(const Options& options, SourcePositions& positions)
       : type_number_(options.type_number),
         shard_(options.shard),
@@ -38,21 +41,25 @@ class ShardTells {
   const TellWindows& windows() const { return windows_; }
   TellArrivals& arrivals() { return arrivals_; }
 
-  // Whether the turn completes a reliable tell that is not in the log yet. A stashed tell is not complete.
+  // Whether the turn finishes handling a received reliable tell that is not in the log yet. A turn that
+  // stashes the tell does not finish handling it.
   bool is_finished_by(const Turn& turn) const {
     const Envelope* message = turn.message();
     return message != nullptr && message->has_tell_mark() && !turn.stashes() &&
            !arrivals_.is_held(message->tell_mark());
   }
-  // The log stores a received tell as a position, with its sender as the source.
+  // Returns the form in which the log stores a received tell. The tell is stored like a consumed Kafka
+  // record: the sending shard takes the place of the topic partition, and the tell's sequence number is the
+  // offset.
   journal::SourcePosition position_of(const TellMark& tell) const;
-  // Notes that the tell is in the log, or will be in its next record.
+  // Notes that the received tell is in the log, or will be in the next log record.
   void hold(const TellMark& tell);
 
-  // Marks the shard as having acknowledgements to send. Returns true if it was not marked already.
+  // Marks the shard as having acknowledgements to send. Returns true if the shard was not marked already.
   bool begin_acknowledging() { return !std::exchange(is_acknowledging_, true); }
   void end_acknowledging() { is_acknowledging_ = false; }
-  // Whether the shard's distance has changed since the last call.
+  // Whether the shard's distance has changed since the last call. The distance serves to detect deadlocks: it
+  // is the number of hops from this shard to the nearest receiver that is not blocked by back-pressure.
   bool has_new_distance() {
     const std::uint8_t distance = windows_.distance();
     return std::exchange(last_distance_, distance) != distance;
@@ -62,15 +69,16 @@ class ShardTells {
   template <class Tell>
   void take_acknowledgements(Tell&& tell);
 
-  // Numbers and retains the reliable tells of a successful turn. Returns their number.
+  // Gives a sequence number to each reliable tell that a successful turn has sent, keeps a copy for
+  // retransmission, and stages the tell for the next log record. Returns how many tells there were.
   std::uint32_t collect(Turn& turn);
-  // The number of tells that are not in a record yet.
+  // The number of sent tells that are staged, that is, waiting to be written in the next log record.
   std::size_t staged() const { return staged_.size(); }
-  // Adds the staged tells to the record with this sequence, after its emits.
+  // Appends the staged tells to `emits`, the list of outputs of the log record with this sequence number.
   void add_emits(journal::Sequence sequence, std::vector<journal::Emit>& emits,
                  std::vector<journal::Header>& headers);
   void recorded() { staged_.clear(); }
-  // Undoes the staging, because the record will not be appended.
+  // Removes the staged tells again, because their log record will not be appended.
   void take_back();
 
   void clear() {
@@ -110,8 +118,8 @@ void ShardTells::take_acknowledgements(Tell&& tell) {
   });
 }
 
-// Returns the emit that represents a tell in the log. Requires: `headers` has spare capacity for its headers,
-// so that spans into it stay valid.
+// Returns the emit (an output entry of a log record) that represents a sent tell in the log.
+// Requires: `headers` has spare capacity for the tell's headers, so that spans into the vector stay valid.
 journal::Emit emit_of(const TellWindows::Window& window, const StoredTell& tell,
                       std::vector<journal::Header>& headers);
 

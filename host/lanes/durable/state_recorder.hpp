@@ -1,6 +1,8 @@
 #pragma once
-// StateRecorder: the recorder for durability `state`. It saves the state after each turn. Many turns share
-// one record, which has the last state of each entity. An unchanged state is not written.
+// StateRecorder writes the log records for entity types with durability `state`, whose log stores states
+// rather than events. It serializes the entity's state after each turn (the handling of one message) and
+// stages the state, that is, buffers it in memory. Many turns share one log record, which contains the latest
+// state of each entity. An unchanged state is not written.
 
 #include <cstddef>
 #include <cstdint>
@@ -14,13 +16,13 @@
 
 namespace shoal::lanes {
 
-// The hash detects whether a turn has changed a saved state. It includes the version, because the same bytes
-// may have another meaning in another version.
+// Returns the hash that is used to detect whether a turn has changed an entity's serialized state. The hash
+// covers the state's format version, because the same bytes may mean something else in another version.
 std::uint64_t state_hash(std::string_view state, std::uint32_t version);
 
 class StateRecorder final : public Recorder {
  public:
-  // `next` outlives this.
+  // `next` must outlive this object.
   explicit StateRecorder(NextRecord& next) : next_(next) {}
 
   Outcome record(Turn& turn, std::string_view id, const void* slot, DurableState& state) override;
@@ -32,7 +34,7 @@ class StateRecorder final : public Recorder {
   struct StagedState {
     std::string id;
     std::uint64_t revision = 0;
-    std::size_t at = 0;  // in `bytes_`
+    std::size_t at = 0;  // the offset of the serialized state in `bytes_`
     std::size_t size = 0;
     std::uint32_t version = 0;
   };
@@ -42,10 +44,10 @@ class StateRecorder final : public Recorder {
   void stage(std::string_view id, DurableState& state, std::size_t size, std::uint32_t version);
 
   NextRecord& next_;
-  std::uint64_t staged_from_ = 0;  // the number of states in earlier records
+  std::uint64_t staged_from_ = 0;  // how many states were staged for earlier log records
   std::vector<StagedState> staged_;
   std::vector<std::uint8_t> bytes_;
-  // These two are reused for each record.
+  // These two buffers are reused for each log record.
   std::vector<std::uint8_t> carried_over_;
   std::vector<journal::StoredState> views_;
 };

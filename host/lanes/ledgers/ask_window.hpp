@@ -1,10 +1,11 @@
 #pragma once
-// AskWindow: how many asks a lane's entities may have open before their records wait. It keeps a slow
-// receiver's backlog in Kafka, where it does not count against the asks' timeouts.
+// AskWindow limits how many unanswered asks the entities of a lane (worker thread) may have before the lane
+// stops consuming Kafka records. The backlog of a slow receiver thus stays in Kafka, where the waiting does
+// not count against the asks' timeouts.
 //
-// The size follows the replies, as a delay-based congestion window does (Brakmo and Peterson, "TCP Vegas",
-// 1995): it grows while they take less than a quarter of the timeout, and shrinks otherwise. Pure data, owned
-// by one lane.
+// The window's size adapts to the reply latency, like a delay-based congestion window (Brakmo and Peterson,
+// "TCP Vegas", 1995). The window grows while replies take less than a quarter of the timeout, and shrinks
+// otherwise. One lane owns the object, which does no I/O.
 
 #include <algorithm>
 #include <cstddef>
@@ -14,17 +15,18 @@ namespace shoal::lanes {
 
 class AskWindow {
  public:
-  // In asks of full weight.
+  // The limits of the window's size, counted in asks of full weight (see `open`).
   static constexpr std::size_t size_min = 256;
   static constexpr std::size_t size_max = 64 * 1024;
 
-  // The part of the window that one ask occupies. The default is none.
+  // The part of the window that one ask occupies. A default-constructed Share occupies nothing.
   struct Share {
     std::uint64_t weight = 0;
     std::int64_t late_from_ns = 0;
   };
 
-  // An ask with a long timeout can afford a longer queue, and weighs less in proportion.
+  // Adds an ask to the window. An ask with a timeout above 5 s can afford a longer queue, and so has
+  // proportionally less than the full weight.
   Share open(std::int64_t now_ns, std::int64_t deadline_ns) {
     const std::int64_t timeout_ns = deadline_ns - now_ns;
     const auto capped_ns = static_cast<std::uint64_t>(std::max(timeout_ns, full_weight_timeout_ns));
@@ -43,7 +45,7 @@ class AskWindow {
   }
 
   std::size_t size() const { return size_ / unit; }
-  // `unopened`: asks that turns have made, and that are not open yet.
+  // `unopened` is the number of asks that entities have made but that have not been passed to `open` yet.
   bool is_full(std::size_t unopened) const { return load_ + unopened * unit >= size_; }
 
  private:

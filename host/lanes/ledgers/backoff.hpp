@@ -1,5 +1,5 @@
 #pragma once
-// Backoff: exponential back-off with jitter. Pure.
+// Backoff computes an exponential back-off with jitter. The caller supplies the random number.
 //
 //   pause = b - b·r/5, b = min(max_ms, min_ms · 2^(n-1)), n consecutive failures, r random in [0, 1)
 //

@@ -1,15 +1,16 @@
 #pragma once
-// LogRetention: chooses the shard that must write a checkpoint so that old parts of the lane's log can be
-// deleted, even if that shard has written nothing. Pure.
+// LogRetention chooses a shard that must write a checkpoint (a full copy of its state) so that old log files
+// can be deleted, even if that shard has written nothing new. The class does no I/O.
 //
-// The shards of a lane share its log files, and a file is deleted only when no shard needs it. A quiet shard
-// therefore pins what the others write, and never reaches its own checkpoint threshold. The log may retain a
-// multiple of the size of all checkpoints, with a minimum for each shard:
+// The shards of a lane (worker thread) share the lane's log files, and a file is deleted only when no shard
+// needs it. A quiet shard never reaches its own checkpoint threshold, and therefore pins (prevents the
+// deletion of) everything that the other shards write. The log may retain a multiple of the size of all
+// checkpoints, with a minimum for each shard:
 //
 //   retained_limit_bytes = 4 × sum over the shards of max(bytes of its last checkpoint, checkpoint_bytes / 4)
 //
-// While that much is written, each shard writes at most one such checkpoint. These checkpoints are thus at
-// most a quarter of all writes, however large an idle shard is.
+// While the log grows by that limit, each shard writes at most one forced checkpoint. Forced checkpoints are
+// thus at most a quarter of all writes, however large an idle shard is.
 
 #include <algorithm>
 #include <cstddef>
@@ -21,12 +22,13 @@ inline constexpr std::uint64_t log_parts_a_checkpoint = 4;
 
 class LogRetention {
  public:
-  // `checkpoint_bytes`: a shard writes a checkpoint after this many bytes of its own records in any case.
+  // `checkpoint_bytes` is the regular threshold: a shard writes a checkpoint after appending this many bytes.
   explicit LogRetention(std::size_t checkpoint_bytes)
       : share_bytes_min_(checkpoint_bytes / log_parts_a_checkpoint) {}
 
-  // Adds a shard that pins `retained_bytes` of the log, and whose last checkpoint had `took_bytes`. Returns
-  // true if it pins more than all shards added before; the last such shard is the next to write a checkpoint.
+  // Adds a shard that pins `retained_bytes` of the log, and whose last checkpoint had a size of `took_bytes`.
+  // Returns true if this shard pins more than any shard added before. The last shard for which the result is
+  // true is the next to write a checkpoint.
   bool add(std::uint64_t retained_bytes, std::uint64_t took_bytes) {
     retained_limit_bytes_ += log_parts_a_checkpoint * std::max(took_bytes, share_bytes_min_);
     if (retained_bytes <= retained_bytes_) return false;

@@ -1,14 +1,17 @@
 #pragma once
-// RefusedEmits: retains outputs that Kafka has rejected, and retries them until they are accepted. It is used
-// for all outputs of a durable shard, and for a lane's other dead letters. Pure: time is an argument.
+// RefusedEmits keeps the emits (output records) that Kafka has rejected, and retries them until Kafka accepts
+// them. It is used for all outputs of a durable shard, and for the dead letters of non-durable shards. The
+// class reads no clock; the caller passes the time.
 //
-// All are retried, oldest first, one second after the first rejection, and then with a back-off that doubles
-// up to a minute. A broker rejects a whole batch if it is too large, so after such a rejection one record is
-// sent alone, and the number doubles with each success.
+// All kept emits are retried, oldest first, one second after the first rejection, and then with a back-off
+// that doubles up to a minute. A broker rejects a whole batch if the batch is too large. After such a
+// rejection, one record is therefore sent alone, and the number of records per attempt doubles with each
+// success.
 //
-// A dead letter that is too large by itself is truncated, because its source record waits for it. Each
-// attempt keeps a quarter of the value. The first also drops the original headers, and shortens the key to
-// the length of an entity id. The header `shoal-cut` states what was cut, and why.
+// A dead letter that is too large by itself is truncated, because the consumed Kafka record that caused it
+// cannot finish otherwise. Each attempt keeps a quarter of the value. The first attempt also drops the
+// original headers, and shortens the key to the maximum length of an entity id. The header `shoal-cut` states
+// what was cut, and why.
 
 #include <algorithm>
 #include <cstddef>
@@ -25,7 +28,7 @@
 
 namespace shoal::lanes {
 
-// The limit for a durable shard. Above it, the shard accepts nothing that would emit.
+// The limit on a durable shard's rejected emits. Above the limit, the shard accepts no input that would emit.
 inline constexpr std::size_t refused_bytes_max = 8 * 1024 * 1024;
 
 struct RetainedEmit {
@@ -39,18 +42,18 @@ class RefusedEmits {
  public:
   struct Refused {
     RetainedEmit emit;
-    std::optional<OutputIndex> output;  // none: no such sink is configured
-    std::string_view reason;            // static text
+    std::optional<OutputIndex> output;  // nullopt if the emit's sink is not configured
+    std::string_view reason;            // points to static text
     std::uint32_t cuts = 0;             // how often this dead letter was truncated
-    bool is_stuck = false;              // a retry has failed too
+    bool is_stuck = false;              // at least one retry has also failed
 
-    // Adds the record, truncated if necessary. Returns false if the outbox is full. Requires: it has an
-    // output.
+    // Adds the record to `outbox`, truncated if necessary. Returns false if the outbox is full.
+    // Requires: `output` is set.
     bool add_to(Outbox& outbox, std::uint64_t tag) const;
   };
   using Emits = std::map<journal::EmitId, Refused>;
 
-  // `too_large`: the record itself is too large, not only its batch.
+  // `too_large` means that the record itself is too large, not only its batch.
   void add(const journal::EmitId& id, Refused&& refused, bool too_large = false);
   void clear() { *this = {}; }
 
@@ -59,8 +62,9 @@ class RefusedEmits {
   const Refused* stuck() const;
   bool is_full() const { return bytes_ >= refused_bytes_max; }
 
-  // Calls `send(refused, number)` for the emits that are due, until it returns false. Call it periodically.
-  // It sends nothing more until all earlier attempts have their delivery reports.
+  // Calls `send(refused, number)` for the emits that are due, until `send` returns false. `number` identifies
+  // the attempt. Call this function periodically. It sends nothing until the delivery reports of all earlier
+  // attempts have arrived.
   template <class Send>
   void send_again(std::int64_t now_ns, Send&& send) {
     if (!may_send(now_ns)) return;
@@ -71,7 +75,8 @@ class RefusedEmits {
     }
     if (sent_.empty()) end_round(now_ns);
   }
-  // Reports the outcome of attempt `number` of the last `send_again`. `taken` returns the removed emit.
+  // These two functions report the outcome of attempt `number` of the last `send_again`. `taken` reports that
+  // Kafka accepted the emit, and removes and returns the emit.
   Emits::node_type taken(std::size_t number);
   void refused_again(std::size_t number, const kafka::DeliveryReport& report);
 
@@ -81,14 +86,14 @@ class RefusedEmits {
 
   Emits emits_;
   std::size_t bytes_ = 0;
-  std::optional<std::int64_t> due_ns_;  // when the next round starts
+  std::optional<std::int64_t> due_ns_;  // when the next round of retries starts
   std::uint32_t rounds_ = 0;
   journal::EmitId tried_{};  // the last emit tried in this round
   std::vector<journal::EmitId> sent_;
   std::size_t reported_ = 0;
   std::size_t at_once_ = 1;
   bool is_permanent_ = false;  // an attempt, or its batch, failed permanently
-  bool is_cut_ = false;        // an attempt was truncated, and is retried at once
+  bool is_cut_ = false;        // a dead letter was truncated, and is retried at once
 };
 
 }  // namespace shoal::lanes

@@ -1,10 +1,12 @@
 #pragma once
-// Remembered: the ids of a shard's remembered entities, oldest first, and which of them have yet to be
-// started. Pure: the log determines which are remembered, and the shard which are running.
+// Remembered holds the ids of a shard's remembered entities (as in Akka's "remember entities"), oldest first,
+// and tracks which of these entities have yet to be started. The class does no I/O: its callers report which
+// entities the log remembers, and which entities are running.
 //
-// Owned by the shard's journal and used only on its lane. An entity costs its id, 2 bytes of header and 9 to
-// 16 bytes of hash table. Removed and moved ids take up to as much again until they are compacted, all at
-// once, after at least half as many changes as there are ids. The only limit is 4 GiB of ids per shard.
+// The object is owned by the shard's journal and used only on the shard's lane (worker thread). An entity
+// costs the bytes of its id, 2 bytes of header and 9 to 16 bytes of hash table. Ids that were removed, or
+// moved to the end, can double that cost until they are compacted. Compaction is done all at once, after at
+// least half as many changes as there are ids. The only limit is 4 GiB of ids per shard.
 
 #include <cstddef>
 #include <cstdint>
@@ -18,10 +20,10 @@ namespace shoal::lanes {
 
 class Remembered {
  public:
-  // Remembers the entity as the most recent one, and as running. Returns false if it was already remembered.
-  // `hash` is hash_of(id), here and below.
+  // Remembers the entity as the most recent one, and marks it as running. Returns false if the entity was
+  // already remembered. In all methods, `hash` is hash_of(id).
   bool add(std::string_view id, std::uint64_t hash);
-  // Returns false if it was not remembered.
+  // Returns false if the entity was not remembered.
   bool remove(std::string_view id, std::uint64_t hash);
   bool has(std::string_view id, std::uint64_t hash) const { return find(id, hash) != no_id; }
   std::size_t size() const { return size_; }
@@ -34,7 +36,8 @@ class Remembered {
   void start_all();
   // Notes that the entity is running, or that something else will start it.
   void started(std::string_view id, std::uint64_t hash);
-  // Queues an entity that ended involuntarily for a restart, ahead of all others, if it is remembered.
+  // Queues a restart, ahead of all other starts, for an entity that ended without stopping itself. Does
+  // nothing if the entity is not remembered.
   void start_again(std::string_view id, std::uint64_t hash);
   // Cancels all pending starts.
   void start_none();
@@ -43,12 +46,12 @@ class Remembered {
   // Removes and returns the next pending start, the most recent entity first.
   std::optional<std::string> next_start();
 
-  // --- Incremental iteration, oldest first
-  // Entities that are added or removed meanwhile may be skipped. No id moves until the walk has ended.
+  // --- Walking (iterating in steps) over the ids, oldest first
+  // Entities that are added or removed during the walk may be skipped. No id moves until the walk has ended.
   void begin_walk();
   bool is_walking() const { return walked_.has_value(); }
-  // Returns the next ids: at least one, and at most `bytes` with an overhead of `beside` each. The views are
-  // valid until the next change. An empty result ends the walk.
+  // Returns the next ids: at least one, and at most `bytes` in total, counting an overhead of `beside` bytes
+  // for each id. The string views are valid until the next change. An empty result ends the walk.
   std::vector<std::string_view> walk(std::size_t bytes, std::size_t beside);
 
  private:
@@ -57,8 +60,8 @@ class Remembered {
   static constexpr std::uint32_t waiting_flag = 0x4000;
   static constexpr std::uint32_t size_mask = 0x07ff;
   struct Cell {
-    std::uint32_t tag;  // of the hash
-    std::uint32_t at;   // offset in `ids_`, or no_id
+    std::uint32_t tag;  // some bits of the id's hash
+    std::uint32_t at;   // the id's offset in `ids_`, or no_id
   };
   static constexpr std::uint32_t no_id = UINT32_MAX;
 
@@ -70,7 +73,7 @@ class Remembered {
   std::size_t after(std::size_t place) const { return place + 1 == cells_.size() ? 0 : place + 1; }
   // Returns the id's cell, or the free cell that it would take. Requires: the table has cells.
   std::size_t place_of(std::string_view id, std::uint64_t hash) const;
-  // Returns its offset in `ids_`, or no_id.
+  // Returns the id's offset in `ids_`, or no_id.
   std::uint32_t find(std::string_view id, std::uint64_t hash) const;
   std::uint32_t append(std::string_view id);
   void mark_gone(std::size_t at);
@@ -81,15 +84,15 @@ class Remembered {
   void divide_starts();
 
   std::vector<char> ids_;
-  std::size_t gone_bytes_ = 0;  // of removed or moved ids in `ids_`
-  std::vector<Cell> cells_;     // open addressing, linear probing
+  std::size_t gone_bytes_ = 0;  // the bytes in `ids_` that belong to removed or moved ids
+  std::vector<Cell> cells_;     // a hash table with open addressing and linear probing
   std::size_t size_ = 0;
-  std::size_t waiting_ = 0;            // ids with `waiting_flag`
-  std::deque<std::string> again_;      // restarts, in addition to those
-  std::vector<std::uint32_t> starts_;  // offsets of ids that may be waiting, the next one last
+  std::size_t waiting_ = 0;            // the number of ids with `waiting_flag`
+  std::deque<std::string> again_;      // the entities queued by `start_again`; `waiting_` does not count them
+  std::vector<std::uint32_t> starts_;  // offsets of ids that may be waiting; the next to start is at the back
   std::vector<std::size_t> parts_;     // start offsets of the unscanned parts of `ids_`
   std::size_t parts_end_ = 0;
-  std::optional<std::size_t> walked_;  // the walk's position
+  std::optional<std::size_t> walked_;  // the offset in `ids_` that the walk has reached
   std::size_t walk_end_ = 0;
 };
 

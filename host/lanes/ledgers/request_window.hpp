@@ -1,9 +1,9 @@
-// RequestWindow: the outcomes of one shard's recent requests, so that a duplicate gets the first answer
-// instead of a second turn.
+// RequestWindow stores the outcomes of one shard's recent requests, so that a duplicate request gets the
+// original answer instead of a second turn (a second run of the entity's handler).
 //
-// Owned by the shard and used only on its lane. Times are steady milliseconds. An entry is never evicted
-// before its retention has expired. Instead, the windows of a type share a byte budget, and their owners
-// reject new keys while it is exceeded.
+// The object is owned by the shard and used only on the shard's lane (worker thread). Times are steady-clock
+// milliseconds. An entry is never evicted before its retention has expired. Instead, all RequestWindows of an
+// entity type share a byte budget, and the shards reject new request keys while the budget is exceeded.
 #pragma once
 
 #include <algorithm>
@@ -25,16 +25,16 @@
 
 namespace shoal::lanes {
 
-inline constexpr std::size_t request_id_bytes_max = 64;  // of a key that a module chooses
+inline constexpr std::size_t request_id_bytes_max = 64;  // the size limit for a key that a module chooses
 
 // These values are stored in logs.
 enum class RequestState : std::uint8_t {
-  running,    // it waits for its entity; never logged
-  done,       // its turn has succeeded without a reply
+  running,    // the request is queued for its entity; this state is never logged
+  done,       // the turn has succeeded without a reply
   replied,    // `status`, `codec` and `body` are the reply
-  refused,    // its turn has called `dead_letter`; `body` is the reason
-  deferred,   // its turn has taken a reply token; `body` identifies the token
-  forwarded,  // its turn has forwarded it; `body` says where
+  refused,    // the turn has called `dead_letter`; `body` is the reason
+  deferred,   // the turn has taken a token in order to reply later; `body` identifies the token
+  forwarded,  // the turn has forwarded the request; `body` identifies the target
 };
 
 struct RequestKey {
@@ -52,7 +52,9 @@ struct RequestOutcome {
 };
 
 struct RequestEntry {
-  std::uint64_t check = 0;  // for a caller's key: the hash of message and body; for an ask id: its number
+  // For a key that the caller chose, this is the hash of the message name and body. For an ask id, which the
+  // host assigns, this is the ask's sequence number.
+  std::uint64_t check = 0;
   std::int64_t retention_ms = 0;
   RequestOutcome outcome{};
   bool is_logged = false;
@@ -63,11 +65,11 @@ class RequestWindow {
   struct Options {
     std::int64_t window_ms = 60'000;
 
-    // The longest window of any type. A forwarded key is kept that long, since its first entity may forward
-    // it again.
+    // The longest `window_ms` of any entity type. The key of a forwarded request is kept that long, because
+    // the entity that first received the request may forward it again.
     std::int64_t longest_window_ms = 0;
     std::uint64_t bytes_max = 256 * 1024 * 1024;
-    // Copies of the options share it. [any-thread]
+    // All copies of these options share this counter. [any-thread]
     std::shared_ptr<std::atomic<std::uint64_t>> bytes_used = std::make_shared<std::atomic<std::uint64_t>>(0);
   };
   // The overhead of an entry, in addition to its body.
@@ -83,34 +85,37 @@ class RequestWindow {
   std::int64_t forwarded_window_ms() const {
     return std::max(options_.window_ms, options_.longest_window_ms);
   }
-  // The windows of the type use at least `factor` times their budget.
+  // Whether the type's RequestWindows together use at least `factor` times their budget.
   bool is_full(std::uint64_t factor = 1) const {
     return options_.bytes_used->load(std::memory_order_relaxed) >= factor * options_.bytes_max;
   }
   std::size_t size() const { return entries_.size(); }
   std::size_t bytes() const { return bytes_; }
 
-  // The window's own clock starts with the first call after `clear`. So the retention of entries that were
-  // read from a log starts when the shard opens, and no wall clock can shorten it.
+  // Advances the window's own clock, which starts at the first call after `clear`. The retention of entries
+  // that were read from a log therefore starts when the shard opens, and no change of the wall clock can
+  // shorten it.
   void set_time(std::int64_t now_ms);
-  // Returns null if there is no entry, or it has expired. Valid until the window changes.
+  // Returns null if there is no entry, or the entry has expired. The pointer is valid until the window
+  // changes.
   const RequestEntry* find(const RequestKey& key) const;
-  // Adds or replaces. The retention starts now.
+  // Adds or replaces an entry. The entry's retention starts now.
   void put(const RequestKey& key, RequestEntry entry);
   void erase(const RequestKey& key);
   // The keys of the deferred requests whose body is `token`.
   std::vector<RequestKey> deferred_to(const std::string& token) const;
 
-  // Frees up to that many expired entries.
+  // Frees up to `entries_max` expired entries.
   void expire(std::size_t entries_max);
   // Frees some of the entries. Returns true when none is left.
   bool drop_some();
   void clear();
 
-  // Visits the logged entries in steps, for a checkpoint. Entries that are put meanwhile are skipped.
+  // Starts a walk: an iteration in steps over the logged entries, for a checkpoint. Entries that are put
+  // during the walk are skipped.
   void begin_walk();
   bool is_walking() const { return walk_from_.has_value(); }
-  // Visits about `bytes` of further entries. `left_ms` is the entry's remaining retention.
+  // `walk` visits the next entries, about `bytes` in total. `left_ms` is the entry's remaining retention.
   using Visit = std::function<void(const RequestKey&, const RequestEntry&, std::int64_t left_ms)>;
   void walk(std::size_t bytes, const Visit& visit);
 
@@ -119,7 +124,7 @@ class RequestWindow {
   struct Stored {
     RequestEntry entry;
     Expiries::iterator expiry;
-    std::uint32_t walk = 0;  // the latest walk that had started when it was put
+    std::uint32_t walk = 0;  // the value of `walks_` when the entry was put
   };
 
   void account(const RequestKey& key, const RequestEntry& entry, std::int64_t sign);
@@ -130,7 +135,7 @@ class RequestWindow {
   std::set<std::pair<std::string, RequestKey>> deferred_;
   std::size_t bytes_ = 0;
   std::optional<std::int64_t> started_ms_;
-  std::int64_t now_ms_ = 0;  // since `started_ms_`
+  std::int64_t now_ms_ = 0;  // the time since `started_ms_`
   std::optional<RequestKey> walk_from_;
   std::uint32_t walks_ = 0;
 };

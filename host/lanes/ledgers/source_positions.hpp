@@ -1,10 +1,11 @@
 #pragma once
-// SourcePositions: tracks which source records a durable shard's log already covers, to deduplicate records
-// that are read again.
+// SourcePositions tracks which consumed Kafka records a durable shard's log already covers, so that records
+// which are consumed again can be deduplicated.
 //
-// For each partition, all offsets below `low` have finished. Higher offsets in the log are listed, and `low`
-// advances over them when there is no gap. The last record's timestamp and checksum are stored too, to detect
-// a recreated topic. Pure. Owned by the shard and used only on its lane.
+// For each partition, all offsets below `low` have finished. Higher offsets that the log covers are listed
+// individually, and `low` advances over them when there is no gap. The last Kafka record's timestamp and
+// checksum are stored too, to detect a recreated topic. The object does no I/O. It is owned by the shard and
+// used only on the shard's lane (worker thread).
 
 #include <cstdint>
 #include <deque>
@@ -15,11 +16,11 @@
 
 namespace shoal::lanes {
 
-// The fingerprint of a record in a partition.
+// The fingerprint of a Kafka record in a partition.
 struct RecordMark {
-  Offset offset{-1};  // -1: no record
+  Offset offset{-1};  // -1 if there is no record
   std::int64_t timestamp_ms = -1;
-  std::uint32_t crc = 0;  // its record_crc
+  std::uint32_t crc = 0;  // the result of record_crc
 
   bool operator==(const RecordMark&) const = default;
 };
@@ -30,24 +31,26 @@ std::uint32_t record_crc(const shoal_record& record);
 class SourcePositions {
  public:
   struct Position {
-    std::uint32_t source;  // journal::type_number of the topic
+    std::uint32_t source;  // identifies the topic: journal::type_number of the topic's name
     Partition partition;
-    Offset low{0};             // every offset below it has finished
-    std::deque<Offset> above;  // further offsets in the log, ascending
-    RecordMark last;           // of the highest offset that the log holds
+    Offset low{0};             // every offset below this value has finished
+    std::deque<Offset> above;  // the higher offsets that the log covers, in ascending order
+    RecordMark last;           // the fingerprint of the highest offset that the log covers
 
     // Whether the log covers that offset.
     bool holds(Offset offset) const;
   };
 
-  // Notes that the log covers the record, and that all below `low` have finished. `low` never decreases.
+  // Notes that the log covers the Kafka record, and that all offsets below `low` have finished. The stored
+  // `low` never decreases.
   void add(std::uint32_t source, Partition partition, const RecordMark& record, Offset low);
-  // Notes that the log covers the records [first, end).
+  // Notes that the log covers the offsets [first, end).
   void add_run(std::uint32_t source, Partition partition, Offset first, Offset end);
-  // Notes that all offsets below `low` have finished, and that `last` is the highest record in the log.
+  // Notes that all offsets below `low` have finished, and that `last` is the highest offset that the log
+  // covers.
   void finished_below(std::uint32_t source, Partition partition, Offset low, const RecordMark& last);
 
-  // Returns null for an unknown partition. Valid until the next partition is added.
+  // Returns null for an unknown partition. The pointer is valid until the next partition is added.
   const Position* find(std::uint32_t source, Partition partition) const;
   const std::vector<Position>& all() const { return positions_; }
   void clear() { positions_.clear(); }
@@ -55,7 +58,8 @@ class SourcePositions {
  private:
   Position& at(std::uint32_t source, Partition partition);
 
-  // Sorted by source and partition: one partition per topic, and the shards that send tells to this one.
+  // Sorted by source and partition. There is one entry for each consumed topic, and one for each shard that
+  // sends reliable tells to this shard, because such a sender is tracked like a partition.
   std::vector<Position> positions_;
 };
 

@@ -1,13 +1,15 @@
 #pragma once
-// StoredStates: the serialized states of a shard's inactive entities that have not reached the state store
-// yet, and an index of those that have.
+// StoredStates holds the serialized states of a shard's passivated entities until they are written to the
+// state store (a local RocksDB cache). It also remembers which entities have a state in the store. A state
+// goes through these calls:
 //
 //   put ─► (its batch ends) stamp ─► (it is committed) next_write ─► written: freed
 //
-// Without a store, states stay in memory. States of active entities may pass through here too.
+// Without a store, the states stay in memory. States of active entities may pass through this class too.
 //
-// Owned by the shard and used only on its lane. It uses memory for the unwritten states, which the lane
-// bounds by `backlog`, and 8 to 16 bytes for each entity that it has ever seen.
+// The object is owned by the shard and used only on the shard's lane (worker thread). It uses memory for the
+// unwritten states, which the lane limits by watching `backlog`, and 8 to 16 bytes for each entity that the
+// object has ever seen.
 
 #include <cstddef>
 #include <cstdint>
@@ -33,15 +35,16 @@ class IdHashes {
  private:
   std::size_t place_of(std::uint64_t hash) const;
 
-  std::vector<std::uint64_t> cells_;  // the size is a power of two; 0: free
+  std::vector<std::uint64_t> cells_;  // the size is a power of two; 0 marks a free cell
   std::size_t size_ = 0;
 };
 
 class StoredStates {
  public:
-  // The `needs` of a state that the current batch will append.
+  // A value for the `needs` argument of `put`: the state will be appended to the log by the current batch.
   static constexpr std::uint64_t not_appended = 0;
-  // The `needs` of a state that will be put again before it may be written.
+  // A value for the `needs` argument of `put`: the state must not be written to the store until it is put
+  // again.
   static constexpr std::uint64_t held = UINT64_MAX;
 
   // `backlog` counts the unwritten bytes of all shards of the lane. It is null if there is no store.
@@ -53,17 +56,18 @@ class StoredStates {
   bool has_store() const { return backlog_ != nullptr; }
   // The number of states in memory.
   std::size_t size() const { return entries_.size(); }
-  // The memory of those states and of the hashes.
+  // The memory used by the states in memory and by the id hashes.
   std::size_t bytes() const { return bytes_ + hashes_.bytes(); }
 
-  // `needs` is the sequence of the log record with this state. Replaces the entity's previous state, in place
-  // unless that is being written.
+  // Adds a state. `needs` is the sequence number of the log record that must be committed before the state
+  // may be written to the store. The state replaces the entity's previous state, and takes its place in the
+  // write order unless the previous state is being written.
   void put(journal::SharedState state, std::uint64_t hash, std::uint64_t needs);
-  // Replaces the state with another encoding of the same revision, which waits for the same record. Returns
-  // false if the entity has no state here.
+  // Replaces the entity's state with another encoding of the same revision, which waits for the same log
+  // record. Returns false if the entity has no state in memory.
   bool replace(journal::SharedState state, std::uint64_t hash);
-  // A scan of the store sees a snapshot from its start. While puts are tracked, an entity's state in the
-  // store is known to be unchanged unless `was_put`.
+  // Starts tracking which entities are put. A scan of the store sees the store as it was when the scan began.
+  // With tracking, the scanning code knows that an entity's state is still current unless `was_put` is true.
   void track_puts() { tracked_.emplace(); }
   void stop_tracking() { tracked_.reset(); }
   bool is_tracking() const { return tracked_.has_value(); }
@@ -78,20 +82,21 @@ class StoredStates {
   void note_in_store(std::uint64_t hash) { hashes_.add(hash); }
   // A lower bound on the number of states in the store, once all pending writes are done.
   std::size_t in_store_min() const { return hashes_.size(); }
-  // Called when the entity is active again. Its state is dropped, unless it has yet to be written to the
-  // store, which must have everything that a checkpoint has.
+  // Called when the entity is active again. Its state is dropped from memory unless the state has yet to be
+  // written to the store, because the store must contain everything that a checkpoint contains.
   void activated(std::string_view id);
 
-  // Called when the batch has ended, having appended all records up to and including `through`.
+  // Called when a batch of messages has ended, and its log records up to sequence number `through` have been
+  // appended.
   void stamp(std::uint64_t through);
-  // Fills `states` with about `bytes` of committed states that are not being written yet, in `put` order, as
-  // write `number`. Returns false if there are none.
+  // Fills `states` with about `bytes` of committed states that are not being written yet, in `put` order.
+  // `number` identifies this write in the later call of `written`. Returns false if there are no such states.
   bool next_write(std::uint64_t committed, std::size_t bytes, std::uint64_t number,
                   std::vector<journal::SharedState>& states);
   void written(std::uint64_t number);
 
-  // A counter of puts. `given_out` tells whether all puts up to such a value, or their replacements, have
-  // been handed to writes.
+  // `puts` counts the calls of `put`. Given an earlier value of this counter, `given_out` tells whether
+  // `next_write` has returned all states that were put until then, or their replacements.
   std::uint64_t puts() const { return puts_; }
   bool given_out(std::uint64_t puts) const;
 
@@ -101,7 +106,7 @@ class StoredStates {
   void for_each(Visit&& visit) const {
     for (const Entry& entry : entries_) visit(*entry.state);
   }
-  // Frees up to `count` states, written or not. Returns true when none is left.
+  // Frees up to `count` states, written or not. Returns true when no state is left.
   bool drop(std::size_t count);
   void clear();
 
@@ -110,7 +115,7 @@ class StoredStates {
     journal::SharedState state;
     std::uint64_t needs;
     std::uint64_t put;
-    std::uint64_t write;  // the write that has it; 0: none
+    std::uint64_t write;  // the number of the write that contains this state, or 0
   };
   using Entries = std::list<Entry>;
 
@@ -119,11 +124,11 @@ class StoredStates {
   static std::size_t bytes_of(const Entry& entry);
 
   std::size_t* backlog_;
-  std::size_t bytes_ = 0;  // of the entries
+  std::size_t bytes_ = 0;  // the total size of the entries
   // In `put` order, so the entries that are being written come first.
   Entries entries_;
   std::unordered_map<std::string_view, Entries::iterator> index_;  // the keys point into the states
-  // the first entry that is not being written
+  // The first entry that is not being written.
   Entries::iterator next_ = entries_.end();
   IdHashes hashes_;
   std::optional<IdHashes> tracked_;

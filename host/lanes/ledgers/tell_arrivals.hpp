@@ -1,10 +1,12 @@
 #pragma once
-// TellArrivals: deduplicates and orders the reliable tells that reach a durable shard, so that each takes
-// effect exactly once, in its sender's order.
+// TellArrivals deduplicates and orders the reliable tells that reach a durable shard, so that each tell takes
+// effect exactly once, in its sender's order. A reliable tell is a numbered one-way message that the sending
+// shard retransmits until it is acknowledged.
 //
-// Pure. Owned by the shard and used only on its lane. Tells that are in the log are tracked by
-// SourcePositions, with the sender as a source. This class tracks those accepted since recovery, which have
-// run or are waiting for their entity. Its size is bounded by the number of sending shards.
+// SourcePositions tracks the tells that are already in the log, and treats each sender like a Kafka
+// partition. This class tracks the tells that were accepted since recovery, which have run or are waiting for
+// their entity. Its size is bounded by the number of sending shards. The object does no I/O. It is owned by
+// the shard and used only on the shard's lane (worker thread).
 
 #include <cstdint>
 #include <map>
@@ -16,40 +18,45 @@
 namespace shoal::lanes {
 
 enum class TellArrival : std::uint8_t {
-  next,         // it runs
-  repeated,     // a duplicate: it has run, or has been accepted
-  out_of_turn,  // an earlier one is missing; both will be sent again
+  next,         // the tell is the next in its sender's order, and may run
+  repeated,     // the tell is a duplicate of one that has run or been accepted
+  out_of_turn,  // an earlier tell is missing; the sender will retransmit both
 };
 
 class TellArrivals {
  public:
   explicit TellArrivals(SourcePositions& positions) : positions_(positions) {}
 
-  // Classifies a tell from that host. It has to be acknowledged in any case.
+  // Classifies a tell that came from the host `from`. The sender must get an acknowledgement in any case.
   TellArrival classify(const TellMark& tell, HostIndex from = this_host);
-  // Accepts the tell, which runs or waits for its entity. Requires: it is next.
+  // Accepts the tell, which then runs or waits for its entity. Requires: the tell was classified as `next`.
   void taken(const TellMark& tell);
-  // Refuses the tell under back-pressure. It and all later ones are requested again later. Requires: it is
-  // next.
+  // Refuses the tell because of back-pressure. The sender is later asked to retransmit this tell and all
+  // following ones. Requires: the tell was classified as `next`.
   void refused(const TellMark& tell);
 
-  // Whether the tell is in the log, or staged for it.
+  // Whether the tell is in the log, or will be in the next log record.
   bool is_held(const TellMark& tell) const;
-  // All of the sender's tells below the result have finished. It is 0 if the log does not know the sender.
+  // Returns the number below which all tells of this tell's sender have finished, or 0 if the log does not
+  // know the sender.
   Offset low_of(const TellMark& tell) const;
 
   // Schedules an acknowledgement to the sender.
   void acknowledge_later(const TellMark& tell) { sender_of(tell).is_ack_due = true; }
-  // Requests the refused tells again, when there may be capacity. Returns true if there are any.
+  // Asks the senders to retransmit the refused tells; call it when there may be capacity again. Returns true
+  // if any tells were refused.
   bool want_refused();
-  // Schedules acknowledgements with the shard's new distance for refused senders. Returns true if there are
-  // any.
+  // Schedules an acknowledgement for each sender whose tells were refused, so that the sender learns this
+  // shard's new distance (the hop count for deadlock detection; see TellWindows::distance). Returns true if
+  // there are such senders.
   bool notify_refused();
-  // A checkpoint may omit the position: its sender has no log, and has sent nothing since the log was read.
+  // Whether a checkpoint may omit this sender's entry, because the sender has no log and has sent nothing
+  // since this shard's recovery.
   bool is_obsolete(std::uint32_t source, Partition partition) const {
     return partition.value < 0 && !senders_.contains({source, partition});
   }
-  // The partition under which the log keeps the sender: its shard, or -1 - shard if it has no log.
+  // Returns the partition number under which the log tracks the sender: the sender's shard number, or -1 -
+  // shard if the sender has no log.
   static Partition partition_of(const TellMark& tell) {
     const auto shard = static_cast<std::int32_t>(tell.peer_shard.value);
     return Partition{tell.is_volatile ? ~shard : shard};
@@ -70,7 +77,7 @@ class TellArrivals {
   };
   struct Sender {
     TypeNumber type{};
-    HostIndex host = this_host;  // from which its last tell came
+    HostIndex host = this_host;  // the host from which the sender's last tell came
     std::uint64_t next = 0;
     bool is_ack_due = false;
     bool was_refused = false;

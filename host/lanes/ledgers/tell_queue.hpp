@@ -1,8 +1,9 @@
 #pragma once
-// TellQueue: unacknowledged tells, oldest first.
+// TellQueue holds tells that were sent but are not acknowledged yet, oldest first.
 //
-// Pure. Owned by the shard and used only on its lane. Everything is copied into one reused arena, so a queue
-// in a steady state does not allocate. TellWindows bounds its size.
+// The object does no I/O. It is owned by the sending shard and used only on that shard's lane (worker
+// thread). Everything is copied into one reused buffer, so a queue in a steady state does not allocate.
+// TellWindows limits the queue's size.
 
 #include <cstddef>
 #include <cstdint>
@@ -15,16 +16,17 @@
 
 namespace shoal::lanes {
 
-// A tell as its sender stores it. Views into a queue are valid until it changes.
+// A tell as its sender stores it. String views that point into a queue are valid until the queue changes.
 struct StoredTell {
-  std::string_view id;       // of the entity
-  std::string_view message;  // its name
+  std::string_view id;       // the id of the receiving entity
+  std::string_view message;  // the name of the message
   std::optional<std::string_view> body;
   std::string_view traceparent;
   std::string_view request_id;
-  std::string_view place;  // its position in the sender's sequence, as encoded in the log
+  std::string_view place;  // the tell's position in the sender's numbering, as encoded in the log
   std::string_view sender_id{};
-  std::uint64_t cause = 0;  // of a sender without a log: the tag of the record that waits for the tell
+  // Set only by a sender without a log. Identifies the Kafka record whose offset commit waits for this tell.
+  std::uint64_t cause = 0;
 };
 
 class TellQueue {
@@ -39,13 +41,13 @@ class TellQueue {
   StoredTell at(std::size_t index) const;
 
   std::uint64_t cause(std::size_t index) const { return tells_[first_ + index].cause; }
-  // The log record that contains the tell. The sequence is 0 until there is one.
+  // Identifies the log record that contains the tell. The id's sequence number is 0 until the tell is logged.
   journal::EmitId emit_id(std::size_t index) const { return tells_[first_ + index].id; }
   void set_emit_id(std::size_t index, const journal::EmitId& id) { tells_[first_ + index].id = id; }
 
  private:
   struct Entry {
-    std::size_t at;  // offset among all bytes ever pushed
+    std::size_t at;  // the offset of the tell's bytes, counted over all bytes ever pushed
     std::size_t id_size;
     std::size_t message_size;
     std::size_t body_size;
@@ -61,7 +63,7 @@ class TellQueue {
   void compact();
 
   std::vector<Entry> tells_;
-  std::size_t first_ = 0;  // earlier entries have been popped
+  std::size_t first_ = 0;  // the entries before this index have been popped
   std::string bytes_;
   std::size_t begin_ = 0;  // the offsets at which `bytes_` begins and ends
   std::size_t end_ = 0;

@@ -1,10 +1,13 @@
 #pragma once
-// TellWindows: the unacknowledged reliable tells of one shard, in a sliding window per receiving shard.
+// TellWindows holds the reliable tells that one shard has sent and that are not acknowledged yet, in one
+// sliding window for each receiving shard.
 //
-// Pure: time is an argument. Owned by the shard and used only on its lane. The tells between two shards are
-// numbered consecutively, so that the receiver can deduplicate them, and acknowledgements are cumulative.
-// Unacknowledged tells are retransmitted with exponential back-off. The windows are also the source of
-// back-pressure: tells.md explains the three thresholds.
+// The tells between two shards are numbered consecutively, so that the receiver can deduplicate them, and
+// acknowledgements are cumulative. Unacknowledged tells are retransmitted with exponential back-off. Full
+// windows also cause back-pressure; tells.md explains the three thresholds.
+//
+// The class reads no clock; the caller passes the time. The object is owned by the shard and used only on the
+// shard's lane (worker thread).
 
 #include <algorithm>
 #include <cstddef>
@@ -25,17 +28,20 @@
 
 namespace shoal::lanes {
 
-// A window of this size pauses the shard's records.
+// When a window reaches either of these sizes, the shard stops consuming Kafka records.
 inline constexpr std::size_t tell_window_max = 4096;
 inline constexpr std::size_t tell_window_bytes_max = 1024 * 1024;
-// Over all windows of a shard: at half of this its records pause, and at this all its other input.
+// The limit for all windows of a shard together. At half of the limit, the shard stops consuming Kafka
+// records. At the full limit, the shard is "blocked", and pauses its other input too.
 inline constexpr std::size_t tell_bytes_max = 8 * 1024 * 1024;
-// The hard limit, for a cycle of entities that multiplies its tells.
+// The hard limit for all windows of a shard. It stops entities that send each other ever more tells in a
+// cycle.
 inline constexpr std::size_t tell_overdraft_bytes_max = 64 * 1024 * 1024;
 inline constexpr std::size_t tell_bytes_each_max = 512 * 1024;
-// The distance at which blocked shards are known to wait for each other; "infinity" in RIP (RFC 2453).
+// When TellWindows::distance reaches this value, blocked shards are known to be waiting for each other in a
+// cycle. The value corresponds to "infinity" in the routing protocol RIP (RFC 2453).
 inline constexpr std::uint8_t cycle_distance = 16;
-// In the log, a tell is an emit to this prefix followed by the type's name.
+// The log stores a tell like an output record for a sink, whose name is this prefix and the receiving type.
 inline constexpr std::string_view tell_sink = "entity:";
 
 struct TellTimes {
@@ -45,7 +51,7 @@ struct TellTimes {
 
 // The receiving shard.
 struct TellTarget {
-  std::uint32_t sink = 0;  // number_of_sink of its type
+  std::uint32_t sink = 0;  // number_of_sink of the receiving entity type
   ShardId shard{};
   friend constexpr auto operator<=>(const TellTarget&, const TellTarget&) = default;
 };
@@ -59,55 +65,61 @@ void add_headers(const StoredTell& tell, std::vector<journal::Header>& headers);
 class TellWindows {
  public:
   struct Window {
-    std::string sink;  // entity:TYPE
+    std::string sink;  // "entity:TYPE", where TYPE is the receiving entity type
     ShardId shard{};
-    std::uint32_t source = 0;   // the sender's number in the receiver's log
-    std::int64_t began_ms = 0;  // when numbering began; a new log starts over, with a later time
-    std::uint64_t first = 0;    // the lowest unacknowledged number
-    TellQueue queue{};          // from `first` on
+    std::uint32_t source = 0;   // the id under which the receiver's log tracks this sender
+    std::int64_t began_ms = 0;  // when the numbering of tells began; a new log starts over, with a later time
+    std::uint64_t first = 0;    // the number of the oldest unacknowledged tell
+    TellQueue queue{};          // the tells from number `first` on
     std::int64_t due_ns = 0;    // the time of the next retransmission
-    std::int64_t pause_ns = 0;  // the next back-off
-    std::int64_t moved_ns = 0;  // last acknowledgement, or when it began to fill; 0: neither since recovery
-    std::optional<std::uint64_t> resend_from{};  // the next number of a retransmission that is under way
-    std::uint8_t distance = 0;                   // the receiver's, from its last acknowledgement
-    bool holds = false;                          // it is full
-    bool is_reported = false;                    // the error that it cannot be sent has been logged
-    bool is_to_be_noted = false;                 // it has acknowledgements that the log lacks
+    std::int64_t pause_ns = 0;  // the next back-off interval
+    // The time of the last acknowledgement, or when the empty window got a tell. It is 0 if neither has
+    // happened since recovery.
+    std::int64_t moved_ns = 0;
+    std::optional<std::uint64_t> resend_from{};  // during a retransmission, the next tell to resend
+    std::uint8_t distance = 0;                   // the receiver's `distance()`, from its last acknowledgement
+    bool holds = false;                          // the window is full
+    // an error has been reported because the tells cannot be sent
+    bool is_reported = false;
+    // acknowledgements have arrived that are not in the shard's log yet
+    bool is_to_be_noted = false;
 
     std::uint64_t next() const { return first + queue.size(); }
     std::string_view type() const { return std::string_view(sink).substr(tell_sink.size()); }
   };
 
-  // The windows of a shard of `type`. `positions` has the progress of the windows from before recovery, and
-  // outlives this.
+  // Creates the windows for a sending shard of `type`. `positions` holds how far each window was acknowledged
+  // before the recovery, and must outlive this object.
   TellWindows(std::string type, const SourcePositions& positions, const TellTimes& times)
       : type_(std::move(type)), positions_(positions), times_(times) {}
 
-  // Appends a tell for a shard of that type, and fills in its `place`. Returns the window, in which it is the
-  // last tell. It has no log record yet.
+  // Adds a tell for the given receiving shard, and fills in the tell's `place`. Returns the window, whose
+  // last tell is now the new one. The tell is not in a log record yet.
   Window& add(std::string_view type, ShardId shard, StoredTell tell, std::int64_t now_ms,
               std::int64_t now_ns);
-  // Removes the window's last tell. Requires: it has no log record.
+  // Removes the window's last tell. Requires: that tell is not in a log record.
   void take_back(Window& window);
 
-  // The receiver has committed all tells below the mark's number. `committed` is called with the cause of
-  // each that has one. Returns null where the acknowledgement is for other tells than these.
+  // Handles an acknowledgement, which says that the receiver has committed all tells below `mark.number`.
+  // Calls `committed` with the `cause` of each such tell that has a cause. Returns the window, or null if the
+  // acknowledgement does not match any current window.
   Window* acknowledge(const TellTarget& target, const TellMark& mark, std::int64_t now_ns,
                       const std::function<void(std::uint64_t cause)>& committed = {});
-  // Returns the acknowledged position of one window whose progress the log lacks, and marks it as noted.
-  // Returns nullopt if all are noted.
+  // Finds a window whose latest acknowledgement is not in the log yet, and returns how far that window is
+  // acknowledged. The caller must log the result. Returns nullopt if there is no such window.
   std::optional<journal::SourcePosition> take_note();
 
-  // Starts the retransmissions that are due, and continues each with one burst.
+  // Starts the retransmissions that are due, and sends one burst of tells for each retransmission under way.
   template <class Send>
   void resend(std::int64_t now_ns, std::uint64_t committed, Send&& send);
   // Calls `send(Window&, const StoredTell&, number)` for the next tells of the window's retransmission, at
-  // most a window's worth. Only tells in records up to `committed` are sent. A `send` that returns false ends
-  // the burst.
+  // most one full window of tells. Only tells in log records up to sequence number `committed` are sent. The
+  // burst ends early if `send` returns false.
   template <class Send>
   static void resend_burst(Window& window, std::uint64_t committed, Send&& send);
 
-  // Makes the windows for which `has_new_home(const Window&)` is true due at once.
+  // Makes a retransmission due at once for each window whose receiving shard has moved to another host, as
+  // reported by `has_new_home(const Window&)`.
   template <class HasNewHome>
   void hurry(HasNewHome&& has_new_home) {
     for (auto& [target, window] : windows_) {
@@ -117,18 +129,20 @@ class TellWindows {
     }
   }
 
-  // Whether the shard's records are paused.
+  // Whether the shard must pause consuming Kafka records.
   bool holds() const { return holding_ > 0 || bytes_ >= tell_bytes_max / 2; }
-  // Whether the shard runs only replies and the tells of a cycle.
+  // Whether the shard is blocked. A blocked shard handles only replies, and tells that `admits` allows.
   bool is_blocked() const { return bytes_ >= tell_bytes_max; }
-  // The number of hops from this shard to the nearest receiver that is not blocked, 0 if the shard itself is
-  // not. Where blocked shards wait only for each other, it counts up to `cycle_distance`.
+  // Returns the number of hops from this shard to the nearest receiver that is not blocked, or 0 if this
+  // shard is not blocked. If blocked shards wait only for each other, their distances count up to
+  // `cycle_distance`.
   std::uint8_t distance() const;
-  // Whether the shard runs a tell of a sender with that distance.
+  // Whether the shard accepts a tell from a sender with that distance. A blocked shard accepts tells only to
+  // break a deadlock.
   bool admits(std::uint8_t sender_distance) const {
     return !is_blocked() || std::min(sender_distance, distance()) >= cycle_distance;
   }
-  // Returns the window that has waited longest for an acknowledgement, or null if all are empty.
+  // Returns the window that has waited longest for an acknowledgement, or null if all windows are empty.
   const Window* oldest() const;
   std::size_t size() const { return size_; }
   std::size_t bytes() const { return bytes_; }
@@ -140,13 +154,13 @@ class TellWindows {
       for (std::size_t index = 0; index < window.queue.size(); ++index) visit(window, index);
     }
   }
-  // Stores each window's acknowledged position in `positions`.
+  // Stores in `positions` how far each window is acknowledged.
   void note_in(SourcePositions& positions) const;
 
   // --- Recovery
-  // Replays an emit to `entity:TYPE`. Returns false if it is not one of this shard's tells.
+  // Replays a logged output for the sink `entity:TYPE`. Returns false if it is not one of this shard's tells.
   bool replay(const journal::EmitId& id, const journal::Emit& emit);
-  // Ends the recovery: acknowledged tells are dropped, and the others become due.
+  // Ends the recovery. Acknowledged tells are dropped, and the other tells become due for retransmission.
   void recovered();
   void clear();
 
@@ -160,7 +174,7 @@ class TellWindows {
   struct ReplayedWindow {
     std::string sink;
     std::int64_t began_ms = 0;
-    std::map<std::uint64_t, Replayed> tells;  // by number
+    std::map<std::uint64_t, Replayed> tells;  // keyed by tell number
   };
 
   Window& window_of(std::string_view type, ShardId shard, std::int64_t now_ms);
@@ -170,13 +184,13 @@ class TellWindows {
   std::string type_;
   const SourcePositions& positions_;
   TellTimes times_;
-  std::map<TellTarget, Window> windows_;  // those used since recovery
+  std::map<TellTarget, Window> windows_;  // the windows that were used since recovery
   std::map<TellTarget, ReplayedWindow> replayed_;
   std::vector<Window*> to_note_;
   std::size_t size_ = 0;
   std::size_t bytes_ = 0;
   std::size_t holding_ = 0;  // the number of full windows
-  std::string place_;        // reused
+  std::string place_;        // a buffer that is reused for StoredTell::place
 };
 
 template <class Send>
@@ -201,8 +215,8 @@ void TellWindows::resend_burst(Window& window, std::uint64_t committed, Send&& s
   number = std::max(number, window.first);
   for (std::size_t tells = 0, bytes = 0; number < window.next(); ++number, ++tells) {
     const std::size_t index = number - window.first;
-    // An uncommitted tell is sent with its turn's outputs. Sequence 0 (no record) wraps around to the
-    // maximum.
+    // An uncommitted tell is skipped, because it will be sent with the other outputs of its turn. For a tell
+    // that is not logged yet, the sequence number 0 wraps around to the maximum.
     if (window.queue.emit_id(index).sequence.value - 1 >= committed) break;
     const StoredTell tell = window.queue.at(index);
     if (tells == tell_window_max || bytes >= tell_window_bytes_max || !send(window, tell, number)) return;

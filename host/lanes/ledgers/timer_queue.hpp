@@ -1,10 +1,10 @@
 #pragma once
-// TimerQueue: the timers of one lane, earliest first.
+// TimerQueue holds the timers of one lane (worker thread), earliest first.
 //
-// Pure: due times are steady nanoseconds. Owned and used by one lane. It is an indexed 4-ary heap: add,
-// cancel and pop take O(log n), and do not allocate once the queue has reached its peak size. Timers with
-// equal due times fire in the order in which they were added. A queue that holds `most` timers refuses
-// further ones.
+// The queue is an indexed 4-ary heap: add, cancel and pop take O(log n), and do not allocate once the queue
+// has reached its peak size. Timers with equal due times fire in the order in which they were added. A queue
+// that holds `most` timers refuses further timers. Due times are steady-clock nanoseconds, and the class
+// reads no clock itself. Only the owning lane uses the object.
 
 #include <cstdint>
 #include <optional>
@@ -14,7 +14,8 @@
 
 namespace shoal::lanes {
 
-// Identifies a timer. The sequence is never reused, and the slot locates it. The default value matches none.
+// Identifies a timer. `sequence` is never reused, and `slot` is the timer's index in the queue's `slots_`. A
+// default-constructed id matches no timer.
 struct TimerId {
   std::uint64_t sequence = 0;
   std::uint32_t slot = 0;
@@ -23,8 +24,8 @@ struct TimerId {
 
 // Returned to the timer's owner when the timer is due.
 struct TimerPayload {
-  EntityRef owner;                // incarnation 0: no entity
-  std::uint64_t owner_timer = 0;  // the owner's number for the timer
+  EntityRef owner;                // if its incarnation is 0, no entity owns the timer
+  std::uint64_t owner_timer = 0;  // the owner's own id for the timer
 };
 
 class TimerQueue {
@@ -55,7 +56,7 @@ class TimerQueue {
  private:
   static constexpr std::uint32_t no_slot = UINT32_MAX;
 
-  // The keys are stored in the heap itself, so that sifting touches only a slot's position besides.
+  // The sort keys are stored in the heap itself, so that sifting touches nothing else but Slot::position.
   struct Node {
     std::int64_t due_ns;
     std::uint64_t sequence;
@@ -63,8 +64,8 @@ class TimerQueue {
   };
   struct Slot {
     TimerPayload payload;
-    std::uint64_t sequence;  // 0: free
-    std::uint32_t position;  // in the heap; for a free slot, the next free one
+    std::uint64_t sequence;  // 0 if the slot is free
+    std::uint32_t position;  // the timer's index in the heap; in a free slot, the index of the next free slot
   };
 
   static bool before(const Node& a, const Node& b) {

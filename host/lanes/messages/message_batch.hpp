@@ -1,6 +1,7 @@
 #pragma once
-// MessageBatch: envelopes for one lane. Lanes and other threads send messages in batches, each of which costs
-// one inbox entry and at most one wake-up.
+// A MessageBatch holds envelopes (serialized messages) that are addressed to one lane (worker thread). Lanes
+// and other threads send messages in batches, because a whole batch costs the receiving lane only one inbox
+// entry and at most one wake-up.
 //
 // A batch has one owner at a time, and moves between threads.
 
@@ -14,20 +15,20 @@
 
 namespace shoal::lanes {
 
-// The answer of an entity.
+// An entity's reply to an ask.
 struct Reply {
   shoal_status status = SHOAL_STATUS_OK;
   shoal_codec codec = SHOAL_CODEC_BYTES;
-  std::string body;  // the error text, unless the status is OK
+  std::string body;  // holds the error text if the status is not OK
 };
 
-// Called once, on a lane.
+// Receives the result of an ask. The callback is called once, on a lane.
 using OnReply = std::function<void(Result<Reply>)>;
 
-// The flow-control credit that a lane of another host receives for its messages.
+// The flow-control credit that is returned to a lane on another host for the messages that it has sent here.
 struct Credit {
-  std::uint32_t bytes = 0;  // of consumed envelopes; frees the sender's window
-  std::uint32_t tells = 0;  // the plain tells that have completed
+  std::uint32_t bytes = 0;  // the total size of the consumed envelopes; the sender may send that much more
+  std::uint32_t tells = 0;  // how many plain (not retransmitted) tells have been handled
 
   void add(const Envelope& message) {
     bytes += message.size();
@@ -40,11 +41,13 @@ struct MessageBatch {
   explicit MessageBatch(std::size_t bytes_expected) : envelopes(bytes_expected) {}
 
   EnvelopeBuffer envelopes;
-  std::vector<OnReply> callbacks;  // for external asks: ReplyAddress::callback_lane
-  LaneAddress from;                // set only for a batch from another host
-  Credit credit;                   // likewise
-  std::uint32_t messages = 0;      // likewise
-  bool has_waited = false;         // its envelopes have waited for their shard
+  // The callbacks of asks from callers that are not entities; see ReplyAddress::callback_lane.
+  std::vector<OnReply> callbacks;
+  LaneAddress from;            // the sending lane; set only if the batch comes from another host
+  Credit credit;               // set only if the batch comes from another host
+  std::uint32_t messages = 0;  // the number of messages; set only if the batch comes from another host
+  // the envelopes were set aside earlier, because their shard could not take them
+  bool has_waited = false;
 
   bool empty() const { return envelopes.empty(); }
   std::size_t bytes() const { return envelopes.bytes(); }
