@@ -1,7 +1,8 @@
 #pragma once
-// Attachment: an entity's optional data outside its slot, allocated on first use: timers, the receive
-// timeout, queued messages, and the reason why it cannot run messages immediately. Most entities never have
-// one, and pay nothing for it.
+// An Attachment holds the optional data that the host keeps for one entity: timers, the receive timeout,
+// queued messages, and the reason why the entity cannot run messages immediately. It is allocated on first
+// use, outside the entity's slot (the memory that holds the entity's object), so most entities pay nothing
+// for it. A turn is one run of an entity's code, such as the handling of one message.
 
 #include <chrono>
 #include <cstdint>
@@ -19,12 +20,12 @@
 namespace shoal::lanes {
 
 enum class EntityMode : std::uint8_t {
-  running,      // runs messages immediately
-  replaying,    // runs its queued messages first; new ones queue behind them
-  stopping,     // is getting its stop message; new messages wait for the next incarnation
-  backing_off,  // has failed; the slot has no object until the back-off ends
-  reloading,    // has failed; its previous state is being read from the log
-  rebuilding,   // the same, with a partially replayed object that must not be observed
+  running,      // the entity runs messages immediately
+  replaying,    // it runs its queued messages first; new messages queue behind them
+  stopping,     // it is being sent its stop message; new messages wait until it is recreated
+  backing_off,  // it has failed; the slot has no object until the back-off ends
+  reloading,    // it has failed; its previous state is being read from the log
+  rebuilding,   // like `reloading`, but with a partly replayed object that must not be observed
   returning,    // its state is being read from the state store
 };
 
@@ -40,50 +41,53 @@ constexpr bool holds_what_waits(EntityMode mode) {
 // A named timer of an entity.
 struct EntityTimer {
   std::string name;
-  std::chrono::milliseconds interval{0};  // 0: once
+  std::chrono::milliseconds interval{0};  // 0 if the timer fires only once
   std::uint32_t continuation_id = 0;
   std::string payload;
   TimerId due;
-  std::chrono::milliseconds delay{0};  // as originally requested
+  std::chrono::milliseconds delay{0};  // the delay as originally requested
 };
 
-// Receives the entity's state for inspection. Called once, on the lane.
+// Receives the entity's state for inspection. The callback is called once, on the lane (worker thread).
 using OnDescribed = std::function<void(Result<std::string>)>;
 
-// The last turn of an entity that is stopping or passivating.
+// The last turn (`on_stop`) of an entity that is stopping or passivating.
 struct LastTurn {
   shoal_stop_reason reason;
 };
 
-// Switches the entity to the generation that its id belongs to.
+// A turn that moves the entity to the generation (loaded module version) that its id is assigned to.
 struct SwitchTurn {};
 
-// A turn of a blocking entity that is not caused by a queued message, and waits for a pool thread. A
-// `Retained` here is a reply.
+// A turn that waits for a thread of a blocking entity type's pool, and that is not caused by a queued
+// message. A `Retained` in this variant is the reply to an ask.
 using OwnTurn = std::variant<TimerQueue::Due, Retained, OnDescribed, LastTurn, SwitchTurn>;
 
 struct Attachment {
   EntityMode mode = EntityMode::running;
   std::vector<EntityTimer> timers;
-  std::chrono::milliseconds receive_timeout{0};  // 0: none
-  std::int64_t last_message_ns = 0;              // steady clock
+  std::chrono::milliseconds receive_timeout{0};  // 0 if there is no receive timeout
+  std::int64_t last_message_ns = 0;              // on the steady clock
   TimerId receive_timeout_due;
-  TimerId mode_due;               // ends the stopping or the back-off
-  std::string failure;            // why it is reloading, or why its switch on a pool thread failed
-  journal::SharedState returned;  // its state from the store, until it has an object; revision 0: none
-  bool stop_message_due = false;  // while stopping
-  bool in_pool = false;           // a turn is in the pool, which has exclusive use of the slot
-  bool left = false;              // that turn was the last one, and destroyed the object
-  bool was_own = false;           // that turn came from `own`, so a message is next
-  bool is_switching = false;      // a switch is queued or running
-  bool is_retried = false;        // while reloading: it was parked, and no turn has failed
-  std::uint32_t stuck_in = 0;     // the `Generations::attempt` in which its switch on a pool thread failed
+  TimerId mode_due;     // the timer that ends the mode `stopping` or `backing_off`
+  std::string failure;  // why the entity is reloading, or why its SwitchTurn failed
+  // The state that was read from the state store, kept until the entity has an object. Revision 0 means that
+  // the store had no state.
+  journal::SharedState returned;
+  bool stop_message_due = false;  // the entity is stopping and has not received its stop message yet
+  bool in_pool = false;           // a turn is in the thread pool, which has exclusive use of the slot
+  bool left = false;              // the turn in the pool was the last turn, and destroyed the object
+  bool was_own = false;           // the latest turn came from `own`, so a queued message runs next
+  bool is_switching = false;      // a SwitchTurn is queued or running
+  bool is_retried = false;        // the reload retries a parked (suspended) entity, and no turn has failed
+  std::uint32_t stuck_in = 0;     // the `Generations::attempt` in which the entity's SwitchTurn failed
   std::list<OwnTurn> own;
   std::list<Retained> stash;
   std::list<Retained> waiting;
-  std::size_t retained_bytes = 0;  // of stash and waiting
+  std::size_t retained_bytes = 0;  // the total size of `stash` and `waiting`
 
-  // Whether it holds nothing. Only meaningful for a running entity of a non-blocking type.
+  // Whether the attachment holds nothing. This is meaningful only for a running entity of a non-blocking
+  // type.
   bool is_bare() const {
     return timers.empty() && receive_timeout.count() == 0 && stash.empty() && waiting.empty() &&
            returned == nullptr;

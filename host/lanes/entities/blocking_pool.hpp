@@ -1,9 +1,11 @@
 #pragma once
-// BlockingPool: the threads that run the turns of one blocking entity type.
+// BlockingPool is the thread pool that runs the turns of one blocking entity type, like a dedicated blocking
+// dispatcher in Akka. A turn is one run of an entity's code, such as the handling of one message.
 //
-// Shared by the lanes, and owned by the type's entry, which holds the last reference. A lane submits a turn,
-// and is woken when it comes back. Each lane has at most `turns_max` turns in flight, which bounds the queue.
-// A lane never locks or waits here; only the pool's threads lock, among themselves.
+// The lanes (the host's regular worker threads) share the pool. The host's entry for the type holds the last
+// reference. A lane submits a turn, and is woken when the turn is complete. Each lane has at most `turns_max`
+// turns in flight, which bounds the queue. A lane never locks or waits here; only the pool's threads lock,
+// among themselves.
 
 #include <concurrentqueue.h>
 #include <semaphore.h>
@@ -21,47 +23,47 @@
 
 namespace shoal::lanes {
 
-// Counts the work that waits for a thread on one lane, which is the only writer.
+// Counts one lane's work that waits for a pool thread. Only that lane writes the counters.
 struct alignas(64) BlockingCounters {
-  std::atomic<std::uint64_t> waiting{0};  // records and messages queued at their entities
+  std::atomic<std::uint64_t> waiting{0};  // Kafka records and messages queued at their entities
   std::atomic<std::uint64_t> waiting_bytes{0};
-  std::atomic<std::uint64_t> turns{0};  // completed
+  std::atomic<std::uint64_t> turns{0};  // the number of completed turns
 };
 
 class BlockingPool {
  public:
   struct Options {
-    std::string name;  // of the type, for the names of the threads
+    std::string name;  // the entity type's name, used to name the threads
     std::uint32_t threads = 1;
     std::uint32_t lanes = 1;
   };
 
   explicit BlockingPool(const Options& options);
-  // Requires: the same as `join`.
+  // Requires: no turn is in flight.
   ~BlockingPool();
   BlockingPool(const BlockingPool&) = delete;
   BlockingPool& operator=(const BlockingPool&) = delete;
 
-  // Submits a turn, which comes back to its `home`. [lane]
+  // Submits a turn. When the turn is complete, it is put into the queue `turn->home`. [lane]
   void put(std::unique_ptr<BlockingTurn> turn);
-  // From now on, records whose turns have not started are returned unprocessed. Requires: the lanes are
-  // draining. [control]
+  // From now on, turns for Kafka records that have not started are returned unprocessed.
+  // Requires: the lanes are draining. [control]
   void drain() { draining_.store(true, std::memory_order_release); }
-  // Joins the threads. Lanes may be destroyed only afterwards, because a thread wakes the lane after each
-  // turn.
+  // Joins the threads. Lanes may be destroyed only afterwards, because a pool thread wakes the submitting
+  // lane after each turn.
   // Requires: no turn is in flight. [control]
   void join();
   bool has_ended() const;  // [control]
 
-  // The limit of in-flight turns per lane. It lets a thread start its next turn while the lane collects the
-  // last.
+  // The limit of in-flight turns per lane. With two turns per thread, a thread can start its next turn while
+  // the lane collects the previous one.
   std::size_t turns_max() const { return 2 * std::size_t{threads()}; }
   std::uint32_t threads() const { return static_cast<std::uint32_t>(workers_.size()); }
   // Shows the turn that a thread is running. [any-thread]
   const TurnWatch& watch(std::uint32_t thread) const { return workers_[thread]->watch; }
   // The number of turns that are running now. [any-thread]
   std::uint32_t running() const;
-  // Any thread may read; only that lane writes.
+  // Any thread may read a lane's counters, but only that lane writes them.
   BlockingCounters& counters(LaneIndex lane) { return counters_[lane.value]; }
   const BlockingCounters& counters(LaneIndex lane) const { return counters_[lane.value]; }
   std::uint32_t lanes() const { return static_cast<std::uint32_t>(counters_.size()); }
@@ -76,8 +78,8 @@ class BlockingPool {
   void loop(Worker& worker);
 
   moodycamel::ConcurrentQueue<std::unique_ptr<BlockingTurn>> queue_;
-  std::mutex taking_;  // for the pool's threads; no lane locks it
-  sem_t queued_{};     // the length of the queue
+  std::mutex taking_;  // locked only by the pool's threads, never by a lane
+  sem_t queued_{};     // a semaphore that counts the turns in the queue
   std::vector<BlockingCounters> counters_;
   std::vector<std::unique_ptr<Worker>> workers_;
   std::atomic<bool> draining_{false};

@@ -1,9 +1,10 @@
 #pragma once
-// BlockingPort: one lane's interface to one type's pool. It tracks the entities that wait for a thread, the
-// turns in flight, and the queued bytes.
+// BlockingPort connects one lane (worker thread) to the thread pool of one blocking entity type. It tracks
+// the entities that wait for a pool thread, the turns in flight, and the queued bytes. A turn is one run of
+// an entity's code, such as the handling of one message.
 //
-// Owned and used by the lane. At most the pool's `turns_max` turns are in flight; queued messages are bounded
-// where they are stored.
+// The lane owns and uses the port. At most BlockingPool::turns_max turns are in flight. Queued messages are
+// limited by the entities' mailboxes, not here.
 
 #include <deque>
 #include <memory>
@@ -19,8 +20,8 @@ class BlockingPort {
   struct Options {
     std::shared_ptr<BlockingPool> pool;
     LaneIndex lane;
-    ReturnedTurns* returned = nullptr;  // the lane's
-    Turn::Options turn;                 // those of the lane's own turn
+    ReturnedTurns* returned = nullptr;  // the lane's queue of completed turns
+    Turn::Options turn;                 // the options of the Turn that the lane itself uses
     OutgoingMessages* outgoing = nullptr;
   };
 
@@ -31,17 +32,18 @@ class BlockingPort {
   // Whether no turn is in flight, and no entity is ready.
   bool idle() const { return out_ == 0 && ready_.empty(); }
 
-  // Sets the types that later turns may address.
+  // Sets the entity types that later turns may send messages to.
   void set_catalogue(std::shared_ptr<const Catalogue> catalogue) { catalogue_ = std::move(catalogue); }
 
   // Returns an empty turn. Requires: has_capacity().
   std::unique_ptr<BlockingTurn> make();
-  // Submits the turn to the pool. It comes back through the lane's ReturnedTurns.
+  // Submits the turn to the pool. The completed turn comes back through the lane's ReturnedTurns.
   void put(std::unique_ptr<BlockingTurn> turn);
   // Recycles a completed turn, after its results have been taken.
   void give_back(std::unique_ptr<BlockingTurn> turn);
 
-  // The FIFO queue of entities that are ready for their next turn. It may contain duplicates.
+  // These functions manage the FIFO queue of entities that are ready for their next turn. The queue may
+  // contain duplicates.
   void add_ready(const EntityRef& entity) { ready_.push_back(entity); }
   bool has_ready() const { return !ready_.empty(); }
   EntityRef take_ready() {
@@ -50,12 +52,12 @@ class BlockingPort {
     return entity;
   }
 
-  // Removes the entities of a closed shard from that queue.
+  // Removes the entities of a closed shard from the queue of ready entities.
   void forget(ShardId shard) {
     std::erase_if(ready_, [shard](const EntityRef& entity) { return entity.shard == shard; });
   }
 
-  // Account for a record or message that enters or leaves its entity's queue.
+  // These two functions account for a Kafka record or message that enters or leaves its entity's queue.
   void waits(std::size_t bytes);
   void waits_no_more(std::size_t bytes);
 

@@ -1,9 +1,11 @@
 #pragma once
-// BlockingTurn: one turn of a blocking entity, on its way to a pool thread and back to the entity's lane.
+// A BlockingTurn carries one turn of a blocking entity to a pool thread, and back to the entity's lane (its
+// regular worker thread). A turn is one run of an entity's code, such as the handling of one message.
 //
-// It has one owner at a time: the lane, a queue, or a pool thread [blocking]. That thread touches the
-// entity's slot and nothing else of the lane. The turn's outputs stay in its own buffers until the lane takes
-// them. They are limited to 16 MiB of records, 16 MiB of messages and 1,000 asks.
+// The object has one owner at a time: the lane, a queue, or a pool thread [blocking]. The pool thread touches
+// the entity's slot (the memory that holds the entity's object) and nothing else that belongs to the lane.
+// The turn's outputs stay in the turn's own buffers until the lane takes them. The outputs are limited to 16
+// MiB of Kafka records, 16 MiB of messages and 1,000 asks.
 
 #include <cstdint>
 #include <functional>
@@ -30,56 +32,57 @@ inline constexpr std::size_t blocking_asks_max = 1'000;
 
 // The outcome of the turn.
 enum class BlockingEnd : std::uint8_t {
-  ran,               // `status` is the behaviour's result
-  construct_failed,  // there is no object in the slot
-  too_late,          // not started: its message's deadline had passed
-  not_begun,         // the host is stopping; its record is read again after the restart
-  unhandled,         // not started: the generation has no handler for its message
+  ran,               // the turn ran, and `status` is the behaviour's result
+  construct_failed,  // the constructor failed, so there is no object in the slot
+  too_late,          // not started, because the message's deadline had passed
+  not_begun,         // not started, because the host is stopping; the Kafka record is consumed again later
+  unhandled,         // not started, because the entity's module version has no handler for the message
 };
 
 // The call into the behaviour.
 using BlockingCall = std::function<shoal_status(const modules::EntityType&, void* slot, const shoal_turn*)>;
 
-// The entity's state as one JSON value.
+// Returns the entity's state as one JSON value.
 Result<std::string> describe_slot(const modules::EntityType& type, const void* slot);
 
 struct BlockingTurn {
-  // `options` are those of the lane's own turn; the output buffers are replaced.
+  // `options` are those of the Turn that the lane itself uses, but this turn gets its own output buffers.
   explicit BlockingTurn(Turn::Options options);
 
-  // Runs the turn on a pool thread, and shows it in `watch`. [blocking]
+  // Runs the turn on a pool thread. Other threads can observe the running turn through `watch`. [blocking]
   void run(std::int64_t wall_clock_ns, std::int64_t steady_ns, TurnWatch& watch);
 
-  // The turn's outputs, which the lane takes. Their memory is reused. They are declared before `turn`, which
-  // points to both.
+  // These two buffers hold the turn's outputs until the lane takes them, and are then reused. They are
+  // declared before `turn`, which points to both.
   Outbox records{blocking_records_bytes_max};
   OutgoingMessages outgoing;
   Turn turn;
 
-  // Set by the lane, and read-only for the thread.
+  // The lane sets the following members, and the pool thread only reads them.
   ReturnedTurns* home = nullptr;
   std::shared_ptr<const Catalogue> catalogue;
   std::size_t lent_asks = 0;
   const modules::EntityType* type = nullptr;
   EntityRef entity;
   void* slot = nullptr;
-  bool constructs = false;  // there is no object in the slot
-  BlockingCall call;        // empty for a last turn, or a request for the state
+  bool constructs = false;  // the slot has no object, so the turn constructs the entity first
+  BlockingCall call;        // empty for a last turn (`on_stop`), or a request for the state
   LeaveRule rule;
-  shoal_stop_reason last_reason = 0;  // for a turn without `call`
-  std::optional<Retained> retained;   // the message it runs
-  std::int64_t deadline_ns = 0;       // of that message
+  shoal_stop_reason last_reason = 0;  // the stop reason, for a last turn
+  std::optional<Retained> retained;   // the message that the turn handles
+  std::int64_t deadline_ns = 0;       // the deadline of that message
   OnDescribed on_described;           // set if the turn only describes the state
-  bool is_unhandled = false;          // the generation has no handler for `retained`
-  TypedSlot switches_to;              // if it has a type, the turn only switches the entity to it
+  bool is_unhandled = false;          // the entity's module version has no handler for `retained`
+  // If `switches_to.type` is set, the turn only moves the entity to that module version.
+  TypedSlot switches_to;
   WithoutState without_state = WithoutState::fail;
 
-  // Set by the thread.
+  // The pool thread sets the following members.
   BlockingEnd end = BlockingEnd::ran;
   shoal_status status = SHOAL_STATUS_OK;
   bool left = false;  // the object has had its last turn, and is destroyed
   std::optional<Result<std::string>> description;
-  std::string switch_failure;  // empty: the entity has switched
+  std::string switch_failure;  // empty if the entity has moved to the other module version
   std::size_t effect_bytes = 0;
 
   // Resets the turn for reuse.

@@ -1,9 +1,8 @@
 #pragma once
-// EntityActivity: tracks how recently and how often a shard's entities received messages, to choose which
-// ones to passivate.
+// EntityActivity tracks how recently and how often a shard's entities received messages, in order to choose
+// the entities to passivate. It covers the entities that are in memory and are not stopping.
 //
-// Owned by the shard and used only on its lane. It covers the entities that have an object and are not
-// stopping.
+// The object is owned by the shard and used only on the shard's lane (worker thread).
 
 #include <cstdint>
 #include <memory>
@@ -28,7 +27,7 @@ class EntityActivity {
       note_over_limit();
     }
   }
-  // Only messages are activity: an entity that runs nothing but timers is idle.
+  // Only messages count as activity. An entity that runs nothing but timers is idle.
   [[gnu::always_inline]] void touch(const Turn& turn, const Entity& entity) {
     if (idle_) idle_->touched(entity.block(), IdleSweep::tick_of(turn.steady_now_ns()));
     if (eviction_) eviction_->touched(entity.block(), entity.hash());
@@ -38,24 +37,27 @@ class EntityActivity {
     if (eviction_) eviction_->removed(entity.block());
   }
 
-  // The times of the last messages. Null if idle entities are neither passivated nor shed.
+  // Returns the time of each entity's last message. Returns null if entities are passivated neither for being
+  // idle nor under memory pressure.
   IdleSweep* idle() { return idle_ ? &*idle_ : nullptr; }
 
   const std::optional<std::uint32_t>& active_max() const { return active_max_; }
-  // Changes or removes the limit. A first limit starts without a usage history for `entities`.
+  // Changes or removes the limit on active entities. If there was no limit before, the existing `entities`
+  // start without a usage history.
   void set_active_max(std::optional<std::uint32_t> limit, const ShardEntities& entities);
-  // Returns the block of the entity to evict, or nullopt within the limit. Requires: there is a limit.
+  // Returns the EntityTable block number of the entity to evict, or nullopt if the shard is within its limit.
+  // Requires: there is a limit.
   std::optional<std::uint32_t> victim() const { return eviction_->victim(); }
-  // Adds the shard to the list `over_limit`, unless it is already there.
+  // Adds the shard to the lane's work list `over_limit`, unless the shard is already listed.
   void note_over_limit() {
     if (!std::exchange(is_listed_, true)) context_.enlist(ShardList::over_limit);
   }
-  // Called when the lane has removed the shard from that list.
+  // Called when the lane has removed the shard from the list `over_limit`.
   void unlisted() { is_listed_ = false; }
 
  private:
   std::optional<IdleSweep> idle_;
-  std::unique_ptr<Eviction> eviction_;  // null: there is no limit
+  std::unique_ptr<Eviction> eviction_;  // null if there is no limit
   const ShardContext& context_;
   std::optional<std::uint32_t> active_max_;
   bool is_listed_ = false;

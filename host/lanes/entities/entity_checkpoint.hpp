@@ -1,9 +1,9 @@
 #pragma once
-// EntityCheckpoint: the entities' part of a checkpoint. It appends a snapshot of each entity to the log, in
-// slices. It writes the active entities first and the inactive ones afterwards, so that it does not miss an
-// entity that is passivated meanwhile.
+// EntityCheckpoint writes the entities of a checkpoint, which is a full copy of a shard's state in the
+// shard's log. It appends a snapshot of each entity, a few at a time. Active entities are written before
+// passivated entities, so that an entity that is passivated meanwhile is not missed.
 //
-// Owned by the shard and used only on its lane.
+// The object is owned by the shard and used only on the shard's lane (worker thread).
 
 #include <cstddef>
 #include <cstdint>
@@ -32,39 +32,44 @@ class EntityCheckpoint {
         reloads_(reloads),
         snapshots_(snapshots) {}
 
-  // Validates the inactive states in the checkpoint that completes a module replacement.
+  // Passed to `write` for the checkpoint that completes a module replacement. That checkpoint verifies that
+  // the remaining module version can load each passivated entity's state, and adds the failures to `stuck`.
   struct Check {
     const Turn& turn;
     StuckEntities& stuck;
   };
 
-  // Writes about `bytes` of the checkpoint, and starts one if it is due. Returns false if there is nothing to
-  // do, or it has to wait. Requires: nothing is staged.
+  // Writes about `bytes` of the checkpoint, and starts a checkpoint if one is due. Returns false if there is
+  // nothing to do, or if the checkpoint has to wait. Requires: nothing is buffered for the shard's next log
+  // record.
   bool write(std::size_t bytes, const Check* check = nullptr);
   // Makes a checkpoint in progress visit all entities again.
   void start_over();
-  // Takes the next states from the scan of the store.
+  // Takes the next chunk of states from the scan of the state store (the local RocksDB cache).
   void states_walked(const journal::StatesWalked& outcome);
 
  private:
   enum class Step : std::uint8_t {
-    active,    // active entities are appended
-    settling,  // states are being written to the store
-    walking,   // the store has been asked for a chunk
+    active,    // active entities are being appended
+    settling,  // pending states are being written to the state store
+    walking,   // the next chunk of the scan has been requested from the store
     walked,    // the chunk has arrived
     appended,  // the last chunk is in the log
   };
   struct Progress {
-    std::uint32_t block = 0;               // the next active entity to be written
-    std::optional<std::uint64_t> reloads;  // reloads to wait for, whose entities had no state to write
+    std::uint32_t block = 0;  // the EntityTable block number of the next active entity to write
+    // If entities had no state to write because they were being reloaded from the log, this is the count of
+    // finished reloads to wait for.
+    std::optional<std::uint64_t> reloads;
     Step step = Step::active;
-    std::vector<std::string> in_memory;  // without a store: the ids to be written
-    std::uint64_t puts = 0;              // with a store: the puts to write before the scan
-    std::size_t in_store_min = 0;        // the states that the scan has to find
+    std::vector<std::string> in_memory;  // without a store, the ids that remain to be written
+    // the StoredStates::puts value that must reach the store before the scan
+    std::uint64_t puts = 0;
+    std::size_t in_store_min = 0;  // the scan has to find at least this many states
     std::size_t walked = 0;
-    std::vector<journal::ReadState> chunk;  // from the scan, to be written
+    std::vector<journal::ReadState> chunk;  // states from the scan that remain to be written
     bool is_last_chunk = false;
-    bool starts_over = false;  // after the scan has ended
+    bool starts_over = false;  // the checkpoint will start over when the scan has ended
   };
 
   void append_entities(std::size_t bytes, const Check* check);

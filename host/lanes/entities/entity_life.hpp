@@ -1,9 +1,11 @@
 #pragma once
-// EntityLife: the life cycle of a shard's entities: construction, the consequences of each turn, failure,
-// passivation and stop. The folder's README has a diagram of the modes.
+// EntityLife implements the life cycle of a shard's entities: construction, the consequences of each turn,
+// failure, passivation and stop. A turn is one run of an entity's code, such as the handling of one message.
+// An entity's slot is the memory that holds its object. The folder's README has a diagram of the entity
+// modes.
 //
-// Owned by the shard and used only on its lane. A function that takes a turn requires that the turn has
-// begun, and may destroy the entity.
+// The object is owned by the shard and used only on the shard's lane (worker thread). A function that takes a
+// Turn requires that the turn has begun, and may destroy the entity.
 
 #include <cstdint>
 #include <memory>
@@ -39,24 +41,26 @@ class EntityLife {
         switches_(switches) {}
 
   // --- Activation
-  // Returns why no entity with this id may be created here, or `none`.
+  // Returns the reason why an entity with this id may not be created here, or `none`.
   DeadLetterReason check_new(Turn& turn, std::string_view id) const;
-  // Moves an entity without an object to the generation that is to construct it, and returns it there. That
-  // is the generation of its id, unless only the other one handles its first `message` or can load its state.
+  // Assigns an entity that has no object yet to the generation (loaded module version) that will construct
+  // it, and returns the entity's new location. Normally the entity's id decides the generation. The other
+  // generation is used if only that one can handle the first `message` or load the entity's state.
   Entity& place(const Turn& turn, Entity& entity, std::optional<MessageNumber> message = {}) {
     if (!context_.generations().are_two()) [[likely]]
       return entity;
     const Side side = context_.generations().side_of(entity.hash());
     return place_on(turn, entity, message ? switches_.side_for(side, entity.hash(), *message) : side);
   }
-  // The same for a given side. Requires: there are two generations.
+  // Like `place`, but the caller proposes the generation as `side`. Requires: there are two generations.
   Entity& place_on(const Turn& turn, Entity& entity, Side side);
   // Constructs the object. Returns false on failure, after which the entity is gone or backing off.
   // Requires: the slot is raw memory.
   bool construct(Turn& turn, Entity& entity);
-  // The same for a constructor that the caller has already run.
+  // Like `construct`, but the caller has already run the constructor, with the result `status`.
   bool constructed(Turn& turn, Entity& entity, shoal_status status);
-  // Loads a durable entity's state into its new object. Returns false, and parks the entity, if that fails.
+  // Loads a durable entity's state into its new object. If that fails, parks the entity (so that its messages
+  // are refused) and returns false.
   bool load_state(Turn& turn, Entity& entity) {
     const auto unreadable = snapshots_.load(entity);
     if (unreadable) not_recovered(turn, entity, why_not_loaded(context_.type_of(entity), *unreadable));
@@ -64,9 +68,11 @@ class EntityLife {
   }
 
   // --- Turns
-  // Dequeues the next message of a ready entity. Returns nullopt if there is none, or it may not run yet.
+  // Dequeues the next message of a ready entity. Returns nullopt if there is no message, or if the message
+  // may not run yet.
   std::optional<Retained> take_waiting(const EntityRef& ready);
-  // Submits a turn to the pool, which has exclusive use of the entity's slot until the turn comes back.
+  // Submits a turn to a blocking type's thread pool, which has exclusive use of the entity's slot until the
+  // turn comes back.
   void lend_to_pool(Turn& turn, Entity& entity, std::unique_ptr<BlockingTurn> next) const;
   // Called when a message's turn has ended and has been recorded for the log. `make_retained` copies the
   // message if the behaviour stashes it.
@@ -75,9 +81,9 @@ class EntityLife {
                       MakeRetained&& make_retained);
   // Called if the entity's generation has no handler for the turn's message. The entity is unchanged.
   TurnResult unhandled(Turn& turn, Entity& entity, bool is_new, std::string_view what);
-  // Called when a turn has come back from the pool.
+  // Called when a turn has come back from the thread pool.
   void take_from_pool(Entity& entity) const;
-  // Called when a turn without a message has ended. Records its effects for the log.
+  // Called when a turn without a message, such as a timer's turn, has ended. Records its effects for the log.
   TurnResult own_ended(Turn& turn, Entity& entity, shoal_status status);
   // Applies the EntityChanges of a turn without a message.
   void apply_own(Turn& turn, Entity& entity);
@@ -85,26 +91,29 @@ class EntityLife {
   // --- Failures
   // Applies the type's failure policy. Requires: there is no object in the slot.
   void settle_failure(const Turn& turn, Entity& entity);
-  // Destroys the object, and parks the entity until a module can read its state.
+  // Destroys the object, and parks the entity until a module is loaded that can read the entity's state.
   void not_recovered(Turn& turn, Entity& entity, std::string_view what);
 
   // --- Deactivation
-  // Stops or passivates the entity. On passivation, its type's stop message, if any, runs first.
+  // Stops or passivates the entity. On passivation, the type's stop message, if any, runs first.
   void leave(Turn& turn, Entity& entity, shoal_stop_reason reason);
-  // Ends the entity without a stop message. For a blocking type, the last turn waits for a thread.
+  // Ends the entity with its last turn (`on_stop`), without sending a stop message. For a blocking type, the
+  // last turn waits for a pool thread.
   void end_with_last_turn(Turn& turn, Entity& entity, shoal_stop_reason reason);
-  // Queues the last turn for a pool thread. Requires: the type blocks.
+  // Queues the last turn for a pool thread. Requires: the type is a blocking type.
   void queue_last_turn(Entity& entity, shoal_stop_reason reason);
-  // Removes a durable entity from memory without a last turn, and keeps its state. Begins the turn itself.
+  // Removes a durable entity from memory without a last turn, and keeps its state. Unlike the other
+  // functions, this one begins `turn` itself.
   void unload(Turn& turn, Entity& entity);
   // Runs the last turn and destroys the object.
   void last_turn(Turn& turn, Entity& entity, shoal_stop_reason reason);
   void destroy_object(Entity& entity);
-  // Cancels the entity's timers, and its own turns that wait for a thread.
+  // Cancels the entity's timers, and its turns without a message that wait for a pool thread.
   void cancel_own_turns(Attachment& attachment) const;
-  // Ends the incarnation. Queued messages start the next one. Requires: there is no object in the slot.
+  // Ends the entity's current life. If messages are queued, they create the entity again.
+  // Requires: there is no object in the slot.
   void end(Entity& entity);
-  // Removes the entity from the table. Requires: it has no object and no queued message.
+  // Removes the entity from the table. Requires: the entity has no object and no queued message.
   void erase(Entity& entity);
 
  private:

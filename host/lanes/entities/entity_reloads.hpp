@@ -1,9 +1,11 @@
 #pragma once
-// EntityReloads: the durable entities that are reloaded from the log after a failed turn.
+// EntityReloads tracks the durable entities whose state must be reloaded from the shard's log because a
+// handler failed. One reload reads the log once for all waiting entities. The calls are made in this order:
 //
 //   add ─► is_due ─► start ─► (the log is read) ─► finish
 //
-// Owned by the shard and used only on its lane. An entity that fails during a reload waits for the next one.
+// The object is owned by the shard and used only on the shard's lane (worker thread). An entity that fails
+// during a reload waits for the next reload.
 
 #include <cstdint>
 #include <functional>
@@ -21,20 +23,22 @@ class EntityReloads {
   EntityReloads(const ShardContext& context, InactiveStates& states) : context_(context), states_(states) {}
 
   void add(std::string_view id);
-  // Adds the shard to the list `to_reload` if entities are waiting for a reload.
+  // Adds the shard to the lane's work list `to_reload` if entities are waiting for a reload.
   void enlist() const {
     if (!to_reload_.empty()) context_.enlist(ShardList::to_reload);
   }
-  // Whether a reload may start. The states that the last one held back are written to the store first.
+  // Whether a reload may start. The states that the previous reload held back must first be written to the
+  // state store.
   bool is_due() const;
   // Called before the log is read for the waiting entities.
   void start();
   // Whether the current reload includes this entity.
   bool includes(std::string_view id) const { return reloading_.contains(std::string(id)); }
-  // Ends the reload, and calls `reloaded` with the id of each of its entities.
+  // Ends the reload, and calls `reloaded` with the id of each entity that the reload included.
   void finish(const std::function<void(const std::string&)>& reloaded);
 
-  // The number of finished reloads. `wanted` adds the current and the pending one.
+  // `finished` counts the finished reloads. `wanted` also counts the reload in progress and the pending
+  // reload, if any.
   std::uint64_t finished() const { return finished_; }
   std::uint64_t wanted() const {
     return finished_ + (reloading_.empty() ? 0 : 1) + (to_reload_.empty() ? 0 : 1);
@@ -51,7 +55,7 @@ class EntityReloads {
   std::unordered_set<std::string> to_reload_;
   std::unordered_set<std::string> reloading_;
   std::uint64_t finished_ = 0;
-  std::uint64_t puts_ = 0;  // StoredStates::puts when the last reload ended
+  std::uint64_t puts_ = 0;  // the value of StoredStates::puts when the last reload ended
 };
 
 }  // namespace shoal::lanes

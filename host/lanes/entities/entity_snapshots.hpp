@@ -1,8 +1,8 @@
 #pragma once
-// EntitySnapshots: serializes the objects of durable entities for the inactive states and the log, and loads
-// states into new objects.
+// EntitySnapshots serializes the objects of durable entities, for passivation and for checkpoints in the log,
+// and loads serialized states into new objects. It neither constructs nor destroys objects.
 //
-// Owned by the shard and used only on its lane. It neither constructs nor destroys objects.
+// The object is owned by the shard and used only on the shard's lane (worker thread).
 
 #include <cstddef>
 #include <cstdint>
@@ -28,32 +28,36 @@ class EntitySnapshots {
         unrecovered_(unrecovered),
         switches_(switches) {}
 
-  // Whether the entity's state has to be read from the store first. `entity` may be null.
+  // Whether the entity's state has to be read from the state store (the local RocksDB cache) before the
+  // entity can run. `entity` may be null.
   bool is_in_store(const Entity* entity, std::string_view id, std::uint64_t hash) const;
-  // Requests the state, and queues the entity's messages meanwhile. Inserts the entity if `entity` is null.
+  // Requests the state from the store, and queues the entity's messages meanwhile. Inserts the entity if
+  // `entity` is null.
   Entity& await_state(Entity* entity, std::string_view id, std::uint64_t hash);
-  // Prepares the state of an entity without an object for the generation on `side`, and returns the side that
-  // can load it. Requires: there are two generations.
+  // Prepares the state of an entity that has no object yet for the generation (loaded module version) that
+  // `side` selects. Returns the side of a generation that can load the state. Requires: there are two
+  // generations.
   Side adapt(const Turn& turn, Entity& entity, Side side);
-  // Loads the state that the entity had when it left memory into its new object. Returns the state's version
-  // if the object cannot read it.
+  // Loads the state that the entity had when it left memory into the entity's new object. Returns nullopt on
+  // success, or the state's format version if the object cannot read the state.
   std::optional<std::uint32_t> load(Entity& entity);
 
-  // Saves the state of an entity that is leaving memory. Requires: there is an object in the slot.
+  // Saves the state of an entity that is leaving memory. Requires: the entity has an object.
   void retain(Turn& turn, Entity& entity);
-  // Retains the state that an earlier turn of this batch staged for the entity. Returns false if there is
-  // none.
+  // Keeps, as the entity's passivated state, the state that was already serialized for the next log record.
+  // Returns false if there is no such state.
   bool retain_staged(const Entity& entity);
 
-  // Appends a snapshot of the entity's object to the log, and returns its size. Returns 0 if the entity has
-  // no object, or nothing in the log.
+  // Appends a snapshot of the entity's object to the log, and returns the snapshot's size. Returns 0 if the
+  // entity has no object, or has never written to the log.
   std::size_t append_active(const Entity& entity);
   void append(const journal::StoredState& state);
-  // Appends an inactive state in a form that the remaining generation can load, or else adds it to `stuck`.
-  // Requires: the rollout is final, and the ledger tracks puts and has no other state for the entity.
+  // Appends a passivated entity's state, during a module replacement, in a form that the remaining generation
+  // can load. If that is not possible, adds the entity to `stuck`.
+  // Requires: Generations::is_final(); StoredStates is tracking puts and has no other state for the entity.
   void append_checked(const Turn& turn, const journal::SharedState& state, StuckEntities& stuck);
-  // Appends the state of an entity that is activated during a checkpoint, which may already have passed its
-  // block. Requires: the turn has done nothing yet.
+  // Appends the state of an entity that is activated during a checkpoint, because the checkpoint may already
+  // have passed the entity's place in the table. Requires: `turn` has done nothing yet.
   void append_again(Turn& turn, const Entity& entity);
 
  private:
@@ -66,7 +70,7 @@ class EntitySnapshots {
   InactiveStates& states_;
   UnrecoveredEntities& unrecovered_;
   EntitySwitch& switches_;
-  std::vector<std::uint8_t> snapshot_;  // reused
+  std::vector<std::uint8_t> snapshot_;  // a buffer that is reused for each snapshot
 };
 
 }  // namespace shoal::lanes

@@ -1,10 +1,13 @@
 #pragma once
-// EntitySwitch: moves one entity, or one stored state, to another generation. Timers, queued messages,
-// reminders and open asks belong to the entity rather than its object, so they are not affected.
+// EntitySwitch moves ("switches") one entity, or one stored state, to another generation while a module is
+// being replaced. A generation is one loaded version of a module. A Side selects one of the two generations.
+// Timers, queued messages, reminders and open asks belong to the entity rather than to its object, so a
+// switch does not affect them.
 //
-// Owned by the shard and used only on its lane, while the type has two generations. It does not touch the
-// current turn: constructors get a turn of their own. A function that returns an entity may have moved it,
-// which invalidates the reference that was passed.
+// The object is owned by the shard and used only on the shard's lane (worker thread). It is used only while
+// the type has two generations. The Turn that the caller passes is not changed, because constructors run in a
+// separate Turn. A function that returns an entity may have moved the entity in memory, which invalidates the
+// reference that was passed in.
 
 #include <cstdint>
 #include <string>
@@ -19,7 +22,7 @@
 
 namespace shoal::lanes {
 
-// Counts all stuck entities, and lists the first few.
+// Counts the entities that could not be switched, and lists the first few.
 struct StuckEntities {
   void add(std::string_view id, std::string_view reason) {
     if (count++ < RolloutProgress::stuck_listed_max) listed.push_back({std::string(id), std::string(reason)});
@@ -31,33 +34,37 @@ struct StuckEntities {
 
 class EntitySwitch {
  public:
-  // A stored state for one generation.
+  // A stored state that has been prepared for one generation.
   struct Adapted {
-    journal::SharedState state;  // unchanged, or converted by the other generation
-    std::string why_stuck{};     // not empty: only the other generation loads it
+    journal::SharedState state;  // the original state, or its conversion by the other generation
+    std::string why_stuck{};     // if not empty, explains why only the other generation can load the state
   };
 
   EntitySwitch(const ShardContext& context, ShardEntities& entities, const EntityTimers& timers)
       : context_(context), entities_(entities), timers_(timers) {}
 
-  // Switches the entity to the other generation. On an error it is unchanged. Requires: it has an object, and
-  // is between turns.
+  // Switches the entity to the other generation. On an error, the entity is unchanged.
+  // Requires: the entity has an object, and none of its handlers is running.
   Result<Entity*> switch_entity(const Turn& turn, Entity& entity);
-  // Switches the entity if only the other generation has the message, and the share allows it.
+  // Switches the entity if only the other generation handles the message, and the rollout's share (the
+  // percentage of ids for the new generation) assigns the entity to that generation.
   Entity& switch_for(const Turn& turn, Entity& entity, MessageNumber message);
-  // The side on which an entity that is on `side` should run the message.
+  // Returns the side on which the message should run, for an entity that is now on `side`.
   Side side_for(Side side, std::uint64_t hash, MessageNumber message) const;
 
-  // The steps of a switch whose module calls run on another thread. `constructed` is the constructor's turn.
+  // These two functions are the first and last step of a switch whose module calls run on another thread.
+  // `constructed` is the Turn in which the constructor ran.
   WithoutState without_state() const;
   Entity& finish_switch(Turn& constructed, Entity& entity);
 
-  // A state that neither generation can load is returned unchanged.
+  // Prepares a stored state for the generation on `side`. A state that neither generation can load is
+  // returned unchanged.
   Adapted adapt(const Turn& turn, const journal::SharedState& state, Side side) const;
-  // Describes a stored state with the generation on `side`, or with the other one if only that loads it.
+  // Describes a stored state as JSON, using the generation on `side`, or the other generation if only that
+  // one can load the state.
   Result<std::string> describe(const Turn& turn, const journal::ReadState& state, Side side) const;
 
-  // Notes that an entity was constructed on a generation to which it does not belong.
+  // Notes that an entity was constructed by a generation to which its id is not assigned.
   void note_stray() { has_strays_ = true; }
   bool take_strays() { return std::exchange(has_strays_, false); }
 
@@ -65,7 +72,7 @@ class EntitySwitch {
   const ShardContext& context_;
   ShardEntities& entities_;
   const EntityTimers& timers_;
-  std::vector<std::uint8_t> buffer_;  // reused
+  std::vector<std::uint8_t> buffer_;  // reused for each switch
   bool has_strays_ = false;
 };
 

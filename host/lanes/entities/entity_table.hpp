@@ -1,13 +1,16 @@
 #pragma once
-// EntityTable: a hash table of one shard's active entities, each in a slot of host memory.
+// EntityTable is a hash table of one shard's active entities. Each entity lives in a numbered block of
+// memory, which consists of a header (class Entity, with the id) and the slot (the memory for the module's
+// object).
 //
-// It uses open addressing with linear probing over 8-byte cells (half of the hash and a block number), so a
-// look-up touches one cache line of cells and one of the block. Blocks (header, id and the module's slot) are
-// in chunks that never move, so a slot keeps its address for the life of its object. Used only by the lane
-// that owns the shard.
+// The table uses open addressing with linear probing over 8-byte cells. A cell holds half of the hash and a
+// block number, so a look-up touches one cache line of cells and one cache line of the block. Blocks are
+// allocated in chunks that never move, so a slot keeps its address for the life of its object. Only the lane
+// (worker thread) that owns the shard uses the table.
 //
-// During a module replacement the table has two sides, each with the slots of one generation. A block is on
-// one side, and keeps its number and its entity's incarnation when it moves to the other.
+// During a module replacement the table has two sides, one for each generation (loaded version of the
+// module). Each block is on one side. When a block moves to the other side, it keeps its block number and its
+// incarnation (the number that identifies one life of an entity).
 
 #include <cstdint>
 #include <cstring>
@@ -19,7 +22,7 @@ namespace shoal::lanes {
 
 class EntityTable;
 
-// One of the two places for a generation of a type: 0 or 1.
+// Selects one of the two generations that a type can have at a time: 0 or 1.
 using Side = std::uint8_t;
 constexpr Side other_side(Side side) { return side ^ 1U; }
 
@@ -51,11 +54,11 @@ class Entity {
 
   std::uint16_t slot_offset_ = 0;
   Side side_ = 0;
-  std::uint64_t hash_ = 0;  // for a free block: the number of the next free one
+  std::uint64_t hash_ = 0;  // in a free block, this holds the number of the next free block
   std::uint32_t block_ = 0;
-  std::uint32_t incarnation_ = 0;  // 0: the block is free
+  std::uint32_t incarnation_ = 0;  // 0 if the block is free
   std::uint16_t id_size_ = 0;
-  char id_[inline_id_bytes];  // the id, or a pointer to it if it is longer
+  char id_[inline_id_bytes];  // the id, or a pointer to the id if it does not fit
 };
 
 class EntityTable {
@@ -83,7 +86,7 @@ class EntityTable {
     return probe(hash, [&](const Entity* entity) { return entity->hash_ == hash && same(entity->id(), id); });
   }
 
-  // Returns the entity in a block, or null if that incarnation has ended.
+  // Returns the entity in a block, or null if the given incarnation has ended.
   Entity* at(std::uint32_t block_number, std::uint32_t incarnation) const {
     if (block_number >= next_block_) return nullptr;
     Entity* entity = block(block_number);
@@ -106,13 +109,13 @@ class EntityTable {
   // Prefetches the cell of `hash`.
   void prefetch_cell(std::uint64_t hash) const { __builtin_prefetch(&cells_[hash & mask_]); }
   // Prefetches the header and the start of the slot to which the cell of `hash` points. Returns that block as
-  // a guess for `find`, valid until `free_empty_chunks` or `remove_side`.
+  // a guess for `find`. The guess is valid until `free_empty_chunks` or `remove_side`.
   Entity* prefetch_entity(std::uint64_t hash) const {
     Entity* entity = probe(hash, [](const Entity*) { return true; });
     if (entity == nullptr) return nullptr;
     __builtin_prefetch(entity, 1);
     __builtin_prefetch(reinterpret_cast<char*>(entity) + first_.slot_offset,
-                       1);  // without reading the header
+                       1);  // the slot is located without reading the header
     return entity;
   }
 
@@ -132,17 +135,16 @@ class EntityTable {
 
   // Requires: the table has one side.
   void add_side(const SlotLayout& layout);
-  // Moves the remaining blocks to the other side. Requires: there are two sides, and no object is on this
-  // one.
+  // Moves the remaining blocks to the other side. Requires: there are two sides, and no object is on `side`.
   void remove_side(Side side);
   // Returns raw memory for the entity's object on the other side. `move` or `cancel_move` must follow.
   void* begin_move(const Entity& entity);
   void cancel_move(const Entity& entity);
-  // Moves header and prefix to the other side, and returns the entity there. The old header stays readable,
-  // as a free block, until `free_empty_chunks`. Requires: `begin_move` was called; the old slot has no
-  // object.
+  // Moves the header and the prefix bytes to the other side, and returns the entity's new location. The old
+  // header stays readable, as a free block, until `free_empty_chunks`.
+  // Requires: `begin_move` was called, and the old slot has no object.
   Entity& move(Entity& entity);
-  // Moves a block without an object, which may be free, unless it is already on that side.
+  // Moves a block that has no object to `side`, unless the block is already there. The block may be free.
   Entity& move_empty(std::uint32_t number, Side side);
   // Frees the chunks that have no block left. No pointer to a block may be kept across this call.
   void free_empty_chunks();
@@ -152,12 +154,12 @@ class EntityTable {
   std::uint64_t bytes() const { return cells_.size() * sizeof(Cell) + size_ * first_.stride; }
   // The memory of the free blocks.
   std::uint64_t free_bytes() const { return (next_block_ - size_) * first_.stride; }
-  // Frees up to `chunks_at_once` chunks. Returns true when none is left. Requires: the table is and stays
-  // empty.
+  // Frees up to `chunks_at_once` chunks. Returns true when no chunk is left.
+  // Requires: the table is empty and stays empty.
   bool drop_some();
 
-  // Calls `visit(Entity&)` for each entity, in no particular order, until it returns false. `visit` must not
-  // change the table.
+  // Calls `visit(Entity&)` for each entity, in no particular order, until `visit` returns false. `visit` must
+  // not change the table.
   template <class Visit>
   void for_each(Visit&& visit) const {
     if (size_ == 0) return;  // a table that was emptied still has all its cells
@@ -176,7 +178,7 @@ class EntityTable {
     void operator()(std::byte* memory) const;
   };
   using Chunk = std::unique_ptr<std::byte, FreeChunk>;
-  // The blocks of one side, by number.
+  // The blocks of one side, indexed by block number.
   struct Arena {
     Arena(const SlotLayout& layout, Side of_side, std::size_t prefix_bytes);
 
@@ -193,14 +195,14 @@ class EntityTable {
     std::uint32_t stride;
     std::uint32_t blocks_per_chunk_log2;
     Side side;
-    std::vector<Chunk> chunks;  // null: none of its blocks is on this side
+    std::vector<Chunk> chunks;  // an entry is null if none of that chunk's blocks is on this side
     std::size_t alignment;
-    std::vector<std::uint16_t> occupied;  // the number of blocks, by chunk
-    std::vector<std::uint32_t> emptied;   // chunk numbers
+    std::vector<std::uint16_t> occupied;  // for each chunk, the number of its blocks on this side
+    std::vector<std::uint32_t> emptied;   // the numbers of the chunks that have become empty
   };
   struct SecondSide {
     Arena arena;
-    std::vector<bool> has;  // by block
+    std::vector<bool> has;  // for each block number, whether the block is on this side
   };
 
   static constexpr std::uint32_t no_block = UINT32_MAX;
@@ -255,7 +257,7 @@ class EntityTable {
 
   std::vector<Cell> cells_;
   std::uint64_t mask_;
-  std::unique_ptr<SecondSide> second_;  // null: there is one side
+  std::unique_ptr<SecondSide> second_;  // null while the table has only one side
   Arena first_;                         // new blocks are allocated here
   std::uint64_t size_ = 0;
   std::size_t prefix_bytes_;

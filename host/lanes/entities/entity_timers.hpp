@@ -1,8 +1,10 @@
 #pragma once
-// EntityTimers: manages the timers of a shard's entities in the lane's queue: named timers, the receive
-// timeout, and the end of a mode. Their ids are in the entity's attachment.
+// EntityTimers manages the timers of a shard's entities in the TimerQueue of the shard's lane (worker
+// thread). There are three kinds: named timers, the receive timeout, and the timer that ends an entity's
+// stopping or back-off. The timer ids are stored in the entity's Attachment.
 //
-// Owned by the shard and used only on its lane. It runs no turns. If the queue is full, a timer is not set.
+// The object is owned by the shard and used only on that lane. It never runs an entity's code. If the queue
+// is full, a new timer is not set.
 
 #include <chrono>
 #include <cstdint>
@@ -18,21 +20,22 @@ class EntityTimers {
 
   // Sets, replaces or cancels a named timer. The strings are moved out of `wanted`.
   void change(const Turn& turn, const Entity& entity, Attachment& attachment, TimerChange& wanted) const;
-  // A timeout of 0 cancels it.
+  // A `timeout` of 0 cancels the receive timeout.
   void set_receive_timeout(const Turn& turn, const Entity& entity, Attachment& attachment,
                            std::chrono::milliseconds timeout) const;
   // Sets the time at which the entity's stopping or back-off ends. Returns false if the queue is full.
   bool set_mode_end(const Entity& entity, Attachment& attachment, std::int64_t due_ns) const;
   void cancel_all(Attachment& attachment) const;
-  // Adopts the timers and the receive timeout that a constructor set during a switch. A timer with unchanged
-  // settings keeps its due time.
+  // Adopts the timers and the receive timeout that the constructor set when the entity moved to another
+  // module version. A timer with unchanged settings keeps its due time.
   void merge(Turn& constructed, const Entity& entity, Attachment& attachment) const;
 
-  // Returns the named timer that is due, and reschedules or removes it. Returns nullopt if it was cancelled
-  // or replaced after it became due.
+  // Returns the named timer that is due, and reschedules or removes the timer. Returns nullopt if the timer
+  // was cancelled or replaced after it became due.
   std::optional<EntityTimer> take_named(const Turn& turn, const Entity& entity, Attachment& attachment,
                                         TimerId due) const;
-  // Reschedules the receive timeout, which is due. Returns false if a message has arrived in the meantime.
+  // Reschedules the receive timeout when its timer is due. Returns false if a message has arrived since the
+  // timer was set, so that the entity has not timed out.
   bool take_receive_timeout(const Turn& turn, const Entity& entity, Attachment& attachment) const;
   // Makes a named timer or the receive timeout due again a little later.
   void postpone(const Turn& turn, const Entity& entity, Attachment& attachment, TimerId due) const;

@@ -1,8 +1,11 @@
 #pragma once
-// Generations: the one or two generations that run an entity type on one lane, and which ids belong to which.
-// It is the lane's only owner of the module's code; each entity knows the side of its generation.
+// Generations holds the one or two generations that run an entity type on one lane (worker thread), and maps
+// each entity id to a generation. A generation is one loaded version of a module. There are two during a
+// rollout (a gradual module replacement), and a Side, 0 or 1, selects one of them. Each entity stores its own
+// side.
 //
-// Owned by the lane's TypeMemory, and used only on that lane.
+// On the lane, only this object keeps the module's code loaded. It is owned by the lane's TypeMemory, and
+// used only on that lane.
 
 #include <array>
 #include <cstdint>
@@ -14,49 +17,53 @@
 namespace shoal::lanes {
 
 // Returns the type as senders see it during a rollout, with the messages of both generations. The result does
-// not keep a module loaded. `former` is the previous result, or null. Requires: the rollout has a generation.
+// not keep a module loaded. `former` is the previous result, or null.
+// Requires: the rollout has at least one generation.
 std::shared_ptr<const modules::KnownType> known_type_of(const modules::Rollout& rollout,
                                                         const modules::KnownType* former);
 
 class Generations {
  public:
   struct Usage {
-    std::uint64_t entities = 0;  // with an object
-    std::uint64_t lent = 0;      // turns in flight in the type's pool
+    std::uint64_t entities = 0;  // the number of entities that have an object
+    std::uint64_t lent = 0;      // the number of turns (handler calls) in flight in a blocking type's pool
     std::uint64_t turns = 0;
     std::uint64_t failed_turns = 0;
   };
 
-  // Adopts the rollout's generations; those already here keep their sides. Requires: no entity uses another
-  // one.
+  // Adopts the rollout's generations. A generation that is already here keeps its side.
+  // Requires: no entity uses a generation that is not in the rollout.
   void follow(const modules::Rollout& rollout);
 
-  // All following functions require a generation.
+  // All functions after `empty` require that there is at least one generation.
   bool empty() const { return sides_[old_side_].type == nullptr; }
   bool are_two() const { return are_two_; }
-  // If there is only one generation, it is the old one.
+  // If there is only one generation, it counts as the old generation.
   Side old_side() const { return old_side_; }
   Side new_side() const { return other_side(old_side_); }
   const modules::EntityType& operator[](Side side) const { return *sides_[side].type; }
   const std::shared_ptr<const modules::EntityType>& shared(Side side) const { return sides_[side].type; }
   const modules::EntityType& old_type() const { return (*this)[old_side_]; }
   const modules::EntityType& with_newest_state() const;
-  // While there are two generations, its messages have no index.
+  // The type as senders see it. While there are two generations, the messages in the result have no index.
   const modules::KnownType& known() const { return *known_; }
   const std::shared_ptr<const modules::KnownType>& shared_known() const { return known_; }
 
-  // The side that the share gives to an id.
+  // Returns the side for an id's hash according to the share: the percentage of ids that the rollout assigns
+  // to the new generation.
   Side side_by_share(std::uint64_t hash) const {
     return hash % modules::full_share < share_ ? new_side() : old_side_;
   }
-  // The side on which the id's entity belongs now.
+  // Returns the side on which the entity with this hash belongs now.
   Side side_of(std::uint64_t hash) const { return is_switching_ ? side_by_share(hash) : old_side_; }
   bool is_switching() const { return is_switching_; }
-  // Whether all ids belong to one of two generations, so that the other one is about to end.
+  // Whether all ids belong to the same one of the two generations, so that the other generation is about to
+  // end.
   bool is_final() const { return is_switching_ && (share_ == 0 || share_ == modules::full_share); }
-  // If true, an entity that can't switch loses its state, or is parked with it.
+  // Whether an entity that cannot move to its generation is forced to. The entity then either loses its
+  // state, or keeps the state and is parked (refuses messages).
   bool resets() const { return resets_; }
-  // Increases with each rollout.
+  // A counter that increases with each rollout.
   std::uint32_t attempt() const { return attempt_; }
 
   Usage& usage(Side side) { return sides_[side].usage; }

@@ -1,8 +1,11 @@
 #pragma once
-// InactiveStates: the states of a durable shard's inactive entities, and the shard's client of the state
-// store: it decides what to write, with which mark, and what to read. Without a store, states stay in memory.
+// InactiveStates keeps the serialized states of a durable shard's passivated entities, and is the shard's
+// client of the state store (a local RocksDB cache). It decides what to read from the store and what to
+// write. Each write carries a mark, which says how much of the shard's log the store reflects. Without a
+// store, the states stay in memory.
 //
-// Owned by the shard and used only on its lane. It deals with ids and bytes, not with entities.
+// The object is owned by the shard and used only on the shard's lane (worker thread). It deals only with ids
+// and bytes, not with entity objects.
 
 #include <cstddef>
 #include <cstdint>
@@ -24,12 +27,12 @@ class InactiveStates {
 
   explicit InactiveStates(const ShardContext& context);
 
-  // The states that are in memory, and which others the store has.
+  // Holds the states that are in memory, and knows which other states the store has.
   StoredStates& ledger() { return stored_; }
   const StoredStates& ledger() const { return stored_; }
 
-  // Called when the log has been claimed. The log is read once the store has reported whether it is still
-  // valid.
+  // Called when the shard has taken ownership of its log. The log is read only after the store has reported
+  // whether the store's content is still valid.
   void open_store(const journal::Claimed& outcome);
   void store_opened(const std::optional<journal::StoreMark>& mark);
   void close_store();
@@ -38,19 +41,21 @@ class InactiveStates {
   bool is_store_open() const { return is_store_open_; }
   // Whether the store has not been rebuilt since the log was claimed.
   bool is_store_as_left() const { return is_store_as_left_; }
-  // Whether the store has all states of a checkpoint.
+  // Whether the store contains all states of some checkpoint (a full copy of the shard in the log).
   bool has_stored_checkpoint() const { return mark_.checkpoint_end.value > 0; }
-  // Whether the store already has the states in a replayed record, or newer ones.
+  // Whether the store already has the states that a replayed log record contains, or newer states.
   bool is_in_stored_checkpoint(const journal::Record& record) const;
 
-  // Retains a state, which may be written to the store once the record `needs` is committed.
+  // Keeps a state, which may be written to the store once the log record with sequence number `needs` is
+  // committed.
   void retain(journal::ReadState state, std::uint64_t hash, std::uint64_t needs);
-  // A closing shard activates no more entities, and its log has their states, so it need not retain any.
+  // Called for a closing shard. Such a shard activates no more entities, and its log has their states, so the
+  // states need not be kept.
   void stop_retaining() { retains_ = false; }
   bool retains() const { return retains_; }
-  // Called when the batch has appended its turns' records.
+  // Called when the current batch of messages has appended its log records.
   void stamp();
-  // Called when the log's last record ends the checkpoint that began at `begin`.
+  // Called when the last log record of the checkpoint that began at `begin` has been appended.
   void checkpoint_appended(journal::Sequence begin);
   // Writes the committed states to the store. Requires: is_store_open().
   void write();
@@ -62,18 +67,18 @@ class InactiveStates {
   // Adds the entity to the next `fetch` from the store.
   void want(std::string_view id);
   void fetch();
-  // Requests these states from the store immediately.
+  // Requests the states of these entities from the store immediately.
   void read(std::vector<std::string> ids) const;
-  // Requests about `bytes` of further states from a scan of the store.
+  // Requests the next states from a scan of the store, about `bytes` in total.
   void walk(std::size_t bytes) const;
 
-  // Frees up to `dropped_at_once` states, and stops writing. Returns true when none is left.
+  // Frees up to `dropped_at_once` states, and stops writing. Returns true when no state is left.
   bool drop_some();
   // Forgets all states, and all pending requests to the store.
   void clear();
 
  private:
-  // A checkpoint that has been written, for the store's mark.
+  // A checkpoint that has been appended to the log, and that the store's mark does not reflect yet.
   struct AppendedCheckpoint {
     journal::Sequence begin;
     journal::Sequence end;
@@ -88,10 +93,10 @@ class InactiveStates {
   bool retains_ = true;
   bool is_store_open_ = false;
   bool is_store_as_left_ = false;
-  journal::StoreMark mark_;  // for the next write
+  journal::StoreMark mark_;  // the mark for the next write
   std::optional<AppendedCheckpoint> appended_checkpoint_;
   std::uint64_t writes_ = 0;
-  std::uint64_t written_ = 0;  // completed writes
+  std::uint64_t written_ = 0;  // the number of completed writes
   bool is_to_stamp_ = false;
   std::vector<std::string> to_fetch_;
 };

@@ -1,8 +1,9 @@
 #pragma once
-// OwnTurns: the turns of an active entity that no message causes: timers, the receive timeout and the stop
-// message. For a blocking type they are submitted to its pool.
+// OwnTurns runs an active entity's code when the cause is not an incoming message, but a timer, the receive
+// timeout or the type's stop message. Each such run is called a turn. For a blocking entity type, the turns
+// are submitted to the type's thread pool.
 //
-// Owned by the shard and used only on its lane.
+// The object is owned by the shard and used only on the shard's lane (worker thread).
 
 #include "host/lanes/entities/entity_life.hpp"
 #include "host/lanes/entities/entity_timers.hpp"
@@ -18,12 +19,13 @@ class OwnTurns {
            const WaitingTurns& waiting, EntityLife& life)
       : context_(context), entities_(entities), timers_(timers), waiting_(waiting), life_(life) {}
 
-  // Handles a due timer of one of the entities.
+  // Handles a due timer of one of the shard's entities.
   TurnResult run_timer(Turn& turn, const TimerQueue::Due& due);
-  // Runs the stop message of a passivating entity, unless it has already run.
+  // Runs the stop message of a passivating entity, unless the message has already run.
   TurnResult run_stop_message(Turn& turn, const EntityRef& ready);
 
-  // Runs a timer without queueing it. Requires: for a blocking type, the entity's turn may be submitted now.
+  // Runs a timer without queueing it. Requires: if the type is blocking, a turn of the entity may be
+  // submitted now.
   TurnResult fire(Turn& turn, Entity& entity, Attachment& attachment, const TimerQueue::Due& due);
 
  private:

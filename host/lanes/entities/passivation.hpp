@@ -1,8 +1,9 @@
 #pragma once
-// Passivation: removes entities from memory because they are idle, their shard is over its limit, or the
-// process is short of memory. An entity with queued messages is not passivated.
+// Passivation removes entities from memory because they are idle, because their shard has too many active
+// entities, or because the process is short of memory. An entity with queued messages is not passivated.
 //
-// Owned by the shard and used only on its lane, between turns.
+// The object is owned by the shard and used only on the shard's lane (worker thread). It is never called
+// while an entity's handler is running.
 
 #include <cstdint>
 #include <optional>
@@ -20,21 +21,24 @@ class Passivation {
               EntityLife& life)
       : context_(context), entities_(entities), activity_(activity), life_(life) {}
 
-  // Passivates entities that have been idle for too long. Each call examines a bounded number of them.
+  // Passivates entities that have been idle for too long. Each call examines a bounded number of entities.
   void passivate_idle(Turn& turn);
 
-  // Passivates entities until the shard is within its limit, and returns their number. Each candidate uses
-  // one of `tries`; an unfinished shard is listed again. Requires: the shard was removed from the list
-  // `over_limit`.
+  // Passivates entities until the shard is within its limit, and returns how many were passivated. Each
+  // candidate decrements `tries`. If `tries` runs out, the shard is put on the lane's work list `over_limit`
+  // again.
+  // Requires: the shard was removed from that list.
   std::uint32_t evict(Turn& turn, std::uint32_t& tries);
-  // Changes or removes the limit. The next `evict` passivates the excess.
+  // Changes or removes the limit on active entities. The next `evict` passivates the excess.
   void set_active_max(std::optional<std::uint32_t> limit) { activity_.set_active_max(limit, entities_); }
 
-  // The idle times of the entities, or null if they may not be passivated under memory pressure.
+  // Returns the idle times of the entities, or null if the type's entities may not be passivated under memory
+  // pressure.
   const IdleSweep* shed_candidates() const { return context_.policy.is_shed ? activity_.idle() : nullptr; }
-  // Passivates the entity in a block of `shed_candidates`. Returns false if it has queued messages.
+  // Passivates the entity with this EntityTable block number, taken from `shed_candidates`. Returns false if
+  // the entity has queued messages.
   bool shed(Turn& turn, std::uint32_t block);
-  // The memory of ended entities, which new ones will reuse.
+  // The memory that ended entities have left, and that new entities will reuse.
   std::uint64_t reusable_bytes() const { return entities_.free_bytes(); }
 
  private:

@@ -1,8 +1,10 @@
 #pragma once
-// PoolTurns: schedules the turns of a shard whose type blocks. It chooses a ready entity's next turn for the
-// pool, and applies the result when the turn comes back. Such a type is never durable.
+// PoolTurns schedules the turns of a shard whose entity type is blocking, and so runs in a thread pool. A
+// turn is one run of an entity's code, such as the handling of one message. This class chooses a ready
+// entity's next turn for the pool, and applies the result when the turn comes back. An entity has at most one
+// turn in flight. A blocking type is never durable.
 //
-// Owned by the shard and used only on its lane. An entity has at most one turn in flight.
+// The object is owned by the shard and used only on the shard's lane (worker thread).
 
 #include <string_view>
 
@@ -30,15 +32,18 @@ class PoolTurns {
         own_turns_(own_turns),
         stop_(stop) {}
 
-  // Submits one of the entity's own turns, if that is next. The result is that of a dropped timer.
-  // Requires: the port has capacity.
+  // Submits the entity's next turn if that turn is an OwnTurn, such as a timer, rather than a queued message.
+  // The result matters only if a timer had to be dropped.
+  // Requires: the BlockingPort has capacity.
   TurnResult start_own(Turn& turn, const EntityRef& ready);
-  // Submits the turn of a queued message. If the result is `retained`, the turn now owns the message.
-  // Requires: the port has capacity.
+  // Submits the turn of a queued message. If the result has `retained` set, the submitted turn now owns the
+  // message.
+  // Requires: the BlockingPort has capacity.
   TurnResult start(Turn& turn, const EntityRef& ready, Retained& retained);
-  // Completes a turn that has come back, and returns the result for its message.
+  // Completes a turn that has come back from the pool, and returns the result for the turn's message.
   TurnResult complete(Turn& turn, BlockingTurn& done);
-  // Calls `done` with the entity's state as one JSON value, taken between two of its turns.
+  // Calls `done` with the entity's state as one JSON value. The state is read between two turns of the
+  // entity.
   void describe(std::string_view id, OnDescribed done);
 
  private:

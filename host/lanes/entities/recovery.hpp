@@ -1,10 +1,11 @@
 #pragma once
-// Recovery: rebuilds entities from the records of their shard's log: all of them before the shard opens, and
-// later those that are reloaded after a failed turn.
+// Recovery rebuilds entities from their shard's log. It rebuilds all entities before the shard opens, and
+// later reloads individual entities whose handlers have failed. The two call sequences are:
 //
 //   replay… ─► (fetch_deferred ─► states_fetched)… ─► has_found_all    or    replay… ─► reloaded
 //
-// Owned by the shard and used only on its lane. An entity that cannot apply its records is parked.
+// The object is owned by the shard and used only on the shard's lane (worker thread). An entity that cannot
+// apply its log records is parked: its messages are refused.
 
 #include <cstdint>
 #include <deque>
@@ -40,24 +41,28 @@ class Recovery {
 
   // Replays a log record. `bytes` is its encoded form.
   void replay(Turn& turn, const journal::Record& record, std::string_view bytes);
-  // Records that change a state which only the store has are deferred. Requests the states for the next
-  // `records_max` of them, and returns false if none is left. Requires: the whole log has been read.
+  // `replay` defers a log record if it changes a state that only the state store (the local RocksDB cache)
+  // has. This function requests the states for the next `records_max` deferred log records, and returns false
+  // if none is left. Requires: the whole log has been read.
   bool fetch_deferred(std::size_t records_max);
-  // Replays those records, once their states have arrived.
+  // Replays the deferred log records whose states have arrived.
   void states_fetched(Turn& turn, const journal::StatesRead& outcome);
-  // Whether the shard may open. False if it is closing, or if the store has lost a state on which events in
-  // the log depend; store and shard are then rebuilt. Requires: all records have been replayed.
+  // Whether the shard may open. Returns false if the shard is closing. Also returns false if the store has
+  // lost a state on which events in the log depend; the store and the shard are then rebuilt.
+  // Requires: all log records have been replayed.
   bool has_found_all(Turn& turn);
-  // Called when the log has been read again. The reloaded entities continue under their type's failure
+  // Called when the log has been read for a reload. The reloaded entities continue under their type's failure
   // policy.
   void reloaded(Turn& turn);
-  // Unparks the entities that could not be recovered, for another generation. Those whose state only the log
-  // has are reloaded. Requires: the shard is open, and `may_retry_parked()`.
+  // Unparks the entities that could not be recovered, so that another module version can try. An entity whose
+  // state is only in the log is reloaded. Requires: the shard is open, and `may_retry_parked()`.
   void retry_parked();
-  // False while the read that parked an entity is still in progress, and would apply its remaining records.
+  // Returns false while the log read that parked an entity is still in progress, because that read would
+  // apply the entity's remaining log records.
   bool may_retry_parked() const;
 
-  // The reason and the remedy if the log has an entity that belongs to another shard; otherwise empty.
+  // If the log contains an entity that belongs to another shard, returns the reason and the remedy. Otherwise
+  // returns an empty string.
   const std::string& misplaced() const { return misplaced_; }
   // Abandons the current replay.
   void clear();
@@ -68,7 +73,7 @@ class Recovery {
     std::string record;
   };
 
-  // A closing shard is discarding its entities: it neither creates nor reloads any, and never opens.
+  // A closing shard is discarding its entities. It neither creates nor reloads entities, and never opens.
   bool is_abandoned() const { return entities_.is_closing(); }
   std::optional<Side> recorder_of(const journal::TurnRecord& record) const;
   Entity* recover(Turn& turn, std::string_view id, Entity* entity, std::optional<Side> side);
@@ -90,12 +95,13 @@ class Recovery {
   EntitySwitch& switches_;
   EntityLife& life_;
   std::string misplaced_;
-  std::unordered_set<std::string> stateless_;  // entities with events, but no base state so far
-  // entities that set reminders in their constructor during replay
+  std::unordered_set<std::string> stateless_;  // entities that have events, but no base state so far
+  // The entities that set reminders in their constructor during the replay.
   std::vector<std::string> to_reconstruct_;
   std::deque<Deferred> deferred_;
-  std::size_t fetching_ = 0;                      // this many of them, from the front, wait for the store
-  std::unordered_set<std::string> deferred_ids_;  // the entities that they change
+  // this many entries at the front of `deferred_` wait for the store
+  std::size_t fetching_ = 0;
+  std::unordered_set<std::string> deferred_ids_;  // the entities that `deferred_` changes
 };
 
 }  // namespace shoal::lanes

@@ -1,8 +1,9 @@
 #pragma once
-// ReturnedTurns: the queue of completed blocking turns of one lane.
+// ReturnedTurns is the queue through which the thread pools of blocking entity types return completed turns
+// (handler calls) to one lane (worker thread).
 //
-// Owned by the lane. Pool threads put turns in and wake the lane, which takes them out. It is bounded by the
-// number of turns that the lane has submitted.
+// The lane owns the queue. A pool thread adds a turn and wakes the lane, which then takes the turn. The queue
+// never holds more turns than the lane has submitted.
 
 #include <concurrentqueue.h>
 
@@ -17,7 +18,7 @@ namespace shoal::lanes {
 
 class ReturnedTurns {
  public:
-  // `inbox` is the lane's, and outlives this.
+  // `inbox` is the lane's inbox, and must outlive this object.
   explicit ReturnedTurns(Inbox& inbox) : inbox_(inbox) {}
 
   // [blocking]

@@ -1,9 +1,11 @@
 #pragma once
-// Shard: the entities of one shard of one type, and the dispatch of a record or message to them.
+// A Shard holds the entities of one shard of one entity type, and dispatches Kafka records and messages to
+// them.
 //
-// Owned and used by one lane. An entity is created by its first message, and runs one turn at a time. A
-// turn's outputs are buffered in the lane's Outputs. A failed turn is rolled back, and its entity's object is
-// destroyed. A message that its entity cannot run yet is queued, and later returned by `take_waiting`.
+// One lane (worker thread) owns and uses the object. An entity is created by its first message, and runs one
+// turn at a time. A turn is one run of an entity's code, such as the handling of one message. A turn's
+// outputs are buffered in the lane's Outputs. A failed turn is rolled back, and the entity's object is
+// destroyed. A message that an entity cannot run yet is queued, and later returned by `take_waiting`.
 
 #include <cstddef>
 #include <cstdint>
@@ -44,15 +46,17 @@ class Shard {
   const Generations& generations() const { return context_.generations(); }
   TypeNumber type_number() const { return context_.type_number; }
   ShardId id() const { return context_.id; }
-  // Whether the type's turns run in a pool. All messages are then queued, and `pool_turns` submits them.
+  // Whether the type's turns run in a separate thread pool. All messages are then queued, and `pool_turns`
+  // submits them to the pool.
   bool blocks() const { return context_.blocks(); }
   // Null if the type's durability is `none`.
   ShardJournal* journal() const { return context_.journal.get(); }
   bool is_durable() const { return journal() != nullptr; }
-  // Whether entities may run turns: the shard has recovered from its log, or needs none.
+  // Whether entities may run turns: the shard has recovered from its log, or has no log.
   bool is_open() const { return context_.is_open(); }
-  // In a cluster, a shard runs only messages that were routed by a decision of its current stay on this host.
-  // A non-durable shard may get newer decisions during a stay.
+  // Whether the shard may run a message that was routed by this decision (a numbered assignment of the shard
+  // to a host by the cluster's coordinator). Only decisions from the shard's current period on this host
+  // qualify. A non-durable shard may get newer decisions while it stays on the host.
   bool serves(DecisionStamp decision) const {
     return decision - first_decision_ <= decision_ - first_decision_;
   }
@@ -61,7 +65,7 @@ class Shard {
   void renew(DecisionStamp decision) { decision_ = decision; }
   bool takes_messages() const { return is_open() && !entities_.is_closing(); }
   bool takes_records() const { return journal() == nullptr || (journal()->is_open() && !journal()->holds()); }
-  // Back-pressure: so many of its tells or asks are outstanding that its records wait.
+  // Whether so many of the shard's tells or asks are outstanding that it must pause consuming Kafka records.
   bool waits_for_receivers() const {
     const ShardSharedState& lane = *context_.shared_state;
     return tells().windows().holds() || (sends_plain_tells_ && lane.is_congested) ||
@@ -69,9 +73,10 @@ class Shard {
            (is_durable() && journal()->asks().holds());
   }
   bool is_blocked() const { return context_.is_blocked(); }
-  // Plain tells have no acknowledgements, so the shard's records wait whenever the lane is congested.
+  // Notes that the shard sends plain tells, which are not acknowledged. From now on, the shard pauses
+  // consuming whenever the lane's outgoing messages are congested.
   void note_plain_tells() { sends_plain_tells_ = true; }
-  // The asks of its entities that would end in doubt if it closed now.
+  // The number of open asks whose outcome would stay unknown if the shard closed now.
   std::size_t asks_at_risk() const {
     return is_durable() ? journal()->asks().unrepeatable() : context_.open_asks();
   }
@@ -96,9 +101,9 @@ class Shard {
   ShardTells& tells() const { return context_.tells(); }
   ShardRequests& requests() const { return context_.requests(); }
 
-  // --- Records and messages
-  // Prefetch what a message for that hash will touch: the entity table, then the cell, then the entity. Each
-  // step should follow once the previous one is in the cache.
+  // --- Kafka records and messages
+  // These three functions prefetch what a message for that hash will touch: the entity table, then the
+  // table's cell, then the entity. Call each one when the previous step's data is in the cache.
   void prefetch() const { entities_.prefetch(); }
   void prefetch_cell(std::uint64_t hash) const { entities_.prefetch_cell(hash); }
   Entity* prefetch_entity(std::uint64_t hash) const {
@@ -106,7 +111,7 @@ class Shard {
     if (entity != nullptr && is_durable()) __builtin_prefetch(&ShardEntities::durable(*entity), 1);
     return entity;
   }
-  // Narrows down the producers' partitioner from the keys that are about to run here.
+  // Uses the keys of these Kafka records to infer which partitioner the topic's producers use.
   void sample_keys(std::span<const shoal_record> records) const {
     if (context_.placement->is_settled()) [[likely]]
       return;
@@ -115,35 +120,40 @@ class Shard {
     }
   }
 
-  // Runs a record as that `message` of the type. `hash` is hash_of(its key), and `guess` is null or the
-  // result of `prefetch_entity`. Its emits get `tag`. For a dead letter, `turn.error()` has the details.
+  // Runs a Kafka record as a message of the kind `message`. `hash` is the hash_of the record's key, and
+  // `guess` is null or the result of `prefetch_entity`. The turn's output records get `tag`, which comes back
+  // in their delivery reports. If the record becomes a dead letter, `turn.error()` has the details.
   TurnResult run(Turn& turn, const shoal_record& record, const modules::MessageType& message,
                  std::uint64_t hash, Entity* guess, std::uint64_t tag);
-  // Makes the record a dead letter without calling the module. `why` has the details.
+  // Makes the Kafka record a dead letter without calling the module. `why` has the details.
   TurnResult refuse(Turn& turn, const shoal_record& record, std::uint64_t tag, DeadLetterReason reason,
                     std::string_view why) const;
   // Runs a tell or an ask.
   TurnResult run(Turn& turn, const Envelope& message, Entity* guess);
-  // Runs `on_reply`. It activates the asker if necessary, and overtakes its queued messages.
+  // Runs the asker's `on_reply`, and first activates the asker if necessary. The reply overtakes the asker's
+  // queued messages.
   TurnResult run(Turn& turn, const AskReply& reply);
 
-  // Dequeues the next message of a ready entity. Returns nullopt if there is none, or it may not run yet.
+  // Dequeues the next message of a ready entity. Returns nullopt if there is no message, or if the message
+  // may not run yet.
   std::optional<Retained> take_waiting(const EntityRef& ready) { return life_.take_waiting(ready); }
-  // Runs a result of `take_waiting`.
+  // Runs a message that `take_waiting` returned.
   TurnResult run_retained(Turn& turn, const EntityRef& ready, const Retained& retained);
-  // Called for a result of `take_waiting` that does not run. If it is a request, it may be retried.
+  // Called for a message that `take_waiting` returned but that will not run. If the message is a deduplicated
+  // request, its sender may then retry it.
   void refused(const Retained& retained) const;
 
-  // --- Rollouts
-  // Called before the generation on that side ends. Requires: no entity uses it.
+  // --- Module replacement
+  // Called before the generation (loaded module version) that `side` selects is unloaded.
+  // Requires: no entity uses that generation.
   void remove_generation(Side side) { entities_.remove_side(side); }
   // Called after a second generation was added to `generations`.
   void add_generation() { entities_.add_side(generations()); }
 
-  // --- The state store
-  // Writes the committed states to the store. A reload may be waiting for that.
+  // --- The state store (the local RocksDB cache of passivated states)
+  // Writes the committed states to the store. A reload of failed entities may be waiting for this write.
   void write_states();
-  // Passes states from the store to the entities that wait for them, or to the recovery.
+  // Passes states from the store to the waiting entities, or to the recovery.
   void states_fetched(Turn& turn, const journal::StatesRead& outcome);
 
   // --- Stopping
@@ -151,37 +161,41 @@ class Shard {
   bool send_stop_messages(Turn& turn, const std::function<bool()>& may_go_on) {
     return stop_.send_stop_messages(turn, may_go_on);
   }
-  // The shard creates no more entities from now on. `stop_some` ends the existing ones.
+  // The shard creates no more entities from now on. `stop_some` ends the existing entities.
   void begin_stop(shoal_stop_reason reason, DropWaiting drop) { stop_.begin(reason, std::move(drop)); }
-  // Runs last turns and destroys entities as long as `may_go_on()`. Returns true when none is left. For a
-  // blocking type, last turns are submitted after the turns in flight. Requires: begin_stop was called.
+  // Runs the entities' last turns (`on_stop`) and destroys the entities, as long as `may_go_on()` is true.
+  // Returns true when no entity is left. For a blocking type, last turns are submitted after the turns in
+  // flight.
+  // Requires: begin_stop was called.
   bool stop_some(Turn& turn, const std::function<bool()>& may_go_on);
-  // Does both at once, when the host shuts down. Queued messages are dropped. For a blocking type, the last
-  // turns are ready for submission afterwards.
+  // Does the work of `begin_stop` and `stop_some` in one call, when the host shuts down. Queued messages are
+  // dropped. For a blocking type, the last turns still have to be submitted to the pool afterwards.
   void stop_all(Turn& turn, shoal_stop_reason reason);
 
-  // Frees some of the memory of states, entities and reminders. Returns true when none is left.
+  // Frees some of the memory of states, entities and reminders. Returns true when everything is freed.
   // Requires: all entities have ended, and the log is closed.
   bool drop_some();
-  // Destroys all entities without last turns, and forgets their states, after the log was lost or the shard
-  // has closed. Its cost is proportional to what `stop_some` and `drop_some` have left.
+  // Destroys all entities without last turns, and forgets their states. Call it after the shard has lost its
+  // log or has closed. The cost is proportional to what `stop_some` and `drop_some` have left.
   void throw_away(const DropWaiting& drop);
 
   // --- Inspection
-  // Returns the entity's state as one JSON value, or not_found if it is not active.
-  // Requires: the type does not block.
+  // Returns the entity's state as one JSON value, or not_found if the entity is not active.
+  // Requires: the type is not a blocking type.
   Result<std::string> describe(std::string_view id) const;
-  // The same for any type. A blocking type answers between two turns of the entity.
+  // Like the overload above, but works for any type. A blocking type answers between two turns of the entity.
   void describe(std::string_view id, OnDescribed done);
-  // Whether the shard is open and has no entity of this id in memory, so that its stored state is current.
+  // Whether the shard is open and has no entity with this id in memory, so that the entity's stored state is
+  // current.
   bool is_inactive(std::string_view id) const;
   // Describes an inactive entity from its stored state, without activating it.
   Result<std::string> describe(const Turn& turn, const journal::ReadState& state) const;
 
   std::uint64_t entity_count() const { return entities_.size(); }
-  // An estimate. The heap memory of the module's objects is approximated by their size in a checkpoint.
+  // Estimates the shard's memory use. The heap memory of the module's objects is approximated by their
+  // serialized size in a checkpoint.
   std::uint64_t memory_bytes() const;
-  // Appends ids of active entities until `ids` has `limit`.
+  // Appends ids of active entities until `ids` has `limit` elements.
   void list(std::size_t limit, std::vector<std::string>& ids) const;
 
  private:
@@ -193,14 +207,15 @@ class Shard {
   TurnResult receive(Turn& turn, Entity* entity, std::string_view id, std::uint64_t hash, const Body& body,
                      MakeRetained&& make_retained);
 
-  // Each component depends only on those above it. An active entity's turn reads the members up to `work_`.
+  // Each component depends only on the members declared above it. An active entity's turn reads the members
+  // up to `work_`.
   const ShardContext context_;
   ShardEntities entities_{context_};
   EntityActivity activity_{context_};
   DecisionStamp first_decision_ = 0;
   DecisionStamp decision_ = 0;
   ShardWork work_{context_.id.value};
-  bool sends_plain_tells_ = false;  // in turns of its records
+  bool sends_plain_tells_ = false;  // a turn for one of the shard's Kafka records has sent a plain tell
   EntityTimers timers_{context_};
   WaitingTurns waiting_{context_, entities_};
   UnrecoveredEntities unrecovered_{context_};

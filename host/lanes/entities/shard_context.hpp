@@ -1,8 +1,9 @@
 #pragma once
-// ShardContext: the options with which a shard was created, and the functions that set up its turns.
+// ShardContext holds the options with which a shard was created, and has the functions that set up the
+// shard's turns. A turn is one run of an entity's code, such as the handling of one message.
 //
-// Owned by the shard, and constant during its life. The shard's components read it; it refers to none of
-// them.
+// The context is owned by the shard, and is constant during the shard's life. The shard's components read the
+// context, and the context refers to none of them.
 
 #include <cstdint>
 #include <memory>
@@ -29,16 +30,17 @@ struct ShardOptions {
   std::shared_ptr<const modules::NamedType> type;
   std::shared_ptr<Placement> placement;  // tells which ids belong to this shard
   TypePolicy policy;
-  TypeMemory* memory = nullptr;  // has the generations
+  TypeMemory* memory = nullptr;  // holds the type's generations (loaded module versions)
   ShardSharedState* shared_state = nullptr;
   BlockingPort* blocking = nullptr;         // set for a blocking type
   std::unique_ptr<ShardJournal> journal{};  // set for a durable type
-  std::int64_t now_ns = 0;                  // steady clock
+  std::int64_t now_ns = 0;                  // on the steady clock
 };
 
-// The arguments of a behaviour's `receive`. The bytes are those of the record or message.
+// The arguments of a behaviour's `receive`. `bytes` is the body of the Kafka record or message.
 struct MessageBody {
-  // Returns the message's index in that generation, or `no_index` if it has no such message.
+  // Returns the message's index in the given generation of the type, or `no_index` if that generation has no
+  // such message.
   std::uint32_t index_in(const modules::EntityType& type) const {
     if (message_index != modules::MessageType::no_index) [[likely]]
       return message_index;
@@ -46,40 +48,40 @@ struct MessageBody {
     return found == nullptr ? message_index : found->index;
   }
 
-  std::uint32_t message_index;  // in `Generations::known`
+  std::uint32_t message_index;  // the message's index in `Generations::known`
   MessageNumber message;
   shoal_bytes bytes;
 };
 
-// What a shard without a log keeps in memory in place of a journal's parts.
+// A shard without a log keeps these in-memory substitutes for the components of ShardJournal.
 struct VolatileLedgers {
   VolatileLedgers(const ShardOptions& shard, const TellTimes& times)
       : tells({shard.type->name, shard.type_number, shard.id, times}, positions),
         requests(shard.policy.requests, body_bytes_max) {}
 
-  SourcePositions positions;  // stays empty
+  SourcePositions positions;  // always empty
   ShardTells tells;
   ShardRequests requests;
-  std::size_t open_asks = 0;  // that have not had their `on_reply`
+  std::size_t open_asks = 0;  // the number of asks whose `on_reply` has not run yet
 };
 
 class ShardContext : public ShardOptions {
  public:
-  // `shard` is used only for the lane's lists.
+  // `shard` is used only to put the shard on the work lists of its lane (worker thread).
   ShardContext(ShardOptions options, Shard* shard);
 
   Generations& generations() const { return memory->generations; }
-  // The generation of the entity's object.
+  // Returns the generation of the type that constructed the entity's object.
   const modules::EntityType& type_of(const Entity& entity) const { return generations()[entity.side()]; }
-  // Whether the type's turns run in a pool.
+  // Whether the type's turns run in a separate thread pool.
   bool blocks() const { return blocking != nullptr; }
-  // Whether entities may run turns: the shard has recovered from its log, or needs none.
+  // Whether entities may run turns: the shard has recovered from its log, or has no log.
   bool is_open() const { return journal == nullptr || journal->is_open(); }
-  // The shard runs no timer, reminder or new message until its tells are acknowledged.
+  // Whether the shard has so many unacknowledged tells that it runs no timer, reminder or new message.
   bool is_blocked() const { return journal != nullptr && journal->tells().windows().is_blocked(); }
   ShardTells& tells() const { return journal ? journal->tells() : volatile_->tells; }
   ShardRequests& requests() const { return journal ? journal->requests() : volatile_->requests; }
-  // Requires: it has no log.
+  // Requires: the shard has no log.
   std::size_t& open_asks() const { return volatile_->open_asks; }
   // Adds the shard to one of the lane's work lists.
   void enlist(ShardList list) const { shared_state->lists[list].push_back(shard_); }
@@ -87,15 +89,16 @@ class ShardContext : public ShardOptions {
   // Every call into a behaviour starts here.
   [[gnu::always_inline]] void begin(Turn& turn, const TurnStart& start) const {
     turn.begin(start);
-    turn.entity().type = &generations().old_type();  // until the entity is known
+    turn.entity().type = &generations().old_type();  // a placeholder until the entity is known
     if (journal || turn.durable() != nullptr) [[unlikely]]
       direct_outputs(turn);
   }
-  // Directs the turn's outputs to those that wait for the log or, without a log, to the lane's.
+  // Directs the turn's outputs to the buffer that is held back until the log commits. For a shard without a
+  // log, directs them to the lane's ordinary buffer.
   void direct_outputs(Turn& turn) const;
-  // Passes the entity and its limits to the turn. `attachment` is the entity's, or null.
+  // Passes the entity and its limits to the turn. `attachment` is the entity's Attachment, or null.
   void prepare(Turn& turn, const Entity& entity, const Attachment* attachment) const;
-  // Shows the turn to other threads while the result exists.
+  // Lets other threads observe the running turn for as long as the returned object exists.
   [[gnu::always_inline]] WatchedTurn watched(std::string_view entity_id) const {
     return {shared_state->turn_watch, type_number, entity_id};
   }
@@ -114,12 +117,12 @@ class ShardContext : public ShardOptions {
             .tag = journal ? 0 : reply.cause};
   }
   MessageBody body_of(const shoal_record& record, const modules::MessageType& message) const;
-  // Requires: it is not a reply.
+  // Requires: `retained` is not a reply.
   MessageBody body_of(const Retained& retained) const;
 
   // Explains to users which other shard the id belongs to.
   std::string why_elsewhere(std::string_view entity_id) const;
-  // The error for an id that no active entity has.
+  // Returns the error for an id that belongs to no active entity.
   Error not_active() const;
 
  private:

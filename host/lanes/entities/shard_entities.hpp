@@ -1,8 +1,9 @@
 #pragma once
-// ShardEntities: a shard's entity table, with the data outside the slots: attachments, and the revisions of
-// durable entities.
+// ShardEntities is a shard's EntityTable, extended with the data that the host keeps outside the entities'
+// objects: each entity's optional Attachment, and the DurableState of durable entities.
 //
-// Owned by the shard and used only on its lane. It only manages memory, and calls no behaviour.
+// The object is owned by the shard and used only on the shard's lane (worker thread). It only manages memory,
+// and never calls an entity's code.
 
 #include <cstdint>
 #include <memory>
@@ -39,15 +40,16 @@ class ShardEntities : private EntityTable {
   using EntityTable::size;
   using EntityTable::slot;
 
-  // Adds a side for the generation that was just added.
+  // Adds a side (a separate memory area) to the table, for the module version that was just added to
+  // `generations`.
   void add_side(const Generations& generations);
 
-  // Returns the entity, or null if that incarnation has ended.
+  // Returns the entity, or null if the entity has ended or been recreated since `ref` was made.
   Entity* at(const EntityRef& ref) const { return EntityTable::at(ref.block, ref.incarnation); }
-  // All entities, for a caller that changes the table while it visits them.
+  // Returns all entities, for a caller that changes the table while it visits them.
   std::vector<Entity*> all() const;
 
-  // Inserts an entity whose slot is raw memory. Requires: `id` is not in the table.
+  // Inserts an entity whose object has not been constructed yet. Requires: `id` is not in the table.
   Entity& insert(std::string_view id, std::uint64_t hash) {
     Entity& entity = EntityTable::insert(id, hash);
     if (is_durable_) durable(entity) = {};
@@ -56,7 +58,8 @@ class ShardEntities : private EntityTable {
   // Requires: the entity has no object and no attachment.
   using EntityTable::erase;
 
-  // A closing shard creates no more entities. Its components check this before they create one.
+  // A closing shard creates no more entities. The shard's components check `is_closing` before they create an
+  // entity.
   void begin_closing() { is_closing_ = true; }
   bool is_closing() const { return is_closing_; }
 
@@ -67,12 +70,12 @@ class ShardEntities : private EntityTable {
   Attachment* attachment_of(const Entity& entity) const {
     return entity.attachment == Entity::no_attachment ? nullptr : attachments_[entity.attachment].get();
   }
-  // Whether the entity has an object in its slot.
+  // Whether the entity has a constructed object.
   bool is_made(const Entity& entity) const {
     const Attachment* attachment = attachment_of(entity);
     return attachment == nullptr || has_object(attachment->mode);
   }
-  // Whether it has an object with its complete state.
+  // Whether the entity has an object that holds its complete state.
   bool is_active(const Entity& entity) const {
     const Attachment* attachment = attachment_of(entity);
     return is_made(entity) && (attachment == nullptr || attachment->mode != EntityMode::rebuilding);
@@ -86,7 +89,8 @@ class ShardEntities : private EntityTable {
 
  private:
   bool is_durable_;
-  std::vector<std::unique_ptr<Attachment>> attachments_;  // by number; null: free
+  // indexed by Entity::attachment; null entries are free
+  std::vector<std::unique_ptr<Attachment>> attachments_;
   std::vector<std::uint32_t> free_attachments_;
   bool is_closing_ = false;
 };

@@ -1,5 +1,6 @@
 #pragma once
-// ShardLists: a lane's work lists: the shards with pending work, by kind of work. Used by one lane.
+// ShardLists holds the work lists of one lane (worker thread). There is one list for each kind of work, with
+// the shards that have such work pending. Only that lane uses the object.
 
 #include <array>
 #include <cstddef>
@@ -12,14 +13,14 @@ namespace shoal::lanes {
 class Shard;
 
 enum class ShardList : std::uint8_t {
-  over_limit,     // it may have more active entities than its limit
-  to_reload,      // it may need to reload entities from its log
-  to_stamp,       // it has states whose records the current batch will append
-  to_fetch,       // it needs states from the store
-  resending,      // some of its outputs are unacknowledged
-  acknowledging,  // it has received tells since the last commit
-  leaving,        // it can't release its log yet
-  to_claim,       // it will retry the claim of its log
+  over_limit,     // the shard may have more active entities than its limit
+  to_reload,      // the shard may need to reload entities from its log
+  to_stamp,       // the shard has passivated states whose log records the current batch will append
+  to_fetch,       // the shard needs states from the state store
+  resending,      // some of the shard's outputs are unacknowledged
+  acknowledging,  // the shard has received tells since the last commit, and must acknowledge them
+  leaving,        // the shard wants to release its log, but cannot yet
+  to_claim,       // the shard will try again to take ownership of its log
 };
 
 inline constexpr std::size_t shard_list_count = static_cast<std::size_t>(ShardList::to_claim) + 1;

@@ -1,11 +1,14 @@
 #pragma once
-// ShardRollout: applies a type's rollout to one shard, in small steps. replacement.md has the rules.
+// ShardRollout applies a rollout to one shard, in small steps. A rollout replaces a module: it assigns a
+// percentage of the entity ids, the share, to the new generation (loaded module version). This class visits
+// the entities and switches each one to its generation. When the share is 0 or 100, a durable shard then
+// writes a checkpoint (a full copy of its state). replacement.md describes the rules. The steps are:
 //
 //   entities ─► (share 0 or 100, durable) earlier checkpoint ─► checkpoint ─► commit ─► idle
 //      ▲  └ some are busy: again after a pause                                          │
 //      └───────────────── another rollout; an entity on the wrong generation ◄──────────┘
 //
-// Owned by the shard and used only on its lane.
+// The object is owned by the shard and used only on the shard's lane (worker thread).
 
 #include <cstdint>
 
@@ -19,10 +22,10 @@ class ShardRollout {
  public:
   enum class Outcome : std::uint8_t {
     worked,
-    waits,  // for the log, the store or a turn, each of which wakes the lane
-    idles   // at least until the next tick
+    waits,  // it waits for the log, the state store or a pool thread, each of which wakes the lane
+    idles   // there is nothing to do, at least until the lane's next periodic tick
   };
-  // All of these are declared before it in the shard.
+  // In class Shard, all of these objects are declared before the ShardRollout.
   struct Needs {
     const ShardContext& context;
     ShardEntities& entities;
@@ -40,13 +43,15 @@ class ShardRollout {
 
   // Called when the rollout has changed, or the shard has lost its entities.
   void restart();
-  // Does some tens of microseconds of work. Requires: the generations are switching; the shard takes
-  // messages; turns have begun, and nothing is staged.
+  // Does some tens of microseconds of work. Requires: Generations::is_switching(); the shard accepts
+  // messages; the lane has prepared `turn` for a batch; and nothing is buffered for the shard's next log
+  // record.
   Outcome step(Turn& turn);
 
-  // Whether it is writing the shard's checkpoint, which the lane's tick then leaves alone.
+  // Whether this object is writing the shard's checkpoint. The lane's periodic checkpointing then skips the
+  // shard.
   bool writes_checkpoint() const { return step_ == Step::earlier_checkpoint || step_ == Step::checkpoint; }
-  // Adds the shard to its type's progress. Requires: the generations are switching.
+  // Adds the shard's progress to the progress of its type. Requires: Generations::is_switching().
   void report(RolloutProgress& progress) const;
 
  private:
@@ -62,17 +67,18 @@ class ShardRollout {
 
   Needs needs_;
   Step step_ = Step::begin;
-  // The pass over the entities.
+  // These members track the pass over the entities.
   std::uint32_t next_block_ = 0;
-  bool has_busy_ = false;  // one could not be switched yet
+  bool has_busy_ = false;  // some entity could not be switched yet
   StuckEntities stuck_in_pass_;
-  std::uint32_t queued_ = 0;    // switches submitted since the pool's queue was last empty
-  std::int64_t resume_ns_ = 0;  // when a paused pass resumes, or the next one starts
-  // The checkpoint.
+  std::uint32_t queued_ = 0;    // switches submitted since the blocking pool's queue was last empty
+  std::int64_t resume_ns_ = 0;  // when a paused pass resumes, or the next pass starts
+  // These members track the checkpoint.
   std::uint64_t checkpoint_end_ = 0;
-  std::uint64_t reloads_ = 0;  // reloads that may have read the log from before the checkpoint
-  // The result so far.
-  bool is_settled_ = false;  // it has become idle since the restart
+  // the count of entity reloads that may have read log records from before the checkpoint
+  std::uint64_t reloads_ = 0;
+  // These members hold the result so far.
+  bool is_settled_ = false;  // the step `idle` has been reached since the last `restart`
   StuckEntities stuck_active_;
   StuckEntities stuck_stored_;
 };

@@ -1,5 +1,6 @@
 #pragma once
-// ShardSharedState: the state that all shards of one lane share. Owned by the lane and used only there.
+// ShardSharedState holds the state that all shards of one lane (worker thread) share. Only that lane, which
+// owns the object, uses it.
 
 #include <cstddef>
 #include <cstdint>
@@ -17,25 +18,26 @@
 
 namespace shoal::lanes {
 
-// A lane's limit for entities' timers. The queue is twice as large, for receive timeouts, stops and asks.
+// The limit on the timers that the entities of one lane may set. The lane's queue is twice as large, to leave
+// space for receive timeouts, stop timeouts and ask timeouts.
 inline constexpr std::uint32_t entity_timers_max = 16'000'000;
 inline constexpr std::uint32_t lane_timers_max = 2 * entity_timers_max;
 
 struct ShardSharedState {
-  Outputs outputs;  // of turns that do not wait for a log
+  Outputs outputs;  // the outputs of handlers that need not wait for a log commit
   TimerQueue timers{lane_timers_max};
   std::deque<EntityRef> ready;  // entities that may run their queued messages
   ShardLists lists;
   TellTimes tell_times;
-  bool is_congested = false;  // messages queue for another lane or host
+  bool is_congested = false;  // messages for another lane or host are backing up
 
   bool is_ask_window_full = false;
-  std::set<TypeNumber> asking_types;    // whose entities have made asks on this lane
-  journal::LaneStore* store = nullptr;  // null: inactive states stay in memory
-  std::size_t store_backlog = 0;        // bytes of states that are not in the store yet
-  bool is_store_stuck = false;          // it cannot be written, and is being retried
+  std::set<TypeNumber> asking_types;    // the types whose entities have made asks on this lane
+  journal::LaneStore* store = nullptr;  // null if passivated states stay in memory
+  std::size_t store_backlog = 0;        // the bytes of states that are not in the state store yet
+  bool is_store_stuck = false;          // a write to the state store has failed, and is being retried
   TurnWatch turn_watch;
-  LogBound stop_timeout_lines;  // for entities that did not stop in time
+  LogBound stop_timeout_lines;  // limits the log lines about entities that did not stop in time
 };
 
 }  // namespace shoal::lanes

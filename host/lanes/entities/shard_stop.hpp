@@ -1,7 +1,8 @@
 #pragma once
-// ShardStop: ends all entities of a shard: in slices when the shard closes, at once when it has lost its log.
+// ShardStop ends all entities of a shard. It works in time slices when the shard closes, and ends all
+// entities at once when the shard has lost its log. An entity's last turn is the call of its `on_stop`.
 //
-// Owned by the shard and used only on its lane.
+// The object is owned by the shard and used only on the shard's lane (worker thread).
 
 #include <cstdint>
 #include <functional>
@@ -19,18 +20,20 @@ class ShardStop {
             EntityLife& life)
       : context_(context), entities_(entities), waiting_(waiting), life_(life) {}
 
-  // If the type has a stop message, sends it to the running entities as long as `may_go_on()`. Returns true
-  // when all have stopped. An entity that is created meanwhile may not get one. Requires: begin was not
-  // called.
+  // If the type has a stop message, sends that message to the running entities as long as `may_go_on()` is
+  // true. Returns true when all entities have stopped. An entity that is created meanwhile may not get the
+  // message.
+  // Requires: `begin` was not called.
   bool send_stop_messages(Turn& turn, const std::function<bool()>& may_go_on);
 
-  // The shard creates no more entities from now on. `drop` receives the queued messages of those that end.
+  // The shard creates no more entities from now on. `drop` receives the queued messages of the entities that
+  // end.
   void begin(shoal_stop_reason reason, DropWaiting drop);
-  // Ends entities as long as `may_go_on()`, with their last turns if the shard is open. Returns true when
-  // none is left. Requires: begin was called.
+  // Ends entities as long as `may_go_on()` is true, and runs their last turns if the shard is open. Returns
+  // true when no entity is left. Requires: `begin` was called.
   bool stop_some(Turn& turn, const std::function<bool()>& may_go_on);
-  // Queues the entity's last turn for a pool thread. Returns false if it is already queued, or another turn
-  // is in flight. Requires: the type blocks, and begin was called.
+  // Queues the entity's last turn for a pool thread. Returns false if the last turn is already queued, or if
+  // the entity has other work in the pool. Requires: the type is a blocking type, and `begin` was called.
   bool stop_on_thread(Entity& entity);
 
   // Destroys all entities without last turns.
@@ -47,7 +50,7 @@ class ShardStop {
   shoal_stop_reason reason_ = 0;
   DropWaiting drop_;
   std::uint32_t next_block_ = 0;
-  std::uint32_t next_untold_block_ = 0;  // earlier blocks have had their stop message
+  std::uint32_t next_untold_block_ = 0;  // the entities with lower block numbers have had their stop message
 };
 
 }  // namespace shoal::lanes

@@ -1,9 +1,10 @@
 #pragma once
-// Shedding: one lane's part in relieving memory pressure. It takes a census of its entities' idle times, and
-// then passivates the chosen ones. Both run in bounded steps, so that they do not stall the lane.
+// Shedding relieves memory pressure by passivating entities of one lane (worker thread). It has two commands:
+// `count` takes a census of the entities' idle times, and `shed` passivates the entities that were chosen
+// from the census. Both commands run in bounded steps, so that they do not stall the lane.
 //
-// Owned and used by one lane. A new command replaces one that is in progress, whose `done` is then never
-// called.
+// The lane owns and uses the object. A new command replaces the command in progress, whose `done` callback is
+// then never called.
 
 #include <cstdint>
 #include <functional>
@@ -18,13 +19,13 @@ namespace shoal::lanes {
 
 struct ShedCandidates {
   IdleCensus idle;
-  std::uint64_t reusable_bytes = 0;  // of ended entities, in the same shards
+  std::uint64_t reusable_bytes = 0;  // the memory that ended entities have left in the same shards
 };
 
 class Shedding {
  public:
   using OnCensus = std::function<void(const ShedCandidates&)>;
-  // passivated entities by type
+  // Receives the number of passivated entities for each type.
   using Shed = std::function<void(const std::map<TypeNumber, std::uint64_t>&)>;
 
   // The limits of one step: entities scanned, entities passivated, and time spent passivating.
@@ -32,7 +33,7 @@ class Shedding {
   static constexpr std::uint32_t shed_at_once = 4'096;
   static constexpr std::int64_t step_ns_max = 5'000'000;
 
-  // Both start with the next step. `shards` outlive the steps.
+  // Both commands start with the next `step`. The shards must outlive the command's steps.
   void count(std::vector<Shard*> shards, std::uint32_t now_tick, OnCensus done);
   void shed(std::vector<Shard*> shards, const ShedCommand& command, Shed done);
 
@@ -44,7 +45,7 @@ class Shedding {
  private:
   void count_step();
   void shed_step(Turn& turn, const LaneClock& clock);
-  // Returns the blocks of the current shard, or null after the last shard.
+  // Returns the idle times of the current shard's entities, or null after the last shard.
   const IdleSweep* at_hand();
   // Whether an entity with that idle time is to be passivated.
   bool takes(std::uint32_t idle_ticks);
@@ -55,8 +56,8 @@ class Shedding {
   ShedCommand command_;
   ShedCandidates candidates_;
   std::map<TypeNumber, std::uint64_t> shed_;
-  OnCensus on_census_;  // empty: no census is in progress
-  Shed on_shed_;        // empty: nothing is being passivated
+  OnCensus on_census_;  // empty unless a census is in progress
+  Shed on_shed_;        // empty unless entities are being passivated
 };
 
 }  // namespace shoal::lanes

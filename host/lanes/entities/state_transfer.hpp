@@ -1,9 +1,10 @@
 #pragma once
-// State transfer: moves an entity's state from one generation to the other, serialized in the lower of their
-// two state versions.
+// These functions move an entity's state between two generations (loaded versions of a module). The state is
+// serialized in the lower of the two generations' state format versions.
 //
-// These functions call only the module, so they run on any thread that may touch the slots. Their error
-// messages are shown to users. `turn` is for constructors: it has begun, and is prepared for the entity.
+// The functions call only the module, so they may run on any thread that is allowed to touch the entity's
+// memory. Their error messages are shown to users. `turn` is the context in which constructors run. The
+// caller must have begun that Turn and prepared it for the entity.
 
 #include <cstdint>
 #include <string>
@@ -21,22 +22,22 @@ struct TypedSlot {
   void* slot = nullptr;
 };
 
-// What a switch does if the state can't be transferred.
+// What happens to the entity if its state cannot be transferred.
 enum class WithoutState : std::uint8_t { fail, start_empty };
 
-// Constructs an object in `to` with the state of the one in `from`, and then destroys that one. On an error,
-// `from` is unchanged and `to` is raw memory. `buffer` is scratch space.
+// Constructs an object in `to` with the state of the object in `from`, and then destroys the object in
+// `from`. On an error, `from` is unchanged and `to` is raw memory. `buffer` is scratch space.
 Result<void> transfer_object(Turn& turn, const TypedSlot& from, const TypedSlot& to,
                              WithoutState without_state, std::vector<std::uint8_t>& buffer);
 
-// Loads the state into a temporary object.
+// Tests whether `type` can load the state, by loading it into a temporary object.
 Result<void> try_load(Turn& turn, const modules::EntityType& type, const journal::ReadState& state);
 
 // Loads the state into a temporary object, and returns that object's description as one JSON value.
 Result<std::string> describe_state(Turn& turn, const modules::EntityType& type,
                                    const journal::ReadState& state);
 
-// Uses `from` to convert the state into a form that `to` can load. Requires: `from` can load it.
+// Uses `from` to convert the state into a form that `to` can load. Requires: `from` can load the state.
 Result<journal::ReadState> convert_state(Turn& turn, const modules::EntityType& from,
                                          const modules::EntityType& to, const journal::ReadState& state);
 

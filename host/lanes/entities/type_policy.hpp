@@ -1,6 +1,6 @@
 #pragma once
-// TypePolicy: the configured life cycle of one type's entities. TypeMemory: what one lane tracks for them
-// across incarnations.
+// TypePolicy holds the configured life cycle of one type's entities. TypeMemory holds what one lane (worker
+// thread) tracks for the entities of a type, including data that outlives an entity's restarts.
 
 #include <atomic>
 #include <chrono>
@@ -19,38 +19,39 @@
 
 namespace shoal::lanes {
 
-// The part of an entity that outlives its host.
+// Says which part of an entity survives the loss of its host.
 enum class Durability : std::uint8_t {
   none,
-  state,   // its last state
-  events,  // the events its turns recorded
+  state,   // the entity's last state
+  events,  // the events that the entity has persisted
 };
 
-// Read-only after a type is opened.
+// The policy is read-only after the type is opened.
 struct TypePolicy {
   Durability durability = Durability::none;
-  // For a durable type that remembers entities: how many this host starts per second after a restart. With 0,
-  // entities wait for their next message.
+  // For a durable type with "remember entities", this is how many entities the host starts per second after a
+  // restart. If it is 0, entities are started only by their next message.
   std::uint32_t remembered_starts_a_second = 0;
   bool remembers() const { return remembered_starts_a_second > 0; }
-  // An entity is passivated after this long without a message; none: never.
+  // An entity is passivated after this long without a message. With nullopt, idle entities stay in memory.
   std::optional<std::chrono::milliseconds> passivate_after;
-  // The limit of active entities per shard; none: no limit.
+  // The limit of active entities per shard, or nullopt for no limit.
   std::optional<std::uint32_t> active_max;
   EvictionPolicy eviction = EvictionPolicy::tinylfu;
   // Whether entities may be passivated under memory pressure.
   bool is_shed = false;
   // The last message that a passivating entity receives. The entity responds by calling `stop`.
   std::optional<MessageNumber> stop_message;
-  std::chrono::milliseconds stop_timeout{10'000};  // after this, the host stops it
+  std::chrono::milliseconds stop_timeout{10'000};  // after this time, the host stops the entity itself
   FailurePolicy failure;
   RequestWindow::Options requests;
-  // For a blocking type.
+  // These two settings apply only to a blocking type, which runs in its own thread pool.
   std::uint32_t blocking_threads = 16;
-  std::chrono::milliseconds blocking_warning{60'000};  // 0: no warning
+  // warn about a handler that runs longer; 0 disables the warning
+  std::chrono::milliseconds blocking_warning{60'000};
 };
 
-// Shared by the shards of one type on one lane.
+// All shards of one type on one lane share this object.
 class TypeMemory {
  public:
   // `counters` are read by other threads, and may be null.
@@ -58,7 +59,7 @@ class TypeMemory {
       : failures(policy.failure),
         counters_(counters ? std::move(counters) : std::make_shared<TypeCounters>()) {}
 
-  // Entities with an object.
+  // The number of entities that have a constructed object.
   std::uint64_t entities() const { return entities_; }
   void entity_made(Side side) {
     ++generations.usage(side).entities;
@@ -69,7 +70,7 @@ class TypeMemory {
     show(counters_->entities, --entities_);
   }
 
-  // Accounts for a message or record that is stashed or queued at its entity.
+  // Accounts for a message or Kafka record that is stashed or queued at its entity.
   void retained(const Retained& one) {
     show(counters_->retained_bytes, retained_bytes_ += one.bytes());
     if (one.is_message()) retained_message_bytes_ += one.bytes();
@@ -78,15 +79,15 @@ class TypeMemory {
     show(counters_->retained_bytes, retained_bytes_ -= one.bytes());
     if (one.is_message()) retained_message_bytes_ -= one.bytes();
   }
-  // Excludes records, which their partitions bound.
+  // The result excludes Kafka records, which have a separate limit per partition.
   std::size_t retained_message_bytes() const { return retained_message_bytes_; }
 
   // Counts an entity that did not stop in time after its stop message.
   void stop_timed_out() { count(counters_->stop_timeouts); }
-  // Counts a successful reminder turn.
+  // Counts a reminder that has run successfully.
   void reminder_ran() { count(counters_->reminders_run); }
 
-  // Calls FailureBudget::failed, and updates the counter of parked entities.
+  // Calls FailureBudget::failed, and updates the counter of parked (suspended) entities.
   FailureBudget::Answer failed(std::string_view id, std::string_view reason, std::int64_t now_ms,
                                std::uint64_t random) {
     const FailureBudget::Answer answer = failures.failed(id, reason, now_ms, random);

@@ -1,8 +1,10 @@
 #pragma once
-// UnrecoveredEntities: the entities of a durable shard whose state could not be read or written. They are
-// parked until another generation comes, and a shard with a state that only its log has writes no checkpoint.
+// UnrecoveredEntities tracks the entities of a durable shard whose state could not be read or written. These
+// entities are parked (their messages are refused) until another version of the module is loaded. While the
+// state of such an entity exists only in the log, the shard writes no checkpoint, because a checkpoint lets
+// the older log be deleted.
 //
-// Owned by the shard and used only on its lane.
+// The object is owned by the shard and used only on the shard's lane (worker thread).
 
 #include <cstdint>
 #include <string>
@@ -14,7 +16,7 @@
 
 namespace shoal::lanes {
 
-// Adds the operator's next step to a reason.
+// Returns the reason `why`, extended with advice on what the operator should do next.
 std::string with_another_module(std::string_view why);
 
 class UnrecoveredEntities {
@@ -33,7 +35,8 @@ class UnrecoveredEntities {
 
   // Prevents checkpoints from completing, so that no part of the log is deleted.
   void keep_whole_log() { needs_whole_log_ = true; }
-  // Does the same for a state that no checkpoint can hold, and logs an error once.
+  // Like `keep_whole_log`, for an entity whose state cannot be written to a checkpoint. Also logs an error
+  // once.
   void cannot_checkpoint(std::string_view id, std::string_view why);
   bool needs_whole_log() const { return needs_whole_log_; }
 

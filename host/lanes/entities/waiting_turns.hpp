@@ -1,11 +1,12 @@
 #pragma once
-// WaitingTurns: the entities' mailboxes: records and messages that an entity cannot run yet, and its own
-// turns that wait for a thread. It accounts for their bytes, and notifies the lane or the port when an entity
-// is ready.
+// WaitingTurns manages the entities' mailboxes. A mailbox holds the Kafka records and messages that an entity
+// cannot run yet. For a blocking type, it also holds the entity's "own turns": work such as timers and
+// replies that waits for a pool thread. This class accounts for the queued bytes, and notifies the lane
+// (worker thread) or the BlockingPort when an entity is ready.
 //
-// Owned by the shard and used only on its lane. A message that exceeds the limit of its entity or type is
-// refused as overloaded. Records and replies never are, because their partitions and asks are bounded
-// instead.
+// The object is owned by the shard and used only on the shard's lane. A message that exceeds the byte limit
+// of its entity or type is refused as overloaded. Kafka records and replies are never refused, because there
+// are separate limits per partition and on open asks.
 
 #include <cstddef>
 #include <cstdint>
@@ -18,7 +19,7 @@
 
 namespace shoal::lanes {
 
-// Receives a queued record or message that will get no turn.
+// Receives a queued Kafka record or message that will never be handled.
 using DropWaiting = std::function<void(const Retained&)>;
 
 class WaitingTurns {
@@ -26,7 +27,7 @@ class WaitingTurns {
   WaitingTurns(const ShardContext& context, ShardEntities& entities)
       : context_(context), entities_(entities) {}
 
-  // Whether a new message has to wait. `attachment` is its entity's, or null.
+  // Whether a new message has to be queued. `attachment` belongs to the receiving entity, and may be null.
   bool has_to_wait(const Attachment* attachment) const {
     return attachment != nullptr &&
            (context_.blocks() || attachment->mode != EntityMode::running || !attachment->waiting.empty());
@@ -35,19 +36,19 @@ class WaitingTurns {
   TurnResult add(Turn& turn, Entity& entity, Retained retained) const;
   // Queues the first message of a blocking entity, which has no object until a pool thread constructs it.
   TurnResult add_first(Turn& turn, std::string_view id, std::uint64_t hash, Retained retained);
-  // Dequeues the oldest message. Requires: there is one.
+  // Dequeues the oldest message. Requires: the queue is not empty.
   Retained take(Attachment& attachment) const;
   // Undoes `take`.
   void put_back(Attachment& attachment, Retained retained) const;
   void stash(Attachment& attachment, Retained retained) const;
   // Moves the stashed messages to the front of the queue.
   void unstash(const Entity& entity, Attachment& attachment) const;
-  // Passes all messages to `dropped`, stashed ones first.
+  // Removes all messages and passes them to `dropped`, stashed messages first.
   void drop(Attachment& attachment, const DropWaiting& dropped) const;
 
-  // Requires: the type blocks.
+  // Requires: the type is a blocking type.
   void add_own(const Entity& entity, OwnTurn own) const;
-  // Drops the own turns of an incarnation that ends. Its replies wait for the next one.
+  // Drops the own turns of an entity that ends. Queued replies are kept until the entity is created again.
   void drop_own(Attachment& attachment) const;
 
   // Schedules the entity's queued work on the lane.

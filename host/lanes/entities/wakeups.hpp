@@ -1,8 +1,10 @@
 #pragma once
-// Wakeups: activates durable entities without a new message: for a reminder, because they are remembered, or
-// because their state has arrived from the store.
+// Wakeups activates durable entities without a new message. That happens when a reminder (a durable timer) is
+// due, when the entity is remembered (as in Akka's "remember entities"), or when the entity's state has
+// arrived from the state store.
 //
-// Owned by the shard and used only on its lane, while the shard is open.
+// The object is owned by the shard and used only on the shard's lane (worker thread). It is used only while
+// the shard is open.
 
 #include <cstdint>
 #include <functional>
@@ -30,15 +32,15 @@ class Wakeups {
         snapshots_(snapshots),
         life_(life) {}
 
-  // Runs a reminder, and activates its entity if necessary. If it cannot run, or its turn fails, it is
-  // retried later. `due` outlives the turn.
+  // Runs a reminder, and first activates the entity if necessary. If the reminder cannot run, or its handler
+  // fails, the reminder is retried later. `due` must outlive the turn (the handler's run).
   TurnResult run_reminder(Turn& turn, const Reminders::Due& due);
 
-  // Called after recovery. If the type remembers entities, stopped ones are removed from memory, and
-  // remembered ones that are not active are queued for a start.
+  // Called after recovery. If the type remembers entities, the entities that had stopped are removed from
+  // memory, and remembered entities that are not active are queued for a start.
   void find_remembered(Turn& turn);
-  // Starts up to `count` of them, as long as `may_go_on()`, and returns how many it examined. Each turn's
-  // result is passed to `settle`.
+  // Starts up to `count` of the queued remembered entities, as long as `may_go_on()` is true, and returns how
+  // many entities were examined. The result of each start is passed to `settle`.
   std::uint32_t start_remembered(Turn& turn, std::uint32_t count, const std::function<bool()>& may_go_on,
                                  const std::function<void(const TurnResult&)>& settle);
 
