@@ -1,5 +1,6 @@
 #pragma once
-// Homes: the lanes' view of the cluster: the home of each shard, and a link to each other member. It is
+// Homes is the view of the cluster that the lanes (worker threads) use to route messages. It has the home of
+// each shard, which is the host that runs the shard, and a link to each other member. A Homes object is
 // immutable once the lanes have it.
 
 #include <cstddef>
@@ -14,26 +15,28 @@
 
 namespace shoal::lanes {
 
-// A link to one incarnation of another host. While both hosts live, whatever `send` accepts reaches that
-// host's `LaneGroup::receive` exactly once, in the order of each thread's calls. No call blocks. [any-thread]
+// A link to one incarnation (one process run) of another host. While both hosts live, whatever `send` accepts
+// reaches that host's `LaneGroup::receive` exactly once, in the order of each thread's calls. No call blocks.
+// [any-thread]
 class HostLink {
  public:
   static constexpr std::size_t bytes_max = 2 * 1024 * 1024;
 
   virtual ~HostLink() = default;
-  // False while there is no connection and data is already waiting for one. A lane then keeps its messages,
-  // so that they can still go to a new home.
+  // Returns false while there is no connection and data is already waiting for a connection. A lane then
+  // keeps its messages, so that they can still go to another host if their shard moves.
   virtual bool is_open() const = 0;
   // Returns false if the send buffer is full. Requires: at most `bytes_max` bytes.
   virtual bool send(std::string_view bytes) = 0;
 };
 
 struct ShardHome {
-  std::uint64_t host = 0;      // the owner's uid, even if it is this host; 0: no owner
-  std::uint64_t decision = 0;  // the number of the decision that assigned or unassigned it
-  bool is_settled = false;     // no former owner has yet to release it
-  std::string why;             // explains a missing or unsettled owner to operators; may be empty
-  bool is_overdue = false;     // the former owner has not closed it in time, and may never
+  std::uint64_t host = 0;  // the owner's uid, even if the owner is this host; 0 if there is no owner
+  // the number of the coordinator's decision that assigned or unassigned the shard
+  std::uint64_t decision = 0;
+  bool is_settled = false;  // every former owner has released the shard
+  std::string why;          // tells operators why the shard has no owner or is not settled; may be empty
+  bool is_overdue = false;  // the former owner has not closed the shard in time, and may never do so
 };
 
 struct Homes {
@@ -42,17 +45,22 @@ struct Homes {
     std::string name;
     bool is_reachable = true;  // also false for a member that is down
     std::shared_ptr<HostLink> link;
-    bool is_retired = false;  // it is leaving and may not wait for this host: no new routes
+    // The member is leaving and may not wait for this host's messages, so no new route to it is opened.
+    bool is_retired = false;
   };
 
-  // By shard. Omits a type whose local shard count or partitioner differs from the cluster's.
+  // The homes of each type, indexed by shard. A type is omitted if its local shard count or partitioner
+  // differs from the cluster's.
   std::map<TypeNumber, std::vector<ShardHome>> types;
   std::vector<Member> members;  // all other members that are not removed
-  // false: this side of a network partition would not survive, so no home is replaced
+  // False if this side of a network partition would not survive downing, so that no lost home will be
+  // replaced.
   bool goes_on = true;
-  std::uint64_t version = 0;    // of the table of homes
-  bool is_join_known = true;    // false: members may not know this host yet, so no route to them is opened
-  bool is_leaving = false;      // this host has handed over all its shards: its lanes send leave flushes
+  std::uint64_t version = 0;  // the version of the coordinator's table of homes
+  // False while some members may not know this host yet. No route to another member is opened until then.
+  bool is_join_known = true;
+  // This host has handed over all its shards. Its lanes now send leave flushes (see LeaveFlushes).
+  bool is_leaving = false;
   bool is_leave_known = false;  // the members have acknowledged that this host is leaving
 };
 

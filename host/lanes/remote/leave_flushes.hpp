@@ -1,9 +1,11 @@
 #pragma once
-// LeaveFlushes: one lane's state of the flush protocol for leaving hosts, including its own. A leave flush is
-// a flush for all shards. Each lane of the receiving host acknowledges it once it no longer depends on the
-// leaving host.
+// LeaveFlushes tracks, for one lane (worker thread), the protocol by which a host leaves the cluster without
+// losing messages. The leaving host, which may be this one, sends every member a leave flush: a marker that
+// follows all of its messages. Each lane of the receiving host acknowledges the marker once that lane no
+// longer depends on the leaving host.
 //
-// Pure. Owned and used by one lane. Bounded by the lanes of `Hosts::hosts_max` hosts.
+// Only the owning lane uses the object, which does no I/O. Its size is bounded by the number of lanes on
+// `Hosts::hosts_max` hosts.
 
 #include <cstdint>
 #include <functional>
@@ -16,7 +18,7 @@ namespace shoal::lanes {
 
 class LeaveFlushes {
  public:
-  // Both outlive it.
+  // `hosts` and `members` must outlive this object.
   LeaveFlushes(const Hosts& hosts, const Members& members) : hosts_(hosts), members_(members) {}
 
   void follow(const Homes& homes);
@@ -24,7 +26,7 @@ class LeaveFlushes {
 
   // --- This host is leaving
   bool is_leaving() const { return is_leaving_; }
-  // The version of the table of homes, which a leave flush carries.
+  // The version of the table that assigns shards to hosts. A leave flush carries this version.
   DecisionStamp version() const { return version_; }
   // Returns the reachable members that have yet to be sent a leave flush.
   std::vector<HostIndex> take_unsent();
@@ -35,12 +37,13 @@ class LeaveFlushes {
 
   // --- Another host is leaving
   void on_leave_flush(const LaneAddress& from, DecisionStamp version) { received_[from] = version; }
-  // Returns the lanes to acknowledge now: this lane's table is as new as theirs, and it `is_done_with` their
-  // host.
+  // Returns the lanes whose leave flushes can be acknowledged now. That requires this lane's table to be at
+  // least as new as the sender's, and `is_done_with` to be true for the sender's host.
   std::vector<LaneAddress> take_departed(const std::function<bool(HostIndex)>& is_done_with);
-  // Whether the sender's leave flush was acknowledged, so that no message can be returned to it.
+  // Whether the sender's leave flush was acknowledged, so that no message can be returned to that sender.
   bool has_departed(const LaneAddress& sender) const;
-  // The same for any lane of the host. This lane had nothing in flight to the host at that time.
+  // Whether a leave flush from any lane of the host was acknowledged. This lane had nothing in flight to the
+  // host at that time.
   bool has_departed(HostIndex host) const;
 
  private:
@@ -56,7 +59,8 @@ class LeaveFlushes {
   bool is_leave_known_ = false;
   std::map<HostIndex, Acks> sent_;
   std::map<LaneAddress, DecisionStamp> received_;
-  std::map<LaneAddress, std::uint64_t> departed_;  // with the uid, because host numbers are reused
+  // the value is the host's uid, because a HostIndex can be reused
+  std::map<LaneAddress, std::uint64_t> departed_;
 };
 
 }  // namespace shoal::lanes

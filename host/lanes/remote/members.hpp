@@ -1,7 +1,7 @@
 #pragma once
-// Members: one lane's view of the other hosts of the cluster, and of their reachability.
+// Members is one lane's (worker thread's) view of the other hosts in the cluster, and of their reachability.
 //
-// Pure. Owned and used by one lane. Bounded by `Hosts::hosts_max`.
+// Only the owning lane uses the object, which does no I/O. Its size is bounded by `Hosts::hosts_max`.
 
 #include <cstdint>
 #include <map>
@@ -17,26 +17,26 @@ namespace shoal::lanes {
 
 class Members {
  public:
-  // `hosts` outlives it.
+  // `hosts` must outlive this object.
   explicit Members(const Hosts& hosts) : hosts_(hosts) {}
 
   void follow(std::shared_ptr<const Homes> homes);
 
-  // Returns null for this host and for a non-member. Valid until the next `follow`.
+  // Returns null for this host and for a non-member. The pointer is valid until the next `follow`.
   const Homes::Member* find(HostIndex host) const {
     return host < known_.size() ? known_[host].member : nullptr;
   }
-  // Returns the number of a member, which may be this host.
+  // Returns the index of the member with this uid. The member may be this host.
   std::optional<HostIndex> number_of(std::uint64_t uid) const;
 
-  // Whether it is another member, and reachable.
+  // Whether `host` is another member, and is reachable.
   bool is_reachable(HostIndex host) const {
     const Homes::Member* member = find(host);
     return member != nullptr && member->is_reachable;
   }
-  // Whether it is unreachable, or not a member.
+  // Whether `host` is unreachable, or is not a member.
   bool is_lost(HostIndex host) const { return host != this_host && !is_reachable(host); }
-  // Whether it was a member, and has been removed.
+  // Whether `host` was a member, and has been removed.
   bool has_ended(HostIndex host) const;
 
   const std::set<HostIndex>& reachable() const { return reachable_; }
@@ -44,14 +44,14 @@ class Members {
 
  private:
   struct Known {
-    std::uint64_t uid = 0;  // of the last member with this number
+    std::uint64_t uid = 0;  // the uid of the last member that had this index
     const Homes::Member* member = nullptr;
   };
 
   const Hosts& hosts_;
-  std::shared_ptr<const Homes> homes_;          // owns the members
-  std::vector<Known> known_;                    // by host
-  std::map<std::uint64_t, HostIndex> numbers_;  // by uid
+  std::shared_ptr<const Homes> homes_;          // owns the Member objects that `known_` points to
+  std::vector<Known> known_;                    // indexed by HostIndex
+  std::map<std::uint64_t, HostIndex> numbers_;  // keyed by uid
   std::set<HostIndex> reachable_;
   std::set<HostIndex> unreachable_;
 };

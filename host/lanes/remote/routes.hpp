@@ -1,12 +1,18 @@
 #pragma once
-// Routes: where one lane sends each shard's messages, and the messages that it buffers while a shard moves.
+// Routes tells one lane (worker thread) where to send each shard's messages, and buffers the messages while a
+// shard moves to another home (the host that runs the shard).
+//
+// To keep its messages in order across a move, the lane "drains" the route. It sends the old home a flush
+// marker, and waits until that host has returned the unprocessed messages and sent a flush ack. The wait is
+// "cut" if no ack can be expected. An unused route needs no draining. The new home is "settled" once every
+// former home has released the shard. A route has these states:
 //
 //   direct ──new home, or a returned message──► draining ──flush ack, or cut──► waiting ──settled──► direct
 //   direct ──pause──► paused ──resume──► waiting; or it drains, like a direct route
 //
-// An unused route needs no draining. Pure: time is an argument. Owned and used by one lane. For each type,
-// `held_bytes_max` bounds the messages for moving shards, and separately those for shards that are paused or
-// have no home. `returned_bytes_max` bounds the returned messages of each shard.
+// Only the owning lane uses the object. The caller passes the time. For each entity type, `held_bytes_max`
+// limits the messages for moving shards, and separately the messages for shards that are paused or have no
+// home. `returned_bytes_max` limits the returned messages of each shard.
 
 #include <cstdint>
 #include <map>
@@ -29,7 +35,8 @@ inline ShardKey shard_key_of(const Envelope& envelope) { return {envelope.type()
 class Routes {
  public:
   static constexpr std::size_t held_bytes_max = 16 * 1024 * 1024;
-  // More than a former home can have queued for one shard's entities, including messages in flight.
+  // This limit is higher than what a former home can have queued for one shard's entities, including messages
+  // in flight.
   static constexpr std::size_t returned_bytes_max = 128 * 1024 * 1024;
 
   struct Route {
@@ -43,72 +50,79 @@ class Routes {
     HostIndex host = this_host;
     DecisionStamp decision = 0;
   };
-  // A route that has become direct. Its buffered messages are sent first: `returned`, then `held`.
+  // A route that has become direct. Its buffered messages must be sent before any others: first `returned`,
+  // then `held`.
   struct Opened {
     Target target;
     EnvelopeBuffer returned;
     EnvelopeBuffer held;
   };
 
-  // `members` outlives this, and is updated first. `timeout_ns` limits the wait for a flush ack from a
-  // reachable former home.
+  // `members` must outlive this object, and must be updated before `follow` is called. `timeout_ns` limits
+  // the wait for a flush ack from a reachable former home.
   Routes(const Members& members, std::int64_t timeout_ns) : members_(members), timeout_ns_(timeout_ns) {}
 
   void follow(std::shared_ptr<const Homes> homes);
 
-  // Called when a leaving member no longer waits for this lane. Messages for its shards then wait for their
-  // next homes. A route that is in use stays until its shard moves.
+  // Called when a leaving member no longer waits for this lane. Messages for that member's shards then wait
+  // for the shards' next homes. A route that is already in use stays until its shard moves.
   void retire(HostIndex host);
 
-  // Returns null if messages have to wait. A caller that sends on the route sets `is_used`.
+  // Returns the shard's route, or null if messages have to wait. A caller that sends on the route must set
+  // `is_used`.
   Route* direct(TypeNumber type, ShardId shard) {
     Type* found = types_.find(type);
     if (found == nullptr || shard.value >= found->routes.size()) return nullptr;
     Route& route = found->routes[shard.value];
     return route.is_direct ? &route : nullptr;
   }
-  // Buffers a message. Returns false if the buffer is full. Requires: its route is not direct.
+  // Buffers a message. Returns false if the buffer is full. Requires: the message's route is not direct.
   bool hold(const Envelope& message, std::int64_t now_ns);
-  // Requeues a message that its former home returned, or that was never sent. Returns false if it is too
-  // late.
+  // Requeues a message that the shard's former home returned, or that was never sent. Returns false if the
+  // message comes too late, because the lane has stopped waiting for that host.
   bool put_back(HostIndex from, const Envelope& message, std::int64_t now_ns);
   void acknowledged(const Envelope& flush_ack, std::int64_t now_ns);
-  // Applies or lifts a home's back-pressure for the shard. Has no effect if the route has changed since.
+  // These two functions apply and lift the back-pressure that a home requests for one shard. They have no
+  // effect if the route has changed in the meantime.
   void pause(const Target& home);
   void resume(const Target& home);
-  // Notes that another lane has forwarded one of this lane's asks there, so a direct route needs draining.
+  // Notes that another lane has forwarded one of this lane's asks to `home`, so the direct route counts as
+  // used and will need draining.
   void use(const Target& home);
 
   // --- The steps that advance moves, in this order
   bool has_moves() const { return !moves_.empty(); }
   // Returns the former homes that have to be sent a flush now.
   std::vector<Target> take_flushes(std::int64_t now_ns);
-  // Returns the former homes whose flush ack has timed out. `put_back` accepts their messages until
-  // `take_opened`. `is_quiet`: the lane's inbox has nothing that they may have sent earlier.
+  // Returns the former homes whose flush ack has timed out. `put_back` still accepts messages from these
+  // hosts until `take_opened` is called. `is_quiet` means that the lane's inbox holds nothing that they may
+  // have sent earlier.
   std::vector<Target> take_cut(std::int64_t now_ns, bool is_quiet);
   std::vector<Opened> take_opened(std::int64_t now_ns);
   // Removes all buffered messages, when the lane shuts down.
   std::vector<EnvelopeBuffer> take_all();
 
   // --- Queries on the table of homes
-  // Returns the owner, settled or not, or nullopt if there is none to send to.
+  // Returns the shard's home, settled or not, or nullopt if there is no host to send to.
   std::optional<HostIndex> owner(const ShardKey& key) const;
-  // The decision, if the shard is settled on this host.
+  // If the shard is settled on this host, returns the number of the coordinator's decision that assigned it.
   std::optional<DecisionStamp> decision_here(const ShardKey& key) const;
   // Whether the shard has been reassigned since the message or flush was routed.
   bool is_outdated(const Envelope& envelope) const;
   bool is_outdated(const ShardKey& key, DecisionStamp decision) const;
-  // Whether messages were sent to the host that no flush ack covers.
+  // Whether the lane has sent the host messages that no flush ack covers.
   bool uses(HostIndex host) const;
   // Whether the shard's home is unreachable, and will not be replaced on this side of a network partition.
   bool is_beyond_split(const ShardKey& key) const;
-  // Explains to users why messages for the shard are not delivered. Empty if no reason is known.
+  // Explains to users why messages for the shard are not delivered. Returns an empty string if no reason is
+  // known.
   std::string why(const ShardKey& key) const;
 
-  // When the newest unacknowledged flush was sent.
+  // The time at which the newest unacknowledged flush was sent.
   std::optional<std::int64_t> flush_sent_ns() const;
   std::size_t held_bytes() const;
-  // Among the types with more than `bytes` buffered, returns the latest time at which one began to wait.
+  // Considers the types for which more than `bytes` are buffered, and returns the time at which the last of
+  // them began to wait.
   std::optional<std::int64_t> held_since_ns(std::size_t bytes) const;
 
  private:
@@ -123,7 +137,7 @@ class Routes {
   };
   struct Type {
     TypeNumber number;
-    std::vector<Route> routes{};  // by shard
+    std::vector<Route> routes{};  // indexed by shard
     Pool moving{};
     Pool homeless{};
   };
@@ -133,8 +147,9 @@ class Routes {
     enum class Step : std::uint8_t { needs_flush, draining, cut, waiting, paused } step = Step::waiting;
     bool is_homeless = false;
     std::int64_t flush_sent_ns = 0;
-    std::optional<std::int64_t> unanswerable_ns;  // since when no flush ack can be expected
-    std::int64_t retry_ns = 0;                    // it does not reopen for the same decision before this
+    std::optional<std::int64_t> unanswerable_ns;  // the time from which no flush ack could be expected
+    // before this time, the route does not reopen under the same decision
+    std::int64_t retry_ns = 0;
     EnvelopeBuffer returned;
     EnvelopeBuffer held;
   };
@@ -155,7 +170,7 @@ class Routes {
   std::shared_ptr<const Homes> homes_ = std::make_shared<Homes>();
   modules::NumberMap<TypeNumber, Type> types_;
   std::map<ShardKey, Move> moves_;
-  std::set<HostIndex> retired_;  // members
+  std::set<HostIndex> retired_;  // the members that were passed to `retire`
 };
 
 }  // namespace shoal::lanes

@@ -1,5 +1,6 @@
 #pragma once
-// The encoding of envelopes between hosts. WIRE.md describes the format. Pure: time is an argument.
+// These classes encode and decode the envelopes (messages) that hosts exchange. WIRE.md describes the format.
+// They do no I/O, and the caller passes the time.
 
 #include <cstdint>
 #include <string>
@@ -12,24 +13,26 @@
 
 namespace shoal::lanes {
 
-// Encodes a section: the envelopes that one lane sends to one host at once. Its buffer is reused.
+// Encodes a section: the envelopes that one lane (worker thread) sends to one host in a single transport
+// message. The writer reuses its buffer.
 class SectionWriter {
  public:
-  // `hosts` outlives it.
+  // `hosts` must outlive the writer.
   SectionWriter(const Hosts& hosts, std::uint16_t lane) : hosts_(hosts), lane_(lane) {}
 
   // Begins a section. Deadlines are encoded as the time remaining at `now_ns`.
   void begin(std::int64_t now_ns);
-  // Requires: it is not `incompatible`.
+  // Requires: the envelope's kind is not `incompatible`.
   void add(const Envelope& envelope);
   void add(std::uint16_t to_lane, const Credit& credit);
 
-  // Valid until the next call.
+  // The result is valid until the next call of any method.
   std::string_view bytes() const { return {bytes_.data() + first_byte, size_ - first_byte}; }
 
  private:
-  // The transport copies a section behind a header of a few bytes, and large allocations are page-aligned.
-  // AMD processors copy 15 times slower if the destination's page offset is 1 to 31 bytes above the source's.
+  // A section starts at this offset in the buffer, for speed. The transport copies a section to just behind a
+  // header of a few bytes, and large allocations are page-aligned. AMD processors copy 15 times slower if the
+  // destination's page offset is 1 to 31 bytes above the source's.
   static constexpr std::size_t first_byte = 64;
 
   char* begin_entry(std::size_t bytes_max);
@@ -42,10 +45,12 @@ class SectionWriter {
   std::size_t size_ = first_byte;
 };
 
-// One entry of a section. Views point into the section, and `parts.tell` into the entry.
+// One entry of a section. Its string views point into the section, and `parts.tell` points into the entry
+// itself.
 struct SectionEntry {
   bool is_credit = false;
-  std::uint16_t lane = 0;  // the local lane that a credit or a returning envelope is for
+  // the local lane to which a flow-control credit or a returning envelope is addressed
+  std::uint16_t lane = 0;
   Credit credit;
   EnvelopeParts parts;
   DecisionStamp decision = 0;
@@ -53,17 +58,18 @@ struct SectionEntry {
   AskId ask_id;
 };
 
-// Decodes a section from another host. It checks sizes, ranges and each kind's required fields; the caller
-// checks types, shards and local lanes. Errors are invalid_argument.
+// Decodes a section from another host. The reader checks sizes, ranges and the required fields of each
+// envelope kind; the caller must check types, shards and local lanes. Errors are invalid_argument.
 class SectionReader {
  public:
-  // `bytes` and `hosts` outlive the reader. The askers' hosts are added to `hosts`.
+  // `bytes` and `hosts` must outlive the reader. The hosts of the askers in the section are added to `hosts`.
   static Result<SectionReader> open(std::string_view bytes, Hosts& hosts, std::int64_t now_ns);
 
   // The sending lane.
   std::uint16_t lane() const { return lane_; }
-  // Returns false at the end. Entries of unknown kinds, from later versions, are skipped. After an error,
-  // reading continues with the next entry if the size of this one was readable.
+  // Reads the next entry, and returns false at the end. Entries of unknown kinds, from later versions, are
+  // skipped. After an error, reading can continue with the next entry if the size of the bad entry was
+  // readable.
   Result<bool> next(SectionEntry& entry);
 
  private:

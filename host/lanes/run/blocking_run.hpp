@@ -1,8 +1,8 @@
 #pragma once
-// BlockingRun: submits a lane's blocking turns to their types' pools, and collects the results
-// (entities/blocking.md).
+// BlockingRun submits the turns of blocking entity types to their thread pools, and collects the results (see
+// entities/blocking.md). A turn is one run of an entity's code, such as the handling of one message.
 //
-// Owned and used by one lane. The pools must be joined before it is destroyed.
+// One lane (worker thread) owns and uses the object. The pools must be joined before the object is destroyed.
 
 #include <memory>
 #include <vector>
@@ -18,15 +18,16 @@ class BlockingRun {
   BlockingRun(LaneContext& ctx, Outflow& outflow, RecordRun& records, MessageRun& messages)
       : ctx_(ctx), outflow_(outflow), records_(records), messages_(messages) {}
 
-  // Creates the type's port, if it blocks. Requires: it has no shard yet.
+  // Creates the lane's connection to the type's pool, if the type is blocking.
+  // Requires: the type has no shard on this lane yet.
   void open_port(LaneType& type);
-  // Makes the lane's current catalogue visible to later turns.
+  // Makes the lane's current Catalogue (the entity types that can be addressed) visible to later turns.
   void share_catalogue();
 
-  // Calls `exchange` if there is capacity, and releases the outputs. Returns false if there was nothing to
-  // do.
+  // Calls `exchange` unless back-pressure forbids it, and sends the turns' outputs. Returns false if there
+  // was nothing to do.
   bool run();
-  // Collects completed turns, and submits those of ready entities.
+  // Collects completed turns, and submits the next turns of ready entities.
   bool exchange();
   // Whether no turn is in flight, and no entity is ready.
   bool is_idle() const;

@@ -1,8 +1,8 @@
 #pragma once
-// ClosingShards: closes shards while their lane keeps running. Each goes through the steps of CloseStep, in
-// time slices between the lane's other work.
+// ClosingShards closes shards while their lane (worker thread) keeps running. Each shard goes through the
+// steps of CloseStep, in time slices between the lane's other work.
 //
-// Owned and used by one lane.
+// Only that lane, which owns the object, uses it.
 
 #include <algorithm>
 #include <chrono>
@@ -16,7 +16,8 @@
 
 namespace shoal::lanes {
 
-// What a closed shard leaves behind: its sources, with the offsets at which their partitions continue.
+// The result of closing a shard: the Kafka sources that fed the shard, with the offsets at which consuming
+// should continue.
 struct ClosedShard {
   std::vector<SourcePlan> sources;
 };
@@ -24,21 +25,22 @@ using OnShardClosed = std::function<void(ClosedShard)>;
 
 // The steps of closing a shard, in order.
 enum class CloseStep : std::uint8_t {
-  finish,   // its in-flight records finish and its asks get their replies, within the caller's limit
-  message,  // entities get their stop message, if the type has one, and stop within the same limit
+  finish,   // in-flight Kafka records finish and asks get their replies, within the caller's time limit
+  message,  // entities get their type's stop message, if any, and stop within the same time limit
   commit,   // the offsets are committed, and the partitions are released
-  replies,  // without a log: the asks that are still open end in doubt
-  stop,     // its entities end, each with its last turn
-  count,    // the effects of those turns are committed and released
-  log,      // its log is closed
-  store,    // its part of the state store is closed, and its memory is freed
-  asks,     // the lane forgets the asks that stay in its log
+  replies,  // if the shard has no log, its remaining asks fail with an unknown outcome
+  stop,     // the entities end, each with a call of `on_stop`
+  count,    // the effects of those calls are committed and sent
+  log,      // the shard's log is closed
+  store,    // the shard's part of the state store is closed, and the shard's memory is freed
+  asks,     // the lane stops tracking the open asks, which stay in the shard's log
   gone,
 };
 
 class ClosingShards {
  public:
-  // The time per round for all closing shards together. Releasing their outputs takes additional time.
+  // The time that all closing shards together get in each iteration of the lane's loop. Sending their outputs
+  // takes additional time.
   static constexpr std::int64_t slice_ns = 500'000;
 
   ClosingShards(LaneContext& ctx, Outflow& outflow, LaneSources& sources, RecordRun& records,
@@ -50,12 +52,14 @@ class ClosingShards {
         replies_(replies),
         durable_(durable) {}
 
-  // Stops consuming records for the shard. Those in flight may finish within `limit`; the next home reads the
-  // others again. Messages are refused once entities begin to end, and reliable tells are retransmitted.
-  // `done` is called when the shard is gone. Requires: it is not closing yet.
+  // Starts closing the shard, and stops consuming its Kafka records. Records in flight may finish within
+  // `limit`; the shard's next host consumes the unfinished records again. Once entities begin to end,
+  // messages are refused, and senders of reliable tells will retransmit them. `done` is called when the shard
+  // is gone.
+  // Requires: the shard is not closing yet.
   void close(Shard& shard, std::chrono::milliseconds limit, OnShardClosed done);
   bool has(const Shard& shard) const { return std::ranges::count(closing_, &shard, &Closing::shard) > 0; }
-  // Runs one slice. Returns false if all shards are waiting for something other than the lane.
+  // Runs one time slice. Returns false if all closing shards are waiting for something other than the lane.
   bool run() { return !closing_.empty() && run_slice(); }
   // Called when the lane has ended all shards. Calls the pending `done` callbacks.
   void lane_ended();
@@ -66,8 +70,8 @@ class ClosingShards {
     CloseStep step;
     Clock::time_point until;          // the deadline of the step
     Clock::time_point replies_until;  // the deadline for replies
-    std::size_t next_ask;             // the next slot of the ask table to examine
-    std::uint32_t cut_offs;           // so far
+    std::size_t next_ask;             // the index of the next AskTable entry to examine
+    std::uint32_t cut_offs;           // how often the shard's open asks have been failed so far
     OnShardClosed done;
     ClosedShard closed;
   };

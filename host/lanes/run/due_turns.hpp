@@ -1,8 +1,9 @@
 #pragma once
-// DueTurns: the turns that a tick starts: reminders, starts of remembered entities, and last turns of idle
-// entities. Each call does a bounded amount of work, and divides it among the shards so that none starves.
+// DueTurns runs the entity work that is triggered by a lane's periodic tick: reminders (durable timers),
+// starts of remembered entities, and the passivation of idle entities. Each call does a bounded amount of
+// work, and divides the work among the shards so that no shard starves.
 //
-// Owned and used by one lane.
+// One lane (worker thread) owns and uses the object.
 
 #include <cstdint>
 #include <map>
@@ -16,11 +17,12 @@ class DueTurns {
   DueTurns(LaneContext& ctx, Outflow& outflow) : ctx_(ctx), outflow_(outflow) {}
 
   void run_reminders();
-  // Starts as many entities as their types allow per tick. A message starts its entity sooner.
+  // Starts as many remembered entities as their types' rate limits allow in one tick. An entity that receives
+  // a message is started without waiting for this call.
   void start_remembered();
   // Passivates entities that have been idle for too long, or were chosen under memory pressure.
   void passivate_idle();
-  // Sets the counters of reminders and of remembered entities.
+  // Updates the published counts of reminders and of remembered entities.
   void show() const;
 
  private:
@@ -32,7 +34,7 @@ class DueTurns {
   LaneContext& ctx_;
   Outflow& outflow_;
   std::map<TypeNumber, std::uint64_t>
-      start_credits_;  // this lane's remaining start budget, in fractions of a start
+      start_credits_;  // this lane's remaining start budget for each type, in fractions of a start
 };
 
 }  // namespace shoal::lanes

@@ -1,8 +1,9 @@
 #pragma once
-// DurableShards: manages the log ownership of a lane's durable shards. It claims, replays and releases each
-// log, and handles the callbacks of the log and the state store (durable/README.md).
+// DurableShards manages the logs of the durable shards on one lane (worker thread). It claims (takes
+// ownership of), replays and releases each log, and handles the callbacks of the log and of the state store.
+// See durable/README.md.
 //
-// Owned and used by one lane.
+// Only that lane, which owns the object, uses it.
 
 #include <chrono>
 #include <cstdint>
@@ -24,32 +25,34 @@ class DurableShards final : private journal::LogListener, private journal::Store
                 MessageRun& messages)
       : ctx_(ctx), outflow_(outflow), sources_(sources), records_(records), messages_(messages) {}
 
-  // Creates a shard of a durable type, and claims its log. `state_version` is the newest version in that log
-  // that the coordinator knows of. Requires: the lane has a log.
+  // Creates a shard of a durable type, and claims the shard's log. `state_version` is the newest state format
+  // version that the cluster's coordinator knows to be in that log. Requires: the lane has a log.
   void add(const LaneType& type, ShardId shard, const std::optional<journal::Decision>& decision,
            std::uint32_t state_version = 0);
-  // Makes the claims that are due, handles the results from log and store, and replays records for one time
-  // slice. Returns false if there was nothing to do.
+  // Makes the claims that are due, handles the results from the log and the store, and replays log records
+  // for one time slice. Returns false if there was nothing to do.
   bool poll();
-  // When the log was last polled.
+  // The time at which the log was last polled.
   std::int64_t polled_ns() const { return polled_ns_; }
 
-  // Called when the shard starts closing. It will no longer open, or claim its log.
+  // Called when the shard starts closing. From now on the shard neither opens nor claims its log.
   void begin_close(Shard& shard);
-  // Releases the shard's log, after its pending operations. Returns true once no more callbacks will come.
+  // Releases the shard's log, after the log's pending operations. Returns true once no more callbacks will
+  // come.
   bool close_log(Shard& shard, std::int64_t now_ns);
 
-  // Called at shutdown. No more shards open, and no history is read.
+  // Called at shutdown. No more shards open, and no entity's history is read.
   void stop_opening();
-  // Destroys the shard's entities without last turns, and refuses their queued messages.
+  // Destroys the shard's entities without calling their `on_stop`, and refuses their queued messages.
   void throw_away(Shard& shard);
-  // Closes all logs after the last turns, within a bounded time. Calls `wait` whenever there is nothing to
-  // do.
+  // Closes all logs, within a bounded time, after the entities have stopped. Calls `wait` whenever there is
+  // nothing to do.
   void close_logs(const std::function<void()>& wait);
 
  private:
   enum class After : std::uint8_t { nothing, claim };
-  // A chunk that waits to be replayed, or the end of a read, queued behind its chunks.
+  // Either a chunk of a log that waits to be replayed, or a marker for the end of a read, which is queued
+  // behind that read's chunks.
   struct Unreplayed {
     journal::ReadChunk chunk;
     std::string_view rest;
@@ -97,14 +100,15 @@ class DurableShards final : private journal::LogListener, private journal::Store
   RecordRun& records_;
   MessageRun& messages_;
   journal::RecordDecoder decoder_;
-  std::deque<Unreplayed> unreplayed_;  // the log bounds the outstanding chunks
+  std::deque<Unreplayed> unreplayed_;  // bounded, because the log limits its outstanding chunks
   std::int64_t replay_until_ns_ = 0;
   std::uint64_t shards_added_ = 0;
   std::int64_t polled_ns_ = 0;
   bool is_ending_ = false;
 };
 
-// How long to wait for delivery reports before a log closes. The next owner resends unacknowledged emits.
+// How long to wait for Kafka's delivery reports before a log closes. The log's next owner resends the output
+// records that remain unacknowledged.
 inline constexpr std::chrono::seconds last_reports_timeout{1};
 
 }  // namespace shoal::lanes

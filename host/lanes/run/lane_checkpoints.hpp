@@ -1,17 +1,19 @@
 #pragma once
-// Drives the checkpoints of a lane's durable shards incrementally, including those that let the shared log be
-// truncated (durable/checkpoints.md). [lane]
+// These functions write, in small steps, the checkpoints of the durable shards on one lane (worker thread). A
+// checkpoint is a full copy of a shard's state. Some checkpoints are written only so that the log which the
+// lane's shards share can be truncated. See durable/checkpoints.md. [lane]
 
 #include "host/lanes/context/lane_context.hpp"
 #include "host/lanes/send/store_backlog.hpp"
 
 namespace shoal::lanes {
 
-// Writes a bounded part of the checkpoints that are due or in progress, if there is capacity. Call at each
-// tick.
-// Requires: no batch is open.
+// Writes a bounded part of the checkpoints that are due or in progress, unless back-pressure forbids it. Call
+// it at each periodic tick of the lane.
+// Requires: no batch of messages is being processed.
 void write_checkpoints(LaneContext& ctx, const StoreBacklog& backlog);
-// Submits the records that shards have appended outside a batch. Requires: the lane has a log.
+// Submits, for a commit, the log records that shards have appended outside a batch of messages.
+// Requires: the lane has a log.
 void commit_checkpoints(LaneContext& ctx);
 
 }  // namespace shoal::lanes

@@ -1,8 +1,9 @@
 #pragma once
-// LaneSources: the sources that a lane reads, and which of their partitions feed which shard. Partitions are
-// added and removed while the lane runs.
+// LaneSources holds the sources that one lane (worker thread) consumes, and tracks which partitions feed
+// which shard. A source is a set of Kafka topics that feeds an entity type. Partitions are added and removed
+// while the lane runs.
 //
-// Owned and used by one lane.
+// Only that lane, which owns the object, uses it.
 
 #include <chrono>
 #include <functional>
@@ -20,39 +21,42 @@ class LaneSources {
 
   explicit LaneSources(LaneContext& ctx) : ctx_(ctx) {}
 
-  // Starts reading a source, or more partitions of an open one. Requires: their shards are here.
+  // Starts consuming a source, or more partitions of an open source.
+  // Requires: the partitions' shards are on this lane.
   Result<void> open(SourcePlan plan);
   const Readers& readers() const { return readers_; }
-  // Returns null if the source is not read here.
+  // Returns null if this lane does not consume the source.
   SourceReader* find(SourceIndex source) const;
   // `visit` may release the partition.
   void for_each_partition(const Shard& shard,
                           const std::function<void(SourceReader&, LanePartition&)>& visit) const;
 
-  // Seeks a durable shard's partitions to the positions in its log, regardless of the group's offsets.
+  // Seeks a durable shard's partitions to the offsets in the shard's log, regardless of the consumer group's
+  // offsets.
   void align(const Shard& shard);
-  // Starts the partition that asked for its start offset. Has no effect if it has left since.
+  // Starts consuming a partition whose start offset has been looked up. Has no effect if the partition has
+  // left this lane since the lookup was requested.
   void begin(const FoundStart& found);
-  // Whether the shard's log is empty although records of its partitions have finished, so that its entities
-  // would silently restart from an empty state. Each such partition is stopped with an error. Nothing is
-  // written to the log, so the next start detects the same.
+  // Whether the shard's log is empty although Kafka records of its partitions have finished, so that the
+  // shard's entities would silently restart from an empty state. Each such partition is stopped with an
+  // error. Nothing is written to the log, so the next start detects the loss again.
   bool has_lost_log(const Shard& shard) const;
-  // Abandons the shard's in-flight records. Requires: none of its batches is running.
+  // Abandons the shard's in-flight Kafka records. Requires: no batch of the shard's records is running.
   void forget_unfinished(const Shard& shard);
 
-  // Whether all of the shard's in-flight records have finished, or never will.
+  // Whether each of the shard's in-flight Kafka records either has finished or never will.
   bool has_finished(const Shard& shard) const;
-  // Commits the offsets of the shard's finished records, without waiting. Returns true once they are
-  // confirmed.
+  // Commits the offsets of the shard's finished Kafka records, without waiting. Returns true once Kafka has
+  // confirmed the offsets.
   bool commit(const Shard& shard) const;
-  // Releases the shard's partitions, and returns plans that continue where they stopped.
-  // Requires: none of its batches is running.
+  // Releases the shard's partitions, and returns plans for consuming them from where this lane stopped.
+  // Requires: no batch of the shard's records is running.
   std::vector<SourcePlan> give_back(const Shard& shard);
 
-  // Whether all in-flight records have finished, except those of a failed partition and those that wait for
-  // an entity, a reply or a tell. These are read again after the restart.
+  // Whether all in-flight Kafka records have finished. Records of a failed partition, and records that wait
+  // for an entity, a reply or a tell, are ignored here, because they are consumed again after the restart.
   bool is_drained() const;
-  // Makes the final offset commit of each source, and waits for it.
+  // Makes the final offset commit of each source, and waits for the result.
   void commit_last() const;
   // Closes the Kafka consumers.
   void clear() { readers_.clear(); }
@@ -66,8 +70,8 @@ class LaneSources {
   Readers readers_;
 };
 
-// The timeout of the final commit: longer than a group coordinator's failover, shorter than a shutdown may
-// take.
+// The timeout of the final offset commit. It is longer than a Kafka group coordinator's failover, and shorter
+// than the time allowed for a shutdown.
 inline constexpr std::chrono::seconds last_commit_timeout{12};
 
 }  // namespace shoal::lanes

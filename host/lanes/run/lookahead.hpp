@@ -1,11 +1,12 @@
 #pragma once
-// Lookahead: prefetches what the next records or messages will touch while the current one runs. It has three
-// pipelined steps: the shard's table, the entity's cell, and the entity.
+// Lookahead prefetches the memory that upcoming Kafka records or messages will touch, while the current one
+// is being handled. The prefetching has three pipelined steps: the shard's hash table, the entity's cell in
+// that table, and the entity.
 //
 // Cells and entities are fetched in groups (Chen et al., "Improving Hash Join Performance through
 // Prefetching", 2004). A prefetch stalls until its address is translated, and the stalls of a group overlap.
 //
-// It exists while a lane runs one batch of records or messages. [lane]
+// The object exists only while a lane (worker thread) runs one batch of records or messages. [lane]
 
 #include <array>
 #include <cstddef>
@@ -16,9 +17,10 @@
 
 namespace shoal::lanes {
 
-// The destination of a record or message. `entity` is a guess: it may have ended, or be another one.
+// The destination of a Kafka record or message. `entity` is only a guess: that entity may have ended, or may
+// have a different id.
 struct Heading {
-  Shard* shard = nullptr;  // null: nothing to look up
+  Shard* shard = nullptr;  // null if there is nothing to look up
   std::uint64_t hash = 0;
   Entity* entity = nullptr;
 };
@@ -27,8 +29,8 @@ class Lookahead {
  public:
   static constexpr std::size_t steps_ahead = 16;
 
-  // Adds the heading of the item `steps_ahead` from now, and returns that of the item to run now. The first
-  // `steps_ahead` calls only fill the pipeline.
+  // Adds `last`, the heading of the item that will run `steps_ahead` calls from now, and returns the heading
+  // of the item to run now. The first `steps_ahead` calls only fill the pipeline.
   [[gnu::always_inline]] Heading step(const Heading& last) {
     Heading& place = headings_[steps_ % steps_ahead];
     const Heading now = place;

@@ -1,8 +1,9 @@
 #pragma once
-// MessageRun: the path of a message. It takes message batches from this lane, other lanes and external
-// callers, runs their tells, asks and replies, and ensures that every asker gets one answer.
+// MessageRun delivers messages to the entities of one lane (worker thread). It takes message batches from
+// this lane, other lanes and external callers, runs the tells, asks and replies in them, and ensures that
+// every asker gets exactly one answer.
 //
-// Owned and used by one lane.
+// Only that lane, which owns the object, uses it.
 
 #include <cstddef>
 #include <cstdint>
@@ -24,28 +25,29 @@ inline constexpr std::size_t batches_at_once = 64;
 
 class MessageRun {
  public:
-  // `run_tasks` is called when a batch has arrived, because the command that opens a message's type precedes
-  // it.
+  // `run_tasks` runs the lane's pending commands. It is called whenever a batch has arrived, because the
+  // command that opens a message's entity type must run before the message.
   MessageRun(LaneContext& ctx, Outflow& outflow, ReliableTells& tells, std::function<void()> run_tasks)
       : ctx_(ctx), outflow_(outflow), tells_(tells), run_tasks_(std::move(run_tasks)) {}
 
-  // Runs at most that many batches. Returns false if there is none, or no capacity.
+  // Runs at most `batches_max` batches. Returns false if there is no batch, or if back-pressure forbids
+  // running one.
   bool run(std::size_t batches_max = batches_at_once);
   // Whether a batch is paused by back-pressure.
   bool is_paused() const { return message_batch_ != nullptr || !next_.empty(); }
 
-  // Called when a message that was queued at its entity has had its turn, or stays queued.
+  // Called when a message that was queued at its entity has been handled, or stays queued.
   void settle(const Retained& message, const TurnResult& result);
   ReplyRun& replies() { return replies_; }
 
-  // Schedules the messages that have waited for the shard, ahead of newer ones. If it does not accept them,
-  // they are returned or refused, or keep waiting.
+  // Schedules the messages that have waited for the shard, ahead of newer messages. If the shard does not
+  // accept them, the messages are returned to their senders, are refused, or keep waiting.
   void take_up_waiting(const Shard& shard) { take_up_waiting({shard.type_number(), shard.id()}); }
   void take_up_waiting(const ShardKey& key);
-  // The same for all shards, since their homes may have changed.
+  // Schedules the waiting messages of all shards, because the shards may have been assigned to other hosts.
   void take_up_waiting();
-  // Runs the messages that back-pressure no longer defers. In a cluster, it also refuses messages that have
-  // waited too long for a shard that is not assigned to this host, and resumes paused senders.
+  // Runs the messages that back-pressure no longer defers. In a cluster, this function also refuses messages
+  // that have waited too long for a shard that is not assigned to this host, and resumes paused senders.
   void tick();
   // Refuses all messages that wait for a shard, when the lane shuts down.
   void refuse_waiting();
@@ -57,7 +59,7 @@ class MessageRun {
     std::size_t at = 0;
   };
   struct Waiting {
-    EnvelopeBuffer envelopes;  // messages and flushes, in arrival order
+    EnvelopeBuffer envelopes;  // messages and flush markers (see remote/README.md), in arrival order
     std::int64_t since_ns = 0;
   };
 
@@ -86,11 +88,12 @@ class MessageRun {
   ReliableTells& tells_;
   ReplyRun replies_{ctx_, outflow_};
   std::function<void()> run_tasks_;
-  std::unique_ptr<MessageBatch> message_batch_;  // being run
-  std::size_t batch_at_ = 0;                     // the offset of its next envelope
+  std::unique_ptr<MessageBatch> message_batch_;  // the batch that is being run
+  std::size_t batch_at_ = 0;                     // the offset of that batch's next envelope
   std::deque<PausedBatch> next_;  // messages that waited for a shard, and the batches that they overtook
-  std::map<ShardKey, Waiting> waiting_;  // for shards that are not open
-  // The senders that were paused for such a shard. True: the pause was sent since the last tick.
+  std::map<ShardKey, Waiting> waiting_;  // the messages for shards that are not open
+  // The senders that were told to pause because a shard is not open. The value is true if the pause was sent
+  // since the last tick.
   std::map<std::tuple<ShardKey, LaneAddress, DecisionStamp>, bool> paused_;
   bool has_named_incompatible_tells_ = false;
 };

@@ -1,8 +1,9 @@
 #pragma once
-// ReadyRun: runs the turns that have become ready: due timers, and records and messages that were queued at
-// their entities. Each call runs a bounded number, and returns false if there was nothing to do.
+// ReadyRun runs the entity work that has become ready: due timers, and Kafka records and messages that were
+// queued at their entities. Each call does a bounded amount of work, and returns false if there was nothing
+// to do.
 //
-// Owned and used by one lane.
+// One lane (worker thread) owns and uses the object.
 
 #include "host/lanes/run/message_run.hpp"
 #include "host/lanes/run/record_run.hpp"
@@ -16,8 +17,9 @@ class ReadyRun {
 
   // Runs entities' timers, and expires the deadlines of asks.
   bool run_timers();
-  // Runs messages that were unstashed, arrived during a restart, or were left by an earlier incarnation. It
-  // first evicts the entities beyond their shard's limit.
+  // Runs messages that were unstashed, that arrived during an entity's restart, or that were still queued
+  // when the entity stopped. Before that, passivates entities of shards that exceed their limit of active
+  // entities.
   bool run_ready();
 
  private:

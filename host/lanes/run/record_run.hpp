@@ -1,8 +1,9 @@
 #pragma once
-// RecordRun: the path of a record. It takes a batch from one partition, runs its turns, releases their
-// outputs and updates the ledger. SourceReader::tick then commits the offsets.
+// RecordRun delivers consumed Kafka records to entities. It takes a batch of records from one partition, runs
+// the entities' handlers, sends their outputs, and updates the partition's OffsetLedger. SourceReader::tick
+// then commits the offsets.
 //
-// Owned and used by one lane.
+// One lane (worker thread) owns and uses the object.
 
 #include <cstddef>
 #include <cstdint>
@@ -21,18 +22,21 @@ class RecordRun {
   RecordRun(LaneContext& ctx, Outflow& outflow, const LaneSources& sources)
       : ctx_(ctx), outflow_(outflow), sources_(sources), hashes_(SourceReader::batch_records_max) {}
 
-  // Runs the next batch, or the rest of a paused one. Returns false if there is none, or no capacity.
+  // Runs the next batch, or the rest of a paused batch. Returns false if there is no batch, or if
+  // back-pressure forbids running one.
   bool run();
   // Returns the shard whose batch is paused by back-pressure, or null.
   const Shard* paused() const { return running_ ? running_->partition->shard : nullptr; }
-  // Abandons that batch if it belongs to this shard. Its unprocessed records are read again.
+  // Abandons the paused batch if it belongs to this shard. The batch's unprocessed records will be consumed
+  // again.
   void abandon(const Shard& shard);
 
   // Runs a record that was queued at its entity.
   void run_retained(Shard& shard, const EntityRef& ready, const Retained& retained);
-  // Called when such a record has had its turn.
+  // Called when a record that was queued at its entity has been handled.
   void finish_retained(Shard& shard, const Retained& retained, const TurnResult& result);
-  // Whether the record's partition has been released, so that its new owner reads the record again.
+  // Whether the record's partition has been released. If so, the partition's new owner consumes the record
+  // again.
   bool is_given_back(const Retained& retained) const {
     return ctx_.origin_of(retained.tag()).partition == nullptr;
   }
@@ -44,8 +48,8 @@ class RecordRun {
     std::span<shoal_record> records;
     std::size_t next;
     std::int64_t taken_ns;
-    bool has_crashing;  // its partition has records that crash the process
-    // the message type of its records; invalid while the batch is paused
+    bool has_crashing;  // the partition has records that are known to crash the process
+    // The message type of the batch's records. The pointer is invalid while the batch is paused.
     const modules::MessageType* message = nullptr;
   };
 
@@ -67,7 +71,7 @@ class RecordRun {
   const LaneSources& sources_;
   std::size_t next_reader_ = 0;
   std::optional<Running> running_;
-  std::vector<std::uint64_t> hashes_;  // of the batch's keys
+  std::vector<std::uint64_t> hashes_;  // the hashes of the batch's keys
 };
 
 }  // namespace shoal::lanes

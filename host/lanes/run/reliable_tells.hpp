@@ -1,9 +1,9 @@
 #pragma once
-// ReliableTells: tells to durable shards, from durable shards and from the turns of records. Each runs
-// exactly once, in its sender's order, and is retransmitted until the receiver has committed it
-// (ledgers/tells.md).
+// ReliableTells runs and retransmits reliable tells. A tell is reliable if it goes to a durable shard, and is
+// sent either by a durable shard or while a Kafka record is being handled. Each such tell runs exactly once,
+// in its sender's order, and is retransmitted until the receiver has committed it. See ledgers/tells.md.
 //
-// Owned and used by one lane.
+// One lane (worker thread) owns and uses the object.
 
 #include <cstdint>
 #include <set>
@@ -17,16 +17,16 @@ class ReliableTells {
  public:
   ReliableTells(LaneContext& ctx, Outflow& outflow) : ctx_(ctx), outflow_(outflow) {}
 
-  // Runs a tell, if it is its sender's next. A tell that back-pressure refuses is sent again
-  // later. Requires: the shard is open.
+  // Runs a received tell if the tell is the next in its sender's order. A tell that is refused because of
+  // back-pressure is retransmitted later. Requires: the shard is open.
   void run(Shard& shard, const Envelope& message, Entity* guess);
-  // Called when the tell has had its turn. It is not sent again, whatever the outcome.
+  // Called when the entity has handled the tell. The tell is not retransmitted, whatever the outcome.
   void settle(Shard& shard, const Envelope& message, const TurnResult& result);
   void run_acknowledgement(const Envelope& acknowledgement);
-  // Retransmits tells that were not acknowledged in time, and requests the tells that were refused here if
-  // there is capacity now. Call at each tick.
+  // Retransmits tells that were not acknowledged in time. If there is capacity now, also asks senders to
+  // retransmit the tells that this lane has refused. Call it at each periodic tick.
   void send_again();
-  // Retransmits the tells for these shards immediately, because they have new homes.
+  // Retransmits the tells for these shards immediately, because the shards have moved to other hosts.
   void hurry(const std::set<ShardKey>& targets);
 
  private:

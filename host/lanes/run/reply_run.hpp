@@ -1,8 +1,8 @@
-// ReplyRun: completes a lane's asks. It handles replies and timeouts, retries asks to durable types, and
-// gives each asker exactly one answer: an entity in `on_reply`, an external caller in its callback.
-// durable/requests.md has the protocol.
+// ReplyRun completes the asks that were made on one lane (worker thread). It handles replies and timeouts,
+// retries asks to durable types, and gives each asker exactly one answer. An entity gets the answer in
+// `on_reply`, and an external caller in its callback. durable/requests.md describes the protocol.
 //
-// Owned and used by one lane.
+// Only that lane, which owns the object, uses it.
 #pragma once
 
 #include <chrono>
@@ -17,7 +17,8 @@ namespace shoal::lanes {
 
 // How long a closing shard, or a lane that is shutting down, waits for replies.
 inline constexpr std::chrono::seconds last_replies_timeout{2};
-// How often it then fails the open asks, for an entity that answers each error with another ask.
+// After that timeout, the open asks are failed at most this many times. The limit is needed because an entity
+// may answer each error with another ask.
 inline constexpr std::uint32_t cut_offs_max = 4;
 
 class ReplyRun {
@@ -25,23 +26,24 @@ class ReplyRun {
   ReplyRun(LaneContext& ctx, Outflow& outflow) : ctx_(ctx), outflow_(outflow) {}
 
   void run(const Envelope& reply);
-  // Called when the timer `deadline` of the ask in that slot is due.
+  // Called when an ask's timer `deadline` is due. `slot` is the ask's index in the AskTable.
   void expire(std::uint32_t slot, TimerId deadline);
-  // Called when a reply's turn has ended, or the reply has been queued at its entity.
+  // Called when the asker's `on_reply` has ended, or the reply has been queued at the asker.
   void settle(Shard& shard, const AskReply& reply, const TurnResult& result);
-  // Opens the asks that shards have read from their logs, and sends the retries that are due.
+  // Registers the open asks that shards have recovered from their logs, and sends the retries that are due.
   void tick();
-  // Fails the open asks of a non-durable shard as in doubt. Their `on_reply` may ask again. Returns false if
-  // there was none.
+  // Fails the open asks of a non-durable shard with IN_DOUBT, which means that the ask may or may not have
+  // taken effect. The askers' `on_reply` may ask again. Returns false if there was no open ask.
   bool cut_off(const Shard& shard);
-  // Makes a dead letter of a non-durable entity's ask that has ended too late for `on_reply`.
+  // Reports an ask of a non-durable entity as a dead letter, because the ask ended too late for `on_reply` to
+  // run.
   void abandon(const Shard& shard, const Ask& ask);
 
  private:
   struct Scheduled {
     ReplyAddress address;
     std::int64_t due_ns;
-    std::uint64_t number;  // of its ask id: retries keep the order of their asks
+    std::uint64_t number;  // the number in the ask's AskId, which keeps retries in their original order
   };
 
   bool stays_open(Ask& ask, const ReplyAddress& address, shoal_status status);

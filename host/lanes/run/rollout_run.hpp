@@ -1,8 +1,10 @@
 #pragma once
-// RolloutRun: applies rollouts to the lane's types. It switches entities in slices of 200 µs: whenever the
-// lane is idle, and during 5 % of the time while it is busy. entities/replacement.md has the rules.
+// RolloutRun applies rollouts to the entity types on one lane (worker thread). A rollout replaces a module by
+// switching entities from one generation (loaded module version) to another. The switching runs in slices of
+// 200 µs: whenever the lane is idle, and for 5 % of the time while the lane is busy. entities/replacement.md
+// describes the rules.
 //
-// Owned and used by one lane.
+// Only that lane, which owns the object, uses it.
 
 #include <cstdint>
 #include <deque>
@@ -36,8 +38,8 @@ class RolloutRun {
     std::uint64_t number;
   };
   struct Following {
-    std::uint64_t number = 0;  // of the rollout that is in effect
-    // The first of these ends a generation that is still in use.
+    std::uint64_t number = 0;  // the number of the rollout that is in effect
+    // Rollouts that have to wait, because the first of them removes a generation that entities still use.
     std::deque<Numbered> pending;
     bool is_evicting = false;  // entities are being forced off that generation
   };

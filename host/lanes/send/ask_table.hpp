@@ -1,8 +1,11 @@
 #pragma once
-// AskTable: the outstanding asks of one lane, from its entities and from external callers.
+// AskTable holds the unanswered asks of one lane (worker thread), both from the lane's entities and from
+// external callers.
 //
-// Pure data, owned and used by one lane. Each attempt of an ask gets a new number, so that a late reply
-// matches nothing. Bounded by `asks_max`, and by `ask_copies_bytes_max` for the copies of their messages.
+// Each ask occupies a slot (an entry of the table). Each attempt to send the ask gets a new number, so that a
+// late reply to an earlier attempt matches nothing. The table holds at most `asks_max` asks, and at most
+// `ask_copies_bytes_max` bytes of message copies for retries. Only the owning lane uses the table, which does
+// no I/O.
 
 #include <cstdint>
 #include <memory>
@@ -21,57 +24,59 @@ namespace shoal::lanes {
 inline constexpr std::size_t asks_max = 1'000'000;
 inline constexpr std::size_t ask_copies_bytes_max = 256 * 1024 * 1024;
 
-// The target shard of an ask, if that is on another host or is moving.
+// The target shard of an ask. It is filled in only if the shard is on another host or is moving.
 struct AskTarget {
   TypeNumber type;
   ShardId shard;
   DecisionStamp decision = 0;
-  HostIndex host = this_host;  // to which it was sent
+  HostIndex host = this_host;  // the host to which the ask was sent
   enum class Place : std::uint8_t { here, waits, sent, lost } place = Place::here;
 };
 
 // What the lane needs in order to send an ask again.
 struct AskRetry {
-  EnvelopeBuffer message;  // one envelope
+  EnvelopeBuffer message;  // holds exactly one envelope
   std::uint32_t retries = 0;
   bool may_have_run = false;
   bool is_scheduled = false;
 };
 
 struct Ask {
-  EntityRef asker;  // for an entity's ask
+  EntityRef asker;  // set only for an entity's ask
   std::uint32_t continuation_id = 0;
   std::string payload;
-  OnReply on_reply;  // for an external caller; otherwise empty
-  TimerId deadline;  // set by the lane
+  OnReply on_reply;  // set only for an external caller's ask
+  TimerId deadline;  // the ask's timeout timer, which the lane sets
   AskTarget target{};
   std::string asker_id{};
-  std::uint64_t cause = 0;            // as in AskStart
-  std::uint64_t ownership = 0;        // of a durable asker's log
-  std::unique_ptr<AskRetry> retry{};  // null: it is sent once
+  std::uint64_t cause = 0;            // see AskStart::cause
+  std::uint64_t ownership = 0;        // for a durable asker, its shard's LogOwnership::number
+  std::unique_ptr<AskRetry> retry{};  // null if the ask is sent only once
 
-  AskWindow::Share share{};  // for an entity's ask
+  AskWindow::Share share{};  // the part of the AskWindow that an entity's ask occupies
 };
 
 class AskTable {
  public:
   explicit AskTable(std::uint32_t lane) : lane_(static_cast<std::uint16_t>(lane)) {}
 
-  // Returns the reply address. Requires: size() < asks_max.
+  // Adds the ask, and returns its reply address. Requires: size() < asks_max.
   ReplyAddress open(Ask&& ask);
   std::size_t capacity() const { return copied_bytes_ < ask_copies_bytes_max ? asks_max - size() : 0; }
-  // If true, the lane consumes no records, so that their turns never find the table full.
+  // While this is true, the lane consumes no Kafka records, so that record handlers never find the table
+  // full.
   bool is_half_full() const { return size() >= asks_max / 2 || copied_bytes_ >= ask_copies_bytes_max / 2; }
-  // Keeps a copy of the message for retries. Requires: its reply address is that of an open ask.
+  // Keeps a copy of the message for retries. Requires: the message's reply address belongs to an open ask.
   void keep_for_retry(const Envelope& message);
-  // Begins another attempt, and returns its address. Requires: the ask is open.
+  // Begins another attempt, and returns that attempt's reply address. Requires: the ask is open.
   ReplyAddress renew(const ReplyAddress& address);
-  // Returns the address of the latest attempt, given that of any, or an empty address if the ask has ended.
+  // Given the reply address of any attempt, returns the address of the ask's latest attempt. Returns an empty
+  // address if the ask has ended.
   ReplyAddress latest(const ReplyAddress& attempt) const;
 
   // Returns null if the ask has ended.
   Ask* find(const ReplyAddress& address);
-  // Removes and returns the ask, or nullopt if it has ended.
+  // Removes and returns the ask. Returns nullopt if the ask has already ended.
   std::optional<Ask> close(const ReplyAddress& address);
   // Returns the address of the ask in the slot, or an empty address if the slot is free.
   ReplyAddress in_slot(std::uint32_t slot) const;
@@ -84,14 +89,15 @@ class AskTable {
   std::size_t external() const { return external_; }
   // Removes and returns all asks.
   std::vector<Ask> close_all();
-  // Removes and returns the asks of the shard's entities, among `count` slots from `first` on.
+  // Removes and returns the asks of the shard's entities. Only the `count` slots from `first` on are
+  // examined.
   std::vector<Ask> close_of(TypeNumber type, ShardId shard, std::size_t first, std::size_t count);
   // The peak number of simultaneous asks.
   std::size_t slot_count() const { return slots_.size(); }
 
  private:
   struct Slot {
-    std::uint32_t number = 0;  // 0: free
+    std::uint32_t number = 0;  // the number of the latest attempt, or 0 if the slot is free
     std::uint32_t first_number = 0;
     Ask ask;
   };

@@ -1,11 +1,14 @@
 #pragma once
-// AsksAway: fails a lane's asks as in doubt when a host that may have them is lost. The lane knows where it
-// sent each ask. A lane that forwards another lane's ask sends that lane a notice with the new host. It sends
-// a second notice, without a host, if it gives up on that home, because the asker's lane may have seen the
-// host leave gracefully.
+// AsksAway tracks which other host each ask of one lane (worker thread) is on. When such a host is lost, the
+// asks fail with IN_DOUBT, which means that they may or may not have taken effect.
 //
-// Owned and used by one lane of a cluster. It tracks up to `asks_max` received notices, and as many sent
-// ones. An untracked ask ends by its deadline if its host is lost.
+// A lane knows where it has sent its own asks. A lane that forwards another lane's ask sends the asker's lane
+// a notice that names the new host. If the forwarding lane later gives up on that host, it sends a second
+// notice that names no host. The second notice is needed because the asker's lane may have seen the host
+// leave gracefully, and so would keep waiting.
+//
+// The lane owns the object, which exists only in a cluster. It tracks up to `asks_max` received notices, and
+// as many sent notices. An ask that is not tracked ends at its deadline if its host is lost.
 
 #include <cstdint>
 #include <functional>
@@ -24,18 +27,19 @@ class AsksAway {
 
   AsksAway(LaneContext& ctx, AskTable& asks) : ctx_(ctx), asks_(asks) {}
 
-  // Notes where this lane has put an ask: its own, or one that an entity has forwarded.
+  // Notes where this lane has put an ask. The ask is either the lane's own, or was forwarded by one of the
+  // lane's entities.
   void note(const Envelope& ask, AskTarget::Place place, HostIndex host);
   // Handles a notice that another lane has forwarded one of this lane's asks.
   void on_notice(const Envelope& notice, const IsLost& is_lost);
-  // Fails the asks that any lane has sent to a lost target.
+  // Fails this lane's asks whose target is lost, whichever lane sent them there.
   void fail(const IsLost& is_lost);
-  // Called when this lane stops waiting for the shard's home under that decision. Notifies the lanes whose
-  // asks it has forwarded there.
+  // Called when this lane stops waiting for the host to which `decision` assigned the shard. Notifies the
+  // lanes whose asks this lane has forwarded to that host.
   void give_up(TypeNumber type, ShardId shard, DecisionStamp decision);
-  // The same for all lost targets, when the lane shuts down.
+  // Like the overload above, for all lost targets. Called when the lane shuts down.
   void give_up(const IsLost& is_lost);
-  // Forgets the notices of asks that have ended, and calls `visit` with the targets of the others.
+  // Forgets the notices for asks that have ended, and calls `visit` with the targets of the remaining asks.
   void tick(const std::function<void(const AskTarget&)>& visit);
 
  private:
@@ -50,7 +54,8 @@ class AsksAway {
   LaneContext& ctx_;
   AskTable& asks_;
   std::vector<Hop> hops_;
-  // By shard, and by the host and lane of the asker. Its newest ask serves as that lane's address.
+  // The notices that this lane has sent, keyed by the target shard and by the asker's host and lane. The
+  // reply address of that lane's newest ask is used to reach the lane.
   std::map<std::tuple<TypeNumber, ShardId, HostIndex, std::uint16_t>, Hop> notified_;
 };
 

@@ -1,8 +1,10 @@
 #pragma once
-// DeadLetters: reports a lane's failed records, messages and turns. Each is counted, the newest are stored
-// for operators, and the first few between two ticks are logged. Payloads are never included.
+// DeadLetters reports the Kafka records, messages and turns that have failed on one lane (worker thread). A
+// turn is one run of an entity's code, such as the handling of one message. Each failure is counted, the
+// newest failures are stored for operators, and the first few in each tick (100 ms) are logged. Payloads are
+// never included.
 //
-// Pure, except for logging. Owned and used by one lane. [lane]
+// The class does no I/O except logging. Only the owning lane uses the object. [lane]
 
 #include <cstddef>
 #include <cstdint>
@@ -24,8 +26,8 @@ namespace shoal::lanes {
 // Returns the reason, followed by the detail if there is one.
 std::string text_of(DeadLetterReason reason, std::string_view detail);
 
-// Explains a value that could not be decoded because it has a schema registry's framing, which a codec cannot
-// recognize. Returns nullopt for any other value.
+// Returns an explanation if a value could not be decoded because it has a schema registry's framing, which
+// the codecs do not recognize. Returns nullopt for any other value.
 std::optional<std::string_view> framing_error(shoal_bytes value);
 
 class DeadLetters {
@@ -34,10 +36,10 @@ class DeadLetters {
     LaneIndex lane;
     LaneClock clock;
     DeadLetterLog* log = nullptr;  // may be null
-    // Returns the entity that sent a message, if known. May be empty.
+    // Returns the entity that sent a message, if known. The function itself may be left empty.
     std::function<std::optional<DeadLetterEntry::Sender>(const Envelope& message)> sender_of;
   };
-  // The names of the intended type and message; empty if unknown.
+  // The names of the intended entity type and message. A name is empty if it is unknown.
   struct Meant {
     std::string_view type;
     std::string_view message;
@@ -47,17 +49,18 @@ class DeadLetters {
     std::string_view topic;
   };
 
-  // `counters` outlive this.
+  // `counters` must outlive this object.
   DeadLetters(Options options, LaneCounters& counters) : options_(std::move(options)), counters_(counters) {}
 
   void add_record(const shoal_record& record, const Origin& origin, const Meant& meant,
                   DeadLetterReason reason, std::string_view detail);
-  // A tell or an ask.
+  // Adds a tell or an ask.
   void add_message(const Envelope& message, const Meant& meant, DeadLetterReason reason,
                    std::string_view detail);
   // Adds a reply whose ask has already ended.
   void add_reply(const Envelope& reply);
-  // Adds one dead letter for that many tells, which may have been lost with a home. `how` describes the loss.
+  // Adds a single dead letter for `tells` tells that may have been lost together with the receiving host.
+  // `how` describes the loss.
   void add_in_doubt(std::uint64_t tells, std::string_view how);
   // Adds a failed turn that has no sender to notify.
   void add_turn(std::string_view type, DeadLetterReason reason, std::string_view detail);
@@ -65,13 +68,14 @@ class DeadLetters {
   // Adds an `on_reply` that has failed, or could not run.
   void add_failed_reply(std::string_view type, const AskReply& reply, DeadLetterReason reason,
                         std::string_view detail);
-  // Lists a dead letter that was recovered from a shard's log. It was counted when it occurred.
+  // Stores, for operators, a dead letter that was recovered from a shard's log. It is not counted again.
   void show(DeadLetterEntry entry) const;
-  // Logs the number of lines that were suppressed since the last call.
+  // Logs how many log lines were suppressed since the last call.
   void tick();
 
  private:
-  // Between two ticks, only as many entries are stored as the lane's ring can hold.
+  // Whether the next dead letter is stored. Between two ticks, only as many entries are stored as the lane's
+  // ring buffer can hold.
   bool stores_next();
   void keep(DeadLetterEntry entry, DeadLetterReason reason, std::string_view detail) const;
 

@@ -1,8 +1,9 @@
 #pragma once
-// DurableBatches: takes the effects of durable shards' turns through the stages of a batch, from `run` to
-// `released` (BatchStage). Batches are released in the order in which they ran.
+// DurableBatches commits the changes of durable shards in batches (group commit), and releases each batch's
+// outputs after the commit. It takes a batch through the stages of BatchStage, from `run` to `released`.
+// Batches are released in the order in which they ran.
 //
-// Owned and used by one lane. All calls require that the lane has a log.
+// One lane (worker thread) owns and uses the object. All calls require that the lane has a log.
 
 #include <cstdint>
 
@@ -17,14 +18,14 @@ class DurableBatches {
   DurableBatches(LaneContext& ctx, OutputSender& outputs, MessageSender& messages)
       : ctx_(ctx), outputs_(outputs), messages_(messages) {}
 
-  // Ends the open batch: appends its records, and submits them to the log.
+  // Ends the open batch: appends its log records, and submits them for a commit.
   void submit();
-  // Releases the committed batches. Returns false while the producer is full.
+  // Sends the outputs of the committed batches. Returns false while the Kafka producer is full.
   bool release_committed();
 
-  // Whether so much is waiting for its commit that no more work may start.
+  // Whether so much data is waiting for a commit that no more work may start.
   bool is_full() const;
-  // How long the oldest batch had been waiting for its commit at that time.
+  // Returns how long the oldest batch had been waiting for its commit at the time `at_ns`.
   std::int64_t delay_ns(std::int64_t at_ns) const;
 
  private:
@@ -43,7 +44,7 @@ class DurableBatches {
   LaneContext& ctx_;
   OutputSender& outputs_;
   MessageSender& messages_;
-  Outbox resent_;     // recovered emits that the producer has not accepted yet
+  Outbox resent_;     // output records from a recovered log that the producer has not accepted yet
   ClockReading now_;  // when the current release began
 };
 

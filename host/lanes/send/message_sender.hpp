@@ -1,8 +1,8 @@
 #pragma once
-// MessageSender: sends a lane's outgoing messages, tracks its outstanding asks, and notifies senders of
-// messages that fail. It runs no turn.
+// MessageSender sends the outgoing messages of one lane (worker thread), tracks the lane's unanswered asks,
+// and notifies the senders of messages that fail. It never runs an entity's code.
 //
-// Owned and used by one lane.
+// Only that lane, which owns the object, uses it.
 
 #include <cstddef>
 #include <cstdint>
@@ -20,7 +20,7 @@ namespace shoal::lanes {
 
 // Returns the status that an asker receives for a dead letter.
 shoal_status status_of(DeadLetterReason reason);
-// Whether the host refused the message before its turn, and may accept a retry.
+// Whether the status means that the host refused the message before any handler ran, and may accept a retry.
 constexpr bool is_transient(shoal_status status) {
   return status == SHOAL_STATUS_OVERLOADED || status == SHOAL_STATUS_UNAVAILABLE;
 }
@@ -31,7 +31,7 @@ class MessageSender {
   MessageSender(const MessageSender&) = delete;
   MessageSender& operator=(const MessageSender&) = delete;
 
-  // `inboxes` are those of all lanes, by number. Requires: called before anything is sent.
+  // `inboxes` has the inbox of each lane, indexed by lane. Call this function before anything is sent.
   void connect(std::vector<Inbox*> inboxes);
   MessageRouter& router() { return *router_; }
   // Null without a cluster.
@@ -39,9 +39,10 @@ class MessageSender {
   AskTable& asks() { return asks_; }
   DeadLetters& dead_letters() { return dead_letters_; }
 
-  // Delivers the messages to their lanes, and refuses those whose lane has been full for too long.
+  // Delivers the messages to their destination lanes, and refuses the messages whose destination has been
+  // full for too long.
   void send(OutgoingMessages& outgoing);
-  // Sends the lane's outgoing messages and any resulting refusals, and retries lanes that were full.
+  // Sends the lane's outgoing messages and any resulting refusals, and retries destinations that were full.
   void send_own() {
     if (ctx_.outgoing().empty() && !router_->blocked() && (remote_ == nullptr || !remote_->has_work()))
       return;
@@ -51,28 +52,28 @@ class MessageSender {
 
   // The number of asks that external callers may still make.
   std::size_t ask_capacity() const;
-  // Applies the back-pressure of open asks to the types that make them. Returns false if no type may take
-  // records.
+  // Pauses consuming for the entity types that make asks, if too many asks are open. Returns false if no type
+  // at all may consume Kafka records.
   bool admit_records();
 
-  // Opens an external caller's ask, and returns its reply address. Requires: ask_capacity() > 0.
+  // Registers an external caller's ask, and returns its reply address. Requires: ask_capacity() > 0.
   ReplyAddress open_ask(OnReply on_reply, std::int64_t deadline_ns);
-  // Opens the ask of an entity. Requires: its shard is here, and the table has capacity.
+  // Registers an entity's ask. Requires: the entity's shard is on this lane, and the AskTable has capacity.
   ReplyAddress open_ask(const AskStart& start, std::int64_t deadline_ns);
-  // Gives the ask an id, unless its asker's log has done so, and keeps it for retries. Requires: it has an
-  // ask id, and its reply address is of this lane.
+  // Assigns the ask's AskId, unless a durable asker has already done so, and keeps a copy of the ask for
+  // retries. Requires: `ask.has_ask_id()`, and the ask's reply address belongs to this lane.
   void keep_for_retry(Envelope& ask);
-  // Divides the ask capacity between the buffers that turns are filling now, so that neither can use the
-  // other's.
+  // Divides the remaining capacity for asks between the output buffers that handlers are filling now, so that
+  // one buffer cannot use up the other's part.
   void share_ask_capacity();
 
-  // Refuses a message without a turn. A reliable tell will be retransmitted, a message whose shard has moved
-  // is returned to its sender, and any other becomes a dead letter.
+  // Refuses a message without running a handler. A reliable tell will be retransmitted by its sender. A
+  // message whose shard has moved is returned to its sender. Any other message becomes a dead letter.
   void refuse(const Envelope& message, DeadLetterReason reason, std::string_view text);
-  // The same for an item that was queued at an entity. A record is read again, and a durable entity's ask is
-  // resent.
+  // Refuses an item that was queued at an entity, like the overload above. A Kafka record will be consumed
+  // again, and a durable entity's ask will be resent.
   void refuse(const Retained& retained, DeadLetterReason reason, std::string_view text);
-  // Makes dead letters of messages that arrive from another host during shutdown. Their askers cannot be
+  // Turns messages that arrive from another host during shutdown into dead letters. Their askers cannot be
   // notified.
   void turn_away(EnvelopeBuffer& envelopes);
   // Refuses the message and returns true if its deadline has passed.
@@ -85,11 +86,12 @@ class MessageSender {
   void taken_up(const Retained& message) {
     if (remote_ != nullptr) remote_->taken_up(message.envelope());
   }
-  // Makes the message a dead letter, and notifies its asker through `outgoing`, which is the buffer of the
-  // message's turn if it had one.
+  // Makes the message a dead letter, and notifies its asker through `outgoing`. If a handler ran for the
+  // message, `outgoing` is that handler's output buffer.
   void drop(OutgoingMessages& outgoing, const Envelope& message, DeadLetterReason reason,
             std::string_view text);
-  // Called when a turn without a message has ended. Reports it if it failed.
+  // Called when a handler that no message caused, such as a timer, has ended. Reports a failure as a dead
+  // letter.
   void settle_own(const Shard& shard, const TurnResult& result) {
     if (result.reason != DeadLetterReason::none)
       dead_letters_.add_turn(shard.type().name, result.reason, ctx_.turn.error());
@@ -106,7 +108,7 @@ class MessageSender {
   std::optional<MessageRouter> router_;
   DeadLetters dead_letters_;
   std::unique_ptr<RemoteRouter> remote_;
-  std::uint64_t last_ask_number_ = 0;  // for the ask ids that this lane assigns
+  std::uint64_t last_ask_number_ = 0;  // the counter for the AskIds that this lane assigns
 };
 
 }  // namespace shoal::lanes

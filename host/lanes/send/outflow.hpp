@@ -1,8 +1,10 @@
 #pragma once
-// Outflow: the paths by which the effects of turns leave a lane: to Kafka, to other lanes, to the log and to
-// the state store. Code that runs turns checks `capacity` beforehand and calls `release` afterwards.
+// Outflow owns the paths by which the effects of turns leave a lane (worker thread): to Kafka, to other
+// lanes, to the log and to the state store. A turn is one run of an entity's code, such as the handling of
+// one message. Code that runs turns checks `capacity` beforehand and calls `release` afterwards, which sends
+// the buffered outputs.
 //
-// Owned and used by one lane.
+// Only that lane, which owns the object, uses it.
 
 #include <cstddef>
 
@@ -19,7 +21,7 @@ inline constexpr std::size_t release_bytes = 1024 * 1024;
 
 class Outflow {
  public:
-  // A scope for turns that share one clock reading. Their outputs are released when it ends.
+  // A scope for turns that share one clock reading. The turns' outputs are released when the scope ends.
   class Turns {
    public:
     explicit Turns(Outflow& outflow) : outflow_(outflow) {
@@ -50,7 +52,7 @@ class Outflow {
     ctx_.shared_state.is_congested =
         messages_.router().blocked() || (remote != nullptr && remote->is_congested());
   }
-  // Whether so much is buffered that it has to be released before the next turn.
+  // Whether so much output is buffered that `release` has to be called before the next turn.
   bool must_release() const {
     return ctx_.outbox().bytes() >= release_bytes || ctx_.outgoing().bytes() >= release_bytes ||
            (ctx_.log != nullptr && ctx_.held.open().outputs.bytes() >= release_bytes);
@@ -66,9 +68,10 @@ class Outflow {
             .for_own_messages = !router.local_is_full(),
             .in_other_hosts = remote == nullptr || !remote->holds_records()};
   }
-  // Whether the last release left outputs behind, because the producer was full.
+  // Whether the last `release` left outputs behind, because the Kafka producer was full.
   bool waits_for_producer() const { return waits_for_producer_; }
-  // Releases outputs if necessary. Returns false if the lane may not start a turn of its own.
+  // Releases outputs if necessary. Returns false if back-pressure forbids a turn that the lane itself starts,
+  // such as a reminder.
   bool prepare_own_turn() {
     if (must_release()) release();
     return capacity().for_own_turn();

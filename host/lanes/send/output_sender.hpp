@@ -1,9 +1,10 @@
 #pragma once
-// OutputSender: passes emitted records to the producer, and routes each delivery report to the partition's
-// ledger or the durable shard that waits for it.
+// OutputSender passes the records that entities emit to the Kafka producer. It routes each delivery report to
+// whatever waits for it: the OffsetLedger of the consumed partition, or a durable shard.
 //
-// A rejected output is retained and retried if it belongs to a durable shard or is a dead letter. Any other
-// rejected output stops its partition. Owned and used by one lane.
+// An output that Kafka rejects is kept and retried if it belongs to a durable shard or is a dead letter. Any
+// other rejected output stops the consumed partition that caused the output. One lane (worker thread) owns
+// and uses the object.
 
 #include <cstdint>
 #include <string>
@@ -19,16 +20,18 @@ class OutputSender {
  public:
   explicit OutputSender(LaneContext& ctx);
 
-  // Returns true when the outbox is empty, and false while the producer is full.
+  // Passes the outbox's records to the producer. Returns true when the outbox is empty, and false while the
+  // producer is full.
   bool send(Outbox& outbox);
-  // Processes a bounded number of delivery reports from the inbox. Returns false if there was none.
+  // Processes a bounded number of delivery reports from the lane's inbox. Returns false if there was no
+  // report.
   bool take_reports();
 
-  // Retains a dead letter that could not be sent. Its record waits for it, while the partition continues up
-  // to its limit of in-flight records.
+  // Keeps a dead letter that could not be sent, for a retry. The consumed Kafka record stays unfinished
+  // meanwhile, and its partition continues up to the limit of in-flight records.
   void retain_letter(std::uint64_t tag, kafka::RecordCopy letter, std::string_view reason, bool too_large);
-  // Adds rejected outputs that are due for a retry to the lane's outbox, and reports stuck ones. Call at each
-  // tick.
+  // Adds rejected outputs that are due for a retry to the lane's outbox, and reports outputs that keep
+  // failing. Call it at each periodic tick.
   void retry_refused();
 
  private:
@@ -39,9 +42,11 @@ class OutputSender {
   std::string describe_refused(const Shard& shard) const;
 
   LaneContext& ctx_;
-  std::vector<kafka::DeliveryReport> reports_;  // being processed
-  RefusedEmits letters_;                        // dead letters of partitions, by their original tags
-  std::uint32_t letters_retained_ = 0;          // distinguishes the letters of one record
+  std::vector<kafka::DeliveryReport> reports_;  // the reports that are being processed
+  // unsent dead letters for consumed records, keyed by their original tags
+  RefusedEmits letters_;
+  // a counter that distinguishes several dead letters of one record
+  std::uint32_t letters_retained_ = 0;
 };
 
 }  // namespace shoal::lanes

@@ -1,6 +1,7 @@
-// Record holds: without a log, a record is finished only when everything that its turn started is safe. Each
-// emit, reliable tell and ask carries the record's tag, and is one hold (outstanding output) in its ledger.
-// [lane]
+// These functions delay the offset commit of a Kafka record that a shard without a log has consumed. Such a
+// record is finished only when everything that its turn (the entity's handler) started is safe. Each emitted
+// record, reliable (retransmitted) tell and ask is one "hold": an outstanding output in the partition's
+// OffsetLedger. The output carries a tag that identifies the consumed record. [lane]
 #pragma once
 
 #include <cstdint>
@@ -9,19 +10,22 @@
 
 namespace shoal::lanes {
 
-// Registers the asks and reliable tells of a turn that `holds_record()`, and returns their number.
+// Registers the asks and reliable tells of a turn for which `holds_record()` is true, and returns how many
+// there are.
 std::uint32_t hold_for_messages(LaneContext& ctx, const Shard& shard);
 
-// Returns the number of holds that the turn which has just ended puts on its record. Call it once for each
-// turn with a record's tag. Requires: the shard has no log.
+// Returns the number of holds that the turn which has just ended puts on the consumed record. Call it once
+// for each turn that has a record's tag. Requires: the shard has no log.
 inline std::uint32_t holds_of_turn(LaneContext& ctx, const Shard& shard) {
   return ctx.turn.emits() + (ctx.turn.holds_record() ? hold_for_messages(ctx, shard) : 0);
 }
 
-// Called when Kafka has acknowledged an output of the record. Requires: its partition is here.
+// Releases one hold, when Kafka has acknowledged an emitted record.
+// Requires: this lane still has the consumed record's partition.
 void release_output(const Origin& origin, std::uint64_t tag);
-// Called when a tell is committed, or an ask has had its `on_reply`, which adds `more` holds. Has no effect
-// if the partition has left, because the record is then read again.
+// Releases one hold, when the receiver has committed a tell or when an ask's `on_reply` has run. `more` is
+// the number of new holds that `on_reply` has added. Has no effect if the partition has left this lane,
+// because the record is then consumed again.
 void release_message(const LaneContext& ctx, std::uint64_t tag, std::uint32_t more = 0);
 
 }  // namespace shoal::lanes

@@ -1,9 +1,13 @@
 #pragma once
-// RemoteRouter: routes the outgoing messages that cannot be delivered to a lane of this host right now. It
-// sends them by the lane's Routes, buffers them while their shard moves, and notifies askers when a home is
-// lost. remote/README.md has the protocol.
+// RemoteRouter handles the outgoing messages of one lane (worker thread) that cannot be delivered on this
+// host right now. It sends a message to the shard's home (the host that runs the shard), buffers messages
+// while the shard moves, and notifies askers when a home is lost.
 //
-// Owned and used by one lane of a cluster.
+// Each message carries the decision by which it was routed: the number of the coordinator's assignment of the
+// shard to a host. When a shard moves, the sender sends the old home a flush, a marker that the old home
+// acknowledges after it has returned all unprocessed messages. remote/README.md describes the protocol.
+//
+// The lane owns and uses the object, which exists only in a cluster.
 
 #include <cstdint>
 #include <map>
@@ -36,13 +40,13 @@ class RemoteRouter {
   RemoteRouter(const RemoteRouter&) = delete;
   RemoteRouter& operator=(const RemoteRouter&) = delete;
 
-  // Returns the shards whose homes are reachable again.
+  // Adopts a new table of homes. Returns the shards whose homes are reachable again.
   std::set<ShardKey> follow(const std::shared_ptr<const Homes>& homes);
 
-  // --- Sending. MessageRouter::deliver calls these three, in this order.
-  // Returns the flushes and the formerly buffered messages for lanes of this host.
+  // --- Sending. MessageRouter::deliver calls the next three functions, in this order.
+  // Returns the flushes and the formerly buffered messages that are addressed to lanes of this host.
   EnvelopeBuffer take_local() { return std::exchange(local_, {}); }
-  // Routes the envelope. Returns false if it can be delivered to a lane of this host now.
+  // Routes the envelope. Returns false if the caller should deliver the envelope to a lane of this host now.
   bool takes(Envelope& envelope) {
     if (!envelope.is_message()) return takes_answer(envelope);
     Routes::Route* route = routes_.direct(envelope.type(), envelope.shard());
@@ -57,7 +61,7 @@ class RemoteRouter {
     return true;
   }
   void flush();
-  // Whether `deliver` has work to do even without new messages.
+  // Whether MessageRouter::deliver has work to do here even without new messages.
   bool has_work() const {
     return queues_.is_busy() || !local_.empty() || !refused_.empty() || has_ended_tells();
   }
@@ -69,8 +73,9 @@ class RemoteRouter {
     count(ctx_.counters.remote.received, message_batch.messages);
     queues_.owe_capacity(message_batch.from, message_batch.credit.bytes);
   }
-  // A plain tell from another host is credited when it completes. That is at the end of its batch or, if it
-  // was retained for a shard or an entity, when it is taken up again.
+  // These functions credit (confirm to the sender) the plain, not retransmitted, tells from other hosts. A
+  // tell is credited when it completes. That is at the end of its batch or, if the tell had to wait for a
+  // shard or an entity, when it is dequeued again.
   void batch_ended(MessageBatch& message_batch);
   void on_retained(const Envelope& envelope) { add_ended(envelope, -1); }
   void taken_up(const Envelope& envelope) { add_ended(envelope, 1); }
@@ -79,39 +84,42 @@ class RemoteRouter {
   bool is_outdated(const Envelope& envelope) const { return routes_.is_outdated(envelope); }
   bool is_home(const ShardKey& key) const { return routes_.owner(key) == this_host; }
   bool is_beyond_split(const ShardKey& key) const { return routes_.is_beyond_split(key); }
-  // The decision, if the shard is settled on this host.
+  // Returns the shard's decision if this host is the shard's home and no former home still has to release it.
   std::optional<DecisionStamp> decision_here(const ShardKey& key) const { return routes_.decision_here(key); }
-  // Returns a message to its sender, or acknowledges a flush. This lane stands in for a sender that has left.
+  // Returns a message to its sender, or acknowledges a flush. If the sender has left the cluster, this lane
+  // routes the message onward in the sender's place.
   void give_back(const Envelope& envelope, DecisionStamp decision);
   void acknowledge_staying(const Envelope& flush, DecisionStamp decision);
-  // Sends a pause or a resume to the lane that has routed messages by that decision.
+  // Sends a pause or a resume (`kind`) to a lane that has routed messages by that decision.
   void signal(EnvelopeKind kind, const ShardKey& key, const LaneAddress& to, DecisionStamp decision);
-  // Requires: it is of a kind from `returned` to `forwarded`.
+  // Requires: the envelope's kind is in the range from `returned` to `forwarded`.
   void on_protocol_envelope(Envelope& envelope);
 
   // --- Moves and timeouts
-  // Advances the moves, if anything has changed. Returns the shards that have become reachable since the last
-  // call. `is_quiet`: no batch is waiting for the lane.
+  // Advances the moves of shards, if anything has changed. Returns the shards that have become reachable
+  // since the last call. `is_quiet` means that no batch is waiting for the lane.
   std::set<ShardKey> run(bool is_quiet);
   bool has_moves() const { return routes_.has_moves(); }
-  // Sends and acknowledges leave flushes. Requires: no batch is paused, since it may have messages to return.
+  // Sends and acknowledges leave flushes, which a leaving host sends for all shards at once.
+  // Requires: no batch is paused, because such a batch may have messages to return.
   void run_leave_flushes();
   bool has_leave_flushes() const { return leave_flushes_.is_busy(); }
-  // Whether the host is about to leave, and only waits for the replies to the asks that it has forwarded. It
-  // then accepts no more external asks.
+  // Whether this host is about to leave, and only waits for the replies to the asks that it has forwarded.
+  // The host then accepts no more external asks.
   bool is_parting() const { return is_parting_; }
   void tick();
   bool needs_retry() const { return queues_.needs_retry(); }
-  // Reports that many plain tells as possibly lost. `how` describes the loss to operators.
+  // Reports `tells` plain tells as possibly lost. `how` describes the loss to operators.
   void count_in_doubt(std::uint64_t tells, std::string_view how);
   // Explains to users why the ask has no reply, if that is known.
   std::string why_unanswered(const Ask& ask) const;
 
-  // A stalled host or shard pauses the lane once, for `tell_hold`.
+  // Whether the lane must pause consuming Kafka records, or running messages. A stalled host or shard pauses
+  // the lane only once, for the duration `tell_hold`.
   bool holds_records() const { return holds_records_; }
   bool holds_messages() const { return holds_messages_; }
-  // Whether so much is queued for a host or a shard that records which send plain tells wait, without a
-  // timeout.
+  // Whether so much is queued for a host or a shard that shards which send plain tells must pause consuming.
+  // This pause has no timeout.
   bool is_congested() const { return is_congested_; }
   // Whether nothing is queued that could be sent soon.
   bool is_drained() const;
@@ -151,9 +159,11 @@ class RemoteRouter {
   LeaveFlushes leave_flushes_{*ctx_.options.hosts, members_};
   EnvelopeBuffer local_;
   std::vector<Refusal> refused_;
-  // Keyed by the durable batch that has to be released before their credit, and by their sender.
+  // Counts of completed tells that have not been credited yet. The key is the durable batch that must be
+  // released first, and the sender.
   std::map<std::pair<std::uint64_t, LaneAddress>, std::int64_t> ended_tells_;
-  std::optional<std::int64_t> removed_ns_;  // when a member was removed whose asks have not been failed yet
+  // Set to the time of a member's removal until the asks to that member have been failed.
+  std::optional<std::int64_t> removed_ns_;
   std::int64_t run_due_ns_ = 0;
   std::int64_t leave_flushes_due_ns_ = 0;
   bool holds_records_ = false;

@@ -1,8 +1,9 @@
 #pragma once
-// StoreBacklog: bounds the states that wait to be written to the state store. At the bound, no turn starts
-// and log replay pauses. An unwritable store blocks nothing as long as there is memory.
+// StoreBacklog limits the entity states that wait to be written to the state store (a local RocksDB cache).
+// At the limit, no entity handler starts and log replay pauses. If the store cannot be written, a separate
+// limit applies, so that processing continues as long as there is memory.
 //
-// Owned and used by one lane.
+// One lane (worker thread) owns and uses the object.
 
 #include <cstddef>
 #include <string>
@@ -17,15 +18,16 @@ class StoreBacklog {
   static constexpr std::size_t bytes_max_default = 64 * 1024 * 1024;
 
   explicit StoreBacklog(LaneContext& ctx) : ctx_(ctx) {}
-  // Sets the bound that applies while the store cannot be written, and until it has caught up.
+  // Sets the limit that applies while the store cannot be written, and until the store has caught up.
   void set_unwritten_bytes_max(std::size_t bytes) { unwritten_bytes_max_ = bytes; }
 
   bool is_full() const { return ctx_.shared_state.store_backlog >= bytes_max_; }
   // Writes the committed states to the store.
   void write();
-  // Holds on to a chunk of a log while the backlog is full, so that the log reads no further.
+  // Keeps a chunk of log data while the backlog is full. The log limits its outstanding chunks, and so reads
+  // no further.
   void hold(const journal::ReadChunk& chunk);
-  // Returns those chunks to the log, unless the backlog is full.
+  // Returns the kept chunks to the log, unless the backlog is full.
   void release_chunks();
 
   void store_stuck(const std::string& message);

@@ -1,4 +1,5 @@
-// AskReply: views of the reply to an entity's ask, or of the error in its place, on the way to `on_reply`.
+// AskReply carries the reply to an entity's ask, or the error that replaces the reply, to the entity's
+// `on_reply`. It does not own the bytes that it points to.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +13,7 @@ struct AskReply {
   shoal_reply reply;
   shoal_continuation continuation;
   std::string_view asker_id;
-  std::uint64_t cause = 0;  // as in AskStart
+  std::uint64_t cause = 0;  // see AskStart::cause
 };
 
 }  // namespace shoal::lanes

@@ -1,7 +1,8 @@
 #pragma once
-// Catalogue: all known entity types, whether or not their module is loaded on this host. It has what a sender
-// needs: names, messages and placement. The host's catalogue is in its TypeDirectory; each lane has a copy,
-// which it reads without a lock.
+// Catalogue lists all known entity types, whether or not their module is loaded on this host. It has what a
+// sender needs: the names of types and messages, and the mapping from entity ids to shards. The host's
+// catalogue is in its TypeDirectory. Each lane (worker thread) has a copy, which the lane reads without a
+// lock.
 
 #include <memory>
 #include <string_view>
@@ -18,7 +19,7 @@ namespace shoal::lanes {
 class Catalogue {
  public:
   struct Entry {
-    // Whether the type has the message with that codec, or had it and removed it.
+    // Whether the type has this message with this codec, or had the message in an earlier module version.
     bool takes(MessageNumber message, shoal_codec codec) const {
       const modules::MessageType* found = type->find_message(message);
       return found != nullptr ? found->codec == codec : type->find_any_message(message) != nullptr;
@@ -27,11 +28,11 @@ class Catalogue {
     std::shared_ptr<const modules::KnownType> type;
     std::shared_ptr<Placement> placement;
     bool is_durable = false;
-    bool is_loaded = false;  // its module is on this host
+    bool is_loaded = false;  // the type's module is loaded on this host
   };
 
-  // Replaces the type's entry, unless that comes from a loaded module and `entry` does not. Messages that
-  // `entry` lacks remain known as removed.
+  // Adds or replaces the type's entry. An entry that comes from a loaded module is never replaced by one that
+  // does not. Messages that the new entry lacks remain known as removed messages.
   void add(const Entry& entry) {
     if (Entry* known = entries_.find(entry.type->number)) {
       if (known->is_loaded && !entry.is_loaded) return;
@@ -55,7 +56,7 @@ class Catalogue {
     return nullptr;
   }
   const Entry* find(TypeNumber type) const { return entries_.find(type); }
-  // Requires: it is known.
+  // Requires: the type is known.
   const Entry& at(TypeNumber type) const {
     const Entry* entry = find(type);
     SHOAL_ASSERT(entry != nullptr);

@@ -1,7 +1,8 @@
 #pragma once
-// DeadLetterRecord: a record for a dead-letter topic: an unchanged source record, a reliable tell, or the
-// continuation of a failed `on_reply`. Headers state its origin and why it failed. Its timestamp is the
-// current time, because with the original one, retention might delete it at once.
+// DeadLetterRecord builds a Kafka record for a dead-letter topic. The content is one of three things: a
+// consumed Kafka record (unchanged), a reliable tell, or the continuation data of a failed `on_reply`.
+// Headers state where the content came from and why it failed. The timestamp is the current time, because
+// with the original timestamp, Kafka's retention might delete the record at once.
 
 #include <array>
 #include <cstdint>
@@ -23,31 +24,33 @@ namespace shoal::lanes {
 
 struct PartitionPlan;
 
-// Returns the output for the record's dead letter, or nullopt if it is only counted. That includes dead
-// letters consumed through a topic pattern, which hosts would otherwise pass back and forth forever.
+// Returns the output topic for the record's dead letter, or nullopt if the dead letter is only counted. A
+// record that is itself a dead letter, and was consumed through a topic pattern, is only counted, because
+// hosts would otherwise pass it back and forth forever.
 std::optional<OutputIndex> output_of_letter(const PartitionPlan& plan, const shoal_record& record);
 
 class DeadLetterRecord {
  public:
   struct Cause {
-    std::string_view origin;  // for a record: its source; for a tell: the sender's type
+    std::string_view origin;  // the name of a Kafka record's source, or the entity type of a tell's sender
     const modules::EntityType& type;
     DeadLetterReason reason;
     std::string_view error;
-    std::string_view message{};  // for a tell: its name, which `type` may lack
+    std::string_view message{};  // a tell's message name, which `type` may not know
   };
 
-  // The arguments outlive the record.
+  // The arguments must outlive this object.
   DeadLetterRecord(const shoal_record& record, const Cause& cause);
   DeadLetterRecord(const Envelope& tell, const Cause& cause);
   DeadLetterRecord(const AskReply& reply, const Cause& cause);
   DeadLetterRecord(const DeadLetterRecord&) = delete;
   DeadLetterRecord& operator=(const DeadLetterRecord&) = delete;
 
-  // Replaces a header of the same name, since the record may itself be a dead letter. Both views outlive
-  // this.
+  // Adds a header. An existing header of the same name is replaced, because the consumed record may itself be
+  // a dead letter. `name` and `value` must outlive this object.
   void add_header(std::string_view name, std::string_view value);
-  // Drops the value of a letter that is too large for a log record, and adds a header that states this.
+  // Drops the value of a dead letter that is too large for a durable shard's log, and adds a header that says
+  // so.
   void drop_value();
   // The result is valid until this object changes.
   OutboxRecord to(OutputIndex output, std::uint64_t tag) const;

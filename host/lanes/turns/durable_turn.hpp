@@ -1,8 +1,10 @@
 #pragma once
-// DurableTurn: what a durable entity's turn contributes to the log: its events, its changes to reminders, and
-// the ids of its emits.
+// DurableTurn collects what a durable entity's turn contributes to the shard's log: events, changes to
+// reminders, and the ids of emits (output records for Kafka). A turn is one run of an entity's code, such as
+// the handling of one message.
 //
-// Each lane has one, which the current shard attaches to the lane's Turn. Its memory is reused.
+// Each lane (worker thread) has one DurableTurn, which the running shard attaches to the lane's Turn. Its
+// memory is reused.
 
 #include <cstdint>
 #include <span>
@@ -18,8 +20,8 @@
 
 namespace shoal::lanes {
 
-// A header of every record that a durable entity emits: JOURNAL/TYPE/SHARD/SEQUENCE/INDEX. After a crash, a
-// record may be sent again with the same id.
+// Every Kafka record that a durable entity emits has this header, with the value
+// JOURNAL/TYPE/SHARD/SEQUENCE/INDEX. After a crash, a record may be sent again with the same id.
 inline constexpr std::string_view emit_id_header = "shoal-emit-id";
 
 struct PartitionPlan;
@@ -28,12 +30,12 @@ struct PartitionPlan;
 class DurableTurn {
  public:
   struct Event {
-    std::uint32_t index;  // in the type's table of events
+    std::uint32_t index;  // the index in the entity type's table of events
     std::size_t at;
     std::size_t size;
   };
 
-  // `reminders` are those of its shard; they outlive the turn.
+  // `reminders` are the reminders of the entity's shard, and must outlive the turn.
   void begin(const Reminders& reminders) {
     reminders_ = &reminders;
     slot_ = nullptr;
@@ -43,73 +45,77 @@ class DurableTurn {
     record_ = nullptr;
     clear();
   }
-  // Called when the shard retains too many outputs that Kafka has rejected.
+  // Makes the turn's emits fail. Called when the shard is keeping too many outputs that Kafka has rejected.
   void refuse_emits() { may_emit_ = false; }
   bool may_emit() const { return may_emit_; }
-  // Called once the slot has an object. From now on, events are accepted if the type has any. Changes made by
-  // the constructor remain.
+  // Called once the entity's object, at `slot`, has been constructed. From now on, events are accepted if the
+  // type is event-sourced. Changes that the constructor made are kept.
   void enter(const modules::EntityType& type, void* slot, bool takes_events) {
     type_ = &type;
     slot_ = slot;
     takes_events_ = takes_events;
   }
-  // The source of the following turns' records, and its finished prefix.
+  // Describes the partition from which the following turns' Kafka records come. All offsets below
+  // `finished_below` have finished.
   struct SourceMark {
-    std::uint32_t source = 0;  // journal::type_number of the topic
+    std::uint32_t source = 0;  // identifies the topic: journal::type_number of the topic's name
     Offset finished_below{0};
     const PartitionPlan* plan = nullptr;
   };
   void set_source(const SourceMark& mark) { source_ = mark; }
   const SourceMark& source() const { return source_; }
-  // Sets the record that caused the turn, if the log has to mark it as processed.
+  // Sets the Kafka record that caused the turn, if the log has to mark that record as processed.
   void set_record(const shoal_record* record) { record_ = record; }
   const shoal_record* record() const { return record_; }
 
-  // Sets the log record that will hold the turn's emits, and how many it has already. `log` outlives the
-  // turn.
+  // Sets the log record that will hold the turn's emits. `emits` is the number of emits that the log record
+  // already has. `log` must outlive the turn.
   void number_emits(std::string_view log, std::uint64_t sequence, std::uint32_t emits) {
     log_ = log;
     sequence_ = sequence;
     emits_before_ = emits;
   }
-  // Returns the id of the turn's emit number `index`, valid until the next call.
+  // Returns the id of the turn's emit number `index`. The result is valid until the next call.
   std::string_view emit_id(std::uint32_t index);
 
-  // Records an event and applies it. On an error nothing is recorded. If `apply` failed, the turn must fail,
-  // even if the behaviour ignores the status.
+  // Records an event and applies it to the entity. On an error nothing is recorded. If the entity's `apply`
+  // failed, the turn must fail, even if the behaviour ignores the status.
   shoal_status persist(shoal_turn& turn, std::uint32_t index, shoal_bytes event, std::size_t bytes_max);
 
-  // Stages a reminder. Returns TOO_LARGE if the turn or the entity exceeds its limits, and OVERLOADED if the
-  // shard does.
+  // Buffers a new reminder. Returns TOO_LARGE if the turn or the entity would exceed its limits, and
+  // OVERLOADED if the shard would.
   shoal_status set_reminder(std::string_view entity, const shoal_reminder& reminder, std::size_t bytes_max);
-  // Stages the cancellation of a reminder. Returns TOO_LARGE if the turn exceeds its limit.
+  // Buffers the cancellation of a reminder. Returns TOO_LARGE if the turn would exceed its limit.
   shoal_status cancel_reminder(std::string_view entity, std::string_view name, std::size_t bytes_max);
-  // Sets the windows for the turn's tells. They outlive the turn.
+  // Sets the shard's buffers of unacknowledged tells, which limit the turn's tells. `windows` must outlive
+  // the turn.
   void send_tells_to(const TellWindows& windows) { windows_ = &windows; }
-  // Accounts for a tell of that size. Returns TOO_LARGE above the size limit, and OVERLOADED at the shard's
-  // hard limit, which does not apply to a record's turn because a batch of records is bounded anyway.
+  // Accounts for a tell of that size. Returns TOO_LARGE if the tell exceeds the size limit, and OVERLOADED if
+  // the shard has reached its hard limit of unacknowledged tells. The hard limit does not apply to a Kafka
+  // record's turn, because a batch of records is bounded anyway.
   shoal_status add_tell(std::size_t bytes);
-  // Requires a log record for an ask or a request's outcome, of at most that many bytes.
+  // Notes that the turn needs a log record for an ask or a request's outcome, which takes at most `bytes`.
   void require_record(std::size_t bytes) {
     needs_record_ = true;
     add_message_bytes(bytes);
   }
   void add_message_bytes(std::size_t bytes) { message_bytes_ += bytes; }
   bool needs_record() const { return needs_record_; }
-  // The turn is the `on_reply` of the ask with this number.
+  // Notes that the turn is the `on_reply` of the ask with this number.
   void end_ask(std::uint64_t number) {
     ended_ask_ = number;
     require_record(ended_ask_bytes);
   }
-  // 0: none.
+  // Returns the number that was passed to `end_ask`, or 0.
   std::uint64_t ended_ask() const { return ended_ask_; }
 
-  // Stages a change without checking limits. It is the first change of a reminder's own turn.
+  // Buffers a change without checking limits. A turn that a reminder triggers uses this function first, to
+  // cancel or reschedule that reminder.
   void change_reminder(std::string_view entity, const ReminderChange& change);
 
   bool has_failed() const { return has_failed_; }
   std::size_t reminders() const { return changes_.size(); }
-  // Returns change number `index`, valid until the next change.
+  // Returns the reminder change number `index`. The result is valid until the next change.
   ReminderChange reminder(std::size_t index) const {
     const Change& change = changes_[index];
     return {view(change.at, change.name_size), change.due_ms,
@@ -138,7 +144,7 @@ class DurableTurn {
  private:
   static constexpr std::size_t ended_ask_bytes = 16;
 
-  // A change to a reminder. Its name, followed by its content, is in `bytes_`.
+  // A change to a reminder. The reminder's name, followed by its content, is in `bytes_`.
   struct Change {
     std::size_t at;
     std::size_t name_size;
@@ -168,13 +174,14 @@ class DurableTurn {
   std::vector<Event> events_;
   std::vector<Change> changes_;
   std::size_t reminder_bytes_ = 0;
-  // The net effect of the changes on the entity's number of reminders and on the shard's bytes.
+  // The net effect of the changes on the entity's number of reminders, and on the size of the shard's
+  // reminders.
   std::int64_t reminders_more_ = 0;
   std::int64_t bytes_more_ = 0;
   std::size_t tells_ = 0;
   std::size_t message_bytes_ = 0;
   std::uint64_t ended_ask_ = 0;
-  std::string content_;  // reused
+  std::string content_;  // a reused buffer
   std::vector<std::uint8_t> bytes_;
 };
 

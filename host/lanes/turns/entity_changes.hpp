@@ -1,6 +1,7 @@
 #pragma once
-// EntityChanges: the changes that a turn requests for its own entity: timers, receive timeout, stash and
-// stop. They are buffered until the turn has succeeded. The strings are reused.
+// EntityChanges holds the changes that a turn (one run of an entity's handler) requests for its own entity:
+// timers, receive timeout, stash and stop. The changes are buffered until the turn has succeeded. The
+// strings' memory is reused.
 
 #include <chrono>
 #include <cstdint>
@@ -21,7 +22,7 @@ struct TimerChange {
   std::string payload;
 };
 
-// A reply by token to a request that the receiver deduplicates.
+// A reply to an earlier, deduplicated request, which the entity sends by using that request's reply token.
 struct DeferredReply {
   std::string token;
   shoal_status status = SHOAL_STATUS_OK;
@@ -30,7 +31,7 @@ struct DeferredReply {
 };
 
 struct EntityChanges {
-  std::vector<TimerChange> timers;  // in order
+  std::vector<TimerChange> timers;  // in the order of the requests
   std::vector<DeferredReply> replies;
   std::optional<std::chrono::milliseconds> receive_timeout;
   bool stash = false;

@@ -1,5 +1,5 @@
 #pragma once
-// The last call into an entity (`on_stop`) before its object is destroyed.
+// run_last_turn makes the last call into an entity, `on_stop`, before the entity's object is destroyed.
 
 #include "host/lanes/telemetry/turn_watch.hpp"
 #include "host/lanes/turns/turn.hpp"
@@ -7,8 +7,8 @@
 
 namespace shoal::lanes {
 
-// A failed last turn loses only its own effects; the entity is destroyed either way.
-// Requires: `turn` has begun, and `watch` shows it.
+// If `on_stop` fails, only its own effects are discarded. The entity is destroyed either way.
+// Requires: `turn` has begun, and is registered in `watch`.
 inline void run_last_turn(const modules::EntityType& type, void* slot, Turn& turn, shoal_stop_reason reason,
                           TurnWatch& watch) {
   if (!type.behaviour.takes_stops()) return;

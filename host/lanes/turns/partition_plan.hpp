@@ -1,5 +1,6 @@
 #pragma once
-// PartitionPlan: the control side's instructions for the lane that reads one partition of a source.
+// A PartitionPlan tells a lane (worker thread) how to consume one Kafka partition. The SourceController
+// creates the plans.
 
 #include <memory>
 #include <optional>
@@ -18,19 +19,23 @@ struct PartitionPlan {
   std::string topic;
   Partition partition;
   Offset start;
-  std::optional<OutputIndex> dead_letters;  // none: dead letters are counted and logged only
+  // The dead-letter topic. With nullopt, dead letters are only counted and logged.
+  std::optional<OutputIndex> dead_letters;
   std::shared_ptr<PartitionCounters> counters;
-  bool is_named = true;  // false: the topic was matched by a pattern
-  // If not empty, the partition is held for this reason when its durable shard's log does not know it. If
-  // empty, reading then begins at `start`.
+  bool is_named = true;  // false if the topic was matched by a pattern
+  // Applies when the log of the partition's durable shard has no offset for the partition. If this text is
+  // not empty, the partition is then paused, with the text as the reason. Otherwise consuming begins at
+  // `start`.
   std::string lost_reason = {};
-  std::vector<Offset> crashing{};  // ascending: records that become dead letters without a turn
-  // For a partition that was released: whether it is stopped until a restart, and whether its topic was
-  // recreated.
+  // The offsets, in ascending order, of records that have crashed the process. They become dead letters
+  // without running a handler.
+  std::vector<Offset> crashing{};
+  // These two flags are set when a lane releases the partition. They say whether the partition is stopped
+  // until a restart, and whether its topic was recreated.
   bool is_stopped = false;
   bool is_topic_recreated = false;
-  // In a cluster: `start` is not valid. Reading begins where the shard's log says; failing that, the lane
-  // asks.
+  // Used in a cluster, and means that `start` is not valid. Consuming begins at the offset in the shard's
+  // log. If the log has none, the lane asks the SourceController for a start offset.
   bool needs_start = false;
 };
 

@@ -1,14 +1,17 @@
 #pragma once
-// Placement: maps an id to its shard, and a shard to its lane.
+// Placement maps an entity id to its shard, and a shard to its lane (worker thread).
 //
-// Shards follow the partitioner of the topic's producers, and there are several partitioners ("ways"). While
-// more than one is consistent with the ids seen so far, the first of them places new ids, and each placed id
-// rules out the partitioners that would put it elsewhere. An id therefore never changes its shard.
+// An id must map to the same partition that the topic's producers choose, but producers may use any of
+// several partitioners (called "ways" here). While more than one partitioner is consistent with the ids seen
+// so far, the first of these places new ids. Each placed id rules out the partitioners that would put the id
+// elsewhere. An id therefore never changes its shard.
 //
-// In a cluster, a shard may return to this host on another lane. Each decision keeps its original lane, so
-// that a flush reaches the lane that has the messages sent before it.
+// In a cluster, a shard may leave this host and later return on another lane. The lane is therefore stored
+// per decision (the coordinator's numbered assignment of the shard), and never changes for a decision. A
+// sender's flush marker thus reaches the lane that holds the sender's earlier messages.
 //
-// One per type, shared by all threads. Only a look-up for a decision other than the newest takes a lock.
+// There is one Placement per entity type, shared by all threads. Only a look-up for a decision other than the
+// newest takes a lock.
 
 #include <array>
 #include <atomic>
@@ -32,33 +35,36 @@ using PartitionOf = std::uint32_t (*)(shoal_bytes key, std::uint32_t partition_c
 class Placement {
  public:
   static constexpr std::size_t ways_max = 3;
-  // Per shard. Older decisions map to the oldest lane that is retained.
+  // The number of former lanes that are remembered per shard. Older decisions map to the oldest remembered
+  // lane.
   static constexpr std::size_t former_lanes_max = 16;
 
-  // Requires: one to `ways_max` ways, the preferred one first.
+  // Requires: `ways` has between one and `ways_max` partitioners, the preferred one first.
   Placement(std::uint32_t shard_count, std::span<const PartitionOf> ways);
   Placement(std::uint32_t shard_count, PartitionOf only) : Placement(shard_count, std::span(&only, 1)) {}
 
   std::uint32_t shard_count() const { return shard_count_; }
-  // Returns the shard that consumes a partition: the one with the same number. Partitions that were added to
-  // the topic later wrap around, and their keys rarely belong to that shard.
+  // Returns the shard that consumes a partition, which is the shard with the same number. Partitions that
+  // were added to the topic later wrap around, and their keys rarely belong to the resulting shard.
   ShardId shard_of(Partition partition) const {
     return ShardId{static_cast<std::uint32_t>(partition.value) % shard_count_};
   }
 
-  // Returns the lane that has, or is about to have, the shard. That is the first lane until one is assigned,
-  // which the caller does before it opens the shard.
+  // Returns the lane that has, or is about to have, the shard. The result is lane 0 until a lane is assigned.
+  // The caller assigns a lane before it opens the shard.
   LaneIndex lane_of(ShardId shard) const { return LaneIndex{stay_of(shard).lane}; }
   bool has_lane(ShardId shard) const { return stay_of(shard).has_lane != 0; }
-  // Without a cluster.
+  // Assigns the shard's lane on a host without a cluster.
   void set_lane(ShardId shard, LaneIndex lane) { set_stay(shard, 0, lane); }
 
-  // Returns the lane for messages that were routed by that decision. The answer never changes afterwards.
+  // Returns the lane for messages that were routed by that decision. Later calls for the same decision return
+  // the same lane.
   LaneIndex lane_by(ShardId shard, DecisionStamp decision) {
     const Stay stay = stay_of(shard);
     return stay.newest == decision ? LaneIndex{stay.lane} : look_up_lane(shard, decision);
   }
-  // Assigns the lane from this decision on. Has no effect if this or a newer decision already has a lane.
+  // Assigns the lane for this and later decisions. Has no effect if this or a newer decision already has a
+  // lane.
   // Requires: the shard is not open.
   void give_lane(ShardId shard, DecisionStamp decision, LaneIndex lane);
   // Makes this decision's lane apply to all newer decisions too, because a coordinator may revert a move.
@@ -77,7 +83,7 @@ class Placement {
       if (is_one_way(left) || settle(id, shard)) return shard;
     }
   }
-  // Whether the id may belong to that shard. If so, it is placed there permanently.
+  // Whether the id may belong to that shard. If so, the id is placed in that shard permanently.
   bool admits(shoal_bytes id, ShardId shard) {
     const std::uint32_t left = left_.load(std::memory_order_relaxed);
     return is_one_way(left) ? home(left, id) == shard : settle(id, shard);
@@ -91,7 +97,7 @@ class Placement {
   };
   struct FormerLane {
     LaneIndex lane;
-    DecisionStamp until;  // the first decision that has another one
+    DecisionStamp until;  // the first decision that has a different lane
   };
 
   Stay stay_of(ShardId shard) const {
@@ -103,7 +109,8 @@ class Placement {
   }
   LaneIndex look_up_lane(ShardId shard, DecisionStamp decision);
 
-  // has_single_bit calls into libgcc unless the build may assume a popcount instruction.
+  // This avoids std::has_single_bit, which calls into libgcc unless the build may assume a popcount
+  // instruction.
   static bool is_one_way(std::uint32_t left) { return (left & (left - 1)) == 0; }
   ShardId home(std::uint32_t left, shoal_bytes id) const {
     return ShardId{ways_[static_cast<std::size_t>(std::countr_zero(left))](id, shard_count_)};
@@ -111,11 +118,11 @@ class Placement {
   bool settle(shoal_bytes id, ShardId shard);
 
   const std::uint32_t shard_count_;
-  std::vector<std::atomic<std::uint64_t>> stays_;  // by shard
+  std::vector<std::atomic<std::uint64_t>> stays_;  // a packed Stay for each shard
   std::array<PartitionOf, ways_max> ways_{};
   std::atomic<std::uint32_t> left_;  // one bit per remaining partitioner; never 0
-  std::mutex mutex_;                 // guards the following, and changes to `stays_` in a cluster
-  std::map<ShardId, std::vector<FormerLane>> former_lanes_;  // the oldest first
+  std::mutex mutex_;                 // guards `former_lanes_`, and changes to `stays_` in a cluster
+  std::map<ShardId, std::vector<FormerLane>> former_lanes_;  // each shard's former lanes, oldest first
 };
 
 }  // namespace shoal::lanes

@@ -1,6 +1,7 @@
 #pragma once
-// Retained: a copy of a record, message or reply whose turn has to wait, because the behaviour stashed it or
-// its entity could not run. A retained record's offset is not committed until its turn has ended.
+// Retained holds a copy of a Kafka record, message or reply that cannot be handled yet, because the entity
+// stashed it or could not run. A retained record's offset is not committed until the entity has handled the
+// record.
 
 #include <cstdint>
 #include <memory>
@@ -19,15 +20,15 @@ class Retained {
   explicit Retained(const AskReply& reply);
   Retained(const shoal_record& record, MessageNumber message, std::uint64_t tag);
 
-  // Null unless it is a record.
+  // Returns null unless this object holds a Kafka record.
   const shoal_record* record() const { return record_ ? &record_->abi : nullptr; }
-  // Requires: it is a record.
+  // Requires: this object holds a Kafka record.
   MessageNumber message() const { return record_->message; }
   std::uint64_t tag() const { return record_->tag; }
-  // Requires: it is a message.
+  // Requires: this object holds a message.
   const Envelope& envelope() const { return envelope_.at(0); }
   bool is_message() const { return !envelope_.empty(); }
-  // Null unless it is a reply.
+  // Returns null unless this object holds a reply.
   const AskReply* reply() const { return reply_ ? &reply_->view : nullptr; }
 
   std::size_t bytes() const { return bytes_; }
@@ -41,7 +42,7 @@ class Retained {
     std::string key;
     std::string value;
     std::string group;
-    std::vector<std::string> header_bytes;  // name and value of each
+    std::vector<std::string> header_bytes;  // the name and the value of each header
     std::vector<shoal_header> headers;
     MessageNumber message;
     std::uint64_t tag = 0;

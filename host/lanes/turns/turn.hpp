@@ -1,10 +1,12 @@
 #pragma once
-// Turn: one call into a behaviour as the module ABI sees it, and the effects that it requested.
+// A Turn represents one call into an entity's code (its behaviour) through the module ABI, and collects the
+// effects that the call requests.
 //
-// Each lane reuses one Turn for every call. Effects are buffered: records in the lane's Outbox, messages and
-// replies in its OutgoingMessages, and changes to the entity itself in `changes()`. A failed turn is rolled
-// back to where it began in both buffers. Calls that this version does not support return
-// SHOAL_STATUS_UNSUPPORTED, and calls in the wrong phase SHOAL_STATUS_WRONG_PHASE (abi/phases.h).
+// Each lane (worker thread) reuses one Turn for every call. Effects are buffered: emitted Kafka records in
+// the lane's Outbox, messages and replies in the lane's OutgoingMessages, and changes to the entity itself in
+// `changes()`. If a turn fails, both buffers are rolled back to where the turn began. ABI calls that this
+// version does not support return SHOAL_STATUS_UNSUPPORTED, and calls in the wrong phase return
+// SHOAL_STATUS_WRONG_PHASE (see abi/phases.h).
 
 #include <cstdint>
 #include <optional>
@@ -25,7 +27,8 @@
 
 namespace shoal::lanes {
 
-// The limit for one stashed message or record, and for all that one entity retains.
+// The size limit for one stashed message or Kafka record, and also for everything that is stashed or queued
+// at one entity.
 inline constexpr std::size_t retained_bytes_max = 1024 * 1024;
 // The limit for all messages of one type that wait for their entities on one lane.
 inline constexpr std::size_t type_retained_bytes_max = 64 * 1024 * 1024;
@@ -34,33 +37,34 @@ inline constexpr std::size_t timers_max = 1024;  // per entity
 // The size of the messages that are already waiting.
 struct RetainedBytes {
   std::size_t of_entity = 0;
-  std::size_t of_type = 0;  // on this lane
+  std::size_t of_type = 0;  // counts only this lane
 
   bool has_capacity_for(std::size_t bytes) const {
     return of_entity + bytes <= retained_bytes_max && of_type + bytes <= type_retained_bytes_max;
   }
 };
 
-// The arguments of a call. The views are valid as long as the turn.
+// The arguments of a call. The data that they point to must stay valid until the turn ends.
 struct TurnStart {
   shoal_phase phase = SHOAL_PHASE_RECEIVE;
   ShardId shard;
   std::string_view entity_id;
-  const shoal_record* record = nullptr;  // set if a record caused the turn
-  const Envelope* message = nullptr;     // set if a tell or an ask caused it
-  std::uint64_t tag = 0;                 // for its emits
+  const shoal_record* record = nullptr;  // set if a Kafka record caused the turn
+  const Envelope* message = nullptr;     // set if a tell or an ask caused the turn
+  // attached to the emitted records, and returned in their delivery reports
+  std::uint64_t tag = 0;
 };
 
 // The entity whose turn it is, and its current use of bounded resources.
 struct TurnEntity {
   EntityRef ref;
-  const modules::EntityType* type = nullptr;  // in the generation that runs the turn
-  RetainedBytes retained;                     // at the start of the turn
-  std::size_t timers = 0;                     // already set
+  const modules::EntityType* type = nullptr;  // the type as defined by the module version that runs the turn
+  RetainedBytes retained;                     // the values at the start of the turn
+  std::size_t timers = 0;                     // the number of timers that the entity has already set
   bool timers_full = false;                   // the lane's timer limit is reached
 };
 
-// The names a module may emit to, in the order of the lane's outputs.
+// The names of the sinks (output topics) that a module may emit to, indexed like the lane's outputs.
 using SinkNames = std::vector<std::string>;
 
 class Turn {
@@ -70,13 +74,13 @@ class Turn {
     Outbox* outbox = nullptr;
     OutgoingMessages* outgoing = nullptr;
     const Catalogue* catalogue = nullptr;
-    std::size_t record_bytes_max = 0;  // the largest record a sink takes
+    std::size_t record_bytes_max = 0;  // the size of the largest Kafka record that a sink accepts
     std::uint64_t random_seed = 0;
     std::uint64_t host_number = 0;  // identifies this run of the host
-    const Hosts* hosts = nullptr;   // for other hosts' reply tokens; null without a cluster
+    const Hosts* hosts = nullptr;   // resolves other hosts' reply tokens; null without a cluster
   };
 
-  // Everything that the options point to outlives the turn.
+  // Everything that the options point to must outlive this object.
   explicit Turn(const Options& options);
 
   // All turns of a batch share one clock reading, so `now` is constant during the batch.
@@ -86,21 +90,21 @@ class Turn {
   }
   std::int64_t steady_now_ns() const { return steady_now_ns_; }
 
-  // Starts a call. The previous turn's effects must have been taken. It is inline, like the code that
-  // prepares the entity, because building a TurnStart in memory and copying it would stall on store
+  // Starts a call. The previous turn's effects must have been taken. The function is inline, like the code
+  // that prepares the entity, because building a TurnStart in memory and copying it would stall on store
   // forwarding. Anything that only some turns need is computed lazily.
   void begin(const TurnStart& start);
-  // To be filled in before the behaviour is called.
+  // The caller fills this in before it calls the behaviour.
   TurnEntity& entity() { return entity_; }
   const TurnEntity& entity() const { return entity_; }
-  // Starts the same call that `other` has begun, for running it on another thread.
+  // Starts the same call that `other` has begun, so that the call can run on another thread.
   void begin_like(const Turn& other);
   // Takes the effects of `done`, which ran on another thread, as if this turn had made the call.
   void apply(Turn& done);
-  // Sets the tag for subsequent emits.
+  // Sets the tag for the records that are emitted from now on.
   void set_tag(std::uint64_t tag) { tag_ = tag; }
-  // Sets the buffers for the turn's outputs and for its log data; `durable` is null for a non-durable entity.
-  // Both outlive the turn.
+  // Sets the buffers for the turn's outputs and for its log data. `durable` is null for a non-durable entity.
+  // Both buffers must outlive the turn.
   void send_to(Outputs& outputs, DurableTurn* durable) {
     options_.outbox = &outputs.records;
     options_.outgoing = &outputs.outgoing;
@@ -110,16 +114,17 @@ class Turn {
   DurableTurn* durable() const { return durable_; }
   // Null unless a tell or an ask caused the turn.
   const Envelope* message() const { return message_; }
-  // Whether the turn's record or message is stashed, and so runs again later.
+  // Whether the turn's Kafka record or message is stashed, and so runs again later.
   bool stashes() const { return changed_ && changes_.stash && !dead_lettered_; }
-  // Sets the types that turns may address. The catalogue outlives the turn.
+  // Sets the entity types that turns may send to. The catalogue must outlive the turn.
   void set_catalogue(const Catalogue& catalogue) { options_.catalogue = &catalogue; }
 
-  // Enters another phase of the same turn: a message may construct its entity first, or stop it afterwards.
+  // Enters another phase of the same turn. One turn may construct the entity before it handles the message,
+  // or stop the entity afterwards.
   void enter(shoal_phase phase) { abi_.phase = phase; }
 
   using Mark = Outputs::Mark;
-  // Lets the effects of a nested last turn be rolled back separately.
+  // A mark allows a part of the turn's effects, such as those of `on_stop`, to be rolled back separately.
   Mark mark_now() const { return {options_.outbox->mark(), options_.outgoing->mark()}; }
   void roll_back_to(const Mark& mark) const;
   // Discards all of the turn's effects.
@@ -131,46 +136,47 @@ class Turn {
     if (sends_) roll_back_to(mark_);
     sends_ = false;
   }
-  // Notes that the outputs so far are in the log. Further outputs start at a new mark.
+  // Notes that the outputs so far are in the shard's log. Further outputs start at a new mark.
   void sent_is_recorded() { sends_ = false; }
 
-  // The host's own reason for refusing a record.
+  // Sets the error text when the host itself, rather than the module, refuses a Kafka record.
   void set_error(std::string_view text) { error_ = text; }
 
   const shoal_turn* abi() const { return &abi_; }
   const Options& options() const { return options_; }
 
-  // Why the turn failed or refused its message; empty if the module gave no reason.
+  // Says why the turn failed or refused its message. The text is empty if the module gave no reason.
   const std::string& error() const { return error_; }
   bool dead_lettered() const { return dead_lettered_; }
-  // Notes that the dead letter is in the shard's log, or will be together with the turn's other effects.
+  // Notes that the dead letter is in the shard's log, or will be logged with the turn's other effects.
   void sent_dead_letter() { sent_dead_letter_ = true; }
   bool has_sent_dead_letter() const { return sent_dead_letter_; }
   // Whether the turn has requested anything in `changes`.
   bool changed() const { return changed_; }
   EntityChanges& changes() { return changes_; }
   const EntityChanges& changes() const { return changes_; }
-  // Whether the turn's ask has been answered, forwarded, or deferred with a reply token.
+  // Whether the ask that caused the turn has been answered, forwarded, or deferred by taking a reply token.
   bool answered() const { return answered_ || token_taken_; }
-  // Returns the turn's reply or its forwarded ask, or null if it has neither. Valid until the turn sends
-  // more.
+  // Returns the turn's reply or the ask that it forwarded, or null if there is neither. The pointer is valid
+  // until the turn sends more.
   const Envelope* answer() const;
   // Identifies the reply token of the turn's ask, if the behaviour has taken it.
   std::optional<std::string> token() const;
-  // Whether a non-durable entity has sent an ask or a reliable tell for which its record has to wait.
+  // Whether a non-durable entity has sent an ask or a reliable tell that must complete before the consumed
+  // Kafka record's offset may be committed.
   bool holds_record() const { return holds_record_ && sends_; }
   std::uint64_t tag() const { return tag_; }
-  // Whether the turn of a record has sent a plain tell since the last call.
+  // Whether any Kafka record's turn has sent a plain (not retransmitted) tell since the last call.
   bool take_plain_tells() { return std::exchange(has_plain_tells_, false); }
-  // Sends a record as if the behaviour had emitted it. Returns false if the outbox is full.
+  // Sends a Kafka record as if the behaviour had emitted it. Returns false if the outbox is full.
   bool send(OutboxRecord record) {
     record.tag = tag_;
     begin_sending();
     return options_.outbox->add(record);
   }
-  // Answers the turn's ask with the stored reply to an earlier attempt.
+  // Answers the turn's ask with the reply that was stored for an earlier attempt of the same ask.
   void reply_again(const shoal_reply& reply);
-  // Forwards the ask of this turn as an earlier turn has done.
+  // Forwards the turn's ask to the same target as an earlier attempt of that ask.
   void forward_again(EnvelopeParts ask);
   std::uint32_t emits() const {
     return sends_ ? static_cast<std::uint32_t>(options_.outbox->records_since(mark_.records)) : 0;
@@ -204,7 +210,7 @@ class Turn {
     changed_ = true;
     return changes_;
   }
-  // The asker that waits for a reply of this turn.
+  // The address of the asker that waits for this turn's reply.
   ReplyAddress asker() const { return message_ == nullptr ? ReplyAddress{} : message_->asker(); }
   std::string_view message_traceparent() const {
     return message_ == nullptr ? std::string_view() : message_->traceparent();
@@ -226,8 +232,8 @@ class Turn {
   std::uint64_t tag_ = 0;
   std::string error_;
   EntityChanges changes_;
-  std::vector<shoal_header> headers_;     // of an emit, reused
-  std::optional<std::size_t> answer_at_;  // offset in the outgoing messages
+  std::vector<shoal_header> headers_;     // a buffer for an emitted record's headers, reused
+  std::optional<std::size_t> answer_at_;  // the offset of `answer()` in the outgoing messages
   bool sends_ = false;
   bool changed_ = false;
   bool answered_ = false;

@@ -1,6 +1,6 @@
 #pragma once
-// The implementation of shoal_effects. Each function checks the phase and its arguments, and buffers the
-// effect.
+// These functions implement shoal_effects, the table of calls that an entity may make during a turn (one run
+// of its handler). Each function checks the turn's phase and the arguments, and buffers the effect.
 
 #include <cstdint>
 #include <string>
@@ -13,7 +13,8 @@ namespace shoal::lanes {
 
 const shoal_effects& turn_effects();
 
-inline constexpr std::size_t events_bytes_max = 1024 * 1024;  // per turn, including its reminders
+// the limit for one turn's events and reminders together
+inline constexpr std::size_t events_bytes_max = 1024 * 1024;
 inline constexpr std::size_t continuation_bytes_max = 64 * 1024;
 
 // Whether the effect may be called in the turn's phase.
@@ -21,10 +22,10 @@ inline bool legal(const shoal_turn* turn, shoal_effect effect) {
   return (shoal_effect_phases(effect) & SHOAL_PHASE_BIT(turn->phase)) != 0;
 }
 
-// Returns the W3C traceparent of the turn's message or record, or null bytes if it has none.
+// Returns the W3C traceparent of the turn's message or Kafka record, or null bytes if there is none.
 shoal_bytes traceparent_of(const shoal_turn* turn, std::string_view of_message);
 
-// Effects that send messages and replies: message_effects.cpp.
+// These are the effects that send messages and replies. They are defined in message_effects.cpp.
 struct MessageEffects {
   static shoal_status reply(const shoal_turn* turn, const shoal_reply* reply);
   static shoal_status reply_token(const shoal_turn* turn, shoal_reply_token* token);
@@ -35,25 +36,28 @@ struct MessageEffects {
                           const shoal_continuation* continuation);
   static shoal_status forward(const shoal_turn* turn, const shoal_message* message);
   static void send_reply(Turn& turn, const shoal_reply& reply);
-  // Sends the parts as an ask with the reply address, deadline and ask id of the turn's own.
+  // Sends `parts` as an ask that inherits the reply address, deadline and ask id of the ask that caused the
+  // turn.
   static shoal_status forward_ask(Turn& turn, EnvelopeParts& parts);
   // The bytes of the reply token for the turn's ask.
   static std::string token_bytes_of(const Turn& turn);
 
  private:
-  // The content of a reply token. It is opaque to modules, which only store it and pass it back.
+  // The content of a reply token, which lets an entity answer an ask in a later turn. The token is opaque to
+  // modules, which only store it and pass it back.
   struct Token {
-    std::uint64_t host_number;  // of the asker
-    ReplyAddress address;       // without its host, whose index means nothing to another process
-    std::uint32_t is_request;   // the receiver keeps the reply for a repeat of the ask
+    std::uint64_t host_number;  // identifies the process run of the asker's host
+    // its host index is left out, because that index means nothing to another process
+    ReplyAddress address;
+    std::uint32_t is_request;  // the receiver stores the reply in case the ask is retried
   };
   static_assert(sizeof(Token) <= SHOAL_REPLY_TOKEN_BYTES_MAX &&
                 std::has_unique_object_representations_v<Token>);
 
   static Token token_of(const Turn& turn);
   static Turn& of(const shoal_turn* turn) { return *static_cast<Turn*>(turn->state); }
-  // Resolves the message into envelope parts, and returns `use(EnvelopeParts&)`. `flags` are those that the
-  // effect allows.
+  // Resolves the message into envelope parts, and returns `use(EnvelopeParts&)`. `flags` are the message
+  // flags that the effect allows.
   template <class Use>
   static shoal_status address(const shoal_turn* turn, const shoal_message* message, std::uint32_t flags,
                               const Use& use);

@@ -1,5 +1,6 @@
 #pragma once
-// TurnResult: the outcome of a turn.
+// TurnResult is the outcome of a turn. A turn is one run of an entity's code, such as the handling of one
+// message.
 
 #include <string_view>
 
@@ -7,11 +8,11 @@
 
 namespace shoal::lanes {
 
-// The error for a message that gets no turn because its shard is closing.
+// The error for a message that is not handled because its shard is closing.
 inline constexpr std::string_view why_closing = "the entity's shard is closing on this host: try again";
 
-// Each field takes four bytes. With two single bytes, GCC stores one and loads both, and that load stalls
-// until all of the turn's stores have completed.
+// Each field deliberately takes four bytes. With two single bytes, GCC stores one byte and loads both, and
+// that load stalls until all of the turn's stores have completed.
 struct TurnResult {
   DeadLetterReason reason = DeadLetterReason::none;
   alignas(4) bool retained = false;  // the message was stashed or queued, and runs later
