@@ -1,10 +1,13 @@
 #pragma once
-// Lane: one worker thread with everything that it owns. This class defines the order in which its components
-// run: in a round (`work`), in a tick, and at shutdown. The path of a record is in run/record_run.cpp.
+// A Lane is one worker thread together with everything that the thread owns: shards, their entities, and
+// Kafka consumers. This class defines the order in which the lane's components run: in a round (one iteration
+// of the lane's loop, see `work`), in a tick (the periodic work, every 100 ms), and at shutdown.
+// run/record_run.cpp shows the path of a Kafka record.
 //
-// Members tagged [lane] run only on the lane's thread, the others on any thread. The composition root owns
-// the lane, and joins it before it destroys the producer, the types and the counters' readers. Nothing on the
-// hot path allocates, locks or blocks; the lane sleeps only in its inbox.
+// Members tagged [lane] run only on the lane's thread, and the others on any thread. The host's composition
+// root owns the lane, and joins the thread before destroying the producer, the entity types and the readers
+// of the lane's counters. Nothing on the hot path allocates, locks or blocks; the lane sleeps only in its
+// inbox.
 
 #include <atomic>
 #include <cstdint>
@@ -24,7 +27,8 @@
 
 namespace shoal::lanes {
 
-// The phases of a lane: running, and then the steps of its shutdown in order, each of which may take a while.
+// The phases of a lane. `runs` is normal operation. The others are the steps of a shutdown, in order, and
+// each of them may take a while.
 enum class LaneStep : std::uint8_t { runs, commits, last_turns, outputs, handles, ended };
 
 // Describes what a lane that is shutting down waits for in that step.
@@ -35,35 +39,37 @@ class Lane {
   using Options = LaneOptions;
 
   explicit Lane(Options options);
-  // Requires: a started lane has been joined, and after it the pools of its types.
+  // Requires: if the lane was started, it has been joined, and after that the thread pools of its blocking
+  // types.
   ~Lane();
   Lane(const Lane&) = delete;
   Lane& operator=(const Lane&) = delete;
 
-  // Passes all lanes of the host, by number. Requires: called before `start`; they outlive each other's
-  // threads.
+  // Passes all lanes of the host, indexed by lane number.
+  // Requires: called before `start`; no lane is destroyed while another lane's thread runs.
   void connect(const std::vector<Lane*>& lanes);
-  // Returns a function that wakes the lane. It is valid as long as the lane exists.
+  // Returns a function that wakes the lane. The function is valid as long as the lane exists.
   std::function<void()> waker() {
     return [this] { put(std::span<const kafka::DeliveryReport>{}); };
   }
-  // Sets the log for its durable shards, which wakes the lane. Requires: called before `start`, if any type
-  // is durable.
+  // Sets the log for the lane's durable shards. The log wakes the lane when it has results.
+  // Requires: called before `start`, if any type is durable.
   void use_log(std::unique_ptr<journal::LaneLog> log);
-  // Sets the store for inactive entities' states, which wakes the lane. Without a store they stay in memory.
-  // They also do while it cannot be written, up to `unwritten_bytes_max`.
+  // Sets the store for passivated entities' states. The store wakes the lane when it has results. Without a
+  // store, the states stay in memory. While the store cannot be written, up to `unwritten_bytes_max` of
+  // states stay in memory too.
   // Requires: called before `start`, and before any type is opened.
   void use_store(std::unique_ptr<journal::LaneStore> store, std::size_t unwritten_bytes_max = 0);
   void start();
-  // Runs one iteration of the lane's loop on the calling thread: a round and any due tick, a sleep if the
-  // last round was idle, or finally the shutdown. Returns false once the lane has ended.
-  // Requires: connected, and `start` was not called. [lane]
+  // Runs one iteration of the lane's loop on the calling thread. An iteration is a round plus any due tick,
+  // or a sleep if the last round was idle, or finally the shutdown. Returns false once the lane has ended.
+  // Requires: `connect` was called, and `start` was not. [lane]
   bool run_once();
 
-  // Call this on all lanes before `drain`, so that none ends while another still needs it.
+  // Call this on all lanes before `drain`, so that no lane ends while another lane still needs it.
   void announce_drain();
   // Stops consuming, finishes the work in flight, waits for acknowledgements, commits offsets, runs every
-  // entity's last turn and ends the thread.
+  // entity's `on_stop` and ends the thread.
   void drain();
   void join();
   LaneStep step() const { return step_.load(std::memory_order_acquire); }
@@ -79,51 +85,54 @@ class Lane {
 
   const Options& options() const { return ctx_.options; }
   const LaneCounters& counters() const { return ctx_.counters; }
-  // The size of the messages and replies in its inbox.
+  // The size of the messages and replies in the lane's inbox.
   std::size_t inbox_bytes() const { return ctx_.inbox.bytes(); }
-  // The CPU time of its thread, including spinning; 0 once it has ended. Requires: between `start` and
-  // `join`.
+  // The CPU time of the lane's thread, including busy-waiting, or 0 once the thread has ended.
+  // Requires: called between `start` and `join`.
   double cpu_seconds() const;
-  // Shows the turn that the lane is running.
+  // Lets other threads see which turn (entity handler) the lane is running.
   const TurnWatch& turn_watch() const { return ctx_.shared_state.turn_watch; }
 
   // --- Commands, which other threads submit as tasks [lane]
   // Sets how long the lane polls for work before it sleeps.
   void set_spin(std::chrono::microseconds spin) { spin_ = spin; }
-  // Lets turns address the type.
+  // Lets the lane's entities send messages to the type.
   void make_known(const Catalogue::Entry& type);
-  // Makes a type known and, without a cluster, creates this lane's shards of it. Requires: not opened before.
+  // Makes a type known and, without a cluster, creates this lane's shards of the type.
+  // Requires: the type was not opened before.
   void open_type(TypePlan plan);
   // See RolloutRun::follow.
   void roll_out(TypeNumber type, std::shared_ptr<const modules::Rollout> rollout, std::uint64_t number) {
     rollouts_.follow(type, std::move(rollout), number);
   }
-  // Creates a shard of an open type. In a cluster, it needs the decision for this host, and the state version
-  // that the coordinator knows for its log. Requires: it is placed on this lane, and is not here yet.
+  // Creates a shard of an open type. In a cluster, `decision` is the coordinator's assignment of the shard to
+  // this host, and `state_version` is the newest state format version that the coordinator knows to be in the
+  // shard's log. Requires: the shard is assigned to this lane, and is not here yet.
   void open_shard(TypeNumber type, ShardId shard, const std::optional<journal::Decision>& decision = {},
                   std::uint32_t state_version = 0);
   // See ClosingShards::close.
   void close_shard(TypeNumber type, ShardId shard, std::chrono::milliseconds limit, OnShardClosed done);
-  // In a cluster: see LaneGroup::follow, and HostQueues::credit.
+  // These two functions are used only in a cluster. See LaneGroup::follow and HostQueues::credit.
   void follow(const std::shared_ptr<const Homes>& homes);
   void credit(HostIndex host, const Credit& credit) { remote_->credit(host, credit); }
   // See LaneSources::open.
   Result<void> open_source(SourcePlan plan);
   // See LaneSources::begin.
   void begin_partition(const FoundStart& found) { sources_.begin(found); }
-  // Calls `act` with the source's reader, if this lane has one.
+  // Calls `act` with the source's reader, if this lane consumes the source.
   void with_source(SourceIndex source, const std::function<void(SourceReader&)>& act);
-  // Take a census of the entities that may be shed under memory pressure, and passivate some of them. Both
-  // take one bounded step per tick.
+  // `count_sheddable` takes a census of the entities that may be passivated under memory pressure, and `shed`
+  // passivates some of these entities. Both proceed by one bounded step per tick.
   void count_sheddable(std::uint32_t now_tick, Shedding::OnCensus done);
   void shed(const ShedCommand& command, Shedding::Shed done);
-  // Requests a checkpoint of the shard, if it is open here, because its log has lost data.
+  // Requests a checkpoint (a full copy of the state) from a shard whose log has lost data. Does nothing
+  // unless the shard is open on this lane.
   void make_checkpoint(const journal::LogShard& shard) const;
 
   // --- Inspection [lane]
   // Returns this lane's TypeMemory for the type, or null if the type is not open.
   TypeMemory* find_memory(TypeNumber type) const;
-  // Returns null if the shard is not here.
+  // Returns null if the shard is not on this lane.
   Shard* find_shard(TypeNumber type, ShardId shard) const { return ctx_.shards.find(type, shard); }
   void for_each_shard(TypeNumber type, const std::function<void(Shard&)>& visit) const;
   // See inspection.hpp.
@@ -150,7 +159,7 @@ class Lane {
   void turn_away();
   void enter(LaneStep step) { step_.store(step, std::memory_order_release); }
 
-  // Each component depends only on those declared before it.
+  // Each component depends only on the members declared before it.
   LaneContext ctx_;
   Outflow outflow_{ctx_};
   RemoteRouter* const remote_ = outflow_.messages().remote();  // null without a cluster
@@ -169,10 +178,11 @@ class Lane {
   bool was_idle_ = false;
   Clock::time_point tick_due_{};
   Clock::time_point rotate_due_{};
-  std::optional<Clock::time_point> replies_until_;  // set when it starts draining
+  // the deadline for replies, set when the lane starts draining
+  std::optional<Clock::time_point> replies_until_;
   std::atomic<LaneStep> step_{LaneStep::runs};
   std::thread thread_;
-  clockid_t cpu_clock_{};  // of the thread
+  clockid_t cpu_clock_{};  // measures the CPU time of `thread_`
 };
 
 }  // namespace shoal::lanes

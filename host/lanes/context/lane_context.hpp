@@ -1,9 +1,10 @@
 #pragma once
-// LaneContext: the data that a lane's components share: its shards, the turn, the output buffers, the inbox,
-// the log and the store. It calls none of the components.
+// LaneContext holds the data that the components of one lane (worker thread) share: the shards, the Turn (the
+// context for running an entity's handler), the output buffers, the inbox, the log and the state store. It
+// calls none of the components.
 //
-// Owned by the lane, and declared before its components. [lane], except for `inbox`, `counters` and
-// `draining`.
+// The lane owns the context, and declares it before the components. Only the lane's thread may use it [lane],
+// except for the members `inbox`, `counters` and `draining`.
 
 #include <atomic>
 #include <cstddef>
@@ -29,12 +30,12 @@ struct LaneContext {
   explicit LaneContext(LaneOptions given);
 
   std::int64_t steady_ns() const { return options.clock.steady_ns(); }
-  // The following turns share this clock reading.
+  // Sets the clock reading that the following turns share.
   void begin_turns(std::int64_t now_ns) { turn.begin_batch(now_ns + wall_clock_ahead_ns, now_ns); }
-  // Attributes the time during which the result exists to the shard.
+  // Returns a scope guard whose lifetime is counted as work of the shard.
   MeasuredTurn measured(Shard& shard) const { return {shard.work(), options.clock}; }
   bool is_draining() const { return draining.load(std::memory_order_acquire); }
-  // The outputs of turns that do not wait for a log. Durable shards send to `held`.
+  // The output buffers for turns that need not wait for a log commit. Durable shards send to `held` instead.
   Outbox& outbox() { return shared_state.outputs.records; }
   OutgoingMessages& outgoing() { return shared_state.outputs.outgoing; }
   void report(const ShardEvent& event) const {
@@ -43,19 +44,19 @@ struct LaneContext {
   const Origin& origin_of(std::uint64_t tag) const { return origins[origin_number_of(tag)]; }
 
   const LaneOptions options;
-  const SinkNames output_names;  // as stored in logs
+  const SinkNames output_names;  // the names of the output topics, as stored in logs
   LaneCounters counters;
   Inbox inbox;
   Catalogue catalogue;
   ShardSharedState shared_state;
   Turn turn;
   Origins origins;
-  std::int64_t wall_clock_ahead_ns;   // relative to the steady clock, as of the last tick
+  std::int64_t wall_clock_ahead_ns;   // wall clock minus steady clock, as of the last periodic tick
   std::atomic<bool> draining{false};  // the lane is shutting down, and starts no work of its own
 
-  // For durable shards.
-  std::unique_ptr<journal::LaneLog> log;      // null: no type is durable
-  std::unique_ptr<journal::LaneStore> store;  // null: states stay in memory
+  // The following members serve durable shards.
+  std::unique_ptr<journal::LaneLog> log;      // null if no type is durable
+  std::unique_ptr<journal::LaneStore> store;  // null if passivated states stay in memory
   LogReads log_reads;
   HeldOutputs held;
   DurableTurn durable_turn;

@@ -1,5 +1,6 @@
 #pragma once
-// LaneOptions: the options of a lane. They are plain values; whatever they point to outlives the lane.
+// LaneOptions holds the options of a lane (worker thread). They are plain values, and whatever they point to
+// must outlive the lane.
 
 #include <chrono>
 #include <cstddef>
@@ -21,59 +22,66 @@ namespace shoal::lanes {
 
 inline constexpr std::size_t outputs_max = 256;
 
-// A sink or a dead-letter topic. The sinks come first, in the order of LaneOptions::sinks.
+// An output topic: either a sink, to which entities emit, or a dead-letter topic. The sinks come first, in
+// the order of LaneOptions::sinks.
 struct Output {
   std::string topic;
   kafka::SinkTopic handle;
 };
 
-// Creates the consumer with which a lane reads a source.
+// Creates the Kafka consumer with which a lane reads a source.
 using MakeReader = std::function<Result<std::unique_ptr<kafka::PartitionReader>>(const SourcePlan& plan)>;
 
-// An event that a lane in a cluster reports for one of its shards, between the commands to open and close it.
+// An event that a lane in a cluster reports for one of its shards, between the commands to open and to close
+// that shard.
 struct ShardEvent {
   enum class Kind : std::uint8_t {
-    opened,         // it has recovered and is running; repeated after each further recovery
-    taken,          // another claim has fenced it; it has stopped, and waits for the command to close
-    state_version,  // its log holds states or events of `state_version`
-    broken,         // its lane's log cannot be written until the host restarts
+    opened,         // the shard has recovered and is running; reported again after each further recovery
+    taken,          // another owner has fenced the shard's log; the shard has stopped and waits to be closed
+    state_version,  // the shard's log holds states or events in the format version `state_version`
+    broken,         // the lane's log cannot be written until the host restarts
   };
 
   Kind kind = Kind::opened;
   TypeNumber type;
   ShardId shard;
-  std::optional<journal::Decision> standing{};  // for `taken`: the winning claim's, if known
+  // For `taken`, this is the coordinator's assignment under which the other owner took the log, if known.
+  std::optional<journal::Decision> standing{};
   std::uint32_t state_version = 0;
 };
 
 struct LaneOptions {
   LaneIndex index;
   std::uint32_t lane_count = 1;
-  std::chrono::microseconds spin{0};        // polls for work this long before it sleeps
-  SinkNames sinks;                          // the names that modules emit to
+  std::chrono::microseconds spin{0};        // the lane polls for work this long before it sleeps
+  SinkNames sinks;                          // the sink names that modules emit to
   std::vector<Output> outputs;              // sinks, then dead-letter topics
   kafka::RecordSender* producer = nullptr;  // null without Kafka
   config::Kafka kafka;
-  MakeReader make_reader;  // empty: a LaneConsumer of `kafka`
+  MakeReader make_reader;  // if empty, the lane creates a LaneConsumer from `kafka`
   std::size_t record_bytes_max = 1'000'000;
   std::uint64_t random_seed = 0;
-  std::uint64_t host_number = 0;               // random for each run of the host; its uid in a cluster
+  // random for each run of the host; in a cluster, the host's uid
+  std::uint64_t host_number = 0;
   std::chrono::milliseconds tell_hold{1'000};  // messages to a full lane wait this long
   OnIssue on_issue;
   DeadLetterLog* dead_letters = nullptr;   // may be null
-  std::chrono::milliseconds lease{2'000};  // how long a durable shard may reply without writing
+  std::chrono::milliseconds lease{2'000};  // how long a durable shard may reply without writing to its log
   std::size_t checkpoint_bytes = checkpoint_bytes_default;
-  std::chrono::nanoseconds replay_slice{500'000};  // time per round for replaying logs
+  // the time for replaying logs in each iteration of the lane's loop
+  std::chrono::nanoseconds replay_slice{500'000};
   LaneClock clock;
   TellTimes tell_times;
   DeadLetterRoutes dead_letter_routes;
-  // Reliable tells that make no progress for this long are reported in `LaneCounters::stalled_tells`.
+  // Reliable (retransmitted) tells that make no progress for this long are reported in
+  // `LaneCounters::stalled_tells`.
   std::chrono::milliseconds progress_warning{30'000};
 
-  // In a cluster.
-  std::shared_ptr<Hosts> hosts;                        // null without a cluster
-  std::function<void(const ShardEvent&)> on_shard;     // called on the lane; may be empty
-  std::chrono::milliseconds handover_timeout{10'000};  // for a former home to return messages
+  // The following members are used only in a cluster.
+  std::shared_ptr<Hosts> hosts;                     // null without a cluster
+  std::function<void(const ShardEvent&)> on_shard;  // called on the lane; may be empty
+  // How long the lane waits for a moved shard's previous host to return unprocessed messages.
+  std::chrono::milliseconds handover_timeout{10'000};
 };
 
 }  // namespace shoal::lanes

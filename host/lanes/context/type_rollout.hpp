@@ -1,6 +1,7 @@
 #pragma once
-// TypeRollout: the mutable part of an open type: the latest rollout that the lanes were given, and their
-// progress. It has one mutex, which is never held while other code is called. [any-thread]
+// TypeRollout is the mutable part of an open entity type. It holds the latest rollout that the lanes (worker
+// threads) were given, and the lanes' progress in applying it. A rollout says which module versions run the
+// type. There is one mutex, which is never held while other code is called. [any-thread]
 
 #include <cstdint>
 #include <memory>
@@ -17,18 +18,18 @@ class TypeRollout {
  public:
   explicit TypeRollout(std::uint32_t lanes = 0) : lanes_(lanes) {}
 
-  // Never null. Holding it delays the end of a replaced generation.
+  // Never returns null. Holding the result delays the unloading of a replaced module version.
   std::shared_ptr<const modules::Rollout> current() const;
-  // The type as senders see it. Never null.
+  // Returns the type as senders see it, never null.
   std::shared_ptr<const modules::KnownType> known() const;
-  // At most one tick old. It does not wait for any lane.
+  // The result is at most one lane tick (100 ms) old. The call does not wait for any lane.
   RolloutProgress progress() const;
 
-  // Rollouts are numbered from 1; this is the number of the current one.
+  // Returns the number of the current rollout. Rollouts are numbered from 1.
   std::uint64_t number() const;
-  // Makes the rollout with the next number the current one. [one thread]
+  // Makes `rollout` the current rollout, and gives it the next number. [one thread]
   void set(std::shared_ptr<const modules::Rollout> rollout, std::shared_ptr<const modules::KnownType> known);
-  // Publishes a lane's progress under the rollout with that number.
+  // Publishes a lane's progress in applying the rollout with that number.
   void show(LaneIndex lane, std::uint64_t number, RolloutProgress progress);
 
  private:

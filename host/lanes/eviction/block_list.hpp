@@ -1,6 +1,7 @@
 #pragma once
-// BlockList: an intrusive list of blocks from the most to the least recently used. Its nodes are in an array
-// that the owner indexes by block number. Several lists may share the array; a block is in one at a time.
+// BlockList is an intrusive list of entities, from the most to the least recently used. An entity is
+// identified by its block number in the shard's EntityTable. The list's nodes are in an array that the owner
+// indexes by block number. Several lists may share the array, but a block is in only one list at a time.
 
 #include <algorithm>
 #include <cstdint>
@@ -10,7 +11,8 @@ namespace shoal::lanes {
 
 inline constexpr std::uint32_t no_block = UINT32_MAX;
 
-// Grows the array to include `block`. Beyond the expected size it grows by an eighth, to waste little memory.
+// Grows the array to include `block`. Beyond the expected size, the array grows by only an eighth at a time,
+// to waste little memory.
 template <class Node>
 void reserve_node(std::vector<Node>& nodes, std::uint32_t block, std::uint64_t expected) {
   const std::uint64_t needed = std::uint64_t{block} + 1;
@@ -23,7 +25,7 @@ void reserve_node(std::vector<Node>& nodes, std::uint32_t block, std::uint64_t e
   nodes.resize(needed);
 }
 
-// Node has the members `newer` and `older`.
+// `Node` must have the members `newer` and `older`.
 template <class Node>
 class BlockList {
  public:

@@ -1,11 +1,11 @@
 #pragma once
-// FrequencySketch: estimates how often each of many hashes was seen recently, in a few bytes per hash.
+// FrequencySketch estimates how often each of many hashes was seen recently, in a few bytes per hash.
 //
 // It is a count-min sketch of depth 4 with 4-bit counters (0..15), after Einziger, Friedman and Manes,
 // "TinyLFU: A Highly Efficient Cache Admission Policy". The four counters of a hash are in one cache line, in
-// which each row has two words with 32 counters. It never underestimates the count since the last ageing, up
-// to 15. After 10 increments per `expected` hash, all counters are halved. This happens line by line during
-// the following increments, so that no call has to visit them all.
+// which each row has two words with 32 counters in total. After 10 × `expected` increments, the sketch ages:
+// all counters are halved. The halving is done line by line during the following increments, so that no call
+// has to visit all counters. The sketch never underestimates the count since the last ageing, up to 15.
 
 #include <array>
 #include <cstdint>
@@ -17,7 +17,7 @@ class FrequencySketch {
  public:
   static constexpr std::uint32_t count_max = 15;
 
-  // Sized for `expected` hashes with 4 bytes each; 0 makes a sketch that counts nothing.
+  // Sizes the sketch for `expected` hashes, at 4 bytes each. With 0, the sketch counts nothing.
   void resize(std::uint32_t expected);
 
   void increment(std::uint32_t hash);
@@ -41,9 +41,9 @@ class FrequencySketch {
   void age();
 
   std::vector<Line> lines_;
-  std::uint64_t increments_ = 0;      // since the last ageing began
+  std::uint64_t increments_ = 0;      // the number of increments since the last ageing began
   std::uint64_t increments_max_ = 0;  // the count that triggers the next ageing
-  std::uint64_t next_aged_ = 0;       // the next line to age; lines_.size() if none
+  std::uint64_t next_aged_ = 0;       // the next line to age, or lines_.size() if no ageing is in progress
 };
 
 }  // namespace shoal::lanes

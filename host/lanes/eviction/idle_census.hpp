@@ -1,9 +1,9 @@
 #pragma once
-// IdleCensus: a histogram of the entities' idle times. It is used to passivate a given number of entities,
-// the longest idle first.
+// IdleCensus is a histogram of the entities' idle times. Under memory pressure, it is used to passivate a
+// given number of entities, the longest idle first.
 //
-// Pure data. Each power of two of ticks is divided into four classes, and entities within a class are not
-// ordered. Ticks are those of IdleSweep.
+// Idle times are measured in IdleSweep's ticks of 100 ms. The histogram's buckets are called classes, and
+// there are four for each power of two. Entities within a class are not ordered.
 
 #include <algorithm>
 #include <array>
@@ -20,13 +20,13 @@ class IdleCensus {
  public:
   static constexpr std::size_t class_count = 124;
 
-  // Monotonic in `ticks`.
+  // Returns the class of an idle time. The result never decreases as `ticks` grows.
   static constexpr std::size_t class_of(std::uint32_t ticks) {
     if (ticks < 4) return ticks;
     const auto log2 = static_cast<std::uint32_t>(std::bit_width(ticks)) - 1;
     return log2 * 4 - 4 + ((ticks >> (log2 - 2)) & 3);
   }
-  // The lower bound of a class.
+  // Returns the shortest idle time in a class.
   static constexpr std::uint32_t ticks_of(std::size_t number) {
     if (number < 4) return static_cast<std::uint32_t>(number);
     const auto log2 = static_cast<std::uint32_t>(number / 4 + 1);
@@ -45,8 +45,8 @@ class IdleCensus {
   std::array<std::uint64_t, class_count> counts_{};
 };
 
-// One lane's share: passivate all entities that have been idle for `all_from_ticks`, and up to `some_max` of
-// those that have been idle for `some_from_ticks`.
+// The command for one lane (worker thread): passivate all entities that have been idle for at least
+// `all_from_ticks`, and up to `some_max` of the entities that have been idle for at least `some_from_ticks`.
 struct ShedCommand {
   std::uint32_t now_tick = 0;  // idle times are measured up to this tick
   std::uint32_t all_from_ticks = UINT32_MAX;
@@ -54,14 +54,15 @@ struct ShedCommand {
   std::uint64_t some_max = 0;
 };
 
-// Returns one command per lane, which together passivate `wanted` entities, or all if there are fewer.
+// Returns one command per lane. Together, the commands passivate `wanted` entities, or all entities if there
+// are fewer.
 inline std::vector<ShedCommand> divide_shedding(std::span<const IdleCensus> lanes, std::uint64_t wanted,
                                                 std::uint32_t now_tick) {
   std::uint64_t total = 0;
   for (const IdleCensus& lane : lanes) total += lane.total();
   wanted = std::min(wanted, total);
   std::size_t number = IdleCensus::class_count;
-  std::uint64_t older = 0;  // entities in older classes
+  std::uint64_t older = 0;  // the number of entities in older classes
   std::uint64_t in_class = 0;
   while (number > 0 && older + in_class < wanted) {
     older += in_class;

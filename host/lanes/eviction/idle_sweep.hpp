@@ -1,11 +1,12 @@
 #pragma once
-// IdleSweep: finds the entities of a shard that have had no message for their type's idle timeout.
+// IdleSweep finds the entities of a shard that have had no message for their type's idle timeout. An entity
+// is identified by its block number in the shard's EntityTable.
 //
-// Pure, and owned by one lane. A message costs one store of a timestamp; there is no list and no timer per
-// entity. Each `sweep` examines a bounded number of blocks, enough to cover the table in half the timeout. An
-// entity is thus found 1 to 1.5 timeouts after its last message, or slightly later while the table grows.
-// Timestamps are 32-bit ticks of 100 ms, 4 bytes per block. They wrap after 13 years, which does not affect
-// their differences.
+// A message costs one store of a timestamp; there is no list and no timer per entity. Each `sweep` examines a
+// bounded number of blocks, enough to cover the table in half the timeout. An entity is thus found 1 to 1.5
+// timeouts after its last message, or slightly later while the table grows. Timestamps are 32-bit counts of
+// 100 ms ticks, and so take 4 bytes per block. They wrap after 13 years, which does not affect their
+// differences. One lane (worker thread) owns the object, and passes the time.
 
 #include <algorithm>
 #include <cstdint>
@@ -52,9 +53,9 @@ class IdleSweep {
     return now_tick - stamp < ahead_max ? now_tick - stamp : 0;
   }
 
-  // Calls `visit(block)` for blocks that have timed out. It examines at most `blocks_max` blocks, and the
-  // next call catches up. `visit` may remove or touch any block; one that it leaves unchanged is visited
-  // again in the next round. Returns the number of blocks examined.
+  // Calls `visit(block)` for blocks that have timed out, and returns the number of blocks examined. At most
+  // `blocks_max` blocks are examined, and the next call catches up. `visit` may remove or touch any block. A
+  // block that `visit` leaves unchanged is visited again in the next pass over the table.
   template <class Visit>
   std::uint32_t sweep(std::uint32_t now_tick, std::uint32_t blocks_max, Visit&& visit) {
     const std::uint32_t count = std::min(due(now_tick), blocks_max);
@@ -71,13 +72,15 @@ class IdleSweep {
 
  private:
   static constexpr std::uint32_t absent_stamp = 0;
-  // Larger differences mean a timestamp in the future: a turn read its clock after the sweep did.
+  // A larger difference means that the timestamp is in the future, because a message's handler read the clock
+  // after the sweep did.
   static constexpr std::uint32_t ahead_max = std::uint32_t{1} << 31;
 
   // The tick that equals `absent_stamp` is stored as the next tick.
   static constexpr std::uint32_t stamp_of(std::uint32_t tick) { return tick == absent_stamp ? 1 : tick; }
 
-  // The blocks to examine now: size · elapsed / (timeout / 2) plus any backlog, at most one full round.
+  // Returns how many blocks to examine now: size · elapsed / (timeout / 2) plus any backlog, but at most the
+  // whole table.
   std::uint32_t due(std::uint32_t now_tick) {
     const std::uint32_t elapsed = std::min(now_tick - swept_tick_, timeout_ticks_);
     swept_tick_ = now_tick;
@@ -86,11 +89,11 @@ class IdleSweep {
     return static_cast<std::uint32_t>(owed_ / timeout_ticks_);
   }
 
-  std::vector<std::uint32_t> stamps_;  // by block
+  std::vector<std::uint32_t> stamps_;  // indexed by block number
   std::uint32_t timeout_ticks_;
-  std::uint32_t swept_tick_;  // of the last sweep
-  std::uint32_t next_ = 0;    // block
-  std::uint64_t owed_ = 0;    // blocks to examine, times timeout_ticks_
+  std::uint32_t swept_tick_;  // the tick of the last sweep
+  std::uint32_t next_ = 0;    // the next block to examine
+  std::uint64_t owed_ = 0;    // the number of blocks still to examine, times timeout_ticks_
 };
 
 }  // namespace shoal::lanes

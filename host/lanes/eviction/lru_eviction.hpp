@@ -1,5 +1,5 @@
 #pragma once
-// LruEviction: evicts the least recently used entity. It costs 8 bytes per entity.
+// LruEviction is the Eviction policy that evicts the least recently used entity. It costs 8 bytes per entity.
 
 #include <cstdint>
 #include <vector>

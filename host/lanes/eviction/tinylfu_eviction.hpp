@@ -1,14 +1,14 @@
 #pragma once
-// TinyLfuEviction: W-TinyLFU, after Einziger, Eytan, Friedman and Manes, "Adaptive Software Cache
-// Management".
+// TinyLfuEviction is the Eviction policy W-TinyLFU, after Einziger, Eytan, Friedman and Manes, "Adaptive
+// Software Cache Management". Each entity is in one of three LRU segments:
 //
 //   added ──► window (1 %) ──► probation (a fifth of the rest) ◄──► protected (four fifths)
-//                                 touched: to protected; its overflow comes back
 //
-// In a full shard, an entity that leaves the window is compared with the oldest one on probation. The less
-// frequently used one is evicted, or the newcomer on a tie. Entities that are used only once, as in a scan,
-// therefore evict only each other. It costs 12 bytes per entity, plus 4 for the sketch, which is allocated
-// when the shard is half full.
+// An entity on probation that gets a message moves to the protected segment, and the overflow of that segment
+// returns to probation. In a full shard, an entity that leaves the window is compared with the oldest entity
+// on probation. The less frequently used of the two is evicted, or the newcomer on a tie. Entities that are
+// used only once, as in a scan, therefore evict only each other. The policy costs 12 bytes per entity, plus 4
+// for the FrequencySketch, which is allocated when the shard is half full.
 
 #include <cstdint>
 #include <vector>

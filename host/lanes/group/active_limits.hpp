@@ -1,6 +1,7 @@
 #pragma once
-// ActiveLimits: how many entities of each type may be active on this host, as set by the configuration or the
-// management API. Lanes poll the limits of their types. Thread-safe: one mutex is held for a look-up.
+// ActiveLimits holds how many entities of each type may be active on this host, as set by the configuration
+// or the management API. The lanes (worker threads) poll the limits of their types. The class is thread-safe,
+// and holds one mutex during a look-up.
 
 #include <atomic>
 #include <cstdint>
@@ -14,7 +15,8 @@ namespace shoal::lanes {
 
 class ActiveLimits {
  public:
-  // 0 means no limit. Every type has a Limit, whether or not it is open or known.
+  // A value of 0 means no limit. `of` returns a Limit for any type name, even if the type is not open or
+  // known.
   using Limit = std::shared_ptr<std::atomic<std::uint32_t>>;
 
   Limit of(std::string_view type) {

@@ -1,9 +1,10 @@
 #pragma once
-// LaneChoice: assigns each shard of a host to the least loaded lane. Each shard of the same type adds a small
-// constant to a lane's load, and ties go to the lane with the fewest shards of all types. A new shard is
-// assumed to have an average load. The choice is stored in the type's Placement.
+// LaneChoice assigns each shard of a host to the least loaded lane (worker thread). To spread the shards of
+// one type, each such shard on a lane adds a small constant to that lane's load. Ties go to the lane with the
+// fewest shards of all types. A new shard is assumed to have an average load. The choice is stored in the
+// type's Placement.
 //
-// Thread-safe. Each `placement` outlives this.
+// The class is thread-safe. Each `placement` must outlive this object.
 
 #include <cstdint>
 #include <map>
@@ -20,15 +21,18 @@ class LaneChoice {
  public:
   explicit LaneChoice(std::uint32_t lane_count) : of_all_(lane_count) {}
 
-  // Returns the lane for a shard that opens, in a cluster under that decision.
+  // Returns the lane for a shard that is opening. In a cluster, `decision` is the number of the coordinator's
+  // assignment of the shard to this host.
   LaneIndex take(Placement& placement, ShardId shard, std::optional<DecisionStamp> decision = std::nullopt);
-  // Called when the shard closes. Requires: it was taken.
+  // Called when the shard closes. Requires: `take` was called for the shard.
   void release(const Placement& placement, ShardId shard);
 
   // --- In a cluster
-  // Called with the decision that assigns the shard to this host, or with nullopt if none does.
+  // Called with the decision that assigns the shard to this host, or with nullopt if the shard is not
+  // assigned here.
   void follow(Placement& placement, ShardId shard, std::optional<DecisionStamp> decision);
-  // Called when another host routes to this one as the shard's home. Assigns a lane if the shard has none.
+  // Called when another host sends a message for the shard to this host. Assigns a lane if the shard has
+  // none.
   void expect(Placement& placement, ShardId shard, DecisionStamp decision);
   // Updates the loads with the shards' work since the last call, which was `elapsed_ms` ago.
   void weigh(const Placement& placement, const ShardLoads& loads, std::int64_t elapsed_ms);
@@ -38,10 +42,10 @@ class LaneChoice {
   struct Entry {
     Presence presence = Presence::away;
     LaneIndex lane;
-    std::int64_t work_us = 0;      // per second, recently
-    std::uint64_t weighed_ns = 0;  // its counter at the last `weigh`
+    std::int64_t work_us = 0;      // the shard's recent work per second
+    std::uint64_t weighed_ns = 0;  // the shard's work counter at the last `weigh`
   };
-  // Totals over the shards that are not away.
+  // Totals over the shards that are open or expected on this host.
   struct Sum {
     std::int64_t shards = 0;
     std::int64_t work_us = 0;
@@ -59,7 +63,7 @@ class LaneChoice {
   void add(Type& type, LaneIndex lane, Sum more);
 
   std::mutex mutex_;
-  std::vector<Sum> of_all_;  // of all types, by lane
+  std::vector<Sum> of_all_;  // the totals over all types, indexed by lane
   std::map<const Placement*, Type> types_;
 };
 

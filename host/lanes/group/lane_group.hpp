@@ -1,6 +1,6 @@
 #pragma once
-// LaneGroup: the lanes of a host, and the assignment of shards to them. Owned by the composition root. Any
-// thread may call the members that are not tagged [control].
+// LaneGroup owns the lanes (worker threads) of a host, and assigns shards to them. It is owned by the host's
+// composition root. Any thread may call the members that are not tagged [control].
 
 #include <atomic>
 #include <chrono>
@@ -27,20 +27,23 @@ using PolicyOf = std::function<TypePolicy(const modules::EntityType&)>;
 
 // The parameters with which a shard opens on a cluster member.
 struct ShardOpening {
-  std::optional<journal::Decision> decision;  // none without a cluster
-  std::string handover;                       // from its former home; may be empty
-  std::uint32_t state_version = 0;            // of its log, as far as the coordinator knows
+  std::optional<journal::Decision> decision;  // the coordinator's assignment; nullopt without a cluster
+  // the encoded Kafka offsets at which the shard's previous host stopped; may be empty
+  std::string handover;
+  // the newest state format version in the log, as far as the coordinator knows
+  std::uint32_t state_version = 0;
 };
 
 class RemoteReceiver;
 
 class LaneGroup {
  public:
-  // The lanes run after `start`. `policy_of` returns a type's policy. `limits` outlives this.
+  // The lanes run only after `start`. `policy_of` returns a type's policy. `limits` must outlive this object.
   LaneGroup(std::vector<std::unique_ptr<Lane>> lanes, PolicyOf policy_of, ActiveLimits& limits);
   ~LaneGroup();
 
-  // `admit` is called for each durable type before its shards claim their logs, and may refuse it.
+  // `admit` is called for each durable type before the type's shards take ownership of their logs, and may
+  // refuse the type.
   // Requires: no type is open.
   using AdmitDurable = std::function<Result<void>(const std::string& type, std::uint32_t shard_count)>;
   void on_durable_type(AdmitDurable admit) { admit_durable_ = std::move(admit); }
@@ -59,87 +62,97 @@ class LaneGroup {
   // Returns the lane that has the shard.
   Lane& lane(const OpenType& type, ShardId shard) { return lane(type.placement->lane_of(shard)); }
 
-  // Lets entities address a type whose module is not on this host. It has no shards here until it is opened.
+  // Lets entities send messages to a type whose module is not on this host. The type has no shards here until
+  // it is opened.
   void make_known(const Catalogue::Entry& type);
-  // Call before a type is opened. Fails with `refused` if its journal has another number of shards, or
-  // belongs to another service.
+  // Checks a type before it is opened. Fails with `refused` if the type's journal has another number of
+  // shards, or belongs to another service.
   Result<void> admit_type(const modules::EntityType& type, std::uint32_t shard_count) const;
-  // Assigns each shard of a type to a lane, which creates it, and returns the type's entry. In a cluster,
-  // each shard waits for `open_shard` instead, and `partitioner` names the placement's only partitioner.
-  // Requires: the type was admitted, and no two callers open the same type.
+  // Opens an entity type with the module versions in `rollout`, and returns the type's entry. Each shard is
+  // assigned to a lane, which creates the shard. In a cluster, each shard waits for `open_shard` instead, and
+  // `partitioner` names the placement's only partitioner.
+  // Requires: `admit_type` has succeeded, and no two callers open the same type.
   std::shared_ptr<const OpenType> open_type(modules::Rollout rollout,
                                             const std::shared_ptr<Placement>& placement,
                                             std::string partitioner = {});
-  // Makes the type's entities follow that rollout, and tries stuck ones again; `OpenType::rollout` shows the
-  // progress. Entities that are still on a generation which it lacks switch first, or are reset. Requires:
-  // with a `new_type`, its `old_type` is a generation of the last rollout; else, unless it keeps such a
-  // generation, all shards of the type have closed. [control]
+  // Applies a rollout, which says which generations (loaded module versions) run the type's entities.
+  // Entities that could not switch generation earlier are tried again. `OpenType::rollout` shows the
+  // progress. Entities on a generation that the new rollout lacks switch first, or are reset.
+  // Requires: if the rollout has a `new_type`, its `old_type` is a generation of the previous rollout.
+  // Otherwise, either it keeps a generation of the previous rollout, or all shards of the type have closed.
+  // [control]
   void roll_out(const OpenType& type, modules::Rollout rollout);
-  // Returns all types that were opened. `opened` is called on the calling thread after a type was opened,
-  // rolled out, withdrawn or restored.
+  // `types` returns all types that were opened. The callback `opened` is called, on the thread that made the
+  // change, after a type was opened, rolled out, withdrawn or restored.
   std::vector<std::shared_ptr<const OpenType>> types() const;
   void on_type_opened(std::function<void()> opened);
 
-  // Closes a shard, as Lane::close_shard does. `done` is called on its lane, with the handover for its next
-  // home. Without a cluster, its messages are refused until it is opened again.
+  // Closes a shard, as Lane::close_shard does. `done` is called on the shard's lane with the handover: the
+  // encoded Kafka offsets for the shard's next host. Without a cluster, the shard's messages are refused
+  // until it is opened again.
   // Requires: the last command for the shard was to open it, and `drain` was not called. [any-thread]
   void close_shard(const OpenType& type, ShardId shard, std::chrono::milliseconds limit,
                    std::function<void(std::string handover)> done);
-  // Opens a shard that is not here, with its sources, on the lane that LaneChoice picks. Returns false, and
-  // does nothing, if the type is withdrawn. [any-thread]
+  // Opens a shard that is not on this host yet, with its sources, on the lane that LaneChoice picks. Returns
+  // false, and does nothing, if the type is withdrawn (see `withdraw_type`). [any-thread]
   bool open_shard(const OpenType& type, ShardId shard, const ShardOpening& opening = {});
 
-  // Prevents the type's shards from opening. Without a cluster, its shards close and keep their sources. In a
-  // cluster, the host stops offering the type, so the coordinator moves its shards away.
+  // Withdraws a type, which prevents its shards from opening. Without a cluster, the type's shards close, and
+  // their sources are kept for a later reopening. In a cluster, the host stops offering the type, so the
+  // coordinator moves the shards away.
   // Requires: `drain` was not called. [control]
   void withdraw_type(const OpenType& type);
   bool is_withdrawn(const OpenType& type) const;
   // Whether the type is withdrawn, and all of its local shards have closed.
   bool has_closed(const OpenType& type) const;
-  // Undoes `withdraw_type`. Requires: the type has a generation; if it is withdrawn, `has_closed`. [control]
+  // Undoes `withdraw_type`. Requires: the type has a generation; if the type is withdrawn, `has_closed` is
+  // true. [control]
   void restore_type(const OpenType& type);
 
   // --- In a cluster
   bool is_in_cluster() const { return lanes_.front()->options().hosts != nullptr; }
-  // Makes the lanes route by these homes. Requires: called before the commands that result from them. [one
-  // thread]
+  // Makes the lanes route messages by this table, which maps shards to hosts. Call it before the commands to
+  // open and close shards that result from the table. [one thread]
   void follow(const std::shared_ptr<const Homes>& homes);
   // Updates LaneChoice with the shards' work since the last call, `elapsed_ms` ago. [one thread]
   void weigh(std::int64_t elapsed_ms);
-  // Receives the bytes that the host with that uid sent over its HostLink. Never blocks. On invalid_argument,
-  // some or all of them were dropped and counted in `bad_frames`. [one thread]
+  // Receives the bytes that the host with the uid `from` sent over its HostLink. Never blocks. The error
+  // invalid_argument means that some or all of the bytes were dropped, and counted in `bad_frames`. [one
+  // thread]
   Result<void> receive(std::uint64_t from, std::string_view bytes);
-  // After `Homes::is_leaving`: whether the other members have received everything from the lanes, and will
-  // send them nothing more.
+  // Whether the other members have received everything from this host's lanes, and will send them nothing
+  // more. This is meaningful once `Homes::is_leaving` is set.
   bool has_parted() const;
   std::uint64_t bad_frames() const { return bad_frames_.load(std::memory_order_relaxed); }
 
-  // Makes each lane read the plan's partitions for its shards, now and later. In a cluster, the plan's start
-  // offsets are ignored: a partition starts at the position in its shard's log or handover. Failing that, its
-  // lane reports `Issue::Kind::start_wanted`, and waits for `give_start`. [any-thread]
+  // Makes each lane consume the plan's partitions that feed its shards, now and later. In a cluster, the
+  // plan's start offsets are ignored: a partition starts at the offset in its shard's log or handover. If
+  // neither has an offset, the lane reports `Issue::Kind::start_wanted`, and waits for `give_start`.
+  // [any-thread]
   void open_source(const OpenType& type, const SourcePlan& plan);
   void give_start(const OpenType& type, Partition partition, FoundStart found);
-  // Submits a task to the lane of a shard. If the shard is closing or closed, the task waits until it has
-  // reopened with its sources; in a cluster it is dropped. [any-thread]
+  // Submits a task to the lane of a shard. If the shard is closing or closed, the task waits until the shard
+  // has reopened with its sources. In a cluster, such a task is dropped instead. [any-thread]
   void submit(const OpenType& type, ShardId shard, Task task);
-  // Pause and resume a source on all lanes. [any-thread]
+  // These two functions pause and resume a source on all lanes. [any-thread]
   void hold_source(SourceIndex source);
   void resume_source(SourceIndex source);
   // `failed` is called on a lane that can't read its partitions. Requires: no source is open.
   using OnSourceFailed = std::function<void(const SourcePlan& plan, const Error& why)>;
   void on_source_failed(OnSourceFailed failed) { source_failed_ = std::move(failed); }
 
-  // Whether a lane has yet to create the shards of a type, so that the state of their logs is unknown.
+  // Whether some lane has yet to create the shards of a type, so that the state of those shards' logs is
+  // unknown.
   bool is_opening() const { return opening_.load(std::memory_order_acquire) > 0; }
 
-  // `placement` is that of the message's type. Returns false if the lane's inbox is full; the message is then
-  // not sent, and keeps its `on_reply`.
+  // Sends a message to its shard's lane. `placement` belongs to the message's entity type. Returns false if
+  // the lane's inbox is full; the message is then not sent, and keeps its `on_reply`.
   bool put(const Placement& placement, Message& message);
 
  private:
   struct AwayShard {
     bool has_closed = false;
-    std::vector<SourcePlan> sources;  // without a cluster: those to reopen with it
+    std::vector<SourcePlan> sources;  // without a cluster, the sources to reopen with the shard
     std::vector<Task> tasks;
   };
 
@@ -157,11 +170,11 @@ class LaneGroup {
   mutable std::mutex mutex_;  // guards the following members
   std::vector<std::shared_ptr<const OpenType>> types_;
   std::function<void()> type_opened_;
-  std::map<ShardKey, AwayShard> away_;  // shards that are closing, or are not here
-  ShardSources shard_sources_;          // in a cluster
+  std::map<ShardKey, AwayShard> away_;  // the shards that are closing, or are not on this host
+  ShardSources shard_sources_;          // used only in a cluster
   std::set<TypeNumber> withdrawn_;
   std::set<SourceIndex> held_sources_;
-  std::atomic<std::uint32_t> opening_{0};  // pending openings: one per type and lane
+  std::atomic<std::uint32_t> opening_{0};  // counts the pending openings, one per type and lane
 };
 
 }  // namespace shoal::lanes

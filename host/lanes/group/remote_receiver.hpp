@@ -1,9 +1,9 @@
 #pragma once
-// RemoteReceiver: decodes the sections from other hosts, and delivers one batch to each local lane. It
-// validates everything that a lane relies on. It never blocks, and needs no back-pressure because each sender
-// has a window.
+// RemoteReceiver decodes the sections (transport messages) from other hosts, and delivers each section's
+// content as one batch to each local lane (worker thread). It validates everything that a lane relies on. It
+// never blocks, and needs no back-pressure because each sender has a flow-control window.
 //
-// Owned by the LaneGroup. One thread receives; any thread may make types known.
+// The LaneGroup owns the receiver. One thread calls `receive`, and any thread may call `make_known`.
 
 #include <cstdint>
 #include <memory>
@@ -19,7 +19,7 @@ namespace shoal::lanes {
 
 class RemoteReceiver {
  public:
-  // The lanes and `choice` outlive it.
+  // The lanes and `choice` must outlive the receiver.
   RemoteReceiver(std::vector<Lane*> lanes, LaneChoice& choice)
       : lanes_(std::move(lanes)), choice_(choice), message_batches_(lanes_.size()) {}
 
@@ -37,10 +37,10 @@ class RemoteReceiver {
   std::vector<Lane*> lanes_;
   LaneChoice& choice_;
   std::vector<std::unique_ptr<MessageBatch>>
-      message_batches_;  // by lane, for the current section; may be null
+      message_batches_;  // the current section's batches, indexed by lane; may be null
   std::size_t section_bytes_ = 0;
 
-  std::mutex mutex_;  // guards the pointer
+  std::mutex mutex_;  // guards the pointer `catalogue_`
   std::shared_ptr<const Catalogue> catalogue_ = std::make_shared<Catalogue>();
 };
 

@@ -1,9 +1,10 @@
 #pragma once
-// TurnWatchdog: reports a lane, or a blocking type's thread, that is stuck in a turn.
+// TurnWatchdog reports a lane (worker thread), or a pool thread of a blocking type, that is stuck in a turn.
+// A turn is one run of an entity's code, such as the handling of one message.
 //
-// It cannot abort the turn, but only identify it while the other threads keep running. A turn's duration is
-// measured from the first check that saw it, so it is underestimated by up to a second. `check` is [control],
-// and `state` is [any-thread]. Time is an argument.
+// The watchdog cannot abort the turn. It only identifies the turn, while the other threads keep running. A
+// turn's duration is measured from the first check that saw the turn, and so is underestimated by up to a
+// second. `check` runs on the control thread, and `state` on any thread. The caller passes the time.
 
 #include <chrono>
 #include <cstdint>
@@ -29,21 +30,22 @@ class TurnWatchdog {
     std::string version;
   };
   struct State {
-    double seconds = 0;                          // of the current turn, if a check has seen it
-    std::optional<management::StuckTurn> stuck;  // set if that exceeds `warn_after`
+    // the duration of the current turn, if a check has seen that turn
+    double seconds = 0;
+    std::optional<management::StuckTurn> stuck;  // set if the duration exceeds `warn_after`
   };
   struct Options {
-    std::vector<const TurnWatch*> watches;    // of lanes or of a pool's threads; they outlive this
-    std::chrono::milliseconds warn_after{0};  // 0: disabled
+    std::vector<const TurnWatch*> watches;    // one for each watched thread; they must outlive the watchdog
+    std::chrono::milliseconds warn_after{0};  // 0 disables the warnings
     std::function<Names(TypeNumber)> names_of;
     std::function<void(const std::string&)> warn;
-    std::function<std::string(LaneIndex, const State&)> text;  // formats a warning; empty: text_of
+    std::function<std::string(LaneIndex, const State&)> text;  // formats a warning; if empty, text_of is used
   };
 
   explicit TurnWatchdog(Options options);
 
-  // Call it frequently. It checks once per second, or per `warn_after` if that is shorter. It warns when a
-  // turn has taken too long, and then once a minute.
+  // Call this function frequently. It does its work once per second, or once per `warn_after` if that is
+  // shorter. It warns when a turn has taken too long, and then again once a minute.
   void check(Clock::time_point now, std::int64_t epoch_ms);
 
   // Returns the current state. A turn that has ended since the last check is not reported.
@@ -51,7 +53,7 @@ class TurnWatchdog {
 
  private:
   struct Seen {
-    std::uint64_t turn = 0;  // 0: none
+    std::uint64_t turn = 0;  // 0 if no turn was running
     Clock::time_point since{};
     std::int64_t since_ms = 0;
     Clock::time_point warn_due{};
@@ -62,12 +64,12 @@ class TurnWatchdog {
   Options options_;
   Clock::time_point check_due_{};
   mutable std::mutex mutex_;
-  std::vector<Seen> seen_;  // by lane
+  std::vector<Seen> seen_;  // indexed by lane
 };
 
-// Describes the stuck turn, and the operator's next step.
+// Describes the stuck turn, and what the operator should do next.
 std::string text_of(LaneIndex lane, const TurnWatchdog::State& state);
-// The same for a thread of a blocking type.
+// Like `text_of`, for a pool thread of a blocking type.
 std::string blocking_text_of(LaneIndex thread, const TurnWatchdog::State& state);
 
 }  // namespace shoal::lanes

@@ -1,7 +1,7 @@
 #pragma once
-// TypeDirectory: the host's catalogue of entity types, and the counters and threads of those that run here.
-// Written on the control side, read by any thread; one mutex. Open
-// types are immutable and stay for the host's life.
+// TypeDirectory is the host's catalogue of entity types. For each type that is open (runs on this host), it
+// also has the counters and threads. The host's control code writes the directory, and any thread may read
+// it, under one mutex. An OpenType is immutable, and stays for the life of the host.
 
 #include <atomic>
 #include <cstdint>
@@ -30,13 +30,13 @@ struct OpenType {
   TypeNumber number;
   std::uint32_t shard_count = 0;
   std::shared_ptr<Placement> placement;  // maps ids to shards
-  std::string partitioner;               // its name; always set in a cluster
+  std::string partitioner;               // the partitioner's name; always set in a cluster
   Durability durability = Durability::none;
   std::shared_ptr<TypeRollout> rollout;
-  std::vector<std::shared_ptr<TypeCounters>> counters;     // one per lane
-  std::shared_ptr<std::atomic<std::uint32_t>> active_max;  // entities; 0: no limit
+  std::vector<std::shared_ptr<TypeCounters>> counters;     // one for each lane (worker thread)
+  std::shared_ptr<std::atomic<std::uint32_t>> active_max;  // the limit of active entities; 0 means no limit
   std::shared_ptr<ShardLoads> loads;                       // null without a cluster
-  // Set only for a blocking type.
+  // These two members are set only for a blocking type.
   std::shared_ptr<BlockingPool> pool;
   std::unique_ptr<TurnWatchdog> watchdog;
 
@@ -50,7 +50,8 @@ struct OpenType {
 
 class TypeDirectory {
  public:
-  // Returns what a sender needs to know about a type, whether or not its module is here.
+  // Returns what a sender needs to know about a type, whether or not the type's module is loaded on this
+  // host.
   std::optional<Catalogue::Entry> known(std::string_view name) const {
     const std::lock_guard lock(mutex_);
     const Catalogue::Entry* foreign = catalogue_.find(name);

@@ -1,5 +1,6 @@
 #pragma once
-// Handover: encodes the offsets at which a shard's former home stopped reading, for the next home. Pure.
+// These functions encode and decode a handover. When a shard moves, its handover tells the next host the
+// Kafka offsets at which the previous host stopped consuming. The format is:
 //
 //   u8 size of an entry, then entries:  u32 owner · u32 topic · u32 partition · u64 next offset
 //
@@ -17,14 +18,15 @@
 
 namespace shoal::lanes {
 
-// This many entries fit into the 1,024 bytes that the cluster forwards.
+// This many entries fit into the 1,024 bytes that the cluster passes on for a handover.
 inline constexpr std::size_t handover_partitions_max = 51;
 
-// Encodes the partitions whose start is known. If there are too many, those without a group have priority.
-// Entries of `earlier` for partitions that the sources don't have come last.
+// Encodes the partitions whose next offset is known. If there are too many, partitions without a consumer
+// group have priority. `earlier` is the handover that this host received; its entries for partitions that are
+// not in `sources` are added last.
 std::string handover_of(std::span<const SourcePlan> sources, std::string_view earlier = {});
 
-// Returns nullopt if the handover does not contain the partition.
+// Returns the partition's offset in the handover, or nullopt if the handover does not contain the partition.
 std::optional<Offset> handed_start(std::string_view handover, const SourcePlan& source,
                                    const PartitionPlan& partition);
 

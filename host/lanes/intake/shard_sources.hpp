@@ -1,9 +1,10 @@
 #pragma once
-// ShardSources: in a cluster, the partitions of this host's sources that feed each shard. They are read
-// whenever the shard is on this host, and their start offsets are determined again for each stay.
+// ShardSources remembers, in a cluster, which Kafka partitions feed each shard. The partitions are consumed
+// whenever the shard is on this host, and their start offsets are determined again each time that the shard
+// arrives. A shard may arrive with a handover: the encoded offsets at which its previous host stopped.
 //
-// Pure. Owned by the LaneGroup, and used under its mutex. It holds one plan per partition and one handover
-// per shard.
+// The LaneGroup owns the object and uses it under the LaneGroup's mutex. It holds one plan per partition and
+// one handover per shard, and does no I/O.
 
 #include <map>
 #include <span>
@@ -17,15 +18,16 @@ namespace shoal::lanes {
 
 class ShardSources {
  public:
-  // Stores a plan whose partitions all feed this shard. Returns it as the lane needs it if the shard is here.
+  // Stores a plan whose partitions all feed this shard. Returns the plan with its start offsets filled in,
+  // for use if the shard is on this host now.
   SourcePlan add(TypeNumber type, ShardId shard, SourcePlan plan) {
     Feeds& feeds = shards_[{type, shard}];
     plan.follows_shards = true;
     return with_starts(feeds.plans.emplace_back(std::move(plan)), feeds.handover);
   }
 
-  // Called when the shard arrives. Returns the plans for its lane. The handover also applies to later
-  // sources.
+  // Called when the shard arrives. Returns the plans for the shard's lane (worker thread). The handover also
+  // applies to sources that are added later.
   std::vector<SourcePlan> arrive(TypeNumber type, ShardId shard, std::string handover) {
     Feeds& feeds = shards_[{type, shard}];
     feeds.handover = std::move(handover);
@@ -35,8 +37,8 @@ class ShardSources {
     return plans;
   }
 
-  // Called when the shard has closed. Returns its handover, including entries for which this host had no
-  // source.
+  // Called when the shard has closed. Returns the handover for the next host, including received entries for
+  // which this host had no source.
   std::string depart(TypeNumber type, ShardId shard, std::span<const SourcePlan> ended) {
     return handover_of(ended, std::exchange(shards_[{type, shard}].handover, {}));
   }
@@ -44,7 +46,7 @@ class ShardSources {
  private:
   struct Feeds {
     std::vector<SourcePlan> plans;
-    std::string handover;  // from the shard's last arrival
+    std::string handover;  // the handover with which the shard last arrived
   };
 
   static SourcePlan with_starts(SourcePlan plan, const std::string& handover) {

@@ -1,10 +1,12 @@
 #pragma once
-// SourceReader: one lane's part of a source: its consumer, its partitions with their ledgers, and the
-// batching of offset commits.
+// SourceReader consumes one lane's (worker thread's) partitions of a source, which is a set of Kafka topics
+// that feeds an entity type. It owns the Kafka consumer and an OffsetLedger for each partition, and it
+// batches the offset commits. In this file, "record" means a Kafka record, and "log" means a durable shard's
+// log.
 //
-// Owned and used by one lane. Partitions are read round-robin. One that has failed, or has reached its limit
-// of in-flight records, is simply not read, so no record is lost. Offset commits cover only the ledger's
-// finished prefix.
+// Only the owning lane uses the reader. Partitions are read round-robin. A partition that has failed, or has
+// reached its limit of in-flight records, is simply not read, so no record is lost. An offset commit covers
+// only the contiguous prefix of finished records.
 
 #include <chrono>
 #include <cstdint>
@@ -31,19 +33,21 @@ namespace shoal::lanes {
 
 using SourceIndex = StrongId<struct SourceTag, std::uint32_t>;
 
-// The control side's instructions for one lane's part of a source.
+// The SourceController's instructions for one lane's part of a source.
 struct SourcePlan {
   SourceIndex source;
   std::string name;
   std::string group;
   TypeNumber type;
   MessageNumber message;
-  bool commits = true;           // false: no offsets are committed to the group
-  std::string commit_note;       // the metadata of its offset commits
-  std::string last_commit_note;  // the metadata of the final commit
-  bool holds_misplaced = true;   // a misplaced key holds the partition; false: it is a dead letter
-  bool is_held = false;          // nothing is read before `resume`
-  bool follows_shards = false;   // its partitions move between hosts with their shards
+  bool commits = true;           // if false, no offsets are committed to the consumer group
+  std::string commit_note;       // the metadata for the offset commits
+  std::string last_commit_note;  // the metadata for the final offset commit
+  // If true, a record whose key belongs to another partition pauses its partition. If false, such a record
+  // becomes a dead letter.
+  bool holds_misplaced = true;
+  bool is_held = false;         // if true, nothing is read before `resume`
+  bool follows_shards = false;  // the partitions move between hosts with their shards
   std::chrono::milliseconds commit_interval{1'000};
   // Offsets are recommitted at this interval even if unchanged, because Kafka deletes the offsets of a group
   // without members after `offsets.retention.minutes` without a commit.
@@ -51,20 +55,24 @@ struct SourcePlan {
   std::uint64_t commit_records = 100'000;
   std::uint64_t in_flight_records_max = 100'000;
   std::shared_ptr<journal::KafkaConnections> connections;  // updated by the lane's consumer; may be null
-  std::vector<PartitionPlan> partitions;                   // for a source that is already open: the new ones
+  // for a source that is already open, only the new partitions
+  std::vector<PartitionPlan> partitions;
 };
 
-// A health issue of a partition: it has stalled, or an operation on it keeps failing.
+// A health issue of a partition, which the lane reports to the SourceController. For example, the partition
+// has stalled, or an operation on it keeps failing.
 struct Issue {
   enum class Kind {
-    stopped,        // until the operator has acted and the host is restarted
-    offset_gone,    // its next offset is not in the topic; `go_on` may follow
-    topic_gone,     // its topic does not exist; `go_on` or `reset_topic` follows when it does again
-    fetch_failed,   // the fetch is retried
-    commit_failed,  // the offset commit is retried
-    committed,      // an offset commit has succeeded after such a failure
-    start_wanted,   // it arrived with its shard, and its start is unknown; a `FoundStart` follows
-    left,           // it left with its shard, which clears its issues; `next` is its last position, or -1
+    stopped,        // reading has stopped until the operator has acted and the host is restarted
+    offset_gone,    // the next offset is not in the topic; a call of `go_on` may follow
+    topic_gone,     // the topic does not exist; `go_on` or `reset_topic` follows when it exists again
+    fetch_failed,   // a fetch has failed, and is retried
+    commit_failed,  // an offset commit has failed, and is retried
+    committed,      // an offset commit has succeeded after a `commit_failed`
+    start_wanted,   // the partition arrived with its shard and needs a start offset; a `FoundStart` follows
+    // The partition left this host with its shard, which clears its issues. `next` is the offset that it had
+    // reached, or -1.
+    left,
   };
   Kind kind = Kind::stopped;
   SourceIndex source;
@@ -75,42 +83,43 @@ struct Issue {
   std::uint64_t stay = 0;  // distinguishes this assignment of the partition from earlier ones
 };
 
-// The answer to `start_wanted`.
+// The SourceController's answer to `start_wanted`.
 struct FoundStart {
   SourceIndex source;
-  std::uint64_t stay = 0;  // of the request
+  std::uint64_t stay = 0;  // copied from the Issue that asked
   Offset start;
-  std::string lost_reason = {};  // as in PartitionPlan
+  std::string lost_reason = {};  // see PartitionPlan::lost_reason
 };
 
-// The operator's next step if the topic is not the one that the journal knows.
+// Advice for the operator if the topic is not the same topic that the journal knows.
 inline constexpr std::string_view other_topic_step =
     "restore the old topic, or read the new one under another name, or start with an empty journal.directory "
     "and start = \"earliest\"; then restart the host";
 
-// The operator's next step if Kafka returns a corrupt record.
+// Advice for the operator if Kafka returns a corrupt record.
 inline constexpr std::string_view damaged_step =
     "make another replica the partition's leader, or delete the records up to the end of that batch "
     "(kafka-delete-records.sh) and set lost_records = \"continue\" in the source; then restart the host";
 
-// Called by a lane. [lane]
+// Receives an issue on the lane's thread. [lane]
 using OnIssue = std::function<void(Issue)>;
 
-// A partition is paused while its records that wait for their entities exceed this size.
+// A partition is paused while more than this many bytes of its records are queued at their entities.
 inline constexpr std::size_t partition_retained_bytes_max = 16 * 1024 * 1024;
 
-// The steps of verifying that the topic still has the last record that the journal knows. If that record is
-// missing, it has expired only if its successor exists and it is still missing afterwards: a recreated topic
-// may have been shorter at first, and have grown since.
+// The steps of verifying that the topic still has the last record that the journal knows. A missing record
+// counts as expired only if its successor exists and the record is still missing afterwards. The second read
+// is needed because a recreated topic may have been shorter at first, and have grown since.
 enum class ProofStep : std::uint8_t {
-  record,     // read from that record on
-  successor,  // it is missing: read from where the shard continues, without running anything
-  again,      // the successor exists: read from that record on once more
+  record,     // read from the last known record on
+  successor,  // that record is missing, so read from where the shard continues, without running anything
+  again,      // the successor exists, so read from the last known record on once more
 };
 
-// A partition being read.
+// The state of a partition that the lane consumes.
 struct LanePartition {
-  // For a partition that is not assigned to the consumer, because its start is not known.
+  // The `slot` (index in the consumer) of a partition that is not assigned to the consumer, because its start
+  // offset is not known.
   static constexpr kafka::PartitionSlot no_slot{0xffff'ffffU};
 
   LanePartition(PartitionPlan from, kafka::PartitionSlot at, Shard& to)
@@ -128,35 +137,39 @@ struct LanePartition {
   PartitionPlan plan;
   kafka::PartitionSlot slot;
   Shard* shard;
-  std::uint64_t stay = 0;    // as in Issue
-  std::uint64_t origin = 0;  // tags its outputs, so that a delivery report finds its ledger
+  std::uint64_t stay = 0;    // see Issue::stay
+  std::uint64_t origin = 0;  // tags the partition's outputs, so that a delivery report finds this ledger
   OffsetLedger ledger;
-  Offset position;                  // the next offset to consume
-  Offset asked{-1};                 // the last requested commit; -1: it has to be committed again
-  Offset confirmed;                 // the last commit that the group has confirmed
-  bool commit_is_out = false;       // the last commit is still in flight
-  bool commit_fails = false;        // the last commit failed
-  bool is_leaving = false;          // it is about to be released, and is no longer read
-  std::optional<Offset> end;        // the end offset, if no record lies between `position` and it
-  std::uint32_t source_number = 0;  // for a durable shard: the topic's number in its log
-  Offset replayed_up_to{0};         // for a durable shard: its log may cover records below this
+  Offset position;  // the next offset to consume
+  // the offset of the last requested commit; -1 if it must be committed again
+  Offset asked{-1};
+  Offset confirmed;            // the last committed offset that Kafka has confirmed
+  bool commit_is_out = false;  // the last commit is still in flight
+  bool commit_fails = false;   // the last commit failed
+  bool is_leaving = false;     // the partition is about to be released, and is no longer read
+  // the partition's end offset, if no record lies between `position` and the end
+  std::optional<Offset> end;
+  std::uint32_t source_number = 0;  // the number by which a durable shard's log identifies the topic
+  Offset replayed_up_to{0};         // a durable shard's log may already cover records below this offset
   std::optional<RecordMark> proof;  // the record that has yet to be verified in the topic
   ProofStep proof_step = ProofStep::record;
-  bool failed = false;               // it is not read
-  bool stopped = false;              // it has failed until the host is restarted
-  std::optional<Offset> go_on_from;  // where a failed partition resumes once no batch is out
-  // The topic was deleted, so the ledger's offsets may belong to another topic, and are not committed.
+  bool failed = false;               // the partition has failed, and is not read
+  bool stopped = false;              // the failure lasts until the host is restarted
+  std::optional<Offset> go_on_from;  // where a failed partition resumes, once no batch is being processed
+  // The topic was deleted, so the ledger's offsets may belong to an earlier topic of the same name, and are
+  // not committed.
   bool unsure = false;
-  std::optional<Offset> recreated_start;  // the group's start in a recreated topic
-  std::optional<Offset> damaged;          // the position whose record arrived corrupt
-  std::uint64_t retained_records = 0;     // waiting for their entities
-  std::size_t retained_bytes = 0;         // of those records
-  std::uint64_t awaited_messages = 0;     // asks and reliable tells for which its records wait
+  std::optional<Offset> recreated_start;  // the offset to commit for a recreated topic
+  std::optional<Offset> damaged;          // the offset whose record arrived corrupt
+  std::uint64_t retained_records = 0;     // the number of records that are queued at their entities
+  std::size_t retained_bytes = 0;         // the size of those records
+  // the number of asks and reliable tells that unfinished records wait for
+  std::uint64_t awaited_messages = 0;
 };
 
 class SourceReader {
  public:
-  // The maximum size of a batch.
+  // The maximum number of records in a batch.
   static constexpr std::size_t batch_records_max = 512;
 
   struct Batch {
@@ -167,8 +180,8 @@ class SourceReader {
   SourceReader(SourcePlan plan, std::unique_ptr<kafka::PartitionReader> consumer, OnIssue on_issue,
                const LaneClock& clock);
 
-  // Assigns partitions, initially or later. The lane gives them their origins. `shard_of` maps a partition to
-  // its shard.
+  // Assigns partitions to the consumer, initially or later. The lane sets each partition's `origin`.
+  // `shard_of` maps a partition to its shard.
   Result<void> assign(std::span<const PartitionPlan> partitions,
                       const std::function<Shard&(Partition)>& shard_of);
 
@@ -185,55 +198,57 @@ class SourceReader {
     consumer_->release();
   }
 
-  // Pause and resume consumption. Records in flight still finish.
+  // These two functions pause and resume consumption. Records in flight still finish.
   void hold() { held_ = true; }
   void resume() { held_ = false; }
 
   // Counts finished records of `partition`.
   void finished(LanePartition& partition, RecordEnd end, std::uint64_t records = 1);
 
-  // A partition is released in three steps. First it is no longer read. When its records in flight have
-  // finished, its last offset is committed. Then it is removed, and this host never commits for it again. If
-  // that last commit failed, records are read again.
+  // A partition is released in three steps. First, `begin_to_leave` stops reading it. Second, when its
+  // records in flight have finished, its last offset is committed. Third, `leave` removes the partition, and
+  // this host never commits for it again. If the last commit failed, the next owner reads some records again.
   void begin_to_leave(LanePartition& partition);
   bool has_committed(const LanePartition& partition) const;
-  // Removes the partition, and returns a plan that continues where it stopped, or needs a start.
+  // Removes the partition. Returns a plan that continues where the partition stopped, or that has
+  // `needs_start` set if that offset is unknown.
   PartitionPlan leave(LanePartition& partition);
 
-  // Asks the control side where the partition begins.
+  // Asks the SourceController for the partition's start offset.
   void ask_for_start(const LanePartition& partition) const;
 
-  // Returns the last consumed records, from `first` on, which have had no turn. Requires: the partition is
-  // about to fail.
+  // Takes back the last consumed records, from offset `first` on, which no entity has handled.
+  // Requires: the caller is about to call `fail`.
   void give_back(LanePartition& partition, Offset first, std::size_t records);
 
-  // Stops the partition. Its offset stays before the record that could not be finished.
+  // Stops the partition. Its committed offset stays before the record that could not be finished.
   void fail(LanePartition& partition, std::string reason);
 
-  // The control side's responses to an Issue. Both ignore a partition that this lane does not have.
-  // Resumes at `at`, which is not before the last consumed record. Skipped offsets are counted as lost.
+  // `go_on` and `reset_topic` are the SourceController's responses to an Issue. Both ignore a partition that
+  // this lane does not have. `go_on` resumes at `at`, which must not be before the last consumed record.
+  // Skipped offsets are counted as lost.
   void go_on(const std::string& topic, Partition partition, Offset at);
   // Called for a recreated topic. Reading stops, and the group's offset is reset to `first`.
   void reset_topic(const std::string& topic, Partition partition, Offset first);
 
-  // Commits the finished records without waiting for the interval.
+  // Commits the offsets of the finished records without waiting for the commit interval.
   void commit_soon(Clock::time_point now);
 
-  // Commits all offsets again, changed or not, because the group may have lost them.
+  // Commits all offsets again, changed or not, because the consumer group may have lost them.
   void commit_again();
 
   // Serves the consumer's callbacks, starts the commits that are due, and refreshes the counters.
   void tick(Clock::time_point now);
 
-  // Seeks to `at`, the position in the shard's log. Records in flight are abandoned, and outputs are tagged
-  // with `origin` from now on. If the log has the fingerprint `last`, nothing runs until the topic has
-  // returned the same record; a different record stops the partition with an error. An expired or compacted
-  // record is not an error.
+  // Seeks to `at`, the offset that the shard's log has reached. Records in flight are abandoned, and outputs
+  // are tagged with `origin` from now on. If `last`, the fingerprint of the last record that the log knows,
+  // is given, no record runs until the topic has returned that same record. A different record stops the
+  // partition with an error. An expired or compacted record is not an error.
   void read_from(LanePartition& partition, Offset at, const std::optional<RecordMark>& last,
                  std::uint64_t origin);
 
-  // Commits all committable offsets, changed or not, and waits for the result. It is the reader's last call.
-  // For unchanged offsets it waits only briefly, and ignores a failure.
+  // Commits all committable offsets, changed or not, and waits for the result. This must be the last call on
+  // the reader. If the offsets are unchanged, it waits only briefly, and ignores a failure.
   Result<void> commit_now(std::chrono::milliseconds timeout);
 
   std::uint64_t unfinished() const;
@@ -244,7 +259,7 @@ class SourceReader {
   void begin_again(LanePartition& partition);
   void skip(LanePartition& partition, Offset to);
   PauseReason pause_reason(const LanePartition& partition) const;
-  // Returns the partitions whose `known` offset is behind their committable one.
+  // Returns the partitions whose `known` offset is behind their committable offset.
   std::vector<kafka::CommitPosition> behind(Offset LanePartition::*known) const;
   std::optional<Offset> reached(const LanePartition& partition) const;
   std::optional<Offset> committable(const LanePartition& partition) const;
@@ -273,7 +288,7 @@ class SourceReader {
   std::uint64_t finished_since_commit_ = 0;
   Clock::time_point commit_due_{};
   Clock::time_point commit_again_due_{};
-  Clock::time_point commit_not_before_{};  // after a failure
+  Clock::time_point commit_not_before_{};  // delays the next commit after a failure
 };
 
 }  // namespace shoal::lanes

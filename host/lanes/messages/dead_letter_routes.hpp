@@ -1,6 +1,7 @@
-// DeadLetterRoutes: the topic that receives a failed reliable tell or a failed `on_reply`.
+// DeadLetterRoutes chooses the dead-letter topic for a failed reliable (retransmitted) tell or a failed
+// `on_reply`.
 //
-// A plain value that the composition root derives from the configuration. Each lane has a copy.
+// It is a plain value that the host derives from the configuration. Each lane (worker thread) has a copy.
 #pragma once
 
 #include <map>
@@ -15,7 +16,8 @@ struct DeadLetterRoutes {
   // An entry without an output means that the user has disabled the topic.
   using ByType = std::map<TypeNumber, std::optional<OutputIndex>>;
 
-  // Returns the output for a dead letter of an entity of `type` whose message came from type `sender`.
+  // Returns the output topic for a message that failed at an entity of `type`, and that came from an entity
+  // of type `sender`.
   std::optional<OutputIndex> find(TypeNumber type, TypeNumber sender) const {
     if (const auto found = configured.find(type); found != configured.end()) return found->second;
     if (const auto found = of_sources.find(sender); found != of_sources.end()) return found->second;
@@ -23,9 +25,9 @@ struct DeadLetterRoutes {
     return found == defaults.end() ? std::nullopt : found->second;
   }
 
-  ByType configured;  // types.NAME.dead_letter_topic
+  ByType configured;  // from the setting types.NAME.dead_letter_topic
   ByType of_sources;  // the dead-letter topic of the first source that feeds the type
-  ByType defaults;    // TYPE.dead-letters
+  ByType defaults;    // the default topics, named TYPE.dead-letters
 };
 
 }  // namespace shoal::lanes

@@ -1,6 +1,7 @@
 #pragma once
-// EntityRef: identifies one incarnation of an active entity on its lane. It is cheaper to look up than the
-// id, and never matches a later incarnation.
+// An EntityRef identifies one incarnation of an active entity on its lane (worker thread). An incarnation
+// lasts from one construction of the entity's object to its destruction. The reference is cheaper to look up
+// than the entity's id, and never matches a later incarnation.
 
 #include <cstdint>
 #include <string_view>
@@ -19,8 +20,8 @@ std::uint64_t hash_of(std::string_view id);
 struct EntityRef {
   TypeNumber type;
   ShardId shard;
-  std::uint32_t block = 0;        // in the shard's entity table
-  std::uint32_t incarnation = 0;  // 0: no entity
+  std::uint32_t block = 0;        // the entity's block number in the shard's EntityTable
+  std::uint32_t incarnation = 0;  // 0 refers to no entity
 
   bool operator==(const EntityRef&) const = default;
 };

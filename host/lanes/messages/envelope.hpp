@@ -1,9 +1,10 @@
 #pragma once
-// Envelope: the in-memory form of a message or a reply inside a message batch: a fixed-size header followed
-// by the id, the body, the traceparent and the request id.
+// An Envelope is the in-memory form of a message or a reply inside a message batch. It is a fixed-size header
+// followed by the entity id, the body, the traceparent and the request id. Envelopes travel between lanes
+// (worker threads), and in a cluster they are re-encoded for other hosts.
 //
-// An envelope never leaves the process, so its layout is not a stable format. Envelopes are 8-byte aligned.
-// Views into an envelope are valid as long as the buffer that contains it.
+// This form never leaves the process, so its layout is not a stable format. Envelopes are 8-byte aligned.
+// String views into an envelope are valid as long as the buffer that contains the envelope.
 
 #include <bit>
 #include <cstdint>
@@ -16,14 +17,14 @@
 
 namespace shoal::lanes {
 
-inline constexpr std::size_t body_bytes_max = 1024 * 1024;  // of a message or a reply
-inline constexpr std::size_t request_key_bytes_max = 255;   // of a caller's idempotency key
+inline constexpr std::size_t body_bytes_max = 1024 * 1024;  // the limit for a message or a reply
+inline constexpr std::size_t request_key_bytes_max = 255;   // the limit for a caller's idempotency key
 
-// The process-local number of a host (hosts.hpp).
+// A short number that identifies a host within this process (see hosts.hpp).
 using HostIndex = std::uint16_t;
 inline constexpr HostIndex this_host = 0;
 
-// A lane of any host.
+// Identifies a lane of any host.
 struct LaneAddress {
   static constexpr std::uint16_t nobody_lane = UINT16_MAX;
 
@@ -34,73 +35,81 @@ struct LaneAddress {
   friend auto operator<=>(const LaneAddress&, const LaneAddress&) = default;
 };
 
-// The address of a reply: a slot in a lane's ask table. It may outlive the ask, which `number` detects.
+// The address of a reply: a slot (an entry) in a lane's AskTable. The address may outlive the ask, and
+// `number` detects that case.
 struct ReplyAddress {
   static constexpr std::uint16_t nobody_lane = LaneAddress::nobody_lane;
-  static constexpr std::uint16_t callback_lane = nobody_lane - 1;  // `slot` indexes the batch's callbacks
+  // With this value as the lane, `slot` is an index into the batch's callbacks.
+  static constexpr std::uint16_t callback_lane = nobody_lane - 1;
 
   std::uint16_t lane = nobody_lane;
   HostIndex host = this_host;
   std::uint32_t slot = 0;
-  std::uint32_t number = 0;  // of the ask; reused after 2^32 asks
+  std::uint32_t number = 0;  // identifies the ask; reused after 2^32 asks
 
   bool somebody() const { return lane != nobody_lane; }
   bool operator==(const ReplyAddress&) const = default;
 };
 
-// The low bits of the number of the coordinator's decision that assigned a shard. 0 without a cluster.
+// The low bits of the number of a decision, by which the cluster's coordinator assigned a shard to a host.
+// The stamp is 0 without a cluster.
 using DecisionStamp = std::uint32_t;
 constexpr DecisionStamp stamp_of(std::uint64_t decision) { return static_cast<DecisionStamp>(decision); }
 constexpr bool is_older(DecisionStamp one, DecisionStamp than) {
   return static_cast<std::int32_t>(one - than) < 0;
 }
 
-// The kinds from `flush` on exist only in a cluster (remote/README.md).
+// The kinds from `flush` on exist only in a cluster (see remote/README.md). A reliable tell is a tell that is
+// retransmitted until it is acknowledged.
 enum class EnvelopeKind : std::uint8_t {
   tell,
   ask,
   reply,
-  acknowledgement,  // to a shard that sent reliable tells
-  flush,            // follows a lane's last message to a former home
+  acknowledgement,  // confirms reliable tells to the shard that sent them
+  flush,            // a marker that follows a lane's last message to a moved shard's previous host
   returned,         // a tell or an ask that is returned to its sender
   flush_ack,        // answers a flush, after all returned messages
-  pause,            // asks a sender to hold its messages: the shard's queue is too long
+  pause,            // asks a sender to hold its messages, because the shard's queue is too long
   resume,           // tells that sender that the queue is empty again
   leave_flush_ack,  // answers a leave flush
   leave_flush,      // a flush for all shards, sent by a host that is leaving
-  forwarded,        // to an asker: its ask was forwarded to the host whose uid is the body
+  forwarded,        // tells an asker that its ask was forwarded to the host whose uid is the body
   incompatible,     // a tell or an ask that this host's modules do not know
 };
 
-// Whether the kind goes to the lane that routed the original message, flush or leave flush.
+// Whether an envelope of this kind goes back to the lane that routed the original message, flush or leave
+// flush.
 constexpr bool goes_back(EnvelopeKind kind) {
   return kind >= EnvelopeKind::returned && kind <= EnvelopeKind::leave_flush_ack;
 }
-// Whether the kind goes to the lane of its reply address.
+// Whether an envelope of this kind goes to the lane in its reply address.
 constexpr bool goes_to_asker(EnvelopeKind kind) {
   return kind == EnvelopeKind::reply || kind == EnvelopeKind::forwarded;
 }
-// Whether the kind must not overtake its sender's messages.
+// Whether an envelope of this kind must not overtake its sender's messages.
 constexpr bool stays_behind_messages(EnvelopeKind kind) {
   return kind < EnvelopeKind::reply || kind == EnvelopeKind::flush || kind == EnvelopeKind::leave_flush;
 }
 
-// The position of a reliable tell in its sender's sequence, or the position that an acknowledgement covers.
+// The sequence information of a reliable tell, or of an acknowledgement of such tells.
 struct TellMark {
-  std::uint32_t source = 0;  // the sender's number in the receiver's log
-  TypeNumber peer_type{};    // the shard at the other end; for a tell, its sender
+  std::uint32_t source = 0;  // the id under which the receiver's log tracks the sender
+  TypeNumber peer_type{};    // with `peer_shard`, identifies the shard that sent this envelope
   ShardId peer_shard{};
-  bool again = false;                // in an acknowledgement: requests retransmission from `number` on
-  std::uint64_t number = 0;          // dense, from 0; in an acknowledgement: all lower ones are committed
-  std::uint64_t first_pending = 0;   // in a tell: all lower numbers are acknowledged
-  std::uint8_t distance = 0;         // TellWindows::distance of the sending shard
+  bool again = false;  // in an acknowledgement, requests retransmission from `number` on
+  // Tells are numbered consecutively from 0. In an acknowledgement, this says that all lower numbers are
+  // committed.
+  std::uint64_t number = 0;
+  std::uint64_t first_pending = 0;   // in a tell, says that all lower numbers are acknowledged
+  std::uint8_t distance = 0;         // the sending shard's TellWindows::distance, for deadlock detection
   bool is_volatile = false;          // the sender of the tells has no log
   std::uint16_t sender_id_size = 0;  // set by the envelope
 };
 
-// The request id that the host gives an ask to a durable type, so that it can retry the ask. The scheme is
-// the slot table of NFSv4.1 (RFC 8881, section 2.10.6): an asker reuses a slot only after the ask in it has
-// ended, so a higher number acknowledges the earlier reply, and a receiver keeps one outcome for each slot.
+// The request id that the host gives an ask to a durable type, so that the host can retry the ask. The scheme
+// is the slot table of NFSv4.1 (RFC 8881, section 2.10.6). Each open ask occupies a numbered slot, and an
+// asker reuses a slot only after the ask in that slot has ended. A higher `number` therefore acknowledges the
+// earlier reply, and a receiver stores only one outcome for each slot.
 struct AskId {
   std::uint64_t session = 0;  // identifies the asker's slot table
   std::uint64_t number = 0;   // increases with each ask in the slot
@@ -109,23 +118,24 @@ struct AskId {
   bool is_logged = false;  // the ask is in its asker's log, and may be repeated after any downtime
 };
 
-// The confirmation that the sender of a tell waits for. Such a tell travels as an ask that the host answers.
+// The confirmation that the sender of a tell waits for. A tell with a receipt travels as an ask that the host
+// answers.
 enum class Receipt : std::uint8_t {
   none,
-  accepted,   // the shard's lane has accepted it; its turn may run later
-  processed,  // its turn has succeeded
+  accepted,   // the receiving shard's lane has accepted the tell, which may be handled later
+  processed,  // the entity has handled the tell successfully
 };
 
-// The parts that an envelope is packed from. Views are copied.
+// The parts that an envelope is packed from. Packing copies the bytes that the string views point to.
 struct EnvelopeParts {
   EnvelopeKind kind = EnvelopeKind::tell;
   bool only_if_active = false;
-  bool is_to_durable = false;  // as far as the sending turn knows
+  bool is_to_durable = false;  // the receiving type is durable, as far as the sender knows
   Receipt receipt = Receipt::none;
-  bool is_external = false;   // a caller outside the lanes has sent it
-  bool is_deferred = false;   // for a reply: a later turn sent it with a reply token
-  std::uint8_t hops = 0;      // how often it was forwarded
-  bool inherits_key = false;  // its request id is that of the forwarded message
+  bool is_external = false;   // the sender is not an entity
+  bool is_deferred = false;   // the reply was deferred, and sent later with a reply token
+  std::uint8_t hops = 0;      // how often the message was forwarded
+  bool inherits_key = false;  // the request id was taken over from the forwarded message
   TypeNumber type{};
   ShardId shard{};
   MessageNumber message{};
@@ -133,23 +143,24 @@ struct EnvelopeParts {
   std::uint64_t hash = 0;  // hash_of(id)
   shoal_bytes body{nullptr, 0};
   std::string_view traceparent{};         // at most 255 bytes
-  std::string_view request_id{};          // the caller's key: at most 255 bytes
-  ReplyAddress reply_to{};                // for a reply: its destination
-  std::int64_t deadline_ns = 0;           // for an ask, on the steady clock
-  shoal_status status = SHOAL_STATUS_OK;  // for a reply
-  shoal_codec codec = SHOAL_CODEC_BYTES;  // of the body
-  bool from_host = false;                 // for a reply: an error from the host, not from the entity
-  const TellMark* tell = nullptr;         // for a reliable tell or an acknowledgement
-  std::string_view sender_id{};           // for a reliable tell: the sending entity
-  const AskId* ask_id = nullptr;          // for a retriable ask; never together with `tell`
+  std::string_view request_id{};          // the caller's idempotency key, of at most 255 bytes
+  ReplyAddress reply_to{};                // where the reply goes; in a reply, its own destination
+  std::int64_t deadline_ns = 0;           // an ask's deadline, on the steady clock
+  shoal_status status = SHOAL_STATUS_OK;  // set only in a reply
+  shoal_codec codec = SHOAL_CODEC_BYTES;  // the body's encoding
+  bool from_host = false;                 // the reply is an error from the host, not from the entity
+  const TellMark* tell = nullptr;         // set for a reliable tell or an acknowledgement
+  std::string_view sender_id{};           // the id of the entity that sent a reliable tell
+  const AskId* ask_id = nullptr;          // set for an ask that can be retried; never together with `tell`
 };
 
-// Only a log can deduplicate an ask across a failover, and the receipt `accepted` does not wait for the log.
+// Whether the host may retry the ask. Only a durable receiver's log can deduplicate an ask across a failover,
+// and the receipt `accepted` does not wait for that log.
 inline bool may_be_retried(const EnvelopeParts& ask) {
   return ask.is_to_durable && ask.receipt != Receipt::accepted;
 }
 
-// Whether an envelope can hold the parts. Decoders check this before they pack one.
+// Whether an envelope can hold the parts. Decoders check this before they pack an envelope.
 inline bool is_within_bounds(const EnvelopeParts& parts) {
   return parts.id.size() <= SHOAL_ENTITY_ID_BYTES_MAX &&
          parts.sender_id.size() <= SHOAL_ENTITY_ID_BYTES_MAX && parts.body.size <= body_bytes_max &&
@@ -163,7 +174,7 @@ class Envelope {
   static std::size_t size_of(const EnvelopeParts& parts);
   // Writes the envelope to `memory`, which has size_of(parts) bytes and is 8-byte aligned.
   static Envelope& pack(void* memory, const EnvelopeParts& parts);
-  // Its parts, without a tell mark or an ask id. The views point into the envelope.
+  // Returns the envelope's parts, without a tell mark or an ask id. The string views point into the envelope.
   EnvelopeParts parts() const;
 
   std::uint32_t size() const { return size_; }
@@ -177,10 +188,11 @@ class Envelope {
   Receipt receipt() const {
     return Receipt{static_cast<std::uint8_t>((flags_ & receipt_bits) >> receipt_shift)};
   }
-  // Whether it is a tell or an ask. Other kinds are never refused, because their requests were bounded.
+  // Whether the envelope is a tell or an ask. Back-pressure never refuses other kinds, because they answer
+  // requests that were already limited.
   bool is_message() const { return kind_ < EnvelopeKind::reply; }
   void set_kind(EnvelopeKind kind) { kind_ = kind; }
-  // In a cluster: the lane that routed the envelope, and the decision that it used.
+  // In a cluster, these return the lane that routed the envelope, and the decision that this lane used.
   const LaneAddress& sender() const { return sender_; }
   DecisionStamp decision() const { return decision_; }
   void set_route(const LaneAddress& sender, DecisionStamp decision) {
@@ -189,20 +201,21 @@ class Envelope {
   }
   // True for a reliable tell and for an acknowledgement.
   bool has_tell_mark() const { return (flags_ & tell_mark_flag) != 0; }
-  // Requires: it has one.
+  // Requires: `has_tell_mark()`.
   TellMark tell_mark() const;
   void set_tell_mark(TellMark mark);
-  // The entity that sent a reliable tell. Requires: it has a tell mark.
+  // Returns the id of the entity that sent a reliable tell. Requires: `has_tell_mark()`.
   std::string_view sender_id() const;
   bool has_ask_id() const { return (flags_ & ask_id_flag) != 0; }
-  // Requires: it has one.
+  // Requires: `has_ask_id()`.
   AskId ask_id() const;
   void set_ask_id(const AskId& id);
-  // Whether the host has resent it after an attempt that may have run.
+  // Whether the host has resent the ask after an attempt that may have run.
   bool is_repeat() const { return has_ask_id() && ask_id().is_repeat; }
-  // Whether the receiver deduplicates it.
+  // Whether the receiver deduplicates the message.
   bool is_request() const { return has_request_id() || has_ask_id(); }
-  // Whether it is a fire-and-forget tell. Requires: it is a message, possibly returned or incompatible.
+  // Whether the envelope is a fire-and-forget tell.
+  // Requires: it holds a message, which may have the kind `returned` or `incompatible`.
   bool is_plain_tell() const { return !reply_to_.somebody() && !has_tell_mark(); }
   TypeNumber type() const { return TypeNumber{type_}; }
   ShardId shard() const { return ShardId{shard_}; }
@@ -214,7 +227,8 @@ class Envelope {
   std::int64_t deadline_ns() const { return deadline_ns_; }
   void move_deadline(std::int64_t by_ns) { deadline_ns_ += by_ns; }
   const ReplyAddress& reply_to() const { return reply_to_; }
-  // The asker that waits for the behaviour's reply. A sender that waits for a receipt is not an asker.
+  // Returns the address that waits for the entity's reply. The result is empty for a sender that only waits
+  // for a receipt.
   const ReplyAddress& asker() const { return receipt() == Receipt::none ? reply_to_ : no_asker; }
   void set_reply_to(const ReplyAddress& address) { reply_to_ = address; }
   // Returns the address that waits for the receipt, and turns the envelope into a plain tell.
@@ -276,7 +290,7 @@ static_assert(sizeof(Envelope) == 64 && alignof(Envelope) == 8);
 class EnvelopeBuffer {
  public:
   EnvelopeBuffer() = default;
-  // Reserves about that many bytes. The buffer grows on demand.
+  // Reserves about `bytes_expected` bytes. The buffer grows on demand.
   explicit EnvelopeBuffer(std::size_t bytes_expected) {
     reallocate(std::bit_ceil(bytes_expected) / sizeof(std::uint64_t));
   }
@@ -290,7 +304,7 @@ class EnvelopeBuffer {
   Envelope& add(const EnvelopeParts& parts);
   Envelope& add(const Envelope& envelope);
 
-  // Returns the envelope at byte offset `at`. Requires: one starts there.
+  // Returns the envelope at byte offset `at`. Requires: an envelope starts there.
   Envelope& at(std::size_t at) {
     return *reinterpret_cast<Envelope*>(words_.get() + at / sizeof(std::uint64_t));
   }
@@ -310,9 +324,9 @@ class EnvelopeBuffer {
   std::uint64_t* grow(std::size_t bytes);
   void reallocate(std::size_t words);
 
-  std::unique_ptr<std::uint64_t[]> words_;  // not zeroed: every envelope is written whole
-  std::size_t capacity_ = 0;                // words
-  std::size_t used_ = 0;                    // words
+  std::unique_ptr<std::uint64_t[]> words_;  // not zeroed, because every envelope is written in full
+  std::size_t capacity_ = 0;                // in words
+  std::size_t used_ = 0;                    // in words
 };
 
 }  // namespace shoal::lanes

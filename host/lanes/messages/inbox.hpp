@@ -1,10 +1,10 @@
 #pragma once
-// Inbox: receives everything that other threads send to a lane, and wakes the lane.
+// An Inbox receives everything that other threads send to a lane (worker thread), and wakes the lane.
 //
-// Any thread may put; only the lane takes and sleeps. There are three queues. Message batches are bounded in
-// bytes: a full inbox refuses messages, but not replies. Delivery reports are bounded by the producer's
-// in-flight records, and tasks (commands from the control side) by their callers. The lane sleeps on one
-// eventfd, which librdkafka's queues signal too.
+// Any thread may call `put`, but only the lane takes items and sleeps. There are three queues. The queue of
+// message batches is limited in bytes: a full inbox refuses messages, but not replies. The queue of Kafka
+// delivery reports is limited by the producer's in-flight records. The queue of tasks (commands for the lane)
+// is limited by the callers. The lane sleeps on one eventfd, which librdkafka's queues signal too.
 
 #include <concurrentqueue.h>
 
@@ -23,8 +23,8 @@ namespace shoal::lanes {
 // The limit keeps queued batches in a core's cache. An empty inbox also accepts a larger batch.
 inline constexpr std::size_t inbox_bytes_max = 2 * 1024 * 1024;
 
-// Whether messages wake the lane, as tasks, reports and Kafka always do. A lane that is blocked by a full
-// producer ignores its messages.
+// Whether incoming messages wake the lane. Tasks, delivery reports and Kafka always wake it. A lane that is
+// blocked by a full producer ignores its messages.
 enum class WakeFor { messages, no_messages };
 
 class Inbox {
@@ -36,10 +36,12 @@ class Inbox {
 
   // Returns false if the inbox is full; the caller then keeps the batch. [any-thread]
   bool put(std::unique_ptr<MessageBatch>& message_batch);
-  // Never refuses. For replies, and for batches from other hosts, whose senders do flow control. [any-thread]
+  // Like `put`, but never refuses. It is used for replies, and for batches from other hosts, whose senders do
+  // their own flow control. [any-thread]
   void put_always(std::unique_ptr<MessageBatch> message_batch);
-  void put(Task task);                                       // [any-thread]
-  void put(std::span<const kafka::DeliveryReport> reports);  // [producer's thread]; an empty span only wakes
+  void put(Task task);  // [any-thread]
+  // Called on the producer's thread. An empty span only wakes the lane.
+  void put(std::span<const kafka::DeliveryReport> reports);
 
   // Returns null if no batch is queued. [lane]
   std::unique_ptr<MessageBatch> take_batch();
@@ -57,7 +59,8 @@ class Inbox {
 
   // Waits until something is put, Kafka signals `wake_fd`, or the timeout expires. [lane]
   void sleep(std::chrono::milliseconds timeout, WakeFor wake_for);
-  // Set while the lane is draining and still needs the other lanes. [lane] writes, [any-thread] reads.
+  // The flag is set while the lane is shutting down and still needs replies from other lanes. The lane writes
+  // the flag, and any thread may read it.
   void set_awaits_replies(bool awaits) { awaits_replies_.store(awaits, std::memory_order_relaxed); }
   bool awaits_replies() const { return awaits_replies_.load(std::memory_order_relaxed); }
   int wake_fd() const { return wake_fd_; }
@@ -73,12 +76,13 @@ class Inbox {
   TaskQueue tasks_;
   moodycamel::ConcurrentQueue<kafka::DeliveryReport> reports_;
   std::atomic<std::size_t> batch_bytes_{0};
-  std::atomic<std::size_t> remote_bytes_{0};  // separate, so that other hosts cannot starve local lanes
-  std::atomic<bool> capacity_again_{false};   // an empty report has arrived
+  // counted separately, so that other hosts cannot starve local lanes
+  std::atomic<std::size_t> remote_bytes_{0};
+  std::atomic<bool> capacity_again_{false};  // an empty span of reports has arrived
   std::atomic<bool> sleeping_{false};
   std::atomic<bool> awaits_replies_{false};
   int wake_fd_;
-  int epoll_fd_;  // edge-triggered on wake_fd_: each write wakes once, without a read
+  int epoll_fd_;  // edge-triggered on wake_fd_, so each write wakes once and no read is needed
 };
 
 }  // namespace shoal::lanes

@@ -1,6 +1,6 @@
 #pragma once
-// The machine's clocks, and the interface through which a lane reads them (once per batch) and waits. A
-// simulator substitutes its own clocks.
+// This file provides the machine's clocks, and LaneClock, the interface through which a lane (worker thread)
+// waits and reads the clocks, once per batch. A simulator substitutes its own clocks.
 
 #include <chrono>
 #include <cstddef>
@@ -30,19 +30,21 @@ inline std::int64_t boot_clock_ns() {
   return (std::chrono::seconds(now.tv_sec) + std::chrono::nanoseconds(now.tv_nsec)).count();
 }
 
-// One instant on all three clocks. The steady clock misses a suspension of the machine. The boot clock misses
-// a hypervisor's suspension of a virtual machine, which the wall clock reveals once it is synchronized.
+// One instant on all three clocks. The steady clock stops while the machine is suspended. The boot clock
+// stops while a hypervisor has suspended the virtual machine, but the wall clock reveals such a gap once it
+// is synchronized.
 struct ClockReading {
   std::int64_t steady_ns = 0;
   std::int64_t boot_ns = 0;
   std::int64_t wall_ns = 0;
 };
 
-// Copyable. `context` is passed to each function, and outlives the lane.
+// A LaneClock can be copied. `context` is passed to each function, and must outlive the lane.
 struct LaneClock {
   std::int64_t (*steady)(void* context) = [](void*) { return lanes::steady_ns(); };
   std::int64_t (*wall)(void* context) = [](void*) { return lanes::wall_clock_ns(); };
-  // Replaces the sleep in the inbox, and returns early if work arrives. If null, the lane sleeps.
+  // If set, the lane calls this function instead of sleeping in its inbox. The function must return early if
+  // work arrives.
   void (*wait)(void* context, std::chrono::milliseconds timeout) = nullptr;
   void* context = nullptr;
   // If null, the steady clock is used, which suits a simulated machine that is never suspended.

@@ -1,5 +1,6 @@
 #pragma once
-// Message: a tell or an ask from outside the lanes, before it is packed for its lane.
+// A Message is a tell or an ask from an external caller (not an entity), before it is packed into a batch for
+// the receiving lane (worker thread).
 
 #include <chrono>
 #include <cstdint>
@@ -16,16 +17,17 @@ struct Message {
   ShardId shard;
   std::string id;
   MessageNumber message;
-  std::optional<std::string> body;  // in the message's codec; none: null
+  std::optional<std::string> body;  // encoded with the message's codec; nullopt is a null body
   std::string traceparent;
-  std::string request_id;  // an idempotency key of at most 255 bytes; empty: none
+  std::string request_id;  // an optional idempotency key of at most 255 bytes
   bool only_if_active = false;
-  Receipt receipt = Receipt::none;                 // for a tell; delivered to `on_reply`
-  std::chrono::steady_clock::time_point deadline;  // for an ask, which is dropped after it
+  // the confirmation that a tell's sender wants in `on_reply`
+  Receipt receipt = Receipt::none;
+  std::chrono::steady_clock::time_point deadline;  // an ask is dropped after this time
   OnReply on_reply;                                // empty for a tell without a receipt
 };
 
-// Appends the message to the batch, and moves its `on_reply` there.
+// Appends the message to the batch, and moves the message's `on_reply` into the batch.
 void add(MessageBatch& message_batch, Message& message);
 
 }  // namespace shoal::lanes

@@ -1,10 +1,11 @@
 #pragma once
-// Outbox: buffers the records that a lane's turns emit to Kafka, until the turn has succeeded and the
-// producer has accepted them.
+// An Outbox buffers the Kafka records that entities emit, until the emitting turn has succeeded and the
+// producer has accepted the records. A turn is one run of an entity's code, such as the handling of one
+// message.
 //
-// Owned and used by one lane. Records are copied into one reused arena, so a lane in a steady state does not
-// allocate. A failed turn is rolled back to the mark taken before it. The outbox is bounded in bytes, and
-// refuses a record that would exceed the bound.
+// One lane (worker thread) owns and uses the object. Records are copied into one reused buffer, so a lane in
+// a steady state does not allocate. If a turn fails, the outbox is rolled back to the mark that was taken
+// before the turn. The outbox has a size limit, and refuses a record that would exceed the limit.
 
 #include <cstdint>
 #include <span>
@@ -16,22 +17,23 @@ namespace shoal::lanes {
 
 inline constexpr std::size_t outbox_bytes_max = 64 * 1024 * 1024;
 
-// A record's destination: the index of a sink or a dead-letter topic in the lane's table of outputs.
+// A record's destination: the index of a sink (a named output topic) or a dead-letter topic in the lane's
+// table of outputs.
 using OutputIndex = std::uint32_t;
-// Marks an emit to a sink that only other members have. Such a record has an extra last header, whose name is
-// the sink's name.
+// Marks a record for a sink that only other cluster members have configured. Such a record has an extra last
+// header, whose name is the sink's name.
 inline constexpr OutputIndex foreign_sink = UINT32_MAX;
 
-// A record to be sent. The views are valid until the outbox changes.
+// A record to be sent. The bytes that it points to are valid until the outbox changes.
 struct OutboxRecord {
   OutputIndex output;
   std::uint64_t tag;  // comes back with the delivery report
   shoal_bytes key;
   shoal_bytes value;
   std::span<const shoal_header> headers;
-  std::int64_t timestamp_ms;  // -1: the time it is sent
+  std::int64_t timestamp_ms;  // -1 stands for the time of sending
 
-  // Removes that header and returns the name. Requires: the output is `foreign_sink`.
+  // Removes the header with the sink's name, and returns the name. Requires: the output is `foreign_sink`.
   shoal_bytes take_foreign_sink() {
     const shoal_bytes name = headers.back().name;
     headers = headers.first(headers.size() - 1);
@@ -55,11 +57,11 @@ class Outbox {
   Mark mark() const { return {records_.size(), headers_.size(), bytes_.size()}; }
   void roll_back(const Mark& mark);
 
-  // Copies the record. Returns false, without a change, if it would exceed the bound.
+  // Copies the record. Returns false, and changes nothing, if the record would exceed the size limit.
   bool add(const OutboxRecord& record);
 
-  // Calls `visit(const OutboxRecord&)` for `count` records from the mark on. Each view is valid during its
-  // call.
+  // Calls `visit(const OutboxRecord&)` for `count` records from the mark on. Each record is valid only during
+  // its call.
   template <class Visit>
   void for_each(const Mark& from, std::size_t count, Visit&& visit) {
     for (std::size_t at = from.records; at < from.records + count; ++at) visit(record_at(at));
@@ -68,18 +70,19 @@ class Outbox {
   std::size_t records_since(const Mark& mark) const { return records_.size() - mark.records; }
   std::size_t bytes() const { return bytes_.size(); }
   bool empty() const { return next_ == records_.size(); }
-  // The number of records removed since the outbox was last empty. Marks include them.
+  // The number of records removed since the outbox was last empty. Mark::records counts these records too.
   std::size_t taken() const { return next_; }
 
-  // Returns the oldest record, valid until the next call of any member except `pop`. Requires: not empty.
+  // Returns the oldest record, which is valid until the next call of any method except `pop`.
+  // Requires: the outbox is not empty.
   OutboxRecord front() { return record_at(next_); }
-  // Removes the oldest record. Removing the last one resets the arena.
+  // Removes the oldest record. Removing the last remaining record resets the buffer.
   void pop();
 
  private:
   struct Range {
     std::size_t at;
-    std::size_t size;  // null_size: null bytes
+    std::size_t size;  // null_size stands for null bytes
   };
   struct Stored {
     OutputIndex output;

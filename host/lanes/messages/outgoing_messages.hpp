@@ -1,9 +1,11 @@
 #pragma once
-// OutgoingMessages: buffers the messages and replies that a lane's turns send, until the batch has run.
+// OutgoingMessages buffers the messages and replies that entities send, until the current batch of turns has
+// run. A turn is one run of an entity's code, such as the handling of one message.
 //
-// Owned and used by one lane. Everything is copied into reused arenas. A failed turn is rolled back to the
-// mark taken before it. A message that would exceed `outgoing_bytes_max` is refused. Replies are always
-// accepted, because their requests were bounded.
+// One lane (worker thread) owns and uses the object. Everything is copied into reused buffers. If a turn
+// fails, the buffer is rolled back to the mark that was taken before the turn. A message that would exceed
+// `outgoing_bytes_max` is refused. Replies are always accepted, because the requests that they answer were
+// already limited.
 
 #include <cstdint>
 #include <span>
@@ -16,14 +18,15 @@ namespace shoal::lanes {
 
 inline constexpr std::size_t outgoing_bytes_max = 16 * 1024 * 1024;
 
-// An ask that becomes outstanding when its envelope is sent. The views are valid until the buffer changes.
+// What the lane needs in order to register an entity's ask when the ask's envelope is sent. The string views
+// are valid until the buffer changes.
 struct AskStart {
   EntityRef asker;
   std::uint32_t continuation_id;
   std::string_view payload;
   std::string_view asker_id{};
-  // Of a durable asker: the ask's number in the log. Otherwise the tag of the record that waits for the
-  // reply, or 0.
+  // For a durable asker, this is the ask's number in the asker's log. Otherwise it is the tag of the Kafka
+  // record whose offset commit waits for the reply, or 0.
   std::uint64_t cause = 0;
 };
 
@@ -38,26 +41,27 @@ class OutgoingMessages {
   Mark mark() const { return {envelopes_.bytes(), asks_.size(), payloads_.size()}; }
   void roll_back(const Mark& mark);
 
-  // Returns false, without a change, if the message would exceed the bound.
+  // Returns false, and changes nothing, if the message would exceed the size limit.
   bool add(const EnvelopeParts& parts);
-  // Adds an entity's ask, which gets its reply address when it is sent. Also fails if the ask capacity is
-  // used up.
+  // Adds an entity's ask, which gets its reply address when it is sent. Fails like `add`, and also if the
+  // capacity for asks is used up.
   bool add_ask(const EnvelopeParts& parts, const AskStart& start);
-  // For envelopes that are bounded elsewhere: replies, acknowledgements and external asks.
+  // Adds an envelope that is limited elsewhere: a reply, an acknowledgement or an external caller's ask.
   Envelope& add_unbounded(const EnvelopeParts& parts) { return envelopes_.add(parts); }
 
-  // Sets how many more asks may become outstanding, including those of `lend_asks`.
+  // Sets how many more asks may be made, including the asks that `lend_asks` has reserved.
   void set_ask_capacity(std::size_t asks) { ask_capacity_ = asks > lent_asks_ ? asks - lent_asks_ : 0; }
-  // The capacity that is reserved by buffered and lent asks.
+  // The capacity that is taken by buffered asks and by `lend_asks`.
   std::size_t claimed_asks() const { return asks_.size() + lent_asks_; }
   std::size_t lent_asks() const { return lent_asks_; }
 
-  // Reserves capacity for up to `wanted` asks, for a turn that has its own buffer. Returns the number
-  // reserved.
+  // Reserves capacity for up to `wanted` asks, for a turn that runs on another thread with its own buffer.
+  // Returns the number of asks reserved.
   std::size_t lend_asks(std::size_t wanted);
   void return_asks(std::size_t lent);
-  // Moves all messages of such a turn here, and extends the deadlines of its asks by `late_by_ns`.
-  // Requires: the lent capacity is returned afterwards.
+  // Moves all messages from such a turn's buffer into this one, and extends the deadlines of the asks by
+  // `late_by_ns`.
+  // Requires: the caller calls `return_asks` afterwards.
   void apply(OutgoingMessages& from, std::int64_t late_by_ns);
 
   // Calls `visit(Envelope&)` for each envelope added since the mark.
@@ -67,8 +71,8 @@ class OutgoingMessages {
       visit(envelopes_.at(at));
   }
 
-  // Calls `visit(Envelope&, const AskStart&)` for each entity's ask since the mark. `visit` returns the ask's
-  // cause.
+  // Calls `visit(Envelope&, const AskStart&)` for each ask that an entity has added since the mark. `visit`
+  // returns the new value of the ask's `cause`.
   template <class Visit>
   void for_each_ask_since(const Mark& mark, Visit&& visit) {
     for (StoredAsk& ask : std::span(asks_).subspan(mark.asks))
@@ -76,16 +80,18 @@ class OutgoingMessages {
   }
   std::size_t asks_since(const Mark& mark) const { return asks_.size() - mark.asks; }
 
-  // Copies an envelope from another buffer. Requires: the caller has reserved capacity for its ask.
+  // Copies an envelope from another buffer. Requires: if it is an ask, the caller has reserved capacity for
+  // it.
   Envelope& add_copy(const Envelope& envelope, const AskStart* start);
 
   bool empty() const { return envelopes_.empty(); }
   std::size_t bytes() const { return envelopes_.bytes(); }
-  // Returns the envelope at that byte offset, valid until the next one is added.
+  // Returns the envelope at that byte offset. The reference is valid until the next envelope is added.
   const Envelope& envelope_at(std::size_t at) const { return envelopes_.at(at); }
 
   // Calls `visit(Envelope&, const AskStart*)` for each envelope in order, then clears the buffer. The second
-  // argument is null unless an entity of this lane asks. `visit` must not add.
+  // argument is null unless the envelope is an ask by an entity of this lane. `visit` must not add to the
+  // buffer.
   template <class Visit>
   void take_all(Visit&& visit) {
     std::size_t next_ask = 0;

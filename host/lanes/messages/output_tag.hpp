@@ -1,6 +1,8 @@
 #pragma once
-// OutputTag: the 48 bits that come back with an output's delivery report: the output index, the origin that
-// caused it (0: none), and the low bits of a ticket in that origin's ledger.
+// These functions build and take apart the 48-bit tag that is sent with each produced Kafka record and comes
+// back in its delivery report. The tag has three fields: the index of the output topic; the origin, which is
+// the number of the consumed partition or durable shard that caused the output (0 for none); and the low bits
+// of a ticket, which identifies an entry in that origin's OffsetLedger.
 
 #include <cstdint>
 
@@ -11,7 +13,7 @@ inline constexpr unsigned origin_bits = 14;
 inline constexpr std::uint64_t origins_max = std::uint64_t{1} << origin_bits;
 
 // For a durable shard's outputs, the ticket's highest bit marks a retry after Kafka rejected the record. The
-// other bits are then its index among the retried records.
+// other bits are then the record's index among the retried records.
 inline constexpr unsigned emit_ticket_bits = ticket_bits - 1;
 inline constexpr std::uint64_t sent_again = std::uint64_t{1} << emit_ticket_bits;
 
@@ -19,7 +21,7 @@ constexpr std::uint64_t lower_bits(std::uint64_t value, unsigned bits) {
   return value & ((std::uint64_t{1} << bits) - 1);
 }
 
-// The tag of an origin and a ticket; the output is added when the record is sent.
+// Returns the tag for an origin and a ticket. The output topic is added when the record is sent.
 constexpr std::uint64_t tag_of(std::uint64_t origin, std::uint64_t ticket) {
   return origin << ticket_bits | lower_bits(ticket, ticket_bits);
 }
@@ -35,7 +37,8 @@ constexpr std::uint64_t origin_number_of(std::uint64_t tag) {
 }
 constexpr std::uint64_t ticket_of(std::uint64_t tag) { return lower_bits(tag, ticket_bits); }
 
-// The tag of a dead letter that the lane retries, rather than a shard. `number` is its index among those.
+// Returns the tag for a dead letter that the lane (worker thread) retries, rather than a shard. `number` is
+// its index among the retried dead letters.
 constexpr std::uint64_t tag_of_letter_again(std::uint64_t number) { return tag_of(0, sent_again | number); }
 constexpr bool is_letter_again(std::uint64_t tag) {
   return origin_number_of(tag) == 0 && (ticket_of(tag) & sent_again) != 0;

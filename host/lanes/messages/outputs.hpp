@@ -1,5 +1,5 @@
 #pragma once
-// Outputs: the buffered effects of turns: records for Kafka, messages and replies.
+// Outputs bundles the buffers for everything that entities send: Kafka records, messages and replies.
 
 #include "host/lanes/messages/outbox.hpp"
 #include "host/lanes/messages/outgoing_messages.hpp"

@@ -1,5 +1,5 @@
-// The encoding of an ask inside a shard's log: an ask of a durable entity, or one that an entity has
-// forwarded. journal/FORMAT.md has the fields. Pure.
+// These functions encode and decode an ask for storage in a shard's log. The log stores the asks that durable
+// entities make, and the asks that they forward. journal/FORMAT.md lists the fields.
 #pragma once
 
 #include <array>
@@ -31,7 +31,8 @@ class FieldAppender {
 
 // Writes the ask without its reply address, deadline and ask id.
 void put_stored_ask(FieldAppender& fields, const EnvelopeParts& ask);
-// The views point into the reader's bytes. Returns nullopt if the fields are truncated or out of range.
+// The result's string views point into the reader's bytes. Returns nullopt if the fields are truncated or out
+// of range.
 std::optional<EnvelopeParts> take_stored_ask(journal::FieldReader& fields);
 
 }  // namespace shoal::lanes

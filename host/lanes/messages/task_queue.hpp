@@ -1,9 +1,10 @@
 #pragma once
-// TaskQueue: commands from other threads to a lane, in FIFO order across all threads, so that a source is
-// opened after the shard that it feeds. A moodycamel queue would only preserve each thread's own order.
+// TaskQueue carries commands from other threads to a lane (worker thread). The order is FIFO across all
+// threads, so that, for example, a Kafka source is opened after the shard that it feeds. A moodycamel queue
+// would only preserve each thread's own order.
 //
-// Lock-free: any thread pushes onto a stack (Treiber, 1986), and the lane takes the whole stack and reverses
-// it.
+// The queue is lock-free: any thread pushes onto a stack (Treiber, 1986), and the lane takes the whole stack
+// and reverses it.
 
 #include <atomic>
 #include <deque>
@@ -15,7 +16,7 @@ namespace shoal::lanes {
 
 class Lane;
 
-// Runs on the lane between two batches.
+// A task runs on the lane's thread, between two batches of messages.
 using Task = std::function<void(Lane&)>;
 
 class TaskQueue {

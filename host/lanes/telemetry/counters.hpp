@@ -1,8 +1,10 @@
 #pragma once
-// The lanes' counters for status and metrics. Each has one writer, its lane, and any number of readers.
+// This file defines the counters that the lanes (worker threads) keep for the status and for metrics. Each
+// counter has one writer, its lane, and any number of readers. Some counters are updated only at the lane's
+// tick, every 100 ms.
 //
-// All are relaxed atomics unless an order is stated. A reader that loads the completions before the starts
-// never sees more completions than starts.
+// All counters are relaxed atomics unless an order is stated. A reader that loads a count of completions
+// before the matching count of starts never sees more completions than starts.
 
 #include <array>
 #include <atomic>
@@ -25,24 +27,24 @@ inline constexpr std::int64_t unknown_offset = -1;
 
 // Why a lane does not consume from a partition.
 enum class PauseReason : std::uint8_t {
-  none,        // it is consuming
-  held,        // the partition has failed, or its source is held
-  journal,     // its shard waits for its log
+  none,        // the lane is consuming
+  held,        // the partition has failed, or its source is paused
+  journal,     // the partition's shard waits for its log
   unfinished,  // the limit of in-flight records is reached
-  retained,    // too many bytes of its records are waiting for their entities
-  receivers,   // back-pressure: too many tells or asks of its shard are outstanding
+  retained,    // too many bytes of the partition's records are queued at their entities
+  receivers,   // too many tells or asks of the partition's shard are outstanding
 };
 
-// Whether this host reads a partition. A host without a cluster reads all.
+// Whether this host consumes a partition. A host without a cluster consumes all partitions.
 enum class Reading : std::uint8_t {
   here,
-  not_yet,    // its shard is here, but its start offset is not known yet
-  elsewhere,  // its shard is not here
+  not_yet,    // the partition's shard is on this host, but the start offset is not known yet
+  elsewhere,  // the partition's shard is not on this host
 };
 
-// The counters of one partition of a source.
+// The counters of one consumed Kafka partition.
 struct PartitionCounters {
-  // Called when the partition moves to another host. Only the totals remain.
+  // Called when the partition moves to another host. Only the record totals remain.
   void forget_offsets() {
     reading = Reading::elsewhere;
     commits = 0;
@@ -51,16 +53,18 @@ struct PartitionCounters {
 
   std::atomic<Reading> reading{Reading::here};
   std::atomic<std::uint64_t> in{0};            // records consumed
-  std::atomic<std::uint64_t> done{0};          // finished, not as dead letters
-  std::atomic<std::uint64_t> dead_letters{0};  // finished as dead letters
+  std::atomic<std::uint64_t> done{0};          // records that finished successfully
+  std::atomic<std::uint64_t> dead_letters{0};  // records that finished as dead letters
   std::atomic<std::int64_t> committed{unknown_offset};
-  std::atomic<std::uint64_t> commits{0};                     // successful ones
+  std::atomic<std::uint64_t> commits{0};                     // successful offset commits
   std::atomic<PauseReason> pause_reason{PauseReason::none};  // as of the last tick
-  std::atomic<std::int64_t> position{unknown_offset};        // next offset to consume
-  std::atomic<std::int64_t> next_commit{unknown_offset};     // committable
+  std::atomic<std::int64_t> position{unknown_offset};        // the next offset to consume
+  std::atomic<std::int64_t> next_commit{unknown_offset};     // the offset that may be committed
   std::atomic<std::int64_t> high_watermark{unknown_offset};
-  std::atomic<std::uint64_t> lost{0};                        // offsets deleted before they were read
-  std::atomic<std::int64_t> last_timestamp{unknown_offset};  // ms, of the last consumed record
+  // offsets that Kafka deleted before they were read
+  std::atomic<std::uint64_t> lost{0};
+  // the timestamp of the last consumed record, in ms
+  std::atomic<std::int64_t> last_timestamp{unknown_offset};
 };
 
 // The counters of one output (sink or dead-letter topic) on one lane.
@@ -68,51 +72,53 @@ struct OutputCounters {
   std::atomic<std::uint64_t> emitted{0};
   std::atomic<std::uint64_t> acknowledged{0};
   std::atomic<std::uint64_t> failed{0};
-  std::atomic<std::uint64_t> sent_bytes{0};      // keys and values that the producer accepted
-  std::atomic<std::uint64_t> reported_bytes{0};  // the part of them with a delivery report
+  std::atomic<std::uint64_t> sent_bytes{0};      // the size of the keys and values that the producer accepted
+  std::atomic<std::uint64_t> reported_bytes{0};  // the part of `sent_bytes` that has a delivery report
 };
 
 // The counters of one type on one lane.
 struct TypeCounters {
-  std::atomic<std::uint64_t> entities{0};        // active
-  std::atomic<std::uint64_t> parked{0};          // entities
-  std::atomic<std::uint64_t> retained_bytes{0};  // of records and messages that wait for their entity
+  std::atomic<std::uint64_t> entities{0};        // active entities
+  std::atomic<std::uint64_t> parked{0};          // entities that are suspended after failures
+  std::atomic<std::uint64_t> retained_bytes{0};  // the size of the records and messages queued at entities
   std::atomic<std::uint64_t> stop_timeouts{0};  // entities that did not stop in time after their stop message
-  // Remembered entities, and how many of them have yet to be started, as of the last tick.
+  // The number of remembered entities, and how many of them have yet to be started, as of the last tick.
   std::atomic<std::uint64_t> remembered{0};
   std::atomic<std::uint64_t> to_start{0};
-  std::atomic<std::uint64_t> reminders{0};      // pending, as of the last tick
-  std::atomic<std::uint64_t> reminders_run{0};  // successful reminder turns
+  std::atomic<std::uint64_t> reminders{0};      // pending reminders, as of the last tick
+  std::atomic<std::uint64_t> reminders_run{0};  // reminders that have run successfully
   std::atomic<std::uint64_t> shards_closed{0};  // durable shards that do not own their logs
 };
 
-// The load that one shard puts on a cluster member, as of the last tick of the lane that has or had it.
+// The load that one shard puts on a cluster member, as of the last tick of the lane that has or had the
+// shard.
 struct ShardLoad {
-  std::atomic<std::uint64_t> work_ns{0};  // total on this host
+  std::atomic<std::uint64_t> work_ns{0};  // the total time spent on the shard on this host
   std::atomic<std::uint64_t> memory_bytes{0};
-  std::atomic<std::uint64_t> log_bytes{0};  // that a new home would have to replay
+  std::atomic<std::uint64_t> log_bytes{0};  // how much of the log the shard's next host would have to replay
 };
-using ShardLoads = std::vector<ShardLoad>;  // of one type, by shard
+using ShardLoads = std::vector<ShardLoad>;  // the loads of one type, indexed by shard
 
 // The work that is queued on one lane, as of its last tick.
 struct WaitCounters {
-  std::atomic<std::uint64_t> outbox_bytes{0};    // waiting for the producer
-  std::atomic<std::uint64_t> outgoing_bytes{0};  // unsent or lane-local messages and replies
-  std::atomic<std::uint64_t> asks{0};            // waiting for a reply
-  std::atomic<std::uint64_t> timers{0};          // pending, including ask deadlines
+  std::atomic<std::uint64_t> outbox_bytes{0};    // output records that wait for the producer
+  std::atomic<std::uint64_t> outgoing_bytes{0};  // messages and replies that are unsent, or sent to this lane
+  std::atomic<std::uint64_t> asks{0};            // asks that wait for a reply
+  std::atomic<std::uint64_t> timers{0};          // pending timers, including ask deadlines
   std::atomic<std::uint64_t> tells{0};           // unacknowledged reliable tells
 };
 
 // The tells and asks of one lane that involve other hosts.
 struct RemoteCounters {
-  std::atomic<std::uint64_t> sent{0};  // handed to the transport
+  std::atomic<std::uint64_t> sent{0};  // messages handed to the transport
   std::atomic<std::uint64_t> received{0};
-  std::atomic<std::uint64_t> held{0};        // had to wait for their shard to get a home
-  std::atomic<std::uint64_t> held_bytes{0};  // waiting for a home or a host, as of the last tick
-  std::atomic<std::uint64_t> returned{0};    // returned to this lane by a former home
-  std::atomic<std::uint64_t> refused{0};     // because a queue was full, or there was no home
-  std::atomic<std::uint64_t> in_doubt{0};    // sent to a home that was then lost; may have run
-  std::atomic<bool> has_parted{false};       // the host is leaving, and no message needs this lane
+  std::atomic<std::uint64_t> held{0};        // messages that had to wait until their shard had a host
+  std::atomic<std::uint64_t> held_bytes{0};  // bytes that wait for a host, as of the last tick
+  std::atomic<std::uint64_t> returned{0};    // messages that a moved shard's previous host returned
+  // messages refused because a queue was full or no host had the shard
+  std::atomic<std::uint64_t> refused{0};
+  std::atomic<std::uint64_t> in_doubt{0};  // messages sent to a host that was then lost; they may have run
+  std::atomic<bool> has_parted{false};     // the host is leaving, and no message needs this lane any more
 };
 
 // The counters of one lane.
@@ -124,24 +130,24 @@ struct LaneCounters {
   RemoteCounters remote;
   std::atomic<std::uint64_t> shards_closed{0};   // durable shards that do not own their logs
   std::atomic<std::uint64_t> shards_growing{0};  // open shards that cannot write a checkpoint
-  std::atomic<std::uint64_t> log_full{0};        // 1: the journal is out of space
-  std::atomic<std::uint64_t> log_bytes{0};       // journal::LogSpace, as of the last tick
+  std::atomic<std::uint64_t> log_full{0};        // 1 if the journal is out of space
+  std::atomic<std::uint64_t> log_bytes{0};       // from journal::LogSpace, as of the last tick
   std::atomic<std::uint64_t> log_freed_bytes{0};
-  std::atomic<std::uint64_t> log_delay_ms{0};         // age of the oldest uncommitted batch
+  std::atomic<std::uint64_t> log_delay_ms{0};         // the age of the oldest uncommitted batch
   std::atomic<std::uint64_t> store_backlog_bytes{0};  // states that wait to be written to the state store
   std::atomic<std::uint64_t> store_rebuilds{0};       // shards whose store was rebuilt from the log
-  std::atomic<std::uint64_t> store_stuck{0};          // 1: the state store cannot be written
-  ShownText refused;             // outputs that durable shards cannot send, and the next step
-  ShownText retained_letters;    // the same for rejected dead letters of non-durable shards
+  std::atomic<std::uint64_t> store_stuck{0};          // 1 if the state store cannot be written
+  ShownText refused;             // describes outputs that durable shards cannot send, with advice
+  ShownText retained_letters;    // describes non-durable shards' rejected dead letters, with advice
   ShownText stalled_tells;       // names a shard that has not acknowledged reliable tells for too long
-  LatencyWindow record_latency;  // from consuming a batch to releasing its outputs
-  LatencyHistogram record_latency_total;               // the same, cumulative
-  std::atomic<std::uint64_t> messages{0};              // tells and asks run
-  std::atomic<std::uint64_t> message_dead_letters{0};  // tells and asks refused or failed
+  LatencyWindow record_latency;  // the time from consuming a batch to sending its outputs
+  LatencyHistogram record_latency_total;               // the same latency, as a cumulative histogram
+  std::atomic<std::uint64_t> messages{0};              // tells and asks that have run
+  std::atomic<std::uint64_t> message_dead_letters{0};  // tells and asks that were refused or have failed
   std::atomic<std::uint64_t> tells_resent{0};          // retransmitted reliable tells
   std::atomic<std::uint64_t> tells_repeated{0};        // duplicate or out-of-order tells that did not run
   std::array<std::atomic<std::uint64_t>, dead_letter_reasons> message_dead_letters_by_reason{};
-  // of source records
+  // The dead letters among the consumed Kafka records.
   std::array<std::atomic<std::uint64_t>, dead_letter_reasons> record_dead_letters_by_reason{};
 };
 

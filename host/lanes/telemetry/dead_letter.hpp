@@ -1,5 +1,6 @@
 #pragma once
-// Why a record or message becomes a dead letter. The names are part of the dead-letter headers.
+// DeadLetterReason says why a Kafka record or a message became a dead letter. The names appear in the headers
+// of dead-letter records.
 
 #include <cstddef>
 #include <cstdint>
@@ -9,33 +10,33 @@ namespace shoal::lanes {
 
 enum class DeadLetterReason : std::uint8_t {
   none,              // not a dead letter
-  refused_by_admit,  // the module's `admit` rejected it
-  key_missing,       // null or empty key
-  key_too_long,      // over 1,024 bytes
+  refused_by_admit,  // the module's `admit` function rejected the record
+  key_missing,       // the key is null or empty
+  key_too_long,      // the key is longer than 1,024 bytes
   misaligned_key,    // the key hashes to another partition than the record came from
   null_value,        // the value is null, and the message does not accept null
   construct_failed,  // the entity's constructor failed
   undecodable,       // the body is not what the message's codec and type expect
-  turn_failed,       // the behaviour failed; its entity is gone
-  refused_by_turn,   // the behaviour called dead_letter
-  parked,            // its entity is parked after too many failures
-  not_active,        // it has `only_if_active`, and the entity is not active
-  deadline,          // the ask's deadline passed before its turn
-  overloaded,        // a queue on its way was full
+  turn_failed,       // the entity's handler failed, and the entity is gone
+  refused_by_turn,   // the entity's handler called dead_letter
+  parked,            // the entity is suspended after too many failures
+  not_active,        // the message has `only_if_active`, and the entity is not active
+  deadline,          // the ask's deadline passed before the ask was handled
+  overloaded,        // a queue on the message's way was full
   repeated,          // a request with the same id is in progress
-  nobody_waits,      // a reply whose ask has already ended
-  no_shard,          // its shard is not open on the lane, or is closing
-  shard_lost,        // its shard lost its log before it could run
-  crashed,           // the process has crashed too often in its turn
-  home_lost,         // its shard's home died, or was replaced without a handover
-  key_reused,        // its idempotency key was first used with another message or body
-  unknown_message,   // the generation that runs its entity has no handler for it
+  nobody_waits,      // the reply's ask has already ended
+  no_shard,          // the shard is not open on its worker thread, or is closing
+  shard_lost,        // the shard lost its log before the message could run
+  crashed,           // the process has crashed too often while handling the record
+  home_lost,         // the shard's host died, or was replaced without an orderly handover
+  key_reused,        // the idempotency key was first used with another message or body
+  unknown_message,   // the module version that runs the entity has no handler for the message
 };
 
 inline constexpr std::size_t dead_letter_reasons = 22;
 
-// In a shard's log, this prefix marks a dead-letter topic; no sink can have such a name. On its own, it marks
-// a dead letter without a topic, which stays in the log.
+// In a shard's log, an output name with this prefix stands for a dead-letter topic; no sink can have such a
+// name. The prefix alone marks a dead letter that has no topic, and so stays in the log.
 inline constexpr std::string_view dead_letters_prefix = "dead-letters:";
 
 constexpr std::string_view name_of(DeadLetterReason reason) {

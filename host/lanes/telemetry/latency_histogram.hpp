@@ -1,8 +1,10 @@
 #pragma once
-// LatencyHistogram: a cumulative histogram of durations, for readers that subtract two readings.
+// LatencyHistogram is a cumulative histogram of durations. To cover an interval, a reader subtracts two
+// readings.
 //
-// Written by one lane and read by any thread. The atomics are relaxed, so a reading may lag by a few records.
-// Unlike LatencyWindow, it never resets, and its bucket bounds are round numbers.
+// One lane (worker thread) writes the histogram, and any thread may read it. The atomics are relaxed, so a
+// reading may lag by a few samples. Unlike LatencyWindow, this histogram never resets, and its bucket bounds
+// are round numbers.
 
 #include <algorithm>
 #include <array>
@@ -14,18 +16,18 @@ namespace shoal::lanes {
 
 class LatencyHistogram {
  public:
-  // 1 µs to 10 s in steps of 1, 2.5 and 5. Longer durations go into an overflow bucket.
+  // The bounds run from 1 µs to 10 s in steps of 1, 2.5 and 5. Longer durations go into an overflow bucket.
   static constexpr std::array<std::uint64_t, 22> bounds_ns = {
       1'000,       2'500,       5'000,      10'000,     25'000,     50'000,     100'000,    250'000,
       500'000,     1'000'000,   2'500'000,  5'000'000,  10'000'000, 25'000'000, 50'000'000, 100'000'000,
       250'000'000, 500'000'000, 1000000000, 2500000000, 5000000000, 10000000000};
 
   struct Totals {
-    std::array<std::uint64_t, bounds_ns.size() + 1> counts{};  // per bucket, not cumulative
+    std::array<std::uint64_t, bounds_ns.size() + 1> counts{};  // each count excludes the lower buckets
     std::uint64_t sum_ns = 0;
   };
 
-  // `count` records took `duration_ns` each. [lane]
+  // Adds `count` samples of `duration_ns` each. [lane]
   void add(std::uint64_t duration_ns, std::uint64_t count) {
     const auto bound = std::lower_bound(bounds_ns.begin(), bounds_ns.end(), duration_ns);
     increase(counts_[static_cast<std::size_t>(bound - bounds_ns.begin())], count);

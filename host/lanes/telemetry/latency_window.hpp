@@ -1,9 +1,10 @@
 #pragma once
-// LatencyWindow: the distribution of recent durations, written by one lane and read by any thread.
+// LatencyWindow holds the distribution of recent durations. One lane (worker thread) writes it, and any
+// thread may read it.
 //
-// Each power of two has eight buckets, so a quantile is at most 12.5 % too high. Two windows alternate, and
-// readers see the current and the previous one. The atomics are relaxed, so a reading may lag by a few
-// records.
+// Each power of two has eight buckets, so a quantile is at most 12.5 % too high. Two time windows alternate,
+// and readers see the current and the previous window. The atomics are relaxed, so a reading may lag by a few
+// samples.
 
 #include <array>
 #include <atomic>
@@ -17,7 +18,7 @@ class LatencyWindow {
   static constexpr std::size_t bucket_count = 8 * 40;
   using Counts = std::array<std::uint64_t, bucket_count>;
 
-  // `count` records took `duration_ns`. [lane]
+  // Adds `count` samples of `duration_ns` each. [lane]
   void add(std::uint64_t duration_ns, std::uint64_t count) {
     std::atomic<std::uint64_t>& bucket =
         windows_[current_.load(std::memory_order_relaxed)][bucket_of(duration_ns)];

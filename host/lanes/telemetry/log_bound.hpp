@@ -1,6 +1,7 @@
 #pragma once
-// LogBound: limits the log lines of one kind that a lane writes between two ticks. The number of suppressed
-// lines is logged at the tick. Owned and used by one lane.
+// LogBound rate-limits one kind of diagnostic log line. A lane (worker thread) may write `lines_max` such
+// lines between two of its periodic ticks, and logs the number of suppressed lines at the tick. Only the
+// owning lane uses the object.
 
 #include <cstdint>
 #include <utility>

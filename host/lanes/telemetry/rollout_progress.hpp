@@ -1,5 +1,7 @@
 #pragma once
-// RolloutProgress: how far this host's shards of one type have applied the type's latest rollout.
+// RolloutProgress says how far this host's shards of one entity type have applied the type's latest rollout.
+// A rollout replaces a module by switching entities from the old generation (loaded module version) to the
+// new generation. Its share is the percentage of entity ids that belong to the new generation.
 
 #include <cstddef>
 #include <cstdint>
@@ -13,13 +15,15 @@ namespace shoal::lanes {
 struct RolloutProgress {
   static constexpr std::size_t stuck_listed_max = 20;
 
-  // The totals start when the generation reaches the lanes.
+  // The totals of one generation, since it reached the lanes (worker threads). A turn is one run of a
+  // handler.
   struct Generation {
     std::uint64_t entities = 0;
     std::uint64_t turns = 0;
     std::uint64_t failed_turns = 0;
   };
-  // An entity that can't switch. The id is empty for a shard that can't write its checkpoint.
+  // An entity that can't switch generation. If `id` is empty, the entry is a shard that can't write its
+  // checkpoint.
   struct Stuck {
     std::string id;
     std::string reason;
@@ -31,18 +35,20 @@ struct RolloutProgress {
     }
   }
 
-  // Every lane runs the last rollout. Until then the other members describe only those that do.
+  // True once every lane runs the latest rollout. Until then, the other fields describe only the lanes that
+  // already do.
   bool is_applied = false;
   Generation old_type;
   Generation new_type;
-  // The next three apply to the stage `switching`. This one counts the local shards that still have entities
-  // to switch, or a log to replay or checkpoint.
+  // The remaining fields apply to the rollout stage `switching`. This field counts the local shards that
+  // still have entities to switch, a log to replay, or a checkpoint to write.
   std::uint32_t switching_shards = 0;
-  // Shards in which every entity is on the generation of its id. At share 0 or 100 a durable one has also
-  // committed a checkpoint that needs no other generation, which stays true wherever it moves.
+  // The shards in which every entity is on the generation that its id belongs to. At share 0 or 100, a
+  // durable shard has also committed a checkpoint that needs no other generation, so the shard stays finished
+  // wherever it moves.
   std::vector<ShardId> finished_shards;
   std::uint64_t stuck_count = 0;
-  std::vector<Stuck> stuck;  // at most `stuck_listed_max`
+  std::vector<Stuck> stuck;  // has at most `stuck_listed_max` entries
 };
 
 }  // namespace shoal::lanes

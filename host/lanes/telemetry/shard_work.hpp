@@ -1,10 +1,12 @@
 #pragma once
-// ShardWork: measures how much of its lane's time a shard uses. A batch of records is timed as a whole. Other
-// turns are sampled with probability 1/`period` and weighted by `period`. The period adapts to the shard's
-// turns, so that slow turns are always timed and fast ones rarely.
+// ShardWork measures how much time a lane (worker thread) spends on one shard. A batch of Kafka records is
+// timed as a whole. Other turns (runs of an entity's handler) are sampled with probability 1/`period` and
+// weighted by `period`. The period adapts to the duration of the shard's turns, so that slow turns are always
+// timed and fast turns rarely.
 //
-// Owned by the shard and used only on its lane. Sampling starts with the first `take_ns`, so a standalone
-// host times no turn. It is seeded, and therefore deterministic for the same turns and clock.
+// The object is owned by the shard and used only on the shard's lane. Sampling starts with the first
+// `take_ns`, so a host without a cluster, which never calls it, times no turn. The sampling is seeded, and
+// therefore deterministic for the same turns and clock.
 
 #include <cstdint>
 
@@ -16,13 +18,13 @@ class ShardWork {
  public:
   explicit ShardWork(std::uint64_t seed) : random_state_(seed) {}
 
-  // Call before each turn. If true, run the turn between `begin_sample` and `end_sample`.
+  // Call this before each turn. If it returns true, run the turn between `begin_sample` and `end_sample`.
   [[gnu::always_inline]] bool is_sampled() { return --turns_to_sample_ == 0; }
   void begin_sample(const LaneClock& clock);
   void end_sample(const LaneClock& clock);
   void add(std::int64_t took_ns) { untaken_ns_ += took_ns; }
 
-  // Returns the work since the last call. The next turn is always timed, to detect a slowdown quickly.
+  // Returns the time spent since the last call. The next turn is always timed, to detect a slowdown quickly.
   std::uint64_t take_ns();
 
  private:

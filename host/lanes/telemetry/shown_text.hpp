@@ -1,5 +1,5 @@
 #pragma once
-// ShownText: a status text that one thread updates occasionally and any thread may read.
+// ShownText holds a status text that one thread updates occasionally and any thread may read.
 
 #include <mutex>
 #include <string>

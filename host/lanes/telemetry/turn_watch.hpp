@@ -1,9 +1,10 @@
 #pragma once
-// TurnWatch: lets other threads see which turn a lane is running.
+// TurnWatch lets other threads see which turn a lane (worker thread) is running. A turn is one run of an
+// entity's code, such as the handling of one message.
 //
-// It works like a seqlock. The lane is the only writer, with a few stores per turn, and readers never block
-// it. A read that overlaps a write returns no turn, so a reader that watches for stuck turns has to poll.
-// Reading does not allocate, and is safe in a signal handler.
+// The class works like a seqlock. The lane is the only writer, with a few stores per turn, and readers never
+// block the lane. A read that overlaps a write returns no turn, so a reader that watches for stuck turns has
+// to poll. Reading does not allocate, and is safe in a signal handler.
 
 #include <algorithm>
 #include <array>
@@ -26,13 +27,13 @@ class TurnWatch {
   static constexpr std::size_t shown_id_bytes_max = 64;
 
   struct Snapshot {
-    std::uint64_t turn = 0;  // unique within the lane
+    std::uint64_t turn = 0;  // the turn's number, which is unique within the lane
     TypeNumber type;
     bool is_last = false;  // the turn is in the entity's on_stop
     std::size_t id_bytes = 0;
     std::array<char, shown_id_bytes_max> id_begin{};
 
-    // The first 64 bytes of the id.
+    // The first 64 bytes of the entity's id.
     std::string_view id() const { return {id_begin.data(), std::min(id_bytes, shown_id_bytes_max)}; }
   };
 
@@ -41,10 +42,11 @@ class TurnWatch {
   // Only meaningful while the calling thread is in a turn. Requires: `set_turn` was called. [lane]
   const Turn& turn() const { return *turn_; }
 
-  // Marks the start of a turn, and returns its number for `leave`. Requires: the previous one has ended.
-  // [lane]
+  // Marks the start of a turn, and returns the turn's number for `leave`.
+  // Requires: the previous turn has ended. [lane]
   [[gnu::always_inline]] std::uint64_t enter(TypeNumber type, std::string_view id) {
-    // All stores release, so a reader that sees one of them also sees that the previous turn has ended.
+    // All stores have release order, so a reader that sees any of them also sees that the previous turn has
+    // ended.
     head_.store(std::uint64_t{type.value} << 32 | id.size(), std::memory_order_release);
     const std::size_t size = std::min(id.size(), shown_id_bytes_max);
     const char* from = id.data();
@@ -59,7 +61,7 @@ class TurnWatch {
     steps_.store(turn, std::memory_order_release);
     return turn;
   }
-  // Marks the running turn as its entity's last one. Requires: a turn is running. [lane]
+  // Marks the running turn as the entity's last turn (`on_stop`). Requires: a turn is running. [lane]
   void enter_last() {
     head_.store(head_.load(std::memory_order_relaxed) | last_flag, std::memory_order_release);
   }
@@ -88,7 +90,7 @@ class TurnWatch {
 
  private:
   static_assert(std::endian::native == std::endian::little);
-  static constexpr std::uint64_t last_flag = std::uint64_t{1} << 31;  // an id is far shorter
+  static constexpr std::uint64_t last_flag = std::uint64_t{1} << 31;  // an id's size never reaches this bit
   static constexpr std::size_t word_bytes = sizeof(std::uint64_t);
   static constexpr std::size_t id_words = shown_id_bytes_max / word_bytes;
 
@@ -112,12 +114,12 @@ class TurnWatch {
   }
 
   std::atomic<std::uint64_t> steps_{0};  // odd while a turn is running
-  std::atomic<std::uint64_t> head_{0};   // type, whether it is the last turn, and size of the id
+  std::atomic<std::uint64_t> head_{0};   // packs the type, `last_flag`, and the size of the id
   std::array<std::atomic<std::uint64_t>, id_words> words_{};
   const Turn* turn_ = nullptr;
 };
 
-// A scope guard that shows a turn in the watch. [lane]
+// A scope guard that registers a running turn in a TurnWatch. [lane]
 class WatchedTurn {
  public:
   [[gnu::always_inline]] WatchedTurn(TurnWatch& watch, TypeNumber type, std::string_view id)
