@@ -1,7 +1,8 @@
 #pragma once
-// Commands: executes the operators' module commands that this host has accepted. Each command gathers the
-// members' reports, proposes the next deployment, and waits until the replicated table shows the outcome. A
-// command is retried after a conflict or a lost reply. The caller supplies the time. [control]
+// Commands executes the operators' module commands, such as load and rollback, that this host has accepted.
+// Each command gathers the members' reports, proposes the module's next Deployment (the replicated value that
+// says which module files the hosts run), and waits until the replicated table shows the outcome. A command
+// is retried after a conflict or a lost reply. The caller supplies the time. [control]
 
 #include <cstddef>
 #include <cstdint>
@@ -18,7 +19,8 @@ class Commands {
   static constexpr std::size_t pending_max = 64;
   using Done = management::Callback<management::ModuleAnswer>;
 
-  // `deployer` and `peers` must outlive this object, and must not invoke a callback after its destruction.
+  // `deployer` and `peers` must outlive this object, and must not invoke a callback after this object is
+  // destroyed.
   Commands(Deployer& deployer, Peers& peers) : deployer_(deployer), peers_(peers) {}
   Commands(const Commands&) = delete;
   Commands& operator=(const Commands&) = delete;
@@ -35,7 +37,7 @@ class Commands {
   struct Pending {
     management::ModuleCommand command;
     std::optional<File> file;
-    Done done;  // empty once it has been called
+    Done done;  // empty once the callback has been called
     std::optional<std::int64_t> since_ms{};
     std::int64_t due_ms = 0;
     bool is_calling = false;  // a call to the peers is in flight

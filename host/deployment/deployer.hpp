@@ -1,7 +1,9 @@
 #pragma once
-// Deployer: manages the deployments of all modules on one host. It synchronizes the replicated table of
-// deployments with the host's store, runs each module through a Follower, and rolls back after a crash. On
-// the coordinator, it also advances each deployment to its next step. The caller supplies the time. [control]
+// Deployer manages the deployments of all modules on one host. A deployment is a numbered, replicated value
+// that says which files of a module the hosts run. The Deployer synchronizes the cluster's table of
+// deployments with the host's disk, runs each module through a Follower, and rolls back after a crash. On the
+// cluster's coordinator, it also advances each deployment to its next step. The caller supplies the time.
+// [control]
 
 #include <cstdint>
 #include <functional>
@@ -23,7 +25,8 @@ struct Now {
 
 class Deployer {
  public:
-  // The referenced objects must outlive the Deployer, and must not invoke a callback after its destruction.
+  // The referenced objects must outlive the Deployer, and must not invoke a callback after the Deployer is
+  // destroyed.
   struct Options {
     std::string member;  // this host's name
     std::int64_t trial_ms = 0;
@@ -42,17 +45,18 @@ class Deployer {
   void poll(Now now);
 
   Follower& follower(const std::string& module) { return module_of(module).follower; }
-  // Returns the newest deployment that this host has seen, or one with number 0 if it has seen none.
+  // Returns the newest deployment that this host has seen. If it has seen none, the result has the number 0.
   Deployment deployment(const std::string& module) const;
   std::vector<Deployment> deployments() const;
-  // Whether the table has the newest deployment that this host has seen.
+  // Whether the replicated table has the newest deployment that this host has seen.
   bool is_committed(const std::string& module) const;
 
   // Returns this host's report as of the last `poll`.
   Report report(const std::string& module) const;
   std::map<std::string, Report> reports() const;
   std::vector<std::string> health_issues() const;
-  // True while a module's first file is being loaded, so that its types do not exist yet.
+  // True while the first file of some module is being loaded, so that the module's entity types do not exist
+  // yet.
   bool is_loading_first_file() const;
   // Returns the hashes of the module files that this host must keep, or nullopt until the table has arrived.
   std::optional<std::set<std::string>> needed_copies() const;
@@ -90,7 +94,8 @@ class Deployer {
   Options options_;
   Now now_;
   bool has_table_ = false;
-  std::map<std::string, Module> modules_;  // the configured modules, and up to `entries_max` from the table
+  // the configured modules, and up to `entries_max` more from the table
+  std::map<std::string, Module> modules_;
 };
 
 }  // namespace shoal::deployment

@@ -1,5 +1,6 @@
 #pragma once
-// Compares two generations of a module, and determines what a replacement would lose. Pure.
+// These functions compare two generations (loaded versions) of a module, and determine what replacing one
+// with the other would lose. They do no I/O.
 
 #include <cstddef>
 #include <cstdint>
@@ -18,16 +19,16 @@ struct Signature {
     bool keeps_state = true;
     std::uint32_t state_version = 1;
     std::uint32_t state_version_min = 1;            // the oldest state version that the type can write
-    std::map<std::string, std::uint32_t> codecs{};  // by message name
+    std::map<std::string, std::uint32_t> codecs{};  // keyed by message name
   };
 
   std::map<std::string, Type> types;
   bool has_strategies = false;
 };
 
-// Each string describes the first type with that problem, and is empty if no type has the problem.
+// Each string describes the first entity type with that problem, and is empty if no type has the problem.
 struct Differences {
-  static constexpr std::size_t messages_max = 256;  // in each list
+  static constexpr std::size_t messages_max = 256;  // the limit for each list of messages
 
   bool operator==(const Differences&) const = default;
 
@@ -41,8 +42,9 @@ struct Differences {
 
 Differences compare(const Signature& old_one, const Signature& new_one);
 
-// Fails with `refused` if the generations are incompatible, or if a replacement with this share would cause
-// losses that are not in `allowed`. The error message lists all such losses.
+// Fails with `refused` if the generations are incompatible, or if a replacement would cause losses that are
+// not in `allowed`. `share` is the percentage of entities that would move to the new generation. The error
+// message lists all such losses.
 Result<void> check_losses(const Differences& differences, std::uint32_t share, Losses allowed);
 
 }  // namespace shoal::deployment

@@ -1,5 +1,6 @@
 #pragma once
-// DiskStore: stores a host's deployments in one file per module, which is replaced atomically. [control]
+// DiskStore stores a host's deployments, which say which module files the host runs. There is one file per
+// module, and that file is replaced atomically. [control]
 
 #include <filesystem>
 #include <map>
@@ -15,7 +16,7 @@ class DiskStore : public Store {
   struct Paths {
     std::filesystem::path deployments;  // a directory, created when first needed
     std::filesystem::path copies;       // the directory of module files
-    std::filesystem::path crashes;      // lines of "UNIX_MS SHA256"
+    std::filesystem::path crashes;      // a file with lines of the form "UNIX_MS SHA256"
   };
 
   // Fails if a stored deployment cannot be read, because ignoring it would make the host run outdated code.

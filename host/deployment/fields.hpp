@@ -1,5 +1,6 @@
 #pragma once
-// The field encoders and decoders that deployments and reports share. Pure.
+// FieldWriter and FieldReader encode and decode the fields that a Deployment and a Report have in common.
+// They do no I/O.
 
 #include <cstddef>
 #include <cstdint>

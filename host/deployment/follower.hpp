@@ -1,8 +1,8 @@
 #pragma once
-// Follower: makes one host run a module's deployment, and reports the progress. A host that does not follow
-// the deployment runs its configured file instead. The follower keeps no history: for each deployment, it
-// fetches and loads the files and then gives the runtime a new Plan. The previous plan stays in effect until
-// the files are loaded. [control]
+// Follower makes one host run a module's Deployment (the replicated value that names the module's files), and
+// reports the progress. A host that does not follow the deployment runs the file in its own configuration
+// instead. The follower keeps no history: for each deployment, it fetches and loads the files and then gives
+// the Runtime a new Plan. The previous plan stays in effect until the files are loaded. [control]
 
 #include <cstdint>
 #include <map>
@@ -17,10 +17,11 @@ namespace shoal::deployment {
 
 class Follower {
  public:
-  // Where a deployment comes from.
+  // Where a deployment comes from: this host's disk, or the cluster's replicated table.
   enum class Source : std::uint8_t { disk, table };
 
-  // `runtime` and `peers` must outlive this object, and must not invoke a callback after its destruction.
+  // `runtime` and `peers` must outlive this object, and must not invoke a callback after this object is
+  // destroyed.
   Follower(Runtime& runtime, Peers& peers) : runtime_(runtime), peers_(peers) {}
   Follower(const Follower&) = delete;
   Follower& operator=(const Follower&) = delete;
@@ -36,10 +37,10 @@ class Follower {
   void follow(const Deployment& deployment, Source source, std::int64_t now_ms);
 
   Report report() const;
-  // True while the host is loading a file of the module and does not run one yet.
+  // True while the host is loading a file of the module and does not run any file of it yet.
   bool is_loading_first_file() const { return is_in_runtime_ && !plan_.old_file; }
-  // Returns the reason why this host cannot run the module's types. The result is empty if the host runs them
-  // or is not supposed to.
+  // Returns the reason why this host cannot run the module's entity types. The result is empty if the host
+  // runs the types, or is not supposed to run them.
   std::string health_issue() const;
   // Returns the files that this host runs or may have to run.
   std::vector<File> files() const;
@@ -70,13 +71,13 @@ class Follower {
   bool has_followed_table_ = false;
   Deployment deployment_;
   std::int64_t now_ms_ = 0;
-  std::map<std::string, Setback> setbacks_;  // by hash; cleared for each new deployment
+  std::map<std::string, Setback> setbacks_;  // keyed by file hash; cleared for each new deployment
   bool is_fetching_ = false;
   bool is_in_runtime_ = false;              // the runtime is storing or loading a file
   bool is_loading_ = false;                 // the plan does not match the deployment yet
   bool has_new_generation_ = false;         // the runtime may have loaded a file since the last plan
   Plan plan_;                               // `plan_.module` is empty until the first plan is applied
-  std::optional<Differences> differences_;  // between the plan's old and new file
+  std::optional<Differences> differences_;  // compares the plan's old and new file
 };
 
 }  // namespace shoal::deployment

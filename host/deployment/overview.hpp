@@ -1,5 +1,6 @@
 #pragma once
-// Combines a module's deployment and the members' reports into one document. Pure.
+// overview_of combines a module's deployment and the members' reports into the document that `shoal module
+// show` prints. It does no I/O.
 
 #include "host/deployment/report.hpp"
 

@@ -1,7 +1,7 @@
 #pragma once
-// Peers: the interface through which deployments use the cluster. It provides a replicated table with one
-// entry per module, the members' reports, and the members' module files. Entries and reports are opaque bytes
-// at this level. A standalone host acts as a cluster of one.
+// Peers is the interface through which the code that deploys modules uses the cluster. It provides a
+// replicated table with one entry per module, the members' progress reports, and the members' module files.
+// Entries and reports are opaque bytes at this level. A standalone host acts as a cluster of one.
 //
 // No function blocks. Each callback is invoked once, later, on the same thread, unless the host stops.
 // [control]
@@ -22,13 +22,14 @@ inline constexpr std::size_t entry_bytes_max = 16 * 1024;
 inline constexpr std::size_t entries_max = 64;
 inline constexpr std::size_t report_bytes_max = 1024 * 1024;
 
-// The deployment of one module. Entries are replaced, never removed.
+// The encoded Deployment of one module, which says which files the hosts run. Entries are replaced, never
+// removed.
 struct Entry {
   std::string module;  // the module's id
   std::uint64_t number = 0;
   std::string bytes;
-  // The entity types of the module. A member opens no shard of these types until its lanes have applied the
-  // deployment with this `number`.
+  // The entity types of the module. A member opens no shard of these types until its lanes (worker threads)
+  // have applied the deployment with this `number`.
   std::vector<std::string> types;
 };
 
@@ -48,7 +49,7 @@ class PeerService {
  public:
   virtual ~PeerService() = default;
   virtual std::string report(const std::string& module) const = 0;
-  // The path of this host's copy of the module file with that hash, if it has one.
+  // Returns the path of this host's copy of the module file with that hash, if there is a copy.
   virtual std::optional<std::filesystem::path> file(const std::string& sha256) const = 0;
 };
 
@@ -56,24 +57,25 @@ class Peers {
  public:
   virtual ~Peers() = default;
 
-  // The committed entries as this host knows them; nullopt until it has received a table.
+  // Returns the committed entries as this host knows them, or nullopt until the host has received a table.
   virtual std::optional<std::vector<Entry>> table() const = 0;
   // Two members may briefly both return true; `propose` resolves their conflicts.
   virtual bool is_coordinator() const = 0;
 
-  // A compare-and-set at the coordinator: replaces the module's entry if its number is `expected` (0: no
-  // entry). Errors: already_exists if the number differs; unavailable or unreachable if the outcome is
-  // unknown.
+  // `propose` does a compare-and-set at the coordinator. It replaces the module's entry if the current
+  // entry's number is `expected`, where 0 stands for no entry.
+  // Errors: already_exists if the number differs; unavailable or unreachable if the outcome is unknown.
   // Requires: `entry.number` > `expected`.
   using Proposed = std::function<void(Result<void>)>;
   virtual void propose(Entry entry, std::uint64_t expected, Proposed done) = 0;
 
-  // Collects the report of every member that is up or leaving, including this host.
+  // `gather` collects the report of every member that is up or leaving, including this host.
   using Gathered = std::function<void(std::vector<MemberReport>)>;
   virtual void gather(const std::string& module, Gathered done) = 0;
 
-  // Fetches a module file from any member and verifies its hash. Errors: not_found if all members replied and
-  // none has it; unavailable if a member that may have it did not reply.
+  // `fetch` gets a module file from any member and verifies the file's hash.
+  // Errors: not_found if all members replied and none has the file; unavailable if a member that may have the
+  // file did not reply.
   using Fetched = std::function<void(Result<std::vector<std::byte>>)>;
   virtual void fetch(const std::string& sha256, Fetched done) = 0;
 };

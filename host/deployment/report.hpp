@@ -1,6 +1,8 @@
 #pragma once
-// Report: the state of one module on one member: which files the member runs, and how far its shards have
-// progressed in applying the deployment. Pure.
+// A Report describes the state of one module on one member: which files the member runs, and how far the
+// member's shards have progressed in applying the module's Deployment. A loaded file is called a generation,
+// and during a replacement the entities switch from the old generation to the new one. The code here does no
+// I/O.
 
 #include <cstdint>
 #include <optional>
@@ -19,16 +21,19 @@ struct TypeProgress {
   bool is_in_old = false;  // whether the old generation has the type
   bool is_in_new = false;
   bool is_durable = false;
-  std::uint32_t shard_count = 0;  // 0: the type is not open here yet
+  std::uint32_t shard_count = 0;  // 0 if the type is not open on this member yet
   std::uint32_t switching_shards = 0;
-  // If only one generation has the type, this lists all shards that are open here.
+  // The shards that have finished switching. If only one generation has the type, this lists all shards that
+  // are open on this member.
   std::vector<std::uint32_t> finished_shards{};
 };
 
 struct Progress {
   bool operator==(const Progress&) const = default;
 
-  bool is_applied = false;  // the lanes have applied the last plan, and the types that it drops have closed
+  // True once the worker threads have applied the latest Plan, and the types that this plan drops have
+  // closed.
+  bool is_applied = false;
   std::vector<management::ModuleOverview::Generation> generations{};  // the loaded generations, old first
   std::vector<TypeProgress> types{};
   std::uint64_t stuck_count = 0;
@@ -74,7 +79,7 @@ struct Answer {
   const Failure* failure_of(const std::optional<File>& file) const;
 
   Member member;
-  std::optional<Report> report;  // empty: the member did not reply
+  std::optional<Report> report;  // empty if the member did not reply
 };
 using Answers = std::vector<Answer>;
 

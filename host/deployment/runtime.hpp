@@ -1,5 +1,6 @@
 #pragma once
-// Runtime: the interface through which deployments use a host's module files, generations and lanes.
+// Runtime is the interface through which the code that deploys modules uses a host's module files,
+// generations (loaded module files) and lanes (worker threads).
 //
 // No function blocks. Each callback is invoked once, later, on the same thread, unless the host stops.
 // [control]
@@ -15,13 +16,13 @@
 
 namespace shoal::deployment {
 
-// Which files of a module one host should run.
+// Says which files of a module one host should run. `share` is the percentage of entities for the new file.
 struct Plan {
   bool operator==(const Plan&) const = default;
 
   std::string module;
   std::uint64_t number = 0;        // the deployment's number
-  std::optional<File> old_file{};  // empty: the host does not run the module's types
+  std::optional<File> old_file{};  // empty if the host does not run the module's types
   std::optional<File> new_file{};
   bool is_switching = false;  // if false, the new file is loaded but no entity uses it
   std::uint32_t share = 0;

@@ -1,6 +1,6 @@
 #pragma once
-// SoloPeers: the implementation of Peers for a standalone host. The table is backed by the host's store.
-// [control]
+// SoloPeers implements Peers for a standalone host. The table of deployments, which a cluster would
+// replicate, is kept in the host's Store. [control]
 
 #include <cstdint>
 #include <functional>
@@ -15,7 +15,7 @@ namespace shoal::deployment {
 
 class SoloPeers : public Peers {
  public:
-  // `wake` schedules a call of `poll`. The store and the service outlive this object.
+  // `wake` schedules a call of `poll`. The store and the service must outlive this object.
   SoloPeers(std::string name, Store& store, const PeerService& service, std::function<void()> wake);
 
   // Invokes the pending callbacks.
@@ -36,7 +36,7 @@ class SoloPeers : public Peers {
   const PeerService& service_;
   const std::function<void()> wake_;
   std::vector<Entry> table_;
-  std::vector<std::function<void()>> deferred_;  // at most one for each command and each module
+  std::vector<std::function<void()>> deferred_;  // at most one callback for each command and each module
 };
 
 }  // namespace shoal::deployment

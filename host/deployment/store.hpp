@@ -1,5 +1,5 @@
 #pragma once
-// Store: the deployment state that a host persists across restarts. [control]
+// Store is the interface to the data about module deployments that a host keeps across restarts. [control]
 
 #include <vector>
 
@@ -13,7 +13,8 @@ class Store {
 
   // The most recently saved deployment of each module.
   virtual std::vector<Deployment> deployments() const = 0;
-  // When it returns, the deployment and this host's copies of its files survive a power failure.
+  // Saves the deployment. Once this function has returned, the deployment and this host's copies of its files
+  // survive a power failure.
   virtual Result<void> save(const Deployment& deployment) = 0;
 
   // Returns the crashes that earlier runs of this host have recorded.

@@ -1,6 +1,7 @@
 #pragma once
-// The state machine of a deployment: computes its successor after a command, the members' reports, or a
-// crash. The caller proposes the result with compare-and-set. Pure.
+// These functions are the state machine of a module's Deployment. They compute the next deployment after an
+// operator's command, the members' reports, or a crash. The caller proposes the result with compare-and-set.
+// The functions do no I/O.
 
 #include <cstdint>
 #include <optional>
@@ -11,10 +12,11 @@
 namespace shoal::deployment {
 
 inline constexpr std::int64_t loading_timeout_ms = 30'000;
-// How long a rollback waits for the lanes of a member that has already loaded the former file.
+// How long a rollback waits for the lanes (worker threads) of a member that has already loaded the former
+// file.
 inline constexpr std::int64_t rollback_lanes_timeout_ms = 5'000;
 
-// The successor, with the next number; nullopt if nothing changes.
+// The next deployment, with an incremented number, or nullopt if nothing changes.
 using Next = std::optional<Deployment>;
 
 // `file` is the file of a `load`. `asker` is the report of the member that received the command. The errors
@@ -23,11 +25,11 @@ Result<Next> after_command(const Deployment& current, const management::ModuleCo
                            const std::optional<File>& file, const Report& asker, const Answers& answers);
 
 struct Age {
-  std::int64_t of_number_ms = 0;  // the time since the coordinator first saw this number
+  std::int64_t of_number_ms = 0;  // the time since the coordinator first saw this deployment number
   std::int64_t unix_ms = 0;
 };
-// The coordinator's transition: it ends the step `loading`, and completes a replacement once all shards have
-// finished.
+// This transition runs on the coordinator. It ends the step `loading`, and completes a replacement once all
+// shards have moved their entities.
 Next after_reports(const Deployment& current, const Answers& answers, Age age);
 
 // A fatal signal that occurred in a module's code.
@@ -35,7 +37,7 @@ struct Crash {
   std::string sha256;
   std::int64_t unix_ms = 0;
 };
-// The response to a crash, which depends on the deployment that the host followed at that time.
+// The response to a crash, which depends on the deployment that the host was running at that time.
 enum class Remedy : std::uint8_t {
   none,
   roll_back,
@@ -45,9 +47,10 @@ Remedy remedy_for(const Crash& crash, const Deployment& followed, std::int64_t t
 // `member` names the crashed host.
 Next after_crash(const Deployment& current, const Crash& crash, Remedy remedy, const std::string& member);
 
-// True if members follow the deployment but none of them can run it.
+// True if some members follow the deployment, but none of them can run its files.
 bool is_missing(const Deployment& current, const Answers& answers);
-// Describes the first type with unfinished shards. Returns an empty string if all shards have finished.
+// Describes the first entity type with shards that have not finished the replacement. Returns an empty string
+// if all shards have finished.
 std::string unfinished_shards(const Deployment& current, const Answers& answers);
 
 }  // namespace shoal::deployment

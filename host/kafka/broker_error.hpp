@@ -1,5 +1,5 @@
 #pragma once
-// Translates librdkafka's error codes into Errors. Private to this folder.
+// These functions translate librdkafka's error codes into Errors. Only this folder uses them.
 
 #include <librdkafka/rdkafka.h>
 
@@ -13,8 +13,8 @@ namespace shoal::kafka {
 // Returns unreachable, not_found, refused (authorization), deadline, already_exists or failed.
 ErrorCode error_code_of(rd_kafka_resp_err_t code);
 
-// Builds "<what>: <librdkafka's description> (<error name>)", followed by advice for the operator if the code
-// has any. A non-empty `detail` replaces the description.
+// Builds "<what>: <librdkafka's description> (<error name>)", followed by advice for the operator if there is
+// any for this code. A non-empty `detail` replaces the description.
 Error broker_error(rd_kafka_resp_err_t code, std::string_view what, std::string_view detail = {});
 
 }  // namespace shoal::kafka

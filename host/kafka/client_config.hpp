@@ -1,5 +1,6 @@
 #pragma once
-// Validates the properties of `[kafka.client]` before they are passed to librdkafka.
+// These functions validate the properties in the configuration section `[kafka.client]` before the properties
+// are passed to librdkafka.
 
 #include <map>
 #include <string>

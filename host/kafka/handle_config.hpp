@@ -1,5 +1,5 @@
 #pragma once
-// Creates librdkafka's configuration and client handles. Private to this folder.
+// These functions create librdkafka's configuration and client handles. Only this folder uses them.
 
 #include <functional>
 #include <map>
@@ -28,7 +28,8 @@ enum class KeyScope { both, consumer, producer, unknown };
 Result<ConfHandle> make_conf(ClientKind kind, const config::Kafka& kafka, std::span<const Setting> defaults,
                              std::span<const Setting> fixed);
 
-// Starts the handle's threads. Fails with bad_config if librdkafka rejects the combination of properties.
+// Creates the client handle and starts its threads. Fails with bad_config if librdkafka rejects the
+// combination of properties.
 Result<ClientHandle> make_client(ClientKind kind, ConfHandle conf);
 
 // Sets one property. The error is bad_config with librdkafka's message, but never contains a secret's value.

@@ -1,6 +1,6 @@
 #pragma once
-// RAII owners of librdkafka's handles: aliases of the journal's, and those that only this folder needs. Only
-// this folder's implementation includes it.
+// This file defines RAII owners for librdkafka's handles. Most are aliases of types in journal/, and the rest
+// are needed only in this folder. Only this folder's implementation includes the file.
 
 #include <librdkafka/rdkafka.h>
 

@@ -1,6 +1,6 @@
 #pragma once
-// LaneCommits: tracks the single offset commit that a lane's consumer may have in flight. Private to this
-// folder. [lane]
+// LaneCommits tracks the single offset commit that the Kafka consumer of a lane (worker thread) may have in
+// flight. Only this folder uses the class. [lane]
 
 #include <cstdint>
 #include <functional>
@@ -16,10 +16,10 @@
 
 namespace shoal::kafka {
 
-// The commit of one slot.
+// The offset to commit for one partition. `slot` is the partition's index in the consumer.
 struct SlotCommit {
   PartitionSlot slot;
-  std::uint64_t use = 0;  // detects that the slot was reassigned before the commit ended
+  std::uint64_t use = 0;  // detects that the slot was given to another assignment before the commit ended
   std::string topic;
   Partition partition;
   Offset next;
@@ -35,14 +35,14 @@ class LaneCommits {
   // flight.
   PartitionListHandle begin(std::vector<SlotCommit> commits, std::string_view note);
 
-  // Returns an event for each slot that is still assigned. `offsets` may have more specific errors than
-  // `code`.
+  // Ends the commit, and returns an event for each partition that is still assigned. `offsets` may have more
+  // specific errors than `code`.
   std::vector<ConsumerEvent> end(rd_kafka_resp_err_t code, const rd_kafka_topic_partition_list_t* offsets,
                                  const std::function<bool(const SlotCommit&)>& is_in_use);
 
   // The error of the last completed commit.
   const std::optional<Error>& error() const { return error_; }
-  // True if it failed because the note exceeds the broker's offset.metadata.max.bytes.
+  // True if the last commit failed because its metadata exceeds the broker's offset.metadata.max.bytes.
   bool is_note_refused() const { return is_note_refused_; }
 
  private:

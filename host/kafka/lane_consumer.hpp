@@ -1,5 +1,5 @@
 #pragma once
-// LaneConsumer: a lane's Kafka consumer for one consumer group.
+// LaneConsumer is the Kafka consumer that one lane (worker thread) uses for one consumer group.
 
 #include <chrono>
 #include <cstddef>
@@ -22,10 +22,10 @@ namespace shoal::kafka {
 // Consumes the partitions of one lane's shards through one librdkafka handle with manual assignment. The
 // consumer group only stores offsets and is never joined.
 //
-// The lane owns it and makes all calls; librdkafka's threads only write to `wake_fd` and the log. Records are
-// zero-copy views into librdkafka's buffers, valid from `take` until the next `release`. librdkafka
-// prefetches up to `queued_kbytes_max` per partition, so not taking from a slot applies back-pressure without
-// losing records. [lane]
+// The lane owns the consumer and makes all calls; librdkafka's threads only write to `wake_fd` and the host's
+// log. Records point into librdkafka's buffers without a copy, and are valid from `take` until the next
+// `release`. librdkafka prefetches up to `queued_kbytes_max` per partition, so the lane applies back-pressure
+// without losing records by not calling `take` for a partition. [lane]
 class LaneConsumer final : public PartitionReader {
  public:
   struct Options {
@@ -34,7 +34,7 @@ class LaneConsumer final : public PartitionReader {
     std::string client_id;    // names the handle in the log and at the broker
     std::string commit_note;  // the offset metadata of `commit`
     std::string last_commit_note;  // the offset metadata of `commit_now`
-    // Is notified of unreachable brokers; may be null.
+    // This object is notified of unreachable brokers. It may be null.
     std::shared_ptr<journal::KafkaConnections> connections;
     std::size_t queued_kbytes_max = 65'536;  // prefetched KiB per partition; 1,024..2,097,151
   };

@@ -1,5 +1,5 @@
 #pragma once
-// Forwards librdkafka's log lines to the host's log. Private to this folder.
+// log_line forwards librdkafka's log lines to the host's log. Only this folder uses it.
 
 #include <librdkafka/rdkafka.h>
 

@@ -1,6 +1,6 @@
 #pragma once
-// PartitionReader: the interface through which a lane reads partitions. LaneConsumer implements it, and so do
-// in-memory topics in tests.
+// PartitionReader is the interface through which a lane (worker thread) consumes Kafka partitions.
+// LaneConsumer implements the interface, and so do in-memory topics in tests.
 
 #include <chrono>
 #include <cstddef>
@@ -16,8 +16,8 @@
 
 namespace shoal::kafka {
 
-// Index of an assigned partition within its LaneConsumer: dense, stable while assigned, reused after
-// unassign.
+// A slot is the index of an assigned partition within its reader. Slots are dense, stay the same while the
+// partition is assigned, and are reused after `unassign`.
 using PartitionSlot = StrongId<struct PartitionSlotTag, std::uint32_t>;
 
 // Symbolic start positions, which the broker resolves when fetching starts.
@@ -27,7 +27,7 @@ inline constexpr Offset offset_latest{-1};
 struct PartitionStart {
   std::string topic;
   Partition partition;
-  Offset offset;  // explicit, offset_earliest or offset_latest
+  Offset offset;  // an explicit offset, offset_earliest or offset_latest
 };
 
 struct CommitPosition {
@@ -37,29 +37,37 @@ struct CommitPosition {
 
 enum class CommitStart {
   started,  // a `committed` or `commit_failed` event for each slot follows
-  busy,     // a commit is still in flight: retry after its events
+  busy,     // another commit is still in flight, so retry after that commit's events
 };
 
 struct ConsumerEvent {
   enum class Kind {
-    committed,            // slot, offset
-    commit_failed,        // slot, offset, message: commit again later
-    offset_out_of_range,  // slot, requested offset; the partition is paused until it is reassigned
-    topic_gone,           // slot: the topic or partition does not exist; fetching resumes once it does
-    damaged,           // slot, message: a record is corrupt; the partition is paused until it is reassigned
-    partition_failed,  // slot, message: librdkafka keeps retrying, unless the message says otherwise
-    end_reached,       // slot, offset: the end of the log; the offsets since the last record hold no data
-    misrouted,         // slot, offset: a record bypassed its partition's queue: reassign at the next offset
-    unreachable,       // message: no broker responds; librdkafka keeps retrying
-    failed,            // message: an error of the whole handle
+    committed,      // an offset commit succeeded (sets slot, offset)
+    commit_failed,  // an offset commit failed; commit again later (sets slot, offset, message)
+    // The requested offset does not exist. The partition is paused until it is reassigned (sets slot,
+    // offset).
+    offset_out_of_range,
+    topic_gone,  // the topic or partition does not exist; fetching resumes once it does (sets slot)
+    damaged,     // a record is corrupt; the partition is paused until reassigned (sets slot, message)
+    // An error of one partition. librdkafka keeps retrying, unless the message says otherwise (sets slot,
+    // message).
+    partition_failed,
+    // The end of the partition was reached. The offsets since the last record hold no data (sets slot,
+    // offset).
+    end_reached,
+    // A record bypassed its partition's queue. Reassign the partition at the next offset (sets slot, offset).
+    misrouted,
+    unreachable,  // no broker responds; librdkafka keeps retrying (sets message)
+    failed,       // an error of the whole consumer (sets message)
   };
   Kind kind = Kind::failed;
-  PartitionSlot slot;  // only for the kinds that list it
-  Offset offset;       // only for the kinds that list it
+  PartitionSlot slot;  // valid only for the kinds that set it
+  Offset offset;       // valid only for the kinds that set it
   std::string message;
 };
 
-// The owning lane makes all calls. Records are views, valid from `take` until the next `release`. [lane]
+// The owning lane makes all calls. Records do not own their bytes, and are valid from `take` until the next
+// `release`. [lane]
 class PartitionReader {
  public:
   virtual ~PartitionReader() = default;
@@ -73,9 +81,9 @@ class PartitionReader {
   // stay valid until release().
   virtual Result<void> unassign(std::span<const PartitionSlot> slots) = 0;
 
-  // Fills `records` from one partition in offset order without blocking, and returns the count. Only 0 means
-  // that the queue is empty. Errors of the partition become events of the next poll(). Several takes may
-  // precede one release().
+  // Fills `records` from one partition in offset order without blocking, and returns the count. Only a count
+  // of 0 means that the partition's queue is empty. Errors of the partition become events of the next poll().
+  // Several calls of `take` may precede one release().
   virtual std::size_t take(PartitionSlot slot, std::span<shoal_record> records) = 0;
 
   // Frees all records taken since the last release().
@@ -84,8 +92,9 @@ class PartitionReader {
   // Starts an asynchronous offset commit. Only one commit is in flight at a time.
   virtual CommitStart commit(std::span<const CommitPosition> positions) = 0;
 
-  // Commits synchronously, after waiting for a commit in flight. It is meant for shutdown. Errors: deadline
-  // if the outcome is unknown; unavailable if the broker rejected the commit or was unreachable.
+  // Commits synchronously, after waiting for any commit in flight. This function is meant for shutdown.
+  // Errors: deadline if the outcome is unknown; unavailable if the broker rejected the commit or was
+  // unreachable.
   virtual Result<void> commit_now(std::span<const CommitPosition> positions,
                                   std::chrono::milliseconds timeout) = 0;
 
@@ -93,8 +102,8 @@ class PartitionReader {
   // second.
   virtual void poll(std::vector<ConsumerEvent>& events) = 0;
 
-  // The high watermark from the last fetch, without a request; nullopt before the first fetch. It is not
-  // updated while the partition is paused.
+  // Returns the high watermark from the last fetch, without a request, or nullopt before the first fetch. The
+  // value is not updated while the partition is paused.
   virtual std::optional<std::int64_t> high_watermark(PartitionSlot slot) const = 0;
 };
 

@@ -1,6 +1,7 @@
 #pragma once
-// The key partitioners of the common Kafka clients. Sinks always use Java's; the shards of a type use that of
-// its topics' producers. [any-thread]
+// This file implements the key partitioners of the common Kafka clients. Output topics always use the Java
+// client's partitioner. An entity type maps ids to shards with the partitioner that the producers of its
+// input topics use. [any-thread]
 
 #include <array>
 #include <cstdint>
@@ -11,26 +12,27 @@
 
 namespace shoal::kafka {
 
-// Each requires: `key` is not null (an empty key is hashed), `partition_count` > 0.
+// Each of the three functions requires that `key` is not null (an empty key is hashed), and that
+// `partition_count` > 0.
 
 // The partition that Java's default partitioner and librdkafka's `murmur2_random` choose.
 std::uint32_t partition_of(shoal_bytes key, std::uint32_t partition_count);
-// The partition that librdkafka's default chooses, `consistent_random`: most producers in Python, Go, .NET
-// and C++.
+// The partition that librdkafka's default, `consistent_random`, chooses. Most producers in Python, Go, .NET
+// and C++ use this partitioner.
 std::uint32_t crc32_partition_of(shoal_bytes key, std::uint32_t partition_count);
 // The partition that Sarama's hash partitioner and librdkafka's `fnv1a_random` choose.
 std::uint32_t fnv1a_partition_of(shoal_bytes key, std::uint32_t partition_count);
 
 struct Partitioner {
-  std::string_view name;  // in the configuration
+  std::string_view name;  // the name that the configuration uses
   std::uint32_t (*partition_of)(shoal_bytes key, std::uint32_t partition_count);
 };
 
-// In order of preference.
+// All partitioners, in order of preference.
 inline constexpr std::array<Partitioner, 3> partitioners{
     {{"murmur2", partition_of}, {"crc32", crc32_partition_of}, {"fnv1a", fnv1a_partition_of}}};
 
-// Returns null for an unknown name, which a member with a later version may use.
+// Returns null for an unknown name, which a cluster member with a later Shoal version may use.
 const Partitioner* find_partitioner(std::string_view name);
 // Requires: the name is known.
 const Partitioner& partitioner_of(std::string_view name);

@@ -1,5 +1,5 @@
 #pragma once
-// Detects the partitioner of a topic's producers from a sample of keys. Pure.
+// These functions detect which partitioner a topic's producers use, from a sample of keys. They do no I/O.
 
 #include <cstdint>
 #include <span>
@@ -13,11 +13,12 @@ namespace shoal::kafka {
 struct PlacedKey {
   std::string key;
   std::uint32_t partition = 0;
-  std::uint32_t partition_count = 0;  // of its topic
+  std::uint32_t partition_count = 0;  // the partition count of the key's topic
 };
 
-// Returns, in order of preference, the partitioners that explain where the keys are, either now or before
-// partitions were added. One key in ten may be an outlier. Without keys, all of them match.
+// Returns, in order of preference, the partitioners that would put the keys into the partitions where they
+// were found, either with the current partition count or before partitions were added. One key in ten may be
+// an outlier. If there are no keys, all partitioners match.
 std::vector<Partitioner> fitting_partitioners(std::span<const PlacedKey> keys);
 
 // The partitioner that matches the most keys.

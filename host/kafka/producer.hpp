@@ -1,5 +1,5 @@
 #pragma once
-// Producer: the single idempotent Kafka producer of a host.
+// Producer is the single idempotent Kafka producer of a host. All lanes (worker threads) share it.
 
 #include <chrono>
 #include <cstddef>
@@ -16,15 +16,15 @@
 
 namespace shoal::kafka {
 
-// Sends records with acks=all and without a delivery timeout; retries cause no duplicates. The host owns it.
-// Each function states its thread, and delivery reports arrive on the producer's own thread. All sinks share
-// a queue of `queue_records_max` and `queue_kbytes_max`; when it is full, `send` returns
-// SendStatus::queue_full.
+// Sends records with acks=all and without a delivery timeout; retries cause no duplicates. The host owns the
+// producer. Each function states its thread, and delivery reports arrive on the producer's own thread. All
+// output topics share one queue, which is limited by `queue_records_max` and `queue_kbytes_max`. When the
+// queue is full, `send` returns SendStatus::queue_full.
 class Producer final : public RecordSender {
  public:
-  // Receives a batch of one lane's delivery reports on the producer's thread. It must not block, and may call
-  // only send(). An empty span tells a lane that got queue_full to retry. That happens within 50 ms, even if
-  // other lanes have filled the queue.
+  // Receives a batch of one lane's delivery reports on the producer's thread. The callback must not block,
+  // and may call only send(). An empty span tells a lane that got queue_full to retry. Such a lane gets a
+  // call within 50 ms, even if other lanes have filled the queue.
   using OnReports = std::function<void(LaneIndex, std::span<const DeliveryReport>)>;
 
   struct Options {
@@ -44,27 +44,29 @@ class Producer final : public RecordSender {
 
   struct TopicOptions {
     bool always_compresses = false;
-    // librdkafka learns of the topic with its first record. Otherwise it requests the topic's metadata at
-    // once, which makes a broker create it automatically, and repeats that every second while it does not
-    // exist.
+    // If true, librdkafka learns of the topic only with the topic's first record. Otherwise librdkafka
+    // requests the topic's metadata at once, which can make a broker create the topic automatically, and
+    // repeats the request every second while the topic does not exist.
     bool is_lazy = false;
   };
-  // Takes a lock, so call it once per sink, not per record. It does not check that the topic exists. The
-  // first call for a topic decides its compression. Fails with invalid_argument for an invalid name.
-  // [any-thread]
+  // Returns a handle for sending to the topic. This takes a lock, so call it once per topic, not per record.
+  // It does not check that the topic exists. The first call for a topic decides the topic's compression.
+  // Fails with invalid_argument for an invalid name. [any-thread]
   Result<SinkTopic> resolve(const std::string& topic, TopicOptions options);
   Result<SinkTopic> resolve(const std::string& topic) { return resolve(topic, {}); }
 
   SendResult send(LaneIndex lane, std::uint64_t tag, SinkTopic topic, shoal_bytes key, shoal_bytes value,
                   std::span<const shoal_header> headers, std::int64_t timestamp_ms) override;
 
-  // Sends all queued records and waits for their reports. The error deadline says how many remain. [control]
+  // Sends all queued records and waits for their reports. On a timeout, the error `deadline` says how many
+  // records remain. [control]
   Result<void> flush(std::chrono::milliseconds timeout);
 
-  // The number of records without a report yet; it may include a few of librdkafka's own events. [any-thread]
+  // The number of records that have no report yet. It may include a few of librdkafka's own events.
+  // [any-thread]
   std::size_t queue_depth() const;
 
-  // Why brokers are unreachable, with advice; empty if no failure is known. [any-thread]
+  // Returns why brokers are unreachable, with advice, or an empty string if no failure is known. [any-thread]
   std::string connection_failure() const;
 
   // The fatal error that has disabled the producer, if any. [any-thread]

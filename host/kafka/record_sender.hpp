@@ -1,6 +1,6 @@
 #pragma once
-// RecordSender: the interface through which lanes send records. The host's Producer implements it, and so do
-// in-memory sinks in tests.
+// RecordSender is the interface through which lanes (worker threads) produce Kafka records. The host's
+// Producer implements the interface, and so do in-memory topics in tests.
 
 #include <cstdint>
 #include <memory>
@@ -17,11 +17,12 @@
 
 namespace shoal::kafka {
 
-// A record's tag is returned unchanged in its report. It is packed into one word with the lane's index.
+// The sender gives each record a tag, which is returned unchanged in the delivery report. The tag is packed
+// into one word with the lane's index, hence these limits.
 inline constexpr std::uint64_t delivery_tag_max = (std::uint64_t{1} << 48) - 1;
 inline constexpr std::uint32_t producer_lanes_max = 1u << 16;
 
-// A resolved topic, which can be used without locking. It is valid as long as its Producer.
+// A handle for an output topic, which can be used without locking. It is valid as long as its Producer.
 class SinkTopic {
  public:
   SinkTopic() = default;
@@ -37,7 +38,7 @@ struct RecordCopy {
   std::optional<std::string> key;
   std::optional<std::string> value;
   std::vector<std::pair<std::string, std::optional<std::string>>> headers;
-  std::int64_t timestamp_ms = -1;  // -1: the time it is sent
+  std::int64_t timestamp_ms = -1;  // -1 stands for the time of sending
 };
 
 inline RecordCopy copy_of(shoal_bytes key, shoal_bytes value, std::span<const shoal_header> headers,
@@ -51,30 +52,30 @@ inline RecordCopy copy_of(shoal_bytes key, shoal_bytes value, std::span<const sh
   return copy;
 }
 
-// DeliveryReport: the outcome of one record. Each record is reported exactly once, unless the producer is
-// destroyed first.
+// The outcome of sending one record. Each record is reported exactly once, unless the producer is destroyed
+// first.
 struct DeliveryReport {
   std::uint64_t tag = 0;
   bool ok = false;
-  bool permanent = false;                      // on failure: a retry would fail too
-  std::uint32_t bytes = 0;                     // of key and value
-  std::string_view reason;                     // on failure: a static string
-  std::shared_ptr<const RecordCopy> record{};  // on failure: the record
-  // permanent: the record itself is too large, not just its batch
+  bool permanent = false;                      // the failure is permanent, so a retry would fail too
+  std::uint32_t bytes = 0;                     // the size of the key and the value
+  std::string_view reason;                     // the reason for a failure, as a static string
+  std::shared_ptr<const RecordCopy> record{};  // a copy of the record, set only on failure
+  // Set for a permanent failure if the record itself is too large, not just its batch.
   bool too_large = false;
 };
 
 enum class SendStatus {
-  sent,        // queued; a report follows
-  queue_full,  // not queued: retry after the lane's next on_reports call
-  refused,     // this record can never be sent (too large, invalid): no report follows
-  fatal,       // see fatal_error(): the host must be restarted
+  sent,        // the record is queued, and a report follows
+  queue_full,  // the record is not queued; retry after the lane's next on_reports call
+  refused,     // the record can never be sent (it is too large or invalid), and no report follows
+  fatal,       // the host must be restarted; see Producer::fatal_error()
 };
 
 struct SendResult {
   SendStatus status = SendStatus::sent;
-  std::string_view reason;  // refused, fatal: a static string
-  bool too_large = false;   // refused because of its size
+  std::string_view reason;  // a static string that explains `refused` or `fatal`
+  bool too_large = false;   // the record was refused because of its size
 };
 
 class RecordSender {

@@ -1,5 +1,5 @@
 #pragma once
-// Validates topic names. Private to this folder.
+// check_topic_name validates the name of a Kafka topic. Only this folder uses it.
 
 #include <string>
 
@@ -7,7 +7,7 @@
 
 namespace shoal::kafka {
 
-// Fails with invalid_argument if a broker would reject the name; librdkafka itself accepts any.
+// Fails with invalid_argument if a broker would reject the name. librdkafka itself accepts any name.
 Result<void> check_topic_name(const std::string& topic);
 
 }  // namespace shoal::kafka

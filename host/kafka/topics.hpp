@@ -1,5 +1,5 @@
 #pragma once
-// TopicClient: queries the Kafka cluster for topic metadata and a group's offsets.
+// TopicClient queries the Kafka cluster for topic metadata and a consumer group's offsets.
 
 #include <chrono>
 #include <cstdint>
@@ -23,21 +23,21 @@ struct TopicPartition {
 
 // A request for start offsets.
 struct StartQuestion {
-  std::optional<std::string> group;  // whose committed offsets are fetched, if any
+  std::optional<std::string> group;  // the consumer group whose committed offsets are fetched, if any
   std::vector<TopicPartition> partitions;
   config::Start start = config::Start::committed;
-  std::int64_t time_ms = 0;  // of Start::time
+  std::int64_t time_ms = 0;  // used only with Start::time
 };
 
 struct StartOffset {
   Partition partition;
   std::optional<Offset> committed;  // what the group has committed
-  Offset start;                     // explicit: where to assign
+  Offset start;                     // the explicit offset at which consuming should start
 };
 
 // A group's committed offset of a partition.
 struct GroupOffset {
-  std::optional<Offset> next;  // empty: nothing is committed
+  std::optional<Offset> next;  // empty if nothing is committed
   std::string note;            // the offset's metadata
 };
 
@@ -52,9 +52,9 @@ struct Watermarks {
 };
 
 // A client for blocking requests, each with a timeout. It joins no group, fetches no records, and never
-// creates a topic implicitly. The host owns it, and one thread calls it at a time. Errors: not_found (the
-// topic or partition does not exist), unreachable (no broker responded in time), refused (not authorized),
-// failed (anything else, with librdkafka's message). [control]
+// creates a topic implicitly. The host owns the client, and only one thread may call it at a time.
+// Errors: not_found (the topic or partition does not exist), unreachable (no broker responded in time),
+// refused (not authorized), failed (anything else, with librdkafka's message). [control]
 class TopicClient {
  public:
   // Does not wait for a broker. Fails with bad_config if a property of `[kafka.client]` is rejected.
@@ -66,9 +66,9 @@ class TopicClient {
 
   Result<std::uint32_t> partition_count(const std::string& topic, std::chrono::milliseconds timeout);
 
-  // Succeeds if the topic already exists, regardless of its partition count. It uses the broker's default
-  // replication. A cluster without the admin API (the mock cluster) auto-creates the topic with its own
-  // partition count.
+  // Creates the topic with the broker's default replication factor. Also succeeds if the topic already
+  // exists, regardless of its partition count. A cluster without the admin API (the mock cluster)
+  // auto-creates the topic with its own default partition count.
   Result<void> create_topic(const std::string& topic, std::uint32_t partition_count,
                             std::chrono::milliseconds timeout);
 
@@ -76,8 +76,8 @@ class TopicClient {
   Result<std::map<std::string, std::uint32_t>> topics(std::chrono::milliseconds timeout);
 
   // Returns the start offset of each partition, in order. Start::committed uses the committed offset, or else
-  // the earliest. The others ignore committed offsets: `earliest` and `latest` are the ends of the log, and
-  // `time` is the first record at or after that time, or else the end.
+  // the earliest offset. The other Start values ignore committed offsets: `earliest` and `latest` are the
+  // ends of the log, and `time` is the first record at or after that time, or else the end.
   Result<std::vector<StartOffset>> start_offsets(const StartQuestion& question,
                                                  std::chrono::milliseconds timeout);
 

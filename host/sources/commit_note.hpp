@@ -1,6 +1,6 @@
 #pragma once
-// CommitNote: the offset metadata that a host attaches to its commits. It lets another host that commits to
-// the same group detect it, without either joining the group. Pure.
+// A CommitNote is the metadata that a host attaches to its Kafka offset commits. Through the note, two hosts
+// that commit to the same consumer group can detect each other, although neither joins the group.
 
 #include <cstdint>
 #include <optional>
@@ -10,18 +10,18 @@
 namespace shoal::sources {
 
 struct CommitNote {
-  std::uint64_t run = 0;  // random for each start of the host; a member's uid
+  std::uint64_t run = 0;  // random for each start of the host; in a cluster, the member's uid
   std::uint32_t process = 0;
   std::string machine;
-  std::string node;        // its node.name
-  bool has_ended = false;  // the host shut down gracefully, so this is no conflict
+  std::string node;        // the host's node.name setting
+  bool has_ended = false;  // the host shut down gracefully, so its commit is no conflict
 
   bool operator==(const CommitNote&) const = default;
 };
 
-// "shoal RUN reads|ended PROCESS MACHINE NODE", the run in hexadecimal.
+// Formats the note as "shoal RUN reads|ended PROCESS MACHINE NODE", with RUN in hexadecimal.
 std::string text_of(const CommitNote& note);
-// Returns nullopt if the text was not written by a host.
+// Returns nullopt if the text was not written by a Shoal host.
 std::optional<CommitNote> read_commit_note(std::string_view text);
 
 }  // namespace shoal::sources

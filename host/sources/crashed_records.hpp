@@ -1,10 +1,10 @@
 #pragma once
-// CrashedRecords: the records whose turns crashed this host's process, as recorded by the lanes' crash
-// report. [control]
+// CrashedRecords lists the Kafka records whose handling crashed this host's process. It reads the file that
+// the signal handler in lanes/turns/crash_report.hpp writes. [control]
 //
-// Only the crashes of the last day are counted: a crash loop is faster than that, and a record that has since
-// succeeded is eventually forgotten. An exit that bypasses the signal handler, such as SIGKILL, is not
-// recorded.
+// Only the crashes of the last day are counted. That is long enough to detect a crash loop, and it lets a
+// record that has since succeeded be forgotten eventually. An exit that bypasses the signal handler, such as
+// SIGKILL, is not recorded.
 
 #include <cstdint>
 #include <filesystem>
@@ -29,10 +29,10 @@ inline constexpr std::uint32_t crashes_max = 3;
 class CrashedRecords {
  public:
   CrashedRecords() = default;
-  // Reads `file` if it exists, and compacts it. Malformed lines are skipped.
+  // Reads `file` if it exists, and compacts the file. Malformed lines are skipped.
   CrashedRecords(const std::filesystem::path& file, std::int64_t now_s);
 
-  // Sorted by offset.
+  // Returns the partition's crashed records, sorted by offset.
   std::vector<CrashedRecord> of(std::string_view topic, Partition partition) const;
 
  private:

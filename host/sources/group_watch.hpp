@@ -1,11 +1,12 @@
 #pragma once
-// GroupWatch: detects other writers of a source's consumer group: a second host with the same configuration,
-// or an operator who resets the offsets while this host runs.
+// GroupWatch detects when somebody else commits offsets to this host's Kafka consumer group. That may be a
+// second host with the same configuration, or an operator who resets the offsets while this host runs.
 //
-// It inspects the group's offsets of partitions that this host has already committed. If it finds a foreign
-// commit, the host commits its own offsets again, so that the other host notices too and a restart does not
-// reprocess records. It does not report a host that shut down gracefully, as in a rolling update, or a member
-// of the same cluster whose commit arrived after it lost the partition. Pure; not thread-safe.
+// It inspects the group's offsets for the partitions that this host has already committed. If it finds a
+// foreign commit, this host commits its own offsets again, so that the other host notices the conflict too
+// and a restart does not reprocess records. Two cases are not reported: a host that shut down gracefully, as
+// in a rolling update, and a member of the same cluster whose commit arrived after that member lost the
+// partition. The class does no I/O and is not thread-safe.
 
 #include <chrono>
 #include <cstdint>
@@ -29,10 +30,10 @@ class GroupWatch {
 
   struct Options {
     std::string group;
-    std::uint64_t run = 0;  // of this host
+    std::uint64_t run = 0;  // this host's CommitNote::run
     bool is_durable = false;
     std::chrono::milliseconds timeout{60'000};  // another host is forgotten after this long
-    IsMember is_member = {};                    // empty: this host is standalone
+    IsMember is_member = {};                    // empty if this host is standalone
   };
   // The group's committed offset of a partition.
   struct Found {
@@ -43,8 +44,8 @@ class GroupWatch {
 
   explicit GroupWatch(Options options) : options_(std::move(options)) {}
 
-  // Returns true if this host must commit its offsets again. Requires: it had committed offsets of these
-  // partitions before the group was queried.
+  // Returns true if this host must commit its offsets again. Requires: this host had committed offsets for
+  // these partitions before the group was queried.
   bool check(std::span<const Found> all, Clock::time_point now);
 
   // The warnings as of the last `check`.
@@ -60,7 +61,7 @@ class GroupWatch {
   std::string text_of_reset(const Found& found, std::size_t count) const;
 
   Options options_;
-  std::map<std::uint64_t, Other> others_;  // by run
+  std::map<std::uint64_t, Other> others_;  // the other hosts, keyed by their CommitNote::run
   std::optional<Other> reset_;
 };
 

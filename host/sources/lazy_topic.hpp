@@ -1,8 +1,9 @@
 #pragma once
-// LazyTopic: a dead-letter topic that is created when its first record is emitted, and again if it has been
-// deleted. The records wait in the producer meanwhile, or are retried by their shard.
+// LazyTopic creates a dead-letter topic when the first record is emitted to the topic, and again if the topic
+// has been deleted. Meanwhile the records wait in the producer, or are retried by their shard.
 //
-// Pure: the lanes' counters and the request to Kafka are arguments. Owned and used by one thread.
+// The class does no I/O itself: the caller passes the record counts, and a function that makes the request to
+// Kafka. One thread owns and uses the object.
 
 #include <cstdint>
 #include <functional>
@@ -13,7 +14,7 @@
 
 namespace shoal::sources {
 
-// The records of one output since the host started, summed over all lanes.
+// The record counts of one output topic since the host started, summed over all lanes (worker threads).
 struct OutputTotals {
   std::uint64_t emitted = 0;
   std::uint64_t acknowledged = 0;
@@ -27,8 +28,8 @@ class LazyTopic {
 
   explicit LazyTopic(std::string name) : name_(std::move(name)) {}
 
-  // Creates the topic if records are waiting for it. Returns why that failed, with the operator's next step,
-  // or an empty string.
+  // Creates the topic if records are waiting for it. Returns the reason for a failure, with advice for the
+  // operator, or otherwise an empty string.
   std::string poll(const OutputTotals& totals, const Create& create) {
     if (std::exchange(failed_, totals.failed) != totals.failed) exists_ = false;
     if (exists_ || totals.emitted == 0) return "";
@@ -42,7 +43,7 @@ class LazyTopic {
 
  private:
   std::string name_;
-  std::uint64_t failed_ = 0;  // at the last poll
+  std::uint64_t failed_ = 0;  // the value of `totals.failed` at the last poll
   bool exists_ = false;
 };
 

@@ -1,5 +1,5 @@
 #pragma once
-// Decides what to do when a partition's next offset is out of range. Pure.
+// judge_offset decides what to do when a Kafka partition's next offset is out of range. It does no I/O.
 
 #include <cstdint>
 #include <string>
@@ -11,8 +11,8 @@ namespace shoal::sources {
 
 struct OffsetVerdict {
   enum class Kind {
-    resume,  // at `at`
-    hold,    // until the operator intervenes
+    resume,  // continue at the offset `at`
+    hold,    // pause the partition until the operator intervenes
   };
   Kind kind = Kind::hold;
   Offset at;
@@ -20,8 +20,9 @@ struct OffsetVerdict {
   std::string reason;      // what was lost and, for `hold`, advice for the operator
 };
 
-// `next` is the offset to read, and `log` is the partition's range. The source's `lost_records` selects the
-// policy. The advice depends on where the offsets are stored, which for a durable type is the journal.
+// `next` is the offset to read, and `log` is the range of offsets that the partition has. The source's
+// `lost_records` setting selects the policy. The advice depends on where the offsets are stored, which for a
+// durable type is the journal.
 OffsetVerdict judge_offset(Offset next, kafka::Watermarks log, const config::Source& source, bool is_durable);
 
 }  // namespace shoal::sources

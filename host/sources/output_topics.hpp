@@ -1,5 +1,5 @@
 #pragma once
-// Derives the topics that a host writes to from the configuration. Pure.
+// output_topics derives, from the configuration, the Kafka topics that a host writes to. It does no I/O.
 
 #include <cstddef>
 #include <map>
@@ -15,9 +15,9 @@ namespace shoal::sources {
 
 struct OutputTopics {
   std::vector<std::string> topics;                         // the sinks' topics, then the dead-letter topics
-  std::map<std::string, lanes::OutputIndex> dead_letters;  // their indexes in `topics`
-  // The topics from this index on receive only the dead letters of types. Most never receive any, so they are
-  // created on first use.
+  std::map<std::string, lanes::OutputIndex> dead_letters;  // the index of each dead-letter topic in `topics`
+  // The topics from this index on receive only the dead letters of entity types (failed tells and replies).
+  // Most of these topics never receive a record, so they are created on first use.
   std::size_t first_lazy = 0;
   lanes::DeadLetterRoutes routes;
 };

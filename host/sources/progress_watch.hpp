@@ -1,9 +1,9 @@
 #pragma once
-// ProgressWatch: detects that pending work has stalled, such as records in flight to a topic or unread
-// records of a partition.
+// ProgressWatch detects that pending work has stalled, such as records in flight to a topic or unread records
+// of a partition.
 //
 // librdkafka retries silently and forever, so a topic without a leader shows only as a counter that stops
-// changing. Pure.
+// changing. The class reads no clock; the caller passes the time.
 
 #include <chrono>
 #include <cstdint>
@@ -18,7 +18,7 @@ class ProgressWatch {
   // Work is stuck once it has made no progress for `timeout`.
   explicit ProgressWatch(std::chrono::milliseconds timeout) : timeout_(timeout) {}
 
-  // `waiting` is the amount of pending work, and `progress` is any number that changes when some of it
+  // `waiting` is the amount of pending work, and `progress` is any number that changes when some of that work
   // completes.
   void update(std::uint64_t waiting, std::uint64_t progress, Clock::time_point now) {
     if (waiting == 0 || progress != progress_ || !since_) since_ = now;
@@ -27,7 +27,7 @@ class ProgressWatch {
     quiet_ = now - *since_;
   }
 
-  // The amount of pending work if it is stuck, otherwise 0.
+  // Returns the amount of pending work if the work is stuck, and otherwise 0.
   std::uint64_t stuck() const { return quiet_ >= timeout_ ? waiting_ : 0; }
   std::chrono::seconds quiet() const { return std::chrono::duration_cast<std::chrono::seconds>(quiet_); }
 

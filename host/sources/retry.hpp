@@ -1,6 +1,6 @@
 #pragma once
-// Retry: schedules retries with exponential backoff. Pure: time and randomness are arguments. Not
-// thread-safe.
+// Retry schedules retries with exponential backoff. The caller passes the time and the random numbers. The
+// class is not thread-safe.
 
 #include <chrono>
 #include <cstdint>
@@ -15,7 +15,7 @@ class Retry {
 
   explicit Retry(lanes::Backoff backoff) : backoff_(backoff) {}
 
-  // The time of the next attempt. The first one is due immediately.
+  // The time of the next attempt. The first attempt is due immediately.
   Clock::time_point due() const { return due_; }
   bool is_due(Clock::time_point now) const { return now >= due_; }
 

@@ -1,5 +1,6 @@
 #pragma once
-// Resolves the message that a source's records are decoded as. Pure.
+// A source delivers each of its Kafka records to an entity as one configured kind of message. source_message
+// looks up that message in the entity type.
 
 #include "host/config/config.hpp"
 #include "host/modules/entity_type.hpp"
@@ -10,7 +11,7 @@ namespace shoal::sources {
 // Fails with bad_config if the type has no message with the configured name.
 Result<modules::MessageNumber> source_message(const config::Source& source, const modules::EntityType& type);
 
-// The reason of a source that is waiting for its type.
+// Returns the status reason for a source that is waiting for its entity type to be loaded.
 Error type_not_loaded(const std::string& type);
 
 }  // namespace shoal::sources

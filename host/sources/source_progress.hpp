@@ -1,10 +1,11 @@
 #pragma once
-// SourceProgress: checks that a running source makes progress, that its offsets are committed, and that
-// nobody else commits to its group. It explains any problem to the operator.
+// SourceProgress checks that a running source (a set of Kafka topics that feeds an entity type) makes
+// progress, that the source's offsets are committed, and that nobody else commits to its consumer group. It
+// explains any problem to the operator.
 //
-// It samples the lanes' counters several times per `timeout`, and queries Kafka about stalled partitions. A
-// failure or stall that is shorter than `timeout` is not reported, because broker restarts and leader changes
-// are normal.
+// It samples the counters of the lanes (worker threads) several times per `timeout`, and queries Kafka about
+// stalled partitions. A failure or stall that is shorter than `timeout` is not reported, because broker
+// restarts and leader changes are normal. The tag [sources] means the SourceController's thread.
 
 #include <chrono>
 #include <cstdint>
@@ -36,7 +37,7 @@ class SourceProgress {
     const config::Source* source = nullptr;
     std::string bootstrap_servers;
     bool is_durable = false;
-    std::uint64_t run = 0;  // of this host
+    std::uint64_t run = 0;  // this host's CommitNote::run
     std::chrono::milliseconds timeout{60'000};
     std::chrono::milliseconds request_timeout{3'000};
     GroupWatch::IsMember is_member = {};
@@ -47,17 +48,17 @@ class SourceProgress {
   // Collects the connection failures of the lanes' consumers. [any-thread]
   const std::shared_ptr<journal::KafkaConnections>& connections() const { return connections_; }
 
-  // Records that a partition keeps failing, has recovered, or has left this host. [any-thread]
+  // Notes that a partition keeps failing, has recovered, or has left this host. [any-thread]
   void report(const lanes::Issue& issue, Clock::time_point now);
 
-  // Records the result of a search for new topics: its error, or an empty string. [sources]
+  // Notes the result of a search for new topics. `issue` is the error, or empty on success. [sources]
   void searched_topics(std::string issue, Clock::time_point now);
 
-  // Runs the checks if they are due. `partitions` may only be appended to. Returns true if the lanes must
-  // commit their offsets again. [sources]
+  // Runs the checks if they are due. Between calls, `partitions` may only be appended to. Returns true if the
+  // lanes must commit their offsets again. [sources]
   bool check(kafka::TopicClient& topics, const Partitions& partitions, Clock::time_point now);
 
-  // Why the source is stalled, as of the last check; empty if it is not. [any-thread]
+  // Returns why the source is stalled, as of the last check, or an empty string if it is not. [any-thread]
   std::string reason() const;
   // Problems that do not stop the source. [any-thread]
   std::vector<std::string> warnings() const;
@@ -65,10 +66,10 @@ class SourceProgress {
  private:
   struct Failure {
     Clock::time_point since;
-    Offset next;         // of the partition
-    std::string reason;  // empty: no error was reported
+    Offset next;         // the partition's next offset
+    std::string reason;  // empty if no error was reported
   };
-  using Failures = std::map<std::string, Failure>;  // by partition
+  using Failures = std::map<std::string, Failure>;  // keyed by partition name
 
   void find_stalled(kafka::TopicClient& topics, const Partitions& partitions, Clock::time_point now);
   static std::vector<bool> find_behind(kafka::TopicClient& topics, const Partitions& partitions,
@@ -84,15 +85,15 @@ class SourceProgress {
 
   const Options options_;
   const std::shared_ptr<journal::KafkaConnections> connections_;
-  // Only [sources] uses these.
+  // Only the [sources] thread uses this group of members.
   Clock::time_point due_{};
-  std::vector<ProgressWatch> watches_;         // of the partitions
-  std::vector<ProgressWatch> commit_watches_;  // of their commits
+  std::vector<ProgressWatch> watches_;         // watch each partition's consumption
+  std::vector<ProgressWatch> commit_watches_;  // watch each partition's offset commits
   GroupWatch group_;
   mutable std::mutex mutex_;  // guards the members below
   Failures fetches_;
   Failures commits_;
-  std::optional<Failure> search_;  // for more topics
+  std::optional<Failure> search_;  // set while the search for new topics fails
   // Each reason is empty if there is no problem.
   std::string stalled_;
   std::string uncommitted_;

@@ -1,6 +1,6 @@
 #pragma once
-// Streams the bytes of a file, and decompresses it if it is gzip. Memory use does not depend on the file's
-// size.
+// CsvInput streams the bytes of a file, and decompresses them if the file is gzip. Memory use does not depend
+// on the file's size.
 
 #include <cstddef>
 #include <cstdint>

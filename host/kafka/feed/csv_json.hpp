@@ -1,7 +1,8 @@
 #pragma once
-// Converts a CSV row to a JSON object, in the header's column order. A field that matches JSON's number
-// grammar is copied verbatim as a number (so `9E`, `007` and `+1` are strings). `NA` and the empty field
-// become null, and everything else becomes a string. Quoting in the CSV file does not affect the type. Pure.
+// CsvRowEncoder converts a CSV row to a JSON object, in the header's column order. A field that matches
+// JSON's number grammar is copied verbatim as a number (so `9E`, `007` and `+1` are strings). `NA` and the
+// empty field become null, and everything else becomes a string. Quoting in the CSV file does not affect the
+// type.
 
 #include <span>
 #include <string>

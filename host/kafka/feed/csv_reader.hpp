@@ -1,6 +1,7 @@
 #pragma once
-// Parses CSV according to RFC 4180: a header, commas, quoted fields with doubled quotes and newlines, and LF
-// or CRLF. A byte order mark is skipped. Pure: a callback supplies the bytes.
+// CsvReader parses CSV according to RFC 4180: a header, commas, quoted fields with doubled quotes and
+// newlines, and LF or CRLF. A byte order mark is skipped. The reader does no I/O itself; a callback supplies
+// the bytes.
 
 #include <cstddef>
 #include <cstdint>
@@ -14,8 +15,8 @@
 
 namespace shoal::kafka {
 
-// Not thread-safe. Errors begin with `name:line:`, where the row or its unclosed quote begins. The reader
-// must not be used after an error.
+// The reader is not thread-safe, and must not be used after an error. Errors begin with `name:line:`, and
+// name the line on which the row or its unclosed quote begins.
 class CsvReader {
  public:
   // Fills the start of the buffer, and returns 0 at the end.
@@ -58,13 +59,12 @@ class CsvReader {
   std::string name_;
   Fill fill_;
   std::vector<char> buffer_;
-  std::size_t position_ = 0;  // in buffer_: the next character
-  std::size_t filled_ = 0;    // in buffer_: where the characters end
+  std::size_t position_ = 0;  // the index of the next character in buffer_
+  std::size_t filled_ = 0;    // the number of valid characters in buffer_
   bool ended_ = false;
 
   State state_ = State::field_start;
-  bool carriage_return_held_ =
-      false;  // a CR that ends the row if LF follows, and is otherwise part of the field
+  bool carriage_return_held_ = false;  // the last character was a CR, which ends the row only if LF follows
   std::uint64_t line_ = 1;
   std::uint64_t row_line_ = 1;
   std::uint64_t quote_line_ = 1;

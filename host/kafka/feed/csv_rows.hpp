@@ -1,5 +1,6 @@
 #pragma once
-// Reads a CSV file as a stream of keyed JSON records, by combining the input, the reader and the encoder.
+// CsvRows reads a CSV file as a stream of keyed JSON records, by combining CsvInput, CsvReader and
+// CsvRowEncoder.
 
 #include <cstdint>
 #include <filesystem>
@@ -16,7 +17,7 @@
 namespace shoal::kafka {
 
 struct CsvRecord {
-  std::optional<std::string_view> key;  // empty: the key column is null
+  std::optional<std::string_view> key;  // empty if the key column is null
   std::string_view json;
   std::uint64_t line = 0;  // where the row begins in the file
 };
@@ -28,7 +29,7 @@ class CsvRows {
   static Result<std::unique_ptr<CsvRows>> open(const std::filesystem::path& file,
                                                const std::string& key_column);
 
-  // Returns the next row, or nullopt at the end. Views are valid until the next call.
+  // Returns the next row, or nullopt at the end. The string views are valid until the next call.
   Result<std::optional<CsvRecord>> next();
 
   // The fraction of the file that has been read; nullopt if its size is unknown.

@@ -1,6 +1,6 @@
 #pragma once
-// Passes delivery reports from the producer's thread to the feeding thread: how many records were
-// acknowledged, and which one failed first.
+// FeedAcknowledgements passes delivery results from the producer's thread to the thread that feeds a CSV file
+// into Kafka: how many records were acknowledged, and which record failed first.
 
 #include <atomic>
 #include <cstdint>
@@ -11,7 +11,8 @@
 
 namespace shoal::kafka {
 
-// It keeps only counts. A record's tag is its line in the file. It must outlive the producer.
+// The object keeps only counts, and must outlive the producer. The tag in a delivery report is the record's
+// line number in the file.
 class FeedAcknowledgements {
  public:
   FeedAcknowledgements();
@@ -28,7 +29,7 @@ class FeedAcknowledgements {
   std::uint64_t first_failed_line() const { return first_failed_line_; }
   std::string_view first_failure() const { return first_failure_; }
 
-  // For poll(2): readable from take() until settle().
+  // Returns a file descriptor for poll(2), which is readable from a call of take() until the next settle().
   int descriptor() const { return descriptor_; }
   void settle() const;
 
@@ -36,7 +37,7 @@ class FeedAcknowledgements {
   int descriptor_ = -1;
   std::atomic<std::uint64_t> acknowledged_{0};
   std::atomic<std::uint64_t> failed_{0};
-  // Written only before failed_ first becomes non-zero.
+  // These two members are written only before failed_ first becomes non-zero.
   std::uint64_t first_failed_line_ = 0;
   std::string_view first_failure_;
 };

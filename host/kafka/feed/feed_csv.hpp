@@ -1,7 +1,7 @@
 #pragma once
-// Replays a CSV file (plain or gzip) into a Kafka topic, as one JSON object per row, keyed by one column.
-// csv_reader.hpp and csv_json.hpp describe the formats. Memory is bounded by one row, the read buffers and
-// librdkafka's producer queue; a full queue pauses reading.
+// feed_csv replays a CSV file (plain or gzip) into a Kafka topic, as one JSON object per row, keyed by one
+// column. csv_reader.hpp and csv_json.hpp describe the formats. Memory is bounded by one row, the read
+// buffers and librdkafka's producer queue; a full queue pauses reading.
 
 #include <chrono>
 #include <cstdint>
@@ -19,26 +19,30 @@ struct FeedOptions {
   std::string topic;
   std::string key_column;
   std::string bootstrap_servers;
-  std::optional<double> rate_per_second;      // above 0; empty: unthrottled
-  std::optional<std::uint64_t> limit;         // rows; 0 checks file, broker and topic and sends nothing
-  bool progress = true;                       // a progress line on stderr
+  std::optional<double> rate_per_second;  // must be above 0; if empty, the rate is not limited
+  // the most rows to send; 0 only checks the file, broker and topic
+  std::optional<std::uint64_t> limit;
+  bool progress = true;                       // whether to show a progress line on stderr
   std::map<std::string, std::string> client;  // librdkafka properties; see client_config.hpp
   std::chrono::milliseconds connect_timeout{10'000};
-  std::chrono::milliseconds acknowledgement_timeout{120'000};  // fail after this long without any
+  // The feed fails after this long without any acknowledgement.
+  std::chrono::milliseconds acknowledgement_timeout{120'000};
 };
 
 struct FeedTotals {
-  std::uint64_t records = 0;    // acknowledged by the broker
-  std::uint64_t null_keys = 0;  // of these: with a null Kafka key
-  std::uint64_t bytes = 0;      // of these: JSON bytes
+  std::uint64_t records = 0;    // the records that the broker acknowledged
+  std::uint64_t null_keys = 0;  // how many of these records have a null key
+  std::uint64_t bytes = 0;      // the size of these records' JSON values
   double seconds = 0;
-  bool stopped = false;  // SIGINT or SIGTERM arrived before the end of the file; what was sent is delivered
+  // SIGINT or SIGTERM arrived before the end of the file. The records sent until then are delivered.
+  bool stopped = false;
 };
 
-// [main] Blocks, and handles SIGINT and SIGTERM meanwhile. The first signal stops reading and flushes the
-// producer. If that takes more than 1.5 s, or on a second signal, the process prints its progress and exits.
+// Runs the feed on the main thread. Blocks, and handles SIGINT and SIGTERM meanwhile. The first signal stops
+// reading and flushes the producer. If the flush takes more than 1.5 s, or on a second signal, the process
+// prints its progress and exits.
 // Errors: a malformed file (with file:line), an unknown key column, a missing topic (before anything is
-// sent), an unreachable broker, undelivered records.
+// sent), an unreachable broker, undelivered records. [main]
 Result<FeedTotals> feed_csv(const FeedOptions& options);
 
 }  // namespace shoal::kafka

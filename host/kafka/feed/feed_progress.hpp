@@ -1,5 +1,5 @@
 #pragma once
-// Formats the progress of a feed, and shows it on stderr.
+// This file formats the progress of feeding a CSV file into Kafka, and shows the progress on stderr.
 
 #include <chrono>
 #include <cstdint>
@@ -10,22 +10,23 @@ namespace shoal::kafka {
 
 struct FeedProgress {
   std::string topic;
-  std::uint64_t records = 0;  // sent so far
+  std::uint64_t records = 0;  // the records sent so far
   double elapsed_seconds = 0;
-  std::optional<std::uint64_t> records_max;  // the limit
+  std::optional<std::uint64_t> records_max;  // the limit on the records to send, if any
   std::optional<double> file_fraction;       // 0..1: how much of the file has been read
-  std::string issue;                         // a problem with the broker; empty: none
+  std::string issue;                         // a problem with the broker; empty if there is none
 };
 
-// "flights: 12,000 records, 4,000/s, 44 %, 4 s left". Progress is the greater of the fractions of the limit
-// and of the file, and the time left is elapsed * (1 - progress) / progress. Pure.
+// Returns a text such as "flights: 12,000 records, 4,000/s, 44 %, 4 s left". The progress is the fraction of
+// the record limit or the fraction of the file, whichever is greater. The time left is elapsed * (1 -
+// progress) / progress.
 std::string feed_progress_text(const FeedProgress& progress);
 
-// "12,345,678"
+// Formats a number with thousands separators, as in "12,345,678".
 std::string with_thousands(std::uint64_t number);
 
-// ProgressLine: a status line on stderr. In a terminal it is overwritten in place; otherwise a new line is
-// printed every few seconds. The first one appears after one interval. Not thread-safe.
+// A status line on stderr. In a terminal the line is overwritten in place; otherwise a new line is printed
+// every few seconds. The first line appears after one interval. The class is not thread-safe.
 class ProgressLine {
  public:
   ProgressLine();

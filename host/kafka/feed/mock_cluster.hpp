@@ -1,7 +1,7 @@
 #pragma once
-// Runs librdkafka's mock cluster (one broker on an ephemeral loopback port) in this process, for demos and
-// protocol tests. It retains about 5 MiB per partition and silently drops older records. It has no admin API
-// and no real transactions, so guarantees and speed are tested on a real broker.
+// run_mock_cluster runs librdkafka's mock cluster (one broker on an ephemeral loopback port) in this process,
+// for demos and protocol tests. The mock retains about 5 MiB per partition and silently drops older records.
+// It has no admin API and no real transactions, so guarantees and speed are tested on a real broker.
 
 #include <filesystem>
 #include <string>
@@ -16,8 +16,9 @@ inline constexpr const char* mock_cluster_notice =
     "silently drops older records. All data is lost when it stops.";
 
 struct MockClusterOptions {
-  std::vector<std::pair<std::string, int>> topics;  // name, partition count
-  std::filesystem::path bootstrap_file;             // empty: none. Holds HOST:PORT while the cluster runs
+  std::vector<std::pair<std::string, int>> topics;  // each topic's name and partition count
+  // if set, this file holds HOST:PORT while the cluster runs
+  std::filesystem::path bootstrap_file;
 };
 
 // [main] Blocks until SIGINT or SIGTERM. Prints `bootstrap servers: HOST:PORT` on stdout once clients can
