@@ -1,6 +1,6 @@
 #pragma once
-// Claim: the record with which an owner takes over a shard's log. Pure. FORMAT.md has the file log's
-// encoding.
+// A Claim is the record with which a process takes ownership of a shard's log. Each claim starts a new epoch,
+// which fences earlier owners. FORMAT.md specifies how the file log encodes a claim.
 
 #include <algorithm>
 #include <cstdint>
@@ -11,11 +11,13 @@
 
 namespace shoal::journal {
 
-// A byte offset in a volume, counted across all its segments.
+// A byte offset in a volume, counted across all of the volume's segments. A volume is the sequence of segment
+// files that one worker thread writes.
 using Position = StrongId<struct PositionTag, std::uint64_t>;
 
-// The end of an epoch, as determined by its successor. All readers permanently ignore that epoch's records
-// from this position on; the successor has appended the intact ones again in its own epoch.
+// The end of an epoch, as determined by the next owner. All readers permanently ignore that epoch's log
+// records from this position on. The next owner has appended the intact records from there again, in its own
+// epoch.
 struct Seal {
   Epoch epoch;
   Position end;
@@ -27,17 +29,17 @@ struct Claim {
   Epoch epoch;
   OwnerId owner;
   Decision decision;
-  Volume volume;   // where its records are
-  Position start;  // none of its records precedes this position
-  Sequence first;  // the sequence of its first record
+  Volume volume;   // the volume that holds this epoch's log records
+  Position start;  // no log record of this epoch precedes this position
+  Sequence first;  // the sequence number of this epoch's first log record
   std::optional<Seal> predecessor;
-  std::uint32_t lease_ms = 0;          // the owner's lease
-  std::uint32_t earlier_lease_ms = 0;  // the longest lease of earlier owners that may still run; 0: none
+  std::uint32_t lease_ms = 0;          // the owner's lease: how long it may answer reads without writing
+  std::uint32_t earlier_lease_ms = 0;  // the longest lease of earlier owners that may still run, or 0
   friend bool operator==(const Claim&, const Claim&) = default;
 };
 
-// How long after the next claim this owner or an earlier one may still answer reads. This does not apply once
-// the owner has appended `closed`.
+// Returns how long after the next claim this owner or an earlier owner may still answer reads. The result
+// does not apply once the owner has appended a `closed` record.
 inline std::uint32_t longest_lease_ms(const Claim& claim) {
   return std::max(claim.lease_ms, claim.earlier_lease_ms);
 }
@@ -45,9 +47,10 @@ inline std::uint32_t longest_lease_ms(const Claim& claim) {
 struct ClaimRequest {
   std::string type;
   ShardId shard;
-  // If absent, the owner uses the number after that of the last valid claim.
+  // The coordinator's assignment that authorizes the claim. If it is absent, the claim uses the decision
+  // number after that of the last valid claim.
   std::optional<Decision> decision;
-  std::uint32_t lease_ms = 0;  // of the claiming owner
+  std::uint32_t lease_ms = 0;  // the lease of the claiming owner
 };
 
 }  // namespace shoal::journal

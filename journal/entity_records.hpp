@@ -1,6 +1,6 @@
 #pragma once
-// EntityRecords: collects the log records that concern one entity, in order and up to a limit. It does no
-// I/O, and is not thread-safe.
+// EntityRecords collects the log records that concern one entity, in order and up to a limit. It does no I/O,
+// and is not thread-safe.
 
 #include <cstddef>
 #include <optional>
@@ -14,8 +14,8 @@
 
 namespace shoal::journal {
 
-// Whether the record changes the entity or its reminders, or remembers it. Checkpoint parts only repeat
-// earlier records, and are excluded.
+// Whether the log record changes the entity or its reminders, or marks the entity as remembered. Checkpoint
+// parts only repeat earlier log records, and are excluded.
 bool concerns_entity(const Record& record, std::string_view entity);
 
 class EntityRecords final : public RecordSink {
@@ -28,14 +28,14 @@ class EntityRecords final : public RecordSink {
   };
   struct Found {
     std::vector<std::string> records;  // encoded as in the log
-    std::optional<Sequence> next;      // the first record beyond the limit
+    std::optional<Sequence> next;      // the sequence number of the first record beyond the limit
   };
 
   explicit EntityRecords(Wanted wanted) : wanted_(std::move(wanted)) {}
 
   void record(LogShard shard, std::string_view bytes) override;
 
-  // Call this once, at the end. refused: a record cannot be decoded.
+  // Returns the result. Call this once, at the end. Fails with `refused` if a log record cannot be decoded.
   Result<Found> take();
 
  private:

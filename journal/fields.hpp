@@ -1,6 +1,6 @@
 #pragma once
-// The primitive fields of the journal's formats: fixed-width little-endian numbers, varints (shortest-form
-// LEB128, zigzag if signed), and length-prefixed texts and lists. Pure.
+// This file encodes and decodes the primitive fields of the journal's formats: fixed-width little-endian
+// numbers, varints (shortest-form LEB128, zigzag if signed), and length-prefixed texts and lists.
 
 #include <bit>
 #include <concepts>
@@ -20,7 +20,7 @@ constexpr Number byte_swapped(Number number) {
   return swapped;
 }
 
-// Stores little-endian on every machine.
+// Stores the number in little-endian order on every machine.
 template <std::unsigned_integral Number>
 void store(char* at, Number number) {
   if constexpr (std::endian::native == std::endian::big) number = byte_swapped(number);
@@ -43,7 +43,8 @@ inline std::int64_t unzigzag(std::uint64_t number) {
   return static_cast<std::int64_t>(number >> 1 ^ (~(number & 1) + 1));
 }
 
-// FieldSize, FieldSizeMax and FieldWriter are given the same fields in the same order.
+// FieldSize computes how many bytes FieldWriter will write. FieldSize, FieldSizeMax and FieldWriter have the
+// same interface, and are given the same fields in the same order.
 class FieldSize {
  public:
   void put(std::uint64_t number) { bytes_ += (static_cast<std::size_t>(std::bit_width(number | 1)) + 6) / 7; }
@@ -54,8 +55,7 @@ class FieldSize {
   std::size_t bytes_ = 0;
 };
 
-// FieldSizeMax: like FieldSize, but assumes the maximum length for every number, so it need not inspect
-// values.
+// Like FieldSize, but assumes the maximum length for every number, and so need not inspect the values.
 class FieldSizeMax {
  public:
   void put(std::uint64_t) { bytes_ += 10; }

@@ -1,5 +1,5 @@
 #pragma once
-// Hexadecimal formatting for file names and tools. Pure.
+// These functions format numbers and bytes in hexadecimal, for file names and tools.
 
 #include <array>
 #include <cstdint>
@@ -9,7 +9,7 @@
 
 namespace shoal::journal {
 
-// Lower case, zero-padded to at least `digits`.
+// The result is in lower case, and zero-padded to at least `digits` digits.
 inline std::string hex(std::uint64_t number, int digits) {
   std::array<char, 24> text;
   const int size =
@@ -17,7 +17,7 @@ inline std::string hex(std::uint64_t number, int digits) {
   return {text.data(), static_cast<std::size_t>(size)};
 }
 
-// Two digits per byte.
+// The result has two digits per byte.
 inline std::string hex(std::span<const std::uint8_t> bytes) {
   std::string text;
   for (const std::uint8_t byte : bytes) text += hex(byte, 2);

@@ -1,5 +1,7 @@
 #pragma once
-// The identifiers of logs, their ownerships and their records.
+// This file defines the identifiers in the journal, which consists of one log for each durable shard. A
+// process becomes the owner of a shard's log by writing a claim, which starts a new epoch and fences earlier
+// owners.
 
 #include <array>
 #include <compare>
@@ -12,36 +14,37 @@
 
 namespace shoal::journal {
 
-// Identifies a type in records. It is the CRC32C of the type's name, so hosts that share a journal need not
-// agree on a table. A journal rejects a second name with the same number.
+// Identifies an entity type in log records. The number is the CRC32C of the type's name, so hosts that share
+// a journal need not agree on a table. A journal rejects a second name with the same number.
 using TypeNumber = StrongId<struct TypeNumberTag, std::uint32_t>;
 TypeNumber type_number(std::string_view type_name);
 
-// The log of one shard of one type, within a journal.
+// Identifies the log of one shard of one type, within a journal.
 struct LogShard {
   TypeNumber type;
   ShardId shard;
   friend constexpr auto operator<=>(const LogShard&, const LogShard&) = default;
 };
 
-// Numbers the ownerships of a shard's log, starting at 1. A higher epoch fences all lower ones.
+// Counts the ownerships of a shard's log, starting at 1. A higher epoch fences all lower epochs.
 using Epoch = StrongId<struct EpochTag, std::uint64_t>;
 
-// The position of a record in its shard's log, starting at 1. Sequences are consecutive across valid epochs:
-// each epoch continues where its predecessor was sealed, and a record that the next owner appends again keeps
-// its sequence. (shard, sequence, emit index) is therefore a stable id.
+// The sequence number of a record in its shard's log, starting at 1. Sequence numbers are consecutive across
+// valid epochs: each epoch continues where the previous epoch ended, and a log record that the next owner
+// appends again keeps its number. The triple (shard, sequence number, index) is therefore a stable id for
+// each output in a log record.
 using Sequence = StrongId<struct SequenceTag, std::uint64_t>;
 
-// Volume: the segments that one lane writes during one opening of a file log. Its number is unique within a
-// journal directory.
+// Identifies a volume: the segment files that one lane (worker thread) writes while it has a file log open.
+// The number is unique within a journal directory.
 using Volume = StrongId<struct VolumeTag, std::uint64_t>;
 
-// Identifies the process that makes a claim. It is drawn at random at startup, so a restarted process is a
-// new owner.
+// Identifies the process that makes a claim. The id is drawn at random at startup, so a restarted process is
+// a new owner.
 using OwnerId = StrongId<struct OwnerIdTag, std::uint64_t>;
 
-// The coordinator's decision that authorizes a claim. Decisions are compared as pairs, and each names one
-// home.
+// Identifies the decision by which the cluster's coordinator assigned the shard to one host, and which
+// authorizes that host's claim. Decisions are ordered by `coordinator_epoch`, and then by `number`.
 struct Decision {
   std::uint64_t coordinator_epoch = 0;
   std::uint64_t number = 0;

@@ -1,28 +1,30 @@
 #pragma once
-// LaneLog: a lane's asynchronous interface to the logs of its shards. The file log and the Kafka log
-// implement it. No call blocks; `poll` delivers the results.
+// LaneLog is the asynchronous interface through which a lane (worker thread) uses the logs of its shards. The
+// file log and the Kafka log implement it. No call blocks; `poll` delivers the results. A process becomes the
+// owner of a shard's log by writing a claim, which starts a new epoch and fences earlier owners. In this
+// file, "record" means a record of such a log.
 //
 //   claim ─► Claimed ─► read ─► ReadChunk… ─► ReadEnd ─► append… submit ─► Committed… ─► close ─► Closed
 //        └─► ClaimRefused   └─► Failed                                 └─► Failed (the epoch is over)
 //
 // A shard may be read again at any time until it is closed, concurrently with appends.
 //
-// An append is committed when it is durable and its owner has then verified that no newer claim exists. Only
-// committed records may cause a reply, an emit, a write to the state store or a Kafka offset commit.
-// Committed is cumulative: it covers all records up to `through`.
+// An append is committed when it is durable and the owner has then verified that no newer claim exists. Only
+// committed records may cause a reply, an output to Kafka, a write to the state store or a Kafka offset
+// commit. Committed is cumulative: it covers all records up to `through`.
 //
 // Failed ends the epoch, and uncommitted appends must not be acknowledged. The shard discards its entities
-// and, if this host is still its home, claims again. The next read may nevertheless find uncommitted records,
-// if they were written before a newer owner sealed the epoch.
+// and, if it is still assigned to this host, claims the log again. The next read may nevertheless find
+// uncommitted records, if they were written before a newer owner fixed the end of the epoch.
 //
-// Deletion is automatic. Once a checkpoint_end is committed, the records before its begin are no longer read,
-// and are deleted when all earlier reads have finished.
+// Deletion is automatic. Once a checkpoint_end record is committed, the records before the matching
+// checkpoint_begin are no longer read, and are deleted when all earlier reads have finished.
 //
 // Back-pressure: `has_capacity` is false while `append_bytes_max` bytes are waiting to be written, or the
-// disk is full. The lane then pauses its sources. It may still append the work that it has begun, because
-// batches and turns are bounded.
+// disk is full. The lane then pauses consuming. It may still append the work that it has begun, because that
+// work is bounded.
 //
-// All calls: [lane].
+// All calls are made on the lane's thread. [lane]
 
 #include <cstddef>
 #include <cstdint>
@@ -46,19 +48,19 @@ struct Claimed {
   LogShard shard;
   Epoch epoch;
   Decision decision;
-  Sequence next;  // the sequence of the next append; all earlier records are to be read
-  // How long earlier owners may still answer reads under their leases; 0 if none can.
+  Sequence next;  // the sequence number of the next append; the lane must read all earlier records
+  // How long earlier owners may still answer reads under their leases, or 0 if no earlier owner can.
   std::uint32_t earlier_lease_ms = 0;
   std::vector<OwnedEpoch> epochs;  // the valid epochs still in the log, ending with this one
   JournalId journal{};
 };
 
 enum class ClaimRefusal : std::uint8_t {
-  newer_claim,     // another owner has claimed it concurrently
-  stale_decision,  // a claim with a newer decision exists
+  newer_claim,     // another owner has claimed the log concurrently
+  stale_decision,  // a claim with a newer assignment by the coordinator exists
   damaged,         // the log is corrupt; the message names the file
   storage,         // reading or writing failed
-  broken,          // an earlier write failed, and this log accepts no more
+  broken,          // an earlier write failed, and this LaneLog accepts no more writes
 };
 
 struct ClaimRefused {
@@ -66,8 +68,8 @@ struct ClaimRefused {
   ShardId shard;
   ClaimRefusal reason = ClaimRefusal::newer_claim;
   std::string message;
-  // The decision of the conflicting claim, which the next claim must exceed. It is always set for
-  // `stale_decision`, and for `newer_claim` if the log has read that claim.
+  // The coordinator's decision in the conflicting claim; the next claim needs a newer decision. This is
+  // always set for `stale_decision`, and is set for `newer_claim` if the log has read the conflicting claim.
   std::optional<Decision> standing{};
 };
 
@@ -80,7 +82,7 @@ struct Committed {
 
 enum class LogFailure : std::uint8_t {
   newer_claim,  // the shard has another owner
-  storage,      // this log accepts no more writes, which ends every epoch of the lane
+  storage,      // this LaneLog accepts no more writes, which ends the epochs of all its shards
   damaged,      // the data to be read is corrupt
 };
 
@@ -91,13 +93,13 @@ struct Failed {
   std::string message;
 };
 
-// Records of one shard, in order and with verified checksums. `bytes` is valid until the chunk is given back.
-// Iterate with take_record (journal/record_header.hpp).
+// Records of one shard, in order and with verified checksums. `bytes` is valid until the chunk is passed to
+// `give_back`. Iterate with take_record (journal/record_header.hpp).
 struct ReadChunk {
   LogShard shard;
   std::string_view bytes;
   std::size_t records = 0;
-  std::uint32_t id = 0;  // for give_back
+  std::uint32_t id = 0;  // identifies the chunk in give_back
 };
 
 // All chunks of the read have been delivered.
@@ -106,8 +108,8 @@ struct ReadEnd {
   std::uint64_t records = 0;
 };
 
-// LogListener: receives a log's results. `poll` calls it in chronological order, and it may call back into
-// the log.
+// Receives a LaneLog's results. `poll` calls the listener in chronological order, and the listener may call
+// back into the log.
 class LogListener {
  public:
   virtual ~LogListener() = default;
@@ -117,7 +119,8 @@ class LogListener {
   virtual void failed(const Failed& outcome) = 0;
   virtual void read_chunk(const ReadChunk& chunk) = 0;
   virtual void read_end(const ReadEnd& outcome) = 0;
-  // The `closed` record is committed. This is the shard's last result, and it may now be claimed elsewhere.
+  // The `closed` record is committed. This is the shard's last result, and the shard may now be claimed
+  // elsewhere.
   virtual void shard_closed(LogShard shard) = 0;
   // `message` names the directory and says what to do.
   virtual void disk_full(const std::string& message) = 0;
@@ -126,7 +129,7 @@ class LogListener {
 
 // The disk usage of the files that this log has created.
 struct LogSpace {
-  std::uint64_t bytes = 0;        // files in use, including spares
+  std::uint64_t bytes = 0;        // the files in use, including spare files that are kept for reuse
   std::uint64_t freed_bytes = 0;  // the total that has become obsolete since the log was opened
 };
 
@@ -134,37 +137,39 @@ class LaneLog {
  public:
   virtual ~LaneLog() = default;
 
-  // The result is Claimed or ClaimRefused. Requires: the shard is not claimed here.
+  // The result is Claimed or ClaimRefused. Requires: the shard is not claimed through this LaneLog.
   virtual void claim(ClaimRequest request) = 0;
 
-  // Reads the shard's records from `from` or from the begin of the last checkpoint, whichever is later. The
-  // read includes everything that was submitted before this call, and waits until that is committed. It
-  // excludes later appends.
+  // Reads the shard's records from `from` or from the start of the last checkpoint, whichever is later. The
+  // read includes everything that was submitted before this call, and waits until all of that is committed.
+  // Later appends are not included.
   //
   // Only a limited number of chunks is outstanding at a time. The last result is ReadEnd or Failed, or Closed
   // if the shard is closed meanwhile. The reads of one shard run sequentially, and may wait until every
   // claimed shard has been read once or closed.
-  // Requires: claimed, and neither failed nor closing.
+  // Requires: the shard is claimed, and has neither failed nor begun closing.
   virtual void read(LogShard shard, Sequence from) = 0;
   virtual void give_back(const ReadChunk& chunk) = 0;
 
-  // Adds a record to the next commit, and returns its sequence. It does not allocate once warmed up.
-  // Requires: claimed, neither failed nor closed; encoded_bytes(body) <= record_bytes_max().
+  // Adds a record to the next commit, and returns the record's sequence number. This does not allocate once
+  // the buffers have warmed up.
+  // Requires: the shard is claimed, and neither failed nor closed; encoded_bytes(body) <= record_bytes_max().
   virtual Sequence append(LogShard shard, const RecordBody& body) = 0;
-  // Submits all appends since the last call as one group commit. Each shard in it gets Committed or Failed. A
-  // commit is not atomic: after a crash, a prefix of each shard's records may be present.
+  // Submits all appends since the last call as one group commit. Each shard in the commit gets Committed or
+  // Failed. A commit is not atomic: after a crash, a prefix of each shard's records may be present.
   virtual void submit() = 0;
   virtual bool has_capacity() const = 0;
   virtual std::size_t record_bytes_max() const = 0;
-  // How many bytes of the shared log this shard prevents from being deleted: everything since the begin of
-  // its last committed checkpoint, or else since its claim. Returns 0 if each shard has its own log.
-  // Requires: claimed, neither failed nor closed.
+  // Returns how many bytes of the shared log this shard prevents from being deleted: everything since the
+  // start of its last committed checkpoint, or else since its claim. Returns 0 if each shard has its own log.
+  // Requires: the shard is claimed, and neither failed nor closed.
   virtual std::uint64_t retained_bytes(LogShard shard) const = 0;
-  // The log's usage of the host's disk; zero if it is stored elsewhere.
+  // The log's usage of the host's disk, which is zero if the log is stored elsewhere.
   virtual LogSpace space() const { return {}; }
 
-  // Appends `closed` and submits it. The result is shard_closed or failed. Requires: claimed and not failed;
-  // `earlier_lease_ms` has expired, because the next owner will not wait for any lease.
+  // Appends a `closed` record and submits it. The result is shard_closed or failed.
+  // Requires: the shard is claimed and has not failed; `earlier_lease_ms` has expired, because the next owner
+  // will not wait for any lease.
   virtual void close(LogShard shard) = 0;
 
   // Delivers all pending results to the listener, and returns false if there were none. The log calls its

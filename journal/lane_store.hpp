@@ -1,6 +1,7 @@
 #pragma once
-// LaneStore: a lane's asynchronous interface to the state store. No call blocks: StoreThread does the work,
-// and `poll` delivers the results.
+// LaneStore is the asynchronous interface through which a lane (worker thread) uses the state store, the
+// local cache of passivated entities' states. No call blocks: StoreThread does the work, and `poll` delivers
+// the results.
 //
 //   open ─► StoreOpened ─► write… ─► StatesWritten…
 //                          read   ─► StatesRead
@@ -8,13 +9,14 @@
 //                          close  ─► StoreClosed
 //
 // A lane's opens, writes, walks and discards run in order, so a walk (a scan of a shard) sees all earlier
-// writes. Reads may overtake them, so the lane reads only states that it knows to be written.
+// writes. Reads may overtake the other commands, so the lane reads only states that it knows to be written.
 //
 // StoreFailed means that the shard's stored data was corrupt and has been dropped. The shard gets no more
 // results until it is reopened. A failed write, for example on a full disk, is retried: `store_stuck` is
-// reported once, and `store_goes_on` when it succeeds. Reads, opens and closes do not wait for it.
+// reported once, and `store_goes_on` when the write succeeds. Reads, opens and closes do not wait for the
+// failed write.
 //
-// All calls: [lane].
+// All calls are made on the lane's thread. [lane]
 
 #include <cstdint>
 #include <memory>
@@ -29,14 +31,15 @@
 
 namespace shoal::journal {
 
-// A shard during one ownership of its log by a lane. Results for an earlier ownership are ignored.
+// Identifies a shard during one period in which a lane owns the shard's log. Results for an earlier period
+// are ignored.
 struct StoreShard {
   LogShard shard;
   std::uint64_t ownership = 0;
   friend bool operator==(const StoreShard&, const StoreShard&) = default;
 };
 
-// Shared with the lane, which may need the state before it is written.
+// A state is shared with the lane, which may need the state before it is written.
 using SharedState = std::shared_ptr<const ReadState>;
 
 struct StoreWrite {
@@ -48,9 +51,10 @@ struct StoreWrite {
 
 struct StoreOpened {
   StoreShard of;
-  std::optional<StoreMark> mark;  // the valid mark; absent if the store now has no data for the shard
-  std::string dropped;            // why the shard's data was dropped; empty if it was not
-  bool was_outdated = false;      // it was dropped because the log no longer has the mark's epoch
+  // How much of the shard's log the store reflects. It is absent if the store now has no data for the shard.
+  std::optional<StoreMark> mark;
+  std::string dropped;        // why the shard's data was dropped; empty if nothing was dropped
+  bool was_outdated = false;  // the data was dropped because the log no longer has the mark's epoch
 };
 
 // All writes up to and including `number` are done.
@@ -61,7 +65,7 @@ struct StatesWritten {
 
 struct StatesRead {
   StoreShard of;
-  std::vector<std::pair<std::string, SharedState>> states;  // null: the entity is not stored
+  std::vector<std::pair<std::string, SharedState>> states;  // the state is null if the entity is not stored
 };
 
 struct StatesWalked {
@@ -97,16 +101,17 @@ class LaneStore {
  public:
   virtual ~LaneStore() = default;
 
-  // Opens the shard, and drops its data unless its mark is valid in these epochs.
+  // Opens the shard. The shard's stored data is dropped unless its StoreMark is valid for `epochs`, the valid
+  // epochs of the shard's log.
   virtual void open(StoreShard of, std::vector<OwnedEpoch> epochs) = 0;
   virtual void write(StoreWrite write) = 0;
   virtual void read(StoreShard of, std::vector<std::string> entities) = 0;
-  // Continues the scan of the shard for about `bytes`. The first call, and the first after the scan's end or
-  // an `open`, starts a new scan.
+  // Continues the scan of the shard for about `bytes`. A new scan starts with the first call, and with the
+  // first call after a scan's end or an `open`.
   virtual void walk(StoreShard of, std::size_t bytes) = 0;
   // Another lane may open the shard after StoreClosed. Writes that have not succeeded by then are abandoned.
   virtual void close(StoreShard of) = 0;
-  // Drops the shard's data because the lane has found it inconsistent, and reports StoreFailed.
+  // Drops the shard's data because the lane has found the data inconsistent, and reports StoreFailed.
   virtual void discard(StoreShard of, std::string why) = 0;
 
   // Delivers all pending results to the listener, and returns false if there were none.

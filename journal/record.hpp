@@ -1,9 +1,10 @@
 #pragma once
-// Record: the records of a shard's log, as views. The same structs are used for encoding and decoding.
-// FORMAT.md specifies the format. Pure.
+// These structs describe the records of a shard's log. The same structs are used for encoding and decoding,
+// and FORMAT.md specifies the format. In this file, "record" means a log record unless it says "Kafka
+// record". A turn is one run of an entity's code, such as the handling of one message.
 //
-// Texts and lists are borrowed: from the caller when encoding, and from the input and the RecordDecoder when
-// decoding.
+// The structs do not own their texts and lists. When encoding, these belong to the caller. When decoding,
+// they belong to the input and the RecordDecoder.
 
 #include <cstddef>
 #include <cstdint>
@@ -19,31 +20,31 @@ namespace shoal::journal {
 // These values are stored in logs, so they must never be reused.
 enum class RecordKind : std::uint8_t {
   turn = 1,              // the events and effects of one turn (durability `events`)
-  state = 2,             // the final states and the effects of one batch (durability `state`)
+  state = 2,             // the final states and the effects of one batch of turns (durability `state`)
   snapshot = 3,          // an entity's state
   checkpoint_begin = 4,  // the shard's whole state is rewritten from here on
-  checkpoint_part = 5,   // the current positions, pending emits and reminders
-  checkpoint_end = 6,    // recovery no longer needs anything before the begin
-  renew = 7,             // renews the owner's lease
-  closed = 8,            // the owner has stopped; the last record of its epoch
+  checkpoint_part = 5,   // the current consumed offsets, pending outputs and reminders
+  checkpoint_end = 6,    // recovery no longer needs anything before the checkpoint_begin
+  renew = 7,             // renews the owner's lease for answering reads
+  closed = 8,            // the owner has stopped; this is the last record of its epoch
   entity_started = 9,    // the entities are remembered from now on
   entity_stopped = 10,   // the entities are no longer remembered
 };
 
 struct Event {
-  std::uint32_t number = 0;   // shoal::event_number of its name
-  std::uint32_t version = 0;  // the version of its encoding
+  std::uint32_t number = 0;   // shoal::event_number of the event's name
+  std::uint32_t version = 0;  // the version of the event's encoding
   std::string_view bytes;
   friend bool operator==(const Event&, const Event&) = default;
 };
 
-// Identifies the source record that a turn consumed.
+// Identifies the Kafka record that a turn consumed.
 struct SourcePosition {
   std::uint32_t source = 0;  // type_number(topic), or another kind of source (FORMAT.md)
   std::int32_t partition = 0;
   std::int64_t offset = 0;
   std::int64_t finished_below = 0;  // all lower offsets are finished, even if the log does not list them
-  std::int64_t timestamp_ms = 0;    // together with the crc, detects a recreated topic
+  std::int64_t timestamp_ms = 0;    // together with `crc`, detects a recreated topic
   std::uint32_t crc = 0;
   std::uint32_t before = 0;  // how many directly preceding offsets this position also covers
   friend bool operator==(const SourcePosition&, const SourcePosition&) = default;
@@ -56,11 +57,11 @@ struct OffsetRange {
   friend bool operator==(const OffsetRange&, const OffsetRange&) = default;
 };
 
-// How far a shard has consumed a partition: all offsets below `last.finished_below`, and the ranges above it.
-// `last` is the consumed record with the highest offset.
+// Says how far a shard has consumed a partition: all offsets below `last.finished_below`, and the ranges in
+// `finished_above`. `last` is the consumed Kafka record with the highest offset.
 struct SourceProgress {
   SourcePosition last;
-  std::span<const OffsetRange> finished_above;  // ascending
+  std::span<const OffsetRange> finished_above;  // in ascending order
 };
 
 struct Header {
@@ -69,17 +70,17 @@ struct Header {
   friend bool operator==(const Header&, const Header&) = default;
 };
 
-// An output that is released once its record is committed. Its id is (shard, the record's sequence, its
-// index).
+// An output, normally a Kafka record, that is sent once its log record is committed. Its id consists of the
+// shard, the log record's sequence number, and the emit's index in that log record.
 struct Emit {
   std::string_view sink;
   std::optional<std::string_view> key;
   std::optional<std::string_view> value;
   std::span<const Header> headers;
-  std::int64_t timestamp_ms = -1;  // -1: the time it is sent
+  std::int64_t timestamp_ms = -1;  // -1 stands for the time of sending
 };
 
-// Identifies an emit by its record's sequence and its index in that record.
+// Identifies an emit by the sequence number of its log record and its index in that log record.
 struct EmitId {
   Sequence sequence;
   std::uint32_t index = 0;
@@ -103,52 +104,53 @@ struct Reminder {
 
 inline constexpr std::size_t answer_bytes_max = 4 * 1024;
 
-// The outcome of a request. It is retained so that the shard's next owner can deduplicate a retry.
+// The outcome of a request. It is logged so that the shard's next owner can deduplicate a retry.
 struct AskAnswer {
   std::string_view request;       // the key under which the request is deduplicated
-  std::uint64_t check = 0;        // tells requests with the same key apart
-  std::int64_t retention_ms = 0;  // how much longer it is retained
+  std::uint64_t check = 0;        // distinguishes different requests with the same key
+  std::int64_t retention_ms = 0;  // how much longer the outcome is kept
   std::uint32_t state = 0;        // FORMAT.md lists the states
-  std::uint32_t status = 0;       // a shoal_status
-  std::uint32_t codec = 0;        // a shoal_codec, of the body
-  std::string_view body;          // at most answer_bytes_max
+  std::uint32_t status = 0;       // the reply's shoal_status
+  std::uint32_t codec = 0;        // the shoal_codec of the body
+  std::string_view body;          // has at most answer_bytes_max bytes
 
   friend bool operator==(const AskAnswer&, const AskAnswer&) = default;
 };
 
 // An ask by one of the shard's entities whose `on_reply` has not run yet.
 struct OpenAsk {
-  std::uint64_t number = 0;     // unique in the shard's log
+  std::uint64_t number = 0;     // identifies the ask within the shard's log
   std::int64_t timeout_ms = 0;  // the remaining timeout
-  std::string_view content;     // empty: the ask has ended
+  std::string_view content;     // empty if the ask has ended
 
   friend bool operator==(const OpenAsk&, const OpenAsk&) = default;
 };
 
 struct StoredState {
   std::string_view entity;
-  std::uint64_t revision =
-      0;  // counts the entity's events or, with durability `state`, its states; starts at 1
-  std::uint32_t version = 0;  // the version of the state's encoding
+  std::uint64_t revision = 0;  // counts the entity's events or, with durability `state`, its states, from 1
+  std::uint32_t version = 0;   // the version of the state's encoding
   std::string_view bytes;
   friend bool operator==(const StoredState&, const StoredState&) = default;
 };
 
-// The effects of turns besides a changed state.
+// The effects of turns, other than changes to the state.
 struct Effects {
   std::int64_t now_ms = 0;          // the turn's Unix time
-  std::string_view module_version;  // of the module that ran the turn
+  std::string_view module_version;  // the version of the module that ran the turn
   std::span<const SourcePosition> sources;
   std::span<const Emit> emits;
   std::span<const Reminder> reminders;
-  std::optional<EmitId> emits_done;  // this and all earlier emits, except tells, need not be resent
+  // This emit and all earlier emits need not be resent after a crash. That does not apply to emits that
+  // represent tells.
+  std::optional<EmitId> emits_done;
   std::span<const AskAnswer> answers{};
   std::span<const OpenAsk> asks{};
 };
 
 struct TurnRecord {
   std::string_view entity;
-  std::uint64_t revision = 0;  // after the last of the events
+  std::uint64_t revision = 0;  // the entity's revision after the last of the events
   std::uint32_t state_version = 0;
   std::span<const Event> events;
   Effects effects;
@@ -162,9 +164,10 @@ struct Snapshot {
   std::string_view module_version;
 };
 struct CheckpointBegin {};
-// The parts of a checkpoint come directly before its end, and there are as many as the record size limit
-// requires. They contain the complete positions, emits and reminders, including changes by turns since the
-// begin. The `entity_started` records between the begin and the parts list all remembered entities.
+// The parts of a checkpoint come directly before the checkpoint's end, and there are as many parts as the
+// record size limit requires. Together they contain all consumed offsets, pending emits and reminders,
+// including changes that turns have made since the checkpoint began. The `entity_started` records between the
+// checkpoint_begin and the parts list all remembered entities.
 struct CheckpointPart {
   std::span<const SourceProgress> sources;
   std::span<const PendingEmit> emits;
@@ -173,7 +176,7 @@ struct CheckpointPart {
   std::span<const OpenAsk> asks{};
 };
 struct CheckpointEnd {
-  Sequence begin;  // of its checkpoint_begin
+  Sequence begin;  // the sequence number of the matching checkpoint_begin
 };
 struct Renew {
   std::optional<EmitId> emits_done;

@@ -1,6 +1,6 @@
 #pragma once
-// Encodes and decodes records as specified in FORMAT.md. Pure. Encoding never allocates, and decoding does
-// not once warmed up.
+// These functions encode and decode the records of a shard's log, as specified in FORMAT.md. Encoding never
+// allocates, and decoding stops allocating once its buffers have warmed up.
 
 #include <cstddef>
 #include <cstdint>
@@ -21,18 +21,19 @@ std::size_t encoded_bytes(const RecordBody& body);
 // A cheaper upper bound of encoded_bytes(body), which assumes the maximum length for every number.
 std::size_t encoded_bytes_max(const RecordBody& body);
 
-// Writes the record without its checksum, which record_sums adds, and returns encoded_bytes(body).
-// Requires: header.kind matches the body; no answer is longer than answer_bytes_max.
+// Writes the record without its checksum, which record_sums.hpp adds later, and returns encoded_bytes(body).
+// Requires: header.kind matches the body; no AskAnswer body is longer than answer_bytes_max.
 std::size_t encode(const RecordHeader& header, const RecordBody& body, char* to);
 
 Error unknown_kind();
-// Changes the epoch of an encoded record, whose checksum must then be recomputed. Requires: see header_of.
+// Changes the epoch of an encoded record, whose checksum must then be recomputed.
+// Requires: the record's checksum has been verified.
 void set_epoch(char* record, Epoch epoch);
 
 class RecordDecoder {
  public:
-  // The result is valid until the next call or the decoder's destruction, and its views also point into
-  // `record`. Fails if the kind is unknown or the fields are malformed.
+  // The result is valid until the next call or the decoder's destruction. It also points into `record`, which
+  // must stay valid. Fails if the kind is unknown or the fields are malformed.
   Result<const Record*> decode(std::string_view record);
 
  private:
@@ -54,14 +55,14 @@ class RecordDecoder {
   std::vector<Emit> emits_;
   std::vector<PendingEmit> pending_;
   std::vector<Header> headers_;
-  std::vector<std::size_t> headers_end_;  // after each emit
+  std::vector<std::size_t> headers_end_;  // for each emit, where its headers end in `headers_`
   std::vector<Reminder> reminders_;
   std::vector<AskAnswer> answers_;
   std::vector<OpenAsk> asks_;
   std::vector<StoredState> states_;
   std::vector<SourceProgress> progress_;
   std::vector<OffsetRange> ranges_;
-  std::vector<std::size_t> ranges_end_;  // after each source
+  std::vector<std::size_t> ranges_end_;  // for each source, where its ranges end in `ranges_`
   std::vector<std::string_view> entities_;
 };
 

@@ -1,6 +1,6 @@
 #pragma once
-// The header of every record (FORMAT.md), and iteration over records. It is inline because a recovery runs it
-// for every record. Pure.
+// These functions read the header that every record of a shard's log has (see FORMAT.md), and iterate over
+// records. They are inline because a recovery runs them for every record.
 
 #include <cstddef>
 #include <cstdint>
@@ -20,7 +20,7 @@ inline constexpr std::size_t record_epoch_at = 8;
 inline constexpr std::size_t record_sequence_at = 16;
 inline constexpr std::size_t record_type_at = 24;
 inline constexpr std::size_t record_shard_at = 28;
-inline constexpr std::size_t record_kind_at = 32;  // four bytes
+inline constexpr std::size_t record_kind_at = 32;  // the kind takes four bytes
 
 // Returns the record length from the first four bytes, or 0 if the header is truncated or the length is
 // invalid.
@@ -30,7 +30,7 @@ inline std::size_t length_at(std::string_view bytes) {
   return length >= record_header_bytes ? length : 0;
 }
 
-// Returns nothing if the kind is unknown to this version. Requires: the checksum has been verified.
+// Returns nullopt if the kind is unknown to this version. Requires: the checksum has been verified.
 inline std::optional<RecordHeader> header_of(std::string_view record) {
   const auto kind = load<std::uint32_t>(record.data() + record_kind_at);
   if (kind < 1 || kind > std::variant_size_v<RecordBody>) return std::nullopt;
@@ -43,8 +43,8 @@ inline std::optional<RecordHeader> header_of(std::string_view record) {
   return header;
 }
 
-// Removes and returns the first of consecutive records, or nothing at the end. Requires: the checksums have
-// been verified.
+// Removes the first record from `bytes` and returns it, or returns nullopt at the end.
+// Requires: the checksums have been verified.
 inline std::optional<std::string_view> take_record(std::string_view& bytes) {
   if (bytes.empty()) return std::nullopt;
   const std::size_t length = length_at(bytes);

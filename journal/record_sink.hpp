@@ -1,5 +1,5 @@
 #pragma once
-// RecordSink: receives the records that are read from a log, one at a time.
+// A RecordSink receives the records that are read from a shard's log, one at a time.
 
 #include <string_view>
 

@@ -1,5 +1,6 @@
 #pragma once
-// Computes and verifies the checksums of consecutive records (FORMAT.md), several at a time. Pure.
+// These functions compute and verify the checksums of consecutive log records (see FORMAT.md), several
+// records at a time.
 
 #include <cstddef>
 #include <cstdint>
@@ -8,9 +9,9 @@
 
 namespace shoal::journal {
 
-// Fills in the checksums of the leading records, up to `bytes_max` but at least one, and returns their size.
-// `seed` depends on where they are stored, so they fail verification elsewhere. Requires: the records'
-// lengths add up to the size of `records`.
+// Fills in the checksums of the leading records, and returns the size of those records. It covers at least
+// one record, and otherwise up to `bytes_max`. `seed` depends on where the records are stored, so that they
+// fail verification anywhere else. Requires: the records' lengths add up to the size of `records`.
 std::size_t sum_up(std::span<char> records, std::size_t bytes_max, std::uint32_t seed);
 
 // Whether the bytes are exactly `count` records with valid checksums.

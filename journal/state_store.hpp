@@ -1,16 +1,19 @@
 #pragma once
-// StateStore: the states of inactive entities, on this host's disk. It is only a cache of the logs, so any
-// fault costs time but never state. It is never synced, and may be deleted while the host is down.
+// StateStore keeps the states of passivated entities on this host's disk. It is only a cache of the shards'
+// logs, so any fault costs time but never loses state. The store is never synced, and may be deleted while
+// the host is down. For each shard it also holds a mark (StoreMark), which says how much of the shard's log
+// the store reflects.
 //
-// Rules for writers:
+// Rules for callers:
 // - Write only committed states. The store cannot check this.
 // - States and their mark are written atomically. A machine crash may lose the newest writes, which leaves an
 //   older mark.
-// - Validate a shard's mark with `judge` (journal/store_mark.hpp) before trusting its data. If the mark is
-//   invalid or anything is damaged, drop the shard and rebuild it from its log.
+// - Validate a shard's mark with `judge` (journal/store_mark.hpp) before trusting the shard's data. If the
+//   mark is invalid or anything is damaged, drop the shard and rebuild it from its log.
 //
-// Calls block on the disk, so a lane must not make them. The store is thread-safe, but the caller must
-// serialize the writes and drops of each shard. Views in arguments are borrowed for the call.
+// Calls block on the disk, so a lane (worker thread) must not make them. The store is thread-safe, but the
+// caller must serialize the writes and drops of each shard. String views in arguments need to be valid only
+// during the call.
 
 #include <cstddef>
 #include <cstdint>
@@ -38,12 +41,14 @@ struct ReadState {
   StoredState view() const { return {entity, revision, version, bytes}; }
 };
 
-// Iterates over a snapshot of one shard's states, in id order. After a failed write it may see newer states.
-// Not thread-safe; it must not outlive its store.
+// Iterates over a snapshot of one shard's states, in id order. After a failed write to the store, the
+// iteration may see states that are newer than the snapshot. The object is not thread-safe, and must not
+// outlive its store.
 class StoreWalk {
  public:
   virtual ~StoreWalk() = default;
-  // Returns nothing at the end. An error also ends the scan; `refused` means that a value is damaged.
+  // Returns nullopt at the end. An error also ends the scan. The error `refused` means that a value is
+  // damaged.
   virtual Result<std::optional<ReadState>> next() = 0;
 };
 
@@ -57,22 +62,23 @@ class StateStore {
  public:
   virtual ~StateStore() = default;
 
-  // Returns nothing if the store has no data for the shard. refused: the mark is damaged.
+  // Returns nullopt if the store has no data for the shard. Fails with `refused` if the mark is damaged.
   virtual Result<std::optional<StoreMark>> mark(LogShard shard) = 0;
 
-  // Atomically replaces the entities' states and the mark. refused: the shard's earlier data has been lost.
-  // failed: the disk rejects writes; existing data stays readable, and each further call retries.
+  // Atomically replaces the entities' states and the mark. Fails with `refused` if the shard's earlier data
+  // has been lost. Fails with `failed` if the disk rejects writes; existing data then stays readable, and
+  // each further call tries the disk again.
   virtual Result<void> write(LogShard shard, std::span<const StoredState> states, const StoreMark& mark) = 0;
 
-  // Returns one result per id, in the same order, empty if the entity is not stored. refused: a value is
-  // damaged.
+  // Returns one result per id, in the same order. A result is nullopt if the entity is not stored. Fails with
+  // `refused` if a value is damaged.
   virtual Result<std::vector<std::optional<ReadState>>> read(LogShard shard,
                                                              std::span<const std::string_view> entities) = 0;
 
   virtual std::unique_ptr<StoreWalk> walk(LogShard shard) = 0;
 
-  // Deletes the shard's states and its mark. If the disk rejects writes, they are only hidden until the store
-  // is closed.
+  // Deletes the shard's states and its mark. If the disk rejects writes, the data is only hidden until the
+  // store is closed.
   virtual Result<void> drop(LogShard shard) = 0;
 
   virtual StoreSize size() = 0;

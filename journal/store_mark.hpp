@@ -1,10 +1,11 @@
 #pragma once
-// StoreMark: records how far the state store has followed a shard's log, so that it can be validated against
-// that log. Pure.
+// A StoreMark says how much of a shard's log the state store (a local cache of entity states) reflects, so
+// that the store's content can be validated against that log.
 //
-// A sequence alone does not identify a record: if an epoch was sealed before it, the next epoch reuses the
-// number. An epoch is not enough either, because a journal that is restored from a backup gives the same
-// epochs to other owners.
+// The mark has a sequence number, an epoch (a numbered period of ownership of the log) and an owner. A
+// sequence number alone does not identify a log record: if an epoch was ended before that record, the next
+// epoch reuses the number. Adding the epoch is not enough either, because a journal that is restored from a
+// backup gives the same epochs to other owners.
 
 #include <cstdint>
 #include <span>
@@ -15,9 +16,10 @@
 
 namespace shoal::journal {
 
-// A mark makes two guarantees. No stored state is newer than the record `committed`, which this owner
-// committed in this epoch. And the store covers one checkpoint: it has all entity changes before the begin
-// and all snapshots up to the end, or newer states. Without a checkpoint, begin and end are 0.
+// A mark makes two guarantees. First, no stored state is newer than the log record `committed`, which this
+// owner committed in this epoch. Second, the store covers one checkpoint: it has all entity changes before
+// `checkpoint_begin` and all snapshots up to `checkpoint_end`, or newer states. Without a checkpoint, both of
+// these fields are 0.
 struct StoreMark {
   Epoch epoch;
   OwnerId owner;
@@ -29,12 +31,12 @@ struct StoreMark {
 
 enum class MarkVerdict : std::uint8_t {
   stands,
-  unknown_epoch,  // the epoch is invalid, or older than the oldest remaining claim
+  unknown_epoch,  // the mark's epoch is invalid, or older than the oldest epoch left in the log
   other_owner,    // the epoch belongs to another copy of the journal
   past_its_end,   // the epoch or the log ends before the mark
 };
 
-// `epochs` are the shard's valid epochs, the last of which has just been claimed.
+// Validates the mark. `epochs` are the valid epochs of the shard's log, and the last of them has just begun.
 MarkVerdict judge(const StoreMark& mark, std::span<const OwnedEpoch> epochs);
 
 // Returns a human-readable description.

@@ -1,5 +1,6 @@
 #pragma once
-// ChunkFiller: splits an interleaved read of several shards into chunks of one shard each. Not thread-safe.
+// ChunkFiller splits the interleaved log records of several shards, as they are read from a file, into chunks
+// that each belong to one shard. It is not thread-safe.
 
 #include <cstdint>
 #include <deque>
@@ -27,7 +28,7 @@ class ChunkFiller final : private RecordSink {
   ChunkFiller(std::unique_ptr<LogRead> read, const std::vector<FileLog::ReadRequest>& requests,
               std::size_t chunk_bytes);
 
-  // Reads the next piece. Fails on an I/O error or damaged data.
+  // Reads the next piece of the file. Fails on an I/O error or damaged data.
   Result<void> step();
   bool is_read() const { return is_read_; }
 
@@ -36,7 +37,7 @@ class ChunkFiller final : private RecordSink {
   std::unique_ptr<FilledChunk> take();
 
   Epoch epoch_of(LogShard shard) const { return shards_.at(shard).request.epoch; }
-  // Calls function(request, records so far) for each shard.
+  // Calls `function(request, count)` for each shard, where `count` is the number of records read so far.
   template <class Function>
   void for_each(Function function) const {
     for (const auto& [shard, filling] : shards_) function(filling.request, filling.records_total);

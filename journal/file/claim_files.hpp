@@ -1,6 +1,9 @@
 #pragma once
-// ClaimFiles: the claims of all shards, stored as files shards/TYPE/SHARD/EPOCH. Not thread-safe. Other
-// processes create and delete these files concurrently.
+// ClaimFiles manages the claims of all shards, which are stored as files named shards/TYPE/SHARD/EPOCH. A
+// process becomes the owner of a shard's log by writing a claim, which starts a new epoch and fences earlier
+// owners. A claim's file is first created empty, and later "sealed" by writing its content.
+//
+// The class is not thread-safe. Other processes create and delete these files concurrently.
 
 #include <memory>
 #include <optional>
@@ -27,30 +30,34 @@ class ClaimFiles {
  public:
   ClaimFiles(Storage& storage, const JournalId& journal) : storage_(storage), journal_(journal) {}
 
-  // Creates and syncs the directory of the shard's claims. refused: another type's name has the same hash.
+  // Creates and syncs the directory of the shard's claims. Fails with `refused` if another type's name has
+  // the same hash.
   Result<std::string> directory(const std::string& type, ShardId shard);
 
-  // Returns the claims in ascending order of epochs. Fails if one is damaged or belongs to another journal.
+  // Returns the claims in ascending order of epochs. Fails if a claim is damaged or belongs to another
+  // journal.
   Result<std::vector<FoundClaim>> read(const std::string& directory);
 
-  // Durably creates the claim's empty file. already_exists: another owner has claimed this epoch.
+  // Durably creates the claim's empty file. Fails with already_exists if another owner has claimed this
+  // epoch.
   Result<std::unique_ptr<File>> create(const std::string& directory, Epoch epoch);
   // Durably writes the claim's content.
   Result<void> seal(File& file, const Claim& claim);
-  // Rewrites and syncs a claim that was read, because its owner may not have synced it yet.
+  // Rewrites and syncs a claim that was read, because the claim's owner may not have synced it yet.
   Result<void> seal_again(const std::string& directory, const Claim& claim);
 
-  // `own` is the claim's open file. Its path is not enough, because a deleted claim's name may be reused.
+  // Checks whether the caller's claim is still the newest. `own` is that claim's open file. A path would not
+  // be enough, because a deleted claim's name may be reused.
   Result<FenceCheck> check_fence(File& own, const std::string& next_path);
 
-  // Deletes the claims before `epoch`, oldest first, and returns the volumes that the readable ones
-  // referenced.
+  // Deletes the claims before `epoch`, oldest first. Returns the volumes (sequences of data files) that were
+  // referenced by those deleted claims which could be read.
   Result<std::set<Volume>> remove_before(const std::string& directory, Epoch epoch);
 
   // Returns all shards that were ever claimed, sorted. Entries that are not named like a shard are skipped.
   Result<std::vector<ShardName>> shards();
-  // Returns all volumes that any claim references. Fails if a claim is unreadable, since it could reference
-  // any.
+  // Returns all volumes that any claim references. Fails if a claim is unreadable, because that claim could
+  // reference any volume.
   Result<std::set<Volume>> named_volumes();
 
   static std::string directory_of(const ShardName& name);
@@ -59,12 +66,12 @@ class ClaimFiles {
  private:
   Result<void> check_number(const std::string& type);
   Result<std::set<Epoch>> epochs(const std::string& directory);
-  // Returns nothing if the claim was deleted concurrently.
+  // Returns nullopt if the claim was deleted concurrently.
   Result<std::optional<FoundClaim>> read(const std::string& directory, Epoch epoch);
 
   Storage& storage_;
   JournalId journal_;
-  std::set<std::string> known_;  // directories that are synced
+  std::set<std::string> known_;  // the directories that have been synced
 };
 
 }  // namespace shoal::journal

@@ -1,6 +1,7 @@
 #pragma once
-// CommitBuffer: the records of several shards that are written and synced as one group commit. The lane fills
-// it and hands it to the log; only one of them uses it at a time. `clear` retains its memory.
+// A CommitBuffer holds the log records of several shards that are written and synced as one group commit. The
+// lane (worker thread) fills the buffer and hands it to the log's thread; only one of the two uses it at a
+// time. `clear` keeps the buffer's memory for reuse.
 
 #include <cstddef>
 #include <cstdint>
@@ -17,13 +18,13 @@ namespace shoal::journal {
 
 class CommitBuffer {
  public:
-  // Summarizes the buffer's records for one epoch of one shard.
+  // Summarizes the buffer's records for one epoch (period of ownership) of one shard.
   struct Part {
     LogShard shard;
     Epoch epoch;
     Sequence through;
     std::optional<Sequence> begins_checkpoint;
-    std::optional<Sequence> ends_checkpoint;  // the sequence of that checkpoint's begin
+    std::optional<Sequence> ends_checkpoint;  // for a checkpoint that ends here, where it began
     bool closes = false;
   };
   using PartIndex = std::size_t;
@@ -31,9 +32,9 @@ class CommitBuffer {
   CommitBuffer();
 
   PartIndex add_part(LogShard shard, Epoch epoch);
-  // Requires: a part's sequences are consecutive, and the buffer stays below 4 GiB.
+  // Requires: the sequence numbers of a part are consecutive, and the buffer stays below 4 GiB.
   void append(PartIndex part, Sequence sequence, const RecordBody& body);
-  // Appends an encoded record from elsewhere in the log, changing its epoch to the part's.
+  // Appends an encoded record from elsewhere in the log, and changes the record's epoch to the part's epoch.
   void append_again(PartIndex part, std::string_view record);
 
   bool empty() const { return records_ == 0; }
@@ -43,9 +44,10 @@ class CommitBuffer {
   std::span<const Part> parts() const { return parts_; }
   void clear();
 
-  // A piece is written in one go. Its records are preceded by headroom for the heads that precede them on
-  // disk. The headroom of a later piece overlaps records that have already been written.
-  static constexpr std::size_t headroom = 536;  // a segment head and a commit head
+  // A piece is the run of records that is written in one call. In memory, headroom precedes the piece's
+  // records, for the headers that precede them on disk. The headroom of a later piece overlaps records that
+  // have already been written.
+  static constexpr std::size_t headroom = 536;  // enough for a segment header and a commit header
   struct Piece {
     std::span<char> with_headroom;
     std::size_t bytes = 0;
@@ -57,10 +59,10 @@ class CommitBuffer {
   // Requires: some records are unwritten, and no record is longer than bytes_max.
   Piece next_piece(std::size_t bytes_max);
   void piece_written(const Piece& piece, Position at);
-  // Notes that all records were written ahead, during the sync of this write (see DataFile). Requires:
-  // nothing more is appended.
+  // Notes that all records were written ahead of time, while the write with the number `write` was being
+  // synced (see DataFile::write_ahead). Requires: nothing more is appended.
   void written_beside(std::uint64_t write) { beside_sync_ = write; }
-  // Where the first piece was written.
+  // The position in the log files at which the first piece was written.
   Position position() const { return *position_; }
 
  private:

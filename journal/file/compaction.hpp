@@ -1,10 +1,15 @@
 #pragma once
-// Compaction: reclaims space in a file log that no host is using. Like an owner after a checkpoint, it
-// deletes the claims before the one in which a shard's last checkpoint begins, and the segments that no
-// remaining claim needs. It also covers volumes whose writers are gone. Not thread-safe.
+// Compaction reclaims space in a file log that no host is using. The log consists of claims and volumes. A
+// claim is the file with which an owner takes over a shard's log. A volume is the sequence of segment files
+// to which one lane (worker thread) writes the logs of its shards.
 //
-// It holds the locks of all volumes throughout. A host may start meanwhile, since nothing that it needs is
-// deleted. An interruption at any point leaves the journal's contents intact.
+// Compaction deletes the same data as an owner does after a checkpoint: the claims before the claim in whose
+// epoch a shard's last checkpoint begins, and the segments that no remaining claim needs. Unlike an owner, it
+// also covers volumes whose writers are gone.
+//
+// It holds the locks of all volumes throughout. A host may start meanwhile, since nothing that a host needs
+// is deleted. An interruption at any point leaves the journal's contents intact. The class is not
+// thread-safe.
 
 #include <cstdint>
 #include <map>
@@ -23,33 +28,35 @@ class Compaction {
  public:
   struct OfShard {
     ShardName name;
-    std::optional<Sequence> checkpoint;  // earlier records are deleted; absent: all are retained
-    Epoch keeps_from;                    // earlier claims are deleted
+    std::optional<Sequence> checkpoint;  // earlier log records are deleted; if absent, all are kept
+    Epoch keeps_from;                    // the claims of earlier epochs are deleted
     std::size_t claims = 0;              // how many claims are deleted
   };
   struct OfVolume {
     Volume volume;
-    bool goes = false;                    // it is deleted entirely, because no claim references it
-    std::vector<std::uint64_t> segments;  // to delete, ascending
-    std::vector<std::uint64_t> spares;    // to delete, ascending
-    std::uint64_t bytes = 0;              // of those segments and spares
+    bool goes = false;                    // the volume is deleted entirely, because no claim references it
+    std::vector<std::uint64_t> segments;  // the segments to delete, in ascending order
+    // the spares (obsolete segments kept for reuse) to delete, ascending
+    std::vector<std::uint64_t> spares;
+    std::uint64_t bytes = 0;  // the size of those segments and spares
   };
 
-  // Plans the compaction without changing anything, and verifies the retained data by reading it as a
-  // recovery would. unavailable: a host is using the directory. refused: the shard or file that the message
-  // names is damaged, so nothing may be deleted.
+  // Plans the compaction without changing anything, and verifies the data that will be kept by reading it as
+  // a recovery would. Fails with `unavailable` if a host is using the directory. Fails with `refused` if a
+  // shard or file, which the message names, is damaged, so that nothing may be deleted.
   static Result<std::unique_ptr<Compaction>> plan(Storage& storage);
 
   const JournalId& journal() const { return reader_->journal(); }
-  // Sorted, and including those in which nothing is deleted.
+  // Both lists are sorted, and include the shards and volumes in which nothing is deleted.
   const std::vector<OfShard>& shards() const { return shards_; }
   const std::vector<OfVolume>& volumes() const { return volumes_; }
 
-  // Durably executes the plan. After an error it may be partly done, and can be planned again.
+  // Durably executes the plan. After an error the plan may be partly done, and the compaction can be planned
+  // again.
   Result<void> run();
 
  private:
-  // The first position of each volume that the remaining claims need.
+  // For each volume, the first position that the remaining claims need.
   using Needs = std::map<Volume, Position>;
 
   Compaction(Storage& storage, std::unique_ptr<JournalReader> reader)

@@ -1,19 +1,22 @@
 #pragma once
-// FileLaneLog: implements LaneLog on the file log, without a thread of its own. The lane's calls queue
-// commands. The caller of `work` executes the claims, commits and reads while the lane fills the next buffer.
-// That caller is LogThread in a host, and the scheduler in a simulator.
+// FileLaneLog implements LaneLog on the file log, without a thread of its own. The calls of the lane (worker
+// thread) only queue commands. Whoever calls `work` executes the claims (which take ownership of a shard's
+// log), commits and reads, while the lane fills the next buffer. That caller is LogThread in a host, and the
+// scheduler in a simulator. The tags [lane] and [log] say which of the two sides uses a member.
 //
-// Submitted records accumulate while the log is writing, so that one sync commits them all. Once a buffer is
-// large enough it becomes the next commit, whose records are written while the previous one is synced.
+// Submitted log records accumulate while the log is writing, so that one sync commits them all. Once a buffer
+// is large enough it becomes the next commit, whose records are written while the previous commit is synced.
 //
-// Claims and commits alternate, so each waits for at most one of the other. The volumes that a claim or a
-// read needs are scanned beforehand, in steps that also alternate with commits.
+// Claims and commits alternate, so a claim waits for at most one commit, and a commit for at most one claim.
+// The volumes (sequences of data files) that a claim or a read needs are scanned beforehand, in steps that
+// also alternate with commits.
 //
-// A read starts once its shard's previously submitted records are committed. Later commits may overtake it.
+// A read starts once its shard's previously submitted records are committed. Later commits may overtake the
+// read.
 //
-// Bounds: four buffers (one filling, two waiting, one being written), which `has_capacity` limits to
-// append_bytes_max in total; chunks_out_max chunks held by the lane, and two here per shard that is being
-// read; one outcome per shard and commit.
+// Bounds: there are four buffers (one filling, two waiting, one being written), which `has_capacity` limits
+// to append_bytes_max in total. The lane holds at most chunks_out_max chunks, and this class holds two for
+// each shard that is being read. There is one outcome per shard and commit.
 
 #include <atomic>
 #include <cstdint>
@@ -42,21 +45,22 @@ struct FileLaneLogOptions {
   std::size_t append_bytes_max = 8 * 1024 * 1024;
   std::size_t record_bytes_max = record_bytes_max_default;
   std::size_t chunk_bytes = 64 * 1024;     // a chunk may be longer by one record
-  std::size_t chunks_out_max = 32;         // held by the lane at a time
+  std::size_t chunks_out_max = 32;         // the most chunks that the lane may hold at a time
   std::size_t gather_bytes = 1024 * 1024;  // a waiting commit grows until it has this size
-  std::int64_t disk_full_retry_ms = 500;   // the delay before `work` should be retried
-  // How much of a volume is scanned between two commits. It exceeds a commit's size, so that a scan catches
+  std::int64_t disk_full_retry_ms = 500;   // the delay before `work` should be retried on a full disk
+  // How much of a volume is scanned between two commits. This exceeds a commit's size, so that a scan catches
   // up with a volume that is being written.
   std::uint64_t scan_step_bytes = 16 * 1024 * 1024;
-  // How the next segment and the next commit's records are prepared: on a separate thread if one is
-  // available. With only `deferred`, `work` prepares them when they are needed.
+  // Says how the next segment and the next commit's records are prepared. By default that happens on a
+  // separate thread, if one is available. With only `deferred`, `work` prepares them when they are needed.
   std::launch ahead = std::launch::async | std::launch::deferred;
-  std::function<void()> wake;  // [log]
+  std::function<void()> wake;  // wakes the lane when there are results. [log]
 };
 
 class FileLaneLog : public LaneLog {
  public:
-  // `storage` must outlive the log. The threads that work ahead call it, too. [control]
+  // `storage` must outlive the log. The threads that prepare segments and commits also call `storage`.
+  // [control]
   static Result<std::unique_ptr<FileLaneLog>> open(Storage& storage, FileLaneLogOptions options);
   // Requires: no thread is in `work`.
   ~FileLaneLog() override;
@@ -75,20 +79,22 @@ class FileLaneLog : public LaneLog {
   void close(LogShard shard) override;
   bool poll(LogListener& listener) override;
 
-  // Does one step: claims until a commit is waiting, then that commit, then a piece of a read. Returns false
-  // if there was nothing to do, or it is waiting for the lane or for disk space. [log]
+  // Does one step: executes claims until a commit is waiting, then that commit, then a piece of a read.
+  // Returns false if there was nothing to do, or if the log is waiting for the lane or for disk space. [log]
   bool work();
-  // Call this after a short idle period. It marks in the file that everything is synced. [log]
+  // Call this after a short idle period. It writes a mark to the file, which says that everything is synced.
+  // [log]
   void idle();
 
  protected:
   FileLaneLog(FileLaneLogOptions options, std::unique_ptr<FileLog> log);
 
-  // The lane has queued a command. [lane]
+  // Called when the lane has queued a command. [lane]
   virtual void on_command() {}
   // Whether `work` has something to do. Requires: `mutex_` is held. [log]
   bool has_commands() const;
-  bool waits_for_capacity() const { return writing_ != nullptr; }           // for disk space [log]
+  // true while the disk is full [log]
+  bool waits_for_capacity() const { return writing_ != nullptr; }
   bool wants_mark() const { return !is_marked_ && !waits_for_capacity(); }  // `idle` would write a mark [log]
 
   const FileLaneLogOptions options_;
@@ -100,9 +106,9 @@ class FileLaneLog : public LaneLog {
   struct Shard {
     Epoch epoch;
     Sequence next;
-    Sequence submitted;  // the last submitted record
+    Sequence submitted;  // the sequence number of the last submitted record
     CommitBuffer::PartIndex part = 0;
-    std::uint64_t part_of = 0;  // the number of the buffer that has the part
+    std::uint64_t part_of = 0;  // the number of the buffer that `part` refers to
     Position needed_from{};
   };
   using Shards = std::unordered_map<LogShard, Shard>;
@@ -113,7 +119,7 @@ class FileLaneLog : public LaneLog {
   struct ShardClosed {
     LogShard shard;
   };
-  // The position of a committed claim or checkpoint. The shard needs nothing before it.
+  // The position of a committed claim or checkpoint. The shard needs nothing before that position.
   struct NeededFrom {
     LogShard shard;
     Position position;
@@ -155,25 +161,27 @@ class FileLaneLog : public LaneLog {
   bool is_commit_wanted_ = false;
   bool is_disk_full_ = false;
   std::vector<Outcome> delivering_;
-  std::unordered_map<std::uint32_t, std::unique_ptr<FilledChunk>> chunks_;  // held by the lane
+  std::unordered_map<std::uint32_t, std::unique_ptr<FilledChunk>> chunks_;  // the chunks that the lane holds
 
-  // Shared by the lane and the log.
+  // The lane and the log share the following members.
   std::deque<ClaimRequest> queued_claims_;
   std::vector<FileLog::ReadRequest> queued_reads_;
   std::deque<BufferPointer> waiting_;
   std::vector<BufferPointer> spare_;
-  std::size_t bytes_handed_over_ = 0;  // and not yet settled
+  std::size_t bytes_handed_over_ = 0;  // bytes that were submitted and have no outcome yet
   std::size_t chunks_out_ = 0;
   std::vector<Outcome> outcomes_;
-  std::atomic<std::uint64_t> end_{0};  // where the next commit goes
+  std::atomic<std::uint64_t> end_{0};  // the position of the next commit
   std::atomic<std::uint64_t> space_bytes_{0};
   std::atomic<std::uint64_t> freed_bytes_{0};
 
   // [log]
   std::unique_ptr<FileLog> log_;
-  std::deque<ClaimRequest> claims_;  // taken as a group; later ones wait, so that reads can start in between
+  // Claims are taken from the queue as a group. Later claims wait, so that reads can start between the
+  // groups.
+  std::deque<ClaimRequest> claims_;
   std::vector<FileLog::ReadRequest> reads_;
-  std::map<LogShard, Epoch> unread_;  // claimed, but no read was requested yet
+  std::map<LogShard, Epoch> unread_;  // shards that are claimed, but have not requested a read yet
   BufferPointer writing_;
   bool is_reported_full_ = false;
   bool is_marked_ = true;

@@ -1,9 +1,11 @@
 #pragma once
-// FileLog: the logs of one lane's shards, in a directory of a local file system. ../FORMAT.md specifies the
-// format, and README.md the fencing protocol. It is synchronous and not thread-safe; FileLaneLog adapts it to
-// LaneLog.
+// FileLog stores the logs of one lane's (worker thread's) shards in a directory of a local file system. A
+// process becomes the owner of a shard's log by writing a claim, which starts a new epoch and fences earlier
+// owners. The log records go into the lane's volume, a sequence of segment files. ../FORMAT.md specifies the
+// format, and README.md the fencing protocol.
 //
-// After an I/O error the log is broken and never writes again, even if the disk recovers.
+// The class is synchronous and not thread-safe; FileLaneLog adapts it to LaneLog. After an I/O error the log
+// is broken and never writes again, even if the disk recovers.
 
 #include <cstdint>
 #include <functional>
@@ -28,7 +30,8 @@ namespace shoal::journal {
 struct FileLogOptions {
   OwnerId owner;
   DataFileOptions data;
-  // Optional. Called once per distinct reason when obsolete data cannot be deleted. The deletion is retried.
+  // If set, this is called once per distinct reason when obsolete data cannot be deleted. The deletion is
+  // retried.
   std::function<void(const std::string& why)> on_undeleted;
 };
 
@@ -42,7 +45,7 @@ enum class CommitState : std::uint8_t {
 
 struct CommitOutcome {
   CommitState state = CommitState::done;
-  std::string message;  // unless done
+  std::string message;  // explains a state other than `done`
   std::vector<Committed> committed;
   std::vector<LogShard> closed;  // the shards whose `closed` record was committed
   std::vector<Failed> failed;
@@ -50,8 +53,8 @@ struct CommitOutcome {
 
 class FileLog {
  public:
-  // Creates the journal if necessary, and a new volume. If all claims are readable, it deletes the volumes
-  // that have no writer and that no claim references. overloaded: the disk is full.
+  // Creates the journal if necessary, and a new volume. If all claims are readable, also deletes the volumes
+  // that no process is writing and that no claim references. Fails with `overloaded` if the disk is full.
   static Result<std::unique_ptr<FileLog>> open(Storage& storage, const FileLogOptions& options);
 
   const JournalId& journal() const { return journal_; }
@@ -60,27 +63,31 @@ class FileLog {
 
   ClaimOutcome claim(const ClaimRequest& request);
 
-  // A claim or a plan scans whole volumes. These functions do about `bytes` of that scan in advance, so that
-  // the caller can commit in between. They write and decide nothing. They return false if little is left, or
-  // on an error, which the claim or plan will report. Requires: the shard of a plan is owned.
+  // `claim` and `plan` have to scan whole volumes. These two functions do about `bytes` of that scan in
+  // advance, so that the caller can commit in between. They write and decide nothing. They return false if
+  // little is left to scan, or on an error, which `claim` or `plan` will then report.
+  // Requires: for `scan_for_plan`, this log owns the shard.
   bool scan_for_claim(const ClaimRequest& request, std::uint64_t bytes);
   bool scan_for_plan(LogShard shard, std::uint64_t bytes);
 
-  // Writes and syncs the buffer, and runs the fencing check. The buffer may then be cleared, unless the disk
-  // is full. See DataFile::commit for `beside_sync`. Requires: no record exceeds data().commit_bytes_max().
+  // Writes and syncs the buffer, and checks that no newer claim has fenced its shards. The buffer may then be
+  // cleared, unless the disk is full. See DataFile::commit for `beside_sync`.
+  // Requires: no log record exceeds data().commit_bytes_max().
   CommitOutcome commit(CommitBuffer& buffer, const DataFile::BesideSync& beside_sync = {});
 
-  // Writes an unsynced mark that everything is synced. Call it when there is nothing to do or to retry.
-  // overloaded: there is no space for the mark, which the next commit will report too.
+  // Writes a mark, without a sync, which says that everything before the mark is synced. Call this when there
+  // is nothing to do or to retry. Fails with `overloaded` if there is no space for the mark; the next commit
+  // will then report the full disk too.
   Result<void> idle();
-  // Records a failed write. The log is then broken, unless the disk was merely full.
+  // Notes a failed write. The log is then broken, unless the disk was merely full.
   void note_failure(const Error& failure);
-  // Why the log is broken; empty if it is not.
+  // Returns why the log is broken, or an empty string if it is not.
   const std::string& broken() const { return broken_; }
 
-  // `plan` prepares the read of one shard, and returns nothing if there are no records. `read` executes the
-  // plans of distinct shards in one pass. Requires: the shard is owned and `through` is committed; the shard
-  // is held (see `hold`) from when `through` was its last committed record until the read ends.
+  // `plan` prepares the read of one shard, and returns nullopt if there are no log records. `read` executes
+  // the plans of distinct shards in one pass.
+  // Requires: this log owns the shard, and `through` is committed. The shard must be held (see `hold`) from
+  // the time when `through` was its last committed record until the read ends.
   struct ReadRequest {
     LogShard shard;
     Epoch epoch;
@@ -90,18 +97,19 @@ class FileLog {
   Result<std::optional<ReadPlan>> plan(const ReadRequest& request);
   std::unique_ptr<LogRead> read(std::vector<ReadPlan> plans) const;
 
-  // Prevents later checkpoints of these shards from deleting anything while the shards are held.
+  // Sets the shards that are held. While a shard is held, its later checkpoints delete nothing.
   void hold(std::map<LogShard, Sequence> held);
 
   bool owns(LogShard shard, Epoch epoch) const;
-  // The last record that is committed or preceded the claim. Requires: owned.
+  // Returns the last log record that is committed or preceded the claim. Requires: this log owns the shard.
   Sequence committed(LogShard shard) const;
-  // The start of the shard's last committed checkpoint, or else of its claim. Everything from there on is
-  // retained. Requires: owned.
+  // Returns the start of the shard's last committed checkpoint, or else of its claim. Everything from there
+  // on is kept. Requires: this log owns the shard.
   Position needed_from(LogShard shard) const { return owned_.at(shard).needed_from; }
-  // Checks that no newer claim exists, and ends the ownership otherwise. Requires: owned.
+  // Checks that no newer claim exists, and ends the ownership if one does. Requires: this log owns the shard.
   std::optional<Failed> check_fence(LogShard shard);
-  // Ends the ownership, so that nothing more is committed in it. Returns nothing if the shard is not owned.
+  // Ends the ownership, so that nothing more is committed in its epoch. Returns that epoch, or nullopt if
+  // this log does not own the shard.
   std::optional<Epoch> abandon(LogShard shard);
   std::vector<std::pair<LogShard, Epoch>> abandon_all();
 
@@ -109,10 +117,10 @@ class FileLog {
   // An ownership that is not known to have been fenced.
   struct Owned {
     Claim claim;
-    std::vector<Link> chain;  // ends with this claim, up to its last committed record
+    std::vector<Link> chain;  // the valid claims, ending with this claim up to its last committed record
     std::string type;
     std::string directory;
-    std::unique_ptr<File> file;  // of the claim
+    std::unique_ptr<File> file;  // the claim's open file
     std::string next_path;
     Position needed_from;
     std::map<Sequence, Position> begun;  // unfinished checkpoints, with the commits in which they begin
@@ -120,8 +128,8 @@ class FileLog {
   struct Predecessor {
     Link link;
     Sequence last_synced;
-    std::string again;           // its intact records that are not known to be synced
-    std::uint32_t lease_ms = 0;  // 0: no lease is outstanding
+    std::string again;           // the predecessor's intact records that are not known to be synced
+    std::uint32_t lease_ms = 0;  // 0 if no earlier owner's lease is outstanding
   };
   using Key = std::pair<LogShard, Epoch>;
 
@@ -147,27 +155,27 @@ class FileLog {
   FileLogOptions options_;
   ClaimFiles claims_;
   std::unique_ptr<DataFile> data_;
-  std::string broken_;     // the reason
-  std::string undeleted_;  // the last reason reported
+  std::string broken_;     // why the log is broken
+  std::string undeleted_;  // the last reason that was passed to `on_undeleted`
   std::unordered_map<LogShard, Owned> owned_;
-  // Claims whose files exist but are still empty, because their predecessor could not be read.
+  // A claim whose file exists but is still empty, because the previous epoch could not be read.
   struct Begun {
     Epoch epoch;
     std::unique_ptr<File> file;
   };
   std::unordered_map<LogShard, Begun> begun_;
   std::map<Volume, VolumeIndex> indexes_;
-  // For each claim that references this volume and may still exist: its file, and the first position that it
-  // needs.
+  // There is one Need for each claim that references this volume and may still exist. It has the claim's
+  // file, and the first position that the claim needs.
   struct Need {
     std::string claim_path;
     Position from;
   };
   std::map<Key, Need> needs_;
-  // A committed checkpoint. Everything before its begin may be deleted.
+  // A committed checkpoint. Everything before the checkpoint's start may be deleted.
   struct Deletable {
     Epoch epoch;
-    Sequence through;  // of the commit that contains its end
+    Sequence through;  // the last record of the commit that contains the checkpoint's end
     Position begin;
   };
   std::map<LogShard, Deletable> deletable_;

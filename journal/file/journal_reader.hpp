@@ -1,6 +1,10 @@
 #pragma once
-// JournalReader: read-only access to a file log, for tools. It sees each shard as its next owner would. It
-// can run while hosts are writing, but may miss their latest commits. Not thread-safe.
+// JournalReader gives tools read-only access to a file log. It sees each shard's log as the next owner would.
+// A process becomes the owner of a shard's log by writing a claim, which starts a new epoch and fences
+// earlier owners. A volume is the sequence of segment files to which one lane (worker thread) writes the logs
+// of its shards.
+//
+// The reader can run while hosts are writing, but may miss their latest commits. It is not thread-safe.
 
 #include <cstdint>
 #include <map>
@@ -17,42 +21,42 @@
 
 namespace shoal::journal {
 
-// The state in which a shard's next owner would find it.
+// The state in which the next owner would find a shard's log.
 struct ShardFound {
   LogShard shard;
   std::size_t claims = 0;   // the number of claim files, including invalid ones
-  std::vector<Link> chain;  // oldest first, with all ends set; empty: never owned
-  bool is_closed = false;   // the last owner closed it cleanly, and nothing was written since
+  std::vector<Link> chain;  // the valid epochs, oldest first, with all ends set; empty if never owned
+  bool is_closed = false;   // the last owner closed the log cleanly, and nothing was written since
 };
 
 struct VolumeFound {
   Volume volume;
   std::uint64_t segments = 0;
-  std::uint64_t bytes = 0;  // of all its segments, including spares
-  bool is_written = false;  // a host has it open
-  bool is_named = false;    // a claim references it; otherwise the next host to start deletes it
+  std::uint64_t bytes = 0;  // the size of all segments, including those kept for reuse
+  bool is_written = false;  // a host has the volume open
+  bool is_named = false;    // a claim references the volume; otherwise the next host to start deletes it
 };
 
 class JournalReader {
  public:
-  // not_found: there is no journal.
+  // Fails with not_found if there is no journal.
   static Result<std::unique_ptr<JournalReader>> open(Storage& storage);
 
   const JournalId& journal() const { return journal_; }
 
   // Returns the shards in order. Directories that are not named like a shard are skipped.
   Result<std::vector<ShardName>> shards();
-  // refused: the file that the message names is damaged.
+  // Fails with `refused` if a file, which the message names, is damaged.
   Result<ShardFound> find(const ShardName& name);
   // Returns the shard's last checkpoint that is known to be fully synced, and so survives a power failure.
   Result<std::optional<FoundCheckpoint>> synced_checkpoint(const ShardFound& found);
-  // Reads the records that a recovery would read, starting at `from`. Returns null if there are none.
+  // Reads the log records that a recovery would read, starting at `from`. Returns null if there are none.
   Result<std::unique_ptr<LogRead>> read(const ShardName& name, const ShardFound& found, Sequence from);
 
   Result<std::vector<VolumeFound>> volumes();
   // Returns where the volume's next commit would start. Fails like `find`.
   Result<Position> end_of(Volume volume);
-  // Returns 0 if no segment head is readable.
+  // Returns the size of the volume's segments, or 0 if no segment header is readable.
   Result<std::uint64_t> segment_bytes(Volume volume);
 
  private:

@@ -1,6 +1,7 @@
 #pragma once
-// LogRead: reads the records of several shards, following each shard's chain of epochs. Shards whose records
-// share a volume are read in a single scan. Not thread-safe.
+// LogRead reads the log records of several shards from the file log. Each shard's log is a chain of epochs
+// (periods of ownership), and each epoch is stored in one volume (a sequence of segment files). Shards whose
+// records share a volume are read in a single scan. The class is not thread-safe.
 
 #include <cstdint>
 #include <deque>
@@ -16,7 +17,7 @@
 
 namespace shoal::journal {
 
-// A range of a volume that contains records of one epoch of the shard.
+// A range of a volume that contains records of one epoch of a shard.
 struct ReadStretch {
   Volume volume;
   Epoch epoch;
@@ -41,7 +42,7 @@ class LogRead {
  private:
   struct Reading {
     ReadPlan plan;
-    Sequence expected;  // zero before the first record
+    Sequence expected;  // the next sequence number; zero before the first record
   };
 
   using Readings = std::unordered_map<LogShard, Reading*>;

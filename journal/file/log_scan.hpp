@@ -1,12 +1,13 @@
 #pragma once
-// LogScan: iterates over the commits of one volume, and distinguishes its end from damage. It can run while
-// the volume is being written.
+// LogScan iterates over the commits of one volume of the file log, and distinguishes the volume's end from
+// damage. A volume is a sequence of segment files, and a commit is a header (the head) followed by log
+// records. The scan can run while the volume is being written.
 //
 // The volume ends where no intact commit follows. A commit is synced before the next head is written, so a
-// later head after a broken commit proves damage. All damage is reported as `refused`.
+// later head after a broken commit proves damage. All damage is reported with the error `refused`.
 //
-// The writer may delete a segment or reuse its file under another name. Commits that were already read remain
-// valid, but nothing more is trusted from a file whose name is gone: the scan is cut off there.
+// The writing process may delete a segment or reuse its file under another name. Commits that were already
+// read remain valid, but nothing more is trusted from a file whose name is gone. The scan is then "cut off".
 
 #include <cstdint>
 #include <optional>
@@ -22,29 +23,31 @@
 namespace shoal::journal {
 
 struct ScannedCommit {
-  Position position;         // of its head
-  Position end;              // after its last record
-  std::string_view records;  // with verified checksums; valid until the next call
+  Position position;         // the position of the commit's head
+  Position end;              // the position after the commit's last record
+  std::string_view records;  // the checksums are verified; valid until the next call
 };
 
 class LogScan {
  public:
-  // Starts at `from`, which is the position of an existing or future commit head, or at the first segment
-  // after the last gap, whichever is later. refused: the volume has no segments. not_found: the segment of
-  // `from` was deleted concurrently.
+  // Starts at `from` or at the first segment after the last missing segment, whichever is later. `from` must
+  // be the position of an existing or future commit head. Fails with `refused` if the volume has no segments,
+  // and with not_found if the segment of `from` was deleted concurrently.
   static Result<LogScan> begin(Storage& storage, const JournalId& journal, Volume volume, Position from);
 
-  // Returns nothing at the end or if cut off. not_found: cut off before `end`. Requires: `end`, if given, is
-  // a commit boundary before which everything was synced.
+  // Returns the next commit, or nullopt at the end or if the scan is cut off. Fails with not_found if the
+  // scan is cut off before `end`. Requires: `end`, if given, is a commit boundary before which everything was
+  // synced.
   Result<std::optional<ScannedCommit>> next(std::optional<Position> end);
 
-  // Like `next`, but stops at the first broken commit without deciding whether that is the end.
+  // Like `next`, but stops at the first broken commit without deciding whether that is the volume's end or
+  // damage.
   Result<std::optional<ScannedCommit>> next_whole();
 
   // Discards the read buffer, so that the next read sees the file's current contents.
   void forget_window() { window_used_ = 0; }
 
-  // Whether the scan stopped early, because this segment or the next was deleted before it was read.
+  // Whether the scan stopped early, because the current or the next segment was deleted before it was read.
   Result<bool> is_cut_off() const;
 
   // Where the next commit is expected.
@@ -78,7 +81,7 @@ class LogScan {
   std::uint64_t segment_bytes_ = 0;
   Position position_;
   Position synced_end_;
-  std::unique_ptr<File> segment_;  // contains position_
+  std::unique_ptr<File> segment_;  // the segment that contains position_
   std::uint32_t seed_ = 0;
   std::vector<char> window_;
   std::uint64_t window_at_ = 0;  // the window's offset in the segment

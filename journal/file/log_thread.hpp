@@ -1,5 +1,5 @@
 #pragma once
-// LogThread: runs a FileLaneLog on a dedicated thread, one per lane.
+// LogThread runs a FileLaneLog on a dedicated thread. Each lane (worker thread) has its own LogThread.
 
 #include <condition_variable>
 #include <memory>
@@ -13,9 +13,10 @@ using LogThreadOptions = FileLaneLogOptions;
 
 class LogThread final : public FileLaneLog {
  public:
-  // Opens the log and starts the thread. `storage` must outlive it and be thread-safe. [control]
+  // Opens the log and starts the thread. `storage` must outlive the result, and must be thread-safe.
+  // [control]
   static Result<std::unique_ptr<LogThread>> start(Storage& storage, LogThreadOptions options);
-  // Records that are still uncommitted get no outcome. [lane or control]
+  // Log records that are still uncommitted get no outcome. [lane or control]
   ~LogThread() override;
 
  private:

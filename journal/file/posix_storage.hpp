@@ -1,5 +1,6 @@
 #pragma once
-// PosixStorage: Storage in a directory of a local file system. It is thread-safe, but its files are not.
+// PosixStorage implements Storage in a directory of a local file system. The class is thread-safe, but the
+// File objects that it returns are not.
 
 #include <cstdint>
 #include <memory>
@@ -11,8 +12,9 @@ namespace shoal::journal {
 
 class PosixStorage final : public Storage {
  public:
-  // Creates the directory if it is missing. refused: it is on a network file system, which does not give the
-  // guarantees for O_EXCL, locks and syncs that a single shared kernel does.
+  // Creates the directory if it is missing. Fails with `refused` if the directory is on a network file
+  // system, because such a file system does not give the guarantees for O_EXCL, locks and syncs that a single
+  // shared kernel gives.
   static Result<std::unique_ptr<PosixStorage>> open(const std::string& directory);
   ~PosixStorage() override;
   PosixStorage(const PosixStorage&) = delete;
@@ -37,7 +39,7 @@ class PosixStorage final : public Storage {
   int fd_;
 };
 
-// refused: the directory is on a network file system.
+// Fails with `refused` if the directory is on a network file system.
 Result<void> check_file_system(const std::string& directory);
 
 // Returns the name of a network file system for its statfs magic number, and null for all other file systems.

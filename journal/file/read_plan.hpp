@@ -1,6 +1,7 @@
 #pragma once
-// Plans the reads that recover a shard, from its last checkpoint or else from its first record. It does no
-// I/O except through `FindSummary`.
+// These functions plan the reads that recover a shard from the file log, starting at the shard's last
+// checkpoint or else at its first log record. The shard's log is a chain of links, where a link is one valid
+// epoch (period of ownership). The functions do no I/O except through `FindSummary`.
 
 #include <functional>
 #include <optional>
@@ -13,23 +14,25 @@
 
 namespace shoal::journal {
 
-// Returns the summary of the link's epoch in its volume, or null if the epoch has no records.
+// Returns the summary of the link's epoch, or null if the epoch has no log records.
 using FindSummary = std::function<Result<const EpochSummary*>(const Link&)>;
 
 struct FoundCheckpoint {
   Sequence begin;
-  std::size_t link;  // the index of the link in which it begins
-  Position commit;   // the commit in which it begins
+  std::size_t link;  // the index of the link in which the checkpoint begins
+  Position commit;   // the commit in which the checkpoint begins
 };
 
-// Returns the newest checkpoint whose begin and end are both in the chain. It searches no further back than
-// necessary, because a claim whose deletion was not synced may reappear without its data.
+// Returns the newest checkpoint whose first and last log record are both in the chain. The search goes no
+// further back than necessary, because an old epoch whose deletion was not synced may reappear without its
+// data.
 Result<std::optional<FoundCheckpoint>> find_checkpoint(const std::vector<Link>& chain,
                                                        const FindSummary& find);
 
-// Plans a read from `from` or from the begin of the last checkpoint, whichever is later. Returns nothing if
-// there are no such records. `type` is used in error messages. refused: a claim is missing, and no checkpoint
-// follows it. Requires: the chain is not empty, and all its links have their ends set.
+// Plans a read from `from` or from the start of the last checkpoint, whichever is later. Returns nullopt if
+// there are no such log records. `type` is used in error messages. Fails with `refused` if an epoch's claim
+// file is missing and no checkpoint follows that epoch.
+// Requires: the chain is not empty, and all its links have their ends set.
 Result<std::optional<ReadPlan>> plan_read(LogShard shard, std::string_view type,
                                           const std::vector<Link>& chain, Sequence from,
                                           const FindSummary& find);

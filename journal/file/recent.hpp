@@ -1,6 +1,6 @@
 #pragma once
-// Recent: a direct-mapped cache in front of a map that is keyed by shard. It avoids a hash and a division for
-// each record of a log. Not thread-safe.
+// Recent is a direct-mapped cache in front of a map that is keyed by shard. It avoids a hash and a division
+// for each record of a log. It is not thread-safe.
 
 #include <array>
 #include <cstddef>
@@ -15,8 +15,8 @@ class Recent {
  public:
   using Element = typename Map::value_type;
 
-  // Returns the element for `key`, which belongs to `shard`, or null. Requires: every call passes the same
-  // map.
+  // Returns the map's element for `key`, or null if there is none. `shard` is the shard number in `key`.
+  // Requires: every call passes the same map.
   Element* find(Map& map, const typename Map::key_type& key, ShardId shard) {
     Element*& recent = elements_[shard.value % elements_.size()];
     if (recent == nullptr || recent->first != key) {

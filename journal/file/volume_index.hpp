@@ -1,6 +1,7 @@
 #pragma once
-// VolumeIndex: summarizes the records of each epoch of each shard in one volume. It is built by an
-// incremental scan. Not thread-safe.
+// VolumeIndex summarizes the log records in one volume, for each shard and epoch (period of ownership). A
+// volume is the sequence of segment files to which one lane (worker thread) writes the logs of its shards.
+// The index is built by an incremental scan, and is not thread-safe.
 
 #include <cstdint>
 #include <optional>
@@ -18,19 +19,19 @@ namespace shoal::journal {
 
 struct CheckpointBegun {
   Sequence sequence;
-  Position commit;  // the commit that contains it
+  Position commit;  // the commit that contains the checkpoint's first record
 };
 struct CheckpointEnded {
   Sequence sequence;
-  Sequence begin;  // may be in an earlier epoch
+  Sequence begin;  // where the checkpoint began, which may be in an earlier epoch
 };
 
 struct EpochSummary {
   Sequence first;
   Sequence last;
-  Sequence last_synced;  // zero: none; later records are in the tail
+  Sequence last_synced;  // zero if no record is known to be synced; later records are in `tail()`
   bool is_closed = false;
-  std::vector<CheckpointBegun> begun;  // both lists are oldest first
+  std::vector<CheckpointBegun> begun;  // this list and the next are ordered oldest first
   std::vector<CheckpointEnded> ended;
 };
 
@@ -42,20 +43,20 @@ class VolumeIndex {
   // Indexes what has been written since the last call. Fails like LogScan.
   Result<void> refresh();
 
-  // Does about `bytes` of the next refresh, rounded up to a whole commit. Returns false if little is left, or
-  // on an error, which the refresh will report. Until that refresh, only the checkpoints of the summaries may
-  // be used.
+  // Does about `bytes` of the next `refresh` in advance, rounded up to a whole commit. Returns false if
+  // little is left, or on an error, which `refresh` will then report. Until that `refresh`, only the
+  // checkpoint lists in the summaries may be used.
   bool scan_ahead(std::uint64_t bytes);
   // Whether all commits before `position` are indexed.
   bool reaches(Position position) const { return scan_ && scan_->position() >= position; }
 
   // Returns null if the epoch has no records in this volume.
   const EpochSummary* find(LogShard shard, Epoch epoch) const;
-  // Everything before this position is known to be synced. Only the tail can follow it.
+  // Everything before this position is known to be synced. Only `tail()` can follow this position.
   Position synced_end() const { return scan_->synced_end(); }
   // Where the next commit would start.
   Position end() const { return scan_->position(); }
-  // The records of the last commit, if it is not known to be synced.
+  // The records of the last commit, if that commit is not known to be synced.
   std::string_view tail() const { return tail_; }
 
  private:
@@ -84,7 +85,8 @@ class VolumeIndex {
   Position last_commit_;
   std::vector<EpochSummary*> in_last_commit_;  // the epochs that have unsynced records
   std::string tail_;
-  bool has_failed_ahead_ = false;  // since the last refresh; a retry would restart the scan endlessly
+  // `scan_ahead` has failed since the last refresh. Retrying it would restart the scan endlessly.
+  bool has_failed_ahead_ = false;
 };
 
 }  // namespace shoal::journal

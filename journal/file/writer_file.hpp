@@ -1,5 +1,6 @@
 #pragma once
-// The file in which the file log records the writer of a type's journal.
+// These functions manage the file in which the file log stores an entity type's Writer: the host that last
+// opened the type's journal, and the Kafka topics that feed the type there. See journal/writer.hpp.
 
 #include <cstdint>
 #include <functional>
@@ -11,15 +12,15 @@
 
 namespace shoal::journal {
 
-// Runs `check_writer` against the recorded writer, unless `answer` is `accept`.
+// Runs `check_writer` against the stored Writer, unless `answer` is `accept`.
 Result<void> check_file_writer(Storage& storage, const std::string& type, const Writer& own,
                                OtherTopics answer);
 
-// Checks the recorded writer, and then records `own` in its place.
+// Checks the stored Writer, and then replaces it with `own`.
 // Requires: the type's directory exists.
 Result<void> register_writer(Storage& storage, const std::string& type, const Writer& own, OtherTopics answer,
                              const std::function<std::uint64_t()>& random);
-// Returns the writer that opened the type last, or an empty one if none is known.
+// Returns the Writer that opened the type last, or an empty Writer if none is known.
 Writer read_writer(Storage& storage, const std::string& type);
 
 }  // namespace shoal::journal

@@ -1,7 +1,10 @@
 #pragma once
-// FirstMessages: reads the first journal message of several partitions of a topic at once, skipping foreign
-// records. A partition is fetched until its message is found or it ends. Used by one thread; the consumer
-// outlives it, and fetches none of these partitions meanwhile.
+// FirstMessages reads the first journal message from each of several partitions of a journal topic at once. A
+// journal message is a Kafka record that Shoal wrote; records from other programs are skipped. A partition is
+// fetched until its first message is found or the partition ends.
+//
+// One thread uses the object. The consumer must outlive the object, and must not fetch these partitions for
+// anyone else meanwhile.
 
 #include <cstdint>
 #include <map>
@@ -25,16 +28,16 @@ struct FirstMessage {
 
 class FirstMessages {
  public:
-  using Starts = std::map<std::int32_t, std::int64_t>;  // the log start offsets, by partition
-  using Found = std::map<std::int32_t, FirstMessage>;   // without partitions that never had a message
+  using Starts = std::map<std::int32_t, std::int64_t>;  // the log start offset of each partition
+  using Found = std::map<std::int32_t, FirstMessage>;   // omits partitions that never had a message
 
   FirstMessages(rd_kafka_t* consumer, std::string topic, const Starts& starts);
   ~FirstMessages();
   FirstMessages(const FirstMessages&) = delete;
   FirstMessages& operator=(const FirstMessages&) = delete;
 
-  // Waits for one record, and returns librdkafka's error code. refused: the message is damaged, or all
-  // messages of a partition have been deleted.
+  // Waits for one Kafka record, and returns librdkafka's error code. Fails with `refused` if the message is
+  // damaged, or if all messages of a partition have been deleted.
   Result<rd_kafka_resp_err_t> read(int timeout_ms);
   bool is_done() const { return open_.empty(); }
   const Found& found() const { return found_; }
@@ -45,7 +48,8 @@ class FirstMessages {
   std::string topic_;
   KafkaTopicHandle handle_;
   KafkaQueueHandle queue_;
-  std::map<std::int32_t, std::optional<Offset>> open_;  // with the offset of the first record of any kind
+  // The partitions that are still being fetched, each with the offset of its first Kafka record of any kind.
+  std::map<std::int32_t, std::optional<Offset>> open_;
   Found found_;
 };
 

@@ -1,7 +1,8 @@
 #pragma once
-// KafkaAdmin: creates the journal topic of a type, or verifies that an existing one retains all records, and
-// reads its journal id. Calls block until the broker answers or the timeout expires, so a lane must never
-// make them. Not thread-safe.
+// KafkaAdmin creates the journal topic of an entity type, or verifies that an existing topic retains all
+// records, and reads the topic's journal id. Each partition of the topic is the log of one shard. Calls block
+// until the broker answers or the timeout expires, so a lane (worker thread) must never make them. The class
+// is not thread-safe.
 
 #include <chrono>
 #include <cstdint>
@@ -24,13 +25,14 @@ using KafkaTopicSettings = std::map<std::string, std::string>;
 // The settings that a journal topic is created with, and must keep.
 KafkaTopicSettings journal_topic_settings();
 
-// Returns the settings that are wrong, each with its required value. Pure.
+// Returns the settings that are wrong, each with its required value.
 KafkaTopicSettings to_set_back(const KafkaTopicSettings& settings);
 
-// refused: a setting would lose records. The message names the topic, the setting and the fix. Pure.
+// Fails with `refused` if a setting would make Kafka delete needed records. The message names the topic, the
+// setting and the fix.
 Result<void> check_topic_settings(const std::string& topic, const KafkaTopicSettings& settings);
 
-// Returns warnings about risky settings: too few replicas, or too low a min.insync.replicas. Pure.
+// Returns warnings about risky settings: too few replicas, or too low a min.insync.replicas.
 std::vector<std::string> warnings_of(const std::string& topic, const KafkaTopicSettings& settings,
                                      std::uint32_t replicas);
 
@@ -39,12 +41,13 @@ struct KafkaJournalTopic {
   std::vector<std::string> warnings;
 };
 
-// What has become of a prepared topic. `recreated`: the topic exists, but has another journal id or none yet.
+// The current state of a topic that was prepared earlier. `recreated` means that the topic exists, but has
+// another journal id or none yet.
 enum class KafkaTopicState : std::uint8_t { intact, gone, recreated };
 
 class KafkaAdmin {
  public:
-  // Does not wait for a broker. bad_config: see make_kafka_producer.
+  // Does not wait for a broker. Fails with bad_config if librdkafka rejects a setting.
   static Result<std::unique_ptr<KafkaAdmin>> create(KafkaClientOptions options);
   ~KafkaAdmin();
   KafkaAdmin(const KafkaAdmin&) = delete;
@@ -53,19 +56,20 @@ class KafkaAdmin {
   struct TopicRequest {
     std::string type;
     std::uint32_t shards = 0;
-    std::uint32_t replication_factor = 0;  // for a new topic; 0: the brokers' default
-    Writer writer = {};                    // this host
+    std::uint32_t replication_factor = 0;  // used for a new topic; 0 selects the brokers' default
+    Writer writer = {};                    // names this host and the topics that feed the type
     OtherTopics other_topics = OtherTopics::refuse;
   };
-  // Errors: unreachable, failed, or refused (an unsuitable topic, a copy, another service's topic, or no
-  // permission).
+  // Creates or verifies the topic. The errors are unreachable, failed and refused. `refused` means that the
+  // topic is unsuitable, is a copy of a journal topic, or belongs to another service, or that the host lacks
+  // permission.
   Result<KafkaJournalTopic> prepare(const TopicRequest& request, std::chrono::milliseconds timeout);
-  // Checks a prepared topic, and never recreates it. An error means that its state is unknown.
+  // Checks a prepared topic, and never recreates it. An error means that the topic's state is unknown.
   Result<KafkaTopicState> check(const std::string& type, const JournalId& journal,
                                 std::chrono::milliseconds timeout);
-  // Restores any changed journal_topic_settings, and leaves other settings alone. Returns the wrong values,
-  // such as "retention.ms=60000", or an empty string. refused: the host lacks permission, and the message
-  // says what to do.
+  // Reverts any changes to the journal_topic_settings, and leaves other settings alone. Returns the wrong
+  // values that it found, such as "retention.ms=60000", or an empty string. Fails with `refused` if the host
+  // lacks permission; the message then says what to do.
   Result<std::string> set_back(const std::string& type, std::chrono::milliseconds timeout);
   // Returns the shards that cannot be recovered, because Kafka has deleted the beginning of their log.
   Result<std::vector<ShardId>> cut_shards(const std::string& type, std::uint32_t shards,

@@ -1,11 +1,12 @@
 #pragma once
-// KafkaClient: implements KafkaTopics with librdkafka, for one lane. It has an idempotent producer with
-// acks=all, and a consumer that fetches individual partitions. The lane's KafkaLog owns it. All calls are
-// [lane]; librdkafka's threads call the wake function.
+// KafkaClient implements KafkaTopics with librdkafka, for one lane (worker thread). It has an idempotent
+// producer with acks=all, and a consumer that fetches individual partitions. The lane's KafkaLog owns the
+// client. All calls are made on the lane's thread [lane], and librdkafka's threads call the wake function.
 //
 // Starting or stopping a fetch waits for a librdkafka thread, but not for a broker. After a fatal producer
-// error, all pending messages fail and the producer is replaced. Bounds: 64 MiB of pending writes, and 4 MiB
-// per fetched partition.
+// error, all pending messages fail and the producer is replaced.
+//
+// Bounds: 64 MiB of pending writes, and 4 MiB per fetched partition.
 
 #include <functional>
 #include <memory>

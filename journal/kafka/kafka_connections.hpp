@@ -1,6 +1,7 @@
 #pragma once
-// KafkaConnections: remembers the connection errors that librdkafka reports, to explain why a request timed
-// out. Thread-safe; clients with the same purpose share one object. Bounds: the last `brokers_max` brokers.
+// KafkaConnections remembers the connection errors that librdkafka reports, in order to explain why a request
+// timed out. It keeps the errors of the last `brokers_max` brokers. The class is thread-safe, and clients
+// with the same purpose share one object.
 //
 // librdkafka repeats a broker's error only every 30 s, so an error is remembered for longer than that, unless
 // the broker responds.
@@ -24,25 +25,27 @@ class KafkaConnections {
   static constexpr std::size_t brokers_max = 16;
   static constexpr std::chrono::seconds failure_lifetime{40};
 
-  // The addresses that the configuration names.
+  // `bootstrap_servers` has the addresses that the configuration names.
   explicit KafkaConnections(std::string bootstrap_servers) : bootstrap_(std::move(bootstrap_servers)) {}
 
-  // Subscribes to the errors of the client that is created from `conf`. They arrive when the client is
+  // Subscribes to the errors of the client that is created from `conf`. The errors arrive when the client is
   // polled. Requires: this object outlives the client.
   void listen(rd_kafka_conf_t* conf);
 
-  // `text` is librdkafka's message, which begins with the broker's name. Other kinds of error are ignored.
+  // Notes a connection error, and ignores other kinds of error. `text` is librdkafka's message, which begins
+  // with the broker's name.
   void failed(rd_kafka_resp_err_t code, std::string_view text, Clock::time_point now = Clock::now());
-  // Records the event if it is an error.
+  // Notes the event if it is an error.
   void take(rd_kafka_event_t* event);
-  // Drains the queue, and records its errors.
+  // Drains the queue, and notes the errors in it.
   void take_all(rd_kafka_queue_t* queue);
-  // `broker` is librdkafka's name for it.
+  // Notes that a broker has responded. `broker` is librdkafka's name for the broker.
   void answered(std::string_view broker);
 
-  // Returns the last failure with the operator's next step, or an empty string if none is known.
+  // Returns the last failure with advice for the operator, or an empty string if no failure is known.
   std::string failure(Clock::time_point now = Clock::now()) const;
-  // Explains a request that has just timed out: with `failure`, or else with general advice.
+  // Explains a request that has just timed out. Returns `failure()` if a failure is known, and otherwise
+  // general advice.
   std::string no_answer(Clock::time_point now = Clock::now()) const;
 
  private:

@@ -1,6 +1,6 @@
 #pragma once
-// RAII wrappers for librdkafka's handles, and the factories for the journal's clients. host/kafka uses the
-// wrappers, too.
+// This file has RAII wrappers for librdkafka's handles, and the functions that create the journal's Kafka
+// clients. host/kafka uses the wrappers, too.
 
 #include <librdkafka/rdkafka.h>
 
@@ -47,7 +47,8 @@ using KafkaAdminOptionsHandle =
 using KafkaMetadataHandle =
     std::unique_ptr<const rd_kafka_metadata_t, KafkaHandleDeleter<rd_kafka_metadata_destroy>>;
 
-// bad_config: librdkafka rejects a key or a value. `options` must outlive the handle, which logs through it.
+// Both functions fail with bad_config if librdkafka rejects a key or a value. `options` must outlive the
+// handle, which logs through `options.log`.
 Result<KafkaHandle> make_kafka_producer(const KafkaClientOptions& options);
 Result<KafkaHandle> make_kafka_consumer(const KafkaClientOptions& options);
 

@@ -1,12 +1,14 @@
 #pragma once
-// KafkaLog: implements LaneLog on Kafka. Partition n of a type's journal topic is the log of shard n
-// (../KAFKA.md). It has no thread and no clock: the Kafka client does the I/O and enforces the timeouts, and
-// `poll` collects the results.
+// KafkaLog implements LaneLog on Kafka. Partition n of an entity type's journal topic is the log of shard n
+// (see ../KAFKA.md). The class has no thread and no clock: the Kafka client does the I/O and enforces the
+// timeouts, and `poll` collects the results.
 //
-// Bounds: `has_capacity` limits uncommitted records to append_bytes_max; fetches_max partitions are read at a
-// time, each with a bounded queue; the lane holds at most chunks_out_max chunks.
+// Bounds: `has_capacity` limits uncommitted log records to append_bytes_max. At most fetches_max partitions
+// are read at a time, each with a bounded queue. The lane (worker thread) holds at most chunks_out_max
+// chunks.
 //
-// All calls: [lane]. Kafka errors end epochs, and are reported as Failed or ClaimRefused.
+// All calls are made on the lane's thread [lane]. A Kafka error ends the lane's ownership of the affected
+// shard's log, and is reported as Failed or ClaimRefused.
 
 #include <cstdint>
 #include <map>
@@ -66,12 +68,12 @@ class KafkaLog final : public LaneLog, private KafkaEvents {
   std::unique_ptr<KafkaTopics> topics_;
   KafkaShared shared_;
   std::map<TypeNumber, std::string> types_;
-  std::vector<ClaimRequest> claims_;  // waiting for their topic
+  std::vector<ClaimRequest> claims_;  // the claims that wait until their topic is ready
   std::unordered_map<LogShard, Entry> shards_;
   std::unordered_map<KafkaPlace, KafkaShard*> by_place_;
-  std::vector<LogShard> appended_;  // since the last submit
+  std::vector<LogShard> appended_;  // the shards with appends since the last submit
   std::vector<KafkaOutcome> delivering_;
-  std::unordered_map<std::uint32_t, std::string> chunks_;  // held by the lane
+  std::unordered_map<std::uint32_t, std::string> chunks_;  // the chunks that the lane holds
   std::uint32_t next_chunk_id_ = 0;
   bool is_away_ = false;
 };

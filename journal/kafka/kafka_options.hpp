@@ -1,5 +1,5 @@
 #pragma once
-// KafkaClientOptions: how the Kafka log reaches its brokers.
+// KafkaClientOptions says how the Kafka journal reaches its brokers.
 
 #include <cstdint>
 #include <functional>
@@ -16,12 +16,13 @@ using KafkaKeys = std::vector<std::pair<std::string, std::string>>;
 
 struct KafkaClientOptions {
   std::string bootstrap_servers;
-  // The operator's settings. Those that the log's safety depends on override them.
+  // The operator's settings. The settings that the log's safety depends on override these.
   KafkaKeys producer;
   KafkaKeys consumer;
   std::string client_id;
   std::string topic_prefix;
-  // A message that is not acknowledged within this time fails, which ends the epoch.
+  // A write that is not acknowledged within this time fails, which ends this host's ownership of the shard's
+  // log.
   std::uint32_t message_timeout_ms = 30'000;
   std::function<void(KafkaLogLevel, const std::string&)> log;  // [any-thread]
 };

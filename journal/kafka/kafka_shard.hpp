@@ -1,11 +1,12 @@
 #pragma once
-// KafkaShard: one ownership of a shard's partition, from the claim to the end of the epoch. KafkaLog owns and
-// drives it. [lane]
+// KafkaShard represents one period of ownership (an epoch) of the Kafka partition that holds a shard's log.
+// The epoch starts with a claim message, which fences earlier owners. A "message" is one Kafka record, and
+// may hold many log records. KafkaLog owns and drives the object, on its lane (worker thread). [lane]
 //
 //   scanning ─► claiming ─► owned ─► over (closed, refused or failed: reported once, as the last outcome)
 //
-// It runs one fetch at a time: for the claim, for a read-back (offset_rule.hpp), for a read, or to peek at
-// what others wrote while the owner was idle.
+// The object runs one fetch at a time. A fetch serves the claim, a read-back (see offset_rule.hpp), a read
+// for the lane, or a peek at what others wrote while the owner was idle.
 
 #include <cstdint>
 #include <deque>
@@ -29,24 +30,27 @@ namespace shoal::journal {
 struct KafkaLogOptions {
   OwnerId owner;
   std::function<std::uint64_t()> random;  // distinguishes the owner's claims
-  // Returns the journal id of the type's topic. While it is unknown, the claim waits.
+  // Returns the journal id of the type's topic. While the id is unknown, the claim waits.
   std::function<std::optional<JournalId>(const std::string& type)> journal_of;
-  // Returns this host's writer for the type, as text (writer.hpp).
+  // Returns the text form of this host's Writer for the type (see writer.hpp).
   std::function<std::string(const std::string& type)> writer_of = [](const std::string&) {
     return std::string();
   };
-  // Called when claiming a shard that a cluster has owned. From then on, `ends` must include its type.
+  // Called when claiming a shard that a cluster has owned. From then on, `ends` must include the shard's
+  // type.
   std::function<void(const std::string& type)> watch = [](const std::string&) {};
-  // Called for each foreign record that is skipped; once, unless another log reads the shard later.
+  // Called for each skipped Kafka record that Shoal did not write. A record is reported once, unless another
+  // KafkaLog reads the shard later.
   std::function<void(const std::string& type, ShardId shard, Offset offset)> on_foreign =
       [](const std::string&, ShardId, Offset) {};
-  // Called by each poll. Returns null if no end offset has changed since the last call.
+  // Called by each poll, to get the partitions' end offsets. Returns null if no end offset has changed since
+  // the last call.
   std::function<std::shared_ptr<const KafkaEnds>()> ends = [] { return nullptr; };
   std::size_t append_bytes_max = 8 * 1024 * 1024;
   std::size_t record_bytes_max = record_bytes_max_default;
   std::size_t chunk_bytes = 512 * 1024;  // a chunk may be longer by one message
   std::size_t chunks_out_max = 4;
-  std::size_t fetches_max = 8;  // concurrent fetches; each has its own queue
+  std::size_t fetches_max = 8;  // the limit of concurrent fetches; each has its own queue
   std::function<void()> wake;
 };
 
@@ -67,7 +71,7 @@ using KafkaOutcome = std::variant<Claimed, ClaimRefused, Committed, Failed, Kafk
 
 class KafkaShard;
 
-// The parts that the shards of one log share.
+// The data that the shards of one KafkaLog share.
 struct KafkaShared {
   KafkaShared(KafkaTopics& kafka, const KafkaLogOptions& log_options) : topics(kafka), options(log_options) {}
 
@@ -76,12 +80,12 @@ struct KafkaShared {
   std::vector<KafkaOutcome> outcomes;
   std::vector<std::string> spare;  // reusable message buffers
   std::uint64_t next_ticket = 1;
-  std::size_t bytes_waiting = 0;  // of records that are appended but not yet settled
+  std::size_t bytes_waiting = 0;  // the size of the appended log records that have no outcome yet
   bool is_blocked = false;        // the producer's queue is full
   std::size_t fetches = 0;
-  std::deque<KafkaShard*> to_fetch;  // waiting for a free fetch slot
+  std::deque<KafkaShard*> to_fetch;  // shards that wait until they may start a fetch
   std::size_t chunks_out = 0;
-  std::vector<KafkaShard*> to_hand_over;  // waiting for the lane to return a chunk
+  std::vector<KafkaShard*> to_hand_over;  // shards that wait for the lane to return a chunk
   // How far this host has read the log of each shard that it claimed. A later claim cannot have a lower
   // offset.
   std::unordered_map<LogShard, Offset> known_ends;
@@ -95,13 +99,13 @@ class KafkaShard {
   KafkaShard(const KafkaShard&) = delete;
   KafkaShard& operator=(const KafkaShard&) = delete;
 
-  // Like LaneLog::append. Records are discarded once the epoch has ended.
+  // Like LaneLog::append. Log records are discarded once the epoch has ended.
   Sequence append(const RecordBody& body);
   void submit();
   void read(Sequence from);
   bool has_appended() const { return next_.value != submitted_.value + 1; }
 
-  // Reports the partition's observed end offset.
+  // Tells the shard the end offset that was observed for its partition.
   void ends_at(Offset end);
   void start_fetch();
   // Hands a waiting chunk to the lane, if the limit allows.
@@ -124,12 +128,12 @@ class KafkaShard {
     KafkaMarks marks;
     bool is_acknowledged = false;
     std::optional<Offset> offset;
-    std::string bytes;  // until the producer has accepted it
+    std::string bytes;  // kept until the producer has accepted the message
   };
   struct ReadCommand {
     Sequence first;
     Sequence through;
-    bool is_ready = false;  // all requested records are committed
+    bool is_ready = false;  // all requested log records are committed
     Offset start;
   };
   struct Reading {
@@ -187,13 +191,13 @@ class KafkaShard {
   KafkaChain chain_;
   Phase phase_ = Phase::scanning;
 
-  std::string writer_;      // this host's
+  std::string writer_;      // this host's Writer, as text
   std::string owner_host_;  // the host that the log named last
 
   KafkaHead claim_;
   KafkaTicket claim_ticket_;
   std::optional<Offset> claim_offset_;
-  bool is_last_check_ = false;  // the final check of the claim's outcome
+  bool is_last_check_ = false;  // the current fetch is the final check of the claim's outcome
 
   Epoch epoch_;
   Sequence next_;
@@ -202,8 +206,8 @@ class KafkaShard {
   std::string filling_;
   std::uint32_t filling_count_ = 0;
   KafkaMarks filling_marks_;
-  std::deque<Message> ready_;      // waiting for the producer
-  std::deque<Message> in_flight_;  // accepted by the producer
+  std::deque<Message> ready_;      // messages that wait for the producer
+  std::deque<Message> in_flight_;  // messages that the producer has accepted
   bool wants_read_back_ = false;
   Offset seen_end_;
 
@@ -211,10 +215,10 @@ class KafkaShard {
   std::optional<Reading> reading_;
   bool is_held_ = false;
   std::optional<Deletable> deletable_;
-  bool skips_deletion_ = false;  // at the next checkpoint
+  bool skips_deletion_ = false;  // the next checkpoint deletes nothing
 
   Fetching fetching_ = Fetching::nothing;
-  bool is_queued_ = false;  // for a fetch slot
+  bool is_queued_ = false;  // this shard is in KafkaShared::to_fetch
 };
 
 }  // namespace shoal::journal

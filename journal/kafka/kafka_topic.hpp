@@ -1,9 +1,10 @@
 #pragma once
-// KafkaTopics: the non-blocking interface through which the Kafka log writes and reads partitions. Tests
-// substitute an in-memory implementation. One per lane; everything is [lane], except the wake function.
+// KafkaTopics is the non-blocking interface through which the Kafka journal writes and reads partitions.
+// Tests substitute an in-memory implementation. Each lane (worker thread) has its own instance, and
+// everything except the wake function runs on the lane's thread. [lane]
 //
-// The messages of a partition are never reordered. A message that is reported as failed may still have been
-// written, and so may later ones.
+// The messages (Kafka records) of a partition are never reordered. A message that is reported as failed may
+// still have been written, and so may later messages.
 
 #include <cstddef>
 #include <cstdint>
@@ -17,7 +18,7 @@
 
 namespace shoal::journal {
 
-// A partition that was opened.
+// A handle for a partition, as returned by `open`.
 using KafkaPlace = StrongId<struct KafkaPlaceTag, std::uint32_t>;
 // Identifies a produced message.
 using KafkaTicket = StrongId<struct KafkaTicketTag, std::uint64_t>;
@@ -29,23 +30,23 @@ struct KafkaWritten {
   KafkaPlace place;
   KafkaTicket ticket;
   std::size_t bytes = 0;
-  bool is_acknowledged = false;  // false: it failed, but may still have been written
-  std::optional<Offset> offset;  // absent: the broker deduplicated it
-  std::string_view reason;       // of a failure; valid during the call
+  bool is_acknowledged = false;  // if false, the write failed, but may still have happened
+  std::optional<Offset> offset;  // absent if the broker deduplicated the message
+  std::string_view reason;       // the reason for a failure; valid during the call
 };
 
-// KafkaEvents: receives the results of the calls to KafkaTopics.
+// Receives the results of the calls to KafkaTopics.
 class KafkaEvents {
  public:
   virtual void written(const KafkaWritten& outcome) = 0;
   // Called in offset order. Offsets are consecutive, except where the log's beginning was deleted: an offset
   // without a record, such as a transaction marker, has empty bytes. The bytes are valid during the call.
   virtual void fetched(KafkaPlace place, Offset offset, std::string_view bytes) = 0;
-  // The fetch has reached the end of the partition. This is reported each time it catches up.
+  // The fetch has reached the end of the partition. This is reported each time that the fetch catches up.
   virtual void fetched_all(KafkaPlace place) = 0;
-  // The fetch has ended; the message says why and what to do.
+  // The fetch has ended with an error. `message` says why, and what to do.
   virtual void fetch_failed(KafkaPlace place, const std::string& message) = 0;
-  // No broker is acknowledging the pending messages. This is repeated until they succeed or time out.
+  // No broker is acknowledging the pending writes. This is repeated until the writes succeed or time out.
   virtual void broker_away(const std::string& message) = 0;
 
  protected:
@@ -60,16 +61,16 @@ class KafkaTopics {
   virtual KafkaPlace open(const std::string& type, ShardId shard) = 0;
   // Copies the message, and later calls `written` once. Returns false and does nothing if the queue is full.
   virtual bool produce(KafkaPlace place, KafkaTicket ticket, std::string_view message) = 0;
-  // Fetches from this offset until `stop`. If the offset is absent or out of range, it starts at the log's
-  // beginning. Requires: the place is not being fetched.
+  // Fetches from this offset until `stop`. If the offset is absent or out of range, the fetch starts at the
+  // partition's beginning. Requires: the partition is not being fetched.
   virtual void fetch(KafkaPlace place, std::optional<Offset> from) = 0;
-  // Ends the fetch. This and the next two functions may be called from the fetch's own events.
+  // Ends the fetch. `stop`, `hold` and `go_on` may be called from the fetch's own events.
   virtual void stop(KafkaPlace place) = 0;
   // Pauses the fetch until `go_on`.
   virtual void hold(KafkaPlace place) = 0;
   virtual void go_on(KafkaPlace place) = 0;
-  // Asynchronously deletes the messages before the offset. A failure is logged, and the next call deletes
-  // them too.
+  // Asynchronously deletes the messages before the offset. A failure is logged, and the next call then
+  // deletes those messages too.
   virtual void delete_before(KafkaPlace place, Offset offset) = 0;
 
   // Delivers all pending events. Returns false if there were none.

@@ -1,12 +1,12 @@
 #pragma once
-// RocksDisk: the file system through which RocksDB writes. After the first failed write it discards all
+// RocksDisk is the file system through which RocksDB writes. After the first failed write it discards all
 // further writes and reports success, so the disk is left as if the machine had crashed at that moment.
 //
 // RocksDB must never see a write fail. Some builds, including Debian's, abort the process on the next write
-// to the same file. The caller cannot prevent that write, because RocksDB issues it internally, even while it
-// opens a database.
+// to the same file. The caller cannot prevent that write, because RocksDB issues it internally, even while
+// opening a database.
 //
-// Thread-safe.
+// The class is thread-safe.
 
 #include <rocksdb/file_system.h>
 

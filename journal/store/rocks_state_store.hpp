@@ -1,6 +1,6 @@
 #pragma once
-// The state store in RocksDB, with one database for all durable shards of a host. ../FORMAT.md specifies its
-// keys and values.
+// This file implements StateStore, the local cache of passivated entities' states, in RocksDB. One database
+// holds all durable shards of a host. ../FORMAT.md specifies the keys and values.
 //
 // Bounds: the block cache and the memtables share `cache_bytes`, and at most 256 files are open. RocksDB runs
 // two background threads, and writes no info log.
@@ -22,20 +22,21 @@ struct StoreOptions {
 
 // The condition in which the database was found.
 enum class StoreBeginning : std::uint8_t {
-  as_left,  // as the last host left it
-  made,     // there was none, so it was created
-  damaged,  // it was unreadable or corrupt, so it was recreated
+  as_left,  // the database is as the last host left it
+  made,     // there was no database, so one was created
+  damaged,  // the database was unreadable or corrupt, so it was recreated
 };
 
 struct OpenedStore {
   std::unique_ptr<StateStore> store;
   StoreBeginning beginning = StoreBeginning::as_left;
-  std::string message;           // for the host's log; empty if `as_left`
-  std::vector<LogShard> shards;  // the shards that it contains
+  std::string message;           // a message for the host's log output; empty if `as_left`
+  std::vector<LogShard> shards;  // the shards that the store contains
 };
 
-// already_exists: another process has the database open, and it is left untouched. failed: not even a new
-// database can be created. On a full disk the store opens read-only, and accepts writes once there is space.
+// Fails with already_exists, and leaves the database untouched, if another process has it open. Fails with
+// `failed` if not even a new database can be created. On a full disk the store opens read-only, and accepts
+// writes once there is space.
 Result<OpenedStore> open_rocks_state_store(const StoreOptions& options);
 
 }  // namespace shoal::journal

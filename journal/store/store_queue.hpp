@@ -1,10 +1,11 @@
 #pragma once
-// StoreQueue: implements LaneStore on a StateStore, without a thread of its own. The lane's calls queue
-// commands, and the caller of `work` executes them. That caller is StoreThread in a host, and the scheduler
-// in a simulator.
+// StoreQueue implements LaneStore on a StateStore, without a thread of its own. The calls of the lane (worker
+// thread) only queue commands, and whoever calls `work` executes the commands. That caller is StoreThread in
+// a host, and the scheduler in a simulator. The tags [lane] and [store] say which of the two sides uses a
+// member.
 //
-// The lane bounds the queue: it limits the bytes of pending writes, runs one scan at a time, and reads only
-// for waiting messages.
+// The lane keeps the queue bounded: it limits the bytes of pending writes, runs one scan at a time, and reads
+// only the states for which messages are waiting.
 
 #include <cstdint>
 #include <deque>
@@ -24,11 +25,12 @@ namespace shoal::journal {
 
 class StoreQueue : public LaneStore {
  public:
-  // `store` and the optional `sweeper` must outlive it. The sweeper is told which shards are opened and
-  // closed. `wake` is called when the first result becomes pending. [store]
+  // `store` and the optional `sweeper` must outlive this object. The sweeper is told which shards are opened
+  // and closed. `wake` is called when the first result becomes pending. [store]
   StoreQueue(StateStore& store, std::function<void()> wake, StoreSweeper* sweeper = nullptr)
       : store_(store), wake_(std::move(wake)), sweeper_(sweeper) {}
-  // Requires: no thread is in `work`. Pending writes are dropped, and later recovered from the log.
+  // Requires: no thread is in `work`. Pending writes are dropped; their states are later recovered from the
+  // log.
   ~StoreQueue() override = default;
   StoreQueue(const StoreQueue&) = delete;
   StoreQueue& operator=(const StoreQueue&) = delete;
@@ -45,11 +47,11 @@ class StoreQueue : public LaneStore {
   // and should be retried later. [store]
   bool work();
   // Executes the commands that need not wait for a failed write: reads, opens, closes and discards. Returns
-  // whether there were any. [store]
+  // whether there were any such commands. [store]
   bool work_beside_write();
 
  protected:
-  // The lane has queued a command. [lane]
+  // Called when the lane has queued a command. [lane]
   virtual void on_command() {}
   // Whether `work` has something to do other than retrying a failed write. Requires: `mutex_` is held.
   // [store]
@@ -108,7 +110,7 @@ class StoreQueue : public LaneStore {
   StoreSweeper* const sweeper_;
   std::vector<Outcome> delivering_;  // [lane]
 
-  // Shared by the lane and the store.
+  // The lane and the store share the following members.
   std::deque<Command> commands_;
   std::deque<Read> reads_;
   std::vector<Outcome> outcomes_;
@@ -118,7 +120,8 @@ class StoreQueue : public LaneStore {
   std::deque<Read> to_read_;
   bool is_stuck_ = false;  // the last write failed
   std::unordered_map<LogShard, std::unique_ptr<StoreWalk>> walks_;
-  std::unordered_map<LogShard, std::uint64_t> failed_;  // the ownership in which each shard failed
+  // the StoreShard::ownership in which each shard failed
+  std::unordered_map<LogShard, std::uint64_t> failed_;
 };
 
 }  // namespace shoal::journal

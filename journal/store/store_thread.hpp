@@ -1,5 +1,6 @@
 #pragma once
-// StoreThread: runs a StoreQueue on a dedicated thread, one per lane. All lanes share the store.
+// StoreThread runs a StoreQueue on a dedicated thread. Each lane (worker thread) has its own StoreThread, and
+// all of these share one StateStore.
 
 #include <condition_variable>
 #include <cstdint>
@@ -11,14 +12,14 @@
 namespace shoal::journal {
 
 struct StoreThreadOptions {
-  std::int64_t retry_ms = 500;      // after a write that failed
-  std::function<void()> wake;       // [store]
-  StoreSweeper* sweeper = nullptr;  // must outlive it; null: no shard is ever swept
+  std::int64_t retry_ms = 500;      // the delay before a failed write is retried
+  std::function<void()> wake;       // wakes the lane when there are results. [store]
+  StoreSweeper* sweeper = nullptr;  // must outlive the thread; if null, no shard is ever swept
 };
 
 class StoreThread final : public StoreQueue {
  public:
-  // `store` must outlive it. [control]
+  // `store` must outlive this object. [control]
   StoreThread(StateStore& store, StoreThreadOptions options);
   // [lane or control]
   ~StoreThread() override;
