@@ -1,7 +1,8 @@
 #pragma once
-// ControlLoop: the event loop of the control thread. It waits for signals and for tasks from other threads.
+// ControlLoop is the event loop of the host's control thread. It waits for signals and for tasks from other
+// threads.
 //
-// The constructor blocks SIGTERM, SIGINT and SIGHUP for the whole process, so it must run before any thread
+// The constructor blocks SIGTERM, SIGINT and SIGHUP for the whole process, and so must run before any thread
 // starts. SIGTERM and SIGINT end `run_until`, and SIGHUP runs the `on_hangup` task. Tasks run in order on the
 // thread that calls `run_until`. At most `tasks_max` tasks are queued.
 
@@ -27,7 +28,7 @@ class ControlLoop {
   // Returns false if the queue is full. [any-thread]
   bool put(std::function<void()> task);
 
-  // Sets the task that SIGHUP runs; it may be empty. [control]
+  // Sets the task that SIGHUP runs. The task may be empty. [control]
   void on_hangup(std::function<void()> task) { on_hangup_ = std::move(task); }
 
   enum class End { signal, condition, deadline };

@@ -1,6 +1,6 @@
 #pragma once
-// Finds everything that a host would reject in its settings and in the files that they refer to, without
-// starting a host. [main]
+// check_start finds everything that a host would reject in its settings and in the files that the settings
+// refer to, without starting a host. [main]
 //
 // The check runs the same validation functions as the host's components. These functions contact no broker,
 // take no lock or port that a host needs, and copy modules only to a temporary directory, so the check is

@@ -1,9 +1,9 @@
 #pragma once
-// Behaviour: wraps the function table of a configured entity type. Only this class knows the table's layout;
-// shoal/abi/entity.h specifies each function and when it may be called.
+// Behaviour wraps the table of functions through which the host calls an entity type's code in a module. Only
+// this class knows the table's layout; shoal/abi/entity.h specifies each function and when it may be called.
 //
 // A slot is the memory of one entity's object. A function that takes a slot must be called on the thread that
-// owns the entity; any thread may call the others.
+// owns the entity; any thread may call the other functions.
 
 #include <cstdint>
 #include <vector>
@@ -14,8 +14,8 @@ namespace shoal::modules {
 
 class Behaviour {
  public:
-  // `state` is the first argument of every function in the table. Requires: the table has been validated;
-  // both outlive this object.
+  // `state` is the first argument of every function in the table.
+  // Requires: the table has been validated; `table` and `state` outlive this object.
   Behaviour(const shoal_entity_type& table, void* state) : table_(table), state_(state) {}
   // Frees what the type's `configure` allocated. This must be the last call.
   void release() const {
@@ -24,7 +24,7 @@ class Behaviour {
 
   std::uint64_t slot_bytes() const { return table_.slot_size; }
   std::uint64_t slot_alignment() const { return table_.slot_alignment; }
-  // True if its turns may block, and therefore run on a thread pool.
+  // True if the type's handlers may block, and therefore run on a separate thread pool.
   bool may_block() const { return table_.execution == SHOAL_EXECUTION_BLOCKING; }
 
   std::uint32_t message_count() const { return table_.message_count; }
@@ -48,7 +48,8 @@ class Behaviour {
     return table_.receive(state_, slot, turn, message, body);
   }
 
-  // Whether the type implements each optional callback. The matching call below requires that.
+  // These functions tell whether the type implements each optional callback. A callback below may be called
+  // only if the type implements it.
   bool takes_replies() const { return table_.on_reply != nullptr; }
   bool takes_timers() const { return table_.on_timer != nullptr; }
   bool takes_receive_timeouts() const { return table_.on_receive_timeout != nullptr; }
@@ -77,7 +78,7 @@ class Behaviour {
   shoal_status describe(const void* slot, const shoal_writer* text) const {
     return table_.describe(state_, slot, text);
   }
-  // Requires: there are events, and `event` is one of them.
+  // Applies an event to the entity. Requires: `event` is the index of one of the type's events.
   shoal_status apply(void* slot, std::uint32_t event, std::uint32_t version, shoal_bytes bytes) const {
     return table_.apply(state_, slot, event, version, bytes);
   }
@@ -85,7 +86,7 @@ class Behaviour {
   // True if the type can serialize an entity's state with `save` and `load`.
   bool keeps_state() const { return table_.save != nullptr && table_.load != nullptr; }
   std::uint32_t state_version() const { return table_.state_version; }
-  // The oldest version in which the type can write its state.
+  // The oldest format version in which the type can write its state.
   std::uint32_t state_version_min() const {
     const bool has_save_as = table_.size >= sizeof(shoal_entity_type) && table_.save_as != nullptr;
     return has_save_as ? table_.state_version_min : table_.state_version;
@@ -94,14 +95,15 @@ class Behaviour {
   shoal_status load(void* slot, std::uint32_t version, const shoal_reader& from) const {
     return table_.load(state_, slot, version, &from);
   }
-  // Appends the state to `bytes`, or nothing unless the status is OK. Returns TOO_LARGE beyond `bytes_max`
-  // bytes. Requires: `keeps_state()`.
+  // Appends the serialized state to `bytes`. Nothing is appended unless the status is OK. Returns TOO_LARGE
+  // if the state exceeds `bytes_max` bytes. Requires: `keeps_state()`.
   shoal_status save(const void* slot, std::size_t bytes_max, std::vector<std::uint8_t>& bytes) const;
-  // Like `save`, in the given version and without a limit. Returns UNSUPPORTED if the type can't write that
-  // version.
+  // Like `save`, but writes the given format version and has no size limit. Returns UNSUPPORTED if the type
+  // can't write that version.
   shoal_status save_as(const void* slot, std::uint32_t version, std::vector<std::uint8_t>& bytes) const;
-  // Loads a state of that version into a constructed slot. Returns UNSUPPORTED if the version is newer than
-  // the type's, because older code would drop the fields that it does not know. Requires: `keeps_state()`.
+  // Loads a state of that format version into a constructed slot. Returns UNSUPPORTED if the version is newer
+  // than the type's own, because older code would drop the fields that it does not know.
+  // Requires: `keeps_state()`.
   shoal_status load(void* slot, std::uint32_t version, shoal_bytes state) const;
 
  private:

@@ -1,7 +1,7 @@
 #pragma once
-// A shoal_writer that collects a module's output as text, up to a limit. A chunk that would exceed the limit
-// is rejected entirely (TOO_LARGE). It is not thread-safe, and cannot be copied or moved because the module
-// holds its address during the call.
+// BoundedWriter is a shoal_writer that collects a module's output as text, up to a limit. A chunk that would
+// exceed the limit is rejected entirely, with TOO_LARGE. The writer is not thread-safe, and cannot be copied
+// or moved because the module holds its address during the call.
 
 #include <cstddef>
 #include <string>
@@ -11,7 +11,7 @@
 
 namespace shoal::modules {
 
-inline constexpr std::size_t error_bytes_max = 4'096;  // of a module's error text
+inline constexpr std::size_t error_bytes_max = 4'096;  // the limit for a module's error text
 
 class BoundedWriter {
  public:
@@ -19,7 +19,7 @@ class BoundedWriter {
   BoundedWriter(const BoundedWriter&) = delete;
   BoundedWriter& operator=(const BoundedWriter&) = delete;
 
-  // Lives as long as this object.
+  // The result is valid as long as this object exists.
   const shoal_writer* abi() const { return &abi_; }
   std::string_view text() const { return text_; }
 

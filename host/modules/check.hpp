@@ -1,7 +1,7 @@
 #pragma once
-// Implements `shoal module check FILE`. It loads a copy of the module into this process as a host would,
-// unloads it again, and reports on the handshake, exports, types, messages and strategies, and on whether it
-// was unmapped. [control]
+// check_module_file implements `shoal module check FILE`. It loads a copy of the module into this process as
+// a host would, and unloads the copy again. The report covers the ABI compatibility check, the exported
+// symbols, the entity types, messages and strategies, and whether the library could be unmapped. [control]
 
 #include <filesystem>
 #include <string>
@@ -14,8 +14,8 @@ namespace shoal::modules {
 
 struct CheckOptions {
   std::string host_version;
-  config::ModuleTable module_config;  // given to `init`
-  Registry::TypeConfig type_config;   // empty: every type gets an empty table
+  config::ModuleTable module_config;  // passed to the module's `init`
+  Registry::TypeConfig type_config;   // if empty, every type gets an empty configuration
   LogFunction log;                    // receives the module's log lines; may be empty
 };
 

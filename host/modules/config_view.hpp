@@ -1,10 +1,12 @@
 #pragma once
-// Exposes the configuration table of a module or a type as the ABI's shoal_config. The caller owns it for the
-// duration of one `init` or `configure` call, and the strings that it returns live as long as it does. It
-// cannot be copied or moved because the module holds its address. [control]
+// ConfigView exposes the configuration table of a module or an entity type as the ABI's shoal_config. The
+// caller owns the ConfigView for the duration of one `init` or `configure` call, and the strings that it
+// returns live as long as the ConfigView does. It cannot be copied or moved because the module holds its
+// address. [control]
 //
-// A dotted path descends into tables: "limits.delay_minutes". A key that contains a dot is accessible only
-// through `json`. Arrays, tables and integers beyond 64 bits are returned as OTHER, with their JSON text.
+// A dotted path, such as "limits.delay_minutes", descends into nested tables. A key that itself contains a
+// dot is accessible only through `json`. Arrays, tables and integers beyond 64 bits are returned as OTHER,
+// with their JSON text.
 
 #include <memory>
 
@@ -23,7 +25,7 @@ class ConfigView {
   ConfigView(const ConfigView&) = delete;
   ConfigView& operator=(const ConfigView&) = delete;
 
-  // Lives as long as this object.
+  // The result is valid as long as this object exists.
   const shoal_config* abi() const { return &abi_; }
 
  private:

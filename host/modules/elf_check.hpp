@@ -1,8 +1,8 @@
 #pragma once
-// Checks that a file is a complete shared library for this architecture, by inspecting its bytes. The dynamic
-// linker trusts the headers, and the process dies of SIGBUS if the file is truncated, so every module is
-// checked before it is loaded. Pure: any input yields a summary or an error, in linear time and memory.
-// [any-thread]
+// check_elf checks that a file is a complete shared library for this architecture, by inspecting the file's
+// bytes. The dynamic linker trusts the headers, and the process dies of SIGBUS if the file is truncated, so
+// every module is checked before it is loaded. Any input yields a summary or an error, in linear time and
+// memory and without I/O. [any-thread]
 
 #include <cstddef>
 #include <cstdint>
@@ -15,14 +15,15 @@
 namespace shoal::modules {
 
 struct ElfSummary {
-  std::vector<std::string> needed;    // the libraries it depends on, in order
-  std::vector<std::string> exported;  // its exported dynamic symbols; at most `elf_names_max`
-  std::vector<std::string> unique;    // those of binding STB_GNU_UNIQUE; at most `elf_names_max`
-  std::uint64_t exported_count = 0;   // including those that are not listed
+  std::vector<std::string> needed;    // the libraries that the file depends on, in order
+  std::vector<std::string> exported;  // the exported dynamic symbols; at most `elf_names_max`
+  std::vector<std::string> unique;    // the symbols with binding STB_GNU_UNIQUE; at most `elf_names_max`
+  std::uint64_t exported_count = 0;   // also counts the symbols that are not listed
   std::uint64_t unique_count = 0;
-  bool exports_entry = false;           // defines `shoal_module_entry`
-  bool registers_thread_exits = false;  // imports __cxa_thread_atexit*: a thread_local with a destructor
-  bool no_delete = false;               // linked with -z nodelete
+  bool exports_entry = false;  // the file defines `shoal_module_entry`
+  // The file imports __cxa_thread_atexit*, which means that it has a thread_local with a destructor.
+  bool registers_thread_exits = false;
+  bool no_delete = false;  // the file was linked with -z nodelete
 };
 
 inline constexpr std::size_t elf_names_max = 4'096;

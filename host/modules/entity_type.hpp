@@ -1,7 +1,8 @@
 #pragma once
-// EntityType: a configured entity type of one generation. It is immutable and shared with the lanes. Its
-// destructor calls the module's `release`, which must not run on a lane, so the control thread keeps a
-// reference until it holds the last one. [any-thread]
+// An EntityType is a configured entity type as one generation (loaded version of a module) defines it. The
+// object is immutable and shared with the lanes (worker threads). Its destructor calls the module's
+// `release`, which must not run on a lane. The control thread therefore keeps a reference until no other
+// reference is left. [any-thread]
 
 #include <memory>
 #include <string>
@@ -27,10 +28,11 @@ struct EntityType : KnownType {
   const std::shared_ptr<const Generation> generation;
   const Behaviour behaviour;
   const EventTable events;
-  // Both are empty without a generation.
+  // These two strings are empty if `generation` is null.
   const std::string module_id;
   const std::string module_version;
-  // "VERSION+HASH", with a prefix of the file's hash. It identifies in a log which code persisted an event.
+  // "VERSION+HASH", where HASH is a prefix of the module file's hash. In a shard's log, this string
+  // identifies the code that persisted an event.
   const std::string build;
 };
 

@@ -1,8 +1,9 @@
 #pragma once
-// EventTable: maps an event in a log to its index in the type's event table. A log identifies an event by the
-// number of its name (shoal/event_number.hpp) and a version, so a module may declare its events in any order.
+// EventTable maps an event in a shard's log to the event's index in the entity type's table of events. A log
+// identifies an event by a hash of its name (see shoal/event_number.hpp) and a version, so a module may
+// declare its events in any order.
 //
-// It is immutable and created with its type. [any-thread]
+// The table is immutable, and is created with its type. [any-thread]
 
 #include <algorithm>
 #include <cstdint>
@@ -28,17 +29,18 @@ class EventTable {
   // Requires: `index` is in range.
   const Identity& operator[](std::uint32_t index) const { return identities_[index]; }
 
-  // Returns the index of the event with that name and the lowest version that is not older; nullopt if there
-  // is none.
+  // Returns the index of the declared event that has the same name as `event`, and the lowest version that is
+  // not older than `event.version`. Returns nullopt if there is no such event.
   std::optional<std::uint32_t> find(const Identity& event) const {
     const auto row = std::ranges::lower_bound(rows_, key_of(event), {}, &Row::key);
     if (row == rows_.end() || row->key >> 32 != event.number) return std::nullopt;
     return row->index;
   }
 
-  // For messages: "event NAME version V", or "event 0x1234abcd version V" for an unknown number.
+  // Returns a text for error messages: "event NAME version V", or "event 0x1234abcd version V" for an unknown
+  // number.
   std::string name(const Identity& event) const;
-  // The highest version of the event with this number; nullopt for an unknown number.
+  // Returns the highest version of the event with this number, or nullopt for an unknown number.
   std::optional<std::uint32_t> newest_version(std::uint32_t number) const;
 
  private:
@@ -52,8 +54,8 @@ class EventTable {
   std::vector<Row>::const_iterator behind(std::uint32_t number) const;
 
   const shoal_entity_type* type_;
-  std::vector<Identity> identities_;  // by index
-  std::vector<Row> rows_;             // by key
+  std::vector<Identity> identities_;  // indexed like the type's table of events
+  std::vector<Row> rows_;             // sorted by key
 };
 
 }  // namespace shoal::modules

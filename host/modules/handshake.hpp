@@ -1,6 +1,6 @@
 #pragma once
-// Validates a module's ABI tables before the host uses them. The functions are pure. The caller prefixes the
-// file's name to their errors. [control]
+// These functions validate the ABI tables that a module exports, before the host uses the tables. They have
+// no side effects. The caller prefixes the file's name to their errors. [control]
 
 #include <cstdint>
 #include <string>
@@ -21,7 +21,7 @@ inline constexpr std::uint32_t messages_max = 4'096;
 inline constexpr std::uint64_t slot_bytes_max = 1'048'576;
 inline constexpr std::uint64_t slot_alignment_max = 4'096;
 
-// "draft 1" or "revision 1".
+// Formats an ABI version, for example as "draft 1" or "revision 1".
 std::string describe_abi(std::uint32_t abi);
 
 // Checks the magic number and the ABI version first, and reads the rest only if both match this host.
@@ -30,10 +30,11 @@ Result<void> check_module(const shoal_module* module);
 // Returns a factory's entity types in table order. The pointers are valid as long as the module is loaded.
 Result<std::vector<const shoal_entity_type*>> check_entity_factory(const shoal_entity_factory* factory);
 
-// The same for strategies. A null factory is valid and has none.
+// Like `check_entity_factory`, for shard allocation strategies. A null factory is valid and has no
+// strategies.
 Result<std::vector<const shoal_strategy*>> check_allocation_factory(const shoal_allocation_factory* factory);
 
-// A null factory is valid: the module stores no offsets.
+// A null factory is valid, and means that the module stores no Kafka offsets.
 Result<void> check_offsets_factory(const shoal_offsets_factory* factory);
 
 // Returns element `index` of a table. The stride is the elements' `size` field, which may exceed this host's

@@ -1,7 +1,8 @@
 #pragma once
-// HostTable: implements the ABI's shoal_host (allocator, log and metrics) for one generation. Its Generation
-// owns it and outlives every call from the module. Its functions follow the ABI's thread tags, and any thread
-// may call `metrics`. There are at most `metrics_max` metrics, and an update is one relaxed atomic operation.
+// HostTable implements the ABI's shoal_host, the functions that a module can call for allocation, logging and
+// metrics. Each Generation (loaded version of a module) owns one HostTable, and outlives every call from the
+// module. The ABI says on which threads each function may be called, and any thread may call `metrics`. There
+// are at most `metrics_max` metrics, and an update is one relaxed atomic operation.
 
 #include <array>
 #include <atomic>
@@ -37,18 +38,18 @@ class HostTable {
   HostTable(const HostTable&) = delete;
   HostTable& operator=(const HostTable&) = delete;
 
-  // Lives as long as this object.
+  // The result is valid as long as this object exists.
   const shoal_host* abi() const { return &abi_; }
   std::vector<MetricValue> metrics() const;
 
   // Metrics may be registered only while the generation is being loaded. [control]
   void close_registration() { registration_open_ = false; }
 
-  // Logs a message of the host about this module.
+  // Logs a message from the host about this module.
   void log(shoal_log_level level, std::string_view text) const;
 
  private:
-  struct alignas(64) Metric {  // a cache line each: lanes update different metrics at the same time
+  struct alignas(64) Metric {  // one cache line each, because threads update different metrics at once
     std::atomic<std::int64_t> value{0};
     shoal_metric_kind kind = SHOAL_METRIC_COUNTER;
     std::string name;

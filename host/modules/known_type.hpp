@@ -1,9 +1,9 @@
 #pragma once
-// KnownType: what a sender needs to know about an entity type: its name and its messages. It does not require
-// the module.
+// KnownType holds what a sender needs to know about an entity type: the type's name and its messages. It does
+// not require the type's module to be loaded, and is immutable. [any-thread]
 //
-// Queues, logs and other hosts identify types and messages by the number of their name
-// (shoal/event_number.hpp), which is the same in every version of a module. It is immutable. [any-thread]
+// Queues, logs and other hosts identify types and messages by a number that is a hash of the name (see
+// shoal/event_number.hpp), and so is the same in every version of a module.
 
 #include <cstdint>
 #include <string>
@@ -22,13 +22,14 @@ using MessageNumber = StrongId<struct MessageNumberTag, std::uint32_t>;
 constexpr MessageNumber message_number(std::string_view name) { return MessageNumber{event_number(name)}; }
 
 struct MessageType {
-  // The index of a message that has to be looked up in the generation that runs it.
+  // This value of `index` means that the index has to be looked up in the module version that handles the
+  // message.
   static constexpr std::uint32_t no_index = UINT32_MAX;
 
   std::string name;
   shoal_codec codec = SHOAL_CODEC_BYTES;
-  std::uint32_t flags = 0;  // SHOAL_MESSAGE_TYPE_…
-  std::uint32_t index = 0;  // in the module's table, if there is one; only for calling its behaviour
+  std::uint32_t flags = 0;  // a combination of the SHOAL_MESSAGE_TYPE_… flags
+  std::uint32_t index = 0;  // the index in the module's table, if any; used only to call the module
   MessageNumber number = message_number(name);
 };
 
@@ -39,22 +40,22 @@ struct NamedType {
 };
 
 struct KnownType : NamedType {
-  // `former` lists the messages of earlier versions; those that are not in `messages` are marked as removed.
+  // `former` lists the messages of earlier versions. Those that are not in `messages` are marked as removed.
   // Requires: the numbers of `messages` are distinct.
   KnownType(std::string type_name, const std::vector<MessageType>& messages,
             const std::vector<MessageType>& former = {});
   KnownType(const KnownType&) = delete;
   KnownType& operator=(const KnownType&) = delete;
 
-  // Both return null if the type has no such message.
+  // Both overloads return null if the type has no such message.
   const MessageType* find_message(std::string_view message_name) const;
   const MessageType* find_message(MessageNumber of) const { return messages_.find(of); }
-  // Also finds a removed message, which may still be in a queue or a log. It has no index.
+  // Also finds a removed message, which may still be in a queue or a log. A removed message has no index.
   const MessageType* find_any_message(MessageNumber of) const {
     const MessageType* found = find_message(of);
     return found != nullptr ? found : removed_.find(of);
   }
-  // Requires: the type has it, or had it.
+  // Requires: the type has the message, or had it in an earlier version.
   const MessageType& message(MessageNumber of) const {
     const MessageType* found = find_any_message(of);
     SHOAL_ASSERT(found != nullptr);
@@ -62,7 +63,7 @@ struct KnownType : NamedType {
   }
 
   const std::vector<MessageType>& messages() const { return messages_.values(); }
-  // Includes the removed messages.
+  // Returns the current and the removed messages.
   std::vector<MessageType> all_messages() const;
 
  private:

@@ -1,9 +1,9 @@
 #pragma once
-// Maps shared libraries into the process, using Boost.DLL. No other code does. [control]
+// Library maps a shared library into the process, using Boost.DLL. No other code maps libraries. [control]
 //
 // Destroying a Library leaves its code mapped, because an unknown thread, pending destructor or pointer of
-// the module could otherwise reach unmapped memory. `close` requests unmapping and reports whether it
-// happened.
+// the module could otherwise reach unmapped memory. `close` requests unmapping and reports whether the
+// unmapping happened.
 
 #include <filesystem>
 #include <memory>
@@ -13,7 +13,8 @@
 
 namespace shoal::modules {
 
-// True if the dynamic linker has a library of that name, so that opening it again would return the same one.
+// True if the dynamic linker has a library of that name, so that opening the name again would return the same
+// library.
 bool is_mapped(const std::filesystem::path& copy);
 
 class Library {
@@ -30,7 +31,7 @@ class Library {
   // function is missing or returns null.
   Result<const shoal_module*> entry() const;
 
-  // Asks the dynamic linker to unmap the library. Returns false if something pins it.
+  // Asks the dynamic linker to unmap the library. Returns false if something keeps the library mapped.
   // Requires: nothing of the module is in use.
   bool close();
 

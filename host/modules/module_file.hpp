@@ -1,6 +1,7 @@
 #pragma once
-// A module's file before it is mapped: its bytes, hash and ELF summary, and the copy that is loaded in its
-// place. The original may be overwritten or deleted as soon as `copy_module_file` has returned. [control]
+// These functions handle a module's file before it is mapped. They read the file's bytes, compute its hash
+// and ELF summary, and make the copy that is loaded in place of the original. The original may be overwritten
+// or deleted as soon as `copy_module_file` has returned. [control]
 
 #include <cstddef>
 #include <cstdint>
@@ -18,7 +19,7 @@ namespace shoal::modules {
 inline constexpr std::uint64_t module_file_bytes_max = 1'073'741'824;  // 1 GiB
 
 struct ModuleFile {
-  std::filesystem::path source;  // absolute, symbolic links resolved
+  std::filesystem::path source;  // the original's absolute path, with symbolic links resolved
   std::string sha256;            // 64 hexadecimal digits
   ElfSummary elf;
   std::vector<std::byte> bytes;
@@ -30,26 +31,26 @@ std::string about_file(const std::filesystem::path& path);
 // Returns the absolute path, with symbolic links resolved if the file exists.
 std::filesystem::path resolve_module_path(const std::filesystem::path& path);
 
-// 64 hexadecimal digits.
+// Returns the hash as 64 hexadecimal digits.
 std::string sha256_of(std::span<const std::byte> bytes);
 
 // Reads the whole file and checks it. Errors name the file.
 Result<ModuleFile> read_module_file(const std::filesystem::path& path);
 
-// `<copies_dir>/<sha256>.so`. The dynamic linker maps a name only once, so further generations of that file
-// have the ordinals from 2 on: `<sha256>.2.so`.
+// Returns `<copies_dir>/<sha256>.so`. The dynamic linker maps a name only once, so further loads of the same
+// file use copies with an `ordinal` from 2 on, such as `<sha256>.2.so`.
 std::filesystem::path copy_path(const std::filesystem::path& copies_dir, const std::string& sha256,
                                 std::uint32_t ordinal = 1);
 
-// Creates that copy, or reuses one with the same content. It is written under a temporary name and renamed,
-// so a mapped file is never modified.
+// Creates the copy at `copy_path`, or reuses an existing copy with the same content. The copy is written
+// under a temporary name and renamed, so a mapped file is never modified.
 Result<std::filesystem::path> copy_module_file(const ModuleFile& file,
                                                const std::filesystem::path& copies_dir,
                                                std::uint32_t ordinal = 1);
 
-// fsync of a file or a directory.
+// Calls fsync on a file or a directory.
 Result<void> sync_path(const std::filesystem::path& path);
-// Syncs the first copy to disk, if it exists.
+// Syncs the copy with ordinal 1 to disk, if that copy exists.
 Result<void> sync_copy(const std::filesystem::path& copies_dir, const std::string& sha256);
 
 // Deletes the copies whose names are not in `retained`. A mapped copy stays mapped.

@@ -1,6 +1,6 @@
 #pragma once
-// Detects mounts with the option noexec. A module that was copied to one cannot be loaded, and the dynamic
-// linker does not say why.
+// check_executable detects mounts with the option noexec. A module that was copied to such a mount cannot be
+// loaded, and the dynamic linker does not say why.
 
 #include <filesystem>
 #include <string>

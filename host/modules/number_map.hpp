@@ -1,9 +1,9 @@
 #pragma once
-// NumberMap: a hash map from the number of a name to a value, for lookups on the hot path. The number is
-// already a checksum, so its low bits select the cell (open addressing, at most a quarter full). Entries are
-// never removed.
+// NumberMap is a hash map for lookups on the hot path. Its keys are the numbers of type and message names.
+// Such a number is already a checksum of the name, so its low bits select the cell directly (open addressing,
+// at most a quarter full). Entries are never removed.
 //
-// Pure. `Number` is a StrongId. Pointers to values are valid until the next `add`.
+// `Number` must be a StrongId. Pointers to values are valid until the next `add`.
 
 #include <cstddef>
 #include <cstdint>
@@ -17,7 +17,7 @@ namespace shoal::modules {
 template <class Number, class Value>
 class NumberMap {
  public:
-  // Requires: the number is new.
+  // Requires: the number is not in the map yet.
   Value& add(Number number, Value value) {
     SHOAL_ASSERT(find(number) == nullptr);
     values_.push_back(std::move(value));
@@ -33,7 +33,7 @@ class NumberMap {
   }
   Value* find(Number number) { return const_cast<Value*>(std::as_const(*this).find(number)); }
 
-  // In the order in which they were added.
+  // Returns the values in the order in which they were added.
   const std::vector<Value>& values() const { return values_; }
   std::vector<Value>& values() { return values_; }
 
@@ -44,7 +44,7 @@ class NumberMap {
     std::uint32_t place = empty;
   };
 
-  // The cell that contains the number, or where it would be inserted.
+  // Returns the cell that contains the number, or the cell where the number would be inserted.
   std::size_t cell_of(Number number) const {
     std::size_t at = number.value & mask_;
     while (cells_[at].number != number && cells_[at].place != empty) [[unlikely]]

@@ -1,13 +1,15 @@
 #pragma once
-// Registry: the generations and entity types of a host. Any thread may call it, but loads must not overlap.
-// The composition root owns it and destroys it after the lanes. A failed load changes nothing, and its error
-// names the file and the reason.
+// Registry holds the generations and entity types of a host. A generation is one loaded version of a module.
+// Any thread may call the registry, but loads must not overlap. The host's composition root owns the registry
+// and destroys it after the lanes (worker threads). A failed load changes nothing, and its error names the
+// file and the reason.
 //
-// A strategy module is already deinitialized when it is listed, because strategies run in other processes. It
-// replaces the strategy modules with the same id or path.
+// A module that provides shard allocation strategies is already deinitialized when it is listed, because
+// strategies run in other processes. Loading such a module replaces any strategy module with the same id or
+// path.
 //
-// Bounds: those of handshake.hpp per module, and `sharding::strategies_max`. The operator controls the number
-// of modules.
+// Bounds: the limits in handshake.hpp apply to each module, and `sharding::strategies_max` to all strategies.
+// The operator controls the number of modules.
 
 #include <cstdint>
 #include <filesystem>
@@ -40,7 +42,7 @@ struct ModuleInfo {
 // Everything that a process needs to run one strategy.
 struct Strategy {
   std::string name;
-  std::filesystem::path source;  // for messages
+  std::filesystem::path source;  // the original file, named in error messages
   std::filesystem::path copy;
   config::ModuleTable module_config{};
   std::string version{};  // for display: the module's version and a prefix of its file's hash
@@ -53,12 +55,12 @@ class Registry {
     std::filesystem::path copies_dir;  // created when first needed
     LogFunction log;
     std::string host_version;
-    std::string copies_key = "node.data_dir";  // as in Generation::Options
+    std::string copies_key = "node.data_dir";  // see Generation::Options::copies_key
   };
-  // The configuration of an entity type by its name.
+  // Returns the configuration of the entity type with this name.
   using TypeConfig = std::function<config::ModuleTable(std::string_view type)>;
   using Types = std::vector<std::shared_ptr<const EntityType>>;
-  // The last chance to reject a module: the steps after it cannot fail.
+  // This callback is the last chance to reject a module. The steps of a load that follow it cannot fail.
   using Accept = std::function<Result<void>(const Types&)>;
 
   explicit Registry(Options options);
@@ -66,8 +68,8 @@ class Registry {
   Registry(const Registry&) = delete;
   Registry& operator=(const Registry&) = delete;
 
-  // An initialized module and its configured types: the result of all steps of a load that call into the
-  // module.
+  // An initialized module and its configured types. This is the result of all those steps of a load that call
+  // into the module.
   struct Begun {
     std::shared_ptr<Generation> generation;
     Types types;
@@ -81,27 +83,27 @@ class Registry {
   Result<std::shared_ptr<const Generation>> load(const std::filesystem::path& path,
                                                  const config::ModuleTable& module_config,
                                                  const TypeConfig& type_config, const Accept& accept = {});
-  // `begin` and `add` are the two steps of `load`. The first may run on another thread, which must not load
-  // anything else before the second.
+  // `begin` and `add` are the two steps of `load`. `begin` may run on another thread. Nothing else may be
+  // loaded between the two steps.
   Result<Begun> begin(const ModuleFile& file, const config::ModuleTable& module_config,
                       const TypeConfig& type_config) const;
-  // Like `begin`, for a generation that may share its path, id and types with other generations of its
+  // Like `begin`, but the new generation may share its path, id and types with other generations of the same
   // module.
   Result<Begun> begin_beside(const ModuleFile& file, const config::ModuleTable& module_config,
                              const TypeConfig& type_config) const;
   Result<std::shared_ptr<const Generation>> add(Begun begun, const Accept& accept = {});
 
-  // The generation of that file, if it is loaded.
+  // Returns the generation of the file with that hash, if the file is loaded.
   std::optional<Begun> find(std::string_view sha256) const;
-  // Removes the module's generations whose hashes are not in `retained`. Each is destroyed with its last
-  // reference.
+  // Removes the module's generations whose hashes are not in `retained`. Each generation is destroyed when
+  // its last reference is released.
   std::vector<Begun> remove(std::string_view module, const std::vector<std::string>& retained);
 
   // Returns the type from the oldest generation that has it, or null.
   std::shared_ptr<const EntityType> find_type(std::string_view name) const;
-  // In the order of the module's table.
+  // Returns the generation's types in the order of the module's table.
   Types types_of(const Generation& generation) const;
-  // In the order of loading.
+  // Returns the modules in the order in which they were loaded.
   std::vector<ModuleInfo> list() const;
   std::vector<Strategy> strategies() const;
 

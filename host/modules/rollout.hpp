@@ -1,9 +1,11 @@
 #pragma once
-// Rollout: the generations that run one entity type on a host, and which ids belong to which. It is immutable
-// once shared. [any-thread]
+// A Rollout says which generations run one entity type on a host, and which entity ids belong to which
+// generation. A generation is one loaded version of a module. There are two generations while a module is
+// being replaced, and an entity "switches" when it moves from one to the other. A Rollout is immutable once
+// it is shared. [any-thread]
 //
-// Its creator keeps a reference to each EntityType until that is the last one, because releasing the last one
-// calls into the module.
+// The creator of a Rollout keeps a reference to each EntityType until no other reference is left, because
+// releasing the last reference calls into the module.
 
 #include <cstdint>
 #include <memory>
@@ -18,40 +20,46 @@ inline constexpr std::uint32_t full_share = 100;
 
 struct Rollout {
   enum class Stage : std::uint8_t {
-    loaded,  // other hosts may still be loading: an entity switches only for a message of the new generation
-    switching  // every entity switches to the generation of its id
+    // Other hosts may still be loading. An entity switches only to handle a message that just the new
+    // generation has.
+    loaded,
+    switching  // every entity switches to the generation that its id belongs to
   };
-  // What happens to an entity that can't switch, at share 0 or 100.
+  // What happens to an entity that can't switch when `share` is 0 or 100.
   enum class OnStuck : std::uint8_t {
-    stay,  // it keeps running on its generation
-    reset  // a non-durable entity restarts empty; a durable one is parked with its state
+    stay,  // the entity keeps running on its current generation
+    reset  // a non-durable entity restarts empty; a durable entity keeps its state and is suspended
   };
 
-  // The generation that represents the type where only one can be named; null if there is none.
+  // Returns the generation that represents the type where only one generation can be named, or null if there
+  // is none.
   const EntityType* newest() const { return new_type ? new_type.get() : old_type.get(); }
-  // "1.0.0", or "1.0.0 or 1.1.0" while a turn may run on either generation. Requires: there is a generation.
+  // Returns a text such as "1.0.0", or "1.0.0 or 1.1.0" while a message may run on either generation.
+  // Requires: there is a generation.
   std::string versions_text() const {
     return old_type->module_version + (new_type ? " or " + new_type->module_version : "");
   }
-  // The highest state version that this host can read.
+  // The highest state format version that this host can read.
   std::uint32_t state_version_max() const {
     const std::uint32_t of_old = old_type ? old_type->behaviour.state_version() : 0;
     const std::uint32_t of_new = new_type ? new_type->behaviour.state_version() : 0;
     return of_old > of_new ? of_old : of_new;
   }
 
-  // The only generation, or the one that is being replaced. Null: the type's module is unloaded.
+  // The only generation, or the generation that is being replaced. It is null if the type's module is
+  // unloaded.
   std::shared_ptr<const EntityType> old_type{};
-  // Null if only one generation runs. Requires: it agrees with `old_type` in name, blocking, and the codecs
-  // of their common messages.
+  // Null if only one generation runs. Requires: it has the same name as `old_type`, is blocking only if
+  // `old_type` is and vice versa, and uses the same codecs for the messages that both have.
   std::shared_ptr<const EntityType> new_type{};
-  std::uint32_t share = 0;  // an id belongs to `new_type` if hash_of(id) % 100 is below it
+  // the percentage of ids that belong to `new_type`: those with hash_of(id) % 100 < share
+  std::uint32_t share = 0;
   Stage stage = Stage::switching;
   OnStuck on_stuck = OnStuck::stay;
-  // Messages that only earlier generations had. Such a message becomes a dead letter, and its sender does not
-  // retry it.
+  // The messages that only earlier generations had. Such a message becomes a dead letter, and its sender does
+  // not retry it.
   std::vector<std::string> removed_messages{};
-  std::uint64_t deployment = 0;  // the number of the deployment that this follows; 0: none
+  std::uint64_t deployment = 0;  // the number of the Deployment from which this rollout derives, or 0
 };
 
 }  // namespace shoal::modules

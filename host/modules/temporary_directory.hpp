@@ -1,6 +1,6 @@
 #pragma once
-// TemporaryDirectory: a private directory that the destructor deletes. It holds the copies of modules that
-// are only inspected, so that they never collide with a copy that a host has mapped.
+// TemporaryDirectory creates a private directory, and deletes it in the destructor. The directory holds the
+// copies of modules that are only inspected, so that these never collide with a copy that a host has mapped.
 
 #include <filesystem>
 
@@ -10,7 +10,7 @@ namespace shoal::modules {
 
 class TemporaryDirectory {
  public:
-  // Creates it below TMPDIR.
+  // Creates the directory below TMPDIR.
   static Result<TemporaryDirectory> make();
   ~TemporaryDirectory();
   TemporaryDirectory(TemporaryDirectory&& other) noexcept;

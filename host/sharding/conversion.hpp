@@ -1,5 +1,6 @@
 #pragma once
-// Converts between the equivalent types of the lanes and of the sharding protocol. Pure.
+// These functions convert between the equivalent C++ types that the lanes (worker threads) and the sharding
+// protocol use.
 
 #include "cluster/sharding/protocol/deployment.hpp"
 #include "cluster/sharding/protocol/home.hpp"
@@ -23,7 +24,7 @@ inline sharding::TypeSpec spec_of(const lanes::OpenType& type) {
   return {type.name, type.shard_count, durability, type.partitioner};
 }
 
-// Requires: the rollout has a generation.
+// Requires: the rollout has at least one loaded module version.
 inline sharding::DeploymentVersion deployment_of(const modules::Rollout& rollout) {
   return {rollout.newest()->module_id, rollout.deployment};
 }

@@ -1,8 +1,9 @@
 #pragma once
-// CoordinatorLog: executes sharding's `LogCommand`s on the single shard of the journal type `_coordinator`.
-// To claim a log is to become its only writer; each try to do so is an attempt. Unlike an entity shard, this
-// log is claimed without a coordinator's decision or a lease, because a coordinator announces only what it
-// has committed.
+// CoordinatorLog stores the decisions of the cluster's shard coordinator in the journal. It executes
+// sharding's `LogCommand`s on the single shard of the journal type `_coordinator`. To claim a log is to
+// become its only writer, and each try to do so is called an attempt. Unlike an entity shard's log, this log
+// is claimed without an assignment by a coordinator and without a read lease, because a coordinator announces
+// only what it has committed.
 //
 //   idle ──claim──► claiming ─► reading ─► owned ──release──► closing ─► idle
 //                       └──────────┴─────────┴── refused, failed ─► idle; the attempt's answer is `lost`
@@ -10,7 +11,8 @@
 // A claim waits until the previous ownership has ended. A released attempt gets no answer.
 //
 // The class has no thread and is not thread-safe. The caller must call `poll` after each call of the log's
-// wake function. Bounds: one command in flight and, during recovery, the records since the last checkpoint.
+// wake function. Bounds: one command in flight and, during recovery, the log records since the last
+// checkpoint.
 
 #include <cstdint>
 #include <memory>
@@ -25,7 +27,7 @@
 
 namespace shoal::host_sharding {
 
-// No module's type can have this name.
+// No entity type in a module can have this name.
 inline constexpr const char* coordinator_type = "_coordinator";
 
 class CoordinatorLog final : private journal::LogListener {
@@ -43,7 +45,7 @@ class CoordinatorLog final : private journal::LogListener {
   explicit CoordinatorLog(std::unique_ptr<journal::LaneLog> log) : log_(std::move(log)) {}
 
   void carry_out(const sharding::LogCommand& command);
-  // Passes a pending answer to `sharding`. Returns true if there was one; the caller must then call
+  // Passes a pending answer to `sharding`. Returns true if there was an answer; the caller must then call
   // `Sharding::step`.
   bool poll(sharding::Sharding& sharding);
   // Returns the pending answer of the latest attempt, for callers without a `Sharding`.
@@ -66,8 +68,8 @@ class CoordinatorLog final : private journal::LogListener {
   void read_chunk(const journal::ReadChunk& chunk) override;
   void read_end(const journal::ReadEnd& outcome) override;
   void shard_closed(journal::LogShard shard) override;
-  // The command waits while the disk is full. The coordinator stops responding, so another member tries to
-  // take over.
+  // The command simply waits while the disk is full. The coordinator then stops responding, so another member
+  // tries to take over.
   void disk_full(const std::string&) override {}
   void disk_has_space() override {}
 
@@ -75,7 +77,7 @@ class CoordinatorLog final : private journal::LogListener {
   State state_ = State::idle;
   std::optional<sharding::Attempt> wanted_;   // the latest attempt, until it is released or lost
   sharding::Attempt served_;                  // the attempt that `state_` refers to
-  std::optional<journal::Sequence> awaited_;  // the last record of the command in flight
+  std::optional<journal::Sequence> awaited_;  // the last log record of the command in flight
   std::optional<Answer> answer_;
 
   // These members are used only while the log is being read.

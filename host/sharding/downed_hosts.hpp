@@ -1,12 +1,12 @@
 #pragma once
-// DownedHosts: the host incarnations (process runs, identified by uid) that the cluster has downed. A downed
-// host may still be running, and its messages must be rejected.
+// DownedHosts remembers the host incarnations (process runs, identified by uid) that the cluster has downed.
+// A downed host may still be running, and its messages must be rejected.
 //
 // A member that is removed without having been seen leaving is treated as downed, because this host may have
 // missed the intermediate state. An unknown incarnation is not treated as downed, because it may be a new
 // member.
 //
-// Bounds: the last `retained_max` incarnations.
+// Only the last `retained_max` incarnations are remembered.
 
 #include <cstddef>
 #include <deque>
@@ -30,7 +30,7 @@ class DownedHosts {
   void add(cluster::Uid host);
 
   std::set<cluster::Uid> leaving_;
-  std::deque<cluster::Uid> order_;  // the oldest first
+  std::deque<cluster::Uid> order_;  // the downed incarnations, oldest first
   mutable std::mutex mutex_;        // guards `downed_`
   std::set<cluster::Uid> downed_;
 };

@@ -1,10 +1,10 @@
 #pragma once
-// LocalShards: the shards that this host's lanes were told to open. It passes the commands of the shard
-// region to the lanes, and returns the results to the region. Each `open` ends with exactly one result:
-// closed, lost or refused.
+// LocalShards tracks the shards that this host's lanes (worker threads) were told to open. It passes the
+// commands of the shard region (sharding::Region) to the lanes, and returns the results to the region. Each
+// `open` ends with exactly one result: closed, lost or refused.
 //
-// A shard is closed before the region is informed if the shard was fenced, or if its log has a newer state
-// version than both the module and the command allow.
+// In two cases a shard is closed before the region is informed: if another owner has fenced the shard, and if
+// the shard's log has a newer state format version than both the module and the command allow.
 //
 // Only `on_shard_event` is thread-safe. This object must outlive the lanes' threads. Bounds: one close in
 // flight per shard; results are buffered until the next call of `answer`.
@@ -28,11 +28,13 @@ namespace shoal::host_sharding {
 
 class LocalShards {
  public:
-  // A closing shard has `close_limit` to finish its in-flight records. The lanes call `wake`.
+  // A closing shard has `close_limit` to finish its in-flight Kafka records. The lanes call `wake` when there
+  // is a result.
   LocalShards(lanes::LaneGroup& lanes, std::chrono::milliseconds close_limit, std::function<void()> wake)
       : lanes_(lanes), close_limit_(close_limit), wake_(std::move(wake)) {}
 
-  // Returns false if the type has been withdrawn. In that case, the region receives no result.
+  // Returns false if the type has been withdrawn, which means that this host no longer opens its shards. In
+  // that case, the region receives no result.
   bool open(std::shared_ptr<const lanes::OpenType> type, const sharding::ShardCommand& command);
   void close(sharding::ShardKey key);
   void on_shard_event(const lanes::ShardEvent& event) { put(event); }  // [any-thread]
@@ -55,8 +57,9 @@ class LocalShards {
     std::uint32_t module_version = 0;     // the highest state version that the module could read at `open`
     bool is_open = false;
     bool is_closing = false;
-    bool is_given_away = false;                    // the region has requested the close
-    std::optional<sharding::Decision> standing{};  // the decision of the newer claim that fenced this host
+    bool is_given_away = false;  // the region has requested the close
+    // the assignment under which another owner has fenced this host
+    std::optional<sharding::Decision> standing{};
   };
 
   static bool may_open_with(const Local& local, std::uint32_t state_version);

@@ -1,8 +1,9 @@
 #pragma once
-// OfferedTypes: tells the coordinator which entity types this host's lanes can run. The announcement of one
-// type is called an offer.
+// OfferedTypes tells the cluster's shard coordinator which entity types this host can run. The announcement
+// of one type is called an offer. It includes the type's spec: the name, shard count, durability and
+// partitioner.
 //
-// Not thread-safe. Bounds: the types of the loaded modules.
+// The class is not thread-safe. Its size is bounded by the types of the loaded modules.
 
 #include <cstddef>
 #include <functional>
@@ -24,9 +25,10 @@ class OfferedTypes {
 
   explicit OfferedTypes(RoleOf role_of) : role_of_(std::move(role_of)) {}
 
-  // Offers each type that has not been withdrawn, with the state version that its generations can read. Also
-  // tells the shard region which deployments the types follow. Returns true if the lanes have opened a type
-  // since the last call.
+  // Offers each type that is open on the lanes (worker threads), unless the host has withdrawn the type
+  // (stopped running it). The offer has the newest state format version that the loaded module versions can
+  // read. Also tells the shard region which module deployments the types run. Returns true if the lanes have
+  // opened a type since the last call.
   bool offer(const lanes::LaneGroup& lanes, sharding::Sharding& sharding);
   // Returns null if the lanes don't have the type with this spec.
   std::shared_ptr<const lanes::OpenType> find(sharding::TypeNumber type,
@@ -44,7 +46,7 @@ class OfferedTypes {
 
   RoleOf role_of_;
   std::map<sharding::TypeNumber, std::shared_ptr<const lanes::OpenType>> types_;
-  std::vector<sharding::Offer> wanted_;  // all offers, including rejected ones
+  std::vector<sharding::Offer> wanted_;  // all offers, including those that were rejected
   std::vector<std::string> refusals_;
 };
 

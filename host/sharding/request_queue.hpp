@@ -1,5 +1,5 @@
 #pragma once
-// RequestQueue: carries admin requests for the coordinator from any thread to the sharding thread, and
+// RequestQueue carries admin requests for the shard coordinator from any thread to the sharding thread, and
 // carries the replies back. Each request is answered exactly once.
 //
 // Bounds: at most `requests_max` requests are queued or in progress; further requests fail with `overloaded`.
@@ -30,7 +30,8 @@ class RequestQueue {
   std::map<sharding::RequestId, sharding::Request> take();
   void answer(std::vector<sharding::Replied> replies);  // [sharding]
   // Fails all remaining requests. Requests that `take` has returned fail with `unreachable`, because they may
-  // have been committed. All others, including later ones, fail with `unavailable`. [any-thread]
+  // have been committed. All other requests, including those added later, fail with `unavailable`.
+  // [any-thread]
   void close();
 
  private:

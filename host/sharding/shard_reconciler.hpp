@@ -1,7 +1,7 @@
 #pragma once
-// ShardReconciler: reconciles the shards on this host's lanes with the cluster's table of homes. A shard's
-// home is the host to which it is assigned. The reconciler runs the pure state machine `sharding::Sharding`,
-// executes its outputs, and feeds the results back.
+// ShardReconciler makes the shards on this host's lanes (worker threads) match the cluster's table of homes.
+// A shard's home is the host to which the shard is assigned. The reconciler runs the state machine
+// `sharding::Sharding`, which does no I/O, executes that machine's outputs, and feeds the results back.
 //
 //   members, messages ─► Sharding ─► messages · the coordinator's log · Homes, open and close for the lanes
 //                           ▲                          │                           │
@@ -39,18 +39,20 @@ class ShardReconciler {
     cluster::Uid self;
     sharding::Config config;
     lanes::LaneGroup* lanes = nullptr;
-    // The coordinator's log, which also calls `wake`. Null if this host has no journal.
+    // The log for the coordinator's decisions, which also calls `wake`. It is null if this host has no
+    // journal.
     std::unique_ptr<journal::LaneLog> log;
     OfferedTypes::RoleOf role_of;
     // Sends a message on the channel `sharding`. Delivery is not guaranteed.
     std::function<void(const cluster::Profile& to, std::string_view bytes)> send;
-    // Returns the lanes' link to another member. After a null result, the call is retried later.
+    // Returns the lanes' link to another member. If the result is null, the call is retried later.
     std::function<std::shared_ptr<lanes::HostLink>(const cluster::Profile& to)> link_to;
     std::function<void()> wake;  // [any-thread]
     // This host's memory limit; 0 if unknown.
     std::uint64_t memory_bytes_max = 0;
     std::function<std::uint64_t()> resident_bytes = [] { return std::uint64_t{0}; };
-    // The allocation strategies of this host's modules, which also call `wake`. May be null.
+    // The shard allocation strategies of this host's modules, which also call `wake`. The pointer may be
+    // null.
     strategies::Strategies* strategies = nullptr;
   };
 
@@ -63,17 +65,19 @@ class ShardReconciler {
   // Passes a message from the channel `user` to the lanes. On error, the message is dropped and counted.
   // [transport]
   Result<void> receive_section(cluster::Uid from, std::string_view bytes);
-  // For `LaneOptions::on_shard`. [any-thread]
+  // Use this function as `LaneOptions::on_shard`. [any-thread]
   void on_shard_event(const lanes::ShardEvent& event) { shards_.on_shard_event(event); }
-  // See `sharding::Sharding`. The first report lists all types that the lanes have at that time.
+  // See `sharding::Sharding` for the next three functions. This host's first report to the coordinator lists
+  // all types that the lanes have at that time.
   void hold_reports() { sharding_.hold_reports(); }
   void release_reports() { sharding_.release_reports(); }
   Result<void> set_file_choices(std::vector<sharding::FileChoice> files) {
     return sharding_.set_file_choices(std::move(files));
   }
-  // Closes all shards without a handover, and opens no more.
+  // Closes all shards without an orderly handover to other hosts, and opens no more shards.
   void close_all() { sharding_.region().close_all(); }
-  // See `sharding::Sharding`. After a step, `view` reflects the changes that the replies confirm.
+  // See `sharding::Sharding`. After a `step`, the result of `view()` reflects the changes that the replies
+  // confirm.
   void request(sharding::RequestId id, sharding::Request request) {
     sharding_.request(id, std::move(request));
   }
@@ -82,8 +86,9 @@ class ShardReconciler {
   void step(sharding::Now now);
   std::int64_t wakeup_ms() const;
 
-  // True when the caller should call `Membership::release_leave`: this host is leaving, has no shards, and
-  // either its lanes have flushed their messages to the other members or `handover_timeout_ms` has passed.
+  // True when the caller should call `Membership::release_leave`. That is so when this host is leaving and
+  // has no shards, and either its lanes have flushed their messages to the other members or
+  // `handover_timeout_ms` has passed.
   bool may_leave() const { return sharding_.may_leave() && has_parted_; }
   const sharding::Sharding& sharding() const { return sharding_; }
   // Returns the snapshot that the last `step` produced.
@@ -97,8 +102,8 @@ class ShardReconciler {
     std::shared_ptr<lanes::HostLink> link;
   };
 
-  // The table's version, the coordinator, the revisions of the member list and the region, and the count of
-  // rejected messages.
+  // The values that tell whether `view_` is outdated: the table's version, the coordinator, the revisions of
+  // the member list and of the shard region, and the count of rejected messages.
   using Revisions = std::tuple<sharding::Decision, cluster::Uid, std::uint64_t, std::uint64_t, std::uint64_t>;
 
   void send(const sharding::Send& send);
@@ -128,7 +133,8 @@ class ShardReconciler {
   bool owes_homes_ = false;
   sharding::Decision homes_version_;  // the version of the table that was last sent to the lanes
 
-  // The decision with which each shard was last opened, so that a retry is not counted as a move.
+  // The coordinator's decision under which each shard was last opened, so that a retry is not counted as a
+  // move.
   std::map<sharding::ShardKey, sharding::Decision> opened_with_;
   decltype(ShardingView::moves) moves_{};
   std::atomic<std::uint64_t> refused_messages_{0};

@@ -1,11 +1,13 @@
 #pragma once
-// ShardingThread: runs a ShardReconciler on a dedicated thread, "sharding", between a ClusterNode and the
-// lanes. It also delivers incoming entity messages to the lanes, on the transport's thread.
+// ShardingThread runs a ShardReconciler on a dedicated thread, "sharding", and connects the reconciler to a
+// ClusterNode and to the lanes (worker threads). It also delivers incoming entity messages to the lanes, on
+// the transport's thread.
 //
 // The application creates this object before the node, starts it once the host has joined, and stops it
 // before the lanes drain. The object is destroyed after the node and after the lanes' threads have ended.
-// Bounds: one pending membership snapshot with all events since the previous one; messages are queued in the
-// transport.
+//
+// Bounds: there is one pending membership snapshot, with all events since the previous snapshot. Messages are
+// queued in the transport.
 
 #include <atomic>
 #include <condition_variable>
@@ -46,7 +48,7 @@ class ShardingThread {
     node::ClusterNode* node = nullptr;
     lanes::LaneGroup* lanes = nullptr;
     std::unique_ptr<journal::LaneLog> log;  // the coordinator's log; null if this host has no journal
-    std::uint64_t memory_bytes_max = 0;     // 0: not known
+    std::uint64_t memory_bytes_max = 0;     // 0 if unknown
     std::uint64_t (*resident_bytes)() = nullptr;
     strategies::Strategies* strategies = nullptr;
   };
@@ -59,28 +61,29 @@ class ShardingThread {
   // Returns a function that wakes the thread, for use by the coordinator's log and the strategies. The
   // function stays callable after this object is destroyed. [any-thread]
   std::function<void()> waker() const;
-  // For `ClusterNodeOptions::on_members`. [any-thread]
+  // Use this function as `ClusterNodeOptions::on_members`. [any-thread]
   void follow(node::Members members);
-  // For `LaneOptions::on_shard`. [lane]
+  // Use this function as `LaneOptions::on_shard`. [lane]
   void on_shard_event(const lanes::ShardEvent& event);
 
   // Starts the thread. Once the host is leaving and has no shards, the thread completes the node's leave.
   // [control]
   void start(Options options);
   bool is_started() const { return reconciler_ != nullptr; }  // [control]
-  // Sends the reloaded strategy settings to the coordinator. [control]
+  // Sends the reloaded settings of the shard allocation strategies to the coordinator. [control]
   void read_again(const config::Config& config);
-  // Until this is called, the host receives the table but does not report to the coordinator. [control]
+  // Until this is called, the host receives the table of shard assignments, but does not report to the
+  // coordinator. [control]
   void release_reports();
-  // Closes all shards without a handover. [any-thread]
+  // Closes all shards without an orderly handover to other hosts. [any-thread]
   void close_all();
   // Stops sending commands and shard assignments to the lanes. The lanes still receive messages as long as
   // the node exists. [control]
   void stop();
 
-  // The queue of admin requests for the coordinator. `stop` fails the remaining ones. [any-thread]
+  // The queue of admin requests for the coordinator. `stop` fails the remaining requests. [any-thread]
   RequestQueue& requests() const { return *requests_; }
-  // Never null. [any-thread]
+  // Returns the latest snapshot of the cluster's sharding state, never null. [any-thread]
   std::shared_ptr<const ShardingView> view() const;
 
  private:
@@ -113,7 +116,7 @@ class ShardingThread {
 
   node::ChannelReader messages_{transport::Channel::sharding};  // [sharding]
   node::ChannelReader sections_{transport::Channel::user};      // [transport]
-  // declared last, because the thread uses all other members
+  // Declared last, because the thread uses all the other fields.
   std::thread thread_;
 };
 

@@ -1,5 +1,5 @@
 #pragma once
-// ShardingView: an immutable snapshot of what this host knows about the cluster's shards. [any-thread]
+// A ShardingView is an immutable snapshot of what this host knows about the cluster's shards. [any-thread]
 
 #include <algorithm>
 #include <array>
@@ -37,7 +37,7 @@ struct ShardingView {
     std::uint64_t since_ms = 0;  // Unix time at which this phase began
   };
 
-  // The number of failures by entity type, strategy name and fault.
+  // The number of failures of allocation strategies, keyed by entity type, strategy name and fault.
   using StrategyFailures = std::map<std::tuple<std::string, std::string, AllocationFault>, std::uint64_t>;
 
   // Returns null for an unknown or forgotten member.
@@ -55,8 +55,9 @@ struct ShardingView {
   std::size_t coming() const;
 
   cluster::Uid self;
-  cluster::Uid coordinator;  // 0: unknown
-  // Never null. The table's version is 0 until a coordinator has sent a table.
+  cluster::Uid coordinator;  // 0 if the coordinator is unknown
+  // The table that assigns shards to hosts, never null. Its version is 0 until a coordinator has sent a
+  // table.
   std::shared_ptr<const sharding::HomeTable> table = std::make_shared<const sharding::HomeTable>();
   std::vector<Member> members;  // sorted by uid; includes this host and recently removed members
   std::map<sharding::ShardKey, Shard> shards;

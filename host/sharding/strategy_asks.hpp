@@ -1,7 +1,8 @@
 #pragma once
-// StrategyAsks: connects `sharding::Sharding` to the allocation strategies of this host's modules. It
-// announces the available strategies, passes plan requests to them, and returns their plans. It logs and
-// counts discarded plans. It has no thread and no clock.
+// StrategyAsks connects `sharding::Sharding` to the shard allocation strategies of this host's modules. It
+// announces the available strategies, passes the coordinator's requests to them, and returns their plans
+// (proposed shard moves). It logs and counts the plans that the coordinator discards. It has no thread and no
+// clock.
 
 #include <cstdint>
 #include <vector>

@@ -1,6 +1,7 @@
 #pragma once
-// Reports on the threads of an entity type whose turns may block, for the status, readiness and shutdown. May
-// be called from any thread.
+// These functions report on the thread pool of a blocking entity type, for the status, readiness and
+// shutdown. Such a type may block in its turns (the runs of its handlers). The functions may be called from
+// any thread.
 
 #include <optional>
 #include <string>

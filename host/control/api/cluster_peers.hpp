@@ -1,7 +1,7 @@
 #pragma once
-// ClusterPeers: implements `deployment::Peers` for a member of a cluster. The deployments are stored in the
-// coordinator's table. Proposals, reports and file transfers are calls between members, which the HTTP API
-// does not expose.
+// ClusterPeers implements `deployment::Peers` for a member of a cluster. The deployments, which say which
+// module files the hosts run, are stored in the table that the cluster's coordinator replicates. Proposals,
+// reports and file transfers are calls between members, which the HTTP API does not expose.
 //
 // Callbacks and the PeerService run only in `poll`. This object must outlive the OtherMembers that it was
 // given. Each queued task belongs to one call, so the limits of MemberCalls also bound the task queue.
@@ -25,7 +25,7 @@ namespace shoal::control {
 
 class ClusterPeers final : public deployment::Peers {
  public:
-  static constexpr std::size_t chunk_bytes = 1024 * 1024;  // transferred per call
+  static constexpr std::size_t chunk_bytes = 1024 * 1024;  // the part of a file that one call transfers
 
   struct Options {
     const host_sharding::ShardingThread* sharding = nullptr;
@@ -71,7 +71,7 @@ class ClusterPeers final : public deployment::Peers {
   void request_chunk(const std::shared_ptr<Download>& download);
   void on_chunk(const std::shared_ptr<Download>& download, const Result<management::MemberAnswer>& answer);
 
-  // [member-calls]
+  // These functions run on the member-calls thread.
   void serve_proposal(const management::MemberRequest& request, const management::Deliver& deliver) const;
   void serve_report(const management::MemberRequest& request, const management::Deliver& deliver);
   void serve_chunk(const management::MemberRequest& request, const management::Deliver& deliver);

@@ -1,7 +1,8 @@
 #pragma once
-// Reads one entity's log records on the owner of its shard.
+// read_history reads one entity's records from its shard's log, on the host that runs the shard.
 //
-// [any-thread]. The callback runs once on the shard's lane, or never if that lane is stuck.
+// Any thread may call the function. The callback runs once on the shard's lane (worker thread), or never if
+// that lane is stuck.
 
 #include <string>
 
@@ -12,7 +13,7 @@
 
 namespace shoal::control {
 
-// The size limit of one reply. A single larger record is still returned.
+// The size limit of one reply. A single larger log record is still returned.
 inline constexpr std::size_t history_bytes_max = 1024 * 1024;
 
 // Fails with `not_found` if the log has no record of the entity, with `refused` if the type is not durable,

@@ -1,9 +1,10 @@
 #pragma once
-// EntityQueries: lists and describes the entities on this host, both active and stored ones, without
-// activating any.
+// EntityQueries lists and describes the entities on this host, both active and passivated, without activating
+// any entity.
 //
-// A lane knows its active entities and the states that are still in memory. A lane must not wait for the
-// disk, so the remaining states are read from the state store on the control thread. [any-thread]
+// A lane (worker thread) knows its active entities and the passivated states that are still in memory. A lane
+// must not wait for the disk, so the remaining states are read from the state store on the control thread.
+// [any-thread]
 
 #include <cstddef>
 #include <string>

@@ -1,8 +1,8 @@
 #pragma once
-// ForeignTypes: lets this host send messages to entity types whose modules it has not loaded. It fetches each
-// such type's message list from a member that hosts the type, registers the type with the lanes, and fetches
-// the list again whenever the module's deployment changes. This object must outlive the calls between
-// members.
+// ForeignTypes lets this host send messages to entity types whose modules this host has not loaded. It
+// fetches each such type's message list from a member that runs the type, and registers the type with the
+// lanes (worker threads). It fetches the list again whenever another version of the module is deployed. This
+// object must outlive the calls between members.
 
 #include <chrono>
 #include <cstddef>
@@ -24,7 +24,8 @@ class ForeignTypes {
 
   // Starts answering the other members' requests for message lists.
   void take_part(OtherMembers& others);
-  // Fetches the missing types. A failed fetch is retried with another member after a short delay. [control]
+  // Fetches the message lists of the missing types. A failed fetch is retried with another member after a
+  // short delay. [control]
   void poll(Clock::time_point now);
   // Describes the types that run in the cluster but are not known here yet. An empty `type` checks all types.
   // [any-thread]
@@ -38,7 +39,7 @@ class ForeignTypes {
     friend bool operator==(const Subject&, const Subject&) = default;
   };
   struct Question {
-    Subject learnt;  // has 0 shards until the first reply
+    Subject learnt;  // what is known so far; has 0 shards until the first reply
     Clock::time_point due{};
     std::size_t count = 0;
     std::string failure;  // the most recent error
@@ -53,7 +54,7 @@ class ForeignTypes {
   lanes::LaneGroup& lanes_;
   lanes::TypeDirectory& types_;
   mutable std::mutex mutex_;
-  std::map<std::string, Question> questions_;  // by type
+  std::map<std::string, Question> questions_;  // keyed by type
 };
 
 }  // namespace shoal::control

@@ -1,10 +1,11 @@
 #pragma once
-// HostControl: implements the management API by delegating to the parts of this host.
+// HostControl implements the management API by delegating to the parts of this host.
 //
-// The application owns this object. It is called on the management thread, and completes calls on a lane or
-// on the control thread. Module commands run on the control thread; asks, tells and entity queries go to the
-// lane that owns the shard. In a cluster, the HTTP routes have already forwarded an entity query to the host
-// that runs the entity, whereas the lanes route asks and tells themselves.
+// The application owns this object. It is called on the management thread, and completes calls on a lane
+// (worker thread) or on the control thread. Module commands run on the control thread; asks, tells and entity
+// queries go to the lane that owns the shard. In a cluster, an entity query that arrives here has already
+// been forwarded by the HTTP routes to the host that runs the entity. Asks and tells are not forwarded in
+// that way, because the lanes route them.
 
 #include <array>
 #include <atomic>
@@ -54,7 +55,7 @@ class HostControl : public management::HostApi {
 
   explicit HostControl(Options options) : options_(options) {}
 
-  // Records the outcome of a configuration reload for the status. [control]
+  // These two functions note the outcome of a configuration reload, for the status. [control]
   void reload_applied(const config::Reload& reload);
   void reload_refused(const std::string& reason);
 
@@ -66,8 +67,8 @@ class HostControl : public management::HostApi {
     shards_.take_part(others);
     foreign_types_.take_part(others);
   }
-  // Fetches the cluster's types whose modules are not loaded here, and the members' sources and sinks. Call
-  // it periodically. [control]
+  // Fetches the cluster's entity types whose modules are not loaded here, and the members' sources (input
+  // topics) and sinks (output topics). Call it periodically. [control]
   void poll(ForeignTypes::Clock::time_point now);
   // Whether the lanes have been given the sinks of all responding members. [control]
   bool knows_sinks() const { return knows_sinks_; }

@@ -1,5 +1,7 @@
 #pragma once
-// Formats the contents of a journal as JSON objects. Pure.
+// These functions format the contents of a journal as JSON objects, for the command line and the HTTP API. A
+// journal has one log per durable shard. A claim is the entry with which an owner takes over a log, and a
+// volume is a sequence of data files.
 
 #include <cstdint>
 #include <map>
@@ -20,29 +22,29 @@ nlohmann::ordered_json json_of(const journal::ShardName& name, const journal::Sh
 // Returns {"generation", "segments", "bytes", "written", "named"}.
 nlohmann::ordered_json json_of(const journal::VolumeFound& found);
 
-// Returns {"type", "shard", "checkpoint", "claims"}. "claims" is the number of claims older than the
-// checkpoint, which are deleted.
+// Returns {"type", "shard", "checkpoint", "claims"}. "claims" is the number of claims that are older than the
+// checkpoint, and are therefore deleted.
 nlohmann::ordered_json json_of(const journal::Compaction::OfShard& shard);
 
 // Returns {"generation", "segments", "spares", "bytes", "goes"}.
 nlohmann::ordered_json json_of(const journal::Compaction::OfVolume& volume);
 
-// Returns {"type", "shard", "epoch", "sequence", "kind", …}, followed by the record's non-empty fields.
-// Entity ids are percent-encoded. Other bytes are a string if they are UTF-8 without control characters,
-// otherwise {"base64": "…"}.
+// Returns {"type", "shard", "epoch", "sequence", "kind", …}, followed by the log record's non-empty fields.
+// Entity ids are percent-encoded. Other bytes are written as a string if they are UTF-8 without control
+// characters, and otherwise as {"base64": "…"}.
 nlohmann::ordered_json json_of(const std::string& type, const journal::Record& record);
 
-// Maps the numbers in records to names.
+// Maps the numbers that log records use for topics and events to their names.
 struct RecordNames {
   std::map<std::uint32_t, std::string> topics;
   std::map<std::uint32_t, std::string> events;
 };
 
-// Returns the part of a record that concerns one entity, as {"shard", "epoch", "sequence", "kind", …}.
-// "time_ms" is the time of the turn, or of the batch's last turn. With durability `events`, "sources" is the
-// origin of the turn's record. With `state`, "batch_sources" is [{"source", "partition", "first", "last"}]
-// for the whole batch. A known topic is written as "topic" instead of "source", and a known event by name
-// instead of by number.
+// Returns the part of a log record that concerns one entity, as {"shard", "epoch", "sequence", "kind", …}.
+// "time_ms" is the time at which the message was handled, or the last message of a batch. With durability
+// `events`, "sources" says which Kafka record caused the change. With durability `state`, "batch_sources" is
+// [{"source", "partition", "first", "last"}] for the whole batch. A known topic is written as "topic" instead
+// of "source", and a known event by name instead of by number.
 nlohmann::ordered_json json_of_history(const journal::Record& record, std::string_view entity,
                                        const RecordNames& names);
 

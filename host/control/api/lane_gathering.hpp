@@ -1,5 +1,5 @@
 #pragma once
-// Collects a list from all lanes (scatter-gather). [any-thread]
+// gather_from_lanes collects a list from all lanes (worker threads), in scatter-gather style. [any-thread]
 
 #include <atomic>
 #include <cstddef>
@@ -13,8 +13,8 @@
 
 namespace shoal::control {
 
-// `read` runs on each lane. `done` runs on the lane that finishes last, and gets the parts in the order of
-// the lanes.
+// `read` runs on each lane. `done` runs on the lane that finishes last, and gets the lanes' results
+// concatenated in lane order.
 template <class Item>
 void gather_from_lanes(lanes::LaneGroup& group, const std::function<std::vector<Item>(lanes::Lane&)>& read,
                        std::function<void(std::vector<Item>)> done) {

@@ -1,7 +1,7 @@
 #pragma once
-// MemberDifferences: finds the sources and sinks that some members configure and others lack. It requests
-// each member's status only once, because sources and sinks change only on a restart. This object must
-// outlive its pending calls.
+// MemberDifferences finds the sources (Kafka input topics) and sinks (output topics) that some cluster
+// members configure and other members lack. It requests each member's status only once, because sources and
+// sinks change only on a restart. This object must outlive its pending calls.
 
 #include <chrono>
 #include <cstdint>
@@ -18,7 +18,7 @@
 
 namespace shoal::control {
 
-// One entry for each topic of a source, and one for each sink.
+// Returns one entry for each topic of a source, and one entry for each sink.
 std::vector<management::TopicBinding> sources_and_sinks(const config::Config& config);
 
 class MemberDifferences {
@@ -49,7 +49,7 @@ class MemberDifferences {
 
   management::ShardsApi& shards_;
   mutable std::mutex mutex_;
-  std::map<std::uint64_t, Member> members_;  // by uid, including this host
+  std::map<std::uint64_t, Member> members_;  // keyed by uid; includes this host
 };
 
 }  // namespace shoal::control

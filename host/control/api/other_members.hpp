@@ -1,7 +1,7 @@
 #pragma once
-// OtherMembers: gives the management API access to the cluster's shard table, and to calls between members on
-// the channel `management`. It serves incoming calls for its whole lifetime, so it must be destroyed before
-// the objects that the handlers use. [any-thread]
+// OtherMembers gives the management API access to the cluster's shard table, and to calls between members on
+// the transport channel `management`. It serves incoming calls for its whole lifetime, and so must be
+// destroyed before the objects that the handlers use. [any-thread]
 
 #include <cstdint>
 #include <functional>
@@ -35,7 +35,7 @@ class OtherMembers {
   // thread, and must outlive this object.
   using Handler = std::function<void(const management::MemberRequest&, const management::Deliver&)>;
   void serve(const std::string& method, Handler handler);
-  // Helpers for handlers. The body of an error response is the error message.
+  // The following functions help handlers. The body of an error response is the error message.
   static management::Response response_of(Result<std::string> body);
   static void answer(const management::Deliver& deliver, Result<std::string> body);
   static void reject(const management::Deliver& deliver);
@@ -52,9 +52,9 @@ class OtherMembers {
   const ViewOfShards view_;
   management::Routes routes_;
   std::mutex mutex_;                                              // guards `handlers_`
-  std::map<std::string, Handler> handlers_;                       // by method
+  std::map<std::string, Handler> handlers_;                       // keyed by method
   node::ChannelReader messages_{transport::Channel::management};  // [member-calls]
-  // declared last, because its thread uses all other members
+  // Declared last, because its thread uses all the other fields.
   management::MemberCalls calls_;
 };
 

@@ -1,7 +1,9 @@
 #pragma once
-// Lists and unparks the parked entities of a type. A parked entity rejects messages after repeated failures.
+// These functions list and unpark the parked entities of a type. An entity is parked after repeated failures,
+// and then rejects messages.
 //
-// [any-thread]. The callback runs once on a lane, or never if a lane is stuck.
+// Any thread may call the functions. The callback runs once on a lane (worker thread), or never if a lane is
+// stuck.
 
 #include <cstddef>
 #include <string>

@@ -1,6 +1,7 @@
 #pragma once
-// ShardDirectory: tells the management API where the shards are. A cluster member uses the table that assigns
-// each shard to its home host. A standalone host runs all shards itself. [any-thread]
+// ShardDirectory tells the management API where the shards are. A cluster member uses the table that assigns
+// each shard to its home, the host that runs the shard. A standalone host runs all shards itself.
+// [any-thread]
 
 #include <atomic>
 #include <cstdint>
@@ -36,7 +37,8 @@ class ShardDirectory : public management::ShardsApi, public management::Coordina
 
   // Requires: this object is not called after `others` has been destroyed.
   void take_part(OtherMembers& others) { others_ = &others; }
-  // Null on a standalone host, and until the host has joined.
+  // Returns the current snapshot of the cluster's sharding state. The result is null on a standalone host,
+  // and until the host has joined.
   std::shared_ptr<const host_sharding::ShardingView> view() const;
 
   // Returns the reason why this host runs no shards of the type.

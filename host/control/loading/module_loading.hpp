@@ -1,7 +1,8 @@
 #pragma once
-// ModuleLoading: manages the modules of a running host. It loads the configured modules, accepts operators'
-// commands, and connects the deployments (host/deployment) to the host's generations, types and peers. A load
-// is atomic: if any step fails, nothing of that module remains.
+// ModuleLoading manages the modules (shared libraries) of a running host. It loads the configured modules and
+// accepts operators' commands. It also connects the deployments, which say which file of each module the
+// cluster runs (see host/deployment), to the host's loaded modules, entity types and peers. A load is atomic:
+// if any step fails, nothing of that module remains.
 //
 // The application owns this object. Functions that are not marked [any-thread] run on the control thread.
 // [control]
@@ -32,14 +33,15 @@ class ModuleLoading : public deployment::PeerService {
 
   struct Options {
     TypeRollouts::Options types;
-    modules::Registry* registry = nullptr;  // only this class modifies it
+    modules::Registry* registry = nullptr;  // only this class modifies the registry
     deployment::Store* store = nullptr;
-    // Empty if the host is standalone. The peers must not invoke callbacks after this object is destroyed.
+    // This function is empty if the host is standalone. The peers must not invoke callbacks after the
+    // ModuleLoading is destroyed.
     std::function<deployment::Peers&(deployment::PeerService&)> make_peers = {};
     std::function<void()> wake;        // schedules a call of `poll` [any-thread]
     std::chrono::seconds timeout{30};  // a module whose init takes longer is reported
     std::function<Result<TriedModule>(const Trial&)> trial = try_module;
-    // Receives all active strategies after each change. The function may be empty.
+    // Receives all active shard allocation strategies after each change. The function may be empty.
     std::function<void(const std::vector<modules::Strategy>&)> on_strategies = {};
   };
 
@@ -48,7 +50,7 @@ class ModuleLoading : public deployment::PeerService {
   // Loads the configured modules. If a module fails to load, the host is not ready. A file that is already
   // part of a deployment is copied but not loaded. `then` is called when all modules have loaded or failed.
   void load_configured(const std::vector<config::Module>& modules, const std::function<void()>& then = {});
-  // Like `load_configured`, but for a configuration reload. New generations get the settings of `next`.
+  // Like `load_configured`, but for a configuration reload. Newly loaded modules get the settings of `next`.
   // First, each configured strategy module whose file has changed is replaced. If a replacement fails, the
   // old version keeps running.
   void reload(const config::Config& next, const std::vector<config::Module>& modules,
@@ -57,7 +59,7 @@ class ModuleLoading : public deployment::PeerService {
   void command(const management::ModuleCommand& command, const deployment::Commands::Done& done);
   // Advances loads and commands, and retries modules whose copy could not be written. Call it periodically.
   void poll(Clock::time_point now);
-  // See TypeRollouts.
+  // See TypeRollouts::open_types.
   void open_types() { types_.open_types(); }
   bool opens_types() const { return types_.opens_types(); }  // [any-thread]
   // Stops loading modules.
@@ -67,8 +69,8 @@ class ModuleLoading : public deployment::PeerService {
   bool has_loaded() const { return loading_configured_ == 0; }
   // True while a deployment's file is being loaded for a module that is not running yet.
   bool awaits_deployed_file() const { return deployer_.is_loading_first_file(); }
-  // True if a type that is not running is expected to run later: a deployment has it, or configured modules
-  // are still being loaded. [any-thread]
+  // True if a type that is not running is expected to run later, because a deployment has the type or because
+  // configured modules are still being loaded. [any-thread]
   bool expects_type(const std::string& type) const;
   // Returns an empty string if all configured and deployed modules are running and no other load is overdue.
   // Otherwise describes the problem. [any-thread]
@@ -85,7 +87,7 @@ class ModuleLoading : public deployment::PeerService {
   std::optional<std::filesystem::path> file(const std::string& sha256) const override;
 
  private:
-  // The state of a configured path.
+  // The state of one module file that the configuration names.
   struct Configured {
     std::string sha256{};  // the file's hash when it was last read
     std::string module{};
@@ -95,7 +97,7 @@ class ModuleLoading : public deployment::PeerService {
   // The result of reading a configured file.
   struct Read {
     std::string sha256{};
-    std::optional<Result<modules::Registry::Begun>> begun{};  // empty: the file did not need loading
+    std::optional<Result<modules::Registry::Begun>> begun{};  // empty if the file did not need loading
   };
 
   void load(const config::Module& module, std::function<void(Result<void>)> done);
@@ -112,7 +114,7 @@ class ModuleLoading : public deployment::PeerService {
 
   Options options_;
   const config::Config& config_ = *options_.types.config;
-  std::shared_ptr<const config::Config> last_read_;  // null: same as the running configuration
+  std::shared_ptr<const config::Config> last_read_;  // null if it is the same as the running configuration
   std::map<std::filesystem::path, Configured> configured_;
   std::vector<config::Module> waiting_modules_;  // failed modules that will be retried
   sources::Retry retry_{{500, 5'000}};
@@ -134,7 +136,7 @@ class ModuleLoading : public deployment::PeerService {
   deployment::Peers& peers_;
   deployment::Deployer deployer_;
   deployment::Commands commands_{deployer_, peers_};
-  ModuleThread thread_{options_.wake};  // declared last, because its jobs use the other members
+  ModuleThread thread_{options_.wake};  // declared last, because its jobs use the other fields
 };
 
 }  // namespace shoal::control

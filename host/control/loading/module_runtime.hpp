@@ -1,7 +1,8 @@
 #pragma once
-// ModuleRuntime: manages the file copies and generations (loaded files) of a host's modules. It loads the
-// files of a deployment, translates each plan into rollouts of the module's types, and destroys a generation
-// once it is unused. File access and calls into modules happen on the module thread.
+// ModuleRuntime manages the file copies and generations (loaded files) of a host's modules. It loads the
+// files that a deployment::Plan names, translates each plan into a Rollout for each of the module's entity
+// types, and destroys a generation once the generation is unused. File access and calls into modules happen
+// on the module thread.
 //
 // Functions that are not marked [any-thread] run on the control thread. [control]
 
@@ -29,8 +30,8 @@ class ModuleRuntime : public deployment::Runtime {
     config::ModuleTable of_module;
     modules::Registry::TypeConfig of_type;
   };
-  // The referenced objects must outlive the ModuleRuntime, and the thread's jobs must end before its
-  // destruction.
+  // The referenced objects must outlive the ModuleRuntime, and the thread's jobs must end before the
+  // ModuleRuntime is destroyed.
   struct Options {
     const config::Config* config = nullptr;
     modules::Registry* registry = nullptr;
@@ -40,7 +41,7 @@ class ModuleRuntime : public deployment::Runtime {
     std::function<Result<TriedModule>(const Trial&)> trial;  // [any-thread]
     std::function<Settings(const std::string& module)> settings_of;
     std::function<bool()> is_starting;
-    // Receives all active strategies after each plan. The function may be empty.
+    // Receives all active shard allocation strategies after each plan. The function may be empty.
     std::function<void(const std::vector<modules::Strategy>&)> on_strategies;
   };
   struct Inspected {
@@ -93,7 +94,7 @@ class ModuleRuntime : public deployment::Runtime {
 
   const Options options_;
   const std::filesystem::path copies_;
-  std::map<std::string, Running> running_;  // by module
+  std::map<std::string, Running> running_;  // keyed by module id
   std::vector<Begun> retired_;              // kept until their last reference is released
   std::set<std::string> mapped_modules_;
   std::string inspected_sha256_;  // the hash of the last inspected file, until it is loaded
@@ -101,7 +102,8 @@ class ModuleRuntime : public deployment::Runtime {
   std::set<std::filesystem::path> retained_copies_;
   mutable std::mutex mutex_;  // guards the members below
   std::vector<management::ModuleInfo> listed_;
-  std::vector<std::shared_ptr<const modules::Generation>> measured_;  // the generations that have types
+  // the generations that have entity types
+  std::vector<std::shared_ptr<const modules::Generation>> measured_;
 };
 
 }  // namespace shoal::control

@@ -1,6 +1,6 @@
 #pragma once
-// ModuleThread: the thread that initializes and destroys modules and copies their files, one job at a time. A
-// module whose `init` hangs delays only the jobs behind it.
+// ModuleThread runs the thread that initializes and destroys modules and copies their files, one job at a
+// time. A module whose `init` hangs delays only the jobs that are queued behind it.
 //
 // All functions except `current` run on the control thread. [control]
 
@@ -24,7 +24,7 @@ class ModuleThread {
 
   // The module thread calls `wake` when `poll` has a completion to run.
   explicit ModuleThread(std::function<void()> wake);
-  // Waits for the job in progress, and drops the others.
+  // Waits for the job in progress, and drops the queued jobs.
   ~ModuleThread();
   ModuleThread(const ModuleThread&) = delete;
   ModuleThread& operator=(const ModuleThread&) = delete;

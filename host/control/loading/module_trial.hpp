@@ -12,10 +12,11 @@
 namespace shoal::control {
 
 struct Trial {
-  std::filesystem::path copy;    // in the host's directory of copies
+  std::filesystem::path copy;    // the copy to load, in the host's directory of copies
   std::filesystem::path source;  // the original path, for error messages
   std::vector<std::filesystem::path> loaded_copies;
-  // Libraries are never unmapped, so a new file of one of these modules must survive being loaded twice.
+  // The ids of the modules that the host has already mapped. Libraries are never unmapped, so a new file of
+  // such a module must survive being loaded twice.
   std::vector<std::string> mapped_modules;
 };
 

@@ -1,7 +1,8 @@
 #pragma once
-// TypeRollouts: reconciles each entity type of a host with its desired rollout, which specifies the
-// generations that run the type. It opens a new type (unless the type's Kafka sources open it), passes each
-// change to the lanes, and closes the shards of a type that has no generation left.
+// TypeRollouts reconciles each entity type of a host with its desired rollout, which specifies the
+// generations (loaded module versions) that run the type. It opens a new type, unless the type's Kafka
+// sources open it. It passes each change to the lanes (worker threads), and closes the shards of a type that
+// has no generation left.
 //
 // Functions that are not marked [any-thread] run on the control thread. [control]
 
@@ -31,11 +32,11 @@ class TypeRollouts {
     sources::SourceController* sources = nullptr;  // null without Kafka
     sources::ViewOfSharding sharding = {};
   };
-  using Rollouts = std::map<std::string, modules::Rollout>;  // by type
+  using Rollouts = std::map<std::string, modules::Rollout>;  // keyed by type
 
   explicit TypeRollouts(Options options) : options_(std::move(options)) {}
 
-  // Validates the types of a generation before any of them runs.
+  // Validates the types of a generation before any of these types runs.
   Result<void> admit(const modules::Registry::Types& types);
   // Sets the module's rollouts, and closes the module's types that are not listed.
   void set(const std::string& module, Rollouts rollouts, std::uint64_t deployment);
@@ -43,14 +44,15 @@ class TypeRollouts {
   // Applies pending changes. Call it periodically.
   void poll();
 
-  // Enables opening the types that have no source. A cluster host calls this after it has joined; until then,
-  // no type touches the journal. A member without a type's role waits for the type's spec.
+  // Enables opening the types that have no Kafka source. A cluster host calls this after it has joined; until
+  // then, no type touches the journal. A member that lacks a type's role opens the type only when it has
+  // learnt the type's shard count and partitioner from the cluster.
   void open_types();
   bool opens_types() const { return opens_types_; }  // [any-thread]
   // Explains why types are not open. [any-thread]
   std::vector<std::string> health_issues() const;
 
-  // Adds the module's types to `progress`, and adds their counters to the generations in `progress`.
+  // Adds the module's types to `progress`, and adds the types' counters to the generations in `progress`.
   void add_progress(const std::string& module, deployment::Progress& progress) const;
 
  private:
@@ -59,7 +61,7 @@ class TypeRollouts {
     modules::Rollout wanted;
     std::shared_ptr<const lanes::OpenType> open{};
     bool is_given = true;   // the lanes have `wanted`, or the type will open with it
-    std::string refusal{};  // the journal's error, if it rejected the type after the join
+    std::string refusal{};  // the error, if the journal rejected the type after the host joined
   };
 
   std::shared_ptr<const lanes::OpenType> find_open(const std::string& name) const;

@@ -1,5 +1,5 @@
 #pragma once
-// Releases free memory that the allocator has cached.
+// release_free_memory releases free memory that the allocator has cached.
 
 namespace shoal::control {
 

@@ -1,13 +1,13 @@
 #pragma once
-// Reads the memory limit and usage of this process from /proc and /sys. [any-thread]
+// These functions read the memory limit and usage of this process from /proc and /sys. [any-thread]
 
 #include <cstdint>
 #include <filesystem>
 
 namespace shoal::control {
 
-// The lowest limit of the process's cgroup (version 1 or 2) and its ancestors, or else the machine's memory;
-// 0 if neither can be read. Tests pass a `root` that contains their own /proc and /sys.
+// Returns the lowest limit of the process's cgroup (version 1 or 2) and its ancestors, or else the machine's
+// memory. Returns 0 if neither can be read. Tests pass a `root` that contains their own /proc and /sys.
 std::uint64_t read_memory_limit(const std::filesystem::path& root = "/");
 
 // The resident memory, or 0 if it cannot be read.

@@ -1,9 +1,11 @@
 #pragma once
-// MemoryPressure: decides whether entities must be passivated, and how many. Pure.
+// MemoryPressure decides whether entities must be shed (passivated to free memory), and how many. It does no
+// I/O.
 //
-// Pressure begins at `shed_percent` of the limit and ends below `target_percent`. Under pressure, `to_shed`
-// returns how many candidates must be passivated to reach the target, assuming that the candidates use all of
-// the memory. They use less, so the estimate is low and the next round passivates more.
+// Pressure begins when usage reaches `shed_percent` of the limit, and ends below `target_percent`. Under
+// pressure, `to_shed` returns how many candidates must be passivated to reach the target, assuming that the
+// candidates use all of the memory. In fact they use less, so the estimate is low, and the next round
+// passivates more entities.
 
 #include <cstdint>
 
@@ -29,7 +31,7 @@ class MemoryPressure {
   }
 
   bool is_high() const { return is_high_; }
-  // True if `update` could report high pressure, or its end, at this usage.
+  // True if, at this usage, `update` could report that pressure is high or has just ended.
   bool may_be_high(std::uint64_t used_bytes) const {
     return is_high_ || used_bytes >= share(options_.shed_percent);
   }

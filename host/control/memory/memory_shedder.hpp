@@ -1,10 +1,12 @@
 #pragma once
-// MemoryShedder: monitors the process's memory and, under pressure, passivates the longest idle entities
-// across all lanes. Usage is the resident memory minus the freed entity slots that the lanes can reuse.
+// MemoryShedder monitors the process's memory and, under pressure, sheds (passivates) the longest idle
+// entities across all lanes (worker threads). Usage is the resident memory, minus the memory of ended
+// entities that the lanes can reuse.
 //
-// In one round it measures the usage, has the lanes count their idle entities, selects the oldest, and has
-// the lanes passivate them. The next round starts at least a second later. Without pressure, a round ends
-// after the measurement. A lane that is stuck or has stopped delays the round, but blocks no thread.
+// In one round the shedder measures the usage, has the lanes count their idle entities, selects the longest
+// idle entities, and has the lanes passivate them. The next round starts at least a second later. Without
+// pressure, a round ends after the measurement. A lane that is stuck or has stopped delays the round, but
+// blocks no thread.
 //
 // `poll` runs on the control thread, the lanes reply on their own threads, and any thread may call `status`.
 
@@ -32,7 +34,7 @@ class MemoryShedder {
     MemoryPressure::Options pressure;
     std::chrono::milliseconds interval{5'000};
     std::uint32_t lane_count = 0;
-    std::function<std::uint64_t()> used_bytes;  // the memory usage of the process
+    std::function<std::uint64_t()> used_bytes;  // returns the memory usage of the process
     // These two functions forward to the given lane's `lanes::Shedding`.
     std::function<void(std::uint32_t lane, std::uint32_t now_tick, lanes::Shedding::OnCensus)> count;
     std::function<void(std::uint32_t lane, const lanes::ShedCommand&, lanes::Shedding::Shed)> shed;
@@ -55,7 +57,7 @@ class MemoryShedder {
   struct Round {
     std::mutex mutex;
     std::uint32_t outstanding = 0;
-    std::vector<lanes::IdleCensus> census;  // by lane
+    std::vector<lanes::IdleCensus> census;  // indexed by lane
     std::uint64_t reusable_bytes = 0;
     std::map<lanes::TypeNumber, std::uint64_t> shed;
   };
@@ -74,9 +76,9 @@ class MemoryShedder {
   Step step_ = Step::idle;
   std::shared_ptr<Round> round_;
   std::uint32_t now_tick_ = 0;
-  std::uint64_t used_before_ = 0;                         // at the start of the round
-  bool warned_of_no_candidates_ = false;                  // since the pressure began
-  std::map<lanes::TypeNumber, std::uint64_t> last_shed_;  // not logged yet
+  std::uint64_t used_before_ = 0;                         // the usage at the start of the round
+  bool warned_of_no_candidates_ = false;                  // a warning was logged since the pressure began
+  std::map<lanes::TypeNumber, std::uint64_t> last_shed_;  // passivation counts that are not logged yet
   std::uint32_t last_idle_ticks_ = 0;
   mutable std::mutex mutex_;
   management::MemoryStatus status_;

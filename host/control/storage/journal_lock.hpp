@@ -1,6 +1,7 @@
 #pragma once
-// JournalLock: records who uses a journal directory: standalone hosts, or the members of one cluster. Each
-// such group excludes all others, because they would fence each other's shards.
+// JournalLock marks which group of hosts uses a journal directory: either standalone hosts, or the members of
+// one cluster. Each group excludes all other groups, because they would fence each other out of the shards'
+// logs.
 //
 // The lock is a shared lock on one byte of the directory itself, so it needs no file and is released when the
 // process ends. [control]

@@ -1,6 +1,6 @@
 #pragma once
-// KafkaShardLogs: the Kafka-backed logs of a host's durable shards. It creates one client per lane and
-// monitors the types' journal topics. [control]
+// KafkaShardLogs sets up the Kafka-backed logs of a host's durable shards. It creates one client for each
+// lane (worker thread), and monitors the entity types' journal topics. [control]
 
 #include <atomic>
 #include <cstdint>
@@ -29,10 +29,11 @@ class KafkaShardLogs {
 
   // Gives a lane its logs. Requires: the lane has not been started, and no type is opened.
   Result<void> give(lanes::Lane& lane);
-  // Starts creating or validating the coordinator's topic. Requires: all lanes have their logs.
+  // Starts creating or validating the topic for the log of the cluster's coordinator.
+  // Requires: all lanes have their logs.
   void open_coordinator_topic(const std::string& host);
-  // The id of the coordinator's topic, which identifies a cluster's journal; nullopt until the topic is
-  // ready.
+  // Returns the id of the coordinator's topic, which identifies a cluster's journal, or nullopt until the
+  // topic is ready.
   std::optional<journal::JournalId> identity() const;
   // Creates a log for `host_sharding::CoordinatorLog`. Any thread may call `wake` until both the log and this
   // object are destroyed.
@@ -45,9 +46,10 @@ class KafkaShardLogs {
                  journal::OtherTopics answer) {
     monitor_->add_topic({type, shards, 0, std::move(writer), answer});
   }
-  // Describes the topics that are missing or misconfigured; empty if there are none. [any-thread]
+  // Describes the topics that are missing or misconfigured. The result is empty if there are none.
+  // [any-thread]
   std::string issue() const { return monitor_->issue(); }
-  // How many records of other producers were skipped in the topics. [any-thread]
+  // How many Kafka records from other programs were skipped in the journal topics. [any-thread]
   std::uint64_t foreign_records() const { return foreign_records_->load(std::memory_order_relaxed); }
 
  private:

@@ -1,5 +1,6 @@
 #pragma once
-// LaneStores: owns a host's state store and gives each lane access to it. [control]
+// LaneStores owns a host's state store, the local cache of passivated entities' states, and gives each lane
+// (worker thread) access to the store. [control]
 
 #include <chrono>
 #include <condition_variable>
@@ -18,14 +19,14 @@ namespace shoal::control {
 
 class LaneStores {
  public:
-  // Opens or creates the store, and logs a warning if it had to be recreated. Fails if another process has it
-  // open or the directory is unusable.
+  // Opens or creates the store, and logs a warning if the store had to be recreated. Fails if another process
+  // has the store open, or if the directory is unusable.
   static Result<std::unique_ptr<LaneStores>> open(const std::filesystem::path& directory,
                                                   std::size_t cache_bytes);
   ~LaneStores();
 
   // Starts a thread that deletes the states of shards that have been absent from this host for one to two
-  // intervals. Only cluster members need it. Requires: it has not been called before.
+  // intervals. Only cluster members need this thread. Call the function at most once.
   void sweep_every(std::chrono::milliseconds interval);
   // `unwritten_bytes_max` limits the states that the lane buffers while the store cannot be written.
   // Requires: the lane has not been started and has no types yet; this object outlives the lane.
@@ -51,7 +52,7 @@ class LaneStores {
   std::thread sweeping_;
 };
 
-// A shard that returns within this time still finds its states, and opens faster.
+// A shard that returns to this host within this time still finds its states, and opens faster.
 inline constexpr std::chrono::minutes store_sweep_interval{3};
 
 }  // namespace shoal::control

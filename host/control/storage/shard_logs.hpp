@@ -1,6 +1,6 @@
 #pragma once
-// ShardLogs: the file-backed logs of a host's durable shards: one log per lane, all in one directory.
-// [control]
+// ShardLogs sets up the file-backed logs of a host's durable shards. There is one LaneLog for each lane
+// (worker thread), and all of them use one directory. [control]
 
 #include <cstdint>
 #include <filesystem>
@@ -29,15 +29,16 @@ class ShardLogs {
   // Creates a log for `host_sharding::CoordinatorLog`, including its data file. This object must outlive the
   // log. The log's thread calls `wake` until the log is destroyed.
   Result<std::unique_ptr<journal::LaneLog>> coordinator_log(std::function<void()> wake);
-  // Requires: a lane has its logs.
+  // Returns the journal's id. Requires: `give` has been called for at least one lane.
   Result<std::optional<journal::JournalId>> identity() const { return journal::read_identity(*storage_); }
-  // The type's shard count in the journal, or nullopt for an unknown type. Requires: a lane has its logs.
-  // [any-thread]
+  // Returns the type's shard count in the journal, or nullopt for an unknown type.
+  // Requires: `give` has been called for at least one lane. [any-thread]
   Result<std::optional<std::uint32_t>> shard_count(const std::string& type) const {
     return journal::read_shard_count(*storage_, type);
   }
-  // Fails with refused if the journal has a different shard count for the type, or belongs to another
-  // service. Requires: a lane has its logs. [control]
+  // Registers the type in the journal. Fails with `refused` if the journal has a different shard count for
+  // the type, or belongs to another service. `writer` names this host and the topics that feed the type.
+  // Requires: `give` has been called for at least one lane. [control]
   Result<void> open_type(const std::string& type, std::uint32_t shards, journal::Writer writer,
                          journal::OtherTopics answer) const;
 
@@ -50,19 +51,19 @@ class ShardLogs {
   std::unique_ptr<journal::PosixStorage> storage_;
 };
 
-// The value of types.NAME.renamed_topics.
+// Returns the value of the setting types.NAME.renamed_topics.
 journal::OtherTopics other_topics(const config::Config& config, std::string_view type);
 
 // Checks for the errors of `open_type` without writing. The journal may be missing, or in use by another
-// host. `shards` is empty if the type's topics determine the count.
+// host. `shards` is empty if the type's Kafka topics determine the shard count.
 Result<void> check_journal(const std::filesystem::path& directory, const std::string& type,
                            std::optional<std::uint32_t> shards, const journal::Writer& writer,
                            journal::OtherTopics answer);
 
-// Returns an empty string if every durable shard has a writable log and Kafka accepts the shard's output.
-// `topics` describes problems with the journal topics, and is nullopt for file logs. `coming` is the number
-// of shards that are still moving here from other members, and that need not have their logs yet.
-// [any-thread]
+// Describes a problem with the journal. Returns an empty string if every durable shard has a writable log and
+// Kafka accepts the shards' outputs. `topics` describes problems with the journal topics, and is nullopt for
+// file logs. `coming` is the number of shards that are still moving here from other members, and that need
+// not have their logs yet. [any-thread]
 std::string journal_issue(const lanes::LaneGroup& lanes, const std::optional<std::string>& topics,
                           std::uint64_t coming);
 
