@@ -1,15 +1,16 @@
 #pragma once
-// Member: what a node knows about one incarnation of one node, and how two such records are merged.
+// A Member holds what a node knows about one incarnation of one node. An incarnation is one run of a node's
+// process, identified by a random uid.
 //
-// A member is a state-based CRDT: `merge` is commutative, associative and idempotent, so all nodes converge
+// A Member is a state-based CRDT: `merge` is commutative, associative and idempotent, so all nodes converge
 // even if gossip is reordered, duplicated or relayed. Every field is monotonic:
 //
 //   joining ─► weakly-up ─► up ─► leaving ─► exiting ─► down ─► removed     steps may be skipped
 //
-//   state                  the later one wins
-//   up_number              the smaller non-zero one wins
+//   state                  the later state wins
+//   up_number              the smaller non-zero number wins
 //   refutation, observers  the higher refutation wins, with its observers; if equal, the observers are united
-//   unreachable_through    the higher one wins
+//   unreachable_through    the higher value wins
 //
 // `removed` overrides everything else: a tombstone has no health and no up number.
 
@@ -34,7 +35,7 @@ const char* name_of(MemberState state);
 // The part of a member that is constant during an incarnation.
 struct Profile {
   std::string name;
-  std::string address;  // the advertised host:port
+  std::string address;  // the address that the node advertises, as host:port
   Uid uid;
   std::vector<std::string> roles;
 
@@ -55,19 +56,22 @@ class Observers {
   friend bool operator==(const Observers&, const Observers&) = default;
 
  private:
-  std::array<Uid, observers_max> uids_{};  // ascending; unused ones are 0
+  std::array<Uid, observers_max> uids_{};  // in ascending order; unused elements are 0
   std::uint8_t size_ = 0;
 };
 
-// The reachability of an incarnation. Only the incarnation itself increments its refutation number, which
-// cancels all suspicions of lower numbers.
+// The reachability of an incarnation, as in SWIM. A suspected incarnation refutes the suspicion by
+// incrementing its refutation number, which no other node may do. That cancels all suspicions of lower
+// numbers.
 struct Health {
-  // No refutation can exceed this value, so a quarantined incarnation is permanently unreachable.
+  // No refutation number can exceed this value. An incarnation whose `unreachable_through` has this value is
+  // quarantined, that is, permanently unreachable.
   static constexpr std::uint32_t quarantined = 0xffffffffU;
 
   std::uint32_t refutation = 0;
-  std::uint32_t unreachable_through = 0;  // unreachable while the refutation number is below this
-  Observers observers;                    // for the current refutation number
+  std::uint32_t unreachable_through = 0;  // the member is unreachable while `refutation` is below this
+  // the nodes that suspect the member at the current refutation number
+  Observers observers;
 
   bool is_unreachable() const { return unreachable_through > refutation; }
   bool is_suspect() const { return !observers.empty(); }
@@ -77,17 +81,18 @@ struct Health {
 struct Member {
   std::shared_ptr<const Profile> profile;  // never null
   MemberState state = MemberState::joining;
-  std::uint64_t up_number = 0;  // assigned in ascending order when it becomes up; 0 before
+  std::uint64_t up_number = 0;  // orders the members by when they became up; 0 until then
   Health health;
 
   Uid uid() const { return profile->uid; }
 };
 
-// Merges `told` into `known`, and returns true if `known` changed. Requires: both are the same incarnation.
+// Merges `told` into `known`, and returns true if `known` changed.
+// Requires: both describe the same incarnation.
 bool merge(Member& known, const Member& told);
 
-// `content_hash` covers the whole record. `view_hash` covers what members must agree on before the leader
-// acts: state, up number and reachability. A refuted suspicion does not change it.
+// `content_hash` covers the whole Member. `view_hash` covers what the members must agree on before the leader
+// acts: state, up number and reachability. A suspicion that was refuted does not change `view_hash`.
 std::uint64_t content_hash(const Member& member);
 std::uint64_t view_hash(const Member& member);
 

@@ -1,8 +1,8 @@
 #pragma once
-// Random: a deterministic random generator. A seed produces the same sequence on every machine.
+// Random is a deterministic random generator. A seed produces the same sequence on every machine.
 //
-// It is SplitMix64 (Steele, Lea, Flood, "Fast Splittable Pseudorandom Number Generators"), which is good
-// enough to choose peers. Never use it for keys or uids; the host generates those.
+// The algorithm is SplitMix64 (Steele, Lea, Flood, "Fast Splittable Pseudorandom Number Generators"), which
+// is good enough to choose peers. Never use it for keys or uids; the host generates those in another way.
 
 #include <cstddef>
 #include <cstdint>
@@ -29,10 +29,10 @@ class Random {
     return drawn;
   }
 
-  // In [0, bound). Requires: 0 < bound < 2^32, so that the modulo bias is negligible.
+  // Returns a number in [0, bound). Requires: 0 < bound < 2^32, so that the modulo bias is negligible.
   std::uint64_t below(std::uint64_t bound) { return next() % bound; }
 
-  // In [0, 1).
+  // Returns a number in [0, 1).
   double unit() { return static_cast<double>(next() >> 11) * 0x1.0p-53; }
 
   template <class Item>

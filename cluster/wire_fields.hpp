@@ -1,6 +1,7 @@
 #pragma once
-// The numbers, texts and lists that all messages between nodes consist of, as specified in cluster/WIRE.md.
-// Pure. The reader checks every length against the remaining input before it allocates.
+// This file encodes and decodes the numbers, texts and lists that all messages between nodes consist of, as
+// specified in cluster/WIRE.md. The reader checks every length against the remaining input before it
+// allocates.
 
 #include <concepts>
 #include <cstddef>
@@ -12,13 +13,13 @@
 
 namespace shoal::cluster {
 
-// The longest name, address, role, setting or reason.
+// The size of the longest name, address, role, setting or reason.
 inline constexpr std::size_t wire_text_bytes_max = 4'096;
 inline constexpr std::size_t wire_text_bytes_min = 2;
-inline constexpr std::size_t wire_list_max = 65'535;  // elements
+inline constexpr std::size_t wire_list_max = 65'535;  // the most elements in a list
 inline constexpr std::size_t wire_payload_bytes_max = 240 * 1024;
 
-// WireSize and WireWriter are given the same fields in the same order.
+// WireSize computes how many bytes WireWriter will write. Both are given the same fields in the same order.
 class WireSize {
  public:
   template <std::unsigned_integral Number>
@@ -36,7 +37,7 @@ class WireWriter {
  public:
   explicit WireWriter(std::string& bytes) : bytes_(bytes) {}
 
-  // Writes little-endian on every machine.
+  // Writes the number in little-endian order on every machine.
   template <std::unsigned_integral Number>
   void put(Number number) {
     for (std::size_t i = 0; i < sizeof(Number); ++i) bytes_ += static_cast<char>(number >> 8 * i & 0xff);
@@ -67,8 +68,8 @@ void put_payload(Sink& sink, std::string_view payload) {
   sink.put_bytes(payload);
 }
 
-// Reads fields from the front of the input. It records the first error; all later reads return zero or empty
-// values.
+// Reads fields from the front of the input. The reader keeps the first error, and all later reads return zero
+// or empty values.
 class WireReader {
  public:
   explicit WireReader(std::string_view bytes) : rest_(bytes) {}

@@ -1,10 +1,11 @@
 #pragma once
-// Agreement: tracks gossip convergence, that is, which members have seen this node's current view.
+// Agreement tracks gossip convergence, that is, which members have seen this node's current view. The view
+// consists of all members' states, up numbers and reachability.
 //
-// A view is identified by its hash. Each member that has the view sets its own bit, and gossip merges the bit
-// sets. The member table is monotonic, so a view never recurs and no bit is ever cleared. A member whose bit
-// is set knows at least what this node knows, which is all that the leader needs before it changes a member's
-// state.
+// A view is identified by its hash. Each member that has the view sets its own bit in a bit set, and gossip
+// merges the bit sets. The member table is monotonic, so a view never recurs and no bit is ever cleared. A
+// member whose bit is set knows at least what this node knows, which is all that the leader needs before it
+// changes a member's state.
 
 #include <cstdint>
 
@@ -19,14 +20,16 @@ class Agreement {
   // Sets this node's own bit. Requires: `self` is a member of that table.
   void acknowledge(const MemberTable& table, Uid self);
 
-  // Merges another node's acknowledgements. Returns true if any was new.
+  // Merges another node's acknowledgements. Returns true if any acknowledgement was new.
   bool on_acknowledged(std::uint64_t view, const Bits& acknowledged);
-  // Another node reports that `view` has converged. If that is this node's view, it has converged here, too.
+  // Called when another node reports that `view` has converged. If that is also this node's view, this node
+  // treats it as converged too.
   bool on_agreed(std::uint64_t view);
 
   const View& view() const { return view_; }
   const Bits& acknowledged() const { return acknowledged_; }
-  // Whether all required members have acknowledged the view. An unreachable member may still block it.
+  // Whether all required members have acknowledged the view. An unreachable member may still block
+  // convergence.
   bool is_acknowledged() const { return is_known_agreed_ || acknowledged_.contains(view_.required); }
   bool is_agreed() const { return !view_.is_blocked && is_acknowledged(); }
   std::int64_t since_ms() const { return since_ms_; }  // when the view last changed

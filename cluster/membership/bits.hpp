@@ -1,5 +1,5 @@
 #pragma once
-// Bits: a bit set with one bit per member, in the order of the member table.
+// Bits is a bit set with one bit per cluster member, in the order of the MemberTable.
 
 #include <cstddef>
 #include <cstdint>
@@ -19,7 +19,8 @@ class Bits {
     return place / 64 < words_.size() && (words_[place / 64] >> (place % 64) & 1) != 0;
   }
 
-  // Adds the bits of `other`, and returns true if any was new. Requires: both cover the same members.
+  // Adds the bits of `other`, and returns true if any bit was new. Requires: both sets cover the same
+  // members.
   bool add(const Bits& other) {
     bool grew = false;
     for (std::size_t i = 0; i < words_.size() && i < other.words_.size(); ++i) {

@@ -1,13 +1,13 @@
 #pragma once
-// Downing: the split brain resolver. It waits until a network partition is stable, asks the strategy, and
-// records the decision.
+// Downing is the split brain resolver. It waits until a network partition is stable, asks the
+// DowningStrategy, and records the decision.
 //
 //   all reachable ──► some unreachable ──no change for stable_after_ms──► the strategy's verdict
 //                           └── still changing after 1.75 · stable_after_ms ──► down all (if configured)
 //
-// The wait restarts when the set of unreachable members or the state of one of them changes. Reachable
-// members may join and leave meanwhile. Members that are down or exiting are ignored. Times are milliseconds
-// of a steady clock.
+// The wait restarts when the set of unreachable members changes, or when the state of an unreachable member
+// changes. Reachable members may join and leave meanwhile. Members that are down or exiting are ignored.
+// Times are milliseconds of a steady clock.
 
 #include <cstdint>
 #include <deque>
@@ -25,7 +25,7 @@ struct DowningConfig {
   std::int64_t stable_after_ms = 20'000;
   bool down_all_when_unstable = true;
   double down_all_when_indirectly_connected = 0.5;
-  std::string role;  // only members with this role vote; empty: all
+  std::string role;  // only members with this role vote; if empty, all members vote
 };
 
 struct DowningRecord {
@@ -45,12 +45,13 @@ class Downing {
   void view_changed(const MemberTable& table, std::int64_t now_ms);
   // Restarts the wait, because this node was paused and its earlier observations are stale.
   void start_over(std::int64_t now_ms);
-  // Returns the decision if one is due now, and null otherwise. The record is valid until the next decision.
+  // Returns the decision if one is due now, and null otherwise. The result is valid until the next decision.
   const DowningRecord* tick(const MemberTable& table, const Bits& acknowledged, std::int64_t now_ms);
-  // Whether the strategy would keep `member` if it decided now; true if all members are reachable. Suspect
-  // members are treated as unreachable, because an isolated node marks the others unreachable one by one.
+  // Whether the strategy would keep `member` if it decided now. The result is true if all members are
+  // reachable. Suspect members are treated as unreachable, because an isolated node marks the other members
+  // unreachable one by one.
   bool would_keep(Uid member, const MemberTable& table, const Bits& acknowledged) const;
-  // When the next decision may be due; empty if all members are reachable.
+  // Returns when the next decision may be due, or nullopt if all members are reachable.
   std::optional<std::int64_t> wakeup_ms() const;
 
   // The last decisions, oldest first.

@@ -1,8 +1,9 @@
 #pragma once
-// DowningStrategy: decides which side of a network partition survives, as a pure function of one side's view.
+// A DowningStrategy decides which side of a network partition survives, using only what one side knows.
 //
 // Each side decides alone, so a rule must never let two sides survive. The voters are the members that are up
-// or leaving and have the configured role, if there is one. Joining and weakly-up members never vote.
+// or leaving and have the configured role, if a role is configured. Joining and weakly-up members never vote.
+// The surviving side is:
 //
 //   keep-majority   the side with more than half; in a tie, the side with the lowest address
 //   static-quorum   a side with `quorum_size` voters; no side if there are more than 2 · quorum_size - 1
@@ -13,8 +14,8 @@
 // evaluates the rule again for that `worst_case`, and downs this side if it would lose then.
 //
 // An exiting member does not vote on a side that knows of its exit. Only the member itself starts its exit,
-// so its own side knows by the time the partition is stable. A side that does not know counts its vote for
-// the others.
+// so its own side knows of the exit by the time the partition is stable. A side that does not know of the
+// exit counts the member as a voter of the other side.
 
 #include <cstdint>
 #include <memory>
@@ -25,15 +26,17 @@
 
 namespace shoal::cluster {
 
-// A member as the strategy sees it. Requires: `members` of a split are in the order of their addresses.
+// A member as the strategy sees it. The members of a Split must be sorted by address.
 struct SplitMember {
   Uid uid;
   std::string address;
   MemberState state = MemberState::up;
   std::uint64_t up_number = 0;
   bool is_reachable = true;
-  bool has_role = true;           // always true if no role is configured
-  bool has_acknowledged = false;  // the view that marks it unreachable, so it is indirectly connected
+  bool has_role = true;  // always true if no role is configured
+  // The member has acknowledged the very membership state that marks it unreachable, and so is indirectly
+  // connected.
+  bool has_acknowledged = false;
   Observers observers = {};
 
   bool is_voter() const { return has_role && (state == MemberState::up || state == MemberState::leaving); }
@@ -58,11 +61,11 @@ std::unique_ptr<DowningStrategy> keep_oldest(bool down_if_alone);
 std::unique_ptr<DowningStrategy> down_all();
 
 // Returns the split under the assumption that the other side has just moved all its joining members to up,
-// and never learned of members that are leaving here without having been up.
+// and has never learned of those members on this side that are leaving without having been up.
 Split worst_case(const Split& split);
 
-// Returns the members that are marked unreachable but are indirectly connected: pairs that suspect each
-// other, and members that have acknowledged the view that marks them unreachable.
+// Returns the members that are marked unreachable but are indirectly connected. These are pairs that suspect
+// each other, and members with `has_acknowledged`.
 std::vector<Uid> indirectly_connected(const Split& split);
 
 struct SplitDecision {
@@ -71,8 +74,8 @@ struct SplitDecision {
   std::vector<Uid> to_down;
 };
 
-// Downs the indirectly connected members, and lets the strategy decide on the others. If at least
-// `down_all_ratio` of the voters are indirectly connected, it downs the whole cluster.
+// Downs the indirectly connected members, and lets the strategy decide on the other members. If at least
+// `down_all_ratio` of the voters are indirectly connected, the whole cluster is downed.
 SplitDecision decide(const DowningStrategy& strategy, const Split& split, double down_all_ratio);
 
 }  // namespace shoal::cluster

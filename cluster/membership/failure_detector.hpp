@@ -1,21 +1,25 @@
 #pragma once
-// FailureDetector: detects members that have stopped responding, with SWIM (Das, Gupta, Motivala, 2002) and
-// its Lifeguard extensions.
+// FailureDetector detects members that have stopped responding, with SWIM (Das, Gupta, Motivala, 2002) and
+// its Lifeguard extensions. Each member is probed by a few other members, its watchers. A watcher that
+// suspects the member is called an observer. A mediator is a member that probes indirectly, on a watcher's
+// behalf.
 //
 //   idle ──probe_interval──► ping sent ──probe_timeout──► indirect pings sent ──probe_deadline──► suspect
 //   suspect ──two observers, suspicion timeout──► unreachable ──quarantine_after_ms──► quarantined
 //
-// Any message from the member ends a probe. A suspect or unreachable member recovers by refuting.
-// - A watcher probes a member at once when another node suspects it.
-// - It does the same when its connection to the member closes, but waits only `lost_deadline_ms`, and then
-//   only for a second observer, because a live process would reconnect.
-// - A node whose probes mostly fail probes the whole cluster, so that an isolated node notices quickly.
-// - A node that wakes up late does not blame others for the responses that it missed.
-// - Unreachable members are still probed. A watcher quarantines one after `quarantine_after_ms` if its last
-//   `quarantine_probes_min` probes failed, unless the watcher reaches at most half of the members and may
-//   itself be isolated.
+// Any message from the member ends a probe. A suspect or unreachable member recovers by refuting the
+// suspicion.
+// - A watcher probes a member at once when another node suspects that member.
+// - A watcher also probes at once when its connection to the member closes. In that case it waits only
+//   `lost_deadline_ms`, and after that only for a second observer, because a live process would reconnect.
+// - A node whose probes mostly fail probes the whole cluster, so that an isolated node notices its isolation
+//   quickly.
+// - A node that wakes up late does not blame other members for the responses that it missed.
+// - Unreachable members are still probed. A watcher quarantines such a member (makes it unreachable for good)
+//   after `quarantine_after_ms` if the last `quarantine_probes_min` probes failed. A watcher that reaches at
+//   most half of the members does not do so, because it may itself be isolated.
 //
-// Times are milliseconds of a steady clock. [control]; one per node.
+// Times are milliseconds of a steady clock. Each node has one detector. [control]
 
 #include <cstdint>
 #include <map>
@@ -36,22 +40,25 @@ enum class Lifeguard : std::uint8_t { on, off };
 
 struct DetectorConfig {
   std::int64_t probe_interval_ms = 500;
-  std::int64_t probe_timeout_ms = 300;   // until indirect probes; scaled by local health
-  std::int64_t probe_deadline_ms = 900;  // until suspicion; scaled by local health
-  std::int64_t lost_deadline_ms = 250;   // replaces the deadline if the connection closed; scaled too
-  std::uint32_t watchers_max = 5;        // per member
-  std::uint32_t mediators = 3;           // members that probe indirectly for this node
-  std::uint32_t observers_min = 2;       // applies if that many watchers are available
-  std::uint32_t local_health_worst = 4;  // local_health.hpp
+  std::int64_t probe_timeout_ms = 300;   // the wait before indirect probes start; scaled by LocalHealth
+  std::int64_t probe_deadline_ms = 900;  // the wait before the member is suspected; scaled by LocalHealth
+  std::int64_t lost_deadline_ms = 250;   // replaces probe_deadline_ms if the connection closed; scaled too
+  std::uint32_t watchers_max = 5;        // how many watchers each member has
+  std::uint32_t mediators = 3;           // how many members probe indirectly for this node
+  // the observers needed for `unreachable`, if that many watchers exist
+  std::uint32_t observers_min = 2;
+  std::uint32_t local_health_worst = 4;  // see local_health.hpp
   Lifeguard lifeguard = Lifeguard::on;
-  std::int64_t quarantine_after_ms = 120'000;  // of continuous unreachability
-  std::uint32_t quarantine_probes_min = 10;    // consecutive failed probes of one watcher
-  std::int64_t stall_ms = 300;                 // a wake-up this late excuses pending probes
-  std::uint32_t sweep_probes_max = 64;         // per interval, while most own probes fail
+  std::int64_t quarantine_after_ms = 120'000;  // how long a member must be continuously unreachable
+  std::uint32_t quarantine_probes_min = 10;    // how many consecutive probes of one watcher must fail
+  // if this node wakes up this late, its pending probes are excused
+  std::int64_t stall_ms = 300;
+  // the probes per interval, while most of this node's probes fail
+  std::uint32_t sweep_probes_max = 64;
   SuspicionConfig suspicion;
 };
 
-// DetectorActions: the detector's commands to its owner.
+// The commands that the detector gives to its owner.
 class DetectorActions {
  public:
   virtual void ping(Uid to, std::uint32_t sequence) = 0;
@@ -76,14 +83,15 @@ class FailureDetector {
   bool tick(const MemberTable& table, std::int64_t now_ms, DetectorActions& actions);
   std::int64_t wakeup_ms() const { return wakeup_ms_; }
 
-  // The connection to a member was closed by the peer or timed out.
+  // Called when the connection to a member was closed by the peer or timed out.
   void connection_lost(const MemberTable& table, Uid uid, std::int64_t now_ms, DetectorActions& actions);
-  // A message from the member arrived at `now_ms`, which may be in the past, so it was alive then.
+  // Notes that a message from the member arrived at `now_ms`, which may be in the past, so the member was
+  // alive at that time.
   void on_contact(Uid from, std::int64_t now_ms);
   void answered(Uid subject, std::uint32_t sequence, std::int64_t now_ms);
-  // A mediator reports that it got no response either, so this node is not the isolated one.
+  // Called when a mediator reports that it got no response either, so this node is not the isolated node.
   void not_answered(std::uint32_t sequence);
-  // Other nodes suspected this node, and it has refuted the suspicion.
+  // Called when other nodes have suspected this node, and this node has refuted the suspicion.
   void on_suspected() { local_health_.worsen(1); }
 
   double phi(Uid subject, std::int64_t now_ms) const;
@@ -98,7 +106,7 @@ class FailureDetector {
     std::int64_t sent_ms;
     std::int64_t timeout_ms;   // when indirect probes start
     std::int64_t deadline_ms;  // when the subject becomes suspect
-    std::uint32_t asked = 0;   // mediators
+    std::uint32_t asked = 0;   // the number of mediators that were asked
     std::uint32_t nacks = 0;
   };
   struct Suspicion {
@@ -107,8 +115,8 @@ class FailureDetector {
   };
   struct Contact {
     std::int64_t last_contact_ms = -1;
-    bool is_lost = false;          // its connection closed, and nothing has arrived since
-    std::uint32_t unanswered = 0;  // consecutive probes
+    bool is_lost = false;          // the member's connection closed, and nothing has arrived since
+    std::uint32_t unanswered = 0;  // the number of consecutive unanswered probes
     Phi phi;
   };
 
@@ -135,11 +143,11 @@ class FailureDetector {
   LocalHealth local_health_;
   WatchRing ring_;
   bool ring_changed_ = false;
-  std::vector<Uid> watched_;  // in the order of this round
+  std::vector<Uid> watched_;  // the members that this node watches, in this round's probe order
   std::size_t next_watched_ = 0;
   std::vector<Probe> probes_;
   std::uint32_t last_sequence_ = 0;
-  std::uint8_t outcomes_ = 0xff;  // one bit for each of the last 8 probes; 1: answered
+  std::uint8_t outcomes_ = 0xff;  // one bit for each of the last 8 probes, set if it was answered
   std::map<Uid, Suspicion> suspicions_;
   std::map<Uid, std::int64_t> unreachable_since_ms_;
   std::map<Uid, Contact> contacts_;  // the members that are watched or probed

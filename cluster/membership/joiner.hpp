@@ -1,5 +1,6 @@
 #pragma once
-// Joiner: joins a cluster through the addresses of its seed nodes.
+// Joiner makes a node join a cluster through the addresses of the seed nodes. An incarnation is one run of a
+// node's process, identified by a random uid.
 //
 //   asking ──a seed is a member──► requesting ──welcome──► joined
 //     │  ▲                             │
@@ -8,15 +9,16 @@
 //     ├── this is the first seed, and no other was a member for seed_timeout_ms ──► forms a new cluster
 //     └── (also from requesting) refused, or give_up_after_ms ──► failed
 //
-// Only the first seed in the list may form a cluster, so seeds that start together do not form two.
+// Only the first seed in the list may form a cluster, so seeds that start together do not form two clusters.
 //
 // An outsider is a node that is still asking and may not form a cluster. The first seed asks in numbered
 // rounds, and forms a cluster when the same incarnations of all other seeds were outsiders in two rounds. No
-// seed was a member between these rounds, so none can admit another. One round is not enough: a seed may
-// answer and then join through a second seed, which restarts before it is asked.
+// seed was a member between these rounds, so no seed can admit another. One round is not enough: a seed may
+// answer as an outsider and then join through a second seed, and that second seed may restart before it is
+// asked.
 //
-// A welcome is accepted only from the member that was asked last. A late one from an earlier member could
-// lead this node into the old cluster after it has told the first seed that it is an outsider.
+// A welcome is accepted only from the member that was asked last. A late welcome from an earlier member could
+// lead this node into the old cluster after this node has told the first seed that it is an outsider.
 //
 // Times are milliseconds of a steady clock. Memory is proportional to the number of seeds.
 
@@ -31,11 +33,12 @@
 namespace shoal::cluster {
 
 struct JoinConfig {
-  std::vector<std::string> seeds;             // addresses, the same list in the same order on every node
-  std::int64_t ask_again_ms = 1'000;          // between two queries or join requests
-  std::int64_t seed_timeout_ms = 5'000;       // until the first seed forms a cluster without all answers
-  std::int64_t retry_join_after_ms = 10'000;  // until another seed is asked
-  std::int64_t give_up_after_ms = 0;          // 0: never
+  std::vector<std::string> seeds;     // the seeds' addresses, in the same order on every node
+  std::int64_t ask_again_ms = 1'000;  // the interval between two queries or join requests
+  // After this time, the first seed forms a cluster even if some seeds have not answered.
+  std::int64_t seed_timeout_ms = 5'000;
+  std::int64_t retry_join_after_ms = 10'000;  // after this time without a welcome, the seeds are asked again
+  std::int64_t give_up_after_ms = 0;          // 0 means never
 };
 
 class JoinActions {
@@ -59,13 +62,15 @@ class Joiner {
 
   void start(std::int64_t now_ms, JoinActions& actions);
   void tick(std::int64_t now_ms, JoinActions& actions);
-  // A message arrived from a node. If it is a new incarnation at the asked member's address, asking restarts.
+  // Called when a message has arrived from a node. If that node is a new incarnation at the address of the
+  // member that was asked, asking starts over.
   void on_contact(const std::string& address, Uid uid, std::int64_t now_ms, JoinActions& actions);
-  // A seed reports that it is a member.
+  // Called when a seed reports that it is a member.
   void found_member(const std::string& address, Uid uid, std::int64_t now_ms, JoinActions& actions);
-  // A node answers the query of `round`: it is an outsider.
+  // Called when a node answers the query of `round` by saying that it is an outsider.
   void found_outsider(const std::string& address, Uid uid, std::uint32_t round, JoinActions& actions);
-  // A node queries this one. The first seed responds by querying that newly started seed at once.
+  // Called when another node queries this node. The first seed responds by querying that newly started seed
+  // at once.
   void asked_by(const std::string& address, JoinActions& actions);
   void joined() { state_ = State::joined; }
   void failed() { state_ = State::failed; }
@@ -85,11 +90,13 @@ class Joiner {
   std::set<std::string> other_seeds_;
   State state_ = State::idle;
   std::uint32_t round_ = 0;
-  std::map<std::string, Uid> outsiders_;         // of this round, by address
-  std::map<std::string, Uid> outsiders_before_;  // of the last round that all seeds answered
-  std::set<std::string> asked_back_;             // only once each, or two first seeds would loop
-  std::string member_address_;                   // while requesting
-  Uid member_uid_;                               // while requesting
+  std::map<std::string, Uid> outsiders_;         // the outsiders of this round, keyed by address
+  std::map<std::string, Uid> outsiders_before_;  // the outsiders of the last round that all seeds answered
+  // The seeds that were queried in response to their own query. That is done only once per seed, because two
+  // nodes that both consider themselves the first seed would otherwise loop.
+  std::set<std::string> asked_back_;
+  std::string member_address_;  // set in the state `requesting`
+  Uid member_uid_;              // set in the state `requesting`
   std::int64_t started_ms_ = 0;
   std::int64_t asking_since_ms_ = 0;
   std::int64_t requested_ms_ = 0;

@@ -1,5 +1,6 @@
 #pragma once
-// The leader's state transitions, as pure functions of a view. The other nodes learn of them by gossip.
+// These functions compute the member state transitions that the leader makes. They have no side effects. The
+// other nodes learn of the transitions by gossip. The transitions depend on whether gossip has converged:
 //
 //   converged:      joining, weakly-up ─► up, in address order, once the minimum number of members is reached
 //                   exiting, down ─► removed
@@ -19,7 +20,7 @@ struct MembersMin {
   std::map<std::string, std::uint32_t> of_role;
 };
 
-// Both return the changed members in their new states.
+// Both functions return the changed members in their new states.
 std::vector<Member> moves_of_agreed(const MemberTable& table, const MembersMin& members_min);
 std::vector<Member> moves_to_weakly_up(const MemberTable& table);
 

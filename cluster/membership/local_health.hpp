@@ -1,7 +1,8 @@
 #pragma once
-// LocalHealth: Lifeguard's estimate of whether this node itself is the slow one. The score worsens when a
-// probe fails without evidence against its target, or when this node is suspected. It improves with each
-// answered probe. The configured probe timeouts are multiplied by `factor()`.
+// LocalHealth estimates whether this node itself is slow, rather than the members that it probes, as in the
+// Lifeguard extension of SWIM. The score worsens when a probe fails without evidence against the probed
+// member, or when this node is suspected. The score improves with each answered probe. The configured probe
+// timeouts are multiplied by `factor()`.
 
 #include <algorithm>
 #include <cstdint>

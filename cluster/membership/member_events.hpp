@@ -1,12 +1,12 @@
 #pragma once
-// MemberEvents: subscriptions to membership events, and callbacks for when this node is up or removed.
+// MemberEvents manages subscriptions to membership events, and callbacks for when this node is up or removed.
 //
 // A listener first receives the current state, as a snapshot or as synthetic events, and then every new
-// event. The events of one member arrive in the order of its states. A callback for a moment that has already
-// passed runs immediately.
+// event. The events of one member arrive in the order of that member's states. A callback for a moment that
+// has already passed runs immediately.
 //
-// Callbacks may register and cancel listeners; a new listener starts with the next event. [control]; the
-// object must not outlive what its callbacks use.
+// Callbacks may register and cancel listeners; a new listener starts with the next event. The object must not
+// outlive what its callbacks use. [control]
 
 #include <cstdint>
 #include <functional>
@@ -18,7 +18,7 @@
 namespace shoal::cluster {
 
 struct MembersSnapshot {
-  std::vector<Member> members;  // ascending uids
+  std::vector<Member> members;  // sorted by uid
   std::optional<Uid> leader;
 };
 
@@ -31,15 +31,15 @@ class MemberEvents {
 
   Id listen_after_snapshot(const Membership& membership, const OnSnapshot& on_snapshot, OnEvent on_event);
   Id listen_after_events(const Membership& membership, OnEvent on_event);
-  // Delivers the latest metrics of each member, and then all newer ones.
+  // Delivers the latest metrics of each member, and then all newer metrics.
   Id listen_to_metrics(const Membership& membership, OnMetrics on_metrics);
   void cancel(Id id) {
     listeners_.erase(id);
     metrics_listeners_.erase(id);
   }
 
-  // Each callback runs once: when this node is up, or when it has left, was downed or removed, or failed to
-  // join.
+  // Each callback runs once. `on_up` runs when this node is up. `on_removed` runs when this node has left,
+  // was downed or removed, or has failed to join.
   void on_up(std::function<void()> run);
   void on_removed(std::function<void()> run);
 

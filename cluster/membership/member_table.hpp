@@ -1,9 +1,10 @@
 #pragma once
-// MemberTable: all incarnations that a node knows. Live members are sorted by uid, which is also the order of
-// the acknowledgement bits. Removed members remain as tombstones, so that late gossip cannot resurrect them.
+// MemberTable holds all incarnations that a node knows. An incarnation is one run of a node's process,
+// identified by a random uid. Live members are sorted by uid, which is also the order of the bits in
+// Agreement. Removed members remain as tombstones, so that late gossip cannot resurrect them.
 //
-// Not thread-safe; one per node. References and indices are valid until the next `merge`, `remove` or
-// `prune`. Bounds: one entry per admitted member; a tombstone expires after `tombstone_ms`.
+// Each node has one table, which is not thread-safe. References and indices are valid until the next `merge`,
+// `remove` or `prune`. There is one entry per admitted member, and a tombstone expires after `tombstone_ms`.
 
 #include <array>
 #include <cstdint>
@@ -28,7 +29,7 @@ class MemberTable {
   using Buckets = std::array<std::uint64_t, bucket_count>;
   using UidsOfBuckets = std::array<std::vector<Uid>, bucket_count>;
 
-  // How a merge changed one member. `was` is empty if the member was unknown.
+  // Says how a merge changed one member. `was` is empty if the member was unknown.
   struct Change {
     bool news = false;
     bool view_changed = false;
@@ -45,18 +46,18 @@ class MemberTable {
   const std::vector<Member>& members() const { return members_; }
   const Member* find(Uid uid) const;
   const Member* find_address(const std::string& address) const;
-  // Returns the index of a live member in `members()`, which is also the index of its bit.
+  // Returns the index of a live member in `members()`, which is also the index of that member's bit.
   std::optional<std::size_t> rank_of(Uid uid) const;
   bool is_removed(Uid uid) const { return tombstones_.contains(uid); }
   std::size_t removed_count() const { return tombstones_.size(); }
   std::vector<Record> removed(std::int64_t now_ms) const;
   // Returns a live member or a tombstone in the form in which it is gossiped.
   std::optional<Record> record_of(Uid uid, std::int64_t now_ms) const;
-  // The members in the buckets whose bit is set in `mask`, tombstones included.
+  // Returns the members, including tombstones, in the hash buckets whose bit is set in `mask`.
   UidsOfBuckets uids_of_buckets(std::uint64_t mask) const;
 
-  // Hashes of the live members. Nodes with equal `content` have equal tables; `view` covers what must
-  // converge.
+  // These are hashes over the live members. Nodes with equal `content` have equal tables. `view` covers only
+  // what gossip must converge on: states, up numbers and reachability.
   std::uint64_t content() const { return content_; }
   std::uint64_t view() const { return view_; }
   const Buckets& buckets() const { return buckets_; }
@@ -76,10 +77,10 @@ class MemberTable {
   void take_hashes(const Member& member);
 
   std::int64_t tombstone_ms_;
-  std::vector<Member> members_;          // ascending uids
+  std::vector<Member> members_;          // sorted by uid
   std::vector<Uid> uids_;                // the members' uids, contiguous for fast search
   std::map<Uid, Tombstone> tombstones_;  // ordered, so that messages are deterministic
-  std::uint64_t content_ = 0;            // sums of the members' hashes
+  std::uint64_t content_ = 0;            // this hash and the next are sums of the members' hashes
   std::uint64_t view_ = 0;
   Buckets buckets_{};
 };

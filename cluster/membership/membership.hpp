@@ -1,5 +1,6 @@
 #pragma once
-// Membership: one node's side of the membership protocol. It connects the components of this folder:
+// Membership implements one node's side of the membership protocol. It connects the components of this
+// folder:
 //
 //   messages ─► updates ─► MemberTable ─► Agreement ─► leader actions ─┐
 //                  ▲                                                   │
@@ -8,8 +9,13 @@
 //                  └───────────────────────────────────────────────────┘
 //   changes ─► Rumours ─► piggybacked on every message, within its byte budget
 //
-// It is a pure state machine: it takes inputs and the time, and produces `Outputs`, so the same code runs in
-// a host and in the simulator. Times are milliseconds of a steady clock. [control]; not thread-safe.
+// A node's view is the part of its table that gossip must converge on: the members' states, up numbers and
+// reachability. Nodes whose tables differ a lot sync them by exchanging a digest (a list of hashes) and then
+// the differing entries.
+//
+// The class is a pure state machine: it takes inputs and the time, and produces `Outputs`, so the same code
+// runs in a host and in the simulator. Times are milliseconds of a steady clock. It is not thread-safe.
+// [control]
 // Requires: `tick` is called at `wakeup_ms`, or soon after.
 
 #include <cstdint>
@@ -29,18 +35,19 @@
 namespace shoal::cluster {
 
 struct GossipConfig {
-  std::int64_t interval_ms = 200;  // while there is something to gossip
-  std::uint32_t fanout = 3;        // recipients per round
-  double tellings_factor = 4;      // rumours.hpp
+  std::int64_t interval_ms = 200;  // the gossip interval, while there is something to gossip
+  std::uint32_t fanout = 3;        // the number of recipients in each round
+  double tellings_factor = 4;      // scales how often a change is sent; see rumours.hpp
   std::size_t message_bytes_max =
-      1'200;                      // fits a datagram; a table sync or a single long record may exceed it
-  std::size_t metrics_max = 8;    // members' metrics per message
-  std::size_t rumours_max = 128;  // changed members; beyond this, tables are synchronized instead
-  std::size_t told_on_max = 16;   // changes from a table sync that are gossiped further
-  std::int64_t compare_interval_ms = 2'000;  // between two comparisons with a random member
-  std::int64_t sync_interval_ms = 1'000;     // between two digests, while tables differ
-  std::size_t sync_message_bytes = 16'384;   // records per sync message, plus at most one bucket
-  std::size_t sync_bytes_max = 524'288;      // per reply to a digest; one reply per interval
+      // fits a datagram; a table sync or a single long member entry may exceed this
+      1'200;
+  std::size_t metrics_max = 8;               // the most members whose metrics one message carries
+  std::size_t rumours_max = 128;             // if more members have changed, tables are synced instead
+  std::size_t told_on_max = 16;              // the most changes from a table sync that are gossiped further
+  std::int64_t compare_interval_ms = 2'000;  // the interval of comparisons with a random member
+  std::int64_t sync_interval_ms = 1'000;     // the interval between two digests, while tables differ
+  std::size_t sync_message_bytes = 16'384;   // the entries in one sync message, plus at most one bucket
+  std::size_t sync_bytes_max = 524'288;      // the limit for a reply to a digest, sent once per interval
 };
 
 struct MembershipConfig {
@@ -49,12 +56,13 @@ struct MembershipConfig {
   GossipConfig gossip;
   DowningConfig downing;
   MembersMin members_min;
-  Settings settings;                             // must be equal on all members
-  std::map<std::string, std::string> advice;     // by setting: the advice for a node whose value differs
-  std::int64_t weakly_up_after_ms = 7'000;       // 0: never
+  Settings settings;  // these settings must be equal on all members
+  // for each setting, the advice for a node whose value differs
+  std::map<std::string, std::string> advice;
+  std::int64_t weakly_up_after_ms = 7'000;       // 0 means never
   std::int64_t leave_deadline_ms = 10'000;       // how long an exiting node waits for its removal
   std::int64_t tombstone_ms = 24 * 3'600'000LL;  // how long a removed incarnation is remembered
-  bool holds_leave = false;                      // this node stays `leaving` until `release_leave`
+  bool holds_leave = false;                      // if true, this node stays `leaving` until `release_leave`
 };
 
 class Membership final : private DetectorActions, private JoinActions {
@@ -69,16 +77,16 @@ class Membership final : private DetectorActions, private JoinActions {
   void tick(std::int64_t now_ms, Outputs& outputs);
   // Starts a graceful leave: leaving, exiting, removed. Returns false if there is no such live member.
   bool leave(Uid member, std::int64_t now_ms, Outputs& outputs);
-  // This node has finished its work, and may move from leaving to exiting.
+  // Called when this node has finished its work, and may move from leaving to exiting.
   void release_leave(std::int64_t now_ms, Outputs& outputs);
   // Marks a member as down, for example at an operator's request. Returns false if there is no such live
   // member.
   bool down(Uid member, std::int64_t now_ms, Outputs& outputs);
-  // The connection to a member closed, so it is probed at once.
+  // Called when the connection to a member has closed. The member is probed at once.
   void connection_lost(Uid member, std::int64_t now_ms, Outputs& outputs);
   // Publishes this node's metrics, filling in uid and sequence. Does nothing if the node is not a member.
   void publish(NodeMetrics metrics, Outputs& outputs);
-  // Any traffic from a member proves that it is alive.
+  // Notes traffic from a member, which proves that the member is alive.
   void on_traffic(Uid member, std::int64_t now_ms) { detector_.on_contact(member, now_ms); }
 
   std::int64_t wakeup_ms() const;
@@ -91,10 +99,11 @@ class Membership final : private DetectorActions, private JoinActions {
   // Whether the downing strategy would keep this node if it decided now. During a split, this scans all
   // members.
   bool would_go_on() const { return downing_.would_keep(self_->uid, table_, agreement_.acknowledged()); }
-  // How long an isolated member may keep running after it was downed. It needs at most the slowest probe plus
-  // the longest suspicion to mark others unreachable, and terminates at most 1.75 · stable_after_ms later. A
-  // downing strategy has already waited one stable_after_ms of that, but an operator has not. Without
-  // `down_all_when_unstable` there is no bound, and this is an estimate.
+  // Returns how long an isolated member may keep running after it was downed. Such a member needs at most the
+  // slowest probe plus the longest suspicion to mark the others unreachable, and terminates at most 1.75 ·
+  // stable_after_ms later. When a downing strategy downs the member, one stable_after_ms of that time has
+  // already passed, but not when an operator does. Without `down_all_when_unstable` there is no bound, and
+  // the result is an estimate.
   std::int64_t removal_margin_ms() const;
   std::int64_t stable_after_ms() const { return config_.downing.stable_after_ms; }
   const Agreement& agreement() const { return agreement_; }
@@ -106,10 +115,11 @@ class Membership final : private DetectorActions, private JoinActions {
   std::vector<MemberEvent> initial_events() const;
 
  private:
-  // How a change reaches the other nodes: as a rumour, or when they compare their tables with this node's.
+  // Says how a change reaches the other nodes: either it is gossiped, or they find it when they compare their
+  // tables with this node's table.
   enum class Spread : std::uint8_t { told, compared };
 
-  // DetectorActions and JoinActions.
+  // These functions implement DetectorActions and JoinActions.
   void ping(Uid to, std::uint32_t sequence) override;
   void ping_through(Uid mediator, Uid subject, std::uint32_t sequence) override;
   void suspect(Uid subject) override;
@@ -173,7 +183,7 @@ class Membership final : private DetectorActions, private JoinActions {
   Rumours rumours_;
   MetricsBoard metrics_;
   std::uint32_t metrics_published_ = 0;
-  std::uint64_t agreed_view_hash_ = 0;  // the view that `agreement_` refers to
+  std::uint64_t agreed_view_hash_ = 0;  // the hash of the view that `agreement_` refers to
   std::uint32_t view_tellings_ = 0;     // how many more times to gossip the acknowledgements
   std::int64_t unagreed_since_ms_ = 0;
   std::int64_t next_gossip_ms_ = 0;
@@ -189,7 +199,7 @@ class Membership final : private DetectorActions, private JoinActions {
   Uid speaker_;
   std::string speaker_address_;
 
-  // Valid while an input is processed.
+  // These two members are valid only while an input is being processed.
   std::int64_t now_ms_ = 0;
   Outputs* outputs_ = nullptr;
 };

@@ -1,7 +1,8 @@
 #pragma once
-// Message: a membership message, as one struct with optional fields. Every message names its sender and the
-// incarnation that it is meant for, and carries hashes of the sender's table. Messages between members also
-// piggyback gossip, within a byte budget. `wire` has the encoding.
+// Message represents every kind of membership message, as one struct with optional fields. Every message
+// names its sender and the incarnation (process run) that it is meant for, and carries hashes of the sender's
+// member table. Messages between members also piggyback gossip, within a byte budget. wire.hpp has the
+// encoding. An x in this table marks the fields that a kind uses:
 //
 //   kind          sequence  subject  purpose
 //   ping          x                  a direct probe
@@ -10,10 +11,10 @@
 //   nack          x         x        the subject did not respond to the indirect probe either
 //   gossip                           only gossip
 //   digest                           `buckets`: the hashes of the sender's table, to find differences
-//   records                          records that the receiver lacks; `wanted`: buckets to send in return
+//   records                          member entries that the receiver lacks; `wanted`: buckets to send back
 //   seed_query    x                  asks whether the receiver is a member
-//   seed_answer   x                  `accepted`: it is a member; otherwise an outsider (joiner.hpp)
-//   join                             a join request, with the node's record and `settings`
+//   seed_answer   x                  `accepted`: the sender is a member; otherwise it is not (joiner.hpp)
+//   join                             a join request, with the node's own entry and `settings`
 //   welcome, refusal                 the reply to a join; a refusal has a `reason`
 
 #include <cstdint>
@@ -48,14 +49,14 @@ using Settings = std::vector<std::pair<std::string, std::string>>;
 struct Message {
   MessageKind kind = MessageKind::gossip;
   bool accepted = false;
-  bool is_view_agreed = false;  // the sender knows that its view has converged
+  bool is_view_agreed = false;  // the sender knows that gossip has converged on its `view` hash
   Uid from;
-  Uid to;  // 0: any incarnation at the address
+  Uid to;  // 0 addresses any incarnation at the address
   std::uint64_t content = 0;
   std::uint64_t view = 0;
   std::uint32_t sequence = 0;
   Uid subject;
-  Bits acknowledged;  // who has seen `view`; optional
+  Bits acknowledged;  // the members that have seen `view`; optional
   std::vector<Record> records;
   std::vector<NodeMetrics> metrics;
   std::vector<std::uint64_t> buckets;

@@ -1,10 +1,10 @@
 #pragma once
-// NodeMetrics: the load figures that each member publishes, for operators and for comparing members. They are
-// piggybacked on other messages, within the same byte budget. The membership protocol does not depend on
-// them.
+// NodeMetrics holds the load figures that each member publishes, for operators and for comparing members. The
+// figures are piggybacked on other messages, within the same byte budget as gossip. The membership protocol
+// does not depend on them.
 //
 // The freshest metrics are sent first, `tellings` times each. If metrics arrive faster than the budget
-// allows, older ones are dropped, because newer ones will soon replace them.
+// allows, older metrics are dropped, because newer ones will soon replace them.
 
 #include <cstddef>
 #include <cstdint>
@@ -16,18 +16,18 @@ namespace shoal::cluster {
 
 struct NodeMetrics {
   Uid uid;
-  std::uint32_t sequence = 0;        // increases during an incarnation; the highest wins
-  std::uint16_t cpu_permille = 0;    // of all CPUs that it may use
-  std::uint16_t lanes_permille = 0;  // of its lanes' time
-  std::uint32_t memory_mib = 0;      // resident
-  std::uint32_t shards = 0;          // open on that member
-  std::uint64_t lag = 0;             // unprocessed records of its sources
+  std::uint32_t sequence = 0;        // increases while the process runs; the highest wins
+  std::uint16_t cpu_permille = 0;    // CPU usage, relative to all CPUs that the member may use
+  std::uint16_t lanes_permille = 0;  // how busy the member's lanes (worker threads) are
+  std::uint32_t memory_mib = 0;      // resident memory
+  std::uint32_t shards = 0;          // the number of shards that are open on the member
+  std::uint64_t lag = 0;             // the member's Kafka consumer lag, in records
 
   friend bool operator==(const NodeMetrics&, const NodeMetrics&) = default;
 };
 
-// MetricsBoard: the latest metrics of all members. Bounds: one entry per member, and `fresh_max` entries
-// waiting to be gossiped.
+// MetricsBoard holds the latest metrics of all members. It has one entry per member, and at most `fresh_max`
+// entries wait to be gossiped.
 class MetricsBoard {
  public:
   static constexpr std::size_t fresh_max = 64;
@@ -37,7 +37,7 @@ class MetricsBoard {
   bool merge(const NodeMetrics& told);
   void forget(Uid uid);
 
-  // Ascending uids.
+  // The result is sorted by uid.
   const std::vector<NodeMetrics>& all() const { return all_; }
   const NodeMetrics* find(Uid uid) const;
 
@@ -51,7 +51,7 @@ class MetricsBoard {
   };
 
   std::vector<NodeMetrics> all_;
-  std::vector<Fresh> fresh_;  // the freshest last
+  std::vector<Fresh> fresh_;  // the entries that wait to be gossiped, freshest last
 };
 
 }  // namespace shoal::cluster

@@ -1,6 +1,6 @@
 #pragma once
-// Outputs: the effects of one input to Membership, which its owner carries out. The owner clears and reuses
-// it.
+// Outputs collects the effects of one input to Membership. The owner of the Membership carries out these
+// effects, and then clears and reuses the Outputs.
 
 #include <cstdint>
 #include <memory>
@@ -17,8 +17,8 @@ struct Send {
   Message message;
 };
 
-// A change of a member. Events are in chronological order, so those of one member follow the order of its
-// states.
+// A change of a member. Events are in chronological order, so the events of one member follow the order of
+// its states.
 struct MemberEvent {
   enum class Kind : std::uint8_t { state, unreachable, reachable };
 
@@ -39,8 +39,8 @@ struct Stop {
 struct Outputs {
   std::vector<Send> sends;
   std::vector<MemberEvent> events;
-  std::vector<NodeMetrics> metrics;  // newly received
-  std::optional<Stop> stop;          // this incarnation has ended, and the node must terminate
+  std::vector<NodeMetrics> metrics;  // the metrics that were newly received
+  std::optional<Stop> stop;          // if set, this node is out of the cluster and must terminate
 
   void clear() {
     sends.clear();

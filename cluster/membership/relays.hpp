@@ -1,7 +1,7 @@
 #pragma once
-// Relays: the indirect probes that this node performs for others. The requester gets the ack, or a nack
-// shortly before its own deadline. Bounds: beyond `relays_max` a request is ignored, which the requester sees
-// as a silent mediator.
+// Relays tracks the indirect probes that this node performs for other nodes, as in SWIM. The requesting node
+// gets the ack, or a nack shortly before its own deadline. Beyond `relays_max` probes, a request is ignored,
+// so the requesting node gets no answer from this node.
 
 #include <algorithm>
 #include <cstddef>
@@ -19,17 +19,18 @@ class Relays {
 
   struct Relay {
     Uid asker;
-    std::uint32_t asked_sequence;  // the requester's
-    std::uint32_t sequence;        // this node's
+    std::uint32_t asked_sequence;  // the sequence number in the request
+    std::uint32_t sequence;        // the sequence number of this node's own ping
     Uid subject;
     std::int64_t nack_ms;
   };
 
-  // Returns the sequence number for the ping to the subject, or nothing if the limit is reached.
+  // Returns the sequence number for the ping to the subject, or nullopt if the limit is reached.
   std::optional<std::uint32_t> add(Uid asker, std::uint32_t asked_sequence, Uid subject,
                                    std::int64_t nack_ms) {
     if (relays_.size() == relays_max) return std::nullopt;
-    // The highest bit distinguishes these from the detector's own probes, which are numbered from 1.
+    // The highest bit distinguishes these pings from the failure detector's own probes, which are numbered
+    // from 1.
     const std::uint32_t sequence = 0x80000000U | ++last_;
     relays_.push_back({asker, asked_sequence, sequence, subject, nack_ms});
     return sequence;

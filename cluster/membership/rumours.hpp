@@ -1,7 +1,7 @@
 #pragma once
-// Rumours: the queue of changes to gossip, least transmitted first. A rumour only names a member; the record
-// is read from the table when it is sent. After `tellings` transmissions it has reached every node with high
-// probability:
+// Rumours is the queue of membership changes to gossip, least transmitted first. A rumour only names a
+// member; the member's data is read from the table when the rumour is sent. After `tellings` transmissions, a
+// rumour has reached every node with high probability:
 //
 //   tellings = ceil(tellings_factor · log10(members + 1))
 //
@@ -30,8 +30,8 @@ class Rumours {
   bool empty() const { return order_.empty(); }
   std::size_t size() const { return order_.size(); }
 
-  // Calls `fits(uid)` for each rumour, least transmitted first, until it returns false. Each accepted rumour
-  // counts as transmitted, and is removed after `tellings` transmissions.
+  // Calls `fits(uid)` for each rumour, least transmitted first, until `fits` returns false. Each accepted
+  // rumour counts as transmitted, and is removed after `tellings` transmissions.
   template <class Fits>
   void tell(std::uint32_t tellings, Fits fits) {
     std::vector<Entry> told;

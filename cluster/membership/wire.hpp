@@ -1,8 +1,9 @@
 #pragma once
-// Wire: the encoding of membership messages, version 1, as specified in cluster/WIRE.md.
+// These functions encode and decode membership messages in version 1 of the format that cluster/WIRE.md
+// specifies.
 //
-// Pure. The encoding is canonical: a decoded message encodes to the same bytes. The input is untrusted, so
-// `decode` checks every length before it allocates, and rejects values that no member would send.
+// The encoding is canonical: a decoded message encodes to the same bytes. The input is untrusted, so `decode`
+// checks every length before it allocates, and rejects values that no member would send.
 
 #include <cstddef>
 #include <cstdint>
@@ -25,8 +26,8 @@ std::size_t wire_bytes(const Message& message);
 // Appends to `bytes`. Requires: all texts and lists are within the bounds of `wire_fields.hpp`.
 void encode(const Message& message, std::string& bytes);
 
-// invalid_argument: an unknown version, truncated input, trailing bytes or an invalid field. The message
-// names the field.
+// Fails with invalid_argument for an unknown version, truncated input, trailing bytes or an invalid field.
+// The error names the field.
 Result<Message> decode(std::string_view bytes);
 
 }  // namespace shoal::cluster

@@ -1,12 +1,14 @@
 #pragma once
-// Sharding: one host's side of the sharding protocol. It connects the components of this folder:
+// Sharding implements one host's side of the sharding protocol. One host is the coordinator, which assigns
+// each shard a home (the host that runs the shard) and replicates the table of homes. Every host reports its
+// entity types and shards to the coordinator. This class connects the components of this folder:
 //
 //   members ─► MemberList ─► Election ─► Coordinator (on one host) ─► log ─► updates ─┐
 //                                             ▲                                       ▼
 //                                          reports ◄── Region: opens, closes ◄── HomeTable
 //
-// It is a pure state machine: inputs only change its state, and `step` produces the outputs. Call `step`
-// after any number of inputs, and at `wakeup_ms`. Not thread-safe.
+// The class is a pure state machine: inputs only change its state, and `step` produces the outputs. Call
+// `step` after any number of inputs, and at `wakeup_ms`. It is not thread-safe.
 
 #include <cstddef>
 #include <cstdint>
@@ -34,38 +36,41 @@ class Sharding {
   Sharding(const Sharding&) = delete;
   Sharding& operator=(const Sharding&) = delete;
 
-  // Must be called whenever there are member events, the member table changes, or its view is acknowledged.
+  // Must be called whenever there are member events, the member table changes, or more members have
+  // acknowledged the membership state.
   void follow(const MembersView& view, std::int64_t now_ms) { member_list_.follow(view, now_ms); }
-  // Sets the types that this host's modules provide. invalid_argument: a bound of home.hpp is exceeded, and
-  // nothing changes.
+  // Sets the entity types that this host's modules provide. Fails with invalid_argument, and changes nothing,
+  // if a limit in home.hpp is exceeded.
   Result<void> offer(std::vector<Offer> offers);
-  // Sets the strategy choices of this host's configuration file. invalid_argument: a bound of policy.hpp is
-  // exceeded, and nothing changes.
+  // Sets the allocation strategies that this host's configuration file chooses. Fails with invalid_argument,
+  // and changes nothing, if a limit in policy.hpp is exceeded.
   Result<void> set_file_choices(std::vector<FileChoice> files);
-  // Sets the strategies that this host's modules provide. Requires: at most `strategies_max`, with names and
-  // versions of at most `name_bytes_max`.
+  // Sets the allocation strategies that this host's modules provide. Requires: there are at most
+  // `strategies_max`, and their names and versions have at most `name_bytes_max` bytes.
   void offer_strategies(std::vector<StrategyOffer> strategies);
-  // Must be called at startup and then every `measure_interval_ms`. A module's strategy does not rebalance
-  // until all its candidates have measured.
+  // Passes this host's load. Must be called at startup and then every `measure_interval_ms`. A module's
+  // strategy does not rebalance until all eligible hosts have sent their load.
   void measure(const Measures& measures, std::int64_t now_ms);
-  // This host can no longer write its journal. Its durable shards move to other members, if any can run them.
+  // Called when this host can no longer write its journal. Its durable shards move to other members, if any
+  // member can run them.
   void journal_broke();
-  // For a host that does not know its types yet: it receives the table, but sends no report until
-  // `release_reports`. Requires: `step` has not been called.
+  // Call `hold_reports` on a host that does not know its types yet. The host then receives the table, but
+  // sends no report until `release_reports`. Requires: `step` has not been called.
   void hold_reports() { holds_reports_ = true; }
   void release_reports() { holds_reports_ = false; }
-  // `from` is the sender as identified by the transport. Messages from non-members are ignored.
-  // invalid_argument: the message has an invalid shard number or an implausibly high decision, and is
-  // dropped.
+  // `from` is the sender as identified by the transport. Messages from non-members are ignored. Fails with
+  // invalid_argument, and drops the message, if it has an invalid shard number or an implausibly high table
+  // version.
   Result<void> receive(Uid from, const Message& message, std::int64_t now_ms);
 
-  // The results of `Outputs::log`. `why` is human-readable.
+  // These three functions pass the results of the commands in `Outputs::log`. `why` is human-readable.
   void log_claimed(Attempt attempt, std::uint64_t epoch, const std::vector<std::string>& records);
   void log_committed(Attempt attempt);
   void log_lost(Attempt attempt, std::string why);
-  // The result of one of `Outputs::asks`. It is validated, and ignored if it is late.
+  // Passes the result of one of `Outputs::asks`. The answer is validated, and is ignored if it is late.
   void answered(AskId ask, AllocationAnswer answer);
-  // The reply appears in `Outputs::replies` within `request_timeout_ms` plus the time for a plan.
+  // Submits an admin request. The reply appears in `Outputs::replies` within `request_timeout_ms`, plus the
+  // time that a strategy may take.
   void request(RequestId id, Request request);
   // The region receives the results of `Outputs::shards`. A host whose leave times out calls `close_all`.
   Region& region() { return region_; }
@@ -76,11 +81,11 @@ class Sharding {
   const HomeTable& table() const { return table_; }
   const MemberList& member_list() const { return member_list_; }
   const Region& region() const { return region_; }
-  // The coordinator that this host follows; 0 until one is known.
+  // Returns the coordinator that this host follows, or 0 until a coordinator is known.
   Uid coordinator() const { return election_.holder(); }
   // Whether this host is leaving and has no shards left, so that `Membership::release_leave` is due.
   bool may_leave() const;
-  // Everything that keeps a shard from running. Empty if sharding is healthy.
+  // Returns everything that keeps a shard from running. The result is empty if sharding is healthy.
   std::vector<HealthIssue> issues(std::int64_t now_ms) const;
 
  private:
@@ -110,20 +115,20 @@ class Sharding {
   std::vector<FileChoice> files_;
   std::vector<StrategyOffer> strategies_;
   LoadMeter meter_;
-  std::optional<Loads> loads_;  // the latest
+  std::optional<Loads> loads_;  // the latest load measurement
   bool owes_loads_ = false;
   History history_;
   std::uint64_t wall_offset_ms_ = 0;                     // wall clock minus steady clock, at the last step
-  std::vector<std::pair<RequestId, Request>> requests_;  // since the last step
+  std::vector<std::pair<RequestId, Request>> requests_;  // the requests since the last step
 
   std::unique_ptr<Coordinator> coordinator_;
   Attempt last_attempt_;
   std::uint64_t epoch_seen_ = 0;
-  std::optional<std::string> log_issue_;  // why the last attempt lost the log
+  std::optional<std::string> log_issue_;  // why the last attempt to be coordinator lost the log
   std::int64_t election_due_ms_ = never_ms;
 
   std::uint64_t report_sequence_ = 0;
-  std::uint64_t reported_revision_ = 0;  // of the region
+  std::uint64_t reported_revision_ = 0;  // the region's revision in the last report
   bool owes_report_ = false;
   bool owes_deployments_ = false;
   bool holds_reports_ = false;

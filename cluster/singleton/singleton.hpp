@@ -1,7 +1,8 @@
 #pragma once
-// SingletonManager: one node's side of a cluster singleton, which runs on the oldest member that is up and
-// has the role. A member that becomes the oldest asks all others with the role to hand over, the youngest
-// first and the possible holder last. Each stops its instance before it confirms.
+// SingletonManager implements one node's side of a cluster singleton, which runs on the oldest member that is
+// up and has the role. A member that becomes the oldest asks all other members with the role to hand over,
+// the youngest first and the possible holder last. Each of these members stops its instance before it
+// confirms.
 //
 //   idle ──is the oldest──► asking ──all confirmed──► running ──asked──► stopping ──stopped()──► idle
 //    ▲                        │
@@ -9,14 +10,14 @@
 //
 // An unanswered request is retried every `hand_over_retry_ms`, indefinitely. A downed member cannot answer,
 // so after its removal it gets `removal_margin_ms` to stop itself, like the losing side of a split. The
-// instance can therefore run twice only if a downing strategy keeps two sides, or a node outlives the margin,
-// for example because its machine was suspended.
+// instance can therefore run twice only if a downing strategy keeps two sides, or if a node outlives the
+// margin, for example because its machine was suspended.
 //
-// Two nodes that both ask never both run: each needs the other's confirmation, and the node that confirms
-// later has abandoned its own attempt in order to confirm.
+// Two nodes that both ask never both run the instance. Each needs the other's confirmation, and the node that
+// confirms later has abandoned its own attempt in order to confirm.
 //
-// Pure; times are milliseconds of a steady clock. [control]; one per singleton and node. Memory is
-// proportional to the members with the role, including their tombstones.
+// The class does no I/O, and times are milliseconds of a steady clock. There is one manager per singleton and
+// node. Memory is proportional to the members with the role, including their tombstones. [control]
 
 #include <cstdint>
 #include <limits>
@@ -32,9 +33,10 @@ namespace shoal::cluster {
 
 struct SingletonConfig {
   std::string name;
-  std::string role;                         // empty: any member
-  std::int64_t hand_over_retry_ms = 1'000;  // between two requests to a member that has not answered
-  std::int64_t removal_margin_ms = 20'000;  // at least downing's stable_after_ms and leave_deadline_ms
+  std::string role;                         // if empty, any member may run the singleton
+  std::int64_t hand_over_retry_ms = 1'000;  // the interval of requests to a member that has not answered
+  // must be at least downing's stable_after_ms and leave_deadline_ms
+  std::int64_t removal_margin_ms = 20'000;
 };
 
 struct SingletonOutputs {
@@ -61,7 +63,7 @@ class SingletonManager {
   // Must be called after each step of the membership, and at `wakeup_ms`.
   void follow(const MemberTable& table, ViewIs view, std::int64_t now_ms, SingletonOutputs& outputs);
   void receive(const SingletonMessage& message, SingletonOutputs& outputs);
-  // The local instance has stopped.
+  // Call this when the local instance has stopped.
   void stopped(SingletonOutputs& outputs);
 
   std::int64_t wakeup_ms() const;
@@ -83,7 +85,7 @@ class SingletonManager {
 
   void update_members(const MemberTable& table, std::int64_t now_ms);
   void update_removed(const MemberTable& table, std::int64_t now_ms);
-  std::int64_t last_gone_ms() const;  // until when a removed member may still run it
+  std::int64_t last_gone_ms() const;  // the time until which a removed member may still run the instance
   bool is_younger(const Other& other) const;
   void on_hand_over(const SingletonMessage& message, SingletonOutputs& outputs);
   void ask(SingletonOutputs& outputs);
@@ -93,15 +95,15 @@ class SingletonManager {
   Uid self_;
   State state_ = State::idle;
   bool is_oldest_ = false;
-  bool knows_all_ = false;  // has seen a converged view in which it is up
+  bool knows_all_ = false;  // this node has seen gossip converge while it was up
   std::uint64_t own_up_number_ = 0;
   std::string own_address_;
   std::uint64_t content_seen_ = 0;
   std::size_t removed_seen_ = 0;
-  std::map<Uid, Other> others_;           // members with the role that are or were up
-  std::map<Uid, std::int64_t> gone_ms_;   // removed members: when their margin ends
-  std::set<Uid> words_;                   // members that have confirmed this attempt
-  std::map<Uid, std::uint32_t> waiting_;  // members waiting for the local stop, with their attempts
+  std::map<Uid, Other> others_;           // the members with the role that are or were up
+  std::map<Uid, std::int64_t> gone_ms_;   // for each removed member, when its margin ends
+  std::set<Uid> words_;                   // the members that have confirmed this attempt
+  std::map<Uid, std::uint32_t> waiting_;  // the members that wait for the local stop, with their attempts
   std::uint32_t attempt_ = 0;
   std::uint32_t rounds_ = 0;
   std::int64_t next_ask_ms_ = never_ms;

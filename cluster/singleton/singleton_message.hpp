@@ -1,8 +1,9 @@
 #pragma once
-// SingletonMessage: the messages between the managers and proxies of one singleton.
+// SingletonMessage represents the messages between the managers and proxies of one cluster singleton. The
+// kinds are:
 //
 //   hand_over       asks the receiver to stop the instance and confirm; carries `attempt`
-//   done            confirms that the sender will not run it without asking; repeats the `attempt`
+//   done            confirms that the sender will not run the instance without asking; repeats the `attempt`
 //   identify        asks whether the receiver runs the instance
 //   here, not_here  the replies to identify
 //   deliver         a message for the instance; carries `payload`
@@ -24,7 +25,7 @@ struct SingletonMessage {
   Uid from = {};
   Uid to = {};
   std::uint32_t attempt = 0;
-  std::string singleton = {};  // its name
+  std::string singleton = {};  // the singleton's name
   std::string payload = {};
 };
 
@@ -35,8 +36,8 @@ inline constexpr std::uint8_t about_singleton = 1;
 // Appends the encoding specified in cluster/WIRE.md. Requires: name and payload are within the wire's bounds.
 void encode(const SingletonMessage& message, std::string& bytes);
 
-// invalid_argument: an unknown version, truncated input, trailing bytes or an invalid field. The message
-// names the field.
+// Fails with invalid_argument for an unknown version, truncated input, trailing bytes or an invalid field.
+// The error names the field.
 Result<SingletonMessage> decode_singleton(std::string_view bytes);
 
 }  // namespace shoal::cluster

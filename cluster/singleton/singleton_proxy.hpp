@@ -1,12 +1,12 @@
 #pragma once
-// SingletonProxy: sends one node's messages to a singleton, wherever it runs.
+// SingletonProxy sends one node's messages to a cluster singleton, wherever the singleton runs.
 //
-// Every `identify_interval_ms` it asks the last known holder, or else the oldest member with the role.
-// Messages are buffered until the location is known. If the buffer is full, the oldest message is dropped,
-// counted and returned with the reason. Delivery is at most once: a message in flight to a member that has
-// just stopped the instance is lost, and counted there.
+// Every `identify_interval_ms`, the proxy asks the last known holder, or else the oldest member with the
+// role, whether it runs the singleton. Messages are buffered until the location is known. If the buffer is
+// full, the oldest message is dropped, counted and returned with the reason. Delivery is at most once: a
+// message in flight to a member that has just stopped the instance is lost, and is counted by that member.
 //
-// Pure; times are milliseconds of a steady clock. [control].
+// The class does no I/O, and times are milliseconds of a steady clock. [control]
 
 #include <cstddef>
 #include <cstdint>
@@ -24,8 +24,8 @@ struct SingletonProxyConfig {
   static constexpr std::size_t buffer_messages_limit = 10'000;
 
   std::string name;
-  std::string role;                         // empty: any member may run it
-  std::size_t buffer_messages_max = 1'000;  // 1 to buffer_messages_limit
+  std::string role;                         // if empty, any member may run the singleton
+  std::size_t buffer_messages_max = 1'000;  // must be from 1 to buffer_messages_limit
   std::int64_t identify_interval_ms = 1'000;
 };
 

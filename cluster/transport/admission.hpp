@@ -1,10 +1,11 @@
 #pragma once
-// Admission: decides which node an incoming connection may represent. Pure.
+// Admission decides which node an incoming connection may represent. It does no I/O.
 //
-// A connection represents a node once its hello is accepted. With keys, the connection's key determines the
-// name that it may claim, and the allow list may fix its address. Any other address belongs to the first name
-// that claims it, until it is forgotten. Each node has one valid connection: a later hello replaces an
-// earlier one, and a replaced incarnation is never admitted again.
+// A connection represents a node once its hello (its first frame) is accepted. If the cluster uses keys, the
+// connection's key determines the name that the connection may claim, and the allow list may also fix the
+// address. Any other address belongs to the first name that claims it, until `forget` is called. Each node
+// has one valid connection: a later hello replaces an earlier hello, and an incarnation (process run) that
+// was replaced is never admitted again.
 
 #include <array>
 #include <cstddef>
@@ -26,31 +27,31 @@ namespace shoal::transport {
 // A connection's identity on the socket, and its authenticated key.
 struct Caller {
   std::string connection;
-  std::string key;  // hexadecimal; empty without keys
+  std::string key;  // in hexadecimal; empty if the cluster uses no keys
 };
 
 // The node that a connection represents.
 struct Speaker {
   std::shared_ptr<const Node> node;
-  ReceivingSessions::Session session;  // of its last hello
-  std::int64_t noted_ms = 0;           // when its last life sign was recorded
+  ReceivingSessions::Session session;  // the session that the node's last hello named
+  std::int64_t noted_ms = 0;           // when the node's last life sign was recorded
 };
 
 class Admission {
  public:
-  static constexpr std::size_t replaced_max = 8;  // incarnations remembered for each node
+  static constexpr std::size_t replaced_max = 8;  // how many replaced incarnations are remembered per node
 
-  // `allow_list` is null without keys. It must stay alive until `allow` replaces it or this object is
-  // destroyed.
+  // `allow_list` is null if the cluster uses no keys. The list must stay alive until `allow` replaces it or
+  // this object is destroyed.
   Admission(Node self, std::string cluster_name, const AllowList* allow_list, std::size_t nodes_max);
 
-  // refused: the message gives the reason, which both sides log.
+  // Admits the connection, or fails with `refused`. The error gives the reason, which both sides log.
   Result<void> hello(const Caller& caller, const Hello& hello);
 
   // Returns the node that a connection represents, or null.
   Speaker* speaker(const Caller& caller);
 
-  // Returns what identifies a node: its name with keys, and its address without them.
+  // Returns what identifies a node: its name if the cluster uses keys, and otherwise its address.
   const std::string& known_by(const Node& node) const;
 
   // Invalidates the connection until its next hello.
@@ -63,7 +64,7 @@ class Admission {
   struct Admitted {
     Speaker speaker;
     Caller caller;
-    std::array<cluster::Uid, replaced_max> replaced{};  // a ring; 0: free
+    std::array<cluster::Uid, replaced_max> replaced{};  // a ring buffer in which 0 marks a free entry
     std::size_t replaced_next = 0;
   };
 

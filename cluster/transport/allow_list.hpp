@@ -1,11 +1,11 @@
 #pragma once
-// AllowList: the public keys that a node admits. All nodes use the same file, with one line per key:
+// An AllowList holds the public keys that a node admits. All nodes use the same file, with one line per key:
 //
 //   64HEX NODE-NAME [HOST:PORT]
 //
-// The address is needed for nodes that others know only by address, especially seeds. A node has two lines
-// while its key is being rotated. Empty lines and lines that begin with `#` are ignored. An object is not
-// thread-safe.
+// The address is needed for nodes that other nodes know only by address, especially seeds. A node has two
+// lines while its key is being rotated. Empty lines and lines that begin with `#` are ignored. An AllowList
+// is not thread-safe.
 
 #include <filesystem>
 #include <string>
@@ -20,7 +20,7 @@ namespace shoal::transport {
 struct AllowedNode {
   PublicKey key;
   std::string name;
-  std::string address;  // HOST:PORT; empty: not fixed
+  std::string address;  // HOST:PORT; empty if the address is not fixed
   friend bool operator==(const AllowedNode&, const AllowedNode&) = default;
 };
 
@@ -28,18 +28,19 @@ struct AllowedNode {
 class AllowList {
  public:
   AllowList() = default;
-  // not_found, or bad_config with file and line.
+  // Fails with not_found, or with bad_config and the file and line of the problem.
   static Result<AllowList> read(const std::filesystem::path& path);
   // Like `read`, but parses `text`. `path` is used in error messages.
   static Result<AllowList> parse(std::string_view text, const std::filesystem::path& path);
 
-  // bad_config: a duplicate key, an address that belongs to another name, or whitespace in a name or address.
+  // Fails with bad_config for a duplicate key, an address that belongs to another name, or whitespace in a
+  // name or address.
   Result<void> add(AllowedNode node);
 
   // Returns null if the key is not allowed.
   const AllowedNode* find(const PublicKey& key) const;
-  // Returns the keys of the node that is listed at `address`, or else of the node `name`, which may be empty.
-  // Later lines come first, because a new key is appended after the old one.
+  // Returns the keys of the node that is listed at `address`, or else the keys of the node `name`, which may
+  // be empty. Later lines come first, because a new key is appended after the old key.
   std::vector<PublicKey> keys_for(std::string_view address, std::string_view name) const;
   // Returns the name that is listed for an address, or an empty string.
   std::string_view owner_of(std::string_view address) const;
@@ -52,7 +53,7 @@ class AllowList {
 // Adds a line, or replaces the line with the same key, creating the file if necessary. Comments and order are
 // preserved. The file is replaced atomically.
 Result<void> allow(const std::filesystem::path& path, const AllowedNode& node);
-// Removes the line of a key. not_found: the key is not listed.
+// Removes the line of a key. Fails with not_found if the key is not listed.
 Result<void> revoke(const std::filesystem::path& path, const PublicKey& key);
 
 }  // namespace shoal::transport

@@ -1,11 +1,12 @@
 #pragma once
-// Backlog: bounds the listener's receive queue, which ZeroMQ must not bound itself (zeromq.md). Pure; used by
-// the transport thread only.
+// Backlog limits the receive queue of the listening socket, which ZeroMQ must not limit itself (see
+// zeromq.md). Only the transport thread uses the object, which does no I/O.
 //
-// ZeroMQ does not report the queue's length, so this counts what is read without finding the queue empty.
-// After an eighth of `bytes_max` the receiver is behind, and withholds acknowledgements. A node that follows
-// the protocol then stops at the end of its send window, and the queue drains. A connection that delivers
-// `bytes_max` more in spite of that ignores flow control, and has to be closed.
+// ZeroMQ does not report the queue's length, so this class counts the bytes that have been read since the
+// queue was last found empty. After an eighth of `bytes_max`, the receiver counts as behind, and withholds
+// acknowledgements. A node that follows the protocol then stops at the end of its send window, and the queue
+// drains. A connection that nevertheless delivers another `bytes_max` ignores flow control, and has to be
+// closed.
 
 #include <cstddef>
 #include <unordered_map>
@@ -18,8 +19,8 @@ class Backlog {
 
   explicit Backlog(std::size_t bytes_max) : bytes_max_(bytes_max) {}
 
-  // A frame has been read from the connection with this descriptor. After `flooding` the connection's count
-  // starts again, since the next connection may get the same descriptor.
+  // Called when a frame has been read from the connection with this descriptor. After the verdict `flooding`,
+  // the connection's count starts again, because the next connection may get the same descriptor.
   Verdict add(int descriptor, std::size_t bytes) {
     if (!is_behind()) {
       bytes_ += bytes;
@@ -31,7 +32,7 @@ class Backlog {
     excess = 0;
     return Verdict::flooding;
   }
-  // The queue was found empty.
+  // Called when the queue was found empty.
   void drained() {
     if (is_behind()) excess_bytes_.clear();
     bytes_ = 0;
@@ -43,7 +44,8 @@ class Backlog {
 
   std::size_t bytes_max_;
   std::size_t bytes_ = 0;
-  std::unordered_map<int, std::size_t> excess_bytes_;  // by descriptor, since the receiver fell behind
+  // the bytes per descriptor since the receiver fell behind
+  std::unordered_map<int, std::size_t> excess_bytes_;
 };
 
 }  // namespace shoal::transport

@@ -1,5 +1,5 @@
 #pragma once
-// Changes: a queue of connection events, from the transport thread to their consumer.
+// Changes is the queue that carries connection events from the transport thread to their consumer.
 
 #include <algorithm>
 #include <cstdint>
@@ -16,11 +16,11 @@ namespace shoal::transport {
 struct Change {
   enum class Kind : std::uint8_t { connected, disconnected };
   Kind kind = Kind::connected;
-  std::string address;  // as passed to `send` or `link`
-  Node node;            // the node that answered there
+  std::string address;  // the address as it was passed to `send` or `link`
+  Node node;            // the node that answered at that address
 };
 
-// Bounds: only the latest change of each address is queued.
+// Only the latest change of each address is queued.
 class Changes {
  public:
   // Returns true if the consumer must be woken. [transport]

@@ -1,5 +1,6 @@
 #pragma once
-// Counters: a transport's traffic and drop statistics. They are relaxed atomics that any thread may read.
+// This file defines a transport's traffic and drop statistics. They are kept in relaxed atomics that any
+// thread may read.
 
 #include <array>
 #include <atomic>
@@ -13,29 +14,30 @@ namespace shoal::transport {
 
 // Why messages were dropped.
 enum class Drop : std::uint8_t {
-  link_full,    // rejected by `send`: the link's buffer is full
-  too_long,     // rejected by `send` or on receipt
-  closed,       // rejected by `send`: the transport has stopped or the address is forgotten
-  stale,        // a membership message that was queued when a connection failed
-  forgotten,    // pending when its address or session was forgotten, or the transport stopped
-  replaced,     // pending for an incarnation that another one has replaced
+  link_full,    // `send` rejected them, because the send buffer for the address is full
+  too_long,     // they exceed the size limit, in `send` or on receipt
+  closed,       // `send` rejected them, because the transport has stopped or the address is forgotten
+  stale,        // they were membership messages, queued when a connection failed
+  forgotten,    // they were pending when their address or session was forgotten, or the transport stopped
+  replaced,     // they were pending for a process that has been replaced by another at its address
   inbox_full,   // the membership inbox is full, or the sender ignores its limit
-  stranger,     // received without an accepted hello, or on a replaced connection
-  malformed,    // not a valid frame
-  duplicate,    // received before
-  misnumbered,  // received out of sequence, or an acknowledgement of an unsent frame
+  stranger,     // they arrived without an accepted hello, or on a replaced connection
+  malformed,    // the frame is not valid
+  duplicate,    // the frame was received before
+  misnumbered,  // the frame is out of sequence, or acknowledges an unsent frame
 };
 inline constexpr std::size_t drops = 11;
 const char* name_of(Drop drop);
 
 struct Counters {
-  // On a reliable channel, a message counts as sent once the receiver has taken it.
+  // On a reliable channel, a message counts as sent once the receiver's consumer has taken it.
   std::array<std::uint64_t, channels> messages_out{}, messages_in{}, bytes_out{}, bytes_in{};
-  std::array<std::uint64_t, drops> dropped{};  // messages, or frames that contain none
+  std::array<std::uint64_t, drops> dropped{};  // counts messages; a frame without messages counts as well
   std::uint64_t connections_made = 0, connections_lost = 0, connections_failed = 0;
-  std::uint64_t hellos_refused = 0;     // by this node
-  std::uint64_t keys_refused = 0;       // by this node: not on the allow list
-  std::uint64_t handshakes_failed = 0;  // garbage, timeouts, other protocols
+  std::uint64_t hellos_refused = 0;  // connections whose hello this node refused
+  std::uint64_t keys_refused = 0;    // keys that this node refused because they are not on the allow list
+  // handshakes that failed because of garbage, timeouts or other protocols
+  std::uint64_t handshakes_failed = 0;
 };
 
 // The live counters. [any-thread]

@@ -1,5 +1,6 @@
 #pragma once
-// Directory: maps addresses to links and to the names of the nodes that are expected there. Thread-safe.
+// Directory maps each address to its Link (the handle for sending there), and to the name of the node that is
+// expected there. It is thread-safe.
 
 #include <cstddef>
 #include <map>
@@ -17,8 +18,8 @@ class Directory {
  public:
   explicit Directory(std::size_t links_max) : links_max_(links_max) {}
 
-  // Returns the link, creating it with `make` if needed. Null if `links_max` is reached or the directory is
-  // closed.
+  // Returns the link, creating it with `make` if needed. Returns null if `links_max` is reached or the
+  // directory is closed.
   template <class Make>
   std::shared_ptr<Link> link(const std::string& address, Make make) {
     const std::lock_guard lock(mutex_);
@@ -38,7 +39,7 @@ class Directory {
     return found == names_.end() ? "" : found->second;
   }
 
-  // Closes, removes and returns the link. Null if there was none.
+  // Closes, removes and returns the link. Returns null if there was no link.
   std::shared_ptr<Link> forget(const std::string& address) {
     const std::lock_guard lock(mutex_);
     names_.erase(address);

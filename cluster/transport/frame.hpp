@@ -1,8 +1,8 @@
 #pragma once
-// Frame: the contents of one ZeroMQ frame, as specified in cluster/WIRE.md. Pure.
+// This file defines the contents of one ZeroMQ frame, as specified in cluster/WIRE.md.
 //
-// A batch is stored in its wire encoding from the first message on, so sending or reading many messages costs
-// one allocation, and one copy per message.
+// A Batch of messages is stored in its wire encoding from the first message on, so sending or reading many
+// messages costs one allocation, and one copy per message.
 
 #include <cstddef>
 #include <cstdint>
@@ -18,17 +18,18 @@ namespace shoal::transport {
 
 enum class FrameKind : std::uint8_t { hello, welcome, refusal, messages, acknowledgement, reminder };
 
-// The sequence number of a frame within its session and channel, starting at 1. 0 means none.
+// The sequence number of a frame, counted from 1 for each channel of a sender's session (see session.hpp). 0
+// means that the frame has no number.
 using FrameNumber = StrongId<struct FrameNumberTag, std::uint64_t>;
 
-inline constexpr std::size_t frame_header_bytes = 10;   // kind, channel, number
-inline constexpr std::size_t message_header_bytes = 4;  // length
+inline constexpr std::size_t frame_header_bytes = 10;   // holds the kind, the channel and the number
+inline constexpr std::size_t message_header_bytes = 4;  // holds the message's length
 
-// Messages of one channel, in order.
+// A Batch holds messages of one channel, in order.
 class Batch {
  public:
   explicit Batch(Channel channel);
-  // Parses a message frame. invalid_argument: the frame is malformed, and the message says how.
+  // Parses a message frame. Fails with invalid_argument if the frame is malformed; the error says how.
   static Result<Batch> decode(std::string frame);
 
   void add(std::string_view message);
@@ -40,12 +41,12 @@ class Batch {
   bool empty() const { return bytes_.size() == frame_header_bytes; }
   std::size_t count() const { return count_; }
   const std::string& frame() const { return bytes_; }
-  // What the frame is charged against a buffer limit: its size plus a fixed overhead.
+  // The size that counts against a buffer limit: the frame's size plus a fixed overhead.
   std::size_t waiting_bytes() const { return bytes_.size() + 64; }
-  // The frame without its header. Appending it to another frame merges the two batches.
+  // The frame without its header. Appending the body to another frame merges the two batches.
   std::string_view body() const { return std::string_view(bytes_).substr(frame_header_bytes); }
 
-  // Iterates over views of the messages, which are valid as long as the batch.
+  // Iterates over the messages. The string views are valid as long as the batch exists.
   class Iterator {
    public:
     explicit Iterator(std::string_view rest) : rest_(rest) {}

@@ -1,9 +1,10 @@
 #pragma once
-// Hello: the control frames, called greetings, as specified in cluster/WIRE.md. Pure.
+// This file defines the transport's control frames, called greetings, as specified in cluster/WIRE.md. The
+// connector is the node that opens the connection, and the listener is the node that accepts it.
 //
 //   connector ── hello ────────────►  listener
 //             ◄─ welcome ───────────  messages are accepted from now on
-//             ◄─ acknowledgement ───  when frames were taken, and in reply to a reminder
+//             ◄─ acknowledgement ───  when frames were consumed, and in reply to a reminder
 //             ── reminder ─────────►  periodically, while frames are unacknowledged
 //             ◄─ refusal ───────────  with the reason; also later, if the connection becomes invalid
 
@@ -21,11 +22,11 @@ namespace shoal::transport {
 
 inline constexpr std::uint8_t transport_version = 1;
 
-// Distinguishes the links of one incarnation, each of which numbers its frames independently.
+// Distinguishes the Links of one process, each of which numbers its frames independently.
 using SessionId = StrongId<struct SessionTag, std::uint64_t>;
 
-// The last frame of a channel that has reached the receiver's inbox, and the last that its consumer has
-// taken.
+// For one channel, the last frame that has reached the receiver's inbox, and the last frame that the inbox's
+// consumer has taken.
 struct Progress {
   FrameNumber received;
   FrameNumber taken;
@@ -57,8 +58,8 @@ std::string encode(const Greeting& greeting);
 // Whether the frame starts like a greeting of any version.
 bool is_greeting(std::string_view frame);
 
-// invalid_argument: an unknown version, truncated input, trailing bytes, a missing name, address or uid, or
-// invalid numbers. The message names the field.
+// Fails with invalid_argument for an unknown version, truncated input, trailing bytes, a missing name,
+// address or uid, or invalid numbers. The error names the field.
 Result<Greeting> decode_greeting(std::string_view frame);
 
 }  // namespace shoal::transport

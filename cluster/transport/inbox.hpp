@@ -1,6 +1,6 @@
 #pragma once
-// Inbox: the FIFO queue of one channel's received batches. It counts the frames that the consumer takes, so
-// that the transport thread can acknowledge them.
+// An Inbox is the FIFO queue of the message batches that were received on one channel. It counts the frames
+// that the consumer takes, so that the transport thread can acknowledge them.
 
 #include <concurrentqueue.h>
 
@@ -21,11 +21,11 @@ class Inbox {
   }
   std::size_t bytes() const { return bytes_.load(std::memory_order_relaxed); }
 
-  // Returns true if the consumer must be woken, that is, once after each `take`. [transport]
+  // Returns true if the consumer must be woken, which is the case once after each `take`. [transport]
   bool must_wake() { return !is_woken_.exchange(true, std::memory_order_acq_rel); }
 
-  // Appends all queued batches. Returns true if they are the first frames taken since `count_taken`.
-  // [consumer]
+  // Appends all queued batches to `received`. Returns true if these are the first frames taken since the last
+  // `count_taken`. [consumer]
   bool take(std::vector<Received>& received) {
     is_woken_.exchange(false, std::memory_order_acq_rel);
     Received next;
@@ -42,7 +42,8 @@ class Inbox {
   bool has_taken() const { return taken_.load() > 0; }
 
  private:
-  // No producer token is used: its queue reuses memory behind a fence, which ThreadSanitizer cannot see.
+  // No producer token is used, because a token's queue reuses memory behind a fence that ThreadSanitizer
+  // cannot see.
   moodycamel::ConcurrentQueue<Received> items_;
   std::atomic<std::size_t> bytes_{0};
   std::atomic<std::size_t> taken_{0};

@@ -1,5 +1,5 @@
 #pragma once
-// KeyFile: reads and writes the text files that contain keys.
+// These functions read and write the text files that contain the transport's keys.
 
 #include <sys/types.h>
 
@@ -19,10 +19,10 @@ struct FileText {
   mode_t mode = 0;
 };
 
-// not_found, or failed with the system's reason.
+// Fails with not_found, or with `failed` and the system's reason.
 Result<FileText> read_file(const std::filesystem::path& path);
 
-// Creates the file atomically. already_exists: the existing file is left unchanged.
+// Creates the file atomically. If the file exists, it is left unchanged and the error is already_exists.
 Result<void> create_file(const std::filesystem::path& path, std::string_view text, mode_t mode);
 // Replaces the file atomically, even across a crash.
 Result<void> replace_file(const std::filesystem::path& path, std::string_view text, mode_t mode);
@@ -32,10 +32,10 @@ struct FileLine {
   std::vector<std::string_view> words;
 };
 
-// Splits the lines into words, skipping empty lines and comments. The views point into `text`.
+// Splits the lines into words, skipping empty lines and comments. The words point into `text`.
 std::vector<FileLine> lines_of(std::string_view text);
 
-// "PATH:LINE: problem", as bad_config.
+// Returns a bad_config error with the text "PATH:LINE: problem".
 Error line_error(const std::filesystem::path& path, std::size_t line, std::string_view problem);
 
 }  // namespace shoal::transport

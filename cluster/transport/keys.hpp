@@ -1,11 +1,11 @@
 #pragma once
-// Keys: the key pair that identifies a node, and its file:
+// This file defines the key pair that identifies a node, and reads and writes the key pair's file:
 //
 //   public 64HEX
 //   secret 64HEX
 //
 // The keys are Curve25519 keys for ZeroMQ's CURVE, in hexadecimal. Empty lines and lines that begin with `#`
-// are ignored. Errors name the file and the line. Thread-safe.
+// are ignored. Errors name the file and the line. The functions are thread-safe.
 
 #include <array>
 #include <cstdint>
@@ -41,14 +41,16 @@ struct KeyPair {
 
 KeyPair generate_key_pair();
 
-std::string to_hex(const PublicKey& key);  // 64 lowercase digits
+std::string to_hex(const PublicKey& key);  // returns 64 lowercase digits
 std::optional<PublicKey> key_from_hex(std::string_view hex);
 
-// Writes a new file with mode 0600. already_exists: the existing file is left unchanged.
+// Writes a new file with mode 0600. If the file exists, it is left unchanged and the error is already_exists.
 Result<void> write_key_pair(const std::filesystem::path& path, const KeyPair& pair);
-// Replaces the file atomically, and saves the old pair as PATH.old. not_found: the file does not exist.
+// Replaces the file atomically, and saves the old pair as PATH.old. Fails with not_found if the file does not
+// exist.
 Result<void> replace_key_pair(const std::filesystem::path& path, const KeyPair& pair);
-// bad_config: the file is readable by others or malformed, or its two keys do not match.
+// Fails with bad_config if the file is readable by other users or is malformed, or if its two keys do not
+// match.
 Result<KeyPair> read_key_pair(const std::filesystem::path& path);
 
 }  // namespace shoal::transport

@@ -1,7 +1,7 @@
 #pragma once
-// LifeSigns: records which nodes have recently sent traffic on any channel, for the failure detector.
+// LifeSigns notes which nodes have recently sent traffic on any channel, for the failure detector.
 //
-// A node is recorded at most once per interval, so most frames cost only a comparison. Bounds: one timestamp
+// A node is noted at most once per interval, so most frames cost only a comparison. There is one timestamp
 // per node.
 
 #include <cstdint>
@@ -15,7 +15,7 @@ namespace shoal::transport {
 
 struct LifeSign {
   cluster::Uid uid;
-  std::int64_t at_ms = 0;  // steady clock
+  std::int64_t at_ms = 0;  // on the steady clock
 };
 
 class LifeSigns {

@@ -1,5 +1,5 @@
 #pragma once
-// Node: the identity of a peer, and the channels that carry traffic to it.
+// This file defines Node, the identity of a peer, and the channels that carry traffic between nodes.
 
 #include <array>
 #include <cstddef>
@@ -10,20 +10,20 @@
 
 namespace shoal::transport {
 
-// An incarnation of a node, as a member's profile names it.
+// One incarnation (process run) of a node, with the same fields as in cluster::Profile.
 struct Node {
   std::string name;
-  std::string address;  // advertised: HOST:PORT or ipc://PATH
+  std::string address;  // the advertised address, HOST:PORT or ipc://PATH
   cluster::Uid uid;
   friend bool operator==(const Node&, const Node&) = default;
 };
 
 enum class Channel : std::uint8_t { membership, sharding, user, management };
 inline constexpr std::size_t channels = 4;
-// In descending order of priority.
+// The channels in descending order of priority.
 inline constexpr std::array all_channels{Channel::membership, Channel::sharding, Channel::management,
                                          Channel::user};
-// The frames of these channels are numbered, and retained until the receiver has taken them.
+// The frames of these channels are numbered, and the sender keeps them until the receiver has taken them.
 inline constexpr std::array reliable_channels{Channel::sharding, Channel::user, Channel::management};
 
 constexpr bool is_reliable(Channel channel) { return channel != Channel::membership; }

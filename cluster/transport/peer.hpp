@@ -1,13 +1,15 @@
 #pragma once
-// Peer: the transport thread's half of a link: the outbox for an address, and the connection to it.
+// A Peer is the transport thread's half of a Link. It owns the outbox for one address, and the connection to
+// that address. A connection starts with a hello frame, which the other node answers with a welcome.
 //
 //   unconnected ─ a batch is queued, backoff is over ─► connecting ─ welcome ─► connected
 //        ▲                                                  │                       │
 //        └── failed: back off, drop membership messages ────┴── lost, or idle ──────┘
 //
 // ZeroMQ's automatic reconnection is disabled, so that the hello is always the first frame and queued batches
-// are still sent by priority. A peer is one session. It needs a connection while it has unacknowledged
-// frames, because the acknowledgements return on that connection.
+// are still sent by priority. A Peer is one session, in which frames are numbered across connections. It
+// needs a connection while it has unacknowledged frames, because the acknowledgements return on that
+// connection.
 
 #include <cstdint>
 #include <functional>
@@ -31,14 +33,14 @@
 
 namespace shoal::transport {
 
-// The state that all peers of a transport share. It outlives them.
+// The state that all peers of a transport share. This state outlives the peers.
 struct PeerSharedState {
   const Options& options;
   SocketBounds bounds;
   ZeroMq& zeromq;
   Poller& poller;
   const Directory& directory;
-  const AllowList& allow_list;  // used with keys only
+  const AllowList& allow_list;  // used only if the cluster uses keys
   Tally& tally;
   Warnings& warnings;
   std::vector<Change>& changes;
@@ -59,16 +61,16 @@ class Peer {
   Peer& operator=(const Peer&) = delete;
 
   void put(Batch batch, cluster::Uid to) { outbox_.put(std::move(batch), to); }
-  // The socket monitor may have events.
+  // Called when the socket monitor may have events.
   void notice_monitor() {
     if (connection_) connection_->has_events = true;
   }
   // Does pending work without blocking. Returns true if more work is ready.
   bool serve(std::int64_t now_ms);
-  // When `serve` is next due, if nothing else happens.
+  // Returns when `serve` is next due, if nothing else happens.
   std::int64_t wakeup_ms() const;
 
-  // Whether the peer's key has been removed from the allow list. Call it after the list has changed.
+  // Whether the peer's key has been removed from the allow list. Call this after the list has changed.
   bool is_revoked() const;
   void close(std::int64_t now_ms);
   bool must_linger() const { return connection_ && connection_->welcomed && !outbox_.is_all_received(); }
@@ -80,11 +82,11 @@ class Peer {
     // reads.
     Socket monitor;
     Socket socket;
-    std::optional<PublicKey> key;    // the peer's
-    std::optional<Node> welcomed{};  // the peer's identity, once its welcome has arrived
-    std::int64_t deadline_ms = 0;    // for the welcome
+    std::optional<PublicKey> key;    // the other node's key
+    std::optional<Node> welcomed{};  // the other node's identity, once its welcome has arrived
+    std::int64_t deadline_ms = 0;    // the deadline for the welcome
     std::int64_t used_ms = 0;
-    std::int64_t remind_ms = 0;     // when the next reminder is due
+    std::int64_t remind_ms = 0;     // when the next request for an acknowledgement is due
     std::int64_t heartbeat_ms = 0;  // when the next heartbeat is due
     unsigned unanswered_heartbeats = 0;
     bool has_events = true;  // the monitor must be read
@@ -111,8 +113,8 @@ class Peer {
   const std::uint64_t token_;
   const SessionId session_;
   Outbox outbox_;
-  std::vector<Settled> settled_;  // reused
-  Parts parts_;                   // reused
+  std::vector<Settled> settled_;  // a reused buffer
+  Parts parts_;                   // a reused buffer
   std::optional<Connection> connection_;
   std::int64_t retry_ms_ = 0;
   unsigned failures_ = 0;

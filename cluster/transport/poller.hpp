@@ -1,5 +1,5 @@
 #pragma once
-// Poller: waits for several file descriptors at once. Not thread-safe.
+// Poller waits for several file descriptors at once. It is not thread-safe.
 
 #include <cstdint>
 #include <limits>
@@ -22,7 +22,7 @@ class Poller {
 
   void add(int fd, std::uint64_t token) const;
   void remove(int fd) const;
-  // Returns the tokens of the readable descriptors, or none after a timeout.
+  // Fills `tokens` with the tokens of the readable descriptors. After a timeout, there are no tokens.
   void wait(std::int64_t timeout_ms, std::vector<std::uint64_t>& tokens) const;
 
  private:

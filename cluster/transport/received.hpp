@@ -1,5 +1,5 @@
 #pragma once
-// Received: messages of one channel from one node.
+// Received is a batch of messages that arrived on one channel from one node.
 
 #include <memory>
 
@@ -9,7 +9,7 @@
 namespace shoal::transport {
 
 struct Received {
-  std::shared_ptr<const Node> from;  // authenticated if keys are used
+  std::shared_ptr<const Node> from;  // the sender, which is authenticated if the cluster uses keys
   Batch batch{Channel::user};
 };
 

@@ -1,6 +1,6 @@
 #pragma once
-// Receiver: the transport thread's receiving side. It owns the listener, authenticates and admits
-// connections, fills the inboxes, and acknowledges the frames that were taken.
+// Receiver is the transport thread's receiving side. It owns the listening socket, authenticates and admits
+// connections, fills the inboxes, and acknowledges the frames that the inboxes' consumers have taken.
 
 #include <array>
 #include <cstddef>
@@ -30,18 +30,18 @@ class Receiver {
  public:
   static constexpr std::size_t frames_at_once = 256;
 
-  // Binds the listener and fills in `options.self.address`. All arguments must outlive the receiver.
-  // `allow_list` is used only with keys.
+  // Binds the listening socket and fills in `options.self.address`. All arguments must outlive the receiver.
+  // `allow_list` is used only if the cluster uses keys.
   static Result<std::unique_ptr<Receiver>> bind(Options& options, const SocketBounds& bounds, ZeroMq& zeromq,
                                                 const AllowList& allow_list, Tally& tally,
                                                 Warnings& warnings);
 
   void add_to(Poller& poller, std::uint64_t token);
-  // The socket monitor or the authenticator may have events.
+  // Called when the socket monitor or the authenticator may have events.
   void notice_monitor() { has_events_ = true; }
   // Sends due acknowledgements and reads incoming frames. Returns true if more work is ready. [transport]
   bool serve(std::int64_t now_ms);
-  // When `serve` is next due, if nothing arrives. [transport]
+  // Returns when `serve` is next due, if nothing arrives. [transport]
   std::int64_t wakeup_ms() const;
   void forget(std::string_view address) { admission_.forget(address); }
   void allow_list_changed() { admission_.allow(&allow_list_); }
@@ -87,14 +87,14 @@ class Receiver {
   Admission admission_;
   ReceivingSessions sessions_;
   Backlog backlog_;
-  std::vector<ReceivingSessions::Session> due_;  // reused
+  std::vector<ReceivingSessions::Session> due_;  // a reused buffer
   std::int64_t next_acknowledgement_ms_ = 0;
   bool has_events_ = true;
   LifeSigns life_signs_;
   std::array<Inbox, channels> inboxes_;
   std::array<bool, channels> arrived_{};
-  Parts parts_;    // reused
-  Caller caller_;  // reused: the sender of `parts_`
+  Parts parts_;    // a reused buffer
+  Caller caller_;  // the sender of `parts_`; reused too
 };
 
 }  // namespace shoal::transport

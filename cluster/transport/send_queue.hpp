@@ -1,6 +1,6 @@
 #pragma once
-// SendQueue: passes batches from any thread to the transport thread, and wakes it. The links' limits bound
-// its size.
+// SendQueue passes message batches from any thread to the transport thread, and wakes that thread. The byte
+// limits of the Links bound the queue's size.
 
 #include <concurrentqueue.h>
 
@@ -35,7 +35,8 @@ class SendQueue {
   void close();
 
   bool take(Channel channel, Item& item);  // [transport]
-  // Readable from `wake` until `clear_wake`, which must be called before the queue is drained. [transport]
+  // The descriptor is readable from a call of `wake` until `clear_wake`. Call `clear_wake` before draining
+  // the queue. [transport]
   int wake_fd() const { return wake_fd_; }
   void clear_wake();
 

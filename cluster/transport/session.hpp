@@ -1,6 +1,8 @@
 #pragma once
-// Session: the numbered frames that one link sends to one incarnation, across any number of connections.
-// Pure.
+// A session consists of the numbered frames that one Link sends to one incarnation (process run) of a node,
+// across any number of connections. The classes here keep the state of both ends, and do no I/O. Each
+// connection starts with the sender's hello, and the receiver's welcome then says which frames it already
+// has.
 //
 //   sender:    queued ─► numbered, sent and retained ────────────────────────────► settled: capacity is freed
 //                            │  resent after a welcome that lacks it              ▲ acknowledgement
@@ -24,26 +26,26 @@
 namespace shoal::transport {
 
 enum class Outcome : std::uint8_t {
-  delivered,  // taken by the receiver; for membership: written to a connection
+  delivered,  // the receiver has taken the batch; a membership batch was only written to a connection
   stale,      // a membership batch that was queued when a connection failed
   replaced,   // another incarnation answers at the address
-  forgotten,  // this side has forgotten the address, or the receiver the session
+  forgotten,  // this side has forgotten the address, or the receiver has forgotten the session
 };
 
 // A batch that the sender no longer needs to retain.
 struct Settled {
   Batch batch;
   Outcome outcome = Outcome::delivered;
-  cluster::Uid to;        // 0: it was addressed to any incarnation, and was never sent
-  bool was_sent = false;  // the receiver may have taken it
+  cluster::Uid to;        // 0 if the batch was addressed to any incarnation, and was never sent
+  bool was_sent = false;  // if true, the receiver may have taken the batch
 };
 
-// The sending side of one channel. The link's limit bounds the retained batches.
+// The sending side of one channel. The Link's byte limit bounds the retained batches.
 class SendingSession {
  public:
   FrameNumber next_number() const { return FrameNumber{last_.value + 1}; }
   // Retains a batch that was just sent. Requires: no resend is pending, and the batch has the next number, or
-  // the last number if it is a further part of the same frame.
+  // has the last number if it is a further part of the same frame.
   void keep(Batch batch);
 
   bool has_repeat() const { return repeat_index_ < unacknowledged_.size(); }
@@ -54,7 +56,8 @@ class SendingSession {
   // Returns false if the incarnation acknowledges a frame that was never sent to it.
   bool is_possible(cluster::Uid from, Progress progress) const;
   // Starts a new connection. Frames that the incarnation lacks will be resent. Frames that were sent to
-  // another incarnation, or to one that has forgotten the session, are settled. Requires: is_possible.
+  // another incarnation, or to an incarnation that has forgotten the session, are settled. Requires:
+  // is_possible.
   void resume(cluster::Uid with, Progress progress, std::vector<Settled>& settled);
   // Requires: is_possible.
   void acknowledge(Progress progress, std::vector<Settled>& settled);
@@ -76,12 +79,12 @@ class SendingSession {
 
 // The receiving side of all channels of one session.
 struct ReceivingSession {
-  std::string node;  // the node that its bytes are charged to, across incarnations
+  std::string node;  // the node that the session's bytes are charged to, across incarnations
   cluster::Uid uid;
   SessionId id;
-  std::string connection;  // of the last hello: acknowledgements go there
+  std::string connection;  // the connection of the last hello, to which acknowledgements go
   Progresses progress{};
-  std::shared_ptr<std::array<std::size_t, channels>> held_bytes{};  // the node's total in the inboxes
+  std::shared_ptr<std::array<std::size_t, channels>> held_bytes{};  // the node's total bytes in each inbox
 };
 
 // The sessions of all senders, and the order of their frames in each inbox. A session survives reconnects and
@@ -92,13 +95,13 @@ class ReceivingSessions {
 
   enum class Verdict : std::uint8_t {
     accepted,     // the frame must now be put into its channel's inbox
-    duplicate,    // the connection may continue
-    from_future,  // an earlier frame is missing: the connection must be closed
-    over_bound,   // the node exceeds its inbox limit: the connection must be closed
+    duplicate,    // the frame was received before; the connection may continue
+    from_future,  // an earlier frame is missing, so the connection must be closed
+    over_bound,   // the node exceeds its inbox limit, so the connection must be closed
   };
 
   // `held_bytes_max` applies per node. Beyond `sessions_max`, the sessions with the oldest hello are evicted,
-  // except those that are referenced or have a frame in an inbox.
+  // except for sessions that are still referenced or have a frame in an inbox.
   ReceivingSessions(std::array<std::size_t, channels> held_bytes_max, std::size_t sessions_max)
       : held_bytes_max_(held_bytes_max), sessions_max_(sessions_max) {}
 
@@ -106,7 +109,8 @@ class ReceivingSessions {
   Session open(std::string_view node, const Hello& hello, std::string_view connection);
   // Requires: the channel is reliable.
   Verdict receive(const Session& session, const Batch& batch);
-  // The channel's consumer has taken `frames` more frames. Each of their sessions is added to `due` once.
+  // Called when the channel's consumer has taken `frames` more frames. The session of each such frame is
+  // added to `due` once.
   void taken(Channel channel, std::size_t frames, std::vector<Session>& due);
 
  private:
@@ -117,7 +121,7 @@ class ReceivingSessions {
 
   const std::array<std::size_t, channels> held_bytes_max_;
   const std::size_t sessions_max_;
-  std::vector<Session> sessions_;  // the oldest hello first
+  std::vector<Session> sessions_;  // sorted by the time of their last hello, oldest first
   std::array<std::deque<Held>, channels> held_;
 };
 

@@ -1,9 +1,10 @@
 #pragma once
-// Spin: decides when the transport thread busy-polls instead of sleeping. Waking a thread on an idle core
-// costs more than all other work of a round trip, and under load the next message usually follows shortly.
+// Spin decides when the transport thread busy-polls (spins) instead of sleeping. Waking a thread on an idle
+// core costs more than all other work of a round trip, and under load the next message usually follows
+// shortly.
 //
-// The thread spins only while batches of the `user` channel arrive in close succession, and only on an
-// uncontended core. Pure: times are passed in, as microseconds of a steady clock.
+// The thread spins only while batches on the `user` channel arrive in close succession, and only on an
+// uncontended core. The caller passes the time, in microseconds of a steady clock.
 
 #include <algorithm>
 #include <cstdint>
@@ -20,14 +21,15 @@ class Spin {
   // `spin_us` is how long the thread spins after a batch. 0 disables spinning.
   explicit Spin(std::int64_t spin_us) : spin_us_(spin_us) {}
 
-  // A batch was sent or received.
+  // Called when a batch was sent or received.
   void carried(std::int64_t now_us) {
     if (now_us < close_until_us_ && now_us >= backoff_until_us_) until_us_ = now_us + spin_us_;
     close_until_us_ = now_us + close_us;
   }
 
-  // The thread has yielded its core for this interval. A sleeping thread is woken at once, but a yielding one
-  // waits for the other thread's time slice. After a long yield, spinning therefore backs off exponentially.
+  // Called when the thread has yielded its core for this interval. A sleeping thread is woken at once, but a
+  // yielding thread waits for the end of the other thread's time slice. After a long yield, spinning
+  // therefore backs off exponentially.
   void yielded(std::int64_t from_us, std::int64_t now_us) {
     if (now_us - from_us < long_yield_us) return;
     const bool repeats = from_us - backoff_until_us_ < backoff_us_min;

@@ -1,13 +1,15 @@
 #pragma once
-// Transport: carries messages between the nodes of a cluster. This folder's README.md describes the design.
+// Transport carries messages between the nodes of a cluster. This folder's README.md describes the design. An
+// incarnation is one run of a node's process, identified by a random uid.
 //
-// One thread, "transport", owns all sockets. Membership messages are delivered at most once. Messages of the
+// One thread, "transport", owns all sockets. Membership messages are delivered at most once. Messages on the
 // other channels are delivered exactly once and in order while both incarnations live, even across
-// reconnects; undeliverable ones are reported. Connections are opened on demand. A connection's messages are
-// accepted only after its hello, and are attributed to the node that sent it.
+// reconnects, and undeliverable messages are reported. Connections are opened on demand. A connection's
+// messages are accepted only after its hello (its first frame), and are attributed to the node that sent the
+// hello.
 //
-// With keys, every connection is encrypted and mutually authenticated. Without keys, only a loopback or ipc
-// address can be bound.
+// If keys are configured, every connection is encrypted and mutually authenticated. Without keys, only a
+// loopback or ipc address can be bound.
 
 #include <array>
 #include <cstddef>
@@ -33,11 +35,14 @@ class TransportLoop;
 
 // Callbacks that run on the transport thread. They must be short and must not block.
 struct Hooks {
-  std::function<void(Channel)> arrived;          // `take` has batches; may wake the consumer or take them
-  std::function<void()> changed;                 // `take_changes` has events; may only wake the consumer
-  std::function<void(const std::string&)> warn;  // for the log: names the node and the next step
-  // Called when the incarnation was replaced, the address is forgotten, or the transport stops. The batches
-  // for one incarnation are reported in the order of their channel.
+  // Called when `take` has batches. The callback may wake the consumer, or take the batches itself.
+  std::function<void(Channel)> arrived;
+  // Called when `take_changes` has events. The callback may only wake the consumer.
+  std::function<void()> changed;
+  std::function<void(const std::string&)> warn;  // logs a warning that names the node and says what to do
+  // Called for pending batches when the receiving incarnation was replaced, the address is forgotten, or the
+  // transport stops. The batches for one incarnation are reported in the order in which they were sent on
+  // their channel.
   std::function<void(Undelivered)> undelivered;
 };
 
@@ -49,8 +54,8 @@ struct LinkStatus {
 
 class Transport {
  public:
-  // bad_config: a non-loopback address without keys, or an allow list that is unreadable or lacks this node.
-  // unavailable: the address cannot be bound.
+  // Fails with bad_config for a non-loopback address without keys, or for an allow list that is unreadable or
+  // lacks this node. Fails with `unavailable` if the address cannot be bound.
   static Result<std::unique_ptr<Transport>> start(Options options, Hooks hooks);
   // Validates the options like `start`, without binding the address.
   static Result<void> check(const Options& options);
@@ -58,35 +63,39 @@ class Transport {
   Transport(const Transport&) = delete;
   Transport& operator=(const Transport&) = delete;
 
-  // This node, with its actual address even if the options left it empty.
+  // This node, with its actual address even if the options left the address empty.
   const Node& self() const;
-  // HOST:PORT or ipc://PATH, as bound.
+  // The address that was bound, as HOST:PORT or ipc://PATH.
   const std::string& bound_address() const;
 
-  // Returns the link to an address, creating it on first use. Null if `links_max` is reached or the transport
-  // has stopped. [any-thread; takes a lock]
+  // Returns the Link (the handle for sending) to an address, creating it on first use. Returns null if
+  // `links_max` is reached or the transport has stopped. [any-thread; takes a lock]
   std::shared_ptr<Link> link(const std::string& address);
-  // Sends a single message through `link`. Meant for infrequent messages. [any-thread; takes a lock]
+  // Sends a single message through `link`. This is meant for infrequent messages. [any-thread; takes a lock]
   Result<void> send(const std::string& address, Channel channel, std::string_view message,
                     cluster::Uid to = {});
-  // Associates an address with a node name, so that its key can be found if the allow list has no address for
-  // it. With keys, call this before sending to the address. [any-thread; takes a lock]
+  // Associates an address with a node name, so that the node's key can be found even if the allow list has no
+  // address for that node. If keys are used, call this before sending to the address. [any-thread; takes a
+  // lock]
   void introduce(const std::string& address, const std::string& name);
   // Closes the connection, drops all pending batches for the address, and accepts nothing from that node
-  // until its next hello. That node's own messages are not lost. [any-thread; takes a lock]
+  // until its next hello. The messages that the other node is sending are not lost. [any-thread; takes a
+  // lock]
   void forget(const std::string& address);
 
-  // Appends the received batches, in order. This frees the senders' capacity, so a consumer applies
-  // back-pressure by not calling it. Each channel has one consumer thread. [owner of the channel]
+  // Appends the received batches to `received`, in order. This frees the senders' capacity, so a consumer
+  // applies back-pressure by not calling this function. Each channel has one consumer thread. [owner of the
+  // channel]
   void take(Channel channel, std::vector<Received>& received);
-  // Appends the senders of all traffic since the last call, on any channel. No hook announces them. Call this
-  // before `take_changes`, so that an older life sign never overrides a newer disconnect. [one thread]
+  // Appends the senders of all traffic since the last call, on any channel. No hook announces these life
+  // signs. Call this before `take_changes`, so that an older life sign never overrides a newer disconnect.
+  // [one thread]
   void take_life_signs(std::vector<LifeSign>& signs);
   // Appends the connection events since the last call, in order. [one thread]
   void take_changes(std::vector<Change>& changes);
 
-  // Reloads the allow list, and stops all traffic with nodes that it no longer admits. After an error, the
-  // old list stays in effect. [any-thread]
+  // Reloads the allow list, and stops all traffic with nodes that the list no longer admits. After an error,
+  // the old list stays in effect. [any-thread]
   Result<void> reload_allow_list();
 
   Counters counters() const;              // [any-thread]
@@ -102,8 +111,8 @@ class Transport {
   std::unique_ptr<TransportLoop> loop_;
 };
 
-// Checks that a message really came from the incarnation that it names as its sender. refused: the message
-// names both.
+// Checks that a message really came from the incarnation that it names as its sender. Otherwise fails with
+// `refused`, and the error names both incarnations.
 Result<void> check_speaker(const Received& received, cluster::Uid claimed);
 
 }  // namespace shoal::transport

@@ -1,5 +1,5 @@
 #pragma once
-// TransportLoop: the transport thread, and the state that other threads share with it.
+// TransportLoop runs the transport thread, and holds the state that other threads share with that thread.
 //
 // In each iteration the thread runs queued commands, distributes outgoing batches to the peers, receives,
 // sends, and then sleeps until a descriptor or a deadline wakes it.
@@ -27,7 +27,7 @@ namespace shoal::transport {
 class TransportLoop {
  public:
   static Result<std::unique_ptr<TransportLoop>> start(Options options, Hooks hooks, AllowList allow_list);
-  ~TransportLoop();  // Requires: stopped.
+  ~TransportLoop();  // Requires: `stop` was called.
   TransportLoop(const TransportLoop&) = delete;
   TransportLoop& operator=(const TransportLoop&) = delete;
 
@@ -66,7 +66,7 @@ class TransportLoop {
 
   Options options_;
   const Hooks hooks_;
-  AllowList allow_list_;  // owned by the thread once it runs
+  AllowList allow_list_;  // only the transport thread uses this once it runs
   const std::shared_ptr<Tally> tally_ = std::make_shared<Tally>();
   const std::shared_ptr<SendQueue> send_queue_ = std::make_shared<SendQueue>();
   Directory directory_;
@@ -75,7 +75,7 @@ class TransportLoop {
   std::mutex commands_mutex_;
   std::vector<Command> commands_;
 
-  // Accessed only by the transport thread.
+  // Only the transport thread accesses the following members.
   Warnings warnings_;
   Poller poller_;
   Spin spin_{options_.limits.spin_us};
@@ -85,10 +85,10 @@ class TransportLoop {
   std::vector<Change> new_changes_;
   std::unique_ptr<PeerSharedState> shared_;
   std::unordered_map<const Link*, std::unique_ptr<Peer>> peers_;
-  std::unordered_set<Peer*> busy_;  // to be served in this iteration
+  std::unordered_set<Peer*> busy_;  // the peers to serve in this iteration
   std::uint64_t session_count_ = 0;
   bool receiver_is_busy_ = true;
-  std::int64_t next_wakeup_ms_ = 0;  // the earliest of all peers
+  std::int64_t next_wakeup_ms_ = 0;  // the earliest wake-up time of all peers
   std::int64_t stop_ms_;             // the deadline for stopping
 
   std::thread thread_;

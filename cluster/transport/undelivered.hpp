@@ -1,5 +1,6 @@
 #pragma once
-// Undelivered: messages of a reliable channel that `send` accepted but the transport cannot deliver.
+// Undelivered reports messages on a reliable channel that `send` accepted, but that the transport cannot
+// deliver.
 
 #include <string>
 
@@ -8,10 +9,10 @@
 namespace shoal::transport {
 
 struct Undelivered {
-  std::string address;    // as passed to `send` or `link`
-  cluster::Uid to;        // 0: the batch named no incarnation and was never sent
-  Batch batch;            // as passed to `send`
-  bool was_sent = false;  // true: `to` may have taken it; false: nobody has
+  std::string address;    // the address as it was passed to `send` or `link`
+  cluster::Uid to;        // the receiver's uid; 0 if the batch named no uid and was never sent
+  Batch batch;            // the batch as it was passed to `send`
+  bool was_sent = false;  // if true, the receiver may have taken the batch; otherwise nobody has
 };
 
 }  // namespace shoal::transport

@@ -1,5 +1,6 @@
 #pragma once
-// Warnings: deduplicates and rate-limits the transport's log warnings. Pure, except for the callback.
+// Warnings deduplicates and rate-limits the transport's log warnings. It does no I/O other than calling
+// `warn`.
 
 #include <cstdint>
 #include <functional>
@@ -12,11 +13,12 @@ namespace shoal::transport {
 class Warnings {
  public:
   static constexpr std::int64_t again_ms = 10'000;
-  static constexpr std::size_t told_max = 100;  // per `again_ms`; unknown peers can provoke any number
+  // the limit per `again_ms`, as unknown peers can provoke any number
+  static constexpr std::size_t told_max = 100;
 
   explicit Warnings(std::function<void(const std::string&)> warn) : warn_(std::move(warn)) {}
 
-  // Emits the warning, unless the same text or `told_max` others were emitted within `again_ms`.
+  // Emits the warning, unless the same text, or `told_max` other warnings, were emitted within `again_ms`.
   void tell(const std::string& text, std::int64_t now_ms) {
     std::erase_if(told_ms_, [&](const auto& told) { return now_ms - told.second >= again_ms; });
     if (told_ms_.size() >= told_max || !told_ms_.try_emplace(text, now_ms).second) return;

@@ -1,6 +1,6 @@
 #pragma once
-// A thin wrapper around ZeroMQ, and the only place that includes the library. None of its exceptions or types
-// escape. A socket must be used by one thread at a time.
+// This file is a thin wrapper around ZeroMQ, and its implementation is the only place that includes the
+// library. None of ZeroMQ's exceptions or types escape. A socket must be used by one thread at a time.
 
 #include <cstddef>
 #include <cstdint>
@@ -15,7 +15,7 @@
 
 namespace shoal::transport {
 
-// The limits of listener and connector sockets. zeromq.md explains them.
+// The limits of listening and connecting sockets. zeromq.md explains these limits.
 struct SocketBounds {
   std::size_t frame_bytes_max = 0;
   std::int64_t handshake_ms = 0;
@@ -26,16 +26,16 @@ struct SocketBounds {
 // An event from a socket monitor.
 enum class ConnectionEvent {
   refused,           // the other side does not allow this key
-  handshake_failed,  // a different protocol, a wrong key, or a timeout
-  ended,             // closed, or never established
+  handshake_failed,  // the cause is a different protocol, a wrong key, or a timeout
+  ended,             // the connection was closed, or was never established
 };
 
 // A received multipart message. The object is reused between messages.
 struct Parts {
-  std::vector<std::string> parts;  // empty if there were more than `parts_max`
+  std::vector<std::string> parts;  // empty if the message had more than `parts_max` parts
   std::string user;                // the authenticator's user id for the connection; empty without keys
-  int descriptor = -1;             // of the connection that it came on
-  std::size_t queued_bytes = 0;    // the memory that it took in the receive queue
+  int descriptor = -1;             // the descriptor of the connection that the message came on
+  std::size_t queued_bytes = 0;    // the memory that the message took in the receive queue
 };
 
 class Socket {
@@ -44,7 +44,7 @@ class Socket {
   explicit Socket(std::unique_ptr<Implementation> implementation);
   Socket(Socket&&) noexcept;
   Socket& operator=(Socket&&) noexcept;
-  ~Socket();     // closes
+  ~Socket();     // closes the socket
   void close();  // drops what is not sent within the linger time
 
   // Returns the bound endpoint, with the chosen port if 0 was requested.
@@ -52,8 +52,8 @@ class Socket {
   Result<void> connect(const std::string& endpoint);
   void set_linger(std::int64_t linger_ms);
 
-  // Readable when `ready` may have changed. It is edge-triggered: before waiting, use the socket until
-  // `ready` reports that it would block.
+  // The descriptor is readable when `ready` may have changed. It is edge-triggered: before waiting, use the
+  // socket until `ready` reports that the socket would block.
   int fd() const;
   struct Ready {
     bool in = false;
@@ -66,12 +66,13 @@ class Socket {
   bool send(std::span<const std::string_view> pieces, More more = More::no);
   // Returns false if no message is available.
   bool receive(Parts& message, std::size_t parts_max);
-  // Closes a connection that was accepted on the bound endpoint. If that connection has ended already, its
-  // descriptor may belong to a later one, which is closed instead; any other descriptor is left alone.
+  // Closes a connection that was accepted on the bound endpoint. If that connection has already ended, its
+  // descriptor may belong to a later connection, which is then closed instead. A descriptor that belongs to
+  // anything else is left alone.
   void close_connection(int descriptor) const;
 
-  // Returns a socket that receives this socket's connection events. unavailable: out of sockets or
-  // descriptors.
+  // Returns a socket that receives this socket's connection events. Fails with `unavailable` if there are no
+  // sockets or descriptors left.
   Result<Socket> monitor();
 
  private:
@@ -88,13 +89,15 @@ class ZeroMq {
   ZeroMq(const ZeroMq&) = delete;
   ZeroMq& operator=(const ZeroMq&) = delete;
 
-  // Creates the listening socket. With a key pair, it accepts only connections that the authenticator allows.
+  // Creates the listening socket. With a key pair, the socket accepts only connections that the authenticator
+  // allows.
   Socket listener(const SocketBounds& bounds, const KeyPair* own);
-  // Creates a socket that connects to one peer and never reconnects. unavailable: out of sockets or
-  // descriptors.
+  // Creates a socket that connects to one peer and never reconnects. Fails with `unavailable` if there are no
+  // sockets or descriptors left.
   Result<Socket> connector(const SocketBounds& bounds, const KeyPair* own, const PublicKey* other);
 
-  // Creates the ZAP handler for a listener with keys. It must be created before the listener.
+  // Creates the authentication (ZAP) handler for a listener with keys. The handler must be created before the
+  // listener.
   Socket authenticator();
 
  private:
@@ -108,9 +111,9 @@ struct KeyQuestion {
   std::string from;  // an IP address; empty for ipc
   std::string request;
 };
-// Receives the next request. Returns false if there is none, or if it is not meant for this handler.
+// Receives the next request. Returns false if there is none, or if the request is not meant for this handler.
 bool receive_question(Socket& authenticator, KeyQuestion& question);
-// Replies to a request. `user` identifies the connection from now on; an empty one rejects it.
+// Replies to a request. `user` identifies the connection from now on. An empty `user` rejects the connection.
 void answer(Socket& authenticator, const KeyQuestion& question, std::string_view user);
 
 }  // namespace shoal::transport

@@ -1,8 +1,9 @@
 #pragma once
-// Asks: a coordinator's calls to strategies. The built-in strategy answers synchronously. A module's strategy
-// is called through a StrategyAsk. Every answer is validated.
+// Asks manages the coordinator's calls to shard allocation strategies. The built-in strategy answers
+// synchronously. A module's strategy is called through a StrategyAsk in the Outputs. Every answer is
+// validated.
 //
-// Bounds: one call in flight per strategy.
+// At most one call is in flight per strategy.
 
 #include <cstdint>
 #include <functional>
@@ -20,14 +21,15 @@ class Asks {
  public:
   using Done = std::function<void(const AllocationView& view, AllocationAnswer answer, Now now)>;
 
-  // AskIds are unique across attempts.
+  // `attempt` goes into the AskIds, so that they stay unique if this host becomes coordinator again.
   Asks(const CoordinatorState& known, Attempt attempt) : known_(known), last_id_(attempt.value << 32U) {}
 
   bool is_free(const Choice& choice) const { return !under_way_.contains(choice.strategy); }
-  // `done` is called once, here or by `finish`. Requires: `is_free`, and the choice is not a `with:`.
+  // Calls the strategy with the input `view`. `done` is called once, either here or by `finish`.
+  // Requires: `is_free(choice)`, and the choice is not a co-location (`with:TYPE`).
   void ask(const Choice& choice, AllocationView view, Now now, Done done);
   void answered(AskId id, AllocationAnswer answer);
-  // Completes the calls that were answered or have timed out. Returns true if there was one.
+  // Completes the calls that were answered or have timed out. Returns true if there was such a call.
   bool finish(Now now);
   void send(Outputs& outputs);
   std::int64_t wakeup_ms() const;
@@ -43,7 +45,7 @@ class Asks {
 
   const CoordinatorState& known_;
   std::uint64_t last_id_;
-  std::map<std::string, UnderWay> under_way_;  // by strategy
+  std::map<std::string, UnderWay> under_way_;  // keyed by strategy name
 };
 
 }  // namespace shoal::sharding

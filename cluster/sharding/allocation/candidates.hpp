@@ -1,13 +1,15 @@
 #pragma once
-// Candidates: the members that are currently eligible for shards of one type. A candidate is up and
-// reachable, offers the type with the same type spec, and has the type's role. A member with a broken journal
-// is a candidate for a durable type only if no healthy member can replace it.
+// Candidates lists the members that are currently eligible for the shards of one entity type. A candidate is
+// up and reachable, has the type's role, and offers the type with the cluster's shard count, durability and
+// partitioner. A member with a broken journal is a candidate for a durable type only if no healthy member can
+// replace it.
 //
-// A shard needs a candidate that can read the state version of its log. If no member can, those with the
-// newest module are eligible, and park the entities that they cannot read. An unreachable member is
-// considered until it is downed, so that messages wait for it instead of becoming dead letters.
+// A shard needs a candidate whose module can read the state format version in the shard's log. If no member
+// can, the members with the newest module are eligible, and they suspend the entities whose state they cannot
+// read. An unreachable member that can read the version still counts until it is downed, so that messages
+// wait for that member instead of becoming dead letters.
 //
-// An instance lives for one review or one request.
+// An instance lives for one admin request or one review (one decision pass of the coordinator).
 
 #include <algorithm>
 #include <cstdint>
@@ -19,9 +21,9 @@
 
 namespace shoal::sharding {
 
-// The hypothetical membership changes of a plan.
+// The hypothetical membership changes that an operator wants to simulate in a dry run.
 struct WhatIf {
-  std::uint32_t joining = 0;  // each modelled on the youngest candidate
+  std::uint32_t joining = 0;  // how many hosts join, each modelled on the youngest candidate
   std::vector<Uid> leaving{};
 };
 
@@ -33,26 +35,27 @@ class Candidates {
     std::uint32_t lanes;
     std::uint32_t state_version;
     bool is_broken;
-    std::uint32_t supposed = 0;  // n for the nth hypothetical member of a plan; 0: a real member
+    std::uint32_t supposed = 0;  // n for the nth hypothetical member, and 0 for a real member
   };
 
   Candidates(const CoordinatorState& known, TypeNumber type, const WhatIf& what_if);
 
-  // The oldest first.
+  // Returns the candidates, oldest first.
   const std::vector<Member>& members() const { return members_; }
   std::vector<Uid> uids() const;
-  // Returns `no_member` if it is not a candidate.
+  // Returns `no_member` if the member is not a candidate.
   std::uint32_t index_of(Uid member) const;
   std::string name_of(Uid member) const;
-  // A hash that changes whenever the candidates do. Never 0.
+  // A hash that changes whenever the candidates change. It is never 0.
   std::uint64_t digest() const { return digest_; }
 
   bool may_have(Uid member, std::uint32_t state_version) const;
   bool any_may_have(std::uint32_t state_version) const { return required(state_version) <= newest_version_; }
   bool all_may_have(std::uint32_t state_version) const { return required(state_version) <= oldest_version_; }
-  // Whether the member's module can read that state version. Requires: it is a candidate.
+  // Whether the member's module can read that state version. Requires: the member is a candidate.
   bool reads(Uid member, std::uint32_t state_version) const;
-  // Empty if `may_have` is true. Requires: the member list knows the member.
+  // Explains why the member is not eligible. The result is empty if `may_have` is true.
+  // Requires: the member list knows the member.
   std::string why_not(Uid member, std::uint32_t state_version) const;
   // Explains why no member is eligible for a shard, and what to do.
   std::string why_nobody(std::uint32_t state_version) const;
@@ -67,7 +70,7 @@ class Candidates {
   TypeNumber type_;
   const TypeSpec& spec_;
   std::vector<Member> members_;
-  std::unordered_map<std::uint64_t, std::uint32_t> indexes_;  // by uid
+  std::unordered_map<std::uint64_t, std::uint32_t> indexes_;  // keyed by uid
   std::uint64_t digest_ = 0;
   std::int64_t oldest_version_ = -1;
   std::int64_t newest_version_ = -1;

@@ -1,5 +1,6 @@
 #pragma once
-// CoordinatorState: the inputs of all coordinator decisions. Only the coordinator modifies it.
+// CoordinatorState holds the inputs of all decisions that the shard coordinator makes. Only the coordinator
+// modifies it.
 
 #include <cstdint>
 #include <map>
@@ -15,45 +16,46 @@
 namespace shoal::sharding {
 
 struct CoordinatorState {
-  // Delays rebalancing by `quiet_ms`, because the members or their offers have changed.
+  // Delays rebalancing by `quiet_ms`, because the members or the entity types that they offer have changed.
   void unsettle(std::int64_t now_ms) { quiet_at_ms = now_ms + config.quiet_ms; }
 
   const Report* report_of(Uid member) const;
   const LocalShard* reported(Uid member, ShardKey key) const;
-  // Whether the shard is open at its owner, under the table's current decision.
+  // Whether the shard's owner has reported the shard as open, under the table's current assignment.
   bool is_open(ShardKey key, const Home& home) const;
-  // Returns the members that are neither downed nor gone, sorted by name.
+  // Returns the members that are neither downed nor known to have stopped, sorted by name.
   std::vector<Uid> living() const;
 
-  // not_found: the message lists the valid values.
+  // Both functions fail with not_found for an unknown value, and the error lists the valid values.
   Result<TypeNumber> find_type(const std::string& name) const;
   Result<ShardKey> find_shard(const std::string& type, std::uint32_t shard) const;
-  // Finds a host by name or address. invalid_argument: the name is ambiguous.
+  // Finds a host by name or address. Fails with invalid_argument if the name is ambiguous.
   Result<Uid> find_host(const std::string& host) const;
 
-  // Returns the type that `with:` names. Fails if that type is unknown or incompatible, or would form a
-  // cycle.
+  // Returns the type's anchor: the type that a `with:TYPE` strategy names, with whose shards this type's
+  // shards are co-located. Fails if the anchor is unknown or incompatible, or would form a cycle.
   Result<TypeNumber> anchor_for(TypeNumber type, const Choice& choice) const;
   // Returns the type's anchor, that anchor's anchor, and so on.
   std::vector<TypeNumber> anchors_of(TypeNumber type) const;
   std::vector<TypeNumber> colocated_with(TypeNumber type) const;
 
-  // Null if the member has not loaded a strategy of that name.
+  // Returns null if the member has not loaded a strategy of that name.
   const StrategyOffer* strategy_of(Uid member, const std::string& name) const;
   // Returns the hosts that may become coordinator but lack the strategy.
   std::vector<std::string> lacking(const Choice& choice) const;
-  // Checks that this coordinator can use the choice for the type. A module's settings are not validated.
+  // Checks that this coordinator can use the chosen strategy for the type. The settings of a module's
+  // strategy are not validated.
   Result<void> check(TypeNumber type, const Choice& choice) const;
 
   const Config& config;
   const MemberList& member_list;
   HomeTable table{};                // the committed table
-  std::map<Uid, Report> reports{};  // the latest of each member
+  std::map<Uid, Report> reports{};  // the latest report of each member
   LoadBoard loads{};
   std::int64_t quiet_at_ms = 0;
 };
 
-// Returns "a, b, c" or "none". A long list is truncated.
+// Joins the names as "a, b, c", or returns "none". A long list is truncated.
 std::string listed(const std::vector<std::string>& names);
 
 }  // namespace shoal::sharding

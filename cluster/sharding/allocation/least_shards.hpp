@@ -1,5 +1,6 @@
 #pragma once
-// least-shards: the built-in strategy. It gives every lane the same number of shards.
+// least-shards is the built-in shard allocation strategy. It gives every lane (worker thread) in the cluster
+// the same number of shards.
 
 #include <cstdint>
 
@@ -10,11 +11,11 @@
 namespace shoal::sharding {
 
 // Hosts with equal lane counts may differ by `threshold` shards, which is at least 1. Ties go to the host
-// with fewer shards of all types, then to the oldest. The function is idempotent. Time: members × (unassigned
-// shards + moves).
+// with fewer shards of all types, and then to the oldest host. The function is idempotent. Its running time
+// is proportional to members × (unassigned shards + moves).
 AllocationAnswer least_shards(const AllocationView& view, std::uint32_t threshold = 1);
 
-// invalid_argument: there is an unknown setting, or the threshold is not a positive integer.
+// Fails with invalid_argument if there is an unknown setting, or the threshold is not a positive integer.
 Result<std::uint32_t> threshold_of(const Choice& choice);
 
 }  // namespace shoal::sharding

@@ -1,7 +1,7 @@
 #pragma once
-// Load: the work and memory of each shard. Each host's LoadMeter averages its measurements, and the
-// coordinator's LoadBoard collects the averages of all members. Work is in microseconds of lane time per
-// second.
+// These classes track the load of each shard: its work and its memory. Each host's LoadMeter averages that
+// host's measurements, and the coordinator's LoadBoard collects the averages of all members. Work is measured
+// in microseconds of worker-thread time per second.
 
 #include <cstdint>
 #include <map>
@@ -23,17 +23,17 @@ inline constexpr std::int64_t work_window_ms = 300'000;
 struct Measures {
   struct Shard {
     ShardKey key;
-    std::uint64_t work_ns = 0;  // a counter; it may reset when the shard opens
+    std::uint64_t work_ns = 0;  // a running total, which may be reset when the shard opens
     std::uint64_t memory_bytes = 0;
-    std::uint64_t log_bytes = 0;  // what a new home has to read
+    std::uint64_t log_bytes = 0;  // how much of the log the shard's next host would have to read
   };
 
   std::uint64_t memory_bytes = 0;      // the host's resident memory
-  std::uint64_t memory_bytes_max = 0;  // the host's limit; 0: unknown
+  std::uint64_t memory_bytes_max = 0;  // the host's memory limit; 0 if unknown
   std::vector<Shard> shards{};
 };
 
-// Bounds: a dozen readings per open shard.
+// The meter keeps at most a dozen readings per open shard.
 class LoadMeter {
  public:
   // Returns the loads of the shards that are open now and were open at the previous call.
@@ -46,14 +46,15 @@ class LoadMeter {
   };
   struct Readings {
     Decision decision;
-    std::vector<Reading> readings;  // the oldest first
+    std::vector<Reading> readings;  // ordered oldest first
   };
 
   std::map<ShardKey, Readings> shards_;
 };
 
-// After a move, the former home's average fills the part of the window that the new home has not measured
-// yet. Bounds: one entry per member and per shard; entries of removed types are purged at twice `shards_max`.
+// After a shard has moved, the previous host's average fills the part of the window that the new host has not
+// measured yet. The board has one entry per member and per shard. Entries of removed types are purged when
+// there are twice `shards_max` entries.
 class LoadBoard {
  public:
   struct Shard {
@@ -69,9 +70,9 @@ class LoadBoard {
   void take(Uid from, const Loads& loads);
   void forget_gone(const MemberList& member_list);
 
-  // Null if the member has not sent its loads.
+  // Returns null if the member has not sent its loads.
   const Member* find(Uid member) const;
-  // Indexed by shard. A shard without measurements gets the average of the others.
+  // The result is indexed by shard. A shard without measurements gets the average of the other shards.
   std::vector<Shard> of(TypeNumber type, std::uint32_t shards) const;
 
  private:

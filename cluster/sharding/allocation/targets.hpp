@@ -1,9 +1,10 @@
 #pragma once
-// Targets: the desired placement of each type's shards. It calls a type's strategy when that is due, and
-// stores the answer. If the strategy fails or times out, least-shards places only the shards that need a
-// home.
+// Targets holds one Target for each entity type: the desired home (host) of each of the type's shards. It
+// calls the type's allocation strategy when that is due, and stores the answer. If the strategy fails or
+// times out, least-shards places only the shards that need a home.
 //
-// Bounds: one target per type.
+// A review is one pass in which the coordinator decides what to change. A candidate is a member that is
+// eligible for the type's shards. If a type is co-located with another type, that other type is its anchor.
 
 #include <cstdint>
 #include <map>
@@ -21,41 +22,43 @@ struct Target {
   Uid home_of(std::uint32_t shard) const { return shard < homes.size() ? homes[shard] : Uid{}; }
   std::string reason_of(std::uint32_t shard) const;
 
-  std::vector<Uid> homes;                        // by shard; may be empty
-  std::map<std::uint32_t, std::string> reasons;  // by shard; sparse
-  std::optional<TypeNumber> anchor;              // of a co-located type
-  bool is_fresh = false;                         // shards that already have a home may move towards it, too
-  bool is_applied = false;                       // an operator applied it; it stays fresh until it is reached
+  std::vector<Uid> homes;                        // indexed by shard; may be empty
+  std::map<std::uint32_t, std::string> reasons;  // keyed by shard; not every shard has a reason
+  std::optional<TypeNumber> anchor;              // set for a co-located type
+  // shards that already have a home may also move towards this target
+  bool is_fresh = false;
+  // an operator applied this target, so it stays fresh until it is reached
+  bool is_applied = false;
 };
 
 class Targets {
  public:
   Targets(const CoordinatorState& known, Asks& asks) : known_(known), asks_(asks) {}
 
-  // A review calls `begin`, then `review` for each type, anchor types first. `decided` is the review's update
-  // so far, and `brake` is the result of Throttle::brake.
+  // A review calls `begin`, and then `review` for each type, anchor types first. `decided` is the update that
+  // the review has built so far, and `brake` is the result of Throttle::brake.
   void begin();
   const Target& review(const TypeSnapshot& snapshot, const std::string& brake, const Update& decided,
                        Now now);
-  // When a review may next have a different outcome, unless a strategy answers earlier.
+  // Returns when a review may next have a different outcome, unless a strategy answers earlier.
   std::int64_t wakeup_ms() const { return wakeup_ms_; }
 
   // Must be called when an update has been committed.
   void follow(const Update& update);
   void follow_loads() { shares_.clear(); }
-  // Overrides the target after an operator has applied a plan or moved a shard.
+  // These two functions override the target, after an operator has applied a plan or moved a shard.
   void adopt(const TypeSnapshot& snapshot, Target target, Now now);
   void keep(ShardKey key, Uid member);
 
-  // Returns the strategy's input. Shards of other types are attributed to their targets. Requires: there is a
-  // candidate.
+  // Returns the strategy's input. Shards of other types are counted at their target hosts.
+  // Requires: there is a candidate.
   AllocationView view(const TypeSnapshot& snapshot);
-  // Returns the homes of the anchor's shards once `decided` is committed, as far as those members are
-  // eligible.
+  // Returns the target for a co-located type: the homes that the anchor's shards will have once `decided` is
+  // committed, as far as those members are eligible.
   Target with(const TypeSnapshot& snapshot, TypeNumber anchor, const Update& decided) const;
 
   const Target& of(const TypeSnapshot& snapshot) { return current(snapshot).target; }
-  // Changes whenever the type's candidates, strategy, settings or pins change.
+  // Returns a number that changes whenever the type's candidates, strategy, settings or pins change.
   std::uint64_t revision(const TypeSnapshot& snapshot) { return current(snapshot).revision; }
   std::optional<Strategies::Failure> failure(const TypeSnapshot& snapshot) {
     return current(snapshot).failure;
@@ -64,7 +67,7 @@ class Targets {
 
  private:
   struct Entry {
-    // The inputs from which the target was computed.
+    // The first four members are the inputs from which the target was computed.
     Choice choice;
     std::string version;
     std::uint64_t members = 0;
@@ -72,9 +75,9 @@ class Targets {
 
     Target target;
     bool is_asking = false;
-    bool had_moving = false;  // its view had shards that were fixed only because they were moving
+    bool had_moving = false;  // the strategy's input had shards that were fixed only because they were moving
     std::int64_t due_ms = 0;
-    std::int64_t homeless_since_ms = never_ms;  // while shards wait for the strategy
+    std::int64_t homeless_since_ms = never_ms;  // set while shards without a home wait for the strategy
     std::optional<Strategies::Failure> failure;
     std::int64_t retry_ms = 0;
   };
@@ -104,7 +107,7 @@ class Targets {
   std::int64_t wakeup_ms_ = never_ms;
 };
 
-// Converts a strategy's answer into a target. `members` are the candidates of its view.
+// Converts a strategy's answer into a target. `members` are the candidates in the strategy's input.
 Target target_of(const std::vector<Uid>& members, AllocationAnswer answer);
 
 }  // namespace shoal::sharding

@@ -1,8 +1,8 @@
 #pragma once
-// Throttle: decides where a shard that has a home should move, and whether it may move now. The planner acts
-// on the result, and explanations report it.
+// Throttle decides where a shard that already has a home (a host) should move, and whether the shard may move
+// now. The Planner acts on the result, and `explain` reports it to operators.
 //
-// An instance lives for one review or one request.
+// An instance lives for one admin request or one review (one decision pass of the coordinator).
 
 #include <cstdint>
 #include <string>
@@ -11,14 +11,14 @@
 
 namespace shoal::sharding {
 
-// Where a pin or the target places a shard.
+// Where a shard should be, according to an operator's pin or else the strategy's Target.
 struct DesiredMove {
   // Returns a human-readable reason, which may be empty.
   std::string reason(const Target& target, std::uint32_t shard) const;
 
-  Uid member;  // 0: neither has a preference
+  Uid member;  // 0 if neither a pin nor the target names a host
   Cause cause = Cause::balance;
-  bool is_with_anchor = false;  // the anchor's shard leaves the same host in this review
+  bool is_with_anchor = false;  // the shard with which this one is co-located leaves the same host now
 };
 
 class Throttle {
@@ -26,10 +26,10 @@ class Throttle {
   Throttle(const CoordinatorState& known, Now now);
 
   DesiredMove desired(const TypeSnapshot& snapshot, const Target& target, std::uint32_t shard) const;
-  // Returns why the type is not being rebalanced now, or an empty string if it may be.
+  // Returns why the type is not being rebalanced now, or an empty string if rebalancing is allowed.
   const std::string& brake(TypeNumber type) const;
   // Returns what delays the move, or an empty string. Requires: the shard has a home other than the desired
-  // one.
+  // home.
   const std::string& waits_for(const TypeSnapshot& snapshot, const Target& target, std::uint32_t shard,
                                const DesiredMove& desired) const;
   // Counts a move that has been started.
@@ -42,7 +42,7 @@ class Throttle {
   std::int64_t free_moves_;
 };
 
-// Whether the shard is in a move that `moves_max` limits, and its new home has not opened it yet.
+// Whether the shard is in a move that counts against `moves_max`, and its new home has not opened it yet.
 bool is_under_way(const CoordinatorState& known, ShardKey key, const Home& home);
 
 }  // namespace shoal::sharding

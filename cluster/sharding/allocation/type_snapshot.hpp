@@ -1,8 +1,9 @@
 #pragma once
-// TypeSnapshot: the shards of one type at one moment: which need a new home, and which a strategy must not
-// move.
+// TypeSnapshot classifies the shards of one entity type at one moment: which shards need a new home (host),
+// and which shards the allocation strategy must not move. A candidate is a member that is eligible for the
+// type's shards.
 //
-// An instance lives for one review or one request.
+// An instance lives for one admin request or one review (one decision pass of the coordinator).
 
 #include <cstdint>
 #include <optional>
@@ -14,15 +15,15 @@
 
 namespace shoal::sharding {
 
-// Why a shard is fixed in a strategy's view. If several reasons apply, the first one is used.
+// Says why the strategy must not move a shard. If several reasons apply, the first reason is used.
 enum class Hold : std::uint8_t {
   none,
-  pinned,        // to a candidate
-  away,          // it stays on a host that is not a candidate
-  placed,        // in cooldown after a manual move
-  moving,        // it is not open yet
-  cooling_down,  // in cooldown after a rebalance
-  restricted,    // only some candidates are eligible for it
+  pinned,        // an operator has pinned the shard to a candidate
+  away,          // the shard stays on a host that is not a candidate
+  placed,        // the shard is in its cooldown after a manual move
+  moving,        // the shard is not open yet
+  cooling_down,  // the shard is in its cooldown after a rebalance
+  restricted,    // only some candidates are eligible for the shard
 };
 
 // Whether the shard was moved less than `cooldown_ms` ago, manually or by a rebalance among these candidates.
@@ -34,14 +35,14 @@ inline bool is_in_cooldown(const Home& home, const Candidates& candidates, Now n
 class TypeSnapshot {
  public:
   struct Shard {
-    // A shard whose claim was refused gets a new decision for the same home.
+    // A shard whose host was refused ownership of the log needs a new assignment, but keeps the same home.
     bool needs_home() const { return cause && cause != Cause::claim_refused; }
 
-    std::optional<Cause> cause;  // why it needs a new decision now
+    std::optional<Cause> cause;  // why the shard needs a new assignment now, if it does
     Hold hold = Hold::none;
     std::uint32_t state_version = 0;
     std::uint32_t owner = no_member;  // an index into the candidates
-    Uid pin;                          // the candidate that it is pinned to
+    Uid pin;                          // the candidate that the shard is pinned to
   };
 
   // Requires: the table has the type.
@@ -53,8 +54,9 @@ class TypeSnapshot {
   const std::vector<Shard>& shards() const { return shards_; }
   bool has(Hold hold) const;
 
-  // Returns a view with members, homes and fixed shards, but no loads. A shard that needs a home and has only
-  // some eligible candidates is already assigned. Requires: there is a candidate.
+  // Returns the strategy's input, with members, homes and fixed shards, but without loads. If a shard needs a
+  // home and only some candidates are eligible for it, the result already assigns that shard.
+  // Requires: there is a candidate.
   AllocationView view() const;
 
  private:
@@ -68,7 +70,8 @@ class TypeSnapshot {
   const HomeTable::Type& type_;
   Candidates candidates_;
   std::vector<Shard> shards_;
-  std::vector<std::span<const LocalShard>> unread_;  // the remainder of each candidate's report
+  // the part of each candidate's report that is not read yet
+  std::vector<std::span<const LocalShard>> unread_;
 };
 
 }  // namespace shoal::sharding

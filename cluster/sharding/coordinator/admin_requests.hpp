@@ -1,9 +1,11 @@
 #pragma once
-// AdminRequests: applies operators' decisions. It serves the requests of request.hpp, applies strategy
-// changes from the members' configuration files, and ends pauses. Each change is a record in the
-// coordinator's log, and the reply is sent once that is committed.
+// AdminRequests applies operators' decisions on the shard coordinator. It serves the requests of request.hpp,
+// applies strategy changes from the members' configuration files, and ends pauses in rebalancing. Each change
+// is written to the coordinator's log, and the reply is sent once the change is committed. A review is one
+// pass in which the coordinator decides what to change.
 //
-// Bounds: at most `requests_max` requests wait, each for `request_timeout_ms` plus the time for a plan.
+// Bounds: at most `requests_max` requests wait, each for `request_timeout_ms` plus the time that a strategy
+// may take.
 
 #include <cstddef>
 #include <cstdint>
@@ -23,7 +25,7 @@ class AdminRequests {
  public:
   static constexpr std::size_t requests_max = 64;
 
-  // All arguments must outlive it.
+  // All arguments must outlive this object.
   AdminRequests(const CoordinatorState& known, Asks& asks, Targets& targets, const History& history)
       : known_(known),
         targets_(targets),
@@ -32,22 +34,23 @@ class AdminRequests {
         files_(known, asks, targets) {}
 
   void take(RequestId id, Request request, Now now);
-  // Must be called when members, their files or their strategies change, or a strategy answers.
+  // Must be called when the members, their configuration files or their strategies change, or when a strategy
+  // answers.
   void request_review() { files_.request_review(); }
 
-  // Answers the read-only requests. Requires: the table belongs to this coordinator's epoch.
+  // Answers the read-only requests. Requires: this coordinator has published the current table.
   void serve(Now now);
   // Whether a change is waiting for a review.
   bool has_change() const;
-  // Starts a review. It may add policies, pins or a deployment to the update, or return a move for the
-  // planner.
+  // Starts a review. This may add policies, pins or a module deployment to the update, or return a manual
+  // move for the Planner.
   std::optional<MoveCommand> review(Update& update, Now now);
-  // The update of the last review was committed, or was empty.
+  // Called when the update of the last review was committed, or was empty.
   void committed(const Update& update, Now now);
-  // When a review is due to end a pause.
+  // Returns when a review is due in order to end a pause.
   std::int64_t review_due_ms() const { return pause_ends_ms_; }
 
-  // Outputs the replies, including those of requests that have timed out.
+  // Outputs the replies, including the replies to requests that have timed out.
   void send(Now now, Outputs& outputs);
   // Replies to all pending requests, because the coordinator is stopping.
   void end(Outputs& outputs) { send({never_ms, 0}, outputs); }
@@ -83,7 +86,7 @@ class AdminRequests {
   Files files_;
   std::map<RequestId, Pending> pending_;
   std::optional<std::pair<RequestId, Then>> writing_;
-  bool has_changed_ = false;  // in the last review; the next one is the planner's
+  bool has_changed_ = false;  // the last review made an admin change, so the next review is the Planner's
   std::int64_t pause_ends_ms_ = never_ms;
   std::vector<Replied> replies_;
 };

@@ -1,16 +1,17 @@
 #pragma once
-// Coordinator: assigns homes during one epoch. Planner and AdminRequests make the decisions; this class
-// appends them to the log, and publishes them to the members once they are committed.
+// A Coordinator assigns each shard a home (a host) during one epoch, which is one term of office. Planner and
+// AdminRequests make the decisions. This class appends the decisions to the coordinator's log, and publishes
+// them to the members once they are committed. A cluster without a journal has no such log.
 //
 //   with a log:    claiming ──log read──► deciding ⇄ appending
 //   without one:   gathering ──every member has reported or is gone──► deciding
 //
-// A member that has reported for an epoch rejects the tables of earlier epochs. Once a coordinator without a
-// log has all reports, it therefore knows every shard that is open or that an earlier decision may still
-// open. It also adopts the highest deployment of each module that any member has.
+// A member that has reported its shards for an epoch rejects the tables of earlier epochs. Once a coordinator
+// without a log has all reports, it therefore knows every shard that is open, or that an earlier decision may
+// still open. For each module, it also adopts the highest-numbered Deployment that any member has.
 //
-// The owner destroys it when the log is lost or `is_superseded`. Bounds: one update in flight, and one report
-// per member.
+// Sharding destroys the Coordinator when the log is lost or `is_superseded` is true. There is at most one
+// update in flight, and one report per member.
 
 #include <cstddef>
 #include <cstdint>
@@ -37,7 +38,7 @@ class Coordinator {
   Coordinator(const Coordinator&) = delete;
   Coordinator& operator=(const Coordinator&) = delete;
 
-  // failed: a record is unreadable or out of sequence.
+  // Passes the content of the log. Fails with `failed` if a log record is unreadable or out of sequence.
   Result<void> log_claimed(std::uint64_t log_epoch, const std::vector<std::string>& records);
   void log_committed();
   void take_report(Uid from, const Report& report, Now now);
@@ -46,7 +47,7 @@ class Coordinator {
   void answered(AskId ask, AllocationAnswer answer) { asks_.answered(ask, std::move(answer)); }
   void request(RequestId id, Request request, Now now) { admin_requests_.take(id, std::move(request), now); }
   void want_table(Uid member) { wanting_.insert(member); }
-  // A message from another coordinator has arrived.
+  // Called when a message from another coordinator has arrived.
   void on_epoch(std::uint64_t epoch);
   void step(Now now, Outputs& outputs);
   // Replies to the pending requests. Must be called before destruction.
@@ -54,8 +55,8 @@ class Coordinator {
 
   std::int64_t wakeup_ms() const;
   bool is_superseded() const { return is_superseded_; }
-  // Whether a successor would find all decisions: in the log or, without one, in the reachable owners'
-  // reports.
+  // Whether a successor would find all decisions, either in the log or, without a log, in the reports of the
+  // reachable shard owners.
   bool may_end() const;
   std::uint64_t epoch_seen() const { return epoch_seen_; }
 
@@ -96,13 +97,13 @@ class Coordinator {
   Targets targets_{known_, asks_};
   Planner planner_{known_, targets_};
   AdminRequests admin_requests_{known_, asks_, targets_, history_};
-  HomeTable::Deployments gathered_;  // the highest of each module, while gathering
+  HomeTable::Deployments gathered_;  // the highest-numbered deployment of each module, while gathering
   std::set<Uid> wanting_;
   std::uint64_t member_list_revision_ = 0;
-  std::size_t logged_bytes_ = 0;  // since the last checkpoint began
+  std::size_t logged_bytes_ = 0;  // the bytes logged since the last checkpoint began
   std::size_t checkpoint_bytes_ = 0;
   bool needs_review_ = true;
-  bool greets_ = false;  // members without a report get a heartbeat at once
+  bool greets_ = false;  // members that have not reported get a heartbeat at once
   std::int64_t reports_due_ms_ = never_ms;
   std::int64_t next_review_ms_ = 0;
   std::int64_t next_heartbeat_ms_ = 0;

@@ -1,12 +1,13 @@
 #pragma once
-// Election: decides which coordinator this host follows, and when the host tries to become coordinator
-// itself. Safety does not depend on it: if two hosts try, the log or the members' reports fence one of them.
+// Election decides which shard coordinator this host follows, and when this host tries to become coordinator
+// itself. Safety does not depend on the election: if two hosts try, the coordinator's log or the members'
+// reports fence one of them.
 //
 // The role is vacant while its holder is not up, is unreachable, or has a log and has been silent for
 // `silence_ms`. The oldest candidate then tries at once, the next after 1 s, and the others after 2, 4, 8 …
-// s, so even a slow claim eventually succeeds. A host that has lost the role backs off for 1 s, doubling up
-// to 16 s. Without a log, a leaving holder keeps the role while a member is unreachable, and until its
-// successor has the table.
+// s, so even a slow takeover eventually succeeds. A host that has lost the role backs off for 1 s, doubling
+// up to 16 s. In a cluster without a log, a leaving holder keeps the role while a member is unreachable, and
+// until its successor has the table of shard assignments.
 
 #include <cstdint>
 #include <optional>
@@ -21,15 +22,16 @@ class Election {
  public:
   enum class Announcement : std::uint8_t { known, new_epoch, superseded };
 
-  // `table` is this host's. All arguments must outlive the election.
+  // `table` is this host's copy. All arguments must outlive the election.
   Election(const Config& config, const MemberList& member_list, const HomeTable& table)
       : config_(config), member_list_(member_list), table_(table) {}
 
-  // A member has sent a message as the coordinator of `epoch`.
+  // Called when a member has sent a message as the coordinator of `epoch` (a coordinator's term).
   Announcement on_announcement(Uid speaker, std::uint64_t epoch, std::int64_t now_ms);
-  // This host has lost the role, or has failed to acquire it.
+  // Called when this host has lost the role, or has failed to acquire it.
   void lost(std::int64_t now_ms);
-  // When this host should try, or call this function again. Requires: it is not the coordinator.
+  // Returns when this host should try to become coordinator, or should call this function again.
+  // Requires: this host is not the coordinator.
   std::int64_t due_ms(std::int64_t now_ms);
 
   Uid holder() const { return holder_; }
@@ -38,13 +40,14 @@ class Election {
   // Whether any member can become coordinator, now or once it is up.
   bool has_candidate() const;
   // Whether this host must stop deciding, because it is leaving and another member can take over. A successor
-  // without a log starts from the open shards, so it would miss the handovers of shards that closed earlier.
+  // without a log starts from the open shards, and so would miss the handed-over Kafka offsets of shards that
+  // closed earlier.
   bool must_yield() const;
 
  private:
   bool has_role(Uid member) const;
-  // A successor without a log waits for unreachable members and, if it has no table, for members it never
-  // saw.
+  // Whether a successor without a log would have to wait. Such a successor waits for unreachable members and,
+  // if it has no table, for members that it never saw.
   bool would_successor_wait() const;
   std::optional<std::uint32_t> rank() const;
 

@@ -1,6 +1,7 @@
 #pragma once
-// Explanations: the coordinator's replies that explain a shard's placement and list the strategies in use.
-// They are derived from the objects that make the decisions: TypeSnapshot, Targets and Throttle.
+// These functions build the coordinator's replies that explain a shard's placement and list the allocation
+// strategies in use. The replies are derived from the same objects that make the decisions: TypeSnapshot,
+// Targets and Throttle.
 
 #include "cluster/sharding/coordinator/files.hpp"
 #include "cluster/sharding/coordinator/history.hpp"

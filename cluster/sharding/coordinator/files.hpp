@@ -1,9 +1,9 @@
 #pragma once
-// Files: the strategy that each member's configuration file sets for each type. It takes effect when all
-// files agree on a value that differs from their last agreement. So neither a restart nor a single host's
-// file changes a strategy.
+// Files tracks which shard allocation strategy each member's configuration file chooses for each entity type.
+// A choice takes effect when all files agree on a value that differs from the value that they last agreed on.
+// So neither a restart nor a single host's file changes a strategy.
 //
-// Bounds: one entry per type.
+// There is one entry per type.
 
 #include <cstdint>
 #include <map>
@@ -23,8 +23,8 @@ class Files {
 
   // Must be called when members, their files or strategies, or the table's types or policies change.
   void request_review() { is_due_ = true; }
-  // Returns the next policy that the files change. It returns one at a time, because `with:` depends on the
-  // others.
+  // Returns the next policy that the files change. Policies are returned one at a time, because a co-location
+  // (`with:TYPE`) depends on the policies of other types.
   std::optional<PolicyRecord> review(Now now);
 
   // Whether every member has reported its file.
@@ -32,15 +32,16 @@ class Files {
   // Groups the hosts by their configured choice. A host that neither configures nor offers the type is
   // ignored.
   std::vector<Strategies::Files> of(TypeNumber type) const;
-  // Returns why the agreed choice is not in effect. Empty if it is, or if the files differ.
+  // Returns why the agreed choice is not in effect. The result is empty if the choice is in effect, or if the
+  // files differ.
   std::string refusal(TypeNumber type) const;
 
  private:
-  // A trial run of a module's strategy, which validates its settings.
+  // A trial run of a module's strategy, which validates the strategy's settings.
   struct Trial {
     Choice choice;
     std::string version;
-    std::optional<std::string> refusal;  // nullopt: in progress; empty: the settings are accepted
+    std::optional<std::string> refusal;  // nullopt while the trial runs; empty if the settings are accepted
   };
 
   Policy policy_of(TypeNumber type, Now now);

@@ -1,5 +1,6 @@
 #pragma once
-// Finds the shards that are not running, and why. Shards of one type with the same cause share an issue.
+// These functions find the shards that are not running, and the reasons. Shards of one type with the same
+// cause share one HealthIssue. A shard's home is the host that runs it.
 
 #include <cstdint>
 #include <vector>
@@ -11,13 +12,15 @@
 
 namespace shoal::sharding {
 
-// Reports this host's types that the table lacks, or has with a different type spec.
+// Reports the entity types of this host that the table lacks, or has with a different shard count, durability
+// or partitioner.
 void add_issues_of_offers(const HomeTable& table, const std::vector<Offer>& offers,
                           std::vector<HealthIssue>& issues);
 // Reports shards that have no home, an unreachable home, or a former owner that has not closed them in time.
 void add_issues_of_homes(const HomeTable& table, const MemberList& member_list,
                          std::vector<HealthIssue>& issues);
-// Reports this host's shards that began to open or close before `late_before_ms`, or wait for a deployment.
+// Reports this host's shards that began to open or close before `late_before_ms`, or that wait for this host
+// to load the deployed module version.
 void add_issues_of_region(const HomeTable& table, const Region& region, std::int64_t late_before_ms,
                           std::vector<HealthIssue>& issues);
 

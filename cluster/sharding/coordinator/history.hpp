@@ -1,8 +1,8 @@
 #pragma once
-// History: the recent moves of all shards, as seen by this host. Every member records them, so a new
-// coordinator has them too. Only the coordinator sees when a shard opens.
+// History keeps the recent moves of all shards, as this host has seen them. Every member keeps a history, so
+// a new coordinator has the moves too. Only the coordinator sees when a shard opens.
 //
-// Bounds: `moves_max` moves per shard, for the types in the table and in one update.
+// Bounds: `moves_max` moves per shard, for the types that are in the table or in one update.
 
 #include <cstddef>
 #include <cstdint>
@@ -27,15 +27,15 @@ class History {
 
  private:
   struct Shard {
-    std::vector<Explanation::Move> moves;  // the oldest first
-    Decision decision;                     // of the last move
+    std::vector<Explanation::Move> moves;  // ordered oldest first
+    Decision decision;                     // the assignment that caused the last move
   };
 
-  // Null if the shard's last move belongs to another decision.
+  // Returns null if the shard's last move belongs to another assignment than `decision`.
   Explanation::Move* last_move(ShardKey key, Decision decision);
   void forget_removed(const Update& update, const HomeTable& table);
 
-  std::map<TypeNumber, std::vector<Shard>> types_;  // by shard, up to the last one that has moved
+  std::map<TypeNumber, std::vector<Shard>> types_;  // indexed by shard, up to the last shard that has moved
 };
 
 }  // namespace shoal::sharding

@@ -1,10 +1,11 @@
 #pragma once
-// Planner: computes the homes that the coordinator assigns. A review compares the table with the members,
-// their reports and the targets, and returns an update that moves the table towards the desired state.
-// ../README.md has the rules.
+// Planner computes the homes that the coordinator assigns. A shard's home is the host that runs it. In each
+// review, the Planner compares the table of homes with the members, their reports and the strategies'
+// Targets, and returns an update that moves the table towards the desired state. ../README.md describes the
+// rules.
 //
-// Its only state is timestamps. A change that does not fit into an update, or is never committed, is found
-// again by the next review.
+// The Planner's only state is timestamps. A change that does not fit into an update, or is never committed,
+// is found again by the next review.
 
 #include <algorithm>
 #include <cstddef>
@@ -17,7 +18,7 @@
 
 namespace shoal::sharding {
 
-// A manual move of a shard to an eligible candidate.
+// An operator's command to move a shard to an eligible member.
 struct MoveCommand {
   ShardKey key;
   Uid member;
@@ -25,15 +26,15 @@ struct MoveCommand {
 
 class Planner {
  public:
-  // Both arguments must outlive it.
+  // Both arguments must outlive the Planner.
   Planner(const CoordinatorState& known, Targets& targets) : known_(known), targets_(targets) {}
 
-  // Returns the update that leads to `version`. It is empty if there is nothing to do.
+  // Returns the update that leads to `version`. The update is empty if there is nothing to do.
   Update review(Decision version, Now now, const std::optional<MoveCommand>& command = {});
   // Rebuilds the whole table from the reports. `last` is this host's table from an earlier coordinator.
   // Requires: every member that may run a shard has reported.
   Update rebuild(const HomeTable& last, Decision version, Now now);
-  // When a review may next have a different outcome, if nothing else changes.
+  // Returns when a review may next have a different outcome, if nothing else changes.
   std::int64_t wakeup_ms() const { return std::min(wakeup_ms_, targets_.wakeup_ms()); }
 
  private:
@@ -61,12 +62,13 @@ class Planner {
   const std::map<Uid, Report>& reports_ = known_.reports;
   Targets& targets_;
   bool has_placed_ = false;
-  std::map<ShardKey, std::int64_t> overdue_at_ms_;  // for shards that have a former owner
+  // the deadlines of shards that a former owner has yet to close
+  std::map<ShardKey, std::int64_t> overdue_at_ms_;
   std::int64_t wakeup_ms_ = never_ms;
 
-  // The state of the current review.
+  // The remaining members hold the state of the current review.
   Now now_;
-  bool has_broken_journal_ = false;  // on any member
+  bool has_broken_journal_ = false;  // some member's journal is broken
   Update update_;
   std::size_t update_bytes_ = 0;
 };

@@ -1,8 +1,8 @@
 #pragma once
-// Plans: dry runs that show how a strategy would move a type's shards. Each plan is numbered and stored, so
-// that exactly its moves can be applied later.
+// Plans makes dry runs that show how an allocation strategy would move an entity type's shards. Each
+// resulting plan is numbered and stored, so that exactly its moves can be applied later.
 //
-// Bounds: the last `stored_max` plans.
+// Only the last `stored_max` plans are kept.
 
 #include <cstddef>
 #include <cstdint>
@@ -26,7 +26,7 @@ class Plans {
   struct Applicable {
     TypeNumber type;
     Plan plan;
-    Target target;  // of the shards that move
+    Target target;  // the destinations of the shards that move
   };
 
   Plans(const CoordinatorState& known, Asks& asks, Targets& targets)
@@ -35,22 +35,22 @@ class Plans {
   // Returns false and does nothing while the strategy is busy. Otherwise `done` is called once.
   bool make(const PlanRequest& request, Now now, const Done& done);
   Result<Plan> complete(const TrialRequest& request);
-  // refused: the plan is for display only, or is outdated.
+  // Fails with `refused` if the plan is for display only, or is outdated.
   Result<Applicable> to_apply(std::uint64_t number, Now now);
 
  private:
   struct StoredPlan {
     Plan plan;
     TypeNumber type;
-    std::vector<Uid> members;  // of the view
-    std::vector<Uid> owners;   // by shard
+    std::vector<Uid> members;  // the members in the strategy's input
+    std::vector<Uid> owners;   // indexed by shard
     std::vector<std::string> owner_names;
     std::vector<Hold> holds;
     Target target;
-    std::vector<Uid> anchor_homes;  // of a `with:`
+    std::vector<Uid> anchor_homes;  // for `with:TYPE`, the hosts of that other type's shards
     std::string why_only_shown;
     bool is_used = false;
-    std::uint64_t revision = 0;  // of the targets
+    std::uint64_t revision = 0;  // Targets::revision when the plan was made
     std::vector<Uid> living;
   };
 

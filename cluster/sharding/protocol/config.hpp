@@ -1,5 +1,6 @@
 #pragma once
-// Config: the settings of sharding, and the representation of time that its components use.
+// This file defines the settings of sharding (Config), and the representation of time that its components use
+// (Now).
 
 #include <cstdint>
 #include <limits>
@@ -11,24 +12,27 @@ namespace shoal::sharding {
 inline constexpr std::int64_t never_ms = std::numeric_limits<std::int64_t>::max();
 
 struct Now {
-  std::int64_t ms = 0;        // a steady clock
-  std::uint64_t wall_ms = 0;  // Unix time; for records, cooldowns and pauses
+  std::int64_t ms = 0;        // the time on a steady clock
+  std::uint64_t wall_ms = 0;  // Unix time, which is used for stored times, cooldowns and pauses
 };
 
 struct Config {
-  std::uint32_t lanes = 1;        // of this host; at least 1
-  bool has_journal = false;       // the coordinator has a log; equal on all members
-  std::string coordinator_role;   // the role of members with the journal, which may coordinate; empty: all
-  std::uint32_t members_min = 1;  // for the first placement
-  std::uint32_t moves_max = 8;    // concurrent rebalancing moves
-  std::int64_t quiet_ms = 2'000;  // from the last membership change until rebalancing
-  std::int64_t handover_timeout_ms = 10'000;  // for a former owner to close a shard
-  std::int64_t plan_interval_ms = 60'000;     // between two runs of a strategy, if nothing changes
-  std::int64_t plan_timeout_ms = 1'000;       // for a strategy to answer
-  std::int64_t cooldown_ms = 600'000;  // between two rebalancing moves of a shard, unless the members change
+  std::uint32_t lanes = 1;   // the number of worker threads on this host; at least 1
+  bool has_journal = false;  // the coordinator has a log; must be equal on all members
+  // The role of the members that have the journal, and so may become coordinator. If it is empty, every
+  // member may.
+  std::string coordinator_role;
+  std::uint32_t members_min = 1;              // no shard is placed until this many members are up
+  std::uint32_t moves_max = 8;                // the limit of concurrent rebalancing moves
+  std::int64_t quiet_ms = 2'000;              // the wait from the last membership change until rebalancing
+  std::int64_t handover_timeout_ms = 10'000;  // the time that a shard's former owner has to close it
+  std::int64_t plan_interval_ms = 60'000;     // the time between two runs of a strategy, if nothing changes
+  std::int64_t plan_timeout_ms = 1'000;       // the time that a strategy has to answer
+  // The minimum time between two rebalancing moves of a shard, unless the members change.
+  std::int64_t cooldown_ms = 600'000;
   std::int64_t heartbeat_interval_ms = 1'000;
   std::int64_t silence_ms = 5'000;  // the heartbeat timeout, after which another member becomes coordinator
-  // The names of the types whose specs stay in the table even while no member offers them.
+  // The names of the entity types that stay in the coordinator's table even while no member can run them.
   std::vector<std::string> durable_types = {};
 };
 

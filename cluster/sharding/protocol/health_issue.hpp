@@ -1,6 +1,6 @@
 #pragma once
-// HealthIssue: a condition that keeps shards from running. Code decides by its kind; the message is only for
-// people.
+// A HealthIssue is a condition that keeps shards from running. Code must look only at the kind; the message
+// is for people.
 
 #include <array>
 #include <cstddef>
@@ -16,16 +16,16 @@ struct HealthIssue {
     join_pending,         // some members have not seen this host join
     minority,             // this side of a network partition would be downed
     no_coordinator,       // no coordinator is known
-    no_table,             // the coordinator has not published a table of homes
+    no_table,             // the coordinator has not published a table of shard assignments
     journal_broken,       // this host cannot write its journal
     type_rejected,        // a type of this host is invalid, or exceeds the cluster's limits
     type_mismatch,        // this host and the cluster configure a type differently
-    no_home,              // shards have no home
+    no_home,              // some shards are not assigned to any host
     home_unreachable,     // shards wait until an unreachable member responds or is downed
     handover_overdue,     // a host has not closed or opened shards in time
-    deployment_outdated,  // shards wait until this host has applied the module's deployment
+    deployment_outdated,  // shards wait until this host runs the deployed module version
   };
-  // The public names of the kinds, in their order. They never change.
+  // The public names of the kinds, in the order of Kind. These names never change.
   static constexpr std::array<std::string_view, 12> codes{
       "not_joined", "join_pending",     "minority",         "no_coordinator",
       "no_table",   "journal_broken",   "type_rejected",    "type_mismatch",
@@ -35,7 +35,7 @@ struct HealthIssue {
   bool operator==(const HealthIssue&) const = default;
 
   Kind kind = Kind::not_joined;
-  std::string message;  // names the cause and the operator's next step
+  std::string message;  // names the cause, and what the operator should do
 };
 
 }  // namespace shoal::sharding

@@ -1,5 +1,6 @@
 #pragma once
-// Home: the record of a shard's placement, and its value types.
+// This file defines Home, which is a shard's entry in the coordinator's table, and the value types that it
+// uses. The word "home" also means the host that the entry names, which runs the shard.
 
 #include <array>
 #include <compare>
@@ -14,10 +15,11 @@ namespace shoal::sharding {
 
 using cluster::Uid;
 
-// With these bounds every message fits into 1 MiB.
+// With these limits, every sharding message fits into 1 MiB.
 inline constexpr std::size_t types_max = 256;
-inline constexpr std::size_t shards_max = 16'384;   // of all types together
-inline constexpr std::size_t name_bytes_max = 128;  // of a type, a partitioner or a role
+inline constexpr std::size_t shards_max = 16'384;  // the limit for all types together
+// the limit for the name of a type, a partitioner or a role
+inline constexpr std::size_t name_bytes_max = 128;
 inline constexpr std::size_t text_bytes_max = 512;
 inline constexpr std::size_t handover_bytes_max = 1'024;
 
@@ -30,16 +32,17 @@ struct ShardKey {
   friend auto operator<=>(const ShardKey&, const ShardKey&) = default;
 };
 
-// A decision is identified by the table version that introduced it. A higher decision is newer.
+// Identifies a decision of the coordinator, such as the assignment of a shard, by the table version that
+// introduced it. A higher decision is newer.
 struct Decision {
-  std::uint64_t epoch = 0;  // of the coordinator; the first is 1
+  std::uint64_t epoch = 0;  // the coordinator's term; the first is 1
   std::uint64_t number = 0;
   friend auto operator<=>(const Decision&, const Decision&) = default;
 };
 
 enum class Durability : std::uint8_t { none, state, events };
 
-// The properties of a type that must be equal on all its homes.
+// The properties of an entity type that must be equal on all hosts that run its shards.
 struct TypeSpec {
   std::string name;
   std::uint32_t shards = 0;
@@ -52,44 +55,47 @@ struct TypeSpec {
 
 // A member, and the decision that gave it a shard.
 struct Owner {
-  Uid member;  // 0: nobody
+  Uid member;  // 0 means nobody
   Decision decision;
 
   bool exists() const { return member != Uid{}; }
   friend bool operator==(const Owner&, const Owner&) = default;
 };
 
-// Why a shard got its home or lost the previous one. Later versions may add causes.
+// Says why a shard got its home or lost the previous home. Later versions may add causes.
 enum class Cause : std::uint8_t {
-  first,          // it had no home
-  balance,        // the strategy moved it
-  leaving,        // its home is leaving the cluster
-  unreachable,    // its home does not respond
-  gone,           // its home has terminated
-  ineligible,     // its home is no longer eligible
-  claim_refused,  // its log has a claim with a newer decision
-  reported,       // a coordinator without a log found it there
-  manual,         // an operator moved it
-  pinned,         // it is pinned there
-  follows,        // it is co-located with the same shard of another type
+  first,          // the shard had no home
+  balance,        // the strategy moved the shard
+  leaving,        // the previous home is leaving the cluster
+  unreachable,    // the previous home does not respond
+  gone,           // the previous home has terminated
+  ineligible,     // the previous home is no longer eligible
+  claim_refused,  // the shard's log was taken over under a newer decision
+  reported,       // a new coordinator without a log found the shard there
+  manual,         // an operator moved the shard
+  pinned,         // the shard is pinned there
+  follows,        // the shard is co-located with the same shard of another type
 };
 
-// Indexed by Cause.
+// The names are indexed by Cause.
 inline constexpr std::array cause_names{"first",  "balance",    "leaving",       "unreachable",
                                         "gone",   "ineligible", "claim_refused", "reported",
                                         "manual", "pinned",     "follows"};
 
 struct Home {
   Owner owner;
-  Owner former;  // may still run the shard; the owner does not open it until this is cleared
+  // The previous owner, which may still run the shard. The new owner does not open the shard until this field
+  // is cleared.
+  Owner former;
   Cause cause = Cause::first;
-  bool is_overdue = false;              // the former owner has not closed it within the time limit
-  std::uint32_t state_version = 0;      // the newest that its log is known to contain
+  bool is_overdue = false;              // the former owner has not closed the shard within the time limit
+  std::uint32_t state_version = 0;      // the newest state format version known to be in the shard's log
   std::uint64_t decided_at_ms = 0;      // Unix time, by the coordinator's clock
-  std::string text;                     // human-readable: why it is there, or what it waits for
-  std::string handover;                 // from the former owner: where its sources stopped
-  std::uint64_t cooldown_until_ms = 0;  // it is not rebalanced before this time, by the same clock
-  std::uint64_t cooldown_members = 0;   // the digest of the candidates that the cooldown applies to; 0: any
+  std::string text;                     // tells people why the shard is there, or what it waits for
+  std::string handover;                 // the encoded Kafka offsets at which the former owner stopped
+  std::uint64_t cooldown_until_ms = 0;  // the shard is not rebalanced before this Unix time
+  // The Candidates::digest for which the cooldown applies. With 0, it applies to any set of members.
+  std::uint64_t cooldown_members = 0;
 
   friend bool operator==(const Home&, const Home&) = default;
 };

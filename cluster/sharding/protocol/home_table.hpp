@@ -1,9 +1,11 @@
 #pragma once
-// HomeTable: the home of every shard of every type, at one version. It changes only by updates, which a
-// member receives from the coordinator, and a new coordinator reads from the log.
+// HomeTable holds the home of every shard of every entity type, at one version. A shard's home is the host
+// that runs it. The table changes only by updates, which a member receives from the coordinator, and which a
+// new coordinator reads from the log. It also holds each type's strategy (Policy), the operators' pins of
+// shards to hosts, and the module deployments.
 //
-// Pointers into it are valid until the next `apply`. Bounds: `types_max`, `shards_max`, `pins_bytes_max`,
-// `deployments_max`, and the pieces of one full table.
+// Pointers into the table are valid until the next `apply`. Its size is limited by `types_max`, `shards_max`,
+// `pins_bytes_max` and `deployments_max`, plus the pieces of one full table that is being received.
 
 #include <cstddef>
 #include <cstdint>
@@ -20,13 +22,13 @@ class HomeTable {
  public:
   struct Type {
     TypeSpec spec;
-    std::vector<Home> homes;  // by shard
+    std::vector<Home> homes;  // indexed by shard
     friend bool operator==(const Type&, const Type&) = default;
   };
   using Types = std::map<TypeNumber, Type>;
   using Policies = std::map<TypeNumber, Policy>;
-  using Pins = std::map<ShardKey, std::string>;           // host names
-  using Deployments = std::map<std::string, Deployment>;  // by module
+  using Pins = std::map<ShardKey, std::string>;           // the values are host names
+  using Deployments = std::map<std::string, Deployment>;  // keyed by module id
   struct PinRange {
     Pins::const_iterator begin() const { return first; }
     Pins::const_iterator end() const { return last; }
@@ -37,10 +39,10 @@ class HomeTable {
 
   enum class Applied : std::uint8_t {
     changed,
-    old,         // the table has this version or a newer one
+    old,         // the table already has this version or a newer version
     incomplete,  // more pieces are needed
     gap,         // an earlier update is missing
-    invalid,     // it has an invalid shard number or exceeds a bound
+    invalid,     // the update has an invalid shard number or exceeds a limit
   };
 
   // The table is unchanged unless the result is `changed`.
@@ -52,7 +54,7 @@ class HomeTable {
   const Types& types() const { return types_; }
   const Type* find(TypeNumber type) const;
   const Home* find(ShardKey key) const;
-  // Policies and pins are retained while their type is absent from the table.
+  // Policies and pins are kept even while their type is absent from the table.
   const Policies& policies() const { return policies_; }
   const Policy& policy(TypeNumber type) const;
   const Pins& pins() const { return pins_; }
@@ -60,7 +62,8 @@ class HomeTable {
   const Deployments& deployments() const { return deployments_; }
   // Returns 0 if the module has no deployment.
   std::uint64_t deployment_number(const std::string& module) const;
-  // Whether the table has a later deployment of the type's module than the one that a host follows.
+  // Whether the table has a later deployment of the type's module than `followed`, the deployment that a host
+  // runs.
   bool is_ahead_of(const DeploymentVersion& followed, std::string_view type) const;
   std::size_t shard_count() const;
   // Whether the member is the owner or the former owner of any shard.
@@ -76,7 +79,7 @@ class HomeTable {
   Policies policies_;
   Pins pins_;
   Deployments deployments_;
-  std::map<std::uint16_t, Update> pieces_;  // of one full table
+  std::map<std::uint16_t, Update> pieces_;  // the pieces of a full table that have arrived so far
 };
 
 }  // namespace shoal::sharding

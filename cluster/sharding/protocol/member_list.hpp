@@ -1,12 +1,13 @@
 #pragma once
-// MemberList: sharding's view of the members: which are reachable, and which can no longer run anything.
+// MemberList tells the sharding protocol which members are reachable, and which are "gone" and so can no
+// longer run anything.
 //
-// A member is gone when it is exiting, when another incarnation has joined at its address, or
-// `removal_margin_ms` after it was seen down or removed. Until then it is only unreachable, because it may be
-// on the losing side of a split and still running. If an operator downs it before it has been unreachable for
-// `stable_after_ms`, the margin starts only after that time.
+// A member is gone when it is exiting, when another process has joined at its address, or `removal_margin_ms`
+// after it was seen down or removed. Until then the member is only unreachable, because it may be on the
+// losing side of a split and still be running. If an operator downs the member before it has been unreachable
+// for `stable_after_ms`, the margin starts only after that time.
 //
-// Bounds: the live members, and removed ones during the margin.
+// The list holds the live members, and removed members during their margin.
 
 #include <cstdint>
 #include <limits>
@@ -23,12 +24,12 @@
 
 namespace shoal::sharding {
 
-// The state of this host's membership. Requires: all members run with `holds_leave`.
+// A snapshot of this host's membership state. Requires: all members run with `holds_leave`.
 struct MembersView {
   const cluster::MemberTable& table;
-  // All events since the previous view. A member may exit and be removed between two views.
+  // All events since the previous snapshot. A member may exit and be removed between two snapshots.
   std::span<const cluster::MemberEvent> events;
-  // These are copied from `Agreement` and `Membership`.
+  // These four values are copied from `Agreement` and `Membership`.
   bool is_acknowledged = false;
   bool would_go_on = true;
   std::int64_t stable_after_ms = 0;
@@ -45,7 +46,7 @@ class MemberList {
     std::shared_ptr<const cluster::Profile> profile;
     cluster::MemberState state = cluster::MemberState::joining;
     Presence presence = Presence::reachable;
-    std::int64_t silent_since_ms = 0;  // while it is unreachable
+    std::int64_t silent_since_ms = 0;  // valid while the member is unreachable
     std::int64_t gone_ms = never_ms;
     bool left_during_join = false;
   };
@@ -55,33 +56,34 @@ class MemberList {
   void follow(const MembersView& view, std::int64_t now_ms);
   void tick(std::int64_t now_ms);
   std::int64_t wakeup_ms() const { return wakeup_ms_; }
-  // Increases with each change.
+  // A counter that increases with each change.
   std::uint64_t revision() const { return revision_; }
 
   Uid self() const { return self_; }
   const std::map<Uid, Entry>& entries() const { return entries_; }
   const Entry* find(Uid member) const;
-  // A member that this host has never seen was removed before this host joined, so it is gone after the
-  // margin. If this host is the first member, it is gone at once, because it belonged to an earlier run of
-  // the cluster.
+  // A member that this host has never seen was removed before this host joined, and so is gone after the
+  // margin. If this host is the cluster's first member, such a member is gone at once, because it belonged to
+  // an earlier run of the cluster.
   Presence presence(Uid member) const;
   bool are_strangers_gone() const { return are_strangers_gone_; }
-  bool is_living(Uid member) const;  // neither down nor removed
+  bool is_living(Uid member) const;  // the member is neither down nor removed
   bool is_leaving(Uid member) const;
-  // Whether it began to leave or was downed before this host was up in an acknowledged view. If so, it may
-  // not know this host.
+  // Whether the member began to leave, or was downed, before the other members had acknowledged that this
+  // host is up. If so, the member may not know this host.
   bool left_during_join(Uid member) const;
-  // Whether all reachable up or leaving members have seen this host join, and this host knows which are
-  // leaving.
+  // Whether all reachable members that are up or leaving have seen this host join, and this host knows which
+  // members are leaving.
   bool is_join_known() const { return is_join_known_; }
-  // Whether all reachable up or leaving members have seen this host leave, and it knows whom they had
-  // admitted.
+  // Whether all reachable members that are up or leaving have seen this host leave, and this host knows which
+  // new members they had admitted.
   bool is_leave_known() const { return is_leave_known_; }
   // The members that are up and reachable, oldest first.
   const std::vector<Uid>& active() const { return active_; }
   // The reachable members that are joining or up. A leaving host can hand its shards over to them.
   const std::vector<Uid>& heirs() const { return heirs_; }
-  // Whether this host knows every member that is up, would survive a split, and no split has just healed.
+  // Whether this host may act as coordinator: it knows every member that is up, it would survive a split, and
+  // no split has just healed.
   bool may_decide() const { return knows_all_ && would_go_on_ && !is_healing_; }
   bool would_go_on() const { return would_go_on_; }
   std::string name_of(Uid member) const;

@@ -1,7 +1,9 @@
 #pragma once
-// Message: the messages between the coordinator and the members. cluster/sharding/WIRE.md has the encoding.
+// This file defines the messages between the shard coordinator and the members. The coordinator replicates a
+// table with the home (host) of each shard, and each member reports its entity types and shards.
+// cluster/sharding/WIRE.md has the encoding.
 //
-// Messages carry state rather than commands, so any of them may be lost, duplicated or delayed.
+// Messages carry state rather than commands, so any message may be lost, duplicated or delayed.
 
 #include <algorithm>
 #include <cstddef>
@@ -16,13 +18,13 @@
 
 namespace shoal::sharding {
 
-// No more homes are added to an update once it has this size.
+// No more homes are added to an update once the update has this size.
 inline constexpr std::size_t update_bytes = 256 * 1024;
 inline constexpr std::size_t pieces_max = 256;
 
 struct TypeRecord {
   TypeNumber number;
-  TypeSpec spec;  // 0 shards: the type is removed
+  TypeSpec spec;  // a spec with 0 shards removes the type
   friend bool operator==(const TypeRecord&, const TypeRecord&) = default;
 };
 
@@ -30,7 +32,7 @@ struct HomeRecord {
   ShardKey key;
   Home home;
 
-  // An upper bound of its size on the wire.
+  // An upper bound of this entry's size on the wire.
   std::size_t bytes() const { return 96 + home.text.size() + home.handover.size(); }
   friend bool operator==(const HomeRecord&, const HomeRecord&) = default;
 };
@@ -43,17 +45,17 @@ struct PolicyRecord {
 
 struct PinRecord {
   ShardKey key;
-  std::string host;  // its name; empty: the pin is removed
+  std::string host;  // the host's name; an empty name removes the pin
 
-  // Its size on the wire.
+  // The size of this entry on the wire.
   std::size_t bytes() const { return 12 + host.size(); }
   friend bool operator==(const PinRecord&, const PinRecord&) = default;
 };
 
-// The delta between two versions of the table. The coordinator appends it to its log and sends it to the
-// members.
+// The delta between two versions of the table. The coordinator appends the update to its log and sends it to
+// the members.
 struct Update {
-  Decision base;  // 0: this is the full table, or a piece of it
+  Decision base;  // the version that the update applies to; 0 for the full table, or a piece of it
   Decision version;
   std::uint16_t piece = 0;
   std::uint16_t pieces = 1;
@@ -70,24 +72,26 @@ struct Update {
   friend bool operator==(const Update&, const Update&) = default;
 };
 
-// Sent by the coordinator, unless its log is stalled.
+// The coordinator sends heartbeats, unless its log is stalled.
 struct Heartbeat {
-  Decision version;                   // of its table; number 0: it has none yet
-  std::uint64_t report_sequence = 0;  // of the last report received from this member
+  // the version of the coordinator's table; its number is 0 if there is no table yet
+  Decision version;
+  std::uint64_t report_sequence = 0;  // the sequence number of the last report from the receiving member
   friend bool operator==(const Heartbeat&, const Heartbeat&) = default;
 };
 
-// Sent by a member that has missed an update.
+// A member sends this message when it has missed an update.
 struct TableWanted {
   friend bool operator==(const TableWanted&, const TableWanted&) = default;
 };
 
-// A type that a member's modules provide.
+// An entity type that a member's modules provide.
 struct Offer {
   TypeNumber number;
   TypeSpec spec;
-  std::string role;                 // required of a home; empty: any member
-  std::uint32_t state_version = 0;  // the newest that the module can read
+  // the role that a host needs for the type's shards; if empty, any member will do
+  std::string role;
+  std::uint32_t state_version = 0;  // the newest state format version that the module can read
   friend bool operator==(const Offer&, const Offer&) = default;
 };
 
@@ -95,40 +99,42 @@ enum class Phase : std::uint8_t {
   opening,
   open,
   closing,
-  closed,   // the table still lists this host as its former owner
-  waiting,  // it was lost, and is reopened after a backoff
-  refused,  // its log has a claim with a newer decision
+  closed,   // the shard has closed, but the table still lists this host as its former owner
+  waiting,  // the shard was lost, and is reopened after a backoff
+  refused,  // the shard's log was taken over under a newer decision
 };
 
 struct LocalShard {
   ShardKey key;
-  Decision decision;  // under which it was opened here
+  Decision decision;  // the coordinator's decision under which the shard was opened here
   Phase phase = Phase::opening;
-  std::uint32_t state_version = 0;  // the newest that its log is known to contain
-  Decision standing;                // if refused: the decision of the conflicting claim
-  std::string handover;             // if closed: for the next owner
+  std::uint32_t state_version = 0;  // the newest state format version known to be in the shard's log
+  Decision standing;                // in the phase `refused`, the decision of the conflicting owner
+  std::string handover;             // in the phase `closed`, the Kafka offsets for the next owner
   friend bool operator==(const LocalShard&, const LocalShard&) = default;
 };
 
-// Whether the owner's report `there` shows the shard open under the table's current decision.
+// Whether `there`, the shard's entry in its owner's report, shows the shard open under the table's current
+// decision.
 inline bool is_open_at(const Home& home, const LocalShard* there) {
   return !home.former.exists() && there != nullptr && there->phase == Phase::open &&
          there->decision == home.owner.decision;
 }
 
-// Sent by a member: all types that it can run, and all shards that it has.
+// A member's report lists all types that the member can run, and all shards that it has.
 struct Report {
-  std::uint64_t sequence = 0;  // the highest wins
-  std::uint64_t epoch = 0;     // the member now rejects tables of earlier epochs
-  Uid coordinator;             // of that epoch
-  Decision version;            // of the table that the member has reconciled its shards with
+  std::uint64_t sequence = 0;  // the report with the highest number wins
+  std::uint64_t epoch = 0;     // a coordinator's term; the member now rejects tables of earlier terms
+  Uid coordinator;             // the coordinator of that term
+  Decision version;            // the table version with which the member has reconciled its shards
   std::uint32_t lanes = 1;
   std::vector<Offer> offers;
-  std::vector<LocalShard> shards;  // ascending keys
+  std::vector<LocalShard> shards;  // sorted by key
   bool has_broken_journal = false;
   std::vector<FileChoice> files{};
   std::vector<StrategyOffer> strategies{};
-  // The deployments in its table. Listed only for a coordinator without a log that has not sent a table yet.
+  // The deployments in the member's table. They are listed only for a coordinator that has no log and has not
+  // sent a table yet.
   std::vector<DeploymentVersion> deployments{};
 
   const Offer* find(TypeNumber type) const {
@@ -144,23 +150,23 @@ struct Report {
 
 struct ShardLoad {
   ShardKey key;
-  Decision decision;              // under which it was opened here
-  std::uint32_t work_us = 0;      // lane time per second
+  Decision decision;              // the decision under which the shard was opened here
+  std::uint32_t work_us = 0;      // worker-thread time per second
   std::uint32_t measured_ms = 0;  // the period that `work_us` is averaged over
   std::uint64_t memory_bytes = 0;
   std::uint64_t log_bytes = 0;
   friend bool operator==(const ShardLoad&, const ShardLoad&) = default;
 };
 
-// Sent by a member after each measurement.
+// A member sends its loads after each measurement.
 struct Loads {
   std::uint64_t memory_bytes = 0;
-  std::uint64_t memory_bytes_max = 0;  // 0: unknown
+  std::uint64_t memory_bytes_max = 0;  // 0 if unknown
   std::vector<ShardLoad> shards{};
   friend bool operator==(const Loads&, const Loads&) = default;
 };
 
-// A member sends each Deployment that its report lists.
+// Deployment is a message too: a member sends each Deployment that its report lists.
 using Message = std::variant<Update, Heartbeat, TableWanted, Report, Loads, Deployment>;
 
 }  // namespace shoal::sharding

@@ -1,5 +1,6 @@
 #pragma once
-// Outputs: the effects of one step of Sharding, which its owner carries out. The owner clears and reuses it.
+// Outputs collects the effects of one step of Sharding. The owner of the Sharding object carries out these
+// effects, and then clears and reuses the Outputs.
 
 #include <cstdint>
 #include <string>
@@ -23,42 +24,43 @@ struct ShardCommand {
 
   Kind kind = Kind::open;
   ShardKey key;
-  Decision decision;     // open: for the claim of its log
-  std::string handover;  // open: where the former owner's sources stopped; empty if unknown
-  // open: the newest version that the coordinator knows the log to contain. The shard opens even if the
-  // module is older.
+  Decision decision;     // for `open`, the coordinator's assignment, with which the host takes over the log
+  std::string handover;  // for `open`, the Kafka offsets at which the former owner stopped, if known
+  // For `open`, the newest state format version that the coordinator knows to be in the shard's log. The
+  // shard opens even if the module is older.
   std::uint32_t state_version = 0;
 };
 
-// Identifies one ownership of the coordinator's log by this host, so that late results can be ignored.
+// Identifies one period in which this host owns the coordinator's log, so that late results can be ignored.
 using Attempt = StrongId<struct AttemptTag, std::uint64_t>;
 
-// At most one command is outstanding. Any command may end with `Sharding::log_lost`.
+// A command for the coordinator's log. At most one command is outstanding. Any command may end with
+// `Sharding::log_lost`.
 struct LogCommand {
   enum class Kind : std::uint8_t {
-    claim,       // also reads all records since the last checkpoint; ends with `log_claimed`
+    claim,       // takes ownership and reads the log from the last checkpoint; ends with `log_claimed`
     append,      // ends with `log_committed`
-    checkpoint,  // like append; once it is committed, all earlier records may be deleted
-    release,     // has no result
+    checkpoint,  // like append; once it is committed, all earlier log records may be deleted
+    release,     // gives up ownership, and has no result
   };
 
   Kind kind = Kind::claim;
   Attempt attempt;
-  std::vector<std::string> records;  // each below 1 MiB
+  std::vector<std::string> records;  // each is smaller than 1 MiB
 };
 
 using AskId = StrongId<struct AskTag, std::uint64_t>;
 
-// A call to a module's strategy. The owner runs it until its answer is `settled`, within
-// `Config::plan_timeout_ms`, and then calls `Sharding::answered`. The strategy's next call comes after that,
-// or after this one was abandoned.
+// A call to a module's allocation strategy. The owner runs the strategy until its answer reaches a fixed
+// point (see `settled`), within `Config::plan_timeout_ms`, and then calls `Sharding::answered`. The
+// strategy's next call comes only after that, or after this call was abandoned.
 struct StrategyAsk {
   AskId id;
   Choice choice;
   AllocationView view;
 };
 
-// Reports a discarded answer of a type's strategy, for the log and the metrics.
+// Reports a discarded answer of a type's strategy, for the host's log output and the metrics.
 struct StrategyFailure {
   std::string type;
   std::string strategy;

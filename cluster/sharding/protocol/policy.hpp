@@ -1,6 +1,6 @@
 #pragma once
-// Policy: the strategy that places a type's shards, and the operators' overrides. It is stored in the table,
-// so it survives a change of coordinator.
+// A Policy holds the allocation strategy that places an entity type's shards, and the operators' overrides.
+// It is stored in the coordinator's replicated table, and so survives a change of coordinator.
 
 #include <compare>
 #include <cstddef>
@@ -14,12 +14,12 @@
 namespace shoal::sharding {
 
 inline constexpr std::string_view least_shards_name = "least-shards";
-inline constexpr std::string_view with_prefix = "with:";  // followed by the name of a type
+inline constexpr std::string_view with_prefix = "with:";  // followed by the type to co-locate with
 
 inline constexpr std::size_t choice_bytes_max = 1'024;
 inline constexpr std::size_t file_choices_bytes_max = 48 * 1024;  // per member
 inline constexpr std::size_t strategies_max = 64;                 // per member
-inline constexpr std::size_t pins_bytes_max = 512 * 1024;         // of all types together
+inline constexpr std::size_t pins_bytes_max = 512 * 1024;         // the limit for all types together
 inline constexpr std::uint64_t pause_for_ms_max = std::uint64_t{7} * 24 * 3'600'000;
 
 struct Setting {
@@ -31,11 +31,11 @@ struct Setting {
 // A strategy with its settings.
 struct Choice {
   std::string strategy{least_shards_name};
-  std::vector<Setting> settings{};  // ascending keys
+  std::vector<Setting> settings{};  // sorted by key
 
   bool is_built_in() const { return strategy == least_shards_name; }
   bool follows() const { return strategy.starts_with(with_prefix); }
-  // An upper bound of its size on the wire.
+  // An upper bound of the choice's size on the wire.
   std::size_t bytes() const {
     std::size_t sum = 10 + strategy.size();
     for (const Setting& setting : settings) sum += 6 + setting.key.size() + setting.value.size();
@@ -49,12 +49,13 @@ enum class Setter : std::uint8_t { nobody, files, command };
 // Times are Unix milliseconds, by the coordinator's clock.
 struct Policy {
   Choice choice{};
-  Choice files{};  // the choice that all members' files last agreed on
+  Choice files{};  // the choice that all members' configuration files last agreed on
   Setter set_by = Setter::nobody;
   std::uint64_t set_at_ms = 0;
-  std::uint64_t paused_until_ms = 0;     // rebalancing is paused until then; 0: not paused
-  std::uint64_t paused_for_ms = 0;       // limits the pause if the clock is set back
-  std::uint32_t files_differ_among = 0;  // how many members must agree again; 0: they agree
+  std::uint64_t paused_until_ms = 0;  // rebalancing is paused until this time; 0 if not paused
+  std::uint64_t paused_for_ms = 0;    // limits the pause if the clock is set back
+  // While the members' files disagree, this is how many members must agree again. It is 0 while they agree.
+  std::uint32_t files_differ_among = 0;
   friend bool operator==(const Policy&, const Policy&) = default;
 };
 

@@ -1,12 +1,13 @@
 #pragma once
-// Region: the shards of this host. It reconciles them with the table by issuing open and close commands. It
-// does not queue the coordinator's decisions, so a newer one replaces an older one in any phase.
+// Region tracks the shards of this host, like Akka's shard region. It reconciles the shards with the
+// coordinator's table by issuing open and close commands. It does not queue the coordinator's decisions, so a
+// newer decision replaces an older one in any phase.
 //
 //   ──assigned here──► opening ──► open ──assigned elsewhere──► closing ──► closed ──►
 //                       ▲   └───────┴─► waiting (lost), refused
 //                       └── after a backoff ─┘             └── reopened with a newer decision
 //
-// Bounds: the shards that the table assigns to this host, and those that are still closing.
+// The region holds the shards that the table assigns to this host, and the shards that are still closing.
 
 #include <cstdint>
 #include <map>
@@ -24,35 +25,38 @@ class Region {
  public:
   struct Entry {
     LocalShard shard;
-    std::int64_t since_ms = 0;  // when it began to open or to close
+    std::int64_t since_ms = 0;  // when the shard began to open or to close
     std::int64_t pause_ms = 0;
     std::int64_t retry_ms = never_ms;
   };
 
   using Followed = std::map<TypeNumber, DeploymentVersion>;
 
-  // The table must outlive it.
+  // The table must outlive the region.
   Region(Uid self, const HomeTable& table) : self_(self), table_(table) {}
 
   // The following five functions report the results of commands. Requires: the shard was told to open and has
   // not ended.
   //
-  // The shard has recovered and is running.
+  // Reports that the shard has recovered and is running.
   void opened(ShardKey key);
-  // Reports the newest version of the states and events in the shard's log. It decreases with the last
-  // checkpoint of a rollback. If the module is older, `lost` follows.
+  // Reports the newest format version of the states and events in the shard's log. The version decreases when
+  // a module rollback has written its last checkpoint. If this host's module is older than the version, a
+  // call of `lost` follows.
   void found_state_version(ShardKey key, std::uint32_t version);
-  // The shard has closed on command. A `handover` larger than `handover_bytes_max` is dropped.
+  // Reports that the shard has closed on command. `handover` holds the Kafka offsets for the next host, and
+  // is dropped if it is larger than `handover_bytes_max`.
   void closed(ShardKey key, std::string handover);
-  // The shard failed to open or has lost its log, and nothing of it remains here.
+  // Reports that the shard failed to open or has lost its log, and that nothing of the shard remains here.
   void lost(ShardKey key, std::int64_t now_ms);
-  // Like `lost`, but the shard's claim was refused because of a claim with the decision `standing`.
+  // Like `lost`, but the shard could not take over its log, because the log has an owner with the decision
+  // `standing`.
   void refused(ShardKey key, Decision standing);
 
   // Must be called after the update was applied to the table.
   void follow(const Update& update);
-  // Sets the deployment that this host follows for each type. While the table has a later one, no shard of
-  // that type opens, but open shards keep running.
+  // Sets the module deployment that this host runs for each type. While the table has a later deployment, no
+  // shard of that type opens, but open shards keep running.
   void set_followed(Followed followed);
   // Prevents any further shard from opening here.
   void stop_opening();
@@ -61,15 +65,15 @@ class Region {
   void step(std::int64_t now_ms, Outputs& outputs);
   std::int64_t wakeup_ms() const { return retry_ms_; }
 
-  // Increases whenever the coordinator needs a new report.
+  // A counter that increases whenever the coordinator needs a new report.
   std::uint64_t revision() const { return revision_; }
   std::vector<LocalShard> report() const;
   const std::map<ShardKey, Entry>& entries() const { return entries_; }
   Uid self() const { return self_; }
   bool closes_all() const { return closes_all_; }
   bool has_running_shards() const;
-  // Returns the deployment that this host follows if the type's shards are waiting for a later one, else
-  // null.
+  // If the type's shards are waiting for a later deployment, returns the deployment that this host runs now.
+  // Otherwise returns null.
   const DeploymentVersion* outdated_deployment(TypeNumber type) const;
 
  private:
@@ -82,7 +86,7 @@ class Region {
   Uid self_;
   const HomeTable& table_;
   std::map<ShardKey, Entry> entries_;
-  std::set<ShardKey> due_;  // to be reconciled with the table
+  std::set<ShardKey> due_;  // the shards that have to be reconciled with the table
   Followed followed_;
   bool opens_ = true;
   bool closes_all_ = false;

@@ -1,12 +1,14 @@
 #pragma once
-// Request, Reply: the administrative API of the coordinator. A type is identified by its name, and a host by
-// its name or address. Times are Unix milliseconds. Work is in microseconds of lane time per second.
+// Request and Reply form the administrative API of the shard coordinator. An entity type is identified by its
+// name, and a host by its name or address. A shard's home is the host that runs it. A view is the input of an
+// allocation strategy, and a plan is the list of moves that a strategy proposes. Times are Unix milliseconds.
+// Work is in microseconds of worker-thread time per second.
 //
 // An error message names the subject, the valid values and the next step. The codes are:
 //   not_found         an unknown type, strategy, shard, host or plan
 //   invalid_argument  an invalid setting, time or count
 //   already_exists    the deployment's number is not the expected one
-//   refused           the current state does not allow it, or the strategy failed
+//   refused           the current state does not allow the request, or the strategy failed
 //   overloaded        too many requests are waiting
 //   unavailable       this host is not the coordinator, or cannot decide now; nothing was changed
 //   deadline          the coordinator stopped while writing the change, which may still be committed
@@ -24,24 +26,24 @@
 
 namespace shoal::sharding {
 
-// How long a request waits for the coordinator, in addition to the time for a plan.
+// How long a request waits for the coordinator, in addition to the time that a strategy may take.
 inline constexpr std::int64_t request_timeout_ms = 10'000;
 
 using RequestId = StrongId<struct RequestTag, std::uint64_t>;
 
-// The reply is a Plan.
+// Asks how a strategy would move the type's shards. The reply is a Plan.
 struct PlanRequest {
   enum class Mode : std::uint8_t {
     show,
     use,    // also applies the plan
-    trial,  // runs no strategy: the plan has only a view, and a TrialRequest supplies the answer
+    trial,  // runs no strategy; the plan has only a view, and a TrialRequest supplies the answer
   };
 
   std::string type;
   Mode mode = Mode::show;
-  std::string strategy{};  // empty: the type's current strategy
-  // Merged into the type's settings if the strategy stays the same, and otherwise replacing them. The value
-  // `null` removes a setting.
+  std::string strategy{};  // if empty, the type's current strategy is used
+  // If the strategy stays the same, these settings are merged into the type's settings. Otherwise they
+  // replace the type's settings. The value `null` removes a setting.
   std::vector<Setting> settings{};
   std::uint32_t joining = 0;           // simulates this many additional hosts
   std::vector<std::string> leaving{};  // simulates that these hosts have left
@@ -53,12 +55,12 @@ struct TrialRequest {
   AllocationAnswer answer;
 };
 
-// The reply is the Plan, sent once its strategy is in effect.
+// Applies a stored plan. The reply is the Plan, and is sent once the plan's strategy is in effect.
 struct ApplyRequest {
   std::uint64_t plan = 0;
 };
 
-// The reply is the shard's Explanation, sent once the move is decided.
+// Moves one shard. The reply is the shard's Explanation, and is sent once the move is decided.
 struct MoveRequest {
   std::string type;
   std::uint32_t shard = 0;
@@ -71,7 +73,8 @@ struct Pin {
   friend bool operator==(const Pin&, const Pin&) = default;
 };
 
-// Changes pins atomically. The reply is all Pins of the type. A `change` without pins only reads.
+// Changes the pins, which keep shards on given hosts, atomically. The reply lists all Pins of the type. A
+// `change` without pins only reads.
 struct PinsRequest {
   enum class Mode : std::uint8_t { change, replace };
 
@@ -80,25 +83,25 @@ struct PinsRequest {
   std::vector<Pin> pins{};
 };
 
-// The reply is Strategies.
+// Pauses rebalancing. The reply is Strategies.
 struct PauseRequest {
-  std::string type;          // empty: all
+  std::string type;          // if empty, all types are paused
   std::uint64_t for_ms = 0;  // 0 ends the pause
 };
 
-// The reply is an Explanation.
+// Asks why a shard is where it is. The reply is an Explanation.
 struct ExplainRequest {
   std::string type;
   std::uint32_t shard = 0;
 };
 
-// The reply is Strategies.
+// Lists the strategies in use. The reply is Strategies.
 struct ListRequest {};
 
 // A compare-and-set of a module's deployment. The reply is Deployed.
 struct DeployRequest {
   Deployment deployment;
-  std::uint64_t expected = 0;  // the number of the deployment to replace; 0: none
+  std::uint64_t expected = 0;  // the number of the deployment to replace, or 0 if there is none
 };
 
 using Request = std::variant<PlanRequest, TrialRequest, ApplyRequest, MoveRequest, PinsRequest, PauseRequest,
@@ -111,7 +114,7 @@ struct Plan {
   };
   struct Host {
     std::string name;
-    std::uint32_t lanes = 1;  // 0: it is not in the view
+    std::uint32_t lanes = 1;  // the host's worker threads; 0 if the host is not in the view
     std::uint64_t other_work_us = 0;
     Share before{};
     Share after{};
@@ -119,7 +122,7 @@ struct Plan {
   // `view.shards[shard]` has the cost of the move.
   struct Move {
     std::uint32_t shard = 0;
-    std::string from;  // empty: it has no home
+    std::string from;  // empty if the shard has no home
     std::string to;
     std::string reason;
   };
@@ -127,7 +130,7 @@ struct Plan {
   std::uint64_t number = 0;
   Choice choice;
   AllocationView view;
-  std::vector<Host> hosts;  // those of the view, then others that have shards
+  std::vector<Host> hosts;  // the hosts in the view, and then other hosts that have shards
   std::vector<Move> moves;
   std::vector<std::string> notes;  // remarks on fixed shards, co-located types and delays
   bool may_apply = false;
@@ -136,18 +139,18 @@ struct Plan {
 
 struct Pins {
   std::string type;
-  std::vector<Pin> pins;  // ascending shards
+  std::vector<Pin> pins;  // sorted by shard
 };
 
 struct Explanation {
   struct Member {
     std::string name;
-    std::string why_not;  // empty: it is eligible for the shard
+    std::string why_not;  // empty if the member is eligible for the shard
   };
-  // A time is 0 if the phase has not been reached, or this host did not observe it.
+  // A time is 0 if that phase of the move has not been reached, or if this host did not observe it.
   struct Move {
-    std::string from;  // empty: it had no home
-    std::string to;    // empty: it was left without a home
+    std::string from;  // empty if the shard had no home
+    std::string to;    // empty if the shard was left without a home
     Cause cause = Cause::first;
     std::string reason;
     std::uint64_t decided_at_ms = 0;
@@ -157,26 +160,26 @@ struct Explanation {
 
   std::string type;
   std::uint32_t shard = 0;
-  std::string home;    // empty: it has none
-  std::string former;  // may still run it
+  std::string home;    // empty if the shard has no home
+  std::string former;  // the former home, which may still run the shard
   std::uint64_t since_ms = 0;
   Cause cause = Cause::first;
   std::string reason;
   Choice choice;
-  std::string pin;                      // the host; empty: none
-  std::uint64_t cooldown_until_ms = 0;  // the strategy does not move it until then; 0: no cooldown
-  std::string target;                   // where it will move; empty: it stays
+  std::string pin;                      // the host that the shard is pinned to, if any
+  std::uint64_t cooldown_until_ms = 0;  // the strategy does not move the shard until then; 0 if no cooldown
+  std::string target;                   // where the shard will move; empty if it stays
   std::string target_reason;
-  std::string waits_for;  // empty: nothing
+  std::string waits_for;  // what delays the move; empty if nothing does
   std::uint32_t work_us = 0;
   std::uint64_t memory_bytes = 0;
   std::uint64_t log_bytes = 0;
   std::vector<Member> members;
-  std::vector<Move> moves;  // the last 20, the oldest first
+  std::vector<Move> moves;  // the last 20 moves, oldest first
 };
 
 struct Strategies {
-  // One entry per version of a strategy, starting with the built-in one.
+  // There is one entry per version of a strategy, starting with the built-in strategy.
   struct Strategy {
     std::string name;
     std::string version;
@@ -196,11 +199,11 @@ struct Strategies {
     std::string name;
     Policy policy;
     std::uint32_t pins = 0;
-    std::uint32_t moves_left = 0;  // until the target is reached, including moves in progress
-    std::string waits_for;         // what delays rebalancing; empty: nothing
+    std::uint32_t moves_left = 0;  // the moves until the target is reached, including moves in progress
+    std::string waits_for;         // what delays rebalancing; empty if nothing does
     std::optional<Failure> failure;
     std::vector<std::string> lacking;  // hosts that may become coordinator but lack the strategy
-    std::vector<Files> files;          // only if they differ
+    std::vector<Files> files;          // the choices in the members' configuration files, if these differ
     std::string files_refused;         // why the files' common choice is not in effect
   };
 
