@@ -1,6 +1,6 @@
 #pragma once
-// Parsers for single command-line arguments. On failure, they return `invalid_argument` with a message that
-// describes the expected form. Pure.
+// These functions parse single command-line arguments. On failure, they return `invalid_argument` with a
+// message that describes the expected form.
 
 #include <cstdint>
 #include <filesystem>
@@ -46,7 +46,8 @@ Result<std::pair<std::string, std::string>> read_assignment(std::string_view tex
 // Parses active_entities_max=N or active_entities_max=none.
 Result<std::optional<std::uint32_t>> read_type_setting(std::string_view text);
 
-// Converts a strategy's setting to JSON: the text itself if it is valid JSON, otherwise a string.
+// Converts the value of an allocation strategy's setting to JSON. The result is the text itself if that is
+// valid JSON, and otherwise a JSON string.
 std::string setting_json(std::string_view text);
 
 // Checks that the text is one JSON value.

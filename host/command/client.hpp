@@ -1,5 +1,5 @@
 #pragma once
-// Client: typed calls to the endpoints of a running host, and the printing of their replies. [main]
+// Client makes typed calls to the HTTP endpoints of a running host, and prints the replies. [main]
 
 #include <chrono>
 #include <cstdint>
@@ -19,8 +19,8 @@ namespace endpoints = management::endpoints;
 
 inline constexpr std::chrono::seconds client_timeout_default{5};
 
-// The message names the host. The code is `unreachable` if the host did not reply in time, otherwise
-// `failed`.
+// The error's message names the host. The code is `unreachable` if the host did not reply in time, and
+// otherwise `failed`.
 struct CallError : Error {
   unsigned http_status = 0;  // 0 if the host sent no error response
 };
@@ -32,7 +32,7 @@ using CallResult =
 template <class Out>
 struct Reply {
   Out value{};
-  std::string json{};  // the body on one line; it may have fields that this version does not know
+  std::string json{};  // the body on one line, which may have fields that this version does not know
 };
 
 struct Client {
@@ -46,8 +46,8 @@ struct Client {
     return reply;
   }
 
-  // Calls the endpoint and prints its reply, once or at each interval of `watch`. `to_text` takes the reply,
-  // and returns a string or a Frame. Returns the exit code.
+  // Calls the endpoint and prints the reply, either once or at each interval of `watch`. `to_text` takes the
+  // reply, and returns a string or a Frame. Returns the exit code.
   template <class In, class Out, class ToText>
   int print(const management::Endpoint<In, Out>& endpoint, const std::type_identity_t<In>& request,
             const ToText& to_text, const Watch& watch = {}) const {
@@ -57,7 +57,7 @@ struct Client {
     });
   }
 
-  // With --format json, replaces the frame's text with the document.
+  // With --format json, replaces the frame's text with the JSON document.
   Frame in_format(Frame text, const std::string& json) const;
 
   std::string host = "127.0.0.1";
@@ -65,12 +65,13 @@ struct Client {
   std::chrono::milliseconds timeout = client_timeout_default;
   Format format = Format::text;
   std::string idempotency_key{};  // empty if the request has no key
-  // If this is set and a modifying request gets no reply after the connection was established, the error code
-  // is `failed` and this advice is appended to the message.
+  // Advice for the case that a modifying request gets no reply after the connection was established, so that
+  // its outcome is unknown. If the advice is set, it is appended to the error's message, and the error code
+  // is `failed`.
   std::string in_doubt_advice{};
 
  private:
-  // Sends the request and returns the response body. Also parses the body into `reply` if that is a struct
+  // Sends the request and returns the response body. Also parses the body into `reply` if `reply` is a struct
   // with a `describe` function (see fields.hpp).
   CallResult<std::string> exchange(const management::Operation& operation, management::Value request,
                                    management::Value reply) const;

@@ -1,6 +1,6 @@
 #pragma once
-// Command: a node of the command tree, with its options and its action. It hides CLI11, which is slow to
-// compile. [main]
+// A Command is a node in the tree of command-line commands, with its options and its action. The class hides
+// the CLI11 library, which is slow to compile. [main] For example:
 //
 //   const Command command = shard.add("move", "Move a shard now");
 //   auto& request = command.state<management::PlaceShard>();
@@ -53,7 +53,7 @@ class Option {
   // Rejects an empty argument, such as a shell variable that is not set.
   const Option& not_empty() const;
   const Option& one_of(std::span<const std::string_view> choices) const;
-  // The option may be given without a value.
+  // Lets the option be given without a value, in which case it has `value`.
   const Option& implicit(const std::string& value) const;
   const Option& needs(const std::string& other) const;
   const Option& excludes(const std::string& other) const;
@@ -77,7 +77,7 @@ class Command {
   Command group(const std::string& name, const std::string& doc) const;
   Command add(const std::string& name, const std::string& doc) const;
 
-  // Creates an object for the options to fill. It lives until the action has returned.
+  // Creates an object for the options to fill. The object lives until the action has returned.
   template <class T>
   T& state() const {
     const auto object = std::make_shared<T>();
@@ -86,7 +86,8 @@ class Command {
   }
 
   Option parsed(const std::string& name, Parser parse, const std::string& doc) const;
-  // `parse` is called for each occurrence, which takes one value.
+  // Adds an option that may be repeated. Each occurrence takes one value, and `parse` is called for that
+  // value.
   Option repeated(const std::string& name, Parser parse, const std::string& doc) const;
   // Like `repeated`, but each occurrence takes any number of values.
   Option variadic(const std::string& name, Parser parse, const std::string& doc) const;
@@ -117,8 +118,8 @@ class Command {
         name, range, [&slot](std::uint64_t value) { slot = static_cast<T>(value); }, doc);
   }
   void flag(const std::string& name, bool& slot, const std::string& doc) const;
-  // If this command is chosen and the environment variable is set, its value is parsed before the options, so
-  // the options override it. Requires: at most one call per command.
+  // If this command is chosen and the environment variable is set, the variable's value is parsed before the
+  // options, so the options override that value. Requires: at most one call per command.
   void environment(const std::string& variable, const Parser& parse) const;
 
   void footer(const std::string& text) const;

@@ -1,6 +1,7 @@
 #pragma once
-// The command line of `shoal`. Each group of commands has its own source file, which defines the group's
-// options and actions. Results go to stdout, and everything else to stderr as `shoal: …`. [main]
+// This file declares the command line of `shoal`. Each group of commands has its own source file, which
+// defines the group's options and actions. Results go to stdout, and everything else goes to stderr as
+// `shoal: …`. [main]
 
 #include "host/command/command.hpp"
 

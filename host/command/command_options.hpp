@@ -1,5 +1,6 @@
 #pragma once
-// Options that many commands share. Each function returns the object that its options fill.
+// These functions add the options that many commands share. A function with a result returns the object that
+// its options fill.
 
 #include <chrono>
 #include <cstddef>
@@ -13,7 +14,8 @@
 
 namespace shoal::command {
 
-// A host waits 35 s for the coordinator, and then reports whether a change may have been applied.
+// This timeout exceeds the 35 s for which a host waits for the cluster's shard coordinator. After that wait,
+// the host reports whether a change may have been applied.
 inline constexpr std::chrono::seconds coordinator_timeout{40};
 
 // Adds --management and --timeout.

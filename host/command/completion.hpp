@@ -1,5 +1,5 @@
 #pragma once
-// Generates shell completion scripts from a description of the command tree. Pure.
+// These functions generate shell completion scripts from a description of the command tree.
 
 #include <string>
 #include <string_view>
@@ -17,7 +17,7 @@ struct ValueDescription {
 };
 
 struct OptionDescription {
-  std::vector<std::string> names;  // with their dashes
+  std::vector<std::string> names;  // the names, including their dashes
   std::string doc;
   bool takes_value = false;
   ValueDescription value;

@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 #include <vector>
-// Loads the configuration for a command. [main]
+// load_configuration loads the host configuration for a command. [main]
 
 #include "host/command/process_context.hpp"
 #include "host/config/loader.hpp"

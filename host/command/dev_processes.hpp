@@ -1,7 +1,7 @@
 #pragma once
-// DevProcesses: the child processes of `shoal dev module`, which are a host and at most one build tool. The
-// command blocks only in this class. The host's log is copied to stderr. The children are terminated when
-// this object is destroyed or this process exits. [main]
+// DevProcesses manages the child processes of `shoal dev module`, which are a host and at most one build
+// tool. The command blocks only in this class. The host's log is copied to stderr. The children are
+// terminated when this object is destroyed or this process exits. [main]
 
 #include <chrono>
 #include <memory>
@@ -31,8 +31,8 @@ class DevProcesses {
   bool has_saves() const { return has_saves_; }
   void clear_saves() { has_saves_ = false; }
 
-  // Runs env(1) with these arguments. On failure, prints the first MiB of its output to stderr and returns
-  // false.
+  // Runs env(1) with these arguments. On failure, prints the first MiB of the tool's output to stderr and
+  // returns false.
   bool run_tool(std::vector<std::string> arguments);
 
   // Starts this program with `arguments`.
@@ -41,11 +41,11 @@ class DevProcesses {
   // Returns a description of how the host exited, only once per exit. Returns nullopt while the host is
   // running.
   std::optional<std::string> take_host_ending();
-  // Asks the host to stop, and kills it if it is still running after one second.
+  // Asks the host to stop, and kills the host if it is still running after one second.
   void stop_host();
 
  private:
-  // A child and whether its output is still open.
+  // A child process, and whether its output is still open.
   struct Child {
     std::unique_ptr<strategies::ChildProcess> process;
     bool is_writing = true;

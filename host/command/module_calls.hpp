@@ -1,5 +1,5 @@
 #pragma once
-// Waits for a change of a module's deployment to finish. [main]
+// await_module waits until the hosts have finished loading or replacing a module. [main]
 
 #include <chrono>
 #include <functional>
@@ -9,8 +9,8 @@
 
 namespace shoal::command {
 
-// A host replies to a load when all members have loaded the file. After 30 s, it replies with an error that
-// names the member that is still loading.
+// A host replies to a load command when all members have loaded the file. After 30 s, the host replies with
+// an error that names the member that is still loading. This timeout is longer than that.
 inline constexpr std::chrono::seconds deployment_timeout{60};
 
 using ModuleReply = Reply<management::ModuleAnswer>;
@@ -18,8 +18,8 @@ using ModuleReply = Reply<management::ModuleAnswer>;
 // Sleeps for the given time, and may show the latest state. Returns false to stop waiting.
 using ModulePause = std::function<bool(std::chrono::milliseconds, const management::ModuleOverview&)>;
 
-// Polls until the phase is neither `loading` nor `switching`. If the host is temporarily unavailable, the
-// request is retried until the client's timeout expires.
+// Polls until the module's phase is neither `loading` nor `switching` (moving entities to the new version).
+// If the host is temporarily unavailable, the request is retried until the client's timeout expires.
 Result<ModuleReply> await_module(const Client& client, ModuleReply reply, const ModulePause& pause);
 
 }  // namespace shoal::command

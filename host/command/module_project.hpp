@@ -1,6 +1,6 @@
 #pragma once
-// ModuleProject: a CMake project as `shoal dev module` builds it: only the modules, without optimization, in
-// a separate build directory. It composes command lines but does not run them. [main]
+// ModuleProject describes how `shoal dev module` builds a CMake project: only the modules, without
+// optimization, in a separate build directory. The class composes command lines but does not run them. [main]
 
 #include <filesystem>
 #include <string>
@@ -23,7 +23,7 @@ class ModuleProject {
   std::vector<std::string> configure_command() const;
   std::vector<std::string> build_command() const;
 
-  // The files that shoal_add_module builds. Requires: the project is configured.
+  // Returns the files that the CMake function shoal_add_module builds. Requires: the project is configured.
   std::vector<std::filesystem::path> modules() const;
 
   // Removes the object files written at or after `time`. A source file that is saved during its compilation

@@ -1,5 +1,5 @@
 #pragma once
-// Opens a journal directory for the commands that inspect it without a host.
+// open_journal opens a journal directory for the commands that inspect the journal without a running host.
 
 #include <filesystem>
 #include <memory>

@@ -1,6 +1,6 @@
 #pragma once
-// Prints a sequence of numbered items, such as dead letters or membership events, once or continuously.
-// [main]
+// show_pages prints a sequence of numbered items, such as dead letters or membership events, either once or
+// continuously (--follow). [main]
 
 #include <cstddef>
 #include <iostream>
@@ -15,8 +15,8 @@
 
 namespace shoal::command {
 
-// With --format json, prints the page as one document or, when following, one item per line. While following,
-// a failed poll is reported and retried. Returns the exit code.
+// With --format json, prints the page as one document or, with --follow, one item per line. With --follow, a
+// failed poll is reported and retried. Returns the exit code.
 template <class Page, class Item>
 int show_pages(const Client& client, const management::Endpoint<management::PageQuery, Page>& endpoint,
                management::PageQuery query, const Watch& follow, std::vector<Item> Page::*items,

@@ -1,5 +1,5 @@
 #pragma once
-// The machine and the environment in which this process was started.
+// Process describes the machine and the environment in which this process was started.
 
 #include <cstdint>
 #include <filesystem>

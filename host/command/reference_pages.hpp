@@ -1,6 +1,6 @@
 #pragma once
-// Generates the pages of docs/reference, as Markdown, from the declarations of commands, configuration keys
-// and metrics. Pure.
+// These functions generate the pages of docs/reference, as Markdown, from the declarations of commands,
+// configuration keys and metrics.
 
 #include <string>
 

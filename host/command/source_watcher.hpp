@@ -1,6 +1,6 @@
 #pragma once
-// SourceWatcher: detects when a source file or a CMake file under a directory is saved, including by an
-// editor that saves by renaming a temporary file. It skips hidden directories and build directories. [main]
+// SourceWatcher detects when a source code file or a CMake file under a directory is saved, even by an editor
+// that saves by renaming a temporary file. It skips hidden directories and build directories. [main]
 
 #include <filesystem>
 #include <map>
@@ -24,7 +24,7 @@ class SourceWatcher {
   Result<void> watch_tree(const std::filesystem::path& directory);
 
   Descriptor events_;
-  std::map<int, std::filesystem::path> directories_;  // by inotify's watch descriptor
+  std::map<int, std::filesystem::path> directories_;  // keyed by inotify's watch descriptor
 };
 
 }  // namespace shoal::command

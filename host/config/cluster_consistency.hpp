@@ -1,5 +1,5 @@
 #pragma once
-// Validates the keys of [cluster] against each other. Pure.
+// check_cluster validates the keys of the configuration section [cluster] against each other.
 
 #include <vector>
 

@@ -1,5 +1,5 @@
 #pragma once
-// Parses human-readable durations. Pure.
+// read_duration parses a human-readable duration.
 
 #include <chrono>
 #include <string_view>

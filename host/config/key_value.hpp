@@ -1,5 +1,5 @@
 #pragma once
-// Validates one value against its key. Pure.
+// read_key_value validates one configuration value against the schema of its key.
 
 #include <filesystem>
 #include <string>
@@ -11,8 +11,8 @@
 namespace shoal::config {
 
 // Converts the value to the key's type, and resolves relative paths against `base`. The error is bad_config,
-// and its message follows the key's name: "must be an integer, not a string". No message contains a secret's
-// value.
+// and its message is meant to follow the key's name, as in "must be an integer, not a string". No message
+// contains a secret's value.
 Result<Parsed> read_key_value(const Key& key, const Value& value, const std::filesystem::path& base);
 
 // Splits a table from `read_key_value` into its keys, each with its value as JSON.

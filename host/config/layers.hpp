@@ -1,5 +1,5 @@
 #pragma once
-// Overlays the environment and --set on the configuration file. Pure.
+// These functions overlay environment variables and --set options on the configuration file.
 
 #include <string>
 #include <string_view>
@@ -18,12 +18,12 @@ using Environment = std::vector<std::pair<std::string, std::string>>;
 // `client."security.protocol"` are the same key.
 void flatten_text_maps(Value& root);
 
-// Overlays every variable that names a configuration key on `root`. SHOAL_A__B sets `a.b`. Existing keys are
-// matched case-insensitively, new ones are lowercased, and list elements are selected by their zero-based
+// Overlays on `root` every variable that names a configuration key. SHOAL_A__B sets `a.b`. Existing keys are
+// matched case-insensitively, new keys are lowercased, and list elements are selected by their zero-based
 // index. A variable without `__` is ignored unless it names a section. Errors are appended to `problems`.
 void overlay_environment(Value& root, const Environment& environment, std::vector<Problem>& problems);
 
-// Overlays one `a.b=c` on `root`. c is parsed as TOML, or else taken as a string.
+// Overlays one assignment `a.b=c` on `root`. The value `c` is parsed as TOML, or else taken as a string.
 void overlay_set(Value& root, std::string_view assignment, std::vector<Problem>& problems);
 
 }  // namespace shoal::config

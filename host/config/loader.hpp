@@ -1,6 +1,6 @@
 #pragma once
-// Loads a host's configuration, with the precedence defaults < file < environment < --set. It reads only the
-// named file: the environment and the machine's properties are arguments.
+// `load` builds a host's configuration, with the precedence defaults < file < environment < --set. It reads
+// only the named file; the environment and the machine's properties are arguments.
 
 #include <cstdint>
 #include <filesystem>
@@ -16,39 +16,40 @@
 namespace shoal::config {
 
 struct LoadOptions {
-  std::optional<std::filesystem::path> file;  // none: defaults, environment and --set only
+  std::optional<std::filesystem::path> file;  // if absent, only defaults, environment and --set apply
   Environment environment;
-  std::vector<std::string> sets;            // "a.b=c", later ones win
+  std::vector<std::string> sets;            // assignments such as "a.b=c"; later assignments win
   std::filesystem::path working_directory;  // absolute; the base of relative paths if there is no file
-  std::string host_name;                    // node.name's default
-  std::uint32_t hardware_threads = 1;       // node.lanes' default
+  std::string host_name;                    // the default for node.name
+  std::uint32_t hardware_threads = 1;       // the default for node.lanes
 };
 
-// An effective value, ready for display: secrets are masked.
+// An effective value, ready for display, with secrets masked.
 struct Setting {
-  std::string header;           // of its TOML table: "[node]", "[[sources]]", "[types.aircraft.config]"
-  std::string path;             // "node.lanes", "sources[0].topics", "types.aircraft.config.limit"
-  std::string key;              // as TOML writes it inside its table
-  std::string value;            // TOML on one line
-  std::string origin;           // "default", "FILE:LINE:COLUMN", "environment NAME", "--set KEY"
-  bool begins_element = false;  // the first setting of a list element
-  std::size_t digest = 0;       // of the unmasked value, for detecting changes
+  // the TOML table's header, such as "[node]", "[[sources]]" or "[types.aircraft.config]"
+  std::string header;
+  std::string path;             // such as "node.lanes", "sources[0].topics" or "types.aircraft.config.limit"
+  std::string key;              // the key as TOML writes it inside its table
+  std::string value;            // the value as TOML, on one line
+  std::string origin;           // "default", "FILE:LINE:COLUMN", "environment NAME" or "--set KEY"
+  bool begins_element = false;  // this is the first setting of a list element
+  std::size_t digest = 0;       // a hash of the unmasked value, for detecting changes
 };
 
 struct Loaded {
   Config config;
   std::vector<Setting> settings;        // every key, in the order of the schema
-  std::vector<std::string> warnings{};  // one for each deprecated key that is set
+  std::vector<std::string> warnings{};  // one warning for each deprecated key that is set
 };
 
 // The error is bad_config. Its message has one line for every problem, each with its location:
 // "FILE:LINE:COLUMN: unknown key 'node.lane': did you mean 'node.lanes'?".
 Result<Loaded> load(const LoadOptions& options);
 
-// Like `load`, but parses `text` as the content of `options.file`. Pure.
+// Like `load`, but parses `text` as the content of `options.file`, and does no I/O.
 Result<Loaded> load_text(std::string_view text, const LoadOptions& options);
 
-// Formats the settings as a TOML document, with the origin of each in a comment.
+// Formats the settings as a TOML document, with the origin of each setting in a comment.
 std::string to_toml(const std::vector<Setting>& settings);
 
 }  // namespace shoal::config

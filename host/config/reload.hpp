@@ -1,5 +1,5 @@
 #pragma once
-// Applies a reloaded configuration to a running host. Pure.
+// apply_reload applies a reloaded configuration to the configuration of a running host.
 
 #include <string>
 #include <vector>
@@ -15,8 +15,8 @@ struct Reload {
 };
 
 // Copies new modules and the reloadable keys (those with `apply` in the schema) from `next` into `running`.
-// Other differences are reported again by the next reload. Modules are identified by their path. The result
-// contains no values, and therefore no secrets.
+// Other differences are not copied, and so are reported again by the next reload. Modules are identified by
+// their path. The result contains no values, and therefore no secrets.
 Reload apply_reload(Loaded& running, const Loaded& next);
 
 }  // namespace shoal::config

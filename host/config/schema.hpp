@@ -1,7 +1,8 @@
 #pragma once
-// Declares every configuration key once. The loader, the suggestions for unknown keys, print-config, the
-// names of environment variables and the test of configs/reference.toml all use this table. The data is
-// constant: any thread may read it, and views stay valid for the life of the program.
+// The schema declares every configuration key once. The loader, the suggestions for unknown keys,
+// print-config, the names of environment variables and the test of configs/reference.toml all use this table.
+// The data is constant, so any thread may read it, and its string views stay valid for the life of the
+// program.
 
 #include <cstdint>
 #include <filesystem>
@@ -18,9 +19,9 @@
 namespace shoal::config {
 
 enum class SectionKind {
-  table,  // [node]
-  list,   // [[sources]]
-  named,  // [types.NAME]
+  table,  // such as [node]
+  list,   // such as [[sources]]
+  named,  // such as [types.NAME]
 };
 
 struct Section {
@@ -34,18 +35,18 @@ enum class Kind {
   integer,
   boolean,
   text_list,
-  integer_list,  // each within the range
-  path,          // a relative path is resolved against the file
-  path_list,     // likewise
+  integer_list,  // each element must be within the key's range
+  path,          // a relative path is resolved against the configuration file's directory
+  path_list,     // each path is resolved in the same way
   text_map,      // arbitrary keys with string values; nested tables are joined with dots
   json_table,    // any table, passed on as JSON
 };
 
-// The value of a key that is not set.
+// Says which value a key has if it is not set.
 enum class Default {
-  literal,           // `literal`
-  required,          // it must be set
-  absent,            // no value
+  literal,           // the value in Key::literal
+  required,          // none, because the key must be set
+  absent,            // none; the key is optional
   host_name,         // the machine's host name
   hardware_threads,  // the number of hardware threads
   type_of_source,    // the source's `type`
@@ -72,29 +73,29 @@ struct Key {
   std::string_view name;
   Kind kind = Kind::text;
   Default default_rule = Default::literal;
-  std::string_view literal = {};                   // TOML
-  std::uint64_t min = 0;                           // only for integers and lists of integers
-  std::uint64_t max = 0;                           // likewise; at most 2^32 - 1 for a list
-  std::string_view unit = {};                      // integers only: "ms", "records", …
-  std::span<const std::string_view> choices = {};  // empty: any string
+  std::string_view literal = {};                   // the default value, as TOML
+  std::uint64_t min = 0;                           // the lower limit, only for integers and lists of integers
+  std::uint64_t max = 0;                           // the upper limit; at most 2^32 - 1 for a list
+  std::string_view unit = {};                      // an integer's unit, such as "ms" or "records"
+  std::span<const std::string_view> choices = {};  // if empty, any string is allowed
   // Validates a string, or each element of a list of strings. Returns the error text, or an empty string.
   std::string_view (*problem)(std::string_view text) = nullptr;
-  void (*store)(const Target&, Parsed&&) = nullptr;  // null: the value is only validated
-  // Copies the new value into a running host on SIGHUP. Null: a change requires a restart.
+  void (*store)(const Target&, Parsed&&) = nullptr;  // if null, the value is only validated
+  // Copies the new value into a running host on SIGHUP. If this is null, a change requires a restart.
   void (*apply)(Config& running, const Config& next) = nullptr;
-  // The same for a key of a type.
+  // Like `apply`, for a key of an entity type.
   void (*apply_to_type)(EntityType& running, const EntityType& next) = nullptr;
   std::string_view doc = {};
 };
 
-// In the order in which print-config shows them.
+// Sections and keys are listed in the order in which print-config shows them.
 std::span<const Section> sections();
 std::span<const Key> keys();
 
 const Section* find_section(std::string_view name);
 const Key* find_key(std::string_view section, std::string_view name);
 
-// A former name of a key. The loader still accepts it, with a warning.
+// A former name of a key. The loader still accepts the former name, with a warning.
 struct DeprecatedKey {
   std::string_view section;
   std::string_view name;
@@ -106,7 +107,7 @@ inline bool changes_at_run_time(const Key& key) {
   return key.apply != nullptr || key.apply_to_type != nullptr;
 }
 
-// "node.lanes", "sources[].topics", "types.NAME.shards".
+// Returns the key's full name, such as "node.lanes", "sources[].topics" or "types.NAME.shards".
 std::string pattern(const Key& key);
 
 }  // namespace shoal::config

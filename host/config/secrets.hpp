@@ -1,5 +1,5 @@
 #pragma once
-// Masks secrets. Everything that prints configuration, logs or status uses these functions. Pure.
+// These functions mask secrets. Everything that prints configuration, logs or status uses them.
 
 #include <string>
 #include <string_view>
@@ -10,14 +10,14 @@ namespace shoal::config {
 
 inline constexpr std::string_view secret_mask = "********";
 
-// True for keys whose value is a secret: passwords, tokens, private keys, credentials. It ignores case and
-// treats `.`, `_` and `-` alike.
+// True for keys whose value is a secret: passwords, tokens, private keys and credentials. The check ignores
+// case and treats `.`, `_` and `-` alike.
 bool is_secret_key(std::string_view key);
 
 // Masks the user information of every URL (`scheme://user:password@host`) in the text.
 std::string mask_urls(std::string_view text);
 
-// Returns a copy that is safe to display under `key`: secrets and the user information of URLs are masked at
+// Returns a copy that is safe to display under `key`. Secrets and the user information of URLs are masked at
 // any depth.
 Value masked(std::string_view key, const Value& value);
 

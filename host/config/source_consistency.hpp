@@ -1,5 +1,6 @@
 #pragma once
-// Validates each of the [[sources]], and the sources against each other. Pure.
+// check_sources validates each of the [[sources]] in the configuration, and the sources against each other. A
+// source is a set of Kafka topics that feeds an entity type.
 
 #include <cstdint>
 #include <vector>
@@ -14,8 +15,8 @@ void check_sources(const Config& config, const Places& places, std::vector<Probl
 // Why two sources must not read the same topic.
 enum class Conflict : std::uint8_t {
   none,
-  group,  // they would overwrite each other's committed offsets
-  type,   // the type is durable, and its log stores one offset per partition
+  group,  // they share a consumer group, and would overwrite each other's offsets
+  type,   // they feed the same durable type, whose log stores one offset per partition
 };
 Conflict conflict_of(const Source& one, const Source& other, const std::vector<EntityType>& types);
 

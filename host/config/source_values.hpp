@@ -1,7 +1,7 @@
 #pragma once
-// Parsers for the structured strings of [[sources]]. A `…_problem` function returns the error text that
-// follows the key's name in a message, or an empty string. A `read_…` function returns nullopt for invalid
-// input. Pure.
+// These functions parse the structured strings in the configuration section [[sources]], which defines the
+// Kafka inputs. A `…_problem` function returns the error text that follows the key's name in a message, or an
+// empty string if the input is valid. A `read_…` function returns nullopt for invalid input.
 
 #include <cstdint>
 #include <optional>
@@ -12,7 +12,7 @@
 
 namespace shoal::config {
 
-// committed, earliest, latest or a timestamp.
+// The value of `start`, which is committed, earliest, latest or a timestamp.
 struct StartValue {
   Start start = Start::committed;
   std::int64_t time_ms = 0;
@@ -20,7 +20,7 @@ struct StartValue {
 std::string_view start_problem(std::string_view text);
 std::optional<StartValue> read_start(std::string_view text);
 
-// group, none or module:ID.
+// The value of `offsets`, which is group, none or module:ID.
 struct OffsetsValue {
   OffsetStorage storage = OffsetStorage::group;
   std::string module;
@@ -28,7 +28,7 @@ struct OffsetsValue {
 std::string_view offsets_problem(std::string_view text);
 std::optional<OffsetsValue> read_offsets(std::string_view text);
 
-// TOPIC/PARTITION=OFFSET.
+// These functions accept TOPIC/PARTITION=OFFSET.
 std::string_view start_offset_problem(std::string_view text);
 std::optional<StartOffset> read_start_offset(std::string_view text);
 

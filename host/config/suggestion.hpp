@@ -1,5 +1,5 @@
 #pragma once
-// "Did you mean …?" Pure.
+// `nearest` finds the suggestion for a "did you mean …?" message.
 
 #include <string>
 #include <string_view>
@@ -8,8 +8,8 @@
 namespace shoal::config {
 
 // Returns the candidate with the smallest edit distance to `written` (insertions, deletions, substitutions,
-// transpositions); the first one wins a tie. Returns an empty string if the distance exceeds both 1 and a
-// third of the length.
+// transpositions). The first candidate wins a tie. Returns an empty string if the distance exceeds both 1 and
+// a third of the length.
 std::string nearest(std::string_view written, const std::vector<std::string>& candidates);
 
 }  // namespace shoal::config

@@ -1,5 +1,5 @@
 #pragma once
-// Parses and writes TOML. This is the only user of the TOML library. Pure.
+// These functions parse and write TOML. No other code uses the TOML library.
 
 #include <optional>
 #include <string>
@@ -10,16 +10,16 @@
 
 namespace shoal::config {
 
-// Parses a document; `name` identifies it in messages. The error is bad_config with "name:line:column:
-// reason".
+// Parses a document, which `name` identifies in messages. The error is bad_config with the text
+// "name:line:column: reason".
 Result<Value> read_toml(std::string_view text, const std::string& name);
 
-// Parses one value, such as `5`, `"a"` or `[1, 2]`; nullopt unless the text is exactly one TOML value. The
-// results of this function and the next have the origin built_in.
+// Parses one value, such as `5`, `"a"` or `[1, 2]`. Returns nullopt unless the text is exactly one TOML
+// value. The results of this function and of `read_toml_key` have the origin built_in.
 std::optional<Value> read_toml_value(std::string_view text);
 
-// Wraps `value` in the nested tables of a dotted key such as `kafka.client."ssl.ca.location"`; nullopt if the
-// text is not a key.
+// Wraps `value` in the nested tables of a dotted key such as `kafka.client."ssl.ca.location"`. Returns
+// nullopt if the text is not a key.
 std::optional<Value> read_toml_key(std::string_view key, Value value);
 
 // Formats a value on one line; tables become inline tables.

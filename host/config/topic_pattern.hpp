@@ -1,6 +1,6 @@
 #pragma once
-// Topic patterns. As in librdkafka, a topic that begins with `^` is a POSIX extended regular expression. It
-// matches a prefix of the name unless it ends with `$`.
+// This file validates and matches topic patterns. As in librdkafka, a topic name that begins with `^` is a
+// POSIX extended regular expression. The pattern matches a prefix of a topic's name, unless it ends with `$`.
 
 #include <regex.h>
 
@@ -14,8 +14,8 @@ namespace shoal::config {
 
 bool is_topic_pattern(std::string_view topic);
 
-// Returns the error text for a pattern, or an empty string. Repetition counts in braces and back-references
-// are rejected, because they can take unbounded time or memory.
+// Returns the error text for an invalid pattern, or an empty string. Repetition counts in braces and
+// back-references are rejected, because they can take unbounded time or memory.
 std::string_view topic_pattern_problem(std::string_view pattern);
 
 // A compiled pattern. It is thread-safe.

@@ -1,5 +1,5 @@
 #pragma once
-// Looks up the settings of an entity type. Pure.
+// These functions look up the settings of an entity type in the configuration.
 
 #include <cstdint>
 #include <string>
@@ -9,10 +9,10 @@
 
 namespace shoal::config {
 
-// The type's table, or the defaults if it has none.
+// Returns the type's settings, or the defaults if the configuration has no table for the type.
 const EntityType& settings_of(const Config& config, std::string_view type);
 
-// Whether a source of this host feeds the type.
+// Whether a source (a set of Kafka topics) of this host feeds the type.
 bool has_source(const Config& config, std::string_view type);
 // The shard count of a type that no source feeds.
 std::uint32_t shards_without_source(const Config& config, std::string_view type);
@@ -22,7 +22,7 @@ std::string durability_of(const Config& config, std::string_view type);
 bool has_durable_types(const Config& config);
 // True if this host is standalone or has the role that the type requires.
 bool may_be_home(const Config& config, const EntityType& type);
-// Whether this host may be the home of a durable type.
+// Whether this host may run shards of any durable type.
 bool needs_journal(const Config& config);
 
 }  // namespace shoal::config

@@ -1,6 +1,6 @@
 #pragma once
-// The tree of configuration values before validation: the contents of the file, the environment and --set,
-// with the origin of each value. These are plain values.
+// A Value is a node in the tree of configuration values before validation. The tree holds the contents of the
+// file, the environment and --set, with the origin of each value.
 
 #include <cstdint>
 #include <map>
@@ -10,17 +10,18 @@
 
 namespace shoal::config {
 
-// The source of a value. Later layers override earlier ones.
+// Says where a value comes from. Later layers override earlier layers.
 enum class Layer { built_in, file, environment, set };
 
 struct Origin {
   Layer layer = Layer::built_in;
   std::string name;          // the file, the variable or the key given to --set
-  std::uint32_t line = 0;    // one-based; file only
-  std::uint32_t column = 0;  // one-based; file only
+  std::uint32_t line = 0;    // one-based; set only for a file
+  std::uint32_t column = 0;  // one-based; set only for a file
 };
 
-// "default", "a.toml:3:7", "environment SHOAL_NODE__LANES" or "--set node.lanes". Never shows a value.
+// Returns a text such as "default", "a.toml:3:7", "environment SHOAL_NODE__LANES" or "--set node.lanes". The
+// text never shows a value.
 std::string to_text(const Origin& origin);
 
 // A TOML date, time or date-time, as text.
@@ -34,10 +35,10 @@ using Table = std::map<std::string, Value, std::less<>>;
 
 struct Value {
   std::variant<bool, std::int64_t, double, std::string, Date, List, Table> data;
-  Origin origin;      // of the value
-  Origin key_origin;  // of its key; for a list element the same as `origin`
-  // For the environment and --set: the text before it was parsed as TOML, so that a string key receives `007`
-  // or `1e5` verbatim.
+  Origin origin;      // where the value was written
+  Origin key_origin;  // where its key was written; for a list element, the same as `origin`
+  // For the environment and --set, this is the text before it was parsed as TOML, so that a key of type
+  // string receives `007` or `1e5` verbatim.
   std::string written;
 };
 
@@ -50,7 +51,7 @@ struct Problem {
   std::string text;
 };
 
-// The name of the value's type in messages: "a string", "an integer", …
+// Returns the name of the value's type for messages, such as "a string" or "an integer".
 const char* kind_name(const Value& value);
 
 }  // namespace shoal::config

@@ -1,8 +1,9 @@
 #pragma once
-// ChannelReader: delivers the messages of one transport channel to the channel's owner. A message that the
-// owner rejects is dropped and counted, and at most one is logged every 10 s.
+// ChannelReader delivers the messages of one transport channel to the component that owns the channel. A
+// message that the component rejects is dropped and counted, and at most one such message is logged every 10
+// s.
 //
-// Only `dropped` is thread-safe. No message is retained.
+// Only `dropped` is thread-safe. No message is kept after its delivery.
 
 #include <atomic>
 #include <cstdint>
@@ -35,7 +36,7 @@ class ChannelReader {
   void drop(const transport::Node& from, const Error& why);
 
   const transport::Channel channel_;
-  std::vector<transport::Received> batches_;  // only its capacity is reused between calls
+  std::vector<transport::Received> batches_;  // emptied after each call; only its capacity is reused
   std::atomic<std::uint64_t> dropped_{0};
   std::int64_t next_warning_ms_ = 0;
 };

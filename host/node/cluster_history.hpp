@@ -1,8 +1,9 @@
 #pragma once
-// ClusterHistory: the latest view that the membership thread has published, and the recent events. It has one
-// writer and any number of readers, and its mutex is held only for copying.
+// ClusterHistory holds the latest snapshot (view) of the cluster's members that the membership thread has
+// published, and the recent membership events. One thread writes it and any number of threads read it. Its
+// mutex is held only for copying.
 //
-// It retains `events_max` events. A reader that falls behind is told how many it has missed.
+// The last `events_max` events are kept. A reader that falls behind is told how many events it has missed.
 
 #include <cstddef>
 #include <cstdint>
@@ -22,17 +23,19 @@ class ClusterHistory {
 
   explicit ClusterHistory(management::ClusterView view);
 
-  // Publishes the view and the events atomically. It numbers the events, and appends LeaderChanged if the
-  // leader has changed. [membership]
+  // Publishes the view and the events atomically. Numbers the events, and appends LeaderChanged if the leader
+  // has changed. [membership]
   void publish(management::ClusterView view, std::vector<management::ClusterEvent> events,
                std::int64_t unix_ms);
 
   std::shared_ptr<const management::ClusterView> view() const;
-  // Returns the first `limit` events after `after`, or the last `limit` events if that is empty.
+  // Returns the first `limit` events with numbers above `after`. Without `after`, returns the last `limit`
+  // events.
   management::ClusterEventPage events(std::optional<std::uint64_t> after, std::size_t limit) const;
-  // Returns synthetic events that reconstruct the current view. All have the number of the last real event.
+  // Returns synthetic events that reconstruct the current view. All of them have the number of the last real
+  // event.
   management::ClusterEventPage initial_events() const;
-  // The events of one incarnation or address, oldest first.
+  // Returns the events of one uid or address, oldest first.
   std::vector<management::ClusterEvent> events_of(const std::string& address, std::uint64_t uid) const;
 
  private:

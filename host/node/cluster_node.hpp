@@ -1,14 +1,14 @@
 #pragma once
-// ClusterNode: a host's membership in a cluster. It runs a `cluster::Membership` over a transport on a
-// dedicated thread, "membership", so that neither a loading module nor a blocked lane delays the reply to a
-// probe.
+// ClusterNode makes a host a member of a cluster. It runs a `cluster::Membership` over a transport on a
+// dedicated thread, "membership", so that neither a loading module nor a blocked worker thread delays the
+// reply to a failure detector's probe.
 //
 //   transport ──arrived, changed──► wake ─► messages, lost connections, commands, tick ─► send
 //   commands of other threads ────►  ▲                     │
 //                 Membership::wakeup_ms                    └─► ClusterHistory (view, events) · the log
 //
-// Bounds: at most `commands_max` commands are queued, and more are rejected. The transport has its own
-// bounds.
+// Bounds: at most `commands_max` commands are queued, and further commands are rejected. The transport has
+// its own bounds.
 
 #include <array>
 #include <atomic>
@@ -37,16 +37,17 @@ namespace shoal::node {
 struct ClusterNodeOptions {
   std::string cluster_name;
   std::string bind;             // HOST:PORT
-  bool takes_any_port = false;  // if the port of `bind` is in use
-  std::string advertise;        // HOST:PORT; empty: the bound address
-  std::string name;             // of this host
-  cluster::Uid uid;             // unique to this process; 0: a random one
+  bool takes_any_port = false;  // use any free port if the port of `bind` is in use
+  std::string advertise;        // HOST:PORT; if empty, the bound address is used
+  std::string name;             // this host's name
+  cluster::Uid uid;             // unique to this process; if 0, a random uid is drawn
   std::vector<std::string> roles;
   std::optional<transport::Security> security;
   std::int64_t spin_us = transport::Limits{}.spin_us;
-  cluster::MembershipConfig membership;  // without seeds it waits for `join`
+  cluster::MembershipConfig membership;  // without seeds, the node waits for `join`
   std::unique_ptr<const cluster::DowningStrategy> strategy;
-  // Is called whenever the members or the agreement on them change. It must not block. [membership]
+  // Called whenever the members change, or the state of gossip convergence does. The callback must not block.
+  // [membership]
   std::function<void(Members)> on_members;
 };
 
@@ -59,9 +60,9 @@ class ClusterNode final : public management::ClusterApi {
  public:
   static constexpr std::size_t commands_max = 256;
 
-  // Returns the transport's errors: bad_config, unavailable.
+  // Fails with the transport's errors, which are bad_config and unavailable.
   static Result<std::unique_ptr<ClusterNode>> start(ClusterNodeOptions options);
-  // Checks for those bad_config errors without binding.
+  // Checks for the bad_config errors of `start`, without binding the address.
   static Result<void> check(const ClusterNodeOptions& options);
   // Disconnects without notice if the node has not left yet.
   ~ClusterNode() override;
@@ -70,27 +71,30 @@ class ClusterNode final : public management::ClusterApi {
 
   const std::string& address() const { return self_->address; }  // [any-thread]
   cluster::Uid uid() const { return self_->uid; }                // [any-thread]
-  // For the owners of the other channels. It lives as long as this. [any-thread]
+  // The transport, for the components that own the other channels. It lives as long as this object.
+  // [any-thread]
   transport::Transport& transport() { return *transport_; }
-  // Calls `arrived` now, and on the transport's thread whenever `Transport::take` has messages for the
-  // channel. Calls never overlap and must not block. An empty function unregisters, and no call follows the
-  // return. Requires: it is not the membership channel. [any-thread]
+  // Calls `arrived` now, and later on the transport's thread whenever `Transport::take` has messages for the
+  // channel. The calls never overlap and must not block. Passing an empty function unregisters the callback,
+  // which is not called again once `listen` has returned.
+  // Requires: `channel` is not the membership channel. [any-thread]
   void listen(transport::Channel channel, std::function<void()> arrived);
-  // Why this node's membership has ended, with a text for the log; nullopt while it has not. [any-thread]
+  // Returns why this node's membership has ended, with a text for the log, or nullopt while the membership
+  // lasts. [any-thread]
   std::optional<cluster::Stop> ended() const;
-  // True if an operator has asked this host to leave. It stays `leaving` until `leave` is called.
+  // True if an operator has asked this host to leave. The host stays `leaving` until `leave` is called.
   // [any-thread]
   bool is_told_to_leave() const {
     const auto known = history_->view();
     return known->self.status == "Leaving" || known->self.status == "Exiting";
   }
-  // Marks this host as `leaving`, as an operator would. For a non-member this ends the membership at once; a
-  // host with a pending join request first waits for the reply. [any-thread]
+  // Marks this host as `leaving`, as an operator would. If the host is not a member, the membership ends at
+  // once, except that a host with a pending join request first waits for the reply. [any-thread]
   void begin_leave();
-  // Completes the leave once the host has no shards left; `ended` reports when it is done. [any-thread]
-  void leave();
-  // Publishes this host's load to the other members. It does nothing if the host is not a member.
+  // Completes the leave. Call it once the host has no shards left; `ended` reports when the leave is done.
   // [any-thread]
+  void leave();
+  // Publishes this host's load to the other members. Does nothing if the host is not a member. [any-thread]
   void publish_metrics(cluster::NodeMetrics metrics);
   // Reloads the list of allowed keys. [any-thread]
   Result<void> reload_allow_list() { return transport_->reload_allow_list(); }
@@ -107,7 +111,8 @@ class ClusterNode final : public management::ClusterApi {
   void explain(std::string node, management::Callback<management::MemberExplanation> done) override;
 
  private:
-  // The member table's hashes, whether it has converged, and whether this node is or was a member.
+  // The values that tell whether the published state is outdated: the member table's hashes, whether gossip
+  // has converged, and whether this node is or was a member.
   using Signature = std::tuple<std::uint64_t, std::uint64_t, bool, bool, bool>;
 
   explicit ClusterNode(ClusterNodeOptions options);
@@ -141,7 +146,7 @@ class ClusterNode final : public management::ClusterApi {
   std::shared_ptr<const cluster::Profile> self_;
   std::optional<ClusterHistory> history_;
 
-  std::mutex owners_mutex_;  // held while an owner is called
+  std::mutex owners_mutex_;  // held while a callback from `listen` runs
   std::array<std::function<void()>, transport::channels> owners_;
 
   mutable std::mutex mutex_;  // guards `commands_` and `ended_`
@@ -155,20 +160,21 @@ class ClusterNode final : public management::ClusterApi {
   std::unique_ptr<cluster::Membership> membership_;  // null until the join starts
   cluster::Outputs outputs_;
   ChannelReader messages_{transport::Channel::membership};
-  std::int64_t welcome_due_ms_ = 0;  // until then, a leave waits for the reply to a join request
+  std::int64_t welcome_due_ms_ = 0;  // until this time, a leave waits for the reply to a join request
   std::vector<transport::Change> changes_;
   std::vector<transport::LifeSign> signs_;
-  std::vector<management::ClusterEvent> events_;          // since the last `publish`
-  std::vector<cluster::MemberEvent> unpublished_events_;  // since the last `publish_members`
-  std::tuple<std::uint64_t, bool, bool> told_{};          // the view's hash, is_acknowledged, would_go_on
+  std::vector<management::ClusterEvent> events_;          // the events since the last `publish`
+  std::vector<cluster::MemberEvent> unpublished_events_;  // the events since the last `publish_members`
+  // The values that `on_members` was last given: the view hash, is_acknowledged and would_go_on.
+  std::tuple<std::uint64_t, bool, bool> told_{};
   std::map<cluster::Uid, cluster::MemberState> states_;
   std::map<std::string, std::shared_ptr<transport::Link>> links_;
-  std::map<std::string, std::int64_t> forget_ms_;  // when the addresses of non-members are forgotten
+  std::map<std::string, std::int64_t> forget_ms_;  // when each non-member's address will be forgotten
   std::string bytes_;
   Signature published_{};
   bool has_new_metrics_ = false;
-  std::int64_t next_metrics_ms_ = 0;  // the earliest time to publish the view only for new metrics
-  std::thread thread_;                // last: it uses all of the above
+  std::int64_t next_metrics_ms_ = 0;  // new metrics alone are not published before this time
+  std::thread thread_;                // declared last, because the thread uses all the other fields
 };
 
 }  // namespace shoal::node

@@ -1,13 +1,14 @@
 #pragma once
-// Converts the configuration into the options of a ClusterNode. It reads the key file, and is otherwise pure.
+// options_of converts the configuration into the options of a ClusterNode. Its only I/O is reading the key
+// file.
 
 #include "host/config/config.hpp"
 #include "host/node/cluster_node.hpp"
 
 namespace shoal::node {
 
-// The internal role of members that have the journal and may therefore be the coordinator. It cannot be
-// configured.
+// The internal role of the members that have the journal, and may therefore be the shard coordinator. Users
+// cannot configure this role.
 inline constexpr const char* journal_role = "_journal";
 
 // `settings` must be equal on all members. Requires: clustering is enabled.

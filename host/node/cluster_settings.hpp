@@ -1,5 +1,5 @@
 #pragma once
-// The settings that must be equal on all members of a cluster. Pure.
+// cluster_settings collects the settings that must be equal on all members of a cluster.
 
 #include <vector>
 
@@ -9,7 +9,7 @@
 
 namespace shoal::node {
 
-// Returns the shard count, partitioner, durability and module ABI of every type.
+// Returns the shard count, partitioner, durability and module ABI of every entity type.
 cluster::Settings cluster_settings(const config::Config& config,
                                    const std::vector<modules::ModuleInfo>& modules);
 

@@ -1,5 +1,5 @@
 #pragma once
-// Converts membership state into the values that the management API shows. Pure.
+// These functions convert membership state into the values that the management API shows.
 
 #include <cstdint>
 #include <string>
@@ -10,9 +10,9 @@
 
 namespace shoal::node {
 
-// Akka's names: Joining, WeaklyUp, Up, Leaving, Exiting, Down, Removed.
+// Returns Akka's name for the state: Joining, WeaklyUp, Up, Leaving, Exiting, Down or Removed.
 const char* status_name(cluster::MemberState state);
-// Akka's names: MemberUp, UnreachableMember and so on.
+// Returns Akka's name for the event, such as MemberUp or UnreachableMember.
 const char* event_name(const cluster::MemberEvent& event);
 
 management::ClusterMember view_of(const cluster::Profile& profile, cluster::MemberState state);

@@ -1,5 +1,6 @@
 #pragma once
-// Members: a snapshot of the membership state, for another thread that acts on it.
+// Members is a snapshot of the cluster's membership state, which the membership thread passes to another
+// thread.
 
 #include <cstdint>
 #include <vector>
@@ -11,8 +12,8 @@ namespace shoal::node {
 
 struct Members {
   cluster::MemberTable table;
-  std::vector<cluster::MemberEvent> events;  // all since the previous snapshot
-  // Copied from `Agreement` and `Membership`.
+  std::vector<cluster::MemberEvent> events;  // all events since the previous snapshot
+  // These four values are copied from `Agreement` and `Membership`.
   bool is_acknowledged = false;
   bool would_go_on = true;
   std::int64_t stable_after_ms = 0;

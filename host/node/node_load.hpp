@@ -1,6 +1,6 @@
 #pragma once
-// NodeLoad: computes the load that a host reports to the other members, from two consecutive samples. Pure.
-// [control]
+// NodeLoad computes the load that a host reports to the other members, from two consecutive samples. A lane
+// is one worker thread. [control]
 
 #include <chrono>
 #include <cstdint>
@@ -12,13 +12,13 @@
 namespace shoal::node {
 
 struct LaneLoad {
-  double cpu_seconds = 0;   // since its start
-  double turn_seconds = 0;  // the age of its current turn, which may be blocked
+  double cpu_seconds = 0;   // the lane's CPU time since it started
+  double turn_seconds = 0;  // how long the lane's current handler has run; the handler may be blocked
 };
 
 struct LoadSample {
   std::chrono::steady_clock::time_point at;
-  double cpu_seconds = 0;  // of the process, since its start
+  double cpu_seconds = 0;  // the CPU time of the process since it started
   std::uint32_t processors = 1;
   std::vector<LaneLoad> lanes;
   std::uint64_t resident_bytes = 0;

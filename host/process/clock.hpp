@@ -1,5 +1,6 @@
 #pragma once
-// The system clocks in milliseconds, the form in which pure components receive time. [any-thread]
+// These functions read the system clocks in milliseconds. That is the form in which components without a
+// clock of their own receive the time. [any-thread]
 
 #include <chrono>
 #include <cstdint>
@@ -11,9 +12,9 @@ std::int64_t clock_ms() {
   return std::chrono::duration_cast<std::chrono::milliseconds>(Clock::now().time_since_epoch()).count();
 }
 
-// Monotonic.
+// Reads the monotonic clock.
 inline std::int64_t steady_ms() { return clock_ms<std::chrono::steady_clock>(); }
-// Since 1970.
+// Reads the wall clock, as the time since 1970.
 inline std::int64_t unix_ms() { return clock_ms<std::chrono::system_clock>(); }
 
 }  // namespace shoal::process

@@ -1,6 +1,6 @@
 #pragma once
-// The paths that a host writes to, and DataDirectory, which locks the data directory so that two hosts never
-// share one. The kernel releases the lock however the process ends. [control]
+// This file defines the paths that a host writes to, and DataDirectory, which locks the data directory so
+// that two hosts never share a directory. The kernel releases the lock however the process ends. [control]
 
 #include <filesystem>
 #include <string_view>
@@ -10,28 +10,28 @@
 
 namespace shoal::process {
 
-// Copies of the modules that are loaded.
+// Holds the copies of the modules that are loaded.
 std::filesystem::path module_copies_directory(const config::Config& config);
-// Which files of each module run.
+// Holds the deployments, which say which files of each module run.
 std::filesystem::path deployments_directory(const config::Config& config);
-// The shard logs, if they are files.
+// Holds the shards' logs, if the journal is stored in files.
 std::filesystem::path journal_directory(const config::Config& config);
 std::filesystem::path state_store_directory(const config::Config& config);
-// The records whose turns crashed the process.
+// Lists the Kafka records whose handling crashed the process.
 std::filesystem::path crashed_records_file(const config::Config& config);
-// The module files whose code crashed the process.
+// Lists the module files whose code crashed the process.
 std::filesystem::path crashed_modules_file(const config::Config& config);
 
 // Checks that all required directories can be created and written, without creating them. The error is
-// bad_config, with one line per directory and its key.
+// bad_config, with one line per directory that names the directory's configuration key.
 Result<void> check_directories(const config::Config& config);
 
 class DataDirectory {
  public:
   // Creates the directory if it is missing. Fails with already_exists if another process holds the lock.
   static Result<DataDirectory> lock(const std::filesystem::path& path);
-  // True if a process holds the lock. It queries the kernel instead of trying the lock, which could disturb a
-  // starting host.
+  // True if a process holds the lock. This queries the kernel instead of trying to take the lock, which could
+  // disturb a starting host.
   static bool is_locked(const std::filesystem::path& path);
 
   DataDirectory(DataDirectory&& other) noexcept;

@@ -1,5 +1,5 @@
 #pragma once
-// The exit codes of every `shoal` command.
+// ExitCode lists the exit codes that all `shoal` commands use.
 
 #include "shoal/base/result.hpp"
 

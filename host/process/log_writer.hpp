@@ -1,10 +1,10 @@
 #pragma once
-// LogWriter: writes lines to a file descriptor on its own thread, so that logging never blocks on a full
-// pipe, a stopped terminal or a hung disk.
+// LogWriter writes lines to a file descriptor on its own thread, so that logging never blocks on a full pipe,
+// a stopped terminal or a hung disk.
 //
 // Up to `bytes_max` of lines are buffered. Lines are dropped when the buffer is full or the write fails (a
-// full disk, a closed pipe). They are counted, and a line with the count takes their place as soon as one can
-// be written.
+// full disk, a closed pipe). Dropped lines are counted, and a line with that count is written in their place
+// as soon as possible.
 
 #include <unistd.h>
 
@@ -31,7 +31,7 @@ class LogWriter {
   };
 
   explicit LogWriter(Options options);
-  // Requires: the remaining lines can be written, or their write fails.
+  // Requires: writing the remaining lines either succeeds or fails, but does not block forever.
   ~LogWriter();
   LogWriter(const LogWriter&) = delete;
   LogWriter& operator=(const LogWriter&) = delete;
@@ -39,7 +39,7 @@ class LogWriter {
   // Requires: the line ends with a newline. [any-thread]
   void put(std::string_view line);
 
-  // Waits until all earlier lines are written or dropped, and returns false on timeout. It is
+  // Waits until all earlier lines are written or dropped, and returns false on timeout. The function is
   // async-signal-safe, so a crashing process can call it. [any-thread]
   bool flush(std::chrono::milliseconds timeout) const;
 
@@ -58,11 +58,11 @@ class LogWriter {
   std::uint64_t lost_behind_ = 0;  // lines dropped since the thread last took the buffer
   bool is_ending_ = false;
 
-  std::atomic<std::uint64_t> put_{0};   // lines
-  std::atomic<std::uint64_t> done_{0};  // of these, written or dropped
+  std::atomic<std::uint64_t> put_{0};   // the number of lines that were put
+  std::atomic<std::uint64_t> done_{0};  // how many of those lines were written or dropped
   std::atomic<std::uint64_t> lost_{0};
 
-  // Only the writer's thread uses these.
+  // Only the writer's thread uses the next two members.
   std::uint64_t unreported_ = 0;  // dropped lines that are not reported yet
   bool is_in_line_ = false;       // the last line was partially written
   std::thread thread_;

@@ -1,5 +1,6 @@
 #pragma once
-// The host's log: spdlog's default logger writes to stderr, as plain text or as one JSON object per line.
+// These functions set up the host's log output. spdlog's default logger writes to stderr, as plain text or as
+// one JSON object per line.
 
 #include <cstdint>
 
@@ -7,15 +8,15 @@
 
 namespace shoal::process {
 
-// Sets the level and format. Call it once, before other threads log; afterwards any thread may use spdlog.
-// log_line.hpp describes the formats. Logging never blocks on stderr: see log_writer.hpp.
+// Sets the level and format. Call this once, before other threads log; afterwards any thread may use spdlog.
+// log_line.hpp describes the formats. Logging never blocks on stderr (see log_writer.hpp).
 void start_logging(const config::Log& log);
 
 // Changes level and format. [any-thread] Requires: start_logging was called.
 void change_logging(const config::Log& log);
 
-// Waits up to two seconds for the log to be written, and returns false on timeout. Call it before exiting. It
-// is async-signal-safe. [any-thread]
+// Waits up to two seconds for the log to be written, and returns false on timeout. Call this before exiting.
+// The function is async-signal-safe. [any-thread]
 // Requires: start_logging was called.
 bool await_log();
 

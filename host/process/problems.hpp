@@ -1,6 +1,6 @@
 #pragma once
-// Problems: collects configuration errors into one Error with a line for each, in the same form as the
-// configuration loader.
+// Problems collects configuration errors into one Error, with a line for each problem, in the same form as
+// the configuration loader uses.
 
 #include <algorithm>
 #include <string>

@@ -1,5 +1,5 @@
 #pragma once
-// Random numbers from the operating system, for seeds and ids. [any-thread]
+// random_number gets random numbers from the operating system, for seeds and ids. [any-thread]
 
 #include <algorithm>
 #include <cstdint>

@@ -1,10 +1,10 @@
 #pragma once
-// StopGuard: a watchdog for shutdown steps that cannot be interrupted, so that only exiting the process can
-// bound them. Examples are joining threads, destroying library handles, and a module's `init` that is running
-// when a stop signal arrives.
+// StopGuard is a watchdog for shutdown steps that cannot be interrupted, so that only exiting the process can
+// limit their duration. Examples are joining threads, destroying library handles, and a module's `init` that
+// is running when a stop signal arrives.
 //
-// One thread creates it, calls `enter` and destroys it. `on_late` runs at most once, on the guard's own
-// thread.
+// One thread creates the guard, calls `enter` and destroys the guard. `on_late` runs at most once, on the
+// guard's own thread.
 
 #include <chrono>
 #include <condition_variable>
@@ -20,7 +20,7 @@ class StopGuard {
   using OnLate = std::function<void(const std::string& step)>;
   enum class From {
     now,     // the timeout starts immediately
-    signal,  // it starts when a SIGINT or SIGTERM stays pending; all threads must block both
+    signal,  // the timeout starts when a SIGINT or SIGTERM is pending; all threads must block both
   };
 
   // `on_late` receives the step that is in progress when the timeout expires.
@@ -40,7 +40,7 @@ class StopGuard {
   std::condition_variable changed_;
   std::string step_;
   bool over_ = false;
-  std::thread thread_;  // last: it uses the others
+  std::thread thread_;  // declared last, because the thread uses the other fields
 };
 
 }  // namespace shoal::process

@@ -1,6 +1,6 @@
 #pragma once
-// Lets a command poll or wait for SIGINT and SIGTERM instead of being interrupted, and limits how long it may
-// run afterwards.
+// StopSignals lets a command poll or wait for SIGINT and SIGTERM instead of being interrupted, and limits how
+// long the command may run after such a signal.
 
 #include <signal.h>
 
@@ -13,23 +13,24 @@ namespace shoal::process {
 
 // The message and exit code of a command that does not stop in time.
 struct LastWords {
-  std::string text{};  // for stderr, including the newline
+  std::string text{};  // printed to stderr; includes the newline
   int exit_code = 1;
 };
 
-// While this object lives, both signals are blocked in this thread and in the threads that it starts. After
-// the first signal the command has 1.5 s to finish. After that, or on a second signal, the process prints its
-// LastWords and exits. The destructor discards pending signals, so that the process can exit normally. [main]
+// While this object lives, both signals are blocked in the creating thread and in the threads that this
+// thread starts. After the first signal the command has 1.5 s to finish. After that time, or on a second
+// signal, the process prints its LastWords and exits. The destructor discards pending signals, so that the
+// process can exit normally. [main]
 // Requires: no other thread leaves the two signals unblocked.
 class StopSignals {
  public:
-  // `last_words` runs on a separate thread, so what it uses must outlive this object.
+  // `last_words` runs on a separate thread, so whatever it uses must outlive this object.
   explicit StopSignals(std::function<LastWords()> last_words = [] { return LastWords{}; });
   ~StopSignals();
   StopSignals(const StopSignals&) = delete;
   StopSignals& operator=(const StopSignals&) = delete;
 
-  // For poll(2): readable while a signal has not been consumed.
+  // Returns a file descriptor for poll(2), which is readable while a signal has not been consumed.
   int descriptor() const { return come_; }
   // Consumes a pending signal, or returns false. Never blocks.
   bool take() const;
@@ -45,7 +46,7 @@ class StopSignals {
   int signals_ = -1;
   int come_ = -1;
   int over_ = -1;       // becomes readable in the destructor
-  std::thread thread_;  // last: it uses the others
+  std::thread thread_;  // declared last, because the thread uses the other fields
 };
 
 }  // namespace shoal::process

@@ -1,5 +1,5 @@
 #pragma once
-// The version of this build; the build system takes it from the project's version.
+// `version` is the version of this build. The build system takes it from the project's version.
 
 namespace shoal::process {
 

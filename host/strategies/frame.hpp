@@ -1,6 +1,7 @@
 #pragma once
-// The framing of messages between a host and a strategy process. Both run the same executable, so integers
-// use the native byte order. README.md describes the sequence of messages.
+// This file defines the framing of messages between a host and the child process that runs a shard allocation
+// strategy. Both processes run the same executable, so integers use the native byte order. README.md
+// describes the sequence of messages.
 
 #include <cstddef>
 #include <cstdint>
@@ -10,16 +11,17 @@
 
 namespace shoal::strategies {
 
-// Precedes each message.
+// This header precedes each message.
 struct FrameHead {
   std::uint64_t exchange = 0;  // incremented for each request, and echoed by the response
   std::uint64_t text_bytes = 0;
 };
 
-// A magic value that stray output is unlikely to match.
+// The first value of `exchange` is a magic value that stray output is unlikely to match.
 inline constexpr std::uint64_t first_exchange = 0x5348'4f41'0000'0000;
 
-// The first byte of the first response. It is followed by the strategy's name, or by the error.
+// One of these marks is the first byte of the first response. The mark is followed by the strategy's name, or
+// by the error.
 inline constexpr char initialized_mark = '+';
 inline constexpr char not_initialized_mark = '-';
 
@@ -28,7 +30,7 @@ inline void append_frame(std::string& bytes, std::uint64_t exchange, std::string
   bytes.append(reinterpret_cast<const char*>(&head), sizeof(head)).append(text);
 }
 
-// Requires: there are `sizeof(FrameHead)` bytes.
+// Requires: `bytes` has at least `sizeof(FrameHead)` bytes.
 inline FrameHead head_of(std::string_view bytes) {
   FrameHead head;
   std::memcpy(static_cast<void*>(&head), bytes.data(), sizeof(head));

@@ -1,5 +1,6 @@
 #pragma once
-// Converts a strategy's flat settings into the table that its `configure` reads. Pure.
+// settings_table converts a shard allocation strategy's flat settings into the nested table that the
+// strategy's `configure` reads.
 
 #include <vector>
 

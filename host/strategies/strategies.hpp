@@ -1,6 +1,6 @@
 #pragma once
-// Strategies: the interface through which sharding uses the strategies of a host's modules. No call blocks.
-// [sharding]
+// Strategies is the interface through which sharding uses the shard allocation strategies of a host's
+// modules. No call blocks. [sharding]
 
 #include <cstdint>
 #include <vector>
@@ -18,10 +18,10 @@ class Strategies {
  public:
   virtual ~Strategies() = default;
 
-  // Sorted by name.
+  // Returns the available strategies, sorted by name.
   virtual std::vector<sharding::StrategyOffer> offers() const = 0;
-  // Each request gets one answer, unless another request for the same strategy supersedes it before the
-  // answer is taken.
+  // Each request gets one answer, unless another request for the same strategy supersedes the request before
+  // its answer is taken.
   virtual void ask(sharding::StrategyAsk ask, std::int64_t timeout_ms) = 0;
   virtual std::vector<Answered> take_answers() = 0;
 };

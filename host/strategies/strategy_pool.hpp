@@ -1,8 +1,10 @@
 #pragma once
-// StrategyPool: runs one thread and one process for each strategy that a host has loaded.
+// StrategyPool runs one thread and one child process for each shard allocation strategy that a host has
+// loaded.
 //
-// The composition root owns it, and it outlives the sharding thread. Only the destructor blocks: it kills the
-// processes. Bounds: `sharding::strategies_max` strategies, with one request each. [any-thread]
+// The host's composition root owns the pool, which outlives the sharding thread. Only the destructor blocks,
+// while it kills the processes. There are at most `sharding::strategies_max` strategies, with one request
+// each. [any-thread]
 
 #include <cstdint>
 #include <functional>
@@ -18,13 +20,13 @@ namespace shoal::strategies {
 
 class StrategyPool final : public Strategies {
  public:
-  // `wake` is called when answers are available or the offers have changed.
+  // `wake` is called when answers are available or the result of `offers` has changed.
   explicit StrategyPool(std::function<void()> wake, ProcessOptions options = {});
   ~StrategyPool() override;
   StrategyPool(const StrategyPool&) = delete;
   StrategyPool& operator=(const StrategyPool&) = delete;
 
-  // Sets the strategies to run. A new version takes over the old version's pending request.
+  // Sets the strategies to run. A new version of a strategy takes over the old version's pending request.
   void follow(const std::vector<modules::Strategy>& loaded);
 
   std::vector<sharding::StrategyOffer> offers() const override;
@@ -43,9 +45,10 @@ class StrategyPool final : public Strategies {
   const std::function<void()> wake_;
   const ProcessOptions options_;
   mutable std::mutex mutex_;
-  std::map<std::string, Running> running_;                // by name
-  std::vector<std::unique_ptr<StrategyThread>> retired_;  // until `follow` finds that they have ended
-  std::vector<Answered> unanswerable_;                    // for requests to unknown strategies
+  std::map<std::string, Running> running_;  // keyed by strategy name
+  // replaced threads, until `follow` finds that they have ended
+  std::vector<std::unique_ptr<StrategyThread>> retired_;
+  std::vector<Answered> unanswerable_;  // the answers to requests for unknown strategies
 };
 
 }  // namespace shoal::strategies

@@ -1,9 +1,9 @@
 #pragma once
-// StrategyProcess: the host's side of one strategy process. It starts the process, sends it requests, and
-// kills it if it exceeds a limit or sends anything other than one response. A late response is therefore
-// never used.
+// StrategyProcess is the host's handle for the child process that runs one shard allocation strategy. It
+// starts the process and sends requests to it. It kills the process if the process exceeds a limit or sends
+// anything other than one response. A late response is therefore never used.
 //
-// Its calls block for a bounded time. Not thread-safe.
+// Calls block for a bounded time. The class is not thread-safe.
 
 #include <cstddef>
 #include <cstdint>
@@ -29,32 +29,34 @@ inline constexpr std::uint64_t memory_mib_max = 256;
 inline constexpr std::size_t output_bytes_max = 4'096;
 
 struct ProcessOptions {
-  std::filesystem::path program = own_program;  // it calls `serve_if_asked`
-  std::int64_t start_timeout_ms = 10'000;       // until the module's `init` has returned
+  std::filesystem::path program = own_program;  // this program must call `serve_if_asked`
+  std::int64_t start_timeout_ms = 10'000;       // the time limit until the module's `init` has returned
 };
 
 class StrategyProcess {
  public:
-  // Polled every few milliseconds during a call. If it returns true, the process is killed and the call
-  // fails.
+  // This function is polled every few milliseconds during a call. If it returns true, the process is killed
+  // and the call fails.
   using IsCancelled = std::function<bool()>;
 
-  // An empty name selects the module's only strategy.
+  // An empty strategy name selects the module's only strategy.
   StrategyProcess(modules::Strategy strategy, ProcessOptions options)
       : strategy_(std::move(strategy)), options_(std::move(options)) {}
 
   bool runs() const { return child_ != nullptr; }
-  // Returns the fault if the process has ended or exceeded its memory limit. `runs` is false afterwards.
+  // Returns the fault if the process has ended or exceeded its memory limit. In that case, `runs` is false
+  // afterwards.
   std::optional<AllocationAnswer> check();
-  // Starts the process, unless the result is not `ok()`. The fault `missing` means that the file has no such
-  // strategy. Requires: it is not running.
+  // Starts the process. If the result is not `ok()`, the process is not running. The fault `missing` means
+  // that the file has no such strategy. Requires: the process is not running yet.
   AllocationAnswer start(const IsCancelled& is_cancelled = {});
-  // Returns a `settled` or discarded plan. Requires: it is running; the view satisfies the ABI's invariants.
+  // Returns the strategy's final answer (see `settled`), or the reason why the answer was discarded.
+  // Requires: the process is running, and `view`, the strategy's input, satisfies the ABI's invariants.
   AllocationAnswer ask(const std::vector<sharding::Setting>& settings, const AllocationView& view,
                        std::int64_t timeout_ms, const IsCancelled& is_cancelled = {});
 
   const std::string& name() const { return strategy_.name; }
-  // Returns the last `output_bytes_max` bytes that it printed or logged since the previous call.
+  // Returns the last `output_bytes_max` bytes that the process printed or logged since the previous call.
   std::string take_output() { return std::exchange(output_, {}); }
 
  private:

@@ -1,7 +1,7 @@
 #pragma once
-// StrategyThread: keeps the process of one strategy version running and does the blocking calls to it, so
-// that no other thread blocks. It holds one request until its answer is taken. Only the destructor blocks.
-// [any-thread]
+// StrategyThread keeps the child process of one version of a shard allocation strategy running. It makes the
+// blocking calls to that process, so that no other thread blocks. It holds one request until the request's
+// answer is taken. Only the destructor blocks. [any-thread]
 
 #include <atomic>
 #include <condition_variable>
@@ -31,7 +31,7 @@ class StrategyThread {
   StrategyThread(const StrategyThread&) = delete;
   StrategyThread& operator=(const StrategyThread&) = delete;
 
-  // A process that is still working on the previous job is killed.
+  // Submits a job. A process that is still working on the previous job is killed.
   void ask(std::shared_ptr<const Job> job);
   std::optional<Answered> take_answer();
   // Kills the process and ends the thread. Returns the job whose answer was not taken, or null.
@@ -48,10 +48,10 @@ class StrategyThread {
   mutable std::mutex mutex_;
   std::condition_variable changed_;
   std::shared_ptr<const Job> job_;
-  std::optional<AllocationAnswer> answer_;  // of `job_`
+  std::optional<AllocationAnswer> answer_;  // the answer to `job_`
   std::atomic<bool> is_retired_{false};
   std::atomic<bool> has_ended_{false};
-  std::thread thread_;  // last: it uses the others
+  std::thread thread_;  // declared last, because the thread uses the other fields
 };
 
 }  // namespace shoal::strategies

@@ -1,5 +1,5 @@
 #pragma once
-// Formats a cluster's members and events as human-readable text. Pure.
+// These functions format a cluster's members and events as human-readable text.
 
 #include <string>
 
@@ -13,10 +13,11 @@ std::string members_text(const management::ClusterOverview& overview);
 // Example: 2026-11-22T12:00:00Z MemberUp host-1 (10.0.0.1:25520)
 std::string event_text(const management::ClusterEvent& event);
 
-// A member's state, its events, and each downing decision with its inputs.
+// Formats a member's state, its events, and each downing decision with that decision's inputs.
 std::string explanation_text(const management::MemberExplanation& explanation);
 
-// Returns the reason why this host considers the cluster unhealthy, or an empty string if it is healthy.
+// Returns the reason why the queried host considers the cluster unhealthy, or an empty string if the cluster
+// is healthy.
 std::string cluster_issue(const management::ClusterOverview& overview);
 
 }  // namespace shoal::command

@@ -1,5 +1,5 @@
 #pragma once
-// Prints JSON on one line. Pure.
+// on_one_line formats JSON on one line.
 
 #include <string>
 #include <string_view>

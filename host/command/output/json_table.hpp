@@ -1,5 +1,5 @@
 #pragma once
-// Formats lists of JSON objects as tables. Pure.
+// These functions format lists of JSON objects as text tables. Here a "member" is a field of a JSON object.
 
 #include <nlohmann/json.hpp>
 #include <string>
@@ -10,8 +10,8 @@ namespace shoal::command {
 // Returns an empty list if the member is missing or is not a list.
 const nlohmann::ordered_json& list_of(const nlohmann::ordered_json& object, const char* name);
 
-// A value as one printable cell: strings without quotes, lists joined with commas, and "-" for null or an
-// empty list.
+// Formats a value as one printable cell: strings without quotes, lists joined with commas, and "-" for null
+// or an empty list.
 std::string cell_of(const nlohmann::ordered_json& value);
 // Formats a member of an object as a cell. A missing member is shown as "-".
 std::string cell_of(const nlohmann::ordered_json& object, const char* member);
@@ -21,7 +21,8 @@ struct Column {
   const char* member;
 };
 
-// One row for each element of the document's member `list`. Empty if that list is missing or empty.
+// Returns a table with one row for each element of the document's member `list`. The result is empty if that
+// list is missing or empty.
 std::string table_of(const nlohmann::ordered_json& document, const char* list,
                      const std::vector<Column>& columns);
 

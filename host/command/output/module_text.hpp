@@ -1,5 +1,7 @@
 #pragma once
-// Interprets a module's deployment, and formats it as human-readable text. Pure.
+// These functions interpret the status of a module, and format that status as human-readable text. While a
+// module is being replaced, it has two generations (loaded versions), and the share is the percentage of the
+// entities that belong to the new generation.
 
 #include <cstdint>
 #include <string>
@@ -14,13 +16,13 @@ bool is_stuck(const management::ModuleOverview& module);
 // Returns the number of active entities in all generations.
 std::uint64_t entity_count_of(const management::ModuleOverview& module);
 
-// The state that a command requests.
+// The state of the module that a command requests.
 struct ModuleTarget {
   std::string sha256{};  // the hash of the remaining or canary generation; empty if none remains
   std::uint32_t share = 100;
 };
 
-// The target of a command that set this share. `accepted` is the host's reply to the command.
+// Returns the target of a command that set this share. `accepted` is the host's reply to the command.
 ModuleTarget target_of(const management::ModuleOverview& accepted, std::uint32_t share);
 ModuleTarget rollback_target_of(const management::ModuleOverview& accepted);
 // Explains why the module has not reached the target, and what to do next. Returns an empty string if the

@@ -1,5 +1,5 @@
 #pragma once
-// Reports errors and notes on stderr.
+// These functions report errors and notes on stderr.
 
 #include <string_view>
 

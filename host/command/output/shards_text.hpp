@@ -1,5 +1,5 @@
 #pragma once
-// Formats shards, their moves and their pins as human-readable text. Pure.
+// These functions format shards, their moves and their pins to hosts as human-readable text.
 
 #include <cstdint>
 #include <string>
@@ -11,7 +11,7 @@ namespace shoal::command {
 
 Frame shards_frame(const management::ShardList& list);
 std::string shard_text(const sharding::Explanation& shard);
-// Where the shard moves, and how long it stays there.
+// Says where the shard moves, and how long it will stay there.
 std::string move_text(const sharding::Explanation& shard);
 std::string pin_text(const management::Pins& pins, std::uint32_t shard);
 

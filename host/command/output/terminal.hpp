@@ -1,5 +1,5 @@
 #pragma once
-// Terminal control for a view that is redrawn periodically. [main]
+// This file controls the terminal for a display that is redrawn periodically. [main]
 
 #include <termios.h>
 
@@ -41,7 +41,7 @@ class LiveScreen {
 // Draws a page from the top of the screen, and cuts off what does not fit.
 void draw(std::string_view page);
 
-// The message and exit code of a command that is interrupted while it waits for its host.
+// Returns the message and exit code for a command that is interrupted while it waits for a host's reply.
 process::LastWords host_was_silent();
 
 enum class WaitEnd { time, stop };

@@ -1,5 +1,5 @@
 #pragma once
-// Formats text as aligned columns. Pure.
+// These functions format text as aligned columns.
 
 #include <cstddef>
 #include <string>
@@ -8,14 +8,15 @@
 
 namespace shoal::command {
 
-// Replaces control characters and invalid UTF-8 with '?', so that a reply cannot control the terminal.
+// Replaces control characters and invalid UTF-8 with '?', so that a host's reply cannot control the terminal.
 std::string printable(std::string_view text);
 
-// The prefix of a printable text that fits into `columns` code points.
+// Returns the prefix of a printable text that fits into `columns` code points.
 std::string_view first_columns(std::string_view text, std::size_t columns);
 
-// Rows of cells; the first row is the heading. Columns are as wide as their widest cell, in code points.
-// Cells are made printable. Requires: every row has as many cells as the heading.
+// `to_table` formats rows of cells, of which the first row is the heading. Columns are as wide as their
+// widest cell, in code points. Cells are made printable. Requires: every row has as many cells as the
+// heading.
 using Rows = std::vector<std::vector<std::string>>;
 
 std::string to_table(Rows rows);

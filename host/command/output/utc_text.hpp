@@ -1,5 +1,5 @@
 #pragma once
-// Formats a Unix time in milliseconds as UTC: 2013-11-09T12:26:40Z.
+// These functions format a Unix time in milliseconds as UTC, such as 2013-11-09T12:26:40Z.
 
 #include <array>
 #include <cstdint>

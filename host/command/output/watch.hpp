@@ -1,5 +1,5 @@
 #pragma once
-// Periodic polling and printing, for --watch and `shoal top`. [main]
+// `show` polls and prints periodically, for --watch and `shoal top`. [main]
 
 #include <chrono>
 #include <functional>
@@ -18,12 +18,12 @@ using Watch = std::optional<std::chrono::milliseconds>;
 // The output of one poll.
 struct Frame {
   std::string page;    // ends with a line break
-  int exit_code = 0;   // used if this frame is the last
+  int exit_code = 0;   // the command's exit code, if this frame is the last
   std::string note{};  // printed to stderr; may be empty
 };
 
 // Prints the result of `poll` once, or periodically until SIGINT, SIGTERM or the key q. On a terminal, each
-// text frame replaces the previous one; otherwise frames are appended. If the first poll fails, the command
+// text frame replaces the previous frame; otherwise frames are appended. If the first poll fails, the command
 // ends. A later failure is reported and retried. Returns the exit code of the last poll.
 int show(const Watch& watch, Format format, const std::function<Result<Frame>()>& poll);
 
