@@ -1,5 +1,5 @@
 #pragma once
-// EventStream: a streaming response that lasts until the client disconnects. [management]
+// EventStream sends a streaming HTTP response that lasts until the client disconnects. [management]
 //
 // It polls for new text every `poll_interval`, and sends a keep-alive comment if it has sent nothing for
 // `silence_max`. The stream ends if a write takes longer than `write_timeout`. Only the server, which owns
@@ -34,14 +34,15 @@ class EventStream {
     std::chrono::milliseconds silence_max{10'000};
   };
 
-  // `ended` is called once, and not after the owner has closed `stream`.
+  // `ended` is called at most once, and never after the owner has closed `stream`.
   EventStream(boost::beast::tcp_stream& stream, Options options, std::function<void()> ended)
       : stream_(stream),
         timer_(stream.get_executor()),
         options_(std::move(options)),
         ended_(std::move(ended)) {}
 
-  // `owner` owns this object, and pending operations keep it alive. Closing the connection ends the body.
+  // `owner` is the object that owns this EventStream, and pending operations keep the owner alive. The
+  // response body ends when the connection closes.
   void start(const std::string& content_type, const std::shared_ptr<void>& owner) {
     owner_ = owner;
     watch_client();
@@ -49,7 +50,7 @@ class EventStream {
           "\r\nX-Content-Type-Options: nosniff\r\n\r\n");
   }
 
-  // `ended` is not called after this.
+  // `ended` is not called after `close`.
   void close() {
     ended_ = nullptr;
     timer_.cancel();

@@ -1,5 +1,5 @@
 #pragma once
-// The management HTTP server. It runs on one thread [management] and listens on loopback only.
+// Server is the management HTTP server. It runs on one thread [management] and listens on loopback only.
 
 #include <chrono>
 #include <cstddef>
@@ -14,12 +14,12 @@ namespace shoal::management {
 
 struct ServerOptions {
   std::string address = "127.0.0.1";                  // must be an IPv4 or IPv6 loopback address
-  std::uint16_t port = 8558;                          // 0: any free port
+  std::uint16_t port = 8558;                          // 0 selects any free port
   std::size_t connections_max = 256;                  // further connections wait in the accept queue
-  std::chrono::milliseconds request_timeout{10'000};  // for reading a request or writing a response
-  std::chrono::milliseconds idle_timeout{60'000};     // between two requests on a connection
-  std::chrono::milliseconds answer_timeout{30'000};   // for a request without its own timeout
-  std::chrono::milliseconds stop_grace{1'000};        // for pending requests at shutdown
+  std::chrono::milliseconds request_timeout{10'000};  // the time to read a request or write a response
+  std::chrono::milliseconds idle_timeout{60'000};     // the time between two requests on a connection
+  std::chrono::milliseconds answer_timeout{30'000};   // applies to a request without its own timeout
+  std::chrono::milliseconds stop_grace{1'000};        // the time for pending requests at shutdown
 };
 
 // `start` binds the port, and the server runs until it is stopped or destroyed. `stop` closes the listener,

@@ -1,6 +1,6 @@
 #pragma once
-// The endpoints that are compatible with Akka Management and Pekko Management. They write a member as
-// shoal://CLUSTER@HOST:PORT.
+// This file declares the HTTP endpoints that are compatible with Akka Management and Pekko Management. These
+// endpoints write a member as shoal://CLUSTER@HOST:PORT.
 
 #include <cstdint>
 #include <map>

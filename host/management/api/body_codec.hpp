@@ -1,6 +1,7 @@
 #pragma once
-// Converts bodies between the JSON of the HTTP API and the codec of a message. Nesting is limited to 32
-// levels, and the output is at most a small multiple of the input. Pure; any thread.
+// These functions convert message bodies between the JSON of the HTTP API and the codec (bytes, JSON or
+// MessagePack) that an entity's message uses. Nesting is limited to 32 levels, and the output is at most a
+// small multiple of the input. Any thread may call the functions.
 
 #include <cstddef>
 #include <string>
@@ -11,18 +12,20 @@
 
 namespace shoal::management {
 
-inline constexpr std::size_t body_bytes_max = 1024 * 1024;  // for a request, and for the resulting message
+// the limit for a request, and for the resulting message
+inline constexpr std::size_t body_bytes_max = 1024 * 1024;
 
 // Converts a request's JSON text to the codec of its message. Empty text yields an empty object, or no bytes
-// for the codec `bytes`. For that codec, the JSON is either a string or {"base64": "..."}. Returns
-// invalid_argument if the text is not one JSON value, is nested too deeply, does not match the codec, or
-// yields a message that is too large.
+// for the codec `bytes`. For the codec `bytes`, the JSON must be either a string or {"base64": "..."}.
+// Returns invalid_argument if the text is not one JSON value, is nested too deeply, does not match the codec,
+// or yields a message that is too large.
 Result<std::string> transcode(std::string_view json, shoal_codec to);
 
 // Converts a reply's body to JSON text. JSON is unchanged. In MessagePack, binary data becomes {"base64":
-// "..."}, an extension {"base64": "...", "type": N}, and a non-finite number null. `bytes` become a JSON
-// string if they are UTF-8 without control characters, otherwise {"base64": "..."}. An empty JSON or
-// MessagePack body becomes null. Returns ErrorCode::failed if the body is invalid for its codec.
+// "..."}, an extension becomes {"base64": "...", "type": N}, and a non-finite number becomes null. A body
+// with the codec `bytes` becomes a JSON string if it is UTF-8 without control characters, and otherwise
+// {"base64": "..."}. An empty JSON or MessagePack body becomes null. Returns ErrorCode::failed if the body is
+// invalid for its codec.
 Result<std::string> to_json(std::string_view body, shoal_codec from);
 
 }  // namespace shoal::management

@@ -1,5 +1,5 @@
 #pragma once
-// Callback: delivers a result that the host computes asynchronously.
+// A Callback delivers a result that the host computes asynchronously.
 
 #include <functional>
 
@@ -7,8 +7,8 @@
 
 namespace shoal::management {
 
-// A callback is invoked exactly once, from any thread, possibly before the function that received it returns.
-// It never blocks and never throws.
+// A callback is invoked exactly once, from any thread, possibly before the function that received the
+// callback has returned. A callback never blocks and never throws.
 template <class T>
 using Callback = std::function<void(Result<T>)>;
 

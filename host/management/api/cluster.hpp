@@ -1,5 +1,5 @@
 #pragma once
-// The endpoints for cluster membership. A member's address has the form HOST:PORT.
+// This file declares the HTTP endpoints for cluster membership. A member's address has the form HOST:PORT.
 
 #include <array>
 #include <cstdint>
@@ -41,7 +41,7 @@ struct ClusterMember {
   std::vector<std::string> roles;
   bool is_reachable = true;
   std::vector<std::string> observers;
-  std::optional<MemberLoad> load{};  // written only for a MemberWithLoad
+  std::optional<MemberLoad> load{};  // appears in the JSON only for a MemberWithLoad
 };
 
 inline void describe(Fields& fields, ClusterMember& member) {

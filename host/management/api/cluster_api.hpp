@@ -1,6 +1,6 @@
 #pragma once
-// ClusterApi: the interface through which the handlers reach the cluster's membership. A node's address has
-// the form HOST:PORT.
+// ClusterApi is the interface through which the HTTP handlers reach the cluster's membership. A node's
+// address has the form HOST:PORT.
 
 #include <cstddef>
 #include <cstdint>
@@ -17,13 +17,15 @@ namespace shoal::management {
 
 // One node's view of the cluster.
 struct ClusterView {
-  std::string cluster;                 // the cluster's name
-  ClusterMember self;                  // its status is Joining until it is admitted, and Removed at the end
+  std::string cluster;  // the cluster's name
+  // this node; its status is Joining until it is admitted, and Removed at the end
+  ClusterMember self;
   std::vector<ClusterMember> members;  // sorted by address; includes `self`
   std::string leader;                  // the leader's address; empty if there is no leader
   std::string oldest;                  // the oldest member's address; empty if there is no such member
   std::map<std::string, std::string> oldest_per_role;
-  bool is_converged = false;  // all reachable members have this view, and no unreachable member blocks it
+  // True if all reachable members have this view, and no unreachable member blocks convergence.
+  bool is_converged = false;
 
   bool is_up() const { return self.status == "Up" || self.status == "WeaklyUp"; }
 };
@@ -38,12 +40,13 @@ class ClusterApi {
   virtual ~ClusterApi() = default;
 
   virtual std::shared_ptr<const ClusterView> view() = 0;
-  // Returns the first `limit` events after `after`, or the latest `limit` events if `after` is empty.
+  // Returns the first `limit` events with numbers above `after`. Without `after`, returns the latest `limit`
+  // events.
   virtual ClusterEventPage events(std::optional<std::uint64_t> after, std::size_t limit) = 0;
   // Returns the current state as a sequence of events.
   virtual ClusterEventPage initial_events() = 0;
 
-  // `node` is an address, a name or a uid. The result is the member before the change.
+  // `node` is an address, a name or a uid. The result describes the member as it was before the change.
   virtual void change_member(std::string node, MemberOperation operation, Callback<ClusterMember> done) = 0;
   // Joins the cluster of the host at `address`. Fails with `already_exists` if this host has joined a cluster
   // or is joining one.

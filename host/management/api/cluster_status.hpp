@@ -1,5 +1,6 @@
 #pragma once
-// The parts of the status (status.hpp) that describe cluster membership, transport and sharding.
+// This file defines the parts of a host's status (see status.hpp) that describe cluster membership, transport
+// and sharding.
 
 #include <compare>
 #include <cstdint>

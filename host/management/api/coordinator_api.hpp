@@ -1,6 +1,6 @@
 #pragma once
-// CoordinatorApi: the interface through which the handlers for strategies, plans, pins and moves reach the
-// coordinator.
+// CoordinatorApi is the interface through which HTTP handlers reach the cluster's shard coordinator. It
+// serves the endpoints for allocation strategies, their plans, pinning shards to hosts, and moving shards.
 
 #include <cstdint>
 #include <optional>
@@ -17,13 +17,13 @@ class CoordinatorApi {
   virtual ~CoordinatorApi() = default;
 
   // Returns the coordinator, or nullopt if this host is the coordinator. Fails with `unavailable` if there is
-  // no coordinator or it is unreachable.
+  // no coordinator, or if the coordinator is unreachable.
   virtual Result<std::optional<MemberName>> other_coordinator() = 0;
-  // Uses the cluster's shard table, so this host does not need the type's module. Fails with `not_found` for
-  // an unknown type.
+  // Returns the shard of an entity. This uses the cluster's shard table, so this host does not need the
+  // type's module. Fails with `not_found` for an unknown type.
   virtual Result<std::uint32_t> shard_of(const std::string& type, const std::string& id) = 0;
-  // Sends the request to the coordinator on this host. Besides the errors of request.hpp, it returns
-  // unreachable if the host stops meanwhile; a change may then have been applied.
+  // Sends the request to the coordinator on this host. Besides the errors in request.hpp, the result may be
+  // `unreachable` if the host stops meanwhile; a change may then have been applied.
   virtual void request(sharding::Request request, Callback<sharding::Reply> done) = 0;
 };
 

@@ -1,5 +1,6 @@
 #pragma once
-// The endpoint for dead letters: records and messages that could not be processed.
+// This file declares the HTTP endpoint for dead letters, which are Kafka records and messages that could not
+// be processed.
 
 #include <cstdint>
 #include <optional>

@@ -1,9 +1,9 @@
 #pragma once
-// Endpoint: the single declaration of an HTTP operation. Request parsing, the JSON reply, forwarding between
-// members, the OpenAPI document and the CLI's typed client all follow from it. Pure.
+// An Endpoint is the single declaration of an HTTP operation. Request parsing, the JSON reply, forwarding
+// between members, the OpenAPI document and the CLI's typed client are all derived from it.
 //
-// A request field that the path names is a path parameter. The other fields are query parameters for GET and
-// DELETE, and the JSON body for POST and PUT.
+// A field of the request that is named in the path is a path parameter. The other fields are query parameters
+// for GET and DELETE, and form the JSON body for POST and PUT.
 
 #include <array>
 #include <cstdint>
@@ -19,36 +19,36 @@ namespace shoal::management {
 enum class Method : std::uint8_t { get, post, put, del };
 inline constexpr std::array<std::string_view, 4> method_names{"GET", "POST", "PUT", "DELETE"};
 
-// If a change gets no reply but may have been applied, the status is 504. It is never 503, because clients
-// retry after 503.
+// Says whether an operation changes anything. If a change gets no reply but may have been applied, the status
+// is 504. The status is never 503 in that case, because clients retry after 503.
 enum class Access : std::uint8_t { read, change };
 
-// The host that runs the handler. Members may call each other only on an endpoint that is not `here`.
+// Says which host runs the handler. One member may call another only on an endpoint that is not `here`.
 enum class ServedBy : std::uint8_t {
   here,
-  any_member,   // like `here`, but other members may call it too
+  any_member,   // the host that receives the request, as for `here`, but other members may call it too
   home,         // the host that runs the entity given by the fields "type" and "id"
   coordinator,  // the shard coordinator
-  all_members   // the replies are merged, and the field "unanswered" lists the members that did not reply
+  all_members   // every member; the replies are merged, and "unanswered" lists the members that did not reply
 };
 
 struct ResponseSpec {
   enum class Body : std::uint8_t { reply, none };
 
-  std::uint16_t status = 0;  // 0: unused
+  std::uint16_t status = 0;  // 0 marks an unused entry
   std::string_view description{};
   Body body = Body::reply;
 };
 
 struct Operation {
   Method method;
-  std::string_view path;  // `{name}` matches one segment, a final `{name...}` all remaining ones
+  std::string_view path;  // `{name}` matches one segment, and a final `{name...}` matches all the rest
   std::string_view id;    // OpenAPI's operationId
   std::string_view summary;
   Access access;
   ServedBy served_by = ServedBy::here;
-  // For `all_members`: the name of the list in the replies that is merged by id, up to the request's "limit".
-  // If the name is empty, the first reply is returned.
+  // For `all_members`, this names the list in the members' replies that is merged by id, up to the request's
+  // "limit". If the name is empty, the first reply is returned.
   std::string_view merged_list{};
   // The first response is used unless the reply has a member function `http_status()`.
   std::array<ResponseSpec, 3> responses{{{200, "The request succeeded."}}};
@@ -56,12 +56,12 @@ struct Operation {
   std::array<std::uint16_t, 8> errors{};
   std::string_view content_type = "application/json";
   unsigned timeout_factor = 1;  // multiplies the server's timeout for the handler
-  bool accepts_form = false;    // the body may also be application/x-www-form-urlencoded
+  bool accepts_form = false;    // also accept a body of type application/x-www-form-urlencoded
   bool accepts_idempotency_key = false;
 };
 
-// `In` and `Out` are structs with a `describe` function (see fields.hpp). `Out` is std::string for a body
-// without such a description.
+// `In` and `Out` are structs with a `describe` function (see fields.hpp). For a body without such a
+// description, `Out` is std::string.
 template <class In, class Out>
 struct Endpoint {
   Operation operation;
@@ -91,7 +91,7 @@ inline void add_unanswered(Fields& fields, Unanswered& unanswered) {
       .optional();
 }
 
-// The fields of a request by their location.
+// The fields of a request, grouped by where they appear in the HTTP request.
 struct RequestFields {
   std::vector<Field> path;
   std::vector<Field> query;

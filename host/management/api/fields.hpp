@@ -1,6 +1,7 @@
 #pragma once
-// Describes the fields of a struct once: JSON name, meaning and constraints. The JSON writer and reader
-// (json_codec.hpp), the parsing of requests and the OpenAPI schemas all follow from the description.
+// These types let a `describe` function specify the fields of a struct once: the JSON name, the meaning and
+// the constraints. The JSON writer and reader (json_codec.hpp), the parsing of requests and the OpenAPI
+// schemas are all derived from that description.
 //
 //   inline void describe(Fields& fields, ParkedEntity& entity) {
 //     fields.name("ParkedEntity", "An entity that rejects messages after repeated failures.");
@@ -8,11 +9,12 @@
 //     fields.add("failures", entity.failures, "The number of failures.");
 //   }
 //
-// `describe` is declared in this namespace, also for a struct of another one. It must not modify the struct,
-// and adds the same fields whatever their values. A field is a bool, an integer, an enum, a double, a
-// std::string, a described struct, or a std::optional, std::vector or std::map<std::string, T> of these.
+// `describe` is declared in this namespace, even for a struct from another namespace. It must not modify the
+// struct, and must add the same fields whatever their values are. A field is a bool, an integer, an enum, a
+// double, a std::string, a described struct, or a std::optional, std::vector or std::map<std::string, T> of
+// these.
 //
-// Values are type-erased, so the code that walks them is compiled once. Pure; any thread.
+// Values are type-erased, so the code that walks them is compiled only once. Any thread may use these types.
 
 #include <cstdint>
 #include <iterator>
@@ -40,11 +42,11 @@ struct Value {
   bool& boolean() const { return *static_cast<bool*>(address); }
   double& real() const { return *static_cast<double*>(address); }
   std::string& string() const { return *static_cast<std::string*>(address); }
-  // An integer or an enum. A negative number is returned in two's complement.
+  // Returns an integer or an enum. A negative number is returned in two's complement.
   std::uint64_t integer() const;
   // The contents of an optional, a list or a map.
   std::vector<Element> elements() const;
-  // Adds a default element to an optional, a list or a map, and returns it. Only a map uses `key`.
+  // Adds a default element to an optional, a list or a map, and returns that element. Only a map uses `key`.
   Value add_element(std::string_view key = {}) const;
   // The description of an object.
   Fields fields() const;
@@ -58,7 +60,7 @@ struct Element {
   Value value;
 };
 
-// The operations on one C++ type. Only the operations that apply to its kind are set.
+// The operations on one C++ type. Only the operations that apply to the type's kind are set.
 struct ValueType {
   Value::Kind kind = Value::Kind::object;
   std::int64_t min = 0;
@@ -78,35 +80,37 @@ Value value_of(const T& value);
 struct Field {
   enum class Encoding : std::uint8_t { plain, percent, json, decimal };
 
-  // The field may be absent: the reader keeps its default, and the writer omits an empty string or optional.
+  // Lets the field be absent. The reader then keeps the field's default, and the writer omits an empty string
+  // or an empty optional.
   Field& optional();
-  // An empty string, 0, or an enumerator without a name is written as null.
+  // Makes the writer write null for an empty string, for 0, and for an enumerator without a name.
   Field& null_if_empty();
   // Bounds an integer, or the length of a string in bytes.
   Field& range(std::uint64_t least, std::uint64_t most);
-  // The values that a string may have, or the names of an enum's enumerators in their order.
+  // Sets the values that a string may have, or the names of an enum's enumerators in their order.
   template <class Names = std::initializer_list<std::string_view>>
   Field& one_of(const Names& all) {
     names.assign(std::begin(all), std::end(all));
     return *this;
   }
-  // The string holds arbitrary bytes, such as an entity's id.
+  // Declares that the string holds arbitrary bytes, such as an entity's id, and so is percent-encoded.
   Field& percent_encoded();
-  // The string holds JSON text, which is copied verbatim. `json_schema` describes it; the default allows any.
+  // Declares that the string holds JSON text, which is copied verbatim. `json_schema` describes that text,
+  // and the default schema allows any JSON.
   Field& json(std::string_view json_schema = "{}");
-  // The integer is written as a string, because a double cannot hold 64 bits.
+  // Writes the integer as a string, because many JSON readers use doubles, which cannot hold 64 bits.
   Field& decimal_string();
-  // The field is a path parameter that identifies a `noun`, by number or by a name like that of a type. A
-  // malformed value is reported as not found.
+  // Declares that the field is a path parameter that identifies a `noun`, either by number or by a name in
+  // the format of an entity type's name. A malformed value is reported as not found.
   Field& identifies(std::string_view noun);
   // Also exports this status field as a Prometheus metric, with the field's description as the help text.
   Field& counter(std::string_view metric_name);
   Field& gauge(std::string_view metric_name);
   // Uses the field's value as a label on the metrics of this object and of its nested objects.
   Field& label(std::string_view new_label);
-  // The field is a map, and its keys become label values of its metric.
+  // Declares that the field is a map whose keys become values of the label `key_label` in the field's metric.
   Field& by(std::string_view key_label);
-  // The field's metrics do not get this label from the object.
+  // Omits one of the enclosing object's labels from the field's metrics.
   Field& without_label(std::string_view omitted_label);
 
   std::string_view name;
@@ -129,7 +133,8 @@ struct Field {
   } metric{};
 };
 
-// The description of one object. It refers to the object, and to strings that must outlive it.
+// The description of one object. The description refers to the object and to strings, all of which must
+// outlive it.
 class Fields {
  public:
   // Names the object's schema in the OpenAPI document. The schema of an object without a name is inlined.
@@ -140,7 +145,7 @@ class Fields {
   Field& add(std::string_view field_name, T& member, std::string_view description = {}) {
     return add_value(field_name, value_of(member), description);
   }
-  // Adds a field that is derived from others. The reader discards its value.
+  // Adds a field that is derived from other fields. The JSON reader discards this field's value.
   template <class T>
   Field& add_computed(std::string_view field_name, T value, std::string_view description = {}) {
     auto storage = std::make_shared<T>(std::move(value));

@@ -1,5 +1,6 @@
 #pragma once
-// The endpoints for monitoring one host: probes, status and metrics. Also the OpenAPI document.
+// This file declares the HTTP endpoints for monitoring one host (probes, status and metrics), and the
+// endpoint for the OpenAPI document.
 
 #include <string>
 

@@ -1,5 +1,6 @@
 #pragma once
-// HealthIssue: a condition that needs an operator's attention, as the HTTP API reports it.
+// A HealthIssue is a condition that needs an operator's attention, in the form in which the HTTP API reports
+// it.
 
 #include <string>
 

@@ -1,6 +1,7 @@
 #pragma once
-// HostApi: the interface through which the handlers reach the host. The handlers have no other dependency on
-// the host, so tests can run them against a fake.
+// HostApi is the interface through which the HTTP handlers reach the host. The handlers have no other
+// dependency on the host, so tests can run them against a fake. A lane is one of the worker threads that run
+// entities.
 
 #include <cstddef>
 #include <cstdint>
@@ -22,7 +23,7 @@
 
 namespace shoal::management {
 
-// A readiness check. If it fails, `reason` gives the cause and the operator's next step.
+// A readiness check. If the check fails, `reason` gives the cause and says what the operator should do.
 struct Check {
   std::string name;
   bool ok = false;
@@ -31,36 +32,36 @@ struct Check {
 
 // Selects a part of an entity's history.
 struct HistoryQuery {
-  std::uint64_t from = 1;  // a sequence number of its shard's log
+  std::uint64_t from = 1;  // a sequence number in the log of the entity's shard
   std::size_t limit = 100;
 };
 
 // A page of an entity's log records.
 struct EntityHistory {
-  // Formats each record as a JSON object. The management thread calls this function once, to keep the
-  // formatting off the lane.
+  // Formats each log record as a JSON object. The management thread calls this function once, so that the
+  // lane does not spend time on the formatting.
   std::function<std::vector<std::string>()> records;
   std::optional<std::uint64_t> next;  // where the next page starts; empty on the last page
 };
 
-// An incoming ask or tell. `body` is the caller's validated JSON text, or empty if there was none. Convert it
-// to the message's codec with `transcode` (body_codec.hpp).
+// An incoming ask or tell. `body` is the caller's validated JSON text, or empty if there was none. Convert
+// the body to the message's codec with `transcode` (body_codec.hpp).
 struct EntityMessage {
   std::string type;
   std::string id;  // 1..1024 arbitrary bytes, already decoded
   std::string message;
   std::string body;
   shoal_codec codec = SHOAL_CODEC_JSON;
-  std::uint32_t timeout_ms = 0;  // asks and receipts: 1..86,400,000; other tells: 0
-  // the acknowledgement that a tell requests: accepted, processed, persisted, or empty
+  std::uint32_t timeout_ms = 0;  // 1..86,400,000 for an ask or a tell with a receipt; otherwise 0
+  // The acknowledgement that a tell requests: "accepted", "processed", "persisted", or empty for none.
   std::string receipt;
   std::string traceparent;      // W3C trace context; may be empty
-  std::string idempotency_key;  // 1..255 bytes; empty: none
+  std::string idempotency_key;  // 1..255 bytes, or empty if there is no key
 };
 
-// The outcome of a request that reached its entity. If `status` is not OK, `error` explains it: either the
-// entity rejected the message, or the ask ended with another status of shoal/abi/base.h. A failed turn is
-// reported as ErrorCode::failed instead.
+// The outcome of a request that reached its entity. If `status` is not OK, `error` explains why: either the
+// entity rejected the message, or the ask ended with another status from shoal/abi/base.h. A failure of the
+// entity's handler is reported as ErrorCode::failed instead.
 struct Reply {
   shoal_status status = SHOAL_STATUS_OK;
   shoal_codec codec = SHOAL_CODEC_JSON;
@@ -82,7 +83,7 @@ class HostApi {
  public:
   virtual ~HostApi() = default;
 
-  // Every check, in a fixed order. The host is ready when all are ok.
+  // Returns every check, in a fixed order. The host is ready when all checks are ok.
   virtual std::vector<Check> readiness() = 0;
   // The result lives as long as the host. Fails with `not_found` on a standalone host, and with `unavailable`
   // if the host has not joined yet.
@@ -91,22 +92,24 @@ class HostApi {
   virtual ShardsApi& shards() = 0;
   virtual Status status() = 0;
   virtual std::vector<ModuleInfo> modules() = 0;
-  // Returns the first `limit` dead letters after `after`, or the latest `limit` dead letters if `after` is
-  // empty.
+  // Returns the first `limit` dead letters with numbers above `after`. Without `after`, returns the latest
+  // `limit` dead letters.
   virtual DeadLetterPage dead_letters(std::optional<std::uint64_t> after, std::size_t limit) = 0;
 
   // Applies the command to the whole cluster. Fails with `refused` if the file is outside the configured
-  // directories, a member cannot load it, or the change would cause a loss that was not allowed. Fails with
-  // `already_exists` if the command conflicts with the module's phase, and with `not_found` for an unknown
-  // file or module.
+  // directories, if a member cannot load the file, or if the change would cause a loss that was not allowed.
+  // Fails with `already_exists` if the command conflicts with the module's phase, and with `not_found` for an
+  // unknown file or module.
   virtual void command_module(ModuleCommand command, Callback<ModuleAnswer> done) = 0;
 
   // Fails with `not_found` for an unknown type or message, and with `invalid_argument` if the body does not
-  // match the message. `unavailable` and `overloaded` guarantee that the message was not processed; after
-  // `unreachable` it may have been. This function also sends a tell that requests a receipt. The reply is
-  // then OK once the requested level is reached, or UNSUPPORTED if the host cannot provide that level.
+  // match the message. `unavailable` and `overloaded` guarantee that the message was not processed. After
+  // `unreachable`, the message may have been processed.
+  //
+  // This function also sends a tell that requests a receipt. The reply is then OK once the requested level of
+  // acknowledgement is reached, or UNSUPPORTED if the host cannot provide that level.
   virtual void ask(EntityMessage message, Callback<Reply> done) = 0;
-  // Completes when the message is queued in the entity's shard, before its turn runs.
+  // Completes when the message is queued in the entity's shard, before the entity handles the message.
   virtual void tell(EntityMessage message, Callback<void> done) = 0;
 
   // Lists the ids of at most `limit` active or stored entities, in no particular order. Fails with
@@ -117,9 +120,9 @@ class HostApi {
   // entity is neither active nor stored.
   virtual void describe_entity(std::string type, std::string id, Callback<std::string> done) = 0;
 
-  // Reads the entity's log records, whether or not the entity is active, and waits until they are committed.
-  // Fails with `not_found` if the type is unknown or the log has no record of the entity, with `refused` if
-  // the type is not durable, and with `unavailable` if the shard's log is not open on this host.
+  // Reads the entity's log records, whether or not the entity is active, and waits until those records are
+  // committed. Fails with `not_found` if the type is unknown or the log has no record of the entity, with
+  // `refused` if the type is not durable, and with `unavailable` if the shard's log is not open on this host.
   virtual void entity_history(std::string type, std::string id, HistoryQuery query,
                               Callback<EntityHistory> done) = 0;
 

@@ -1,5 +1,6 @@
 #pragma once
-// Writes and reads described values (fields.hpp) as JSON. Pure; any thread.
+// These functions write and read JSON for values that have a `describe` function (see fields.hpp). Any thread
+// may call them.
 
 #include <span>
 #include <string>
@@ -29,8 +30,9 @@ Result<void> read_parameter(std::string_view text, const Field& field);
 // The error for a required field that a request lacks.
 Error missing_field(const Field& field);
 
-// Reads a reply, which may come from another version: an unknown field is ignored, a missing one keeps its
-// default, and an unknown enumerator has no name. A value of the wrong type is invalid_argument.
+// Reads a reply, which may come from another version of Shoal. An unknown field is ignored, a missing field
+// keeps its default, and an unknown enumerator gets a value without a name. A value of the wrong type causes
+// invalid_argument.
 Result<void> read_reply(std::string_view json, Value into);
 
 template <class T>

@@ -1,5 +1,6 @@
 #pragma once
-// The parts of the status (status.hpp) that describe Kafka sources and sinks.
+// This file defines the parts of a host's status (see status.hpp) that describe sources (Kafka input topics)
+// and sinks (Kafka output topics).
 
 #include <cstdint>
 #include <optional>

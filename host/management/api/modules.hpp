@@ -1,5 +1,7 @@
 #pragma once
-// The endpoints for modules: loading, replacing and rolling back their deployments.
+// This file declares the HTTP endpoints that load, replace and roll back modules. A generation is one loaded
+// version of a module. During a replacement there are two generations, and the share is the percentage of the
+// entities that run the new generation.
 
 #include <array>
 #include <cstddef>
@@ -12,7 +14,7 @@
 
 namespace shoal::management {
 
-// What a replacement may lose if the operator allows it.
+// The kinds of loss that a replacement may cause, if the operator allows them.
 enum class Loss : std::uint8_t { one_way, dead_letters, reset, drop_type };
 inline constexpr std::array<std::string_view, 4> loss_names{"one-way", "dead-letters", "reset", "drop-type"};
 
@@ -167,7 +169,7 @@ inline void describe(Fields& fields, ModuleOverview& module) {
 }
 
 struct ModuleAnswer {
-  // `accepted`: the change is committed and may still be in progress.
+  // `accepted` means that the change is committed and may still be in progress.
   enum class Outcome : std::uint8_t { unchanged, created, accepted };
 
   unsigned http_status() const {

@@ -1,5 +1,5 @@
 #pragma once
-// The commands that the handlers for modules pass to the host.
+// This file defines the commands that the HTTP handlers for modules pass to the host.
 
 #include <bitset>
 #include <cstddef>
@@ -23,8 +23,8 @@ struct ModuleCommand {
 
   Kind kind = Kind::show;
   std::string module{};       // the module's id; empty for `load`
-  std::string path{};         // for `load`, as the caller wrote it
-  std::uint32_t share = 100;  // for `load` and `share`: the new generation's percentage
+  std::string path{};         // for `load`, the file's path as the caller wrote it
+  std::uint32_t share = 100;  // for `load` and `share`, the percentage of entities for the new version
   Losses allowed{};
 };
 

@@ -1,5 +1,5 @@
 #pragma once
-// Request parameters that several resources share.
+// This file declares the request parameters that several HTTP endpoints share.
 
 #include <cstddef>
 #include <cstdint>

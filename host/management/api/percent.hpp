@@ -1,5 +1,6 @@
 #pragma once
-// Percent-encoding (RFC 3986) of arbitrary bytes, such as an entity's id, as one path segment. Pure.
+// These functions percent-encode (RFC 3986) arbitrary bytes, such as an entity's id, as one path segment, and
+// decode them again.
 
 #include <optional>
 #include <string>
@@ -11,7 +12,7 @@ namespace shoal::management {
 // is unique for its input, and can be pasted into a URL.
 std::string percent_encode(std::string_view bytes);
 
-// Returns nothing if a `%` is not followed by two hexadecimal digits. A `+` is not decoded as a space.
+// Returns nullopt if a `%` is not followed by two hexadecimal digits. A `+` is not decoded as a space.
 std::optional<std::string> percent_decode(std::string_view text);
 
 }  // namespace shoal::management

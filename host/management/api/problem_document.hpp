@@ -1,5 +1,5 @@
 #pragma once
-// The body of every error response (RFC 9457).
+// A Problem is the body of every HTTP error response (RFC 9457).
 
 #include <cstdint>
 #include <string>

@@ -1,5 +1,6 @@
 #pragma once
-// The endpoints for shards: where they are and why, moves and pins.
+// This file declares the HTTP endpoints for shards. They show where the shards are and why, move shards, and
+// pin shards to hosts. A shard's home is the host that runs it.
 
 #include <cstdint>
 #include <map>
@@ -19,7 +20,7 @@ inline void describe(Fields& fields, MemberName& member) {
   fields.add("address", member.address, "Null for a standalone host or a former member.").null_if_empty();
 }
 
-// A shard's entry in the table of homes, combined with its home's report.
+// A shard's entry in the coordinator's table, combined with the state that the shard's home reports.
 struct ShardRow : ShardHome {
   std::string phase{};
   std::optional<std::uint64_t> entities{};

@@ -1,5 +1,5 @@
 #pragma once
-// ShardsApi: the interface through which the handlers locate shards and call other members.
+// ShardsApi is the interface through which the HTTP handlers locate shards and call other cluster members.
 
 #include <chrono>
 #include <cstdint>
@@ -23,13 +23,13 @@ struct MemberName {
   std::string text() const { return name + " (" + address + ")"; }
 };
 
-// A shard's entry in the table of homes. A shard's home is the host to which it is assigned.
+// A shard's entry in the coordinator's table. A shard's home is the host to which the shard is assigned.
 struct ShardHome {
   std::string type;
   std::uint32_t shard = 0;
   std::optional<MemberName> home{};
   std::optional<MemberName> former{};  // the previous home, which may still have the shard open
-  std::uint64_t since_ms = 0;          // Unix time; 0: unknown
+  std::uint64_t since_ms = 0;          // Unix time; 0 if unknown
   std::string cause{};                 // why the shard was assigned to its home, in one word
   std::string reason{};                // why the shard has no home, or what its move is waiting for
   std::string pin{};                   // the name of the host to which the shard is pinned, if any
@@ -46,8 +46,8 @@ struct ShardHere {
   std::string type;
   std::uint32_t shard = 0;
   std::string phase;
-  std::uint64_t since_ms = 0;  // Unix time; 0: unknown
-  std::uint64_t entities = 0;  // active in memory
+  std::uint64_t since_ms = 0;  // Unix time; 0 if unknown
+  std::uint64_t entities = 0;  // the number of entities that are active in memory
 };
 
 // An HTTP request that is forwarded to a member.
@@ -58,7 +58,7 @@ struct MemberRequest {
   friend bool operator==(const MemberRequest&, const MemberRequest&) = default;
 };
 
-// The body is JSON or empty.
+// A member's reply to a forwarded request. The body is JSON or empty.
 struct MemberAnswer {
   unsigned status = 200;
   std::string body;
@@ -66,7 +66,7 @@ struct MemberAnswer {
 
 class CoordinatorApi;
 
-// Functions are called on the management thread and on the thread of MemberCalls. They do not block.
+// The functions are called on the management thread and on the thread of MemberCalls. They do not block.
 class ShardsApi {
  public:
   virtual ~ShardsApi() = default;
@@ -88,7 +88,7 @@ class ShardsApi {
   // See MemberCalls::call. Requires: `member` was returned by this interface or by CoordinatorApi.
   virtual void call(const MemberName& member, MemberRequest request, std::chrono::milliseconds timeout,
                     Callback<MemberAnswer> done) = 0;
-  // Null on a standalone host.
+  // Returns null on a standalone host.
   virtual CoordinatorApi* coordinator() { return nullptr; }
 };
 

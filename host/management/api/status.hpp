@@ -1,9 +1,10 @@
 #pragma once
-// Status: a snapshot of a host. Its description (fields.hpp) yields the document of GET /v1/status, that
-// document's OpenAPI schema, the Prometheus metrics and their reference page.
+// Status is a snapshot of a host. Its `describe` function (see fields.hpp) defines the document that GET
+// /v1/status returns, that document's OpenAPI schema, the Prometheus metrics and their reference page.
 //
-// To add a metric, add a member and its line in `describe`, here or in one of the included headers, and fill
-// the member in host/control/api/host_status.cpp. Names of fields, metrics and labels are public and stable.
+// To add a metric, add a struct member and its line in `describe`, here or in one of the included headers,
+// and fill the member in host/control/api/host_status.cpp. Names of fields, metrics and labels are public and
+// stable.
 
 #include <cstdint>
 #include <map>
@@ -28,8 +29,9 @@ struct LatencyBucket {
 struct LatencyStatus {
   double p50_us = 0;
   double p99_us = 0;
-  // A histogram of all records since the start, which only the metrics show.
-  std::vector<LatencyBucket> buckets;  // by ascending bound
+  // The remaining members form a histogram of all Kafka records since the host started. Only the metrics show
+  // this histogram.
+  std::vector<LatencyBucket> buckets;  // sorted by ascending bound
   std::uint64_t count = 0;
   double sum_seconds = 0;
 };

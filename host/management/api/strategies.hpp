@@ -1,5 +1,6 @@
 #pragma once
-// The endpoints for allocation strategies and their plans. The coordinator serves all of them.
+// This file declares the HTTP endpoints for shard allocation strategies and their plans (proposed moves). The
+// cluster's shard coordinator serves all of these endpoints.
 
 #include <cstddef>
 #include <cstdint>
@@ -12,7 +13,7 @@
 
 namespace shoal::management {
 
-// A strategy's settings are a JSON object.
+// This specialization writes a strategy's settings as a JSON object.
 template <>
 struct Container<std::vector<sharding::Setting>> {
   static constexpr Value::Kind kind = Value::Kind::map;
@@ -47,7 +48,8 @@ inline void describe(Fields& fields, sharding::Strategies::Files& files) {
   fields.add("hosts", files.hosts, "The members with this configuration.");
 }
 
-inline constexpr std::array<std::string_view, 3> setter_names{"", "files", "command"};  // by sharding::Setter
+// indexed by sharding::Setter
+inline constexpr std::array<std::string_view, 3> setter_names{"", "files", "command"};
 
 inline void describe(Fields& fields, sharding::Strategies::Type& type) {
   fields.name("TypeStrategy", "How the shards of a type are allocated. Times are in Unix time.");
@@ -131,8 +133,8 @@ inline void describe(Fields& fields, AnswerPlan& request) {
 }
 
 struct Plan {
-  // Once the reasons reach this size, the remaining moves are listed without a reason, so that even the
-  // largest plan can be forwarded between members.
+  // Once the moves' reasons reach this total size, the remaining moves are listed without a reason, so that
+  // even the largest plan can be forwarded between members.
   static constexpr std::size_t reasons_bytes_max = 1024 * 1024;
 
   struct Move : sharding::Plan::Move {

@@ -1,5 +1,6 @@
 #pragma once
-// The endpoints for entity types: their messages, and the settings that can change at run time.
+// This file declares the HTTP endpoints for entity types. They list a type's messages, and change the
+// settings that can change at run time.
 
 #include <cstdint>
 #include <string>
@@ -35,13 +36,15 @@ inline void describe(Fields& fields, TypeMessages& type) {
   fields.add("messages", type.messages, "The messages that it accepts.");
 }
 
-// Members send each other the same document, so that a host can address a type whose module it lacks.
+// Returns the TypeMessages document. Members send each other this document too, so that a host can send
+// messages to a type whose module it lacks.
 std::string messages_json(const std::string& type, const std::vector<MessageInfo>& messages);
-// Returns invalid_argument for a malformed document, an unknown codec, or two messages with the same number.
+// Returns invalid_argument for a malformed document, an unknown codec, or two messages whose names have the
+// same hash.
 Result<std::vector<MessageInfo>> read_messages(std::string_view text);
 
 struct TypeChange {
-  std::uint32_t active_entities_max = 0;  // 0: unlimited
+  std::uint32_t active_entities_max = 0;  // 0 means unlimited
 };
 
 struct ChangeType {

@@ -1,6 +1,6 @@
 #pragma once
-// AnswerQueue: a bounded, lock-free queue that carries the host's replies from any thread to the management
-// thread.
+// AnswerQueue is a bounded, lock-free queue that carries the host's answers to HTTP requests from any thread
+// to the management thread.
 
 #include <concurrentqueue.h>
 
@@ -23,7 +23,7 @@ struct RequestId {
 
 struct Answer {
   RequestId request;
-  std::function<Response()> make;  // empty: the host dropped the call without an answer
+  std::function<Response()> make;  // empty if the host dropped the call without an answer
 };
 
 // A ticket is a reserved place in the queue for the answer to one request. The management thread pops the
@@ -37,10 +37,11 @@ class AnswerQueue : public std::enable_shared_from_this<AnswerQueue> {
   AnswerQueue(const AnswerQueue&) = delete;
   AnswerQueue& operator=(const AnswerQueue&) = delete;
 
-  // Returns a function for `Router::handle`, or an empty one if no ticket is available. [management]
+  // Reserves a ticket, and returns it as a function for `Router::handle`. The function is empty if no ticket
+  // is available. [management]
   Deliver ticket(RequestId request);
 
-  // The next answer, if there is one. [management]
+  // Returns the next answer, if there is one. [management]
   std::optional<Answer> take();
 
   // Returns a descriptor that becomes readable when an answer may be available. The queue owns the

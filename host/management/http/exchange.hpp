@@ -1,5 +1,6 @@
 #pragma once
-// An HTTP request and its response as plain values, and the two ways in which a handler responds.
+// This file defines an HTTP request and its response as plain values, and the two ways in which a handler
+// responds: immediately, or later.
 
 #include <chrono>
 #include <cstdint>
@@ -12,8 +13,8 @@
 
 namespace shoal::management {
 
-// The parts of an HTTP request that the router needs. A header's field is nullopt if the header is absent.
-// `host` is also nullopt if the Host header is repeated.
+// The parts of an HTTP request that the router needs. A field for a header is nullopt if the header is
+// absent. `host` is also nullopt if the Host header is repeated.
 struct Request {
   std::string method;
   std::string target;  // as sent, in origin form or absolute form (RFC 9112)
@@ -22,21 +23,21 @@ struct Request {
   std::optional<std::string> content_type;
   std::optional<std::string> traceparent;
   std::string body;
-  std::vector<std::string> idempotency_keys = {};  // one for each Idempotency-Key header
+  std::vector<std::string> idempotency_keys = {};  // one entry for each Idempotency-Key header
 };
 
 struct Response {
   unsigned status = 200;
-  std::string content_type;  // empty: no body
-  std::string allow;         // the Allow header of a 405
+  std::string content_type;  // empty if there is no body
+  std::string allow;         // the Allow header of a 405 response
   std::string body;
   // If set, the body is streamed. The function returns the next chunk, an empty string if no chunk is
   // available yet, or nullopt at the end of the stream.
   std::function<std::optional<std::string>()> next = {};
 };
 
-// Hands the management thread a function that builds the response, so that lanes never serialize JSON. A
-// Deliver is copyable, and is called at most once per request, from any thread.
+// Hands the management thread a function that builds the response, so that the lanes (worker threads) never
+// serialize JSON. A Deliver is copyable, and is called at most once per request, from any thread.
 using Deliver = std::function<void(std::function<Response()>)>;
 
 // The result of a handler: either an immediate response, or a promise to call the request's Deliver later. If
@@ -44,7 +45,8 @@ using Deliver = std::function<void(std::function<Response()>)>;
 struct Handling {
   std::optional<Response> response;
   std::chrono::milliseconds timeout{0};
-  // The server retries a request that results in 503 until this period has passed since the request arrived.
+  // If the request results in 503, the server retries it until this period has passed since the request
+  // arrived.
   std::chrono::milliseconds retry_period{0};
 };
 

@@ -1,6 +1,6 @@
 #pragma once
-// Forwards a request to its entity's home (the host that runs the entity's shard), to the coordinator, or to
-// all members. A forwarded request is never forwarded again. [management]
+// These functions forward an HTTP request to the entity's home (the host that runs the entity's shard), to
+// the shard coordinator, or to all members. A forwarded request is never forwarded again. [management]
 
 #include <chrono>
 #include <cstddef>
@@ -37,14 +37,14 @@ class Merger {
   virtual std::optional<std::string> merged(std::vector<UnansweredMember> unanswered) = 0;
 };
 
-// Merges the replies' lists named `list`, sorted by item id, and keeps the first `limit` items. Items are
-// copied verbatim, so fields from a later version are preserved.
+// Returns a Merger that merges the lists named `list` in the replies, sorts the items by id, and keeps the
+// first `limit` items. Items are copied verbatim, so fields from a later version are preserved.
 std::shared_ptr<Merger> list_merger(std::string_view list, std::size_t limit);
-// Takes the first reply.
+// Returns a Merger that takes the first reply.
 std::shared_ptr<Merger> first_reply_merger();
 
-// Sends the request to all members. A member that replies with 404 does not have the type, and is not listed
-// as unanswered. `run_here` is used on a standalone host and for a request from another member.
+// Sends the request to all members. A member that replies with 404 does not have the entity type, and is not
+// listed as unanswered. `run_here` is used on a standalone host and for a request from another member.
 Handling at_all_members(ShardsApi& shards, const RouteCall& call, std::shared_ptr<Merger> merger,
                         const RunHere& run_here);
 

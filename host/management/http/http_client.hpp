@@ -1,6 +1,6 @@
 #pragma once
-// A synchronous HTTP client for a host's management port. It has no state, and may be used from any thread. A
-// response may have 16 KiB of headers and a body of 64 MiB.
+// http_call is a synchronous HTTP client for a host's management port. It has no state, and may be used from
+// any thread. A response may have up to 16 KiB of headers and a body of up to 64 MiB.
 
 #include <chrono>
 #include <cstdint>
@@ -15,9 +15,9 @@ namespace shoal::management {
 struct ClientOptions {
   std::string host = "127.0.0.1";  // a name, an IPv4 address or an IPv6 address, with or without brackets
   std::uint16_t port = 8558;
-  std::chrono::milliseconds timeout{10'000};  // for the whole call
+  std::chrono::milliseconds timeout{10'000};  // the time limit for the whole call
   std::string idempotency_key = {};           // empty if the request has no key
-  std::function<void()> on_connected = {};    // after this call, the host may have received the request
+  std::function<void()> on_connected = {};    // once this is called, the host may have received the request
 };
 
 struct HttpReply {

@@ -1,6 +1,7 @@
 #pragma once
-// The header Idempotency-Key (draft-ietf-httpapi-idempotency-key-header). Its value is a quoted string of
-// RFC 8941. A bare value is accepted too, because most clients send one. Pure.
+// These functions read and write the HTTP header Idempotency-Key (draft-ietf-httpapi-idempotency-key-header).
+// The header's value is a quoted string as in RFC 8941. An unquoted value is accepted too, because most
+// clients send one.
 
 #include <cstddef>
 #include <span>
@@ -21,7 +22,7 @@ Result<void> check_idempotency_key(std::string_view key);
 // Fails with `invalid_argument` if the header is repeated, its quoting is malformed, or the key is invalid.
 Result<std::string> read_idempotency_key(std::span<const std::string> values);
 
-// The header's value for a valid key.
+// Returns the header's value for a valid key.
 std::string quote_idempotency_key(std::string_view key);
 
 }  // namespace shoal::management

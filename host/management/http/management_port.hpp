@@ -1,5 +1,5 @@
 #pragma once
-// Binds the socket of the management server.
+// These functions bind the socket of the management HTTP server.
 
 #include <cstdint>
 #include <string>
@@ -9,7 +9,7 @@
 namespace shoal::management {
 
 struct BoundPort {
-  int socket = -1;  // not listening yet; the caller closes it
+  int socket = -1;  // bound but not listening yet; the caller must close it
   bool is_v6 = false;
 };
 

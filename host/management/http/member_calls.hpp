@@ -1,8 +1,9 @@
 #pragma once
-// MemberCalls: management requests between the members of a cluster. It sends this host's requests, waits for
-// their replies, and passes incoming requests to the router. It runs on its own thread, "member-calls".
+// MemberCalls carries management requests between the members of a cluster. It sends this host's requests,
+// waits for their replies, and passes incoming requests to the router. It runs on its own thread,
+// "member-calls".
 //
-// At most `calls_max` outgoing and `served_max` incoming calls are pending; further ones fail as overloaded.
+// At most `calls_max` outgoing and `served_max` incoming calls are pending; further calls fail as overloaded.
 // A reply larger than `answer_bytes_max` is replaced with an error.
 
 #include <atomic>
@@ -29,16 +30,17 @@ class MemberCalls {
  public:
   static constexpr std::size_t calls_max = 4'096;
   static constexpr std::size_t served_max = 256;
-  static constexpr std::size_t answer_bytes_max = 6 * 1024 * 1024;  // smaller than a link's send buffer
+  // smaller than the transport's send buffer
+  static constexpr std::size_t answer_bytes_max = 6 * 1024 * 1024;
 
-  // Returns an error for a malformed message, which is then ignored.
+  // Handles one received message. Returns an error for a malformed message, which is then ignored.
   using Receive = std::function<Result<void>(const MemberName& from, std::string_view bytes)>;
 
   // All functions are called on the member-calls thread.
   struct Options {
     std::uint64_t self = 0;
-    // Delivers the message only to that incarnation of the member, once and in order. Returns false if the
-    // send queue is full.
+    // Delivers the message once, in order, and only to the process with the member's uid. Returns false if
+    // the send queue is full.
     std::function<bool(const MemberName& to, std::string_view bytes)> send;
     // Calls its argument for each received message, with the authenticated sender.
     std::function<void(const Receive&)> take;
@@ -54,9 +56,9 @@ class MemberCalls {
 
   // Signals that `take` has messages. [any-thread]
   void wake() const;
-  // Sends a request to `member`, which may be this host. Error messages refer to the member as "it". After
-  // `deadline` or `unreachable`, the request may still be executed. After `overloaded` or `invalid_argument`,
-  // the request was not sent. [any-thread]
+  // Sends a request to `member`, which may be this host. The texts of the errors refer to the member as "it".
+  // After the errors `deadline` and `unreachable`, the request may still be executed. After `overloaded` or
+  // `invalid_argument`, the request was not sent. [any-thread]
   void call(const MemberName& member, MemberRequest request, std::chrono::milliseconds timeout,
             Callback<MemberAnswer> done);
 
@@ -69,7 +71,7 @@ class MemberCalls {
     std::chrono::milliseconds timeout{0};
     Clock::time_point deadline;
     Callback<MemberAnswer> done;
-    std::string body{};  // the part received so far
+    std::string body{};  // the part of the reply that has been received so far
   };
   struct Caller {
     MemberName member;
@@ -95,10 +97,10 @@ class MemberCalls {
   std::mutex mutex_;  // guards `new_calls_`
   std::vector<Waiting> new_calls_;
 
-  std::map<std::uint64_t, Waiting> waiting_;  // outgoing calls, by call number
-  std::map<std::uint64_t, Caller> served_;    // incoming calls, by a locally assigned number
+  std::map<std::uint64_t, Waiting> waiting_;  // outgoing calls, keyed by call number
+  std::map<std::uint64_t, Caller> served_;    // incoming calls, keyed by a locally assigned number
   std::uint64_t last_number_ = 0;
-  std::thread thread_;  // declared last, because the thread uses all other members
+  std::thread thread_;  // declared last, because the thread uses all the other fields
 };
 
 }  // namespace shoal::management

@@ -1,6 +1,6 @@
 #pragma once
-// The encoding of calls between members on the channel `management`. host/management/WIRE.md has the format.
-// Pure.
+// These functions encode and decode the calls between cluster members on the transport channel `management`.
+// host/management/WIRE.md specifies the format.
 
 #include <cstddef>
 #include <cstdint>
@@ -23,7 +23,7 @@ struct WireRequest {
   friend bool operator==(const WireRequest&, const WireRequest&) = default;
 };
 
-// The pieces of a reply arrive in order.
+// One piece of a reply. The pieces of a reply arrive in order.
 struct WireAnswer {
   std::uint64_t call = 0;
   std::uint16_t status = 200;

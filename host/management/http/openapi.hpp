@@ -1,5 +1,5 @@
 #pragma once
-// Generates the OpenAPI 3.1 document from the declarations of the endpoints. Pure.
+// openapi_document generates the OpenAPI 3.1 document from the declarations of the HTTP endpoints.
 
 #include <span>
 #include <string>

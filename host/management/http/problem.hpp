@@ -1,5 +1,5 @@
 #pragma once
-// Builds error responses as problem documents (RFC 9457). Pure.
+// These functions build HTTP error responses as problem documents (RFC 9457).
 
 #include <string>
 #include <string_view>

@@ -1,5 +1,6 @@
 #pragma once
-// Rejects requests that a web page could be tricked into sending (CSRF and DNS rebinding). Pure.
+// These functions reject HTTP requests that a web page could trick a browser into sending (CSRF and DNS
+// rebinding).
 
 #include <cstdint>
 #include <optional>
@@ -9,8 +10,8 @@
 
 namespace shoal::management {
 
-// Whether `host` ("name[:port]") is `localhost`, an address in 127.0.0.0/8 or `[::1]`. Any port is accepted,
-// because a tunnel has its own. A web page cannot choose such a name for its server.
+// Whether `host` ("name[:port]") is `localhost`, an address in 127.0.0.0/8 or `[::1]`. A web page cannot
+// choose such a name for its server. Any port is accepted, because a tunnel has its own port.
 bool names_us(std::string_view host);
 
 // Rejects a request whose Host header is missing or fails `names_us`. The error message suggests `port`.
@@ -23,7 +24,8 @@ std::optional<Response> refuse_unsafe(const Request& request);
 // Whether the body is application/x-www-form-urlencoded.
 bool is_form(const Request& request);
 
-// Returns the W3C traceparent, or an empty string if it is malformed, which the standard says to ignore.
+// Returns the W3C traceparent. Returns an empty string if the header is malformed, because the standard says
+// to ignore such a header.
 std::string_view valid_traceparent(const Request& request);
 
 }  // namespace shoal::management

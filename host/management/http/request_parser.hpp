@@ -1,6 +1,6 @@
 #pragma once
-// Fills a request struct from the path, query and body of an HTTP request, as its `describe` function
-// specifies (see api/fields.hpp). Pure.
+// parse_request fills a request struct from the path, query and body of an HTTP request, as the struct's
+// `describe` function specifies (see api/fields.hpp).
 
 #include <span>
 #include <string_view>
@@ -10,8 +10,9 @@
 
 namespace shoal::management {
 
-// `segments` is the request's path, still percent-encoded. Requires: it matches the operation's path.
-// Returns not_found for a malformed identifier in the path, and invalid_argument for any other error.
+// `segments` is the request's path, still percent-encoded. Returns not_found for a malformed identifier in
+// the path, and invalid_argument for any other error.
+// Requires: `segments` matches the operation's path.
 Result<void> parse_request(const Operation& operation, const Request& request,
                            std::span<const std::string_view> segments, Value into);
 

@@ -1,5 +1,6 @@
 #pragma once
-// RouteCall holds a request while its handler runs. Responder lets the handler reply asynchronously. Pure.
+// RouteCall holds an HTTP request while the request's handler runs. Responder lets the handler reply
+// asynchronously.
 
 #include <chrono>
 #include <string>
@@ -17,9 +18,9 @@ struct ResponseContext {
   const Operation* operation = nullptr;
   std::string target;
   Access access = Access::read;  // a dry run of a change is also `read`
-  Deliver deliver;               // empty: too many requests are pending
+  Deliver deliver;               // empty if too many requests are pending
 
-  // `status` 0 selects the operation's first response.
+  // A `status` of 0 selects the operation's first response.
   Response success(Value reply, unsigned status) const;
   Response failure(const Error& cause) const;
 
@@ -32,7 +33,7 @@ struct ResponseContext {
   }
 };
 
-// Valid only while the handler runs.
+// A RouteCall is valid only while the handler runs.
 struct RouteCall {
   const Request& request;
   Asker asker = Asker::client;
@@ -50,8 +51,8 @@ class Responder {
  public:
   explicit Responder(const RouteCall& call) : context_(call.context) {}
 
-  // Returns a callback for the host's result. `convert` builds the reply from that result. It runs on the
-  // management thread, to keep that work off the lanes.
+  // Returns a callback for the host's result. `convert` builds the reply from that result. `convert` runs on
+  // the management thread, to keep that work off the lanes (worker threads).
   template <class T, class Convert>
   Callback<T> with(Convert convert) const {
     return [context = context_, convert](Result<T> result) {

@@ -1,7 +1,7 @@
 #pragma once
-// Router: maps endpoints to their handlers. It matches the path, checks the caller, parses the request,
-// forwards it as its endpoint declares, and writes the reply. It uses no socket, clock or thread.
-// [management]
+// Router maps HTTP endpoints to their handlers. It matches the path, checks the caller, parses the request,
+// forwards the request to another member if the endpoint declares that, and writes the reply. It uses no
+// socket, clock or thread. [management]
 
 #include <chrono>
 #include <cstdint>
@@ -20,7 +20,7 @@ namespace shoal::management {
 
 struct RouteOptions {
   std::uint16_t port = 0;                            // the bound port, for error messages
-  std::chrono::milliseconds answer_timeout{30'000};  // for a request without a timeout of its own
+  std::chrono::milliseconds answer_timeout{30'000};  // applies to a request without its own timeout
 };
 
 // An endpoint and its handler, type-erased.
@@ -72,8 +72,8 @@ class Router {
     add_route(std::move(route));
   }
 
-  // A plain handler is `Handling(In, const RouteCall&)`. It writes the response and does any forwarding
-  // itself.
+  // Adds a plain handler, which has the signature `Handling(In, const RouteCall&)`. Such a handler writes the
+  // response and does any forwarding itself.
   template <class In, class Out, class Handler>
   void add_plain(const Endpoint<In, Out>& endpoint, Handler handler) {
     Route route = route_of(endpoint);

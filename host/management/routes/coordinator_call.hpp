@@ -1,5 +1,6 @@
 #pragma once
-// Sends a request to the coordinator on this host, and replies with its result.
+// call_coordinator sends a request to the shard coordinator on this host, and answers the HTTP request with
+// the result.
 
 #include <functional>
 #include <utility>

@@ -1,5 +1,6 @@
 #pragma once
-// Derives the Prometheus metrics from the description of the status (api/status.hpp). Pure.
+// These functions derive the Prometheus metrics from the `describe` functions of the status (see
+// api/status.hpp).
 
 #include <string>
 #include <string_view>
@@ -10,7 +11,7 @@
 
 namespace shoal::management {
 
-// The body of GET /metrics.
+// Returns the body of GET /metrics.
 std::string metrics_page(Status status);
 
 struct MetricDescription {
@@ -22,7 +23,7 @@ struct MetricDescription {
   std::string_view group_description;
 };
 
-// Every metric that a host can serve, except those that modules register.
+// Describes every metric that a host can serve, except the metrics that modules register.
 std::vector<MetricDescription> describe_metrics();
 
 }  // namespace shoal::management

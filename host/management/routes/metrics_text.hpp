@@ -1,7 +1,7 @@
 #pragma once
-// Writes metric families in Prometheus' text exposition format, version 0.0.4. Pure.
+// MetricsText writes metric families in Prometheus' text exposition format, version 0.0.4.
 //
-// The format: https://prometheus.io/docs/instrumenting/exposition_formats/#text-based-format
+// See https://prometheus.io/docs/instrumenting/exposition_formats/#text-based-format for the format.
 
 #include <concepts>
 #include <cstdint>

@@ -1,13 +1,13 @@
 #pragma once
-// Routes: the router with the handlers of all endpoints. Each resource registers its handlers in its own
-// source file. [management]
+// Routes is the Router with the handlers of all HTTP endpoints. Each resource registers its handlers in its
+// own .cpp file. [management]
 
 #include "host/management/api/host_api.hpp"
 #include "host/management/http/router.hpp"
 
 namespace shoal::management {
 
-// Handlers keep a reference to the router, so it cannot be copied or moved.
+// Handlers keep a reference to the router, so the router cannot be copied or moved.
 class Routes : public Router {
  public:
   Routes(HostApi& host, RouteOptions options);
