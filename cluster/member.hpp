@@ -70,7 +70,7 @@ struct Health {
 
   std::uint32_t refutation = 0;
   std::uint32_t unreachable_through = 0;  // the member is unreachable while `refutation` is below this
-  // the nodes that suspect the member at the current refutation number
+  // The nodes that suspect the member at the current refutation number.
   Observers observers;
 
   bool is_unreachable() const { return unreachable_through > refutation; }

@@ -45,15 +45,15 @@ struct DetectorConfig {
   std::int64_t lost_deadline_ms = 250;   // replaces probe_deadline_ms if the connection closed; scaled too
   std::uint32_t watchers_max = 5;        // how many watchers each member has
   std::uint32_t mediators = 3;           // how many members probe indirectly for this node
-  // the observers needed for `unreachable`, if that many watchers exist
+  // The observers needed for `unreachable`, if that many watchers exist.
   std::uint32_t observers_min = 2;
   std::uint32_t local_health_worst = 4;  // see local_health.hpp
   Lifeguard lifeguard = Lifeguard::on;
   std::int64_t quarantine_after_ms = 120'000;  // how long a member must be continuously unreachable
   std::uint32_t quarantine_probes_min = 10;    // how many consecutive probes of one watcher must fail
-  // if this node wakes up this late, its pending probes are excused
+  // If this node wakes up this late, its pending probes are excused.
   std::int64_t stall_ms = 300;
-  // the probes per interval, while most of this node's probes fail
+  // The probes per interval, while most of this node's probes fail.
   std::uint32_t sweep_probes_max = 64;
   SuspicionConfig suspicion;
 };

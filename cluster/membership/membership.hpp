@@ -38,9 +38,8 @@ struct GossipConfig {
   std::int64_t interval_ms = 200;  // the gossip interval, while there is something to gossip
   std::uint32_t fanout = 3;        // the number of recipients in each round
   double tellings_factor = 4;      // scales how often a change is sent; see rumours.hpp
-  std::size_t message_bytes_max =
-      // fits a datagram; a table sync or a single long member entry may exceed this
-      1'200;
+  // This size fits a datagram. A table sync or a single long member entry may exceed it.
+  std::size_t message_bytes_max = 1'200;
   std::size_t metrics_max = 8;               // the most members whose metrics one message carries
   std::size_t rumours_max = 128;             // if more members have changed, tables are synced instead
   std::size_t told_on_max = 16;              // the most changes from a table sync that are gossiped further
@@ -57,7 +56,7 @@ struct MembershipConfig {
   DowningConfig downing;
   MembersMin members_min;
   Settings settings;  // these settings must be equal on all members
-  // for each setting, the advice for a node whose value differs
+  // For each setting, the advice for a node whose value differs.
   std::map<std::string, std::string> advice;
   std::int64_t weakly_up_after_ms = 7'000;       // 0 means never
   std::int64_t leave_deadline_ms = 10'000;       // how long an exiting node waits for its removal

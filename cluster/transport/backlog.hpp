@@ -44,7 +44,7 @@ class Backlog {
 
   std::size_t bytes_max_;
   std::size_t bytes_ = 0;
-  // the bytes per descriptor since the receiver fell behind
+  // The bytes per descriptor since the receiver fell behind.
   std::unordered_map<int, std::size_t> excess_bytes_;
 };
 

@@ -36,7 +36,7 @@ struct Counters {
   std::uint64_t connections_made = 0, connections_lost = 0, connections_failed = 0;
   std::uint64_t hellos_refused = 0;  // connections whose hello this node refused
   std::uint64_t keys_refused = 0;    // keys that this node refused because they are not on the allow list
-  // handshakes that failed because of garbage, timeouts or other protocols
+  // Handshakes that failed because of garbage, timeouts or other protocols.
   std::uint64_t handshakes_failed = 0;
 };
 

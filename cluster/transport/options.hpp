@@ -42,7 +42,7 @@ struct Limits {
   std::int64_t acknowledge_ms = 2;
   std::int64_t remind_ms = 250;       // the interval of requests for outstanding acknowledgements
   std::int64_t heartbeat_ms = 5'000;  // two unanswered heartbeats in a row close a connection
-  // an idle connection is closed after this, and reopened on demand
+  // An idle connection is closed after this, and reopened on demand.
   std::int64_t idle_close_ms = 60'000;
   std::int64_t spin_us = 200;  // how long the transport thread busy-polls; see Spin
 };

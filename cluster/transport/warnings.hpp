@@ -13,7 +13,7 @@ namespace shoal::transport {
 class Warnings {
  public:
   static constexpr std::int64_t again_ms = 10'000;
-  // the limit per `again_ms`, as unknown peers can provoke any number
+  // The limit of warnings per `again_ms`. It is needed because unknown peers can provoke any number.
   static constexpr std::size_t told_max = 100;
 
   explicit Warnings(std::function<void(const std::string&)> warn) : warn_(std::move(warn)) {}

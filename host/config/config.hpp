@@ -28,7 +28,7 @@ struct Node {
   std::uint32_t turn_warning_ms = 5'000;  // warn about a handler that runs longer; 0 disables this
   std::uint32_t progress_warning_ms = 60'000;
   std::uint64_t memory_limit_bytes = 0;  // 0 selects the cgroup's limit, or the machine's memory
-  // passivate entities at this percentage of the limit; 0 disables this
+  // Passivate entities at this percentage of the limit; 0 disables this.
   std::uint32_t memory_shed_percent = 80;
   std::uint32_t memory_shed_target_percent = 75;
   std::uint32_t memory_poll_ms = 5'000;
@@ -117,11 +117,11 @@ struct Module {
 
 struct EntityType {
   std::string name;
-  // the id of the module that must provide the type; empty for any module
+  // The id of the module that must provide the type; empty for any module.
   std::string module;
-  // the role that a member needs to run the type's shards; empty for any member
+  // The role that a member needs to run the type's shards; empty for any member.
   std::string role;
-  // for a type without a source; otherwise the partition count applies
+  // The shard count of a type without a source. Otherwise the partition count applies.
   std::optional<std::uint32_t> shards;
   std::string partitioner = "auto";       // maps an entity id to a shard: auto, murmur2, crc32 or fnv1a
   std::string durability = "none";        // none, state or events
@@ -187,7 +187,7 @@ struct Source {
   std::optional<std::string> dead_letter_topic;
   std::uint32_t commit_interval_ms = 1'000;
   std::uint32_t commit_records = 100'000;  // commit early after this many processed records
-  // the limit of consumed but unfinished records per partition
+  // The limit of consumed but unfinished records per partition.
   std::uint32_t in_flight_records_max = 100'000;
 };
 

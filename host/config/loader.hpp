@@ -26,7 +26,7 @@ struct LoadOptions {
 
 // An effective value, ready for display, with secrets masked.
 struct Setting {
-  // the TOML table's header, such as "[node]", "[[sources]]" or "[types.aircraft.config]"
+  // The TOML table's header, such as "[node]", "[[sources]]" or "[types.aircraft.config]".
   std::string header;
   std::string path;             // such as "node.lanes", "sources[0].topics" or "types.aircraft.config.limit"
   std::string key;              // the key as TOML writes it inside its table

@@ -94,7 +94,7 @@ class Deployer {
   Options options_;
   Now now_;
   bool has_table_ = false;
-  // the configured modules, and up to `entries_max` more from the table
+  // The configured modules, and up to `entries_max` more from the table.
   std::map<std::string, Module> modules_;
 };
 

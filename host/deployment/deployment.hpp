@@ -77,14 +77,14 @@ struct Deployment {
   std::optional<File> former_file{};  // the file that a rollback loads after a completed replacement
   std::uint32_t share = full_share;
   Losses allowed{};
-  // the module was added at run time, so members that do not configure it load it too
+  // True if the module was added at run time, so members that do not configure it load it too.
   bool is_for_all = false;
   std::uint64_t attempt = 0;    // the deployment's number when the latest load began
   std::int64_t ended_ms = 0;    // Unix time at which the last replacement completed
   std::int64_t crashed_ms = 0;  // Unix time of the last crash that changed the deployment
   std::string note{};           // the reason for a rollback or a refused load
-  // The hashes of the files that members have configured, and of the files that were loaded by command,
-  // oldest first. The lists are separate so that many loads cannot evict the members' configured files.
+  // The hashes of the files that members have configured, and of the files that have been loaded, oldest
+  // first. The lists are separate so that many loads cannot evict the members' configured files.
   std::vector<std::string> configured{};
   std::vector<std::string> loaded{};
   std::vector<std::string> types{};

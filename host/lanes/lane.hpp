@@ -178,7 +178,7 @@ class Lane {
   bool was_idle_ = false;
   Clock::time_point tick_due_{};
   Clock::time_point rotate_due_{};
-  // the deadline for replies, set when the lane starts draining
+  // The deadline for replies, set when the lane starts draining.
   std::optional<Clock::time_point> replies_until_;
   std::atomic<LaneStep> step_{LaneStep::runs};
   std::thread thread_;

@@ -52,7 +52,7 @@ struct Rollout {
   // Null if only one generation runs. Requires: it has the same name as `old_type`, is blocking only if
   // `old_type` is and vice versa, and uses the same codecs for the messages that both have.
   std::shared_ptr<const EntityType> new_type{};
-  // the percentage of ids that belong to `new_type`: those with hash_of(id) % 100 < share
+  // The percentage of ids that belong to `new_type`: those with hash_of(id) % 100 < share.
   std::uint32_t share = 0;
   Stage stage = Stage::switching;
   OnStuck on_stuck = OnStuck::stay;

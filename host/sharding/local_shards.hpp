@@ -58,7 +58,7 @@ class LocalShards {
     bool is_open = false;
     bool is_closing = false;
     bool is_given_away = false;  // the region has requested the close
-    // the assignment under which another owner has fenced this host
+    // The assignment under which another owner has fenced this host.
     std::optional<sharding::Decision> standing{};
   };
 

@@ -42,7 +42,7 @@ class ModuleOffsets {
     std::string source;
     std::vector<kafka::TopicPartition> partitions;
   };
-  // one entry per partition; nullopt if the module has no offset
+  // The result has one entry per partition, which is nullopt if the module has no offset.
   using Starts = std::vector<std::optional<Offset>>;
 
   explicit ModuleOffsets(Options options);

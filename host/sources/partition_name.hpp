@@ -1,5 +1,5 @@
 #pragma once
-// Formats a partition's name for messages.
+// name_of formats a Kafka partition as "topic/partition", for error and log messages.
 
 #include <string>
 

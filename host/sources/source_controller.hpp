@@ -135,16 +135,16 @@ class SourceController {
     std::string reason;
     std::unique_ptr<SourceProgress> progress;
     std::map<std::string, std::string> issues;  // keyed by "topic/partition"
-    // issues that the [sources] thread has yet to resolve
+    // Issues that the [sources] thread has yet to resolve.
     std::vector<lanes::Issue> questions;
     std::vector<std::string> topics;  // the topics that are consumed
-    // for each matching topic that is not consumed, the reason
+    // For each matching topic that is not consumed, the reason.
     std::map<std::string, std::string> refused;
     std::vector<lanes::PartitionPlan> partitions;  // the partitions that this or another host consumes
-    // partitions that have no start offset yet, keyed by name
+    // Partitions that have no start offset yet, keyed by name.
     std::map<std::string, lanes::Issue> awaiting_start;
     std::string start_lookup_error;  // the error of the last lookup of start offsets
-    // consuming starts once entities can send messages to this type
+    // Consuming starts once entities can send messages to this type.
     std::string awaited_type;
     // Only the [sources] thread uses the remaining members.
     Retry opening{{500, 5'000}};
@@ -161,7 +161,7 @@ class SourceController {
     // before the last check.
     std::vector<LogIdentity> ends;
     std::set<std::string> gone;  // topics that were missing at the last check
-    // a topic was recreated or truncated, so the source is held until a restart
+    // True if a topic was recreated or truncated, so the source is held until a restart.
     bool needs_restart = false;
   };
   // Where consuming a partition starts if the shard's own log has no offset for that partition.
@@ -264,7 +264,7 @@ class SourceController {
   mutable std::mutex mutex_;
   std::condition_variable changed_;
   std::map<std::string, std::string> module_of_type_;  // the module id of each loaded entity type
-  // loaded entity types that their sources have not opened yet
+  // Loaded entity types that their sources have not opened yet.
   std::map<std::string, modules::Rollout> unopened_;
   // The entity types that sources have opened. Some of them cannot receive messages from entities yet. The
   // [sources] thread writes this map under the mutex.

@@ -46,7 +46,7 @@ class StrategyPool final : public Strategies {
   const ProcessOptions options_;
   mutable std::mutex mutex_;
   std::map<std::string, Running> running_;  // keyed by strategy name
-  // replaced threads, until `follow` finds that they have ended
+  // Replaced threads, until `follow` finds that they have ended.
   std::vector<std::unique_ptr<StrategyThread>> retired_;
   std::vector<Answered> unanswerable_;  // the answers to requests for unknown strategies
 };

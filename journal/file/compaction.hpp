@@ -36,7 +36,7 @@ class Compaction {
     Volume volume;
     bool goes = false;                    // the volume is deleted entirely, because no claim references it
     std::vector<std::uint64_t> segments;  // the segments to delete, in ascending order
-    // the spares (obsolete segments kept for reuse) to delete, ascending
+    // The spares (obsolete segments kept for reuse) to delete, ascending.
     std::vector<std::uint64_t> spares;
     std::uint64_t bytes = 0;  // the size of those segments and spares
   };

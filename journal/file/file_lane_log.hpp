@@ -93,7 +93,7 @@ class FileLaneLog : public LaneLog {
   virtual void on_command() {}
   // Whether `work` has something to do. Requires: `mutex_` is held. [log]
   bool has_commands() const;
-  // true while the disk is full [log]
+  // True while the disk is full. [log]
   bool waits_for_capacity() const { return writing_ != nullptr; }
   bool wants_mark() const { return !is_marked_ && !waits_for_capacity(); }  // `idle` would write a mark [log]
 

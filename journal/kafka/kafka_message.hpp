@@ -19,7 +19,8 @@ inline constexpr std::size_t kafka_head_bytes = 104;
 
 // These values are stored in topics, so they must never be reused.
 enum class KafkaMessageKind : std::uint32_t {
-  // never written; stands for a Kafka record without the journal's magic bytes, which is skipped
+  // This kind is never written. It stands for a Kafka record without the journal's magic bytes, which readers
+  // skip.
   foreign = 0,
   identity = 1,  // stores the journal id; written if partition 0 is still empty
   claim = 2,     // opens an epoch, if `may_follow` allows it after the last claim

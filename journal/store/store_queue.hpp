@@ -120,7 +120,7 @@ class StoreQueue : public LaneStore {
   std::deque<Read> to_read_;
   bool is_stuck_ = false;  // the last write failed
   std::unordered_map<LogShard, std::unique_ptr<StoreWalk>> walks_;
-  // the StoreShard::ownership in which each shard failed
+  // For each shard that has failed, the StoreShard::ownership in which it failed.
   std::unordered_map<LogShard, std::uint64_t> failed_;
 };
 

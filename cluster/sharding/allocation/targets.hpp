@@ -25,9 +25,9 @@ struct Target {
   std::vector<Uid> homes;                        // indexed by shard; may be empty
   std::map<std::uint32_t, std::string> reasons;  // keyed by shard; not every shard has a reason
   std::optional<TypeNumber> anchor;              // set for a co-located type
-  // shards that already have a home may also move towards this target
+  // True if shards that already have a home may also move towards this target.
   bool is_fresh = false;
-  // an operator applied this target, so it stays fresh until it is reached
+  // True if an operator applied this target, so it stays fresh until it is reached.
   bool is_applied = false;
 };
 

@@ -70,7 +70,7 @@ class TypeSnapshot {
   const HomeTable::Type& type_;
   Candidates candidates_;
   std::vector<Shard> shards_;
-  // the part of each candidate's report that is not read yet
+  // The part of each candidate's report that is not read yet.
   std::vector<std::span<const LocalShard>> unread_;
 };
 

@@ -62,7 +62,7 @@ class Planner {
   const std::map<Uid, Report>& reports_ = known_.reports;
   Targets& targets_;
   bool has_placed_ = false;
-  // the deadlines of shards that a former owner has yet to close
+  // The deadlines of shards that a former owner has yet to close.
   std::map<ShardKey, std::int64_t> overdue_at_ms_;
   std::int64_t wakeup_ms_ = never_ms;
 

@@ -74,7 +74,7 @@ struct Update {
 
 // The coordinator sends heartbeats, unless its log is stalled.
 struct Heartbeat {
-  // the version of the coordinator's table; its number is 0 if there is no table yet
+  // The version of the coordinator's table; its number is 0 if there is no table yet.
   Decision version;
   std::uint64_t report_sequence = 0;  // the sequence number of the last report from the receiving member
   friend bool operator==(const Heartbeat&, const Heartbeat&) = default;
@@ -89,7 +89,7 @@ struct TableWanted {
 struct Offer {
   TypeNumber number;
   TypeSpec spec;
-  // the role that a host needs for the type's shards; if empty, any member will do
+  // The role that a host needs for the type's shards; if empty, any member will do.
   std::string role;
   std::uint32_t state_version = 0;  // the newest state format version that the module can read
   friend bool operator==(const Offer&, const Offer&) = default;

@@ -102,7 +102,7 @@ class ModuleRuntime : public deployment::Runtime {
   std::set<std::filesystem::path> retained_copies_;
   mutable std::mutex mutex_;  // guards the members below
   std::vector<management::ModuleInfo> listed_;
-  // the generations that have entity types
+  // The generations that have entity types.
   std::vector<std::shared_ptr<const modules::Generation>> measured_;
 };
 

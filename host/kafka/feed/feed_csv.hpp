@@ -20,7 +20,7 @@ struct FeedOptions {
   std::string key_column;
   std::string bootstrap_servers;
   std::optional<double> rate_per_second;  // must be above 0; if empty, the rate is not limited
-  // the most rows to send; 0 only checks the file, broker and topic
+  // The most rows to send; 0 only checks the file, broker and topic.
   std::optional<std::uint64_t> limit;
   bool progress = true;                       // whether to show a progress line on stderr
   std::map<std::string, std::string> client;  // librdkafka properties; see client_config.hpp

@@ -17,7 +17,7 @@ inline constexpr const char* mock_cluster_notice =
 
 struct MockClusterOptions {
   std::vector<std::pair<std::string, int>> topics;  // each topic's name and partition count
-  // if set, this file holds HOST:PORT while the cluster runs
+  // If set, this file holds HOST:PORT while the cluster runs.
   std::filesystem::path bootstrap_file;
 };
 

@@ -61,14 +61,14 @@ struct LaneOptions {
   MakeReader make_reader;  // if empty, the lane creates a LaneConsumer from `kafka`
   std::size_t record_bytes_max = 1'000'000;
   std::uint64_t random_seed = 0;
-  // random for each run of the host; in a cluster, the host's uid
+  // A random number for each run of the host. In a cluster, it is the host's uid.
   std::uint64_t host_number = 0;
   std::chrono::milliseconds tell_hold{1'000};  // messages to a full lane wait this long
   OnIssue on_issue;
   DeadLetterLog* dead_letters = nullptr;   // may be null
   std::chrono::milliseconds lease{2'000};  // how long a durable shard may reply without writing to its log
   std::size_t checkpoint_bytes = checkpoint_bytes_default;
-  // the time for replaying logs in each iteration of the lane's loop
+  // The time for replaying logs in each iteration of the lane's loop.
   std::chrono::nanoseconds replay_slice{500'000};
   LaneClock clock;
   TellTimes tell_times;

@@ -30,7 +30,7 @@ struct TypePlan {
   std::shared_ptr<const std::atomic<std::uint32_t>> active_max{};
   std::shared_ptr<BlockingPool> pool{};  // set only for a blocking type
   std::shared_ptr<ShardLoads> loads{};   // shared by all lanes; null if load is not measured
-  // receives the lane's progress in a module replacement; may be null
+  // Receives the lane's progress in a module replacement. The pointer may be null.
   std::shared_ptr<TypeRollout> rollout{};
 };
 
@@ -57,7 +57,7 @@ struct LaneType {
   TypePlan plan;
   std::unique_ptr<TypeMemory> memory;
   std::unique_ptr<BlockingPort> blocking;  // set for a blocking type
-  // indexed by shard number; null for a shard that is not on this lane
+  // The shards, indexed by shard number. An entry is null if that shard is not on this lane.
   std::vector<std::unique_ptr<Shard>> shards;
 };
 

@@ -27,7 +27,7 @@ class DeadLetterEmits {
     NextRecord& next;
     Positions& positions;
     Recorder& recorder;
-    // the type is event-sourced, so nothing stays buffered between turns
+    // True if the type is event-sourced, so nothing stays buffered between turns.
     bool takes_events;
     std::function<void(const Turn&)> hold_outputs;  // holds back the turn's outputs until the commit
   };

@@ -90,7 +90,7 @@ class LogAppender {
   std::size_t repeated_bytes_ = 0;
   std::uint32_t state_version_ = 0;          // the newest version since the last checkpoint began
   std::uint32_t earlier_state_version_ = 0;  // the newest version before that checkpoint
-  // the sequence number of that checkpoint's last log record; 0 until it ends
+  // The sequence number of that checkpoint's last log record; 0 until it ends.
   std::uint64_t checkpoint_end_ = 0;
 };
 

@@ -1,8 +1,8 @@
 #pragma once
 // Positions tracks which Kafka records a durable shard has processed, and supplies that information for the
 // shard's log. A position is the topic, partition and offset of a Kafka record. It is in one of three states:
-// - staged: the turn that handled the Kafka record has changes to log, and the next log record will contain
-//   both the changes and the position;
+// - staged: the turn (handler call) for the Kafka record has changes to log, and the next log record will
+//   contain both the changes and the position;
 // - unlogged: the turn has nothing to log, so the position waits for the next log record that is written
 //   anyway;
 // - logged: the position is in the log.
@@ -115,7 +115,7 @@ class Positions {
   UnloggedRecords unlogged_;
   std::int64_t unlogged_from_ns_ = 0;  // the last tick at which no position was unlogged
   bool begins_partition_ = false;      // one of the unlogged positions is the start of a partition
-  // the sequence number of the last log record with the start of a partition
+  // The sequence number of the last log record with the start of a partition.
   std::uint64_t begun_ = 0;
 };
 

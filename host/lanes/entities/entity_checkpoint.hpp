@@ -63,7 +63,7 @@ class EntityCheckpoint {
     std::optional<std::uint64_t> reloads;
     Step step = Step::active;
     std::vector<std::string> in_memory;  // without a store, the ids that remain to be written
-    // the StoredStates::puts value that must reach the store before the scan
+    // The StoredStates::puts value that must reach the store before the scan.
     std::uint64_t puts = 0;
     std::size_t in_store_min = 0;  // the scan has to find at least this many states
     std::size_t walked = 0;

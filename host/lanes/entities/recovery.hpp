@@ -99,7 +99,7 @@ class Recovery {
   // The entities that set reminders in their constructor during the replay.
   std::vector<std::string> to_reconstruct_;
   std::deque<Deferred> deferred_;
-  // this many entries at the front of `deferred_` wait for the store
+  // This many entries at the front of `deferred_` wait for the store.
   std::size_t fetching_ = 0;
   std::unordered_set<std::string> deferred_ids_;  // the entities that `deferred_` changes
 };

@@ -89,7 +89,7 @@ class ShardEntities : private EntityTable {
 
  private:
   bool is_durable_;
-  // indexed by Entity::attachment; null entries are free
+  // The attachments, indexed by Entity::attachment. Null entries are free.
   std::vector<std::unique_ptr<Attachment>> attachments_;
   std::vector<std::uint32_t> free_attachments_;
   bool is_closing_ = false;

@@ -47,7 +47,7 @@ struct TypePolicy {
   RequestWindow::Options requests;
   // These two settings apply only to a blocking type, which runs in its own thread pool.
   std::uint32_t blocking_threads = 16;
-  // warn about a handler that runs longer; 0 disables the warning
+  // Warn about a handler that runs longer; 0 disables the warning.
   std::chrono::milliseconds blocking_warning{60'000};
 };
 

@@ -28,9 +28,9 @@ using PolicyOf = std::function<TypePolicy(const modules::EntityType&)>;
 // The parameters with which a shard opens on a cluster member.
 struct ShardOpening {
   std::optional<journal::Decision> decision;  // the coordinator's assignment; nullopt without a cluster
-  // the encoded Kafka offsets at which the shard's previous host stopped; may be empty
+  // The encoded Kafka offsets at which the shard's previous host stopped; may be empty.
   std::string handover;
-  // the newest state format version in the log, as far as the coordinator knows
+  // The newest state format version in the log, as far as the coordinator knows.
   std::uint32_t state_version = 0;
 };
 

@@ -30,7 +30,7 @@ class TurnWatchdog {
     std::string version;
   };
   struct State {
-    // the duration of the current turn, if a check has seen that turn
+    // The duration of the current turn, if a check has seen that turn.
     double seconds = 0;
     std::optional<management::StuckTurn> stuck;  // set if the duration exceeds `warn_after`
   };

@@ -55,7 +55,7 @@ struct SourcePlan {
   std::uint64_t commit_records = 100'000;
   std::uint64_t in_flight_records_max = 100'000;
   std::shared_ptr<journal::KafkaConnections> connections;  // updated by the lane's consumer; may be null
-  // for a source that is already open, only the new partitions
+  // The partitions to consume. For a source that is already open, these are only the new partitions.
   std::vector<PartitionPlan> partitions;
 };
 
@@ -141,13 +141,13 @@ struct LanePartition {
   std::uint64_t origin = 0;  // tags the partition's outputs, so that a delivery report finds this ledger
   OffsetLedger ledger;
   Offset position;  // the next offset to consume
-  // the offset of the last requested commit; -1 if it must be committed again
+  // The offset of the last requested commit; -1 if it must be committed again.
   Offset asked{-1};
   Offset confirmed;            // the last committed offset that Kafka has confirmed
   bool commit_is_out = false;  // the last commit is still in flight
   bool commit_fails = false;   // the last commit failed
   bool is_leaving = false;     // the partition is about to be released, and is no longer read
-  // the partition's end offset, if no record lies between `position` and the end
+  // The partition's end offset, if no record lies between `position` and the end.
   std::optional<Offset> end;
   std::uint32_t source_number = 0;  // the number by which a durable shard's log identifies the topic
   Offset replayed_up_to{0};         // a durable shard's log may already cover records below this offset
@@ -163,7 +163,7 @@ struct LanePartition {
   std::optional<Offset> damaged;          // the offset whose record arrived corrupt
   std::uint64_t retained_records = 0;     // the number of records that are queued at their entities
   std::size_t retained_bytes = 0;         // the size of those records
-  // the number of asks and reliable tells that unfinished records wait for
+  // The number of asks and reliable tells that unfinished records wait for.
   std::uint64_t awaited_messages = 0;
 };
 

@@ -80,16 +80,16 @@ class FailureBudget {
 
   std::uint64_t failing() const { return failing_.size(); }
   std::uint64_t parked() const { return parked_.size(); }
-  // failing entities dropped because of entities_max
+  // Counts the failing entities that were dropped because of entities_max.
   std::uint64_t forgotten() const { return forgotten_; }
   std::uint64_t parks_refused() const { return parks_refused_; }  // entities not parked because of parked_max
 
  private:
   struct Failing {
     std::string id;
-    // failure times within the window, oldest first; at most failures_max
+    // Failure times within the window, oldest first; at most failures_max.
     std::vector<std::int64_t> failed_ms;
-    // the number of consecutive failures that were less than a window apart
+    // The number of consecutive failures that were less than a window apart.
     std::uint32_t run = 0;
     std::int64_t alive_from_ms = 0;  // the time of the last failure or restart
   };
@@ -104,7 +104,7 @@ class FailureBudget {
   void forget(Order::iterator failing);
 
   FailurePolicy policy_;
-  // sorted by the time of the last failure, oldest first
+  // The failing entities, sorted by the time of their last failure, oldest first.
   Order order_;
   std::unordered_map<std::string_view, Order::iterator> failing_;  // the keys point into `order_`
   std::map<std::string, Parked, std::less<>> parked_;

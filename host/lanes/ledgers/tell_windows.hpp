@@ -79,9 +79,9 @@ class TellWindows {
     std::optional<std::uint64_t> resend_from{};  // during a retransmission, the next tell to resend
     std::uint8_t distance = 0;                   // the receiver's `distance()`, from its last acknowledgement
     bool holds = false;                          // the window is full
-    // an error has been reported because the tells cannot be sent
+    // True if an error has been reported because the tells cannot be sent.
     bool is_reported = false;
-    // acknowledgements have arrived that are not in the shard's log yet
+    // True if acknowledgements have arrived that are not in the shard's log yet.
     bool is_to_be_noted = false;
 
     std::uint64_t next() const { return first + queue.size(); }

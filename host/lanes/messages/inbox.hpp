@@ -76,7 +76,7 @@ class Inbox {
   TaskQueue tasks_;
   moodycamel::ConcurrentQueue<kafka::DeliveryReport> reports_;
   std::atomic<std::size_t> batch_bytes_{0};
-  // counted separately, so that other hosts cannot starve local lanes
+  // Bytes from other hosts are counted separately, so that these hosts cannot starve local lanes.
   std::atomic<std::size_t> remote_bytes_{0};
   std::atomic<bool> capacity_again_{false};  // an empty span of reports has arrived
   std::atomic<bool> sleeping_{false};

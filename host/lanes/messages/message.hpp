@@ -21,7 +21,7 @@ struct Message {
   std::string traceparent;
   std::string request_id;  // an optional idempotency key of at most 255 bytes
   bool only_if_active = false;
-  // the confirmation that a tell's sender wants in `on_reply`
+  // The confirmation that a tell's sender wants in `on_reply`.
   Receipt receipt = Receipt::none;
   std::chrono::steady_clock::time_point deadline;  // an ask is dropped after this time
   OnReply on_reply;                                // empty for a tell without a receipt

@@ -46,7 +46,7 @@ struct MessageBatch {
   LaneAddress from;            // the sending lane; set only if the batch comes from another host
   Credit credit;               // set only if the batch comes from another host
   std::uint32_t messages = 0;  // the number of messages; set only if the batch comes from another host
-  // the envelopes were set aside earlier, because their shard could not take them
+  // True if the envelopes were set aside earlier, because their shard could not take them.
   bool has_waited = false;
 
   bool empty() const { return envelopes.empty(); }

@@ -32,7 +32,7 @@ class HostLink {
 
 struct ShardHome {
   std::uint64_t host = 0;  // the owner's uid, even if the owner is this host; 0 if there is no owner
-  // the number of the coordinator's decision that assigned or unassigned the shard
+  // The number of the coordinator's decision that assigned or unassigned the shard.
   std::uint64_t decision = 0;
   bool is_settled = false;  // every former owner has released the shard
   std::string why;          // tells operators why the shard has no owner or is not settled; may be empty

@@ -59,7 +59,7 @@ class LeaveFlushes {
   bool is_leave_known_ = false;
   std::map<HostIndex, Acks> sent_;
   std::map<LaneAddress, DecisionStamp> received_;
-  // the value is the host's uid, because a HostIndex can be reused
+  // The acknowledged lanes, each with its host's uid, because a HostIndex can be reused.
   std::map<LaneAddress, std::uint64_t> departed_;
 };
 

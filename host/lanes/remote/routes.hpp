@@ -148,7 +148,7 @@ class Routes {
     bool is_homeless = false;
     std::int64_t flush_sent_ns = 0;
     std::optional<std::int64_t> unanswerable_ns;  // the time from which no flush ack could be expected
-    // before this time, the route does not reopen under the same decision
+    // Before this time, the route does not reopen under the same decision.
     std::int64_t retry_ns = 0;
     EnvelopeBuffer returned;
     EnvelopeBuffer held;

@@ -49,7 +49,7 @@ class SectionWriter {
 // itself.
 struct SectionEntry {
   bool is_credit = false;
-  // the local lane to which a flow-control credit or a returning envelope is addressed
+  // The local lane to which a flow-control credit or a returning envelope is addressed.
   std::uint16_t lane = 0;
   Credit credit;
   EnvelopeParts parts;

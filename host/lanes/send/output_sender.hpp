@@ -43,9 +43,9 @@ class OutputSender {
 
   LaneContext& ctx_;
   std::vector<kafka::DeliveryReport> reports_;  // the reports that are being processed
-  // unsent dead letters for consumed records, keyed by their original tags
+  // Unsent dead letters for consumed records, keyed by their original tags.
   RefusedEmits letters_;
-  // a counter that distinguishes several dead letters of one record
+  // A counter that distinguishes several dead letters of one record.
   std::uint32_t letters_retained_ = 0;
 };
 

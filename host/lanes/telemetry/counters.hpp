@@ -61,9 +61,9 @@ struct PartitionCounters {
   std::atomic<std::int64_t> position{unknown_offset};        // the next offset to consume
   std::atomic<std::int64_t> next_commit{unknown_offset};     // the offset that may be committed
   std::atomic<std::int64_t> high_watermark{unknown_offset};
-  // offsets that Kafka deleted before they were read
+  // Offsets that Kafka deleted before they were read.
   std::atomic<std::uint64_t> lost{0};
-  // the timestamp of the last consumed record, in ms
+  // The timestamp of the last consumed record, in ms.
   std::atomic<std::int64_t> last_timestamp{unknown_offset};
 };
 
@@ -115,7 +115,7 @@ struct RemoteCounters {
   std::atomic<std::uint64_t> held{0};        // messages that had to wait until their shard had a host
   std::atomic<std::uint64_t> held_bytes{0};  // bytes that wait for a host, as of the last tick
   std::atomic<std::uint64_t> returned{0};    // messages that a moved shard's previous host returned
-  // messages refused because a queue was full or no host had the shard
+  // Messages refused because a queue was full or no host had the shard.
   std::atomic<std::uint64_t> refused{0};
   std::atomic<std::uint64_t> in_doubt{0};  // messages sent to a host that was then lost; they may have run
   std::atomic<bool> has_parted{false};     // the host is leaving, and no message needs this lane any more

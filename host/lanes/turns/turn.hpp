@@ -51,7 +51,7 @@ struct TurnStart {
   std::string_view entity_id;
   const shoal_record* record = nullptr;  // set if a Kafka record caused the turn
   const Envelope* message = nullptr;     // set if a tell or an ask caused the turn
-  // attached to the emitted records, and returned in their delivery reports
+  // The tag is attached to the emitted records, and returned in their delivery reports.
   std::uint64_t tag = 0;
 };
 

@@ -47,7 +47,7 @@ struct MessageEffects {
   // modules, which only store it and pass it back.
   struct Token {
     std::uint64_t host_number;  // identifies the process run of the asker's host
-    // its host index is left out, because that index means nothing to another process
+    // The address omits the host index, because that index means nothing to another process.
     ReplyAddress address;
     std::uint32_t is_request;  // the receiver stores the reply in case the ask is retried
   };

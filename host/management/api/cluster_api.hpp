@@ -18,7 +18,7 @@ namespace shoal::management {
 // One node's view of the cluster.
 struct ClusterView {
   std::string cluster;  // the cluster's name
-  // this node; its status is Joining until it is admitted, and Removed at the end
+  // This node; its status is Joining until it is admitted, and Removed at the end.
   ClusterMember self;
   std::vector<ClusterMember> members;  // sorted by address; includes `self`
   std::string leader;                  // the leader's address; empty if there is no leader

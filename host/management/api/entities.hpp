@@ -1,5 +1,6 @@
 #pragma once
-// The endpoints for entities: sending messages, inspecting state and history, and parked entities.
+// This file declares the HTTP endpoints for entities. They send messages, inspect an entity's state and
+// history, and manage parked entities, which reject messages after repeated failures.
 
 #include <array>
 #include <cstddef>

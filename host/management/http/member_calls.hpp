@@ -30,7 +30,7 @@ class MemberCalls {
  public:
   static constexpr std::size_t calls_max = 4'096;
   static constexpr std::size_t served_max = 256;
-  // smaller than the transport's send buffer
+  // This limit is smaller than the transport's send buffer.
   static constexpr std::size_t answer_bytes_max = 6 * 1024 * 1024;
 
   // Handles one received message. Returns an error for a malformed message, which is then ignored.
