@@ -188,7 +188,8 @@ class OffsetStorage(HostCase):
         file.write_text("nonsense\n", encoding="ascii")
         host = self.host("broken", {"file": str(file)}, offsets="module:offset_store")
         host.start()
-        self.wait_unready(host, "offset_store failed to return the offsets of topic broken", "the line 'nonsense'")
+        reason = "offset_store failed to return the offsets of topic broken"
+        self.wait_unready(host, reason, "the line 'nonsense'")
         mended = self.folder / "mended.offsets"
         mended.write_text("kept broken 0 3\n", encoding="ascii")
         mended.replace(file)  # the module must never find the file empty
