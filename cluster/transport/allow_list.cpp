@@ -117,7 +117,7 @@ Result<void> revoke(const std::filesystem::path& path, const PublicKey& key) {
   SHOAL_TRY(file, read_file(path));
   const std::size_t number = line_with(file.text, key);
   if (number == 0) {
-    return error(ErrorCode::not_found, "{} has no line for key {}", path.string(), to_hex(key));
+    return error(ErrorCode::not_found, "{} has no entry for key {}", path.string(), to_hex(key));
   }
   return replace_file(path, without_line(file.text, number), readable_by_all);
 }

@@ -89,8 +89,8 @@ Result<void> Registry::refuse_duplicate_types(const Begun& begun,
                      other->name, about(*loaded.generation), loaded.generation->source().string());
       }
       return error(ErrorCode::already_exists,
-                   "{}the names of entity type {} and of {}, provided by {}, have the same CRC32C, which "
-                   "identifies them in the journal and between hosts: rename one",
+                   "{}entity type {} and entity type {} (from {}) have names with the same CRC32C, which "
+                   "identifies a type in the journal and between hosts: rename one of them",
                    file, (*same)->name, other->name, about(*loaded.generation));
     }
   }

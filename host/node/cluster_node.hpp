@@ -1,11 +1,11 @@
 #pragma once
 // ClusterNode makes a host a member of a cluster. It runs a `cluster::Membership` over a transport on a
-// dedicated thread, "membership", so that neither a loading module nor a blocked worker thread delays the
+// dedicated thread, "membership", so that neither a slow module load nor a blocked worker thread delays the
 // reply to a failure detector's probe.
 //
-//   transport ──arrived, changed──► wake ─► messages, lost connections, commands, tick ─► send
-//   commands of other threads ────►  ▲                     │
-//                 Membership::wakeup_ms                    └─► ClusterHistory (view, events) · the log
+// The thread wakes up when the transport has a message or a connection change, when another thread queues a
+// command, or when the state machine's next timeout is due. It feeds these inputs to the state machine, sends
+// the resulting messages, and publishes membership changes to the ClusterHistory and the log.
 //
 // Bounds: at most `commands_max` commands are queued, and further commands are rejected. The transport has
 // its own bounds.

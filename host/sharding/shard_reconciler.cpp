@@ -123,7 +123,8 @@ void ShardReconciler::part(std::int64_t now_ms) {
   }
   has_parted_ = sharding_.region().closes_all() || options_.lanes->has_parted();
   if (has_parted_ || now_ms < *parts_until_ms_) return;
-  spdlog::warn("sharding: exiting although a member has not acknowledged the leave or the last messages");
+  spdlog::warn(
+      "sharding: exiting although a member has not acknowledged this host's leave or its final messages");
   has_parted_ = true;
 }
 

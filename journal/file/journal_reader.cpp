@@ -14,8 +14,8 @@ Result<std::unique_ptr<JournalReader>> JournalReader::open(Storage& storage) {
   SHOAL_TRY(identity, read_identity(storage));
   if (!identity) {
     return error(ErrorCode::not_found,
-                 "there is no journal: specify the directory of journal.directory, which contains a file "
-                 "named `journal`");
+                 "no journal was found in this directory: specify the directory that the host's "
+                 "journal.directory is set to, which contains a file named `journal`");
   }
   return std::unique_ptr<JournalReader>(new JournalReader(storage, *identity));
 }

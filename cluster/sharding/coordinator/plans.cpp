@@ -198,8 +198,9 @@ Result<const Plans::StoredPlan*> Plans::find(std::uint64_t number) const {
   if (found != stored_.end()) return &*found;
   std::vector<std::string> numbers;
   for (const StoredPlan& stored : stored_) numbers.push_back(std::to_string(stored.plan.number));
-  return error(ErrorCode::not_found, "the coordinator does not have plan {}: plan again; its plans: {}",
-               number, listed(numbers));
+  return error(ErrorCode::not_found,
+               "the coordinator does not have plan {}: create a new plan, or use one of these: {}", number,
+               listed(numbers));
 }
 
 Result<Plan> Plans::complete(const TrialRequest& request) {

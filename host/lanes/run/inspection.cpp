@@ -13,7 +13,8 @@ namespace {
 constexpr std::int64_t describe_timeout_ns = 10'000'000'000;
 
 Error without_log() {
-  return error(ErrorCode::unavailable, "the entity's shard does not currently own its log: try again");
+  return error(ErrorCode::unavailable,
+               "this host does not currently own the log of the entity's shard: try again");
 }
 
 }  // namespace

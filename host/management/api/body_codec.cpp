@@ -29,7 +29,7 @@ Result<std::string> bytes_of_base64(const std::string& text) {
       sodium_base642bin(reinterpret_cast<unsigned char*>(bytes.data()), bytes.size(), text.data(),
                         text.size(), nullptr, &size, &end, sodium_base64_VARIANT_ORIGINAL);
   if (status != 0 || end != text.data() + text.size()) {
-    return error(ErrorCode::invalid_argument, "the field \"base64\" is not padded standard base64");
+    return error(ErrorCode::invalid_argument, "the field \"base64\" must be standard base64 with padding");
   }
   bytes.resize(size);
   return bytes;

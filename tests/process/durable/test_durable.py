@@ -315,7 +315,7 @@ class Durable(unittest.TestCase):
         (host.folder / "data/journal").mkdir(parents=True)
         code, _, errors = self.journal(host, "verify")
         self.assertEqual(1, code)
-        self.assertIn("there is no journal", errors)
+        self.assertIn("no journal was found", errors)
         self.assertEqual([], list((host.folder / "data/journal").iterdir()), "nothing is written")
 
 

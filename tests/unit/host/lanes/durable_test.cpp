@@ -327,7 +327,7 @@ TEST_P(DurableTest, WhoWaitsForAHistoryIsToldThatTheLogIsLost) {
   journal_.fails_next = true;
   EXPECT_NE(host->add("a0", 100).find("lost its log"), std::string::npos);
   EXPECT_NE(lost.get().find("closed or lost"), std::string::npos);
-  EXPECT_NE(host->start_history("a0").get().find("does not currently own its log"), std::string::npos);
+  EXPECT_NE(host->start_history("a0").get().find("does not currently own the log"), std::string::npos);
   journal_.let_read();
   EXPECT_EQ(host->query("a0"), sum(5, 1));
   // A checkpoint follows a recovery, and may have appended it once more.

@@ -163,9 +163,9 @@ TEST_F(RegistryTest, ATypeWhoseNameHasTheNumberOfAnotherOnesIsRefused) {
   load(test_module("same_number_1"));
   const auto error = refusal(test_module("same_number_2"));
   EXPECT_EQ(error.code, ErrorCode::already_exists);
-  EXPECT_THAT(error.message, AllOf(HasSubstr("entity type green_hangar_account_filled and of "
-                                             "free_carrier_name_given, provided by generation 1"),
-                                   HasSubstr("have the same CRC32C")));
+  EXPECT_THAT(error.message, AllOf(HasSubstr("entity type green_hangar_account_filled and entity type "
+                                             "free_carrier_name_given (from generation 1"),
+                                   HasSubstr("have names with the same CRC32C")));
 }
 
 TEST_F(RegistryTest, OriginalMayBeOverwrittenAndDeleted) {
