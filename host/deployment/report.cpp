@@ -119,7 +119,8 @@ Result<Report> decode_report(std::string_view bytes) {
   if (in.flag("differences")) report.differences = read_differences(in);
   report.progress = read_progress(in);
   in.require(in.at_end(), "the end", "is followed by more bytes");
-  if (!in.ok()) return error(ErrorCode::invalid_argument, "invalid report: {}", in.error());
+  if (!in.ok())
+    return error(ErrorCode::invalid_argument, "a member sent an invalid deployment report: {}", in.error());
   return report;
 }
 

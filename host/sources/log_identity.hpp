@@ -1,11 +1,11 @@
 #pragma once
 // LogIdentity detects whether a Kafka partition's log is still the same log that was read before.
 //
-// A recreated topic has different records at the same offsets, but the same name and partition count. One
-// broker query reveals the difference: the offset of the first record at or after a time T. For a fixed T,
-// the answer of one log never decreases, because records are appended at the end and deleted from the start.
-// T is chosen just after the last consumed record. The same log therefore answers with nothing or with a
-// later offset, whereas a recreated log with newer records answers with its first offset.
+// A recreated topic has the same name and partition count, but different records at the same offsets. To tell
+// the two apart, the caller asks the broker for the offset of the first record at or after a time T, which is
+// just after the last consumed record. The original log returns no offset, or one at or beyond the consumer's
+// position, and never returns a lower offset for the same T later. In a recreated log all records are newer
+// than T, so the broker returns that log's first offset, which is below the consumer's position.
 //
 // The class does no I/O; the caller makes the query. A new log that was filled with old timestamps cannot be
 // detected.

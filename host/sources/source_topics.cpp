@@ -204,8 +204,8 @@ void SourceController::read_added_partitions(Source& source, const PartitionCoun
   }
   if (ranges.empty()) return;
   if (const auto added = read_more(source, ranges); !added) {
-    spdlog::warn("source {}: the new partitions of topic {} are not read yet: {}", source.config->name,
-                 ranges.front().topic, added.error().message);
+    spdlog::warn("source {}: the new partitions of topic {} are not being consumed yet: {}",
+                 source.config->name, ranges.front().topic, added.error().message);
   }
 }
 

@@ -84,7 +84,7 @@ Result<TriedModule> try_module(const Trial& trial) {
   arguments.insert(arguments.end(), trial.loaded_copies.begin(), trial.loaded_copies.end());
   const auto started = strategies::ChildProcess::start("/proc/self/exe", std::move(arguments));
   if (!started) {
-    return error(ErrorCode::unavailable, "{}cannot start the trial process: {}",
+    return error(ErrorCode::unavailable, "{}cannot start the child process that test-loads the module: {}",
                  modules::about_file(trial.source), started.error().message);
   }
   const strategies::ChildProcess& child = *started.value();
