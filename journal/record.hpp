@@ -109,7 +109,7 @@ struct AskAnswer {
   std::string_view request;       // the key under which the request is deduplicated
   std::uint64_t check = 0;        // distinguishes different requests with the same key
   std::int64_t retention_ms = 0;  // how much longer the outcome is kept
-  std::uint32_t state = 0;        // FORMAT.md lists the states
+  std::uint32_t state = 0;        // how the request was handled; FORMAT.md lists the values
   std::uint32_t status = 0;       // the reply's shoal_status
   std::uint32_t codec = 0;        // the shoal_codec of the body
   std::string_view body;          // has at most answer_bytes_max bytes

@@ -3,9 +3,9 @@
 // that the store's content can be validated against that log.
 //
 // The mark has a sequence number, an epoch (a numbered period of ownership of the log) and an owner. A
-// sequence number alone does not identify a log record: if an epoch was ended before that record, the next
-// epoch reuses the number. Adding the epoch is not enough either, because a journal that is restored from a
-// backup gives the same epochs to other owners.
+// sequence number alone does not identify a log record, because a new owner may end the previous epoch before
+// its last records, and then reuses their numbers. Adding the epoch is not enough either: after a journal is
+// restored from a backup, different owners reuse the same epoch numbers.
 
 #include <cstdint>
 #include <span>

@@ -60,8 +60,9 @@ std::unique_ptr<DowningStrategy> static_quorum(std::uint32_t quorum_size);
 std::unique_ptr<DowningStrategy> keep_oldest(bool down_if_alone);
 std::unique_ptr<DowningStrategy> down_all();
 
-// Returns the split under the assumption that the other side has just moved all its joining members to up,
-// and has never learned of those members on this side that are leaving without having been up.
+// Returns the split as the other side may see it in the worst case. All joining members of the other side
+// count as up. Members of this side that have never been up count as joining, even if they have begun to
+// leave, and so do not vote.
 Split worst_case(const Split& split);
 
 // Returns the members that are marked unreachable but are indirectly connected. These are pairs that suspect

@@ -4,7 +4,8 @@
 //
 //   converged:      joining, weakly-up ─► up, in address order, once the minimum number of members is reached
 //                   exiting, down ─► removed
-//   not converged:  joining ─► weakly-up, once an unreachable member has blocked for `weakly_up_after_ms`
+//   not converged:  joining ─► weakly-up, once an unreachable member has prevented convergence for
+//                   `weakly_up_after_ms`
 
 #include <cstdint>
 #include <map>

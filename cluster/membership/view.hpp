@@ -27,8 +27,8 @@ struct View {
 View view_of(const MemberTable& table);
 
 // Returns the member that became up first, among the members that are up or leaving and have `role`. A null
-// `role` matches every member. The address breaks ties, which occur when two sides of a split assigned the
-// same up number.
+// `role` matches every member. The order is given by the members' up numbers. Two sides of a split may have
+// assigned the same up number, and the address breaks such a tie.
 std::optional<Uid> oldest_of(const MemberTable& table, const std::string* role);
 
 }  // namespace shoal::cluster

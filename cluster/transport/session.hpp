@@ -44,8 +44,9 @@ struct Settled {
 class SendingSession {
  public:
   FrameNumber next_number() const { return FrameNumber{last_.value + 1}; }
-  // Retains a batch that was just sent. Requires: no resend is pending, and the batch has the next number, or
-  // has the last number if it is a further part of the same frame.
+  // Retains a batch that was just sent. One frame may carry several batches, which then share the frame's
+  // number. Requires: no resend is pending, and the batch has the number of the next frame or of the last
+  // frame.
   void keep(Batch batch);
 
   bool has_repeat() const { return repeat_index_ < unacknowledged_.size(); }

@@ -123,10 +123,11 @@ struct EntityType {
   std::string role;
   // The shard count of a type without a source. Otherwise the partition count applies.
   std::optional<std::uint32_t> shards;
-  std::string partitioner = "auto";       // maps an entity id to a shard: auto, murmur2, crc32 or fnv1a
-  std::string durability = "none";        // none, state or events
-  std::string renamed_topics = "refuse";  // whether to refuse or accept a journal written for other topics
-  bool remember_entities = false;         // restart entities automatically, as in Akka
+  std::string partitioner = "auto";  // maps an entity id to a shard: auto, murmur2, crc32 or fnv1a
+  std::string durability = "none";   // none, state or events
+  // Whether to refuse or accept an existing journal that was written for different source topics.
+  std::string renamed_topics = "refuse";
+  bool remember_entities = false;  // restart entities automatically, as in Akka
   std::uint32_t remembered_start_rate = 10'000;
   std::string passivate_after = "never";  // "never", or the idle time before passivation
   std::optional<std::uint32_t> active_entities_max;
@@ -180,7 +181,9 @@ struct Source {
   std::int64_t start_time_ms = 0;  // the Unix time for Start::time
   std::vector<StartOffset> start_offsets;
   LostRecords lost_records = LostRecords::hold;
-  std::string lost_journal = "hold";       // hold (pause) or continue, if the journal has no offset
+  // What to do if the consumer group has offsets but the journal has none, which suggests that the journal
+  // was lost: hold (pause the partitions) or continue.
+  std::string lost_journal = "hold";
   std::string misplaced_records = "hold";  // hold (pause) or refuse, if a key belongs to another shard
   std::string crashing_records = "retry";  // retry or refuse, if a record has caused three crashes
   // nullopt selects <topic>.dead-letters. With "", dead letters are only counted and logged.

@@ -44,7 +44,8 @@ class Commands {
     // The number of the deployment that contains the command's effect; empty until that deployment is
     // committed.
     std::optional<std::uint64_t> number{};
-    // The `Deployment::attempt` of the load that the command waits for; 0 if it does not wait for a load.
+    // Identifies the load that the command waits for (see `Deployment::attempt`); 0 if the command does not
+    // wait for a load.
     std::uint64_t attempt = 0;
     management::ModuleAnswer::Outcome outcome = management::ModuleAnswer::Outcome::unchanged;
   };

@@ -39,8 +39,8 @@ class Lane {
   using Options = LaneOptions;
 
   explicit Lane(Options options);
-  // Requires: if the lane was started, it has been joined, and after that the thread pools of its blocking
-  // types.
+  // Requires: if the lane was started, its thread has been joined first, and then the thread pools of its
+  // blocking types.
   ~Lane();
   Lane(const Lane&) = delete;
   Lane& operator=(const Lane&) = delete;

@@ -20,12 +20,13 @@ inline constexpr std::uint32_t full_share = 100;
 
 struct Rollout {
   enum class Stage : std::uint8_t {
-    // Other hosts may still be loading. An entity switches only to handle a message that just the new
-    // generation has.
+    // The new generation is loaded here, but other hosts may still be loading it. An entity switches only if
+    // it receives a message that the old generation cannot handle.
     loaded,
     switching  // every entity switches to the generation that its id belongs to
   };
-  // What happens to an entity that can't switch when `share` is 0 or 100.
+  // What happens to an entity that fails to switch when all entities must run on the same generation, that
+  // is, when `share` is 0 or 100.
   enum class OnStuck : std::uint8_t {
     stay,  // the entity keeps running on its current generation
     reset  // a non-durable entity restarts empty; a durable entity keeps its state and is suspended
@@ -49,8 +50,8 @@ struct Rollout {
   // The only generation, or the generation that is being replaced. It is null if the type's module is
   // unloaded.
   std::shared_ptr<const EntityType> old_type{};
-  // Null if only one generation runs. Requires: it has the same name as `old_type`, is blocking only if
-  // `old_type` is and vice versa, and uses the same codecs for the messages that both have.
+  // Null if only one generation runs. Requires: it agrees with `old_type` on the name, on whether the type is
+  // blocking, and on the codec of each message that both have.
   std::shared_ptr<const EntityType> new_type{};
   // The percentage of ids that belong to `new_type`: those with hash_of(id) % 100 < share.
   std::uint32_t share = 0;

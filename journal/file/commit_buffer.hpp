@@ -44,9 +44,9 @@ class CommitBuffer {
   std::span<const Part> parts() const { return parts_; }
   void clear();
 
-  // A piece is the run of records that is written in one call. In memory, headroom precedes the piece's
-  // records, for the headers that precede them on disk. The headroom of a later piece overlaps records that
-  // have already been written.
+  // The buffer is written in pieces, where a piece is the run of records that one call writes. On disk,
+  // headers precede a piece, so they are placed in the `headroom` bytes in front of the piece in memory. For
+  // every piece but the first, this overwrites records that have already been written.
   static constexpr std::size_t headroom = 536;  // enough for a segment header and a commit header
   struct Piece {
     std::span<char> with_headroom;
@@ -59,8 +59,9 @@ class CommitBuffer {
   // Requires: some records are unwritten, and no record is longer than bytes_max.
   Piece next_piece(std::size_t bytes_max);
   void piece_written(const Piece& piece, Position at);
-  // Notes that all records were written ahead of time, while the write with the number `write` was being
-  // synced (see DataFile::write_ahead). Requires: nothing more is appended.
+  // Notes that the buffer's records are already in the file. They were written ahead of time, while an
+  // earlier write was being synced (see DataFile::write_ahead). `write` is the number of that earlier write.
+  // Requires: nothing more is appended.
   void written_beside(std::uint64_t write) { beside_sync_ = write; }
   // The position in the log files at which the first piece was written.
   Position position() const { return *position_; }

@@ -32,7 +32,7 @@ std::string segment_path(Volume volume, std::uint64_t index);
 std::string spare_path(Volume volume, std::uint64_t index);
 // Lists the volumes that have a lock or segments, each with its segment indexes in ascending order.
 Result<std::map<Volume, std::vector<std::uint64_t>>> list_volumes(Storage& storage);
-// Lists the indexes that the volume's spares had as segments, in ascending order.
+// Lists the volume's spares by their former segment indexes, in ascending order.
 Result<std::vector<std::uint64_t>> list_spares(Storage& storage, Volume volume);
 
 struct DataFileOptions {

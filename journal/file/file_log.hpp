@@ -117,7 +117,9 @@ class FileLog {
   // An ownership that is not known to have been fenced.
   struct Owned {
     Claim claim;
-    std::vector<Link> chain;  // the valid claims, ending with this claim up to its last committed record
+    // The valid claims, oldest first. The last entry is this log's own claim, and its end advances with each
+    // commit.
+    std::vector<Link> chain;
     std::string type;
     std::string directory;
     std::unique_ptr<File> file;  // the claim's open file

@@ -1,12 +1,12 @@
 #pragma once
 // These functions are the commit rule of the Kafka journal: they decide from offsets whether a write to a
-// shard's partition is committed. The write is committed only if no other process has taken over the
-// partition before it, by writing a claim message.
+// shard's partition is committed. A process takes over a partition by writing a claim message to it. A write
+// is committed only if no other process has claimed the partition before that write.
 //
-// The offsets of a partition are consecutive. If the acknowledged offset directly follows the owner's
-// previous message, no claim can lie between the two messages. In every other case the owner must read the
-// partition back. These cases are a gap, a lower offset, and no offset at all, which is how librdkafka
-// reports a deduplicated message.
+// The offsets of a partition are consecutive. If the offset that Kafka acknowledges directly follows that of
+// the owner's previous message, no claim can lie between the two messages. Otherwise the owner must read the
+// partition back to find out. That is necessary if there is a gap, if the offset is lower than expected, or
+// if there is no offset at all, which is how librdkafka reports a deduplicated message.
 
 #include <cstdint>
 #include <optional>

@@ -5,9 +5,9 @@
 // replace it.
 //
 // A shard needs a candidate whose module can read the state format version in the shard's log. If no member
-// can, the members with the newest module are eligible, and they suspend the entities whose state they cannot
-// read. An unreachable member that can read the version still counts until it is downed, so that messages
-// wait for that member instead of becoming dead letters.
+// can read that version, the members with the newest module are eligible, and they suspend the entities whose
+// state they cannot read. This fallback does not apply while an unreachable member that can read the version
+// has not been downed yet. The shard's messages then wait for that member instead of becoming dead letters.
 //
 // An instance lives for one admin request or one review (one decision pass of the coordinator).
 

@@ -16,7 +16,8 @@
 namespace shoal::sharding {
 
 struct CoordinatorState {
-  // Delays rebalancing by `quiet_ms`, because the members or the entity types that they offer have changed.
+  // Called when the members, or the entity types that they can run, have changed. Delays rebalancing by
+  // `quiet_ms`.
   void unsettle(std::int64_t now_ms) { quiet_at_ms = now_ms + config.quiet_ms; }
 
   const Report* report_of(Uid member) const;

@@ -53,8 +53,9 @@ class Targets {
   // Returns the strategy's input. Shards of other types are counted at their target hosts.
   // Requires: there is a candidate.
   AllocationView view(const TypeSnapshot& snapshot);
-  // Returns the target for a co-located type: the homes that the anchor's shards will have once `decided` is
-  // committed, as far as those members are eligible.
+  // Returns the target for a co-located type. Each shard's target is the home that the anchor's shard with
+  // the same number will have once `decided` is committed. If that member is not eligible for the shard, the
+  // shard gets no target.
   Target with(const TypeSnapshot& snapshot, TypeNumber anchor, const Update& decided) const;
 
   const Target& of(const TypeSnapshot& snapshot) { return current(snapshot).target; }
@@ -75,7 +76,8 @@ class Targets {
 
     Target target;
     bool is_asking = false;
-    bool had_moving = false;  // the strategy's input had shards that were fixed only because they were moving
+    // Some shards were marked as immovable in the strategy's input only because they were already moving.
+    bool had_moving = false;
     std::int64_t due_ms = 0;
     std::int64_t homeless_since_ms = never_ms;  // set while shards without a home wait for the strategy
     std::optional<Strategies::Failure> failure;

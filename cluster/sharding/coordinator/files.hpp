@@ -1,7 +1,7 @@
 #pragma once
 // Files tracks which shard allocation strategy each member's configuration file chooses for each entity type.
-// A choice takes effect when all files agree on a value that differs from the value that they last agreed on.
-// So neither a restart nor a single host's file changes a strategy.
+// A choice takes effect only when all files agree on it, and it differs from the last choice on which they
+// all agreed. So neither restarting the hosts nor editing a single host's file changes a strategy.
 //
 // There is one entry per type.
 

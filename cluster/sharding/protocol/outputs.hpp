@@ -51,9 +51,10 @@ struct LogCommand {
 
 using AskId = StrongId<struct AskTag, std::uint64_t>;
 
-// A call to a module's allocation strategy. The owner runs the strategy until its answer reaches a fixed
-// point (see `settled`), within `Config::plan_timeout_ms`, and then calls `Sharding::answered`. The
-// strategy's next call comes only after that, or after this call was abandoned.
+// A call to a module's allocation strategy. The owner of the Sharding object runs the strategy repeatedly,
+// each time on the result of the previous run, until the result stops changing (see `settled`). This must
+// finish within `Config::plan_timeout_ms`. The owner then calls `Sharding::answered`. No other call to the
+// same strategy is issued until this call has been answered or abandoned.
 struct StrategyAsk {
   AskId id;
   Choice choice;

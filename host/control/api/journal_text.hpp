@@ -22,8 +22,8 @@ nlohmann::ordered_json json_of(const journal::ShardName& name, const journal::Sh
 // Returns {"generation", "segments", "bytes", "written", "named"}.
 nlohmann::ordered_json json_of(const journal::VolumeFound& found);
 
-// Returns {"type", "shard", "checkpoint", "claims"}. "claims" is the number of claims that are older than the
-// checkpoint, and are therefore deleted.
+// Returns {"type", "shard", "checkpoint", "claims"}. "claims" is the number of claims that the compaction
+// deletes because they are older than the checkpoint.
 nlohmann::ordered_json json_of(const journal::Compaction::OfShard& shard);
 
 // Returns {"generation", "segments", "spares", "bytes", "goes"}.

@@ -91,8 +91,8 @@ class Checkpoint {
   // The size of the last complete checkpoint, and the sequence number of its last log record.
   std::size_t last_bytes_ = 0;
   std::uint64_t last_end_ = 0;
-  // The part of `log_bytes()` that was written before the latest checkpoint began, or as part of a completed
-  // checkpoint.
+  // The value of `log_bytes()` without the bytes that the LogAppender is still counting: the log's growth
+  // since the latest checkpoint began, and that checkpoint itself if it is incomplete.
   std::size_t earlier_bytes_ = 0;
 };
 

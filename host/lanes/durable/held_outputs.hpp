@@ -46,9 +46,9 @@ class HeldOutputs {
     // Whether the shard has lost ownership of its log since these turns ran.
     bool is_lost() const;
   };
-  // Consecutive Kafka records of one partition (`origin`). Until the batch is released, the partition's
-  // OffsetLedger counts one unacknowledged output for each record, which keeps its offset from being
-  // committed.
+  // Consecutive consumed Kafka records of one partition, which `origin` identifies. Their offsets must not be
+  // committed before the batch is released. Until then, the partition's OffsetLedger therefore treats each
+  // record as having one unacknowledged output.
   struct Records {
     std::uint64_t origin;
     Ticket first;

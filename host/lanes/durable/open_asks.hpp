@@ -75,8 +75,8 @@ class OpenAsks {
  private:
   static constexpr unsigned number_bits = 20;  // this many bits can number all asks of one log record
   static constexpr std::size_t bytes_max = 16 * 1024 * 1024;
-  // The log entry with this number is not an ask. Its content distinguishes this log from an earlier, lost
-  // log of the same shard.
+  // The log entry with this number is not a real ask. It stores an identity for the log, which distinguishes
+  // this log from an earlier log of the same shard that was lost.
   static constexpr std::uint64_t identity_number = 0;
 
   // The deduplication slots for the asks to one receiving shard. Each open ask occupies a numbered slot, and

@@ -49,8 +49,8 @@ class PendingEmits {
     return awaits_reports() && ledger_.committable() < offset_of(record);
   }
 
-  // Returns the id of the emit up to which nothing has to be resent after a crash. The caller stores the id
-  // in the log record that it is about to append.
+  // Returns an emit id such that this emit and all earlier emits need not be resent after a crash. The caller
+  // stores the id in the log record that it is about to append.
   const std::optional<journal::EmitId>& note_done() { return noted_ = done(); }
   // Whether the result of the last `note_done` is still current.
   bool is_done_noted() const { return done() == noted_; }

@@ -77,7 +77,9 @@ class Positions {
     return !staged_.empty() || begins_partition_ || unlogged_.bytes() > record_bytes_max / unlogged_share;
   }
   // Returns the positions for the next log record: the staged positions, `note`, and the unlogged positions.
-  // The span is valid until `appended` or `drop_staged`. The caller must call one of these two next.
+  // `note` is an optional position that says how far a receiver has acknowledged this shard's tells (see
+  // TellWindows::take_note). The span is valid until `appended` or `drop_staged`. The caller must call one of
+  // these two next.
   std::span<const journal::SourcePosition> collect(const std::optional<journal::SourcePosition>& note);
   // Called when the log record with the collected positions has been appended.
   void appended();

@@ -58,12 +58,13 @@ class EntityCheckpoint {
   };
   struct Progress {
     std::uint32_t block = 0;  // the EntityTable block number of the next active entity to write
-    // If entities had no state to write because they were being reloaded from the log, this is the count of
-    // finished reloads to wait for.
+    // An entity that is being reloaded from the log after a failure has no state to write yet. The checkpoint
+    // therefore waits until the shard's count of finished reloads has reached this value.
     std::optional<std::uint64_t> reloads;
     Step step = Step::active;
     std::vector<std::string> in_memory;  // without a store, the ids that remain to be written
-    // The StoredStates::puts value that must reach the store before the scan.
+    // The scan must see all states that were passivated before it. This is their count (StoredStates::puts),
+    // and the scan waits until they have all been sent to the store.
     std::uint64_t puts = 0;
     std::size_t in_store_min = 0;  // the scan has to find at least this many states
     std::size_t walked = 0;

@@ -56,8 +56,9 @@ class EntitySnapshots {
   // can load. If that is not possible, adds the entity to `stuck`.
   // Requires: Generations::is_final(); StoredStates is tracking puts and has no other state for the entity.
   void append_checked(const Turn& turn, const journal::SharedState& state, StuckEntities& stuck);
-  // Appends the state of an entity that is activated during a checkpoint, because the checkpoint may already
-  // have passed the entity's place in the table. Requires: `turn` has done nothing yet.
+  // Appends the state of an entity that is activated during a checkpoint. The checkpoint iterates over the
+  // table of active entities, and would miss the entity if it has already passed the entity's position.
+  // Requires: `turn` has done nothing yet.
   void append_again(Turn& turn, const Entity& entity);
 
  private:

@@ -45,7 +45,8 @@ class Generations {
   const std::shared_ptr<const modules::EntityType>& shared(Side side) const { return sides_[side].type; }
   const modules::EntityType& old_type() const { return (*this)[old_side_]; }
   const modules::EntityType& with_newest_state() const;
-  // The type as senders see it. While there are two generations, the messages in the result have no index.
+  // The type as senders see it. While there are two generations, the result does not give a message's index
+  // in the module's table of messages, because each generation has its own table.
   const modules::KnownType& known() const { return *known_; }
   const std::shared_ptr<const modules::KnownType>& shared_known() const { return known_; }
 

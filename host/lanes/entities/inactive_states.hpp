@@ -39,7 +39,8 @@ class InactiveStates {
   // Called when the store has lost `what`. The store and the shard are then rebuilt from the log.
   void discard_store(const std::string& what);
   bool is_store_open() const { return is_store_open_; }
-  // Whether the store has not been rebuilt since the log was claimed.
+  // Whether the store still had valid data for the shard when the store was last opened, so that the data did
+  // not have to be rebuilt from the log.
   bool is_store_as_left() const { return is_store_as_left_; }
   // Whether the store contains all states of some checkpoint (a full copy of the shard in the log).
   bool has_stored_checkpoint() const { return mark_.checkpoint_end.value > 0; }

@@ -48,7 +48,8 @@ struct MessageBody {
     return found == nullptr ? message_index : found->index;
   }
 
-  std::uint32_t message_index;  // the message's index in `Generations::known`
+  // The message's index in the module's table of messages, or `no_index` if it has to be looked up.
+  std::uint32_t message_index;
   MessageNumber message;
   shoal_bytes bytes;
 };

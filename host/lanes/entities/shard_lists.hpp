@@ -13,9 +13,11 @@ namespace shoal::lanes {
 class Shard;
 
 enum class ShardList : std::uint8_t {
-  over_limit,     // the shard may have more active entities than its limit
-  to_reload,      // the shard may need to reload entities from its log
-  to_stamp,       // the shard has passivated states whose log records the current batch will append
+  over_limit,  // the shard may have more active entities than its limit
+  to_reload,   // the shard may need to reload entities from its log
+  // The shard has passivated states that must be stamped with a log sequence number once the current batch
+  // has appended its log records (see StoredStates::stamp).
+  to_stamp,
   to_fetch,       // the shard needs states from the state store
   resending,      // some of the shard's outputs are unacknowledged
   acknowledging,  // the shard has received tells since the last commit, and must acknowledge them

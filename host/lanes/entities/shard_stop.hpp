@@ -50,7 +50,8 @@ class ShardStop {
   shoal_stop_reason reason_ = 0;
   DropWaiting drop_;
   std::uint32_t next_block_ = 0;
-  std::uint32_t next_untold_block_ = 0;  // the entities with lower block numbers have had their stop message
+  // The position in the EntityTable that `send_stop_messages` has reached.
+  std::uint32_t next_untold_block_ = 0;
 };
 
 }  // namespace shoal::lanes

@@ -36,8 +36,9 @@ class Wakeups {
   // fails, the reminder is retried later. `due` must outlive the turn (the handler's run).
   TurnResult run_reminder(Turn& turn, const Reminders::Due& due);
 
-  // Called after recovery. If the type remembers entities, the entities that had stopped are removed from
-  // memory, and remembered entities that are not active are queued for a start.
+  // Called after recovery, and does nothing unless the type remembers entities. Replaying the log may have
+  // created entities that had stopped and so are no longer remembered; these are removed from memory.
+  // Remembered entities that are not active are queued for a start.
   void find_remembered(Turn& turn);
   // Starts up to `count` of the queued remembered entities, as long as `may_go_on()` is true, and returns how
   // many entities were examined. The result of each start is passed to `settle`.

@@ -1,10 +1,12 @@
 #pragma once
-// ShardSources remembers, in a cluster, which Kafka partitions feed each shard. The partitions are consumed
-// whenever the shard is on this host, and their start offsets are determined again each time that the shard
-// arrives. A shard may arrive with a handover: the encoded offsets at which its previous host stopped.
+// ShardSources remembers, in a cluster, which Kafka partitions feed each shard. It stores them as plans: a
+// SourcePlan tells a lane (worker thread) which partitions of one source to consume, and from which offsets.
+// The partitions are consumed whenever the shard is on this host, and their start offsets are determined
+// again each time that the shard arrives. A shard may arrive with a handover: the encoded offsets at which
+// its previous host stopped.
 //
-// The LaneGroup owns the object and uses it under the LaneGroup's mutex. It holds one plan per partition and
-// one handover per shard, and does no I/O.
+// The LaneGroup owns the object and uses it under the LaneGroup's mutex. It holds the plans and one handover
+// for each shard, and does no I/O.
 
 #include <map>
 #include <span>
@@ -26,8 +28,8 @@ class ShardSources {
     return with_starts(feeds.plans.emplace_back(std::move(plan)), feeds.handover);
   }
 
-  // Called when the shard arrives. Returns the plans for the shard's lane (worker thread). The handover also
-  // applies to sources that are added later.
+  // Called when the shard arrives. Returns the plans for the shard's lane. The handover is kept, so that it
+  // also supplies the start offsets of plans that are added later.
   std::vector<SourcePlan> arrive(TypeNumber type, ShardId shard, std::string handover) {
     Feeds& feeds = shards_[{type, shard}];
     feeds.handover = std::move(handover);
@@ -37,8 +39,9 @@ class ShardSources {
     return plans;
   }
 
-  // Called when the shard has closed. Returns the handover for the next host, including received entries for
-  // which this host had no source.
+  // Called when the shard has closed. `ended` has the offsets at which this host stopped consuming. Returns
+  // the handover for the next host. If the shard arrived with offsets for partitions that this host did not
+  // consume, those offsets are passed on unchanged.
   std::string depart(TypeNumber type, ShardId shard, std::span<const SourcePlan> ended) {
     return handover_of(ended, std::exchange(shards_[{type, shard}].handover, {}));
   }

@@ -107,9 +107,11 @@ using OnIssue = std::function<void(Issue)>;
 // A partition is paused while more than this many bytes of its records are queued at their entities.
 inline constexpr std::size_t partition_retained_bytes_max = 16 * 1024 * 1024;
 
-// The steps of verifying that the topic still has the last record that the journal knows. A missing record
-// counts as expired only if its successor exists and the record is still missing afterwards. The second read
-// is needed because a recreated topic may have been shorter at first, and have grown since.
+// Before a durable shard resumes, the reader verifies that the topic is still the one that the shard's log
+// was written from, by re-reading the last record that the log knows. These are the steps of that check. If
+// the record is missing, it may simply have expired. That is accepted only if a later record (its successor)
+// exists and a second read still does not find the record. The second read is needed because a recreated
+// topic may have grown past the record's offset since the first read.
 enum class ProofStep : std::uint8_t {
   record,     // read from the last known record on
   successor,  // that record is missing, so read from where the shard continues, without running anything

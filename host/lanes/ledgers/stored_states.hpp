@@ -66,8 +66,9 @@ class StoredStates {
   // Replaces the entity's state with another encoding of the same revision, which waits for the same log
   // record. Returns false if the entity has no state in memory.
   bool replace(journal::SharedState state, std::uint64_t hash);
-  // Starts tracking which entities are put. A scan of the store sees the store as it was when the scan began.
-  // With tracking, the scanning code knows that an entity's state is still current unless `was_put` is true.
+  // Starts recording the entities for which `put` is called. A scan of the store returns the states as they
+  // were when the scan began. The scanning code can then use `was_put` to tell whether a scanned state has
+  // been superseded since.
   void track_puts() { tracked_.emplace(); }
   void stop_tracking() { tracked_.reset(); }
   bool is_tracking() const { return tracked_.has_value(); }

@@ -1,11 +1,12 @@
 #pragma once
-// UnloggedRecords tracks the consumed Kafka records whose handling wrote nothing to the shard's log. The next
-// log record marks them as processed, because handling them again after later state changes could have an
-// effect.
+// UnloggedRecords tracks the consumed Kafka records whose handling wrote nothing to the shard's log. The
+// shard's next log record marks them as processed. Otherwise they could be handled again after a recovery,
+// and might then have an effect because the entity's state has changed since.
 //
-// Consecutive offsets are stored as one run (a range). A run is dropped when a later entry says that all
-// offsets up to it have finished, so hours of Kafka records take only a few runs. The object does no I/O. It
-// is owned by the shard's journal and used only on the shard's lane (worker thread).
+// Consecutive offsets are stored as one run (a range). Each Kafka record is added together with an offset
+// below which its partition has finished, and the runs below that offset are dropped. Hours of Kafka records
+// therefore take only a few runs. The object does no I/O. It is owned by the shard's journal and used only on
+// the shard's lane (worker thread).
 
 #include <cstddef>
 #include <vector>

@@ -51,8 +51,8 @@ struct ReplyAddress {
   bool operator==(const ReplyAddress&) const = default;
 };
 
-// The low bits of the number of a decision, by which the cluster's coordinator assigned a shard to a host.
-// The stamp is 0 without a cluster.
+// A decision is the numbered assignment of a shard to a host by the cluster's coordinator. A DecisionStamp
+// holds the low bits of that number, and is 0 without a cluster.
 using DecisionStamp = std::uint32_t;
 constexpr DecisionStamp stamp_of(std::uint64_t decision) { return static_cast<DecisionStamp>(decision); }
 constexpr bool is_older(DecisionStamp one, DecisionStamp than) {
@@ -100,8 +100,10 @@ struct TellMark {
   // Tells are numbered consecutively from 0. In an acknowledgement, this says that all lower numbers are
   // committed.
   std::uint64_t number = 0;
-  std::uint64_t first_pending = 0;   // in a tell, says that all lower numbers are acknowledged
-  std::uint8_t distance = 0;         // the sending shard's TellWindows::distance, for deadlock detection
+  std::uint64_t first_pending = 0;  // in a tell, says that all lower numbers are acknowledged
+  // How many hops the sending shard is from a receiver that is not blocked by back-pressure. This serves to
+  // detect deadlocks; see TellWindows::distance.
+  std::uint8_t distance = 0;
   bool is_volatile = false;          // the sender of the tells has no log
   std::uint16_t sender_id_size = 0;  // set by the envelope
 };

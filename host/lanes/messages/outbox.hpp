@@ -4,8 +4,9 @@
 // message.
 //
 // One lane (worker thread) owns and uses the object. Records are copied into one reused buffer, so a lane in
-// a steady state does not allocate. If a turn fails, the outbox is rolled back to the mark that was taken
-// before the turn. The outbox has a size limit, and refuses a record that would exceed the limit.
+// a steady state does not allocate. Before each turn, the lane saves the outbox's current end as a Mark. If
+// the turn fails, the outbox is rolled back to that mark. The outbox has a size limit, and refuses a record
+// that would exceed the limit.
 
 #include <cstdint>
 #include <span>
@@ -70,7 +71,8 @@ class Outbox {
   std::size_t records_since(const Mark& mark) const { return records_.size() - mark.records; }
   std::size_t bytes() const { return bytes_.size(); }
   bool empty() const { return next_ == records_.size(); }
-  // The number of records removed since the outbox was last empty. Mark::records counts these records too.
+  // The number of records that `pop` has removed since the outbox was last empty. Removed records keep their
+  // indexes, so Mark::records includes them.
   std::size_t taken() const { return next_; }
 
   // Returns the oldest record, which is valid until the next call of any method except `pop`.

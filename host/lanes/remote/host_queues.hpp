@@ -78,8 +78,8 @@ class HostQueues {
   std::uint64_t take_tells_in_doubt(HostIndex host);
   // Notes that the lane no longer waits for the host to acknowledge a flush.
   void abandon_flush_ack(HostIndex host) { queue_of(host).lacks_flush_ack = true; }
-  // Called when the host leaves gracefully. Its flush acknowledgements confirm the uncredited tells, unless
-  // an acknowledgement is missing.
+  // Called when the host leaves gracefully. If the host has acknowledged all flushes, its uncredited tells
+  // count as completed. Otherwise they may still be reported as in doubt.
   void depart(HostIndex host);
   // Returns the hosts that have not credited all tells sent to them.
   std::vector<HostIndex> hosts_with_tells() const;
@@ -87,8 +87,8 @@ class HostQueues {
   EnvelopeBuffer take_all();
 
   std::size_t bytes() const;
-  // Considers the stalled hosts for which more than `bytes` are queued, and returns the time at which the
-  // last of them stalled.
+  // Among the stalled hosts for which more than `bytes` are queued, finds the host that stalled most
+  // recently, and returns the time at which it stalled.
   std::optional<std::int64_t> waits_since_ns(std::size_t bytes) const;
 
  private:

@@ -35,8 +35,8 @@ inline ShardKey shard_key_of(const Envelope& envelope) { return {envelope.type()
 class Routes {
  public:
   static constexpr std::size_t held_bytes_max = 16 * 1024 * 1024;
-  // This limit is higher than what a former home can have queued for one shard's entities, including messages
-  // in flight.
+  // The limit exceeds everything that a former home can return for one shard: the messages that are queued at
+  // the shard's entities, plus the messages in flight.
   static constexpr std::size_t returned_bytes_max = 128 * 1024 * 1024;
 
   struct Route {
@@ -95,8 +95,8 @@ class Routes {
   // Returns the former homes that have to be sent a flush now.
   std::vector<Target> take_flushes(std::int64_t now_ns);
   // Returns the former homes whose flush ack has timed out. `put_back` still accepts messages from these
-  // hosts until `take_opened` is called. `is_quiet` means that the lane's inbox holds nothing that they may
-  // have sent earlier.
+  // hosts until `take_opened` is called. Pass true for `is_quiet` if the lane's inbox cannot still hold
+  // messages that these hosts sent earlier.
   std::vector<Target> take_cut(std::int64_t now_ns, bool is_quiet);
   std::vector<Opened> take_opened(std::int64_t now_ns);
   // Removes all buffered messages, when the lane shuts down.
@@ -121,8 +121,8 @@ class Routes {
   // The time at which the newest unacknowledged flush was sent.
   std::optional<std::int64_t> flush_sent_ns() const;
   std::size_t held_bytes() const;
-  // Considers the types for which more than `bytes` are buffered, and returns the time at which the last of
-  // them began to wait.
+  // Among the types for which more than `bytes` are buffered, finds the type that began to wait most
+  // recently, and returns the time at which it began.
   std::optional<std::int64_t> held_since_ns(std::size_t bytes) const;
 
  private:

@@ -36,7 +36,8 @@ class MessageRun {
   // Whether a batch is paused by back-pressure.
   bool is_paused() const { return message_batch_ != nullptr || !next_.empty(); }
 
-  // Called when a message that was queued at its entity has been handled, or stays queued.
+  // Called after an attempt to run a message that was queued at its entity. `result` says whether the message
+  // was handled or stays queued.
   void settle(const Retained& message, const TurnResult& result);
   ReplyRun& replies() { return replies_; }
 

@@ -13,8 +13,10 @@
 // Replies and acknowledgements (one per sender) travel in separate batches. They are never refused, because
 // the requests that they answer were already limited.
 //
-// Waiting messages are packed into inbox-sized batches, which are delivered together. The destination can
-// thus free each batch after running it, and accepts no new batches until it reaches the last of these.
+// The waiting messages for a destination are split into batches of about the inbox's size limit, so that the
+// destination can free each batch after running it. All of these batches are put into the inbox at once. The
+// inbox is then over its limit, and accepts no new batches until the destination has reached the last of
+// them.
 
 #include <chrono>
 #include <cstdint>

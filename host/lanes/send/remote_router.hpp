@@ -73,9 +73,9 @@ class RemoteRouter {
     count(ctx_.counters.remote.received, message_batch.messages);
     queues_.owe_capacity(message_batch.from, message_batch.credit.bytes);
   }
-  // These functions credit (confirm to the sender) the plain, not retransmitted, tells from other hosts. A
-  // tell is credited when it completes. That is at the end of its batch or, if the tell had to wait for a
-  // shard or an entity, when it is dequeued again.
+  // These functions report to other hosts that the plain (never retransmitted) tells which they sent have
+  // completed. This is called crediting the tells. A tell normally completes at the end of its batch. If it
+  // had to wait for a shard or an entity, it completes when it leaves that queue.
   void batch_ended(MessageBatch& message_batch);
   void on_retained(const Envelope& envelope) { add_ended(envelope, -1); }
   void taken_up(const Envelope& envelope) { add_ended(envelope, 1); }
@@ -114,8 +114,8 @@ class RemoteRouter {
   // Explains to users why the ask has no reply, if that is known.
   std::string why_unanswered(const Ask& ask) const;
 
-  // Whether the lane must pause consuming Kafka records, or running messages. A stalled host or shard pauses
-  // the lane only once, for the duration `tell_hold`.
+  // Whether the lane must pause consuming Kafka records, or running messages, because a destination host or
+  // shard has stalled. Each stall pauses the lane only once, and for at most the lane option `tell_hold`.
   bool holds_records() const { return holds_records_; }
   bool holds_messages() const { return holds_messages_; }
   // Whether so much is queued for a host or a shard that shards which send plain tells must pause consuming.

@@ -136,7 +136,8 @@ template <class Behaviour>
 concept OnStop =
     requires(Behaviour& behaviour, Context& ctx, StopReason reason) { behaviour.on_stop(ctx, reason); };
 
-// An overload for tombstones that cannot be called as a hook, as opposed to a template for any message.
+// Matches an overload of `on` that is meant for tombstones, even if its signature is wrong. A template that
+// accepts any message does not count.
 template <class Behaviour>
 concept DeclaresTombstoneHandler = requires(Behaviour& behaviour) { behaviour.on(Tombstone{}); } ||
                                    (
