@@ -16,8 +16,8 @@ namespace shoal::journal {
 using Position = StrongId<struct PositionTag, std::uint64_t>;
 
 // The end of an epoch, as determined by the next owner. All readers permanently ignore that epoch's log
-// records from this position on. The next owner has appended the intact records from there again, in its own
-// epoch.
+// records from the position `end` on. If the next owner found intact records beyond `end`, it has appended
+// copies of them in its own epoch.
 struct Seal {
   Epoch epoch;
   Position end;

@@ -45,8 +45,10 @@ struct GossipConfig {
   std::size_t told_on_max = 16;              // the most changes from a table sync that are gossiped further
   std::int64_t compare_interval_ms = 2'000;  // the interval of comparisons with a random member
   std::int64_t sync_interval_ms = 1'000;     // the interval between two digests, while tables differ
-  std::size_t sync_message_bytes = 16'384;   // the entries in one sync message, plus at most one bucket
-  std::size_t sync_bytes_max = 524'288;      // the limit for a reply to a digest, sent once per interval
+  // a sync message is sent once its entries reach this size, which they may exceed by one hash bucket of the
+  // table
+  std::size_t sync_message_bytes = 16'384;
+  std::size_t sync_bytes_max = 524'288;  // the limit for a reply to a digest, sent once per interval
 };
 
 struct MembershipConfig {
@@ -98,11 +100,12 @@ class Membership final : private DetectorActions, private JoinActions {
   // Whether the downing strategy would keep this node if it decided now. During a split, this scans all
   // members.
   bool would_go_on() const { return downing_.would_keep(self_->uid, table_, agreement_.acknowledged()); }
-  // Returns how long an isolated member may keep running after it was downed. Such a member needs at most the
-  // slowest probe plus the longest suspicion to mark the others unreachable, and terminates at most 1.75 ·
-  // stable_after_ms later. When a downing strategy downs the member, one stable_after_ms of that time has
-  // already passed, but not when an operator does. Without `down_all_when_unstable` there is no bound, and
-  // the result is an estimate.
+  // Returns how long an isolated member may keep running after the others have downed it. Such a member first
+  // has to mark the others unreachable, which takes at most the slowest probe plus the longest suspicion
+  // timeout. It then terminates itself within 1.75 · stable_after_ms. The result is that total minus one
+  // stable_after_ms, which a downing strategy has already waited, but is at least stable_after_ms. It may
+  // thus be too short if an operator downs the member. Without `down_all_when_unstable` there is no bound,
+  // and the result is an estimate.
   std::int64_t removal_margin_ms() const;
   std::int64_t stable_after_ms() const { return config_.downing.stable_after_ms; }
   const Agreement& agreement() const { return agreement_; }
@@ -183,7 +186,7 @@ class Membership final : private DetectorActions, private JoinActions {
   MetricsBoard metrics_;
   std::uint32_t metrics_published_ = 0;
   std::uint64_t agreed_view_hash_ = 0;  // the hash of the view that `agreement_` refers to
-  std::uint32_t view_tellings_ = 0;     // how many more times to gossip the acknowledgements
+  std::uint32_t view_tellings_ = 0;     // how many more messages must gossip which members have seen the view
   std::int64_t unagreed_since_ms_ = 0;
   std::int64_t next_gossip_ms_ = 0;
   std::int64_t next_sync_ms_ = 0;

@@ -35,7 +35,8 @@ struct SingletonConfig {
   std::string name;
   std::string role;                         // if empty, any member may run the singleton
   std::int64_t hand_over_retry_ms = 1'000;  // the interval of requests to a member that has not answered
-  // The margin must be at least downing's stable_after_ms and leave_deadline_ms.
+  // How long a removed member is assumed to keep running the instance. It must be at least
+  // DowningConfig::stable_after_ms, and at least MembershipConfig::leave_deadline_ms.
   std::int64_t removal_margin_ms = 20'000;
 };
 

@@ -37,8 +37,8 @@ struct Limits {
   std::int64_t reconnect_ms = 50;     // the initial backoff, which doubles with each failure
   std::int64_t reconnect_ms_max = 1'000;
   std::int64_t unacknowledged_ms_max = 5'000;  // a connection is closed if TCP does not acknowledge its data
-  // The minimum interval between acknowledgements. It limits the bytes per ms to send_bytes_max /
-  // acknowledge_ms.
+  // The minimum interval between acknowledgements. Since a sender stops when its window is full, a channel's
+  // throughput is at most send_bytes_max / acknowledge_ms bytes per ms.
   std::int64_t acknowledge_ms = 2;
   std::int64_t remind_ms = 250;       // the interval of requests for outstanding acknowledgements
   std::int64_t heartbeat_ms = 5'000;  // two unanswered heartbeats in a row close a connection

@@ -26,8 +26,9 @@ class ModuleProject {
   // Returns the files that the CMake function shoal_add_module builds. Requires: the project is configured.
   std::vector<std::filesystem::path> modules() const;
 
-  // Removes the object files written at or after `time`. A source file that is saved during its compilation
-  // is older than the resulting stale object file, so the build tool would not recompile it.
+  // Removes the object files written at or after `time`. If a source file is saved while it is being
+  // compiled, the object file lacks the change but has the newer timestamp, so the build tool would not
+  // recompile it.
   void remove_objects_since(std::filesystem::file_time_type time) const;
 
  private:

@@ -12,8 +12,9 @@
 namespace shoal::deployment {
 
 inline constexpr std::int64_t loading_timeout_ms = 30'000;
-// How long a rollback waits for the lanes (worker threads) of a member that has already loaded the former
-// file.
+// A rollback loads the module's previous file. Once a member has loaded that file, the rollback waits for the
+// member's lanes (worker threads) only until this timeout, because a hung lane may be the reason for the
+// rollback.
 inline constexpr std::int64_t rollback_lanes_timeout_ms = 5'000;
 
 // The next deployment, with an incremented number, or nullopt if nothing changes.

@@ -1,10 +1,12 @@
 #pragma once
 // LocalShards tracks the shards that this host's lanes (worker threads) were told to open. It passes the
-// commands of the shard region (sharding::Region) to the lanes, and returns the results to the region. Each
-// `open` ends with exactly one result: closed, lost or refused.
+// commands of the shard region (sharding::Region) to the lanes, and returns the results to the region. For
+// each `open`, the region is eventually told exactly one way in which the shard ended: closed, lost or
+// refused.
 //
-// In two cases a shard is closed before the region is informed: if another owner has fenced the shard, and if
-// the shard's log has a newer state format version than both the module and the command allow.
+// In two cases this class closes a shard by itself, and informs the region afterwards. One is that another
+// owner has fenced the shard. The other is that the shard's log holds states in a format version that is
+// newer than the module can read, and also newer than the version stated in the open command.
 //
 // Only `on_shard_event` is thread-safe. This object must outlive the lanes' threads. Bounds: one close in
 // flight per shard; results are buffered until the next call of `answer`.

@@ -2,10 +2,11 @@
 // LogIdentity detects whether a Kafka partition's log is still the same log that was read before.
 //
 // A recreated topic has the same name and partition count, but different records at the same offsets. To tell
-// the two apart, the caller asks the broker for the offset of the first record at or after a time T, which is
-// just after the last consumed record. The original log returns no offset, or one at or beyond the consumer's
-// position, and never returns a lower offset for the same T later. In a recreated log all records are newer
-// than T, so the broker returns that log's first offset, which is below the consumer's position.
+// the two apart, the caller repeatedly asks the broker for the offset of the first record at or after a fixed
+// time T, which is just after the timestamp of a consumed record. As long as the log is the same, the answer
+// for T never decreases. If the first query finds no record, later answers are at or beyond the offset that
+// the consumer had then. In a recreated log all records are newer than T, so the broker returns that log's
+// first offset. An answer that is lower than expected therefore reveals a new log.
 //
 // The class does no I/O; the caller makes the query. A new log that was filled with old timestamps cannot be
 // detected.

@@ -157,8 +157,8 @@ class SourceController {
     lanes::MessageNumber message;
     Clock::time_point refresh_due;  // when the topic patterns will be matched again
     std::vector<LogIdentity> logs;  // one for each entry of `partitions`, to detect a recreated topic
-    // One for each entry of `partitions`, to detect the truncation of Kafka records that had been consumed
-    // before the last check.
+    // One for each entry of `partitions`, to detect that Kafka has truncated the partition and so lost
+    // records that this host had already consumed at the last check.
     std::vector<LogIdentity> ends;
     std::set<std::string> gone;  // topics that were missing at the last check
     // True if a topic was recreated or truncated, so the source is held until a restart.

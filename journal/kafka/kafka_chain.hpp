@@ -54,7 +54,8 @@ class KafkaChain {
   std::optional<Offset> next_offset() const { return next_offset_; }
   // The offset of the first remaining message.
   std::optional<Offset> first_offset() const { return first_offset_; }
-  // How long earlier owners may still answer reads, under their leases, after a new claim.
+  // If a new owner claimed the log now, this is how long the current and earlier owners could still answer
+  // reads. A lease allows an owner to do that for a limited time without checking that it is still the owner.
   std::uint32_t lease_ms() const { return owner_ && !is_closed_ ? longest_lease_ms(*owner_) : 0; }
   const std::optional<KafkaCheckpoint>& checkpoint() const { return checkpoint_; }
   // Whether the shard can be recovered. That is impossible if the log's beginning was deleted and the
@@ -79,7 +80,7 @@ class KafkaChain {
   std::optional<Offset> next_offset_;
   std::optional<Claim> owner_;
   std::vector<OwnedEpoch> epochs_;
-  std::vector<std::uint64_t> attempts_;  // the `attempt` of the claim of each entry in `epochs_`
+  std::vector<std::uint64_t> attempts_;  // KafkaHead::attempt of the claim that began each entry in `epochs_`
   Sequence next_{1};
   bool has_gap_ = false;    // a gap in the sequence numbers has ended the epoch
   bool is_closed_ = false;  // the last log record is `closed`

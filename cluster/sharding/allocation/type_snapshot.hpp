@@ -26,7 +26,9 @@ enum class Hold : std::uint8_t {
   restricted,    // only some candidates are eligible for the shard
 };
 
-// Whether the shard was moved less than `cooldown_ms` ago, manually or by a rebalance among these candidates.
+// Whether the shard is in its cooldown: the time after a move (`cooldown_ms`) in which it is not moved again.
+// The cooldown after a rebalance ends early if the set of candidates changes, but that after a manual move
+// does not.
 inline bool is_in_cooldown(const Home& home, const Candidates& candidates, Now now) {
   return now.wall_ms < home.cooldown_until_ms &&
          (home.cooldown_members == 0 || home.cooldown_members == candidates.digest());

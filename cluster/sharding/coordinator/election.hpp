@@ -1,13 +1,15 @@
 #pragma once
 // Election decides which shard coordinator this host follows, and when this host tries to become coordinator
-// itself. Safety does not depend on the election: if two hosts try, the coordinator's log or the members'
-// reports fence one of them.
+// itself. In a cluster with a journal, the coordinator stores its decisions in a log. Without such a log, a
+// new coordinator reconstructs them from the members' reports of their shards. Safety does not depend on the
+// election: if two hosts try, either the log or the reports fence one of them.
 //
-// The role is vacant while its holder is not up, is unreachable, or has a log and has been silent for
-// `silence_ms`. The oldest candidate then tries at once, the next after 1 s, and the others after 2, 4, 8 …
-// s, so even a slow takeover eventually succeeds. A host that has lost the role backs off for 1 s, doubling
-// up to 16 s. In a cluster without a log, a leaving holder keeps the role while a member is unreachable, and
-// until its successor has the table of shard assignments.
+// The coordinator's role is vacant while its holder is not up or is unreachable. In a cluster with a log, it
+// is also vacant once the holder has been silent for `silence_ms`. The oldest candidate then tries at once,
+// the next after 1 s, and the others after 2, 4, 8 … s, so even a slow takeover eventually succeeds. A host
+// that has lost the role backs off for 1 s, doubling up to 16 s. In a cluster without a log, a holder that is
+// leaving the cluster keeps the role while any member is unreachable, and until its successor has the table
+// of shard assignments.
 
 #include <cstdint>
 #include <optional>
@@ -39,15 +41,17 @@ class Election {
   bool has_holder(std::int64_t now_ms) const;
   // Whether any member can become coordinator, now or once it is up.
   bool has_candidate() const;
-  // Whether this host must stop deciding, because it is leaving and another member can take over. A successor
-  // without a log starts from the open shards, and so would miss the handed-over Kafka offsets of shards that
-  // closed earlier.
+  // Whether this host must stop acting as coordinator, because it is leaving and another member can take
+  // over. This applies only without a log. The successor then learns only of the shards that are open. If
+  // this host went on moving shards, the successor would miss the Kafka offsets that the closed shards had
+  // handed over.
   bool must_yield() const;
 
  private:
   bool has_role(Uid member) const;
-  // Whether a successor without a log would have to wait. Such a successor waits for unreachable members and,
-  // if it has no table, for members that it never saw.
+  // Whether a new coordinator in a cluster without a log would have to wait before it could decide anything.
+  // It waits for the reports of unreachable members. If it has no table yet, it also waits for members that
+  // it has never seen.
   bool would_successor_wait() const;
   std::optional<std::uint32_t> rank() const;
 

@@ -53,8 +53,10 @@ struct Policy {
   Setter set_by = Setter::nobody;
   std::uint64_t set_at_ms = 0;
   std::uint64_t paused_until_ms = 0;  // rebalancing is paused until this time; 0 if not paused
-  std::uint64_t paused_for_ms = 0;    // limits the pause if the clock is set back
-  // While the members' files disagree, this is how many members must agree again. It is 0 while they agree.
+  // the pause's full length, which caps the remaining time if the clock is set back
+  std::uint64_t paused_for_ms = 0;
+  // After the members' configuration files have disagreed, this many members must be present and agree before
+  // their choice is adopted. It is 0 if there is no unresolved disagreement.
   std::uint32_t files_differ_among = 0;
   friend bool operator==(const Policy&, const Policy&) = default;
 };

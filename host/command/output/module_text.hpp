@@ -18,7 +18,9 @@ std::uint64_t entity_count_of(const management::ModuleOverview& module);
 
 // The state of the module that a command requests.
 struct ModuleTarget {
-  std::string sha256{};  // the hash of the remaining or canary generation; empty if none remains
+  // the file hash of the generation that should remain, or of the new one if the share is partial; empty if
+  // no generation should remain
+  std::string sha256{};
   std::uint32_t share = 100;
 };
 

@@ -45,8 +45,8 @@ class TypeRollouts {
   void poll();
 
   // Enables opening the types that have no Kafka source. A cluster host calls this after it has joined; until
-  // then, no type touches the journal. A member that lacks a type's role opens the type only when it has
-  // learnt the type's shard count and partitioner from the cluster.
+  // then, no type touches the journal. If a type is restricted to a cluster role that this host lacks, the
+  // host opens the type only when it has learnt the type's shard count and partitioner from the cluster.
   void open_types();
   bool opens_types() const { return opens_types_; }  // [any-thread]
   // Explains why types are not open. [any-thread]

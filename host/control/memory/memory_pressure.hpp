@@ -3,9 +3,9 @@
 // I/O.
 //
 // Pressure begins when usage reaches `shed_percent` of the limit, and ends below `target_percent`. Under
-// pressure, `to_shed` returns how many candidates must be passivated to reach the target, assuming that the
-// candidates use all of the memory. In fact they use less, so the estimate is low, and the next round
-// passivates more entities.
+// pressure, `to_shed` is given the number of candidates (entities that could be passivated), and returns how
+// many of them must go to reach the target. It assumes that the candidates account for all of the memory in
+// use. In fact they use less, so the estimate is low, and the next round passivates more entities.
 
 #include <cstdint>
 

@@ -63,7 +63,8 @@ struct LaneOptions {
   std::uint64_t random_seed = 0;
   // A random number for each run of the host. In a cluster, it is the host's uid.
   std::uint64_t host_number = 0;
-  std::chrono::milliseconds tell_hold{1'000};  // messages to a full lane wait this long
+  // how long a message may wait for space in the destination lane's inbox
+  std::chrono::milliseconds tell_hold{1'000};
   OnIssue on_issue;
   DeadLetterLog* dead_letters = nullptr;   // may be null
   std::chrono::milliseconds lease{2'000};  // how long a durable shard may reply without writing to its log

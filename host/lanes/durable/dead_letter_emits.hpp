@@ -1,7 +1,8 @@
 #pragma once
 // DeadLetterEmits writes a durable shard's dead letters to the shard's log as emits (Kafka records that are
-// produced once the log record is committed). A dead letter is logged no later than the fact that its Kafka
-// record, tell or ask has been handled, so that a crash cannot lose the dead letter.
+// produced once the log record is committed). The log also says which Kafka records, tells and asks have been
+// handled, and these do not run again after a crash. A dead letter is therefore written in the log record
+// that marks its message as handled, or in an earlier one, so that a crash cannot lose it.
 //
 // The object is owned by the shard's journal and used only on the shard's lane (worker thread).
 

@@ -22,8 +22,8 @@
 
 namespace shoal::lanes {
 
-// How long a receiver keeps the outcome of an ask that a durable asker has logged. By default, Kafka keeps a
-// transactional id for the same time.
+// How long a receiver keeps the outcome of an ask that a durable asker has logged. The value, 7 days, equals
+// Kafka's default expiry of transactional ids.
 inline constexpr std::int64_t logged_ask_retention_ms = std::int64_t{7} * 24 * 60 * 60 * 1000;
 
 class ShardRequests {
@@ -34,8 +34,9 @@ class ShardRequests {
 
   RequestWindow& window() { return window_; }
 
-  // Decides whether the turn's request runs, and returns nullopt if it does. Otherwise returns the reason.
-  // The reason `none` means that the request is a duplicate and has been answered from the stored outcome.
+  // Decides whether the turn's request runs, and returns nullopt if it does. Otherwise returns the reason why
+  // it does not run. The reason `none` means that the request is a duplicate and has been answered from the
+  // stored outcome.
   std::optional<DeadLetterReason> admit(Turn& turn);
   // Called when the turn's request has run, has been queued for its entity, or was refused.
   void settle(const Turn& turn, const TurnResult& result);

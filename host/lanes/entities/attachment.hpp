@@ -59,8 +59,8 @@ struct LastTurn {
 // A turn that moves the entity to the generation (loaded module version) that its id is assigned to.
 struct SwitchTurn {};
 
-// A turn that waits for a thread of a blocking entity type's pool, and that is not caused by a queued
-// message. A `Retained` in this variant is the reply to an ask.
+// An entity of a blocking type runs its turns in a thread pool. An OwnTurn is such a turn that waits for a
+// thread, and that has a cause other than a queued message. A `Retained` here is the reply to an ask.
 using OwnTurn = std::variant<TimerQueue::Due, Retained, OnDescribed, LastTurn, SwitchTurn>;
 
 struct Attachment {
@@ -79,8 +79,9 @@ struct Attachment {
   bool left = false;              // the turn in the pool was the last turn, and destroyed the object
   bool was_own = false;           // the latest turn came from `own`, so a queued message runs next
   bool is_switching = false;      // a SwitchTurn is queued or running
-  bool is_retried = false;        // the reload retries a parked (suspended) entity, and no turn has failed
-  std::uint32_t stuck_in = 0;     // the `Generations::attempt` in which the entity's SwitchTurn failed
+  // the reload is an attempt to recover a parked (suspended) entity, and was not caused by a failed turn
+  bool is_retried = false;
+  std::uint32_t stuck_in = 0;  // the `Generations::attempt` in which the entity's SwitchTurn failed
   std::list<OwnTurn> own;
   std::list<Retained> stash;
   std::list<Retained> waiting;

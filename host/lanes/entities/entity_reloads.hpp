@@ -27,8 +27,8 @@ class EntityReloads {
   void enlist() const {
     if (!to_reload_.empty()) context_.enlist(ShardList::to_reload);
   }
-  // Whether a reload may start. The states that the previous reload held back must first be written to the
-  // state store.
+  // Whether a reload may start. During a reload, the entities' states are not written to the state store (the
+  // local cache on disk). The next reload waits until those delayed writes have been issued.
   bool is_due() const;
   // Called before the log is read for the waiting entities.
   void start();

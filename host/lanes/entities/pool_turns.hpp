@@ -33,7 +33,7 @@ class PoolTurns {
         stop_(stop) {}
 
   // Submits the entity's next turn if that turn is an OwnTurn, such as a timer, rather than a queued message.
-  // The result matters only if a timer had to be dropped.
+  // If the turn had to be dropped instead, the result gives the reason; otherwise the result is empty.
   // Requires: the BlockingPort has capacity.
   TurnResult start_own(Turn& turn, const EntityRef& ready);
   // Submits the turn of a queued message. If the result has `retained` set, the submitted turn now owns the

@@ -57,8 +57,8 @@ class Recovery {
   // Unparks the entities that could not be recovered, so that another module version can try. An entity whose
   // state is only in the log is reloaded. Requires: the shard is open, and `may_retry_parked()`.
   void retry_parked();
-  // Returns false while the log read that parked an entity is still in progress, because that read would
-  // apply the entity's remaining log records.
+  // Returns false while a reload is still reading the log for an entity that it has parked. If the entity
+  // were unparked now, that reload would go on to apply the entity's remaining log records.
   bool may_retry_parked() const;
 
   // If the log contains an entity that belongs to another shard, returns the reason and the remedy. Otherwise

@@ -75,7 +75,8 @@ class ShardRollout {
   std::int64_t resume_ns_ = 0;  // when a paused pass resumes, or the next pass starts
   // These members track the checkpoint.
   std::uint64_t checkpoint_end_ = 0;
-  // The count of entity reloads that may have read log records from before the checkpoint.
+  // After the checkpoint's commit, the rollout waits until EntityReloads::finished reaches this value,
+  // because reloads up to that one may still replay log records from before the checkpoint.
   std::uint64_t reloads_ = 0;
   // These members hold the result so far.
   bool is_settled_ = false;  // the step `idle` has been reached since the last `restart`

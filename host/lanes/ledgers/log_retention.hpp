@@ -3,14 +3,15 @@
 // can be deleted, even if that shard has written nothing new. The class does no I/O.
 //
 // The shards of a lane (worker thread) share the lane's log files, and a file is deleted only when no shard
-// needs it. A quiet shard never reaches its own checkpoint threshold, and therefore pins (prevents the
-// deletion of) everything that the other shards write. The log may retain a multiple of the size of all
-// checkpoints, with a minimum for each shard:
+// needs it. A shard normally writes a checkpoint after it has appended `checkpoint_bytes`. A quiet shard
+// never gets there, and therefore pins (prevents the deletion of) everything that the other shards write. A
+// checkpoint is forced when the log exceeds four times the total size of the shards' checkpoints, where a
+// small checkpoint counts as a minimum size:
 //
 //   retained_limit_bytes = 4 × sum over the shards of max(bytes of its last checkpoint, checkpoint_bytes / 4)
 //
-// While the log grows by that limit, each shard writes at most one forced checkpoint. Forced checkpoints are
-// thus at most a quarter of all writes, however large an idle shard is.
+// In the time that the log takes to grow by that limit, each shard writes at most one forced checkpoint.
+// Forced checkpoints are thus at most a quarter of all writes, however large an idle shard is.
 
 #include <algorithm>
 #include <cstddef>

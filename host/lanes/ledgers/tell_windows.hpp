@@ -38,8 +38,9 @@ inline constexpr std::size_t tell_bytes_max = 8 * 1024 * 1024;
 // cycle.
 inline constexpr std::size_t tell_overdraft_bytes_max = 64 * 1024 * 1024;
 inline constexpr std::size_t tell_bytes_each_max = 512 * 1024;
-// When TellWindows::distance reaches this value, blocked shards are known to be waiting for each other in a
-// cycle. The value corresponds to "infinity" in the routing protocol RIP (RFC 2453).
+// Blocked shards compute their distance to an unblocked receiver from the distances that their receivers
+// report (see TellWindows::distance). If they wait for each other in a cycle, the distances keep growing, and
+// reaching this value reveals the cycle. It corresponds to "infinity" in the routing protocol RIP (RFC 2453).
 inline constexpr std::uint8_t cycle_distance = 16;
 // The log stores a tell like an output record for a sink, whose name is this prefix and the receiving type.
 inline constexpr std::string_view tell_sink = "entity:";

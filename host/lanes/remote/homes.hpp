@@ -53,13 +53,14 @@ struct Homes {
   // differs from the cluster's.
   std::map<TypeNumber, std::vector<ShardHome>> types;
   std::vector<Member> members;  // all other members that are not removed
-  // False if this side of a network partition would not survive downing, so that no lost home will be
-  // replaced.
+  // False if this host is on the side of a network partition that will be downed. Shards whose homes are
+  // unreachable from here will then get no new home on this side.
   bool goes_on = true;
   std::uint64_t version = 0;  // the version of the coordinator's table of homes
   // False while some members may not know this host yet. No route to another member is opened until then.
   bool is_join_known = true;
-  // This host has handed over all its shards. Its lanes now send leave flushes (see LeaveFlushes).
+  // This host has handed over all its shards. Its lanes now send every member a marker that follows their
+  // last message (see LeaveFlushes).
   bool is_leaving = false;
   bool is_leave_known = false;  // the members have acknowledged that this host is leaving
 };

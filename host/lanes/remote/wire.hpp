@@ -30,9 +30,10 @@ class SectionWriter {
   std::string_view bytes() const { return {bytes_.data() + first_byte, size_ - first_byte}; }
 
  private:
-  // A section starts at this offset in the buffer, for speed. The transport copies a section to just behind a
-  // header of a few bytes, and large allocations are page-aligned. AMD processors copy 15 times slower if the
-  // destination's page offset is 1 to 31 bytes above the source's.
+  // A section starts at this offset in the buffer, for speed. AMD processors copy 15 times slower if the
+  // destination's offset within its page is 1 to 31 bytes above the source's. That would happen if a section
+  // started at offset 0: large buffers are page-aligned, and the transport copies the section into a buffer
+  // of its own, behind a header of a few bytes.
   static constexpr std::size_t first_byte = 64;
 
   char* begin_entry(std::size_t bytes_max);

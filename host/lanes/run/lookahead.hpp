@@ -3,8 +3,9 @@
 // is being handled. The prefetching has three pipelined steps: the shard's hash table, the entity's cell in
 // that table, and the entity.
 //
-// Cells and entities are fetched in groups (Chen et al., "Improving Hash Join Performance through
-// Prefetching", 2004). A prefetch stalls until its address is translated, and the stalls of a group overlap.
+// A prefetch instruction stalls the CPU until its virtual address is translated. Cells and entities are
+// therefore prefetched several at a time, so that these stalls overlap (Chen et al., "Improving Hash Join
+// Performance through Prefetching", 2004).
 //
 // The object exists only while a lane (worker thread) runs one batch of records or messages. [lane]
 

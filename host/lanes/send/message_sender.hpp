@@ -63,8 +63,8 @@ class MessageSender {
   // Assigns the ask's AskId, unless a durable asker has already done so, and keeps a copy of the ask for
   // retries. Requires: `ask.has_ask_id()`, and the ask's reply address belongs to this lane.
   void keep_for_retry(Envelope& ask);
-  // Divides the remaining capacity for asks between the output buffers that handlers are filling now, so that
-  // one buffer cannot use up the other's part.
+  // A lane with a log has two output buffers that handlers fill: one is sent at once, and the other is held
+  // until the log commits. This function gives each buffer half of the remaining capacity for asks.
   void share_ask_capacity();
 
   // Refuses a message without running a handler. A reliable tell will be retransmitted by its sender. A

@@ -24,9 +24,9 @@ namespace shoal::lanes {
 
 struct PartitionPlan;
 
-// Returns the output topic for the record's dead letter, or nullopt if the dead letter is only counted. A
-// record that is itself a dead letter, and was consumed through a topic pattern, is only counted, because
-// hosts would otherwise pass it back and forth forever.
+// Returns the output topic for the record's dead letter, or nullopt if the dead letter is only counted. The
+// latter includes the case that a topic pattern has matched a dead-letter topic, and a dead letter consumed
+// from there fails again. Hosts would otherwise pass that record back and forth forever.
 std::optional<OutputIndex> output_of_letter(const PartitionPlan& plan, const shoal_record& record);
 
 class DeadLetterRecord {

@@ -23,9 +23,9 @@ struct PartitionPlan {
   std::optional<OutputIndex> dead_letters;
   std::shared_ptr<PartitionCounters> counters;
   bool is_named = true;  // false if the topic was matched by a pattern
-  // Applies when the log of the partition's durable shard has no offset for the partition. If this text is
-  // not empty, the partition is then paused, with the text as the reason. Otherwise consuming begins at
-  // `start`.
+  // This text matters only if the partition feeds a durable shard whose log has no offset for the partition.
+  // If the text is empty, consuming then begins at `start`. Otherwise the partition is paused, and the text
+  // is shown as the reason.
   std::string lost_reason = {};
   // The offsets, in ascending order, of records that have crashed the process. They become dead letters
   // without running a handler.

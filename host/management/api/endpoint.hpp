@@ -23,7 +23,8 @@ inline constexpr std::array<std::string_view, 4> method_names{"GET", "POST", "PU
 // is 504. The status is never 503 in that case, because clients retry after 503.
 enum class Access : std::uint8_t { read, change };
 
-// Says which host runs the handler. One member may call another only on an endpoint that is not `here`.
+// Says which host runs an endpoint's handler. `here` is the host that receives the request. Cluster members
+// may call each other's endpoints, except those that are served `here`.
 enum class ServedBy : std::uint8_t {
   here,
   any_member,   // the host that receives the request, as for `here`, but other members may call it too

@@ -10,8 +10,9 @@
 
 namespace shoal::management {
 
-// Whether `host` ("name[:port]") is `localhost`, an address in 127.0.0.0/8 or `[::1]`. A web page cannot
-// choose such a name for its server. Any port is accepted, because a tunnel has its own port.
+// Whether `host` ("name[:port]") is `localhost`, an address in 127.0.0.0/8 or `[::1]`. An attacker's web site
+// cannot have such a name. Any port is accepted, because a client that connects through a tunnel names the
+// tunnel's port.
 bool names_us(std::string_view host);
 
 // Rejects a request whose Host header is missing or fails `names_us`. The error message suggests `port`.

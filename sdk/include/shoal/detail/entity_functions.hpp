@@ -32,8 +32,8 @@ namespace shoal::detail {
 template <class Message>
 concept MadeOfText = requires(std::string_view text) { Message{text}; };
 
-// Decodes an event, or a state for `migrate`. Unknown fields are errors, because neither is written back, so
-// the next checkpoint would lose them.
+// Decodes an event, or an older state for `migrate`. Unknown fields are errors here, because the decoded
+// value is never saved again, so the next checkpoint would silently lose those fields.
 template <class T>
 T decode_stored(const Codec& codec, std::string_view bytes) {
   T value{};
@@ -45,7 +45,9 @@ T decode_stored(const Codec& codec, std::string_view bytes) {
   return value;
 }
 
-// A host only warns, because it must go on loading modules that leave members out on purpose.
+// Reports a struct with a data member that is in neither SHOAL_FIELDS nor SHOAL_TRANSIENT. The testkit
+// throws, but a real host only warns, because it must go on loading modules that leave members out on
+// purpose.
 inline void report_unlisted_member(const Host& host, std::string_view type, std::string_view name) {
   if (name.empty()) return;
   const std::string text =
@@ -96,8 +98,9 @@ struct EntityFunctions {
       "a behaviour's size must not exceed 1 MiB, including one pointer that the SDK adds if it saves state");
 
   static const TypeInfo& info(void* type) { return *static_cast<const Instance*>(type); }
-  // All mutating calls go through here, which discards the unknown fields of structs that the previous call
-  // reset.
+  // Every call that may change the behaviour gets it from here. A loaded state may have unknown fields, which
+  // are preserved for the next save. If the previous call has reset an optional struct, that struct's
+  // preserved fields are discarded here, so that they do not attach to its next value.
   static Behaviour& behaviour(void* slot) {
     Slot& held = *static_cast<Slot*>(slot);
     if constexpr (has_state) {

@@ -86,7 +86,8 @@ struct Frame {
   ValueSlot (*child)(ValueReader& reader, Frame& frame, std::string_view key) = nullptr;
   bool (*finish)(ValueReader& reader, Frame& frame) = nullptr;
   std::uint64_t seen = 0;  // one bit per field of a struct
-  // the number of elements started, in an array or in a map whose keys must not appear in errors
+  // The number of elements started so far. Errors name an element by this index in an array, and also in a
+  // map whose keys must not appear in error messages.
   std::uint64_t index = 0;
   std::string_view key = {};  // the field being read; outlives the frame
   bool is_array = false;
@@ -195,7 +196,8 @@ class ValueReader {
   bool wants_value() const { return pending_.accept != nullptr; }
   // The number of open arrays and objects.
   unsigned depth() const { return depth_; }
-  // True for settings. Their keys may appear in error messages, unlike those of a record.
+  // True if the input is settings. Error messages may quote the map keys of settings, but not those of other
+  // input, such as a Kafka record.
   bool refuse_unknown() const { return options_.input == Input::settings; }
   bool failed() const { return failed_; }
   const std::string& error() const { return error_; }
