@@ -62,7 +62,8 @@ Result<void> Admission::check_claim(const Caller& caller, const Node& claimed) c
   // A connection belongs to one node for its whole lifetime.
   if (const auto known = by_connection_.find(caller.connection);
       known != by_connection_.end() && *known->second->speaker.node != claimed) {
-    return error(ErrorCode::refused, "the peer's connection already belongs to {}",
+    return error(ErrorCode::refused,
+                 "the connection is already authenticated as {}, and cannot change its identity",
                  in_quotes(known->second->speaker.node->name));
   }
   return allow_list_ == nullptr ? success() : check_key(caller, claimed);
