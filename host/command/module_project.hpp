@@ -19,7 +19,7 @@ class ModuleProject {
   const std::filesystem::path& directory() const { return directory_; }
   const std::filesystem::path& build_directory() const { return build_directory_; }
 
-  // These two functions return argument lists for env(1).
+  // The following two functions return argument lists for env(1).
   std::vector<std::string> configure_command() const;
   std::vector<std::string> build_command() const;
 

@@ -18,7 +18,7 @@ Result<std::string> explain(std::string_view key);
 // The patterns of all keys, in schema order.
 std::vector<std::string> key_patterns();
 
-// These two functions describe, in words, the values that a key accepts and the key's default.
+// The following two functions describe, in words, the values that a key accepts and the key's default.
 std::string describe_values(const Key& key);
 std::string describe_default(const Key& key);
 

@@ -112,7 +112,7 @@ class Lane {
                   std::uint32_t state_version = 0);
   // See ClosingShards::close.
   void close_shard(TypeNumber type, ShardId shard, std::chrono::milliseconds limit, OnShardClosed done);
-  // These two functions are used only in a cluster. See LaneGroup::follow and HostQueues::credit.
+  // The following two functions are used only in a cluster. See LaneGroup::follow and HostQueues::credit.
   void follow(const std::shared_ptr<const Homes>& homes);
   void credit(HostIndex host, const Credit& credit) { remote_->credit(host, credit); }
   // See LaneSources::open.

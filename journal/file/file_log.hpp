@@ -63,10 +63,10 @@ class FileLog {
 
   ClaimOutcome claim(const ClaimRequest& request);
 
-  // `claim` and `plan` have to scan whole volumes. These two functions do about `bytes` of that scan in
-  // advance, so that the caller can commit in between. They write and decide nothing. They return false if
-  // little is left to scan, or on an error, which `claim` or `plan` will then report.
-  // Requires: for `scan_for_plan`, this log owns the shard.
+  // `claim` and `plan` have to scan whole volumes. The following two functions do about `bytes` of that scan
+  // in advance, so that the caller can commit in between. They have no other effect. They return false if
+  // little is left to scan, or on an error, which `claim` or `plan` will then report. Requires: for
+  // `scan_for_plan`, this log owns the shard.
   bool scan_for_claim(const ClaimRequest& request, std::uint64_t bytes);
   bool scan_for_plan(LogShard shard, std::uint64_t bytes);
 
@@ -101,7 +101,8 @@ class FileLog {
   void hold(std::map<LogShard, Sequence> held);
 
   bool owns(LogShard shard, Epoch epoch) const;
-  // Returns the last log record that is committed or preceded the claim. Requires: this log owns the shard.
+  // Returns the number of the shard's last committed log record, including those of earlier owners. Requires:
+  // this log owns the shard.
   Sequence committed(LogShard shard) const;
   // Returns the start of the shard's last committed checkpoint, or else of its claim. Everything from there
   // on is kept. Requires: this log owns the shard.
@@ -160,7 +161,7 @@ class FileLog {
   std::string broken_;     // why the log is broken
   std::string undeleted_;  // the last reason that was passed to `on_undeleted`
   std::unordered_map<LogShard, Owned> owned_;
-  // A claim whose file exists but is still empty, because the previous epoch could not be read.
+  // A claim whose file exists but is still empty, because the previous owner's log records could not be read.
   struct Begun {
     Epoch epoch;
     std::unique_ptr<File> file;

@@ -21,8 +21,8 @@ std::string version_key();
 std::string mark_key(LogShard shard);
 // Returns nullopt if this is not a mark's key. The keys of all marks are contiguous.
 std::optional<LogShard> shard_of_mark(std::string_view key);
-// These two functions return the half-open key range of the shard's states. `states_begin` is also the common
-// prefix of these keys.
+// The following two functions return the half-open key range of the shard's states. `states_begin` is also
+// the common prefix of these keys.
 std::string states_begin(LogShard shard);
 std::string states_end(LogShard shard);
 std::string state_key(LogShard shard, std::string_view entity);

@@ -14,7 +14,7 @@ namespace shoal::journal {
 struct StoreThreadOptions {
   std::int64_t retry_ms = 500;      // the delay before a failed write is retried
   std::function<void()> wake;       // wakes the lane when there are results. [store]
-  StoreSweeper* sweeper = nullptr;  // must outlive the thread; if null, no shard is ever swept
+  StoreSweeper* sweeper = nullptr;  // must outlive the thread; if null, moved shards are never deleted
 };
 
 class StoreThread final : public StoreQueue {

@@ -46,7 +46,7 @@ class Targets {
   // Must be called when an update has been committed.
   void follow(const Update& update);
   void follow_loads() { shares_.clear(); }
-  // These two functions override the target, after an operator has applied a plan or moved a shard.
+  // The following two functions override the target, after an operator has applied a plan or moved a shard.
   void adopt(const TypeSnapshot& snapshot, Target target, Now now);
   void keep(ShardKey key, Uid member);
 

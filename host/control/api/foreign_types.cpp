@@ -59,11 +59,11 @@ Result<std::string> ForeignTypes::messages_for(const management::MemberRequest& 
   const auto open = types_.find(type);
   const auto rollout = open == nullptr ? nullptr : open->rollout->current();
   if (rollout == nullptr || rollout->newest() == nullptr)
-    return error(ErrorCode::unavailable, "it does not have the type now");
+    return error(ErrorCode::unavailable, "that member does not currently provide the type");
   const auto table = shards_.view()->table;
   if (table->version().number < OtherMembers::number_in(request.body).value_or(0) ||
       table->is_ahead_of(host_sharding::deployment_of(*rollout), type))
-    return error(ErrorCode::unavailable, "it has not applied the module's deployment yet");
+    return error(ErrorCode::unavailable, "that member has not applied the module's deployment yet");
   std::vector<management::MessageInfo> messages;
   for (const auto* generation : {rollout->old_type.get(), rollout->new_type.get()}) {
     if (generation == nullptr) continue;

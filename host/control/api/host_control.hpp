@@ -55,7 +55,7 @@ class HostControl : public management::HostApi {
 
   explicit HostControl(Options options) : options_(options) {}
 
-  // These two functions note the outcome of a configuration reload, for the status. [control]
+  // The following two functions note the outcome of a configuration reload, for the status. [control]
   void reload_applied(const config::Reload& reload);
   void reload_refused(const std::string& reason);
 

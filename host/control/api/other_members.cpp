@@ -50,7 +50,7 @@ management::Handling OtherMembers::handle(const management::MemberRequest& reque
   const Handler* handler = found == handlers_.end() ? nullptr : &found->second;
   lock.unlock();
   if (handler == nullptr) return routes_.handle(request, deliver);
-  if (!deliver) return {response_of(error(ErrorCode::overloaded, "it is answering too many calls"))};
+  if (!deliver) return {response_of(error(ErrorCode::overloaded, "that member is handling too many calls"))};
   (*handler)(request, deliver);
   return {};
 }
@@ -65,8 +65,8 @@ void OtherMembers::answer(const management::Deliver& deliver, Result<std::string
 }
 
 void OtherMembers::reject(const management::Deliver& deliver) {
-  answer(deliver,
-         error(ErrorCode::invalid_argument, "it cannot read the call: run compatible versions on all hosts"));
+  answer(deliver, error(ErrorCode::invalid_argument,
+                        "that member cannot decode the call: run compatible versions on all hosts"));
 }
 
 std::optional<std::uint64_t> OtherMembers::number_in(std::string_view text) {

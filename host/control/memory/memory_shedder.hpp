@@ -35,7 +35,7 @@ class MemoryShedder {
     std::chrono::milliseconds interval{5'000};
     std::uint32_t lane_count = 0;
     std::function<std::uint64_t()> used_bytes;  // returns the memory usage of the process
-    // These two functions forward to the given lane's `lanes::Shedding`.
+    // The following two functions forward to the given lane's `lanes::Shedding`.
     std::function<void(std::uint32_t lane, std::uint32_t now_tick, lanes::Shedding::OnCensus)> count;
     std::function<void(std::uint32_t lane, const lanes::ShedCommand&, lanes::Shedding::Shed)> shed;
     std::function<std::string(lanes::TypeNumber)> name_of;

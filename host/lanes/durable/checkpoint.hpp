@@ -3,7 +3,7 @@
 // be deleted. This class writes every part of the checkpoint except the entities: the shard appends their
 // snapshots between `begin` and `try_end`.
 //
-// The object is owned by the shard's journal and used only on the shard's lane (worker thread).
+// An instance is owned by the shard's journal and used only on the shard's lane (worker thread).
 // checkpoints.md describes the rules.
 
 #include <algorithm>

@@ -3,7 +3,7 @@
 // does. It counts the appended bytes, which decide when a checkpoint (a full copy of the shard's state) is
 // due. It also tracks the newest format version of the states and events in the log.
 //
-// The object is owned by the shard's journal and used only on that lane.
+// An instance is owned by the shard's journal and used only on that lane.
 
 #include <algorithm>
 #include <cstddef>

@@ -6,7 +6,7 @@
 // starts at the time when the last committed append was submitted, and ends as soon as it has expired on any
 // of the clocks in ClockReading.
 //
-// The class reads no clock; the caller passes the time. The object is owned by the shard's journal and used
+// The class reads no clock; the caller passes the time. An instance is owned by the shard's journal and used
 // only on the shard's lane (worker thread). The phases are:
 //
 //   lost ─► claiming ─► recovering ─► open ─► closing ─► closed

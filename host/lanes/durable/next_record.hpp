@@ -4,7 +4,7 @@
 // and offsets) of consumed Kafka records, emitted Kafka records, tells, asks, answers and reminders. A
 // Recorder adds the events or states.
 //
-// The object is owned by the shard's journal and used only on the shard's lane (worker thread). Emitted
+// An instance is owned by the shard's journal and used only on the shard's lane (worker thread). Emitted
 // records are not copied. They stay in the open batch of HeldOutputs, so the log record has to be appended
 // before that batch is sealed.
 

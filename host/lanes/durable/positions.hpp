@@ -7,7 +7,7 @@
 //   anyway;
 // - logged: the position is in the log.
 //
-// The class reads no clock; the caller passes the time. The object is owned by the shard's journal and used
+// The class reads no clock; the caller passes the time. An instance is owned by the shard's journal and used
 // only on the shard's lane (worker thread).
 
 #include <cstddef>

@@ -3,9 +3,9 @@
 // message that the sender retransmits until the receiver has committed it to its log and acknowledged it. A
 // shard without a log can send reliable tells, but cannot receive them.
 //
-// The object is owned by the shard's journal, or by the shard itself if there is no journal, and is used only
-// on the shard's lane (worker thread). A tell is first sent with the other outputs of its turn (the handling
-// of one message). The copy that this class keeps is for retransmissions.
+// An instance is owned by the shard's journal, or by the shard itself if there is no journal, and is used
+// only on the shard's lane (worker thread). A tell is first sent with the other outputs of its turn (the
+// handling of one message). The copy that this class keeps is for retransmissions.
 
 #include <cstdint>
 #include <string>

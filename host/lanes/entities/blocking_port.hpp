@@ -57,7 +57,8 @@ class BlockingPort {
     std::erase_if(ready_, [shard](const EntityRef& entity) { return entity.shard == shard; });
   }
 
-  // These two functions account for a Kafka record or message that enters or leaves its entity's queue.
+  // The following two functions account for a Kafka record or message that enters or leaves its entity's
+  // queue.
   void waits(std::size_t bytes);
   void waits_no_more(std::size_t bytes);
 

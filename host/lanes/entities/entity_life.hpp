@@ -4,8 +4,8 @@
 // An entity's slot is the memory that holds its object. The folder's README has a diagram of the entity
 // modes.
 //
-// The object is owned by the shard and used only on the shard's lane (worker thread). A function that takes a
-// Turn requires that the turn has begun, and may destroy the entity.
+// An instance is owned by the shard and used only on the shard's lane (worker thread). A function that takes
+// a Turn requires that the turn has begun, and may destroy the entity.
 
 #include <cstdint>
 #include <memory>
@@ -44,8 +44,9 @@ class EntityLife {
   // Returns the reason why an entity with this id may not be created here, or `none`.
   DeadLetterReason check_new(Turn& turn, std::string_view id) const;
   // Assigns an entity that has no object yet to the generation (loaded module version) that will construct
-  // it, and returns the entity's new location. Normally the entity's id decides the generation. The other
-  // generation is used if only that one can handle the first `message` or load the entity's state.
+  // it, and returns the entity's new address in memory. During a module replacement there are two
+  // generations, and normally the entity's id selects one. The other is used if only that one can handle the
+  // first `message` or load the entity's state.
   Entity& place(const Turn& turn, Entity& entity, std::optional<MessageNumber> message = {}) {
     if (!context_.generations().are_two()) [[likely]]
       return entity;
@@ -108,7 +109,8 @@ class EntityLife {
   // Runs the last turn and destroys the object.
   void last_turn(Turn& turn, Entity& entity, shoal_stop_reason reason);
   void destroy_object(Entity& entity);
-  // Cancels the entity's timers, and its turns without a message that wait for a pool thread.
+  // Cancels the entity's timers, and those of its turns that no message triggered and that are still waiting
+  // for a pool thread.
   void cancel_own_turns(Attachment& attachment) const;
   // Ends the entity's current life. If messages are queued, they create the entity again.
   // Requires: there is no object in the slot.

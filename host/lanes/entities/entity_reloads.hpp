@@ -4,7 +4,7 @@
 //
 //   add ─► is_due ─► start ─► (the log is read) ─► finish
 //
-// The object is owned by the shard and used only on the shard's lane (worker thread). An entity that fails
+// An instance is owned by the shard and used only on the shard's lane (worker thread). An entity that fails
 // during a reload waits for the next reload.
 
 #include <cstdint>

@@ -4,7 +4,7 @@
 // Timers, queued messages, reminders and open asks belong to the entity rather than to its object, so a
 // switch does not affect them.
 //
-// The object is owned by the shard and used only on the shard's lane (worker thread). It is used only while
+// An instance is owned by the shard and used only on the shard's lane (worker thread). It is used only while
 // the type has two generations. The Turn that the caller passes is not changed, because constructors run in a
 // separate Turn. A function that returns an entity may have moved the entity in memory, which invalidates the
 // reference that was passed in.
@@ -52,8 +52,8 @@ class EntitySwitch {
   // Returns the side on which the message should run, for an entity that is now on `side`.
   Side side_for(Side side, std::uint64_t hash, MessageNumber message) const;
 
-  // These two functions are the first and last step of a switch whose module calls run on another thread.
-  // `constructed` is the Turn in which the constructor ran.
+  // The following two functions are the first and last step of a switch whose module calls run on another
+  // thread. `constructed` is the Turn in which the constructor ran.
   WithoutState without_state() const;
   Entity& finish_switch(Turn& constructed, Entity& entity);
 

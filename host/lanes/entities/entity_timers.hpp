@@ -3,7 +3,7 @@
 // thread). There are three kinds: named timers, the receive timeout, and the timer that ends an entity's
 // stopping or back-off. The timer ids are stored in the entity's Attachment.
 //
-// The object is owned by the shard and used only on that lane. It never runs an entity's code. If the queue
+// An instance is owned by the shard and used only on that lane. It never runs an entity's code. If the queue
 // is full, a new timer is not set.
 
 #include <chrono>

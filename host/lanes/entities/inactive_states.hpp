@@ -4,7 +4,7 @@
 // write. Each write carries a mark, which says how much of the shard's log the store reflects. Without a
 // store, the states stay in memory.
 //
-// The object is owned by the shard and used only on the shard's lane (worker thread). It deals only with ids
+// An instance is owned by the shard and used only on the shard's lane (worker thread). It deals only with ids
 // and bytes, not with entity objects.
 
 #include <cstddef>

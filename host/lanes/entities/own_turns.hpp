@@ -3,7 +3,7 @@
 // timeout or the type's stop message. Each such run is called a turn. For a blocking entity type, the turns
 // are submitted to the type's thread pool.
 //
-// The object is owned by the shard and used only on the shard's lane (worker thread).
+// An instance is owned by the shard and used only on the shard's lane (worker thread).
 
 #include "host/lanes/entities/entity_life.hpp"
 #include "host/lanes/entities/entity_timers.hpp"

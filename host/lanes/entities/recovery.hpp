@@ -4,7 +4,7 @@
 //
 //   replay… ─► (fetch_deferred ─► states_fetched)… ─► has_found_all    or    replay… ─► reloaded
 //
-// The object is owned by the shard and used only on the shard's lane (worker thread). An entity that cannot
+// An instance is owned by the shard and used only on the shard's lane (worker thread). An entity that cannot
 // apply its log records is parked: its messages are refused.
 
 #include <cstdint>

@@ -8,7 +8,7 @@
 //      ▲  └ some are busy: again after a pause                                          │
 //      └───────────────── another rollout; an entity on the wrong generation ◄──────────┘
 //
-// The object is owned by the shard and used only on the shard's lane (worker thread).
+// An instance is owned by the shard and used only on the shard's lane (worker thread).
 
 #include <cstdint>
 

@@ -4,7 +4,7 @@
 // state of such an entity exists only in the log, the shard writes no checkpoint, because a checkpoint lets
 // the older log be deleted.
 //
-// The object is owned by the shard and used only on the shard's lane (worker thread).
+// An instance is owned by the shard and used only on the shard's lane (worker thread).
 
 #include <cstdint>
 #include <string>

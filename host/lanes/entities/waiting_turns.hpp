@@ -4,7 +4,7 @@
 // replies that waits for a pool thread. This class accounts for the queued bytes, and notifies the lane
 // (worker thread) or the BlockingPort when an entity is ready.
 //
-// The object is owned by the shard and used only on the shard's lane. A message that exceeds the byte limit
+// An instance is owned by the shard and used only on the shard's lane. A message that exceeds the byte limit
 // of its entity or type is refused as overloaded. Kafka records and replies are never refused, because there
 // are separate limits per partition and on open asks.
 

@@ -3,7 +3,7 @@
 // due, when the entity is remembered (as in Akka's "remember entities"), or when the entity's state has
 // arrived from the state store.
 //
-// The object is owned by the shard and used only on the shard's lane (worker thread). It is used only while
+// An instance is owned by the shard and used only on the shard's lane (worker thread). It is used only while
 // the shard is open.
 
 #include <cstdint>

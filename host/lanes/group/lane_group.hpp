@@ -134,7 +134,7 @@ class LaneGroup {
   // Submits a task to the lane of a shard. If the shard is closing or closed, the task waits until the shard
   // has reopened with its sources. In a cluster, such a task is dropped instead. [any-thread]
   void submit(const OpenType& type, ShardId shard, Task task);
-  // These two functions pause and resume a source on all lanes. [any-thread]
+  // The following two functions pause and resume a source on all lanes. [any-thread]
   void hold_source(SourceIndex source);
   void resume_source(SourceIndex source);
   // `failed` is called on a lane that can't read its partitions. Requires: no source is open.

@@ -200,7 +200,7 @@ class SourceReader {
     consumer_->release();
   }
 
-  // These two functions pause and resume consumption. Records in flight still finish.
+  // The following two functions pause and resume consumption. Records in flight still finish.
   void hold() { held_ = true; }
   void resume() { held_ = false; }
 

@@ -75,8 +75,8 @@ class RefusedEmits {
     }
     if (sent_.empty()) end_round(now_ns);
   }
-  // These two functions report the outcome of attempt `number` of the last `send_again`. `taken` reports that
-  // Kafka accepted the emit, and removes and returns the emit.
+  // The following two functions report the outcome of attempt `number` of the last `send_again`. `taken`
+  // reports that Kafka accepted the emit, and removes and returns the emit.
   Emits::node_type taken(std::size_t number);
   void refused_again(std::size_t number, const kafka::DeliveryReport& report);
 

@@ -3,7 +3,7 @@
 // and tracks which of these entities have yet to be started. The class does no I/O: its callers report which
 // entities the log remembers, and which entities are running.
 //
-// The object is owned by the shard's journal and used only on the shard's lane (worker thread). An entity
+// An instance is owned by the shard's journal and used only on the shard's lane (worker thread). An entity
 // costs the bytes of its id, 2 bytes of header and 9 to 16 bytes of hash table. Ids that were removed, or
 // moved to the end, can double that cost until they are compacted. Compaction is done all at once, after at
 // least half as many changes as there are ids. The only limit is 4 GiB of ids per shard.

@@ -3,7 +3,7 @@
 // memory, ordered by their wall-clock due times. The class does no I/O: the content follows the shard's log,
 // and the shard polls for reminders that are due.
 //
-// The object is owned by the shard's journal and used only on the shard's lane (worker thread). Reminders
+// An instance is owned by the shard's journal and used only on the shard's lane (worker thread). Reminders
 // that are read from the log are always accepted. The limits below apply only to new reminders, and
 // DurableTurn enforces them.
 

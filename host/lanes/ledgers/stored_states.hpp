@@ -7,7 +7,7 @@
 //
 // Without a store, the states stay in memory. States of active entities may pass through this class too.
 //
-// The object is owned by the shard and used only on the shard's lane (worker thread). It uses memory for the
+// An instance is owned by the shard and used only on the shard's lane (worker thread). It uses memory for the
 // unwritten states, which the lane limits by watching `backlog`, and 8 to 16 bytes for each entity that the
 // object has ever seen.
 

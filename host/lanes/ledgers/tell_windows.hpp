@@ -6,8 +6,8 @@
 // acknowledgements are cumulative. Unacknowledged tells are retransmitted with exponential back-off. Full
 // windows also cause back-pressure; tells.md explains the three thresholds.
 //
-// The class reads no clock; the caller passes the time. The object is owned by the shard and used only on the
-// shard's lane (worker thread).
+// The class reads no clock; the caller passes the time. An instance is owned by the shard and used only on
+// the shard's lane (worker thread).
 
 #include <algorithm>
 #include <cstddef>

@@ -82,8 +82,8 @@ class Routes {
   // message comes too late, because the lane has stopped waiting for that host.
   bool put_back(HostIndex from, const Envelope& message, std::int64_t now_ns);
   void acknowledged(const Envelope& flush_ack, std::int64_t now_ns);
-  // These two functions apply and lift the back-pressure that a home requests for one shard. They have no
-  // effect if the route has changed in the meantime.
+  // The following two functions apply and lift the back-pressure that a home requests for one shard. They
+  // have no effect if the route has changed in the meantime.
   void pause(const Target& home);
   void resume(const Target& home);
   // Notes that another lane has forwarded one of this lane's asks to `home`, so the direct route counts as

@@ -4,7 +4,7 @@
 // weighted by `period`. The period adapts to the duration of the shard's turns, so that slow turns are always
 // timed and fast turns rarely.
 //
-// The object is owned by the shard and used only on the shard's lane. Sampling starts with the first
+// An instance is owned by the shard and used only on the shard's lane. Sampling starts with the first
 // `take_ns`, so a host without a cluster, which never calls it, times no turn. The sampling is seeded, and
 // therefore deterministic for the same turns and clock.
 

@@ -18,7 +18,7 @@ namespace {
 
 constexpr int expiry_check_ms = 50;  // the polling interval while calls are pending
 
-Error member_unreachable() { return error(ErrorCode::unreachable, "it is unreachable"); }
+Error member_unreachable() { return error(ErrorCode::unreachable, "that member is unreachable"); }
 
 Error answer_too_long() {
   return error(ErrorCode::invalid_argument,
@@ -53,7 +53,7 @@ void MemberCalls::call(const MemberName& member, MemberRequest request, std::chr
                        Callback<MemberAnswer> done) {
   if (std::max({request.method.size(), request.target.size(), request.body.size()}) >
       member_field_bytes_max) {
-    return done(error(ErrorCode::invalid_argument, "it accepts no request larger than {} bytes",
+    return done(error(ErrorCode::invalid_argument, "that member accepts no request larger than {} bytes",
                       member_field_bytes_max));
   }
   if (calls_.fetch_add(1) >= calls_max) {
@@ -94,7 +94,7 @@ void MemberCalls::begin_calls() {
     } else if (!options_.is_reachable(member.uid)) {
       end_call(number, member_unreachable());
     } else if (!options_.send(member, encode(WireRequest{number, request}))) {
-      end_call(number, error(ErrorCode::overloaded, "its send queue is full: retry later"));
+      end_call(number, error(ErrorCode::overloaded, "the send queue to that member is full: retry later"));
     }
   }
 }
@@ -153,7 +153,7 @@ void MemberCalls::end_expired_calls() {
     const auto& [number, call] = *next++;
     if (now >= call.deadline) {
       const auto seconds = std::chrono::ceil<std::chrono::seconds>(call.timeout).count();
-      end_call(number, error(ErrorCode::deadline, "it did not answer within {} s", seconds));
+      end_call(number, error(ErrorCode::deadline, "that member did not answer within {} s", seconds));
     } else if (call.member.uid != options_.self && !options_.is_reachable(call.member.uid)) {
       end_call(number, member_unreachable());
     }

@@ -128,10 +128,10 @@ class AnyHost(unittest.TestCase):
         looks = (self.c.get(f"/v1/entities/trouble/{one}") for one in IDS)
         code, text = next(look for look in looks if look[0] != 404)
         self.assertEqual(503, code)
-        self.assertIn(f"home is b ({self.b.address}), and it is unreachable", text)
+        self.assertIn(f"home is b ({self.b.address}), and that member is unreachable", text)
         code, _, err = self.c.shoal("type", "set", "trouble", "active_entities_max=70")
         self.assertEqual(1, code)
-        self.assertIn(f"b ({self.b.address}): it is unreachable", err)
+        self.assertIn(f"b ({self.b.address}): that member is unreachable", err)
 
     def test_a_stopping_host_answers_the_asks_that_it_has_forwarded(self):
         """Each client writes to its own entity through c until c refuses or is gone."""
