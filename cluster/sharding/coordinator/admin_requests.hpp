@@ -1,8 +1,8 @@
 #pragma once
-// AdminRequests applies operators' decisions on the shard coordinator. It serves the requests of request.hpp,
-// applies strategy changes from the members' configuration files, and ends pauses in rebalancing. Each change
-// is written to the coordinator's log, and the reply is sent once the change is committed. A review is one
-// pass in which the coordinator decides what to change.
+// AdminRequests is the part of the shard coordinator that carries out operators' commands. It serves the
+// requests of request.hpp, applies strategy changes from the members' configuration files, and ends pauses in
+// rebalancing. Each change is written to the coordinator's log, and the reply is sent once the change is
+// committed. A review is one pass in which the coordinator decides what to change.
 //
 // Bounds: at most `requests_max` requests wait, each for `request_timeout_ms` plus the time that a strategy
 // may take.
@@ -38,7 +38,8 @@ class AdminRequests {
   // answers.
   void request_review() { files_.request_review(); }
 
-  // Answers the read-only requests. Requires: this coordinator has published the current table.
+  // Answers the read-only requests. Requires: this coordinator has published the current shard allocation
+  // table.
   void serve(Now now);
   // Whether a change is waiting for a review.
   bool has_change() const;
@@ -47,7 +48,7 @@ class AdminRequests {
   std::optional<MoveCommand> review(Update& update, Now now);
   // Called when the update of the last review was committed, or was empty.
   void committed(const Update& update, Now now);
-  // Returns when a review is due in order to end a pause.
+  // Returns the time at which the next pause ends, and a review is therefore due.
   std::int64_t review_due_ms() const { return pause_ends_ms_; }
 
   // Outputs the replies, including the replies to requests that have timed out.
@@ -86,7 +87,7 @@ class AdminRequests {
   Files files_;
   std::map<RequestId, Pending> pending_;
   std::optional<std::pair<RequestId, Then>> writing_;
-  bool has_changed_ = false;  // the last review made an admin change, so the next review is the Planner's
+  bool has_changed_ = false;  // makes reviews alternate between admin changes and the Planner
   std::int64_t pause_ends_ms_ = never_ms;
   std::vector<Replied> replies_;
 };

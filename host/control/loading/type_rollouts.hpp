@@ -1,8 +1,9 @@
 #pragma once
 // TypeRollouts reconciles each entity type of a host with its desired rollout, which specifies the
-// generations (loaded module versions) that run the type. It opens a new type, unless the type's Kafka
-// sources open it. It passes each change to the lanes (worker threads), and closes the shards of a type that
-// has no generation left.
+// generations (loaded module versions) that run the type. It opens a new type, which means that it creates
+// the type's shards so that they can take messages. (A type that is fed from Kafka is opened by the source
+// controller instead, once its partition count is known.) It passes each change to the lanes (worker
+// threads), and closes the shards of a type that has no generation left.
 //
 // Functions that are not marked [any-thread] run on the control thread. [control]
 
@@ -52,7 +53,7 @@ class TypeRollouts {
   // Explains why types are not open. [any-thread]
   std::vector<std::string> health_issues() const;
 
-  // Adds the module's types to `progress`, and adds the types' counters to the generations in `progress`.
+  // Appends the module's types to `progress`, and sums their entity and turn counts per generation.
   void add_progress(const std::string& module, deployment::Progress& progress) const;
 
  private:
@@ -60,7 +61,7 @@ class TypeRollouts {
     std::string module;
     modules::Rollout wanted;
     std::shared_ptr<const lanes::OpenType> open{};
-    bool is_given = true;   // the lanes have `wanted`, or the type will open with it
+    bool is_given = true;   // false until the rollout `wanted` has been passed on
     std::string refusal{};  // the error, if the journal rejected the type after the host joined
   };
 
