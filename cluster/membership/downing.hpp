@@ -51,7 +51,7 @@ class Downing {
   // reachable. Suspect members are treated as unreachable, because an isolated node marks the other members
   // unreachable one by one.
   bool would_keep(Uid member, const MemberTable& table, const Bits& acknowledged) const;
-  // Returns when the next decision may be due, or nullopt if all members are reachable.
+  // Returns the time at which the next decision may be due, or nullopt if all members are reachable.
   std::optional<std::int64_t> wakeup_ms() const;
 
   // The last decisions, oldest first.

@@ -67,7 +67,7 @@ class Peer {
   }
   // Does pending work without blocking. Returns true if more work is ready.
   bool serve(std::int64_t now_ms);
-  // Returns when `serve` is next due, if nothing else happens.
+  // Returns the time at which `serve` is next due, if nothing else happens.
   std::int64_t wakeup_ms() const;
 
   // Whether the peer's key has been removed from the allow list. Call this after the list has changed.

@@ -41,7 +41,7 @@ class Receiver {
   void notice_monitor() { has_events_ = true; }
   // Sends due acknowledgements and reads incoming frames. Returns true if more work is ready. [transport]
   bool serve(std::int64_t now_ms);
-  // Returns when `serve` is next due, if nothing arrives. [transport]
+  // Returns the time at which `serve` is next due, if nothing arrives. [transport]
   std::int64_t wakeup_ms() const;
   void forget(std::string_view address) { admission_.forget(address); }
   void allow_list_changed() { admission_.allow(&allow_list_); }

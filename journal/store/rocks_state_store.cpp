@@ -458,9 +458,7 @@ class RocksStateStore final : public StateStore {
   bool is_hidden(LogShard shard) const { return is(shard, Known::hidden); }
   Result<void> check(LogShard shard) const {
     if (!is(shard, Known::lost)) return success();
-    return error(ErrorCode::refused,
-                 "the state store was recreated, so the states of {} must be rebuilt from the log",
-                 name_of(shard));
+    return error(ErrorCode::refused, "the state store lost {} when it was recreated", name_of(shard));
   }
 
   std::uint64_t number(const std::string& property) const {

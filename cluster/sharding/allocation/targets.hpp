@@ -40,7 +40,7 @@ class Targets {
   void begin();
   const Target& review(const TypeSnapshot& snapshot, const std::string& brake, const Update& decided,
                        Now now);
-  // Returns when a review may next have a different outcome, unless a strategy answers earlier.
+  // Returns the time at which a review may next have a different outcome, unless a strategy answers earlier.
   std::int64_t wakeup_ms() const { return wakeup_ms_; }
 
   // Must be called when an update has been committed.

@@ -32,7 +32,7 @@ class Election {
   Announcement on_announcement(Uid speaker, std::uint64_t epoch, std::int64_t now_ms);
   // Called when this host has lost the role, or has failed to acquire it.
   void lost(std::int64_t now_ms);
-  // Returns when this host should try to become coordinator, or should call this function again.
+  // Returns the time at which this host should try to become coordinator, or should call this function again.
   // Requires: this host is not the coordinator.
   std::int64_t due_ms(std::int64_t now_ms);
 

@@ -34,7 +34,7 @@ class Planner {
   // Rebuilds the whole table from the reports. `last` is this host's table from an earlier coordinator.
   // Requires: every member that may run a shard has reported.
   Update rebuild(const HomeTable& last, Decision version, Now now);
-  // Returns when a review may next have a different outcome, if nothing else changes.
+  // Returns the time at which a review may next have a different outcome, if nothing else changes.
   std::int64_t wakeup_ms() const { return std::min(wakeup_ms_, targets_.wakeup_ms()); }
 
  private:

@@ -112,7 +112,7 @@ void ForeignTypes::learn(const Subject& subject, const management::MemberName& h
     if (const auto open = types_.find(spec.name)) entry.value().placement = open->placement;
     lanes_.make_known(entry.value());
     types_.add(entry.value());
-    spdlog::info("type {} runs on other members; {} has sent its list of messages", spec.name, home.text());
+    spdlog::info("type {} runs on other members; learned its message types from {}", spec.name, home.text());
   }
   const std::lock_guard lock(mutex_);
   Question& question = questions_[spec.name];
