@@ -29,10 +29,11 @@ struct LogShard {
 // Counts the ownerships of a shard's log, starting at 1. A higher epoch fences all lower epochs.
 using Epoch = StrongId<struct EpochTag, std::uint64_t>;
 
-// The sequence number of a record in its shard's log, starting at 1. Sequence numbers are consecutive across
-// valid epochs: each epoch continues where the previous epoch ended, and a log record that the next owner
-// appends again keeps its number. The triple (shard, sequence number, index) is therefore a stable id for
-// each output in a log record.
+// The number of a record in its shard's log, starting at 1. The numbering continues without a gap when a new
+// owner takes the log over. The new owner may have to write its predecessor's last records again, because
+// they may not be synced, and these copies keep their numbers. A record's number therefore never changes, so
+// an output (a Kafka record that an entity emits) can be identified by its shard, the number of the log
+// record that holds it, and its index in that log record.
 using Sequence = StrongId<struct SequenceTag, std::uint64_t>;
 
 // Identifies a volume: the segment files that one lane (worker thread) writes while it has a file log open.

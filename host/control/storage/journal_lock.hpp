@@ -3,8 +3,10 @@
 // one cluster. Each group excludes all other groups, because they would fence each other out of the shards'
 // logs.
 //
-// The lock is a shared lock on one byte of the directory itself, so it needs no file and is released when the
-// process ends. [control]
+// It uses fcntl's byte-range locks, which also work on a directory. Each group is assigned one byte offset: 1
+// for standalone hosts, and an offset derived from the cluster's name for a cluster. A host takes a read lock
+// on its group's offset, which the other hosts of that group can share, and then checks that no other offset
+// is locked. This needs no lock file, and the kernel releases the lock when the process ends. [control]
 
 #include <filesystem>
 #include <string>

@@ -26,8 +26,10 @@ namespace shoal::lanes {
 // Returns the reason, followed by the detail if there is one.
 std::string text_of(DeadLetterReason reason, std::string_view detail);
 
-// Returns an explanation if a value could not be decoded because it has a schema registry's framing, which
-// the codecs do not recognize. Returns nullopt for any other value.
+// Returns advice for a Kafka record whose value could not be decoded, if the value starts with a schema
+// registry's five-byte prefix and the rest is not JSON, but probably Avro or Protobuf. Returns nullopt for
+// any other value. That includes JSON after such a prefix: the JSON codec skips the prefix, so the prefix is
+// not why decoding failed.
 std::optional<std::string_view> framing_error(shoal_bytes value);
 
 class DeadLetters {
