@@ -1,6 +1,11 @@
 #pragma once
 // This file defines a transport's traffic and drop statistics. They are kept in relaxed atomics that any
 // thread may read.
+//
+// Messages travel in frames, on several channels. The receiving node queues them in one inbox per channel. To
+// "forget" an address is to close its connection and discard its unsent messages (Transport::forget). A
+// receiver that tracks too many senders also forgets the oldest unused session, which is its record of the
+// frames that it has received from one sender.
 
 #include <array>
 #include <atomic>
@@ -16,11 +21,11 @@ namespace shoal::transport {
 enum class Drop : std::uint8_t {
   link_full,    // `send` rejected them, because the send buffer for the address is full
   too_long,     // they exceed the size limit, in `send` or on receipt
-  closed,       // `send` rejected them, because the transport has stopped or the address is forgotten
+  closed,       // `send` rejected them, because the transport had stopped or forgotten the address
   stale,        // they were membership messages, queued when a connection failed
   forgotten,    // they were pending when their address or session was forgotten, or the transport stopped
   replaced,     // they were pending for a process that has been replaced by another at its address
-  inbox_full,   // the membership inbox is full, or the sender ignores its limit
+  inbox_full,   // the membership inbox was full, or a reliable channel's sender exceeded the receive limit
   stranger,     // they arrived without an accepted hello, or on a replaced connection
   malformed,    // the frame is not valid
   duplicate,    // the frame was received before
@@ -30,9 +35,10 @@ inline constexpr std::size_t drops = 11;
 const char* name_of(Drop drop);
 
 struct Counters {
-  // On a reliable channel, a message counts as sent once the receiver's consumer has taken it.
+  // On a reliable channel, a message counts as sent only once a thread on the receiving node has taken it out
+  // of the inbox.
   std::array<std::uint64_t, channels> messages_out{}, messages_in{}, bytes_out{}, bytes_in{};
-  std::array<std::uint64_t, drops> dropped{};  // counts messages; a frame without messages counts as well
+  std::array<std::uint64_t, drops> dropped{};  // in messages; a frame with no readable messages counts as 1
   std::uint64_t connections_made = 0, connections_lost = 0, connections_failed = 0;
   std::uint64_t hellos_refused = 0;  // connections whose hello this node refused
   std::uint64_t keys_refused = 0;    // keys that this node refused because they are not on the allow list

@@ -3,6 +3,10 @@
 // table with the home (host) of each shard, and each member reports its entity types and shards.
 // cluster/sharding/WIRE.md has the encoding.
 //
+// A decision is a change that the coordinator makes to the table, such as assigning a shard to a host. It is
+// identified by the table version that introduced it, so the type Decision is used for both decisions and
+// table versions. A higher value is newer.
+//
 // Messages carry state rather than commands, so any message may be lost, duplicated or delayed.
 
 #include <algorithm>
@@ -114,8 +118,8 @@ struct LocalShard {
   friend bool operator==(const LocalShard&, const LocalShard&) = default;
 };
 
-// Whether `there`, the shard's entry in its owner's report, shows the shard open under the table's current
-// decision.
+// Returns true if the shard is open on its owner under the assignment that `home` records, and `home` lists
+// no former owner. `there` is the shard's entry in the owner's report, or null if there is none.
 inline bool is_open_at(const Home& home, const LocalShard* there) {
   return !home.former.exists() && there != nullptr && there->phase == Phase::open &&
          there->decision == home.owner.decision;

@@ -1,7 +1,8 @@
 #pragma once
-// A trial is a test load of a module file: a child process maps the file together with the libraries that the
-// host has loaded. If the file's static constructors crash, or abort because the library is already in the
-// process, only the child dies. The module's `init` does not run in the trial.
+// A trial is a test load of a module file (a shared library). A child process maps the file together with the
+// modules that the host has loaded, so if the file's static constructors crash, only the child dies. They may
+// abort, for example, if the module contains code that cannot be in one process twice, such as classes
+// generated for the shared libprotobuf. The module's `init` does not run in the trial.
 
 #include <filesystem>
 #include <string>
@@ -12,11 +13,12 @@
 namespace shoal::control {
 
 struct Trial {
-  std::filesystem::path copy;    // the copy to load, in the host's directory of copies
+  std::filesystem::path copy;    // the file to load: a host never maps the original, only its own copy
   std::filesystem::path source;  // the original path, for error messages
   std::vector<std::filesystem::path> loaded_copies;
-  // The ids of the modules that the host has already mapped. Libraries are never unmapped, so a new file of
-  // such a module must survive being loaded twice.
+  // The ids of the modules that the host has mapped so far. The host never unmaps a module that has run, so a
+  // new version of one of these would share the process with an earlier version. To test that case, the child
+  // loads the file twice if its module id is in this list.
   std::vector<std::string> mapped_modules;
 };
 

@@ -1,12 +1,17 @@
 #pragma once
-// ShardRollout applies a rollout to one shard, in small steps. A rollout replaces a module: it assigns a
-// percentage of the entity ids, the share, to the new generation (loaded module version). This class visits
-// the entities and switches each one to its generation. When the share is 0 or 100, a durable shard then
-// writes a checkpoint (a full copy of its state). replacement.md describes the rules. The steps are:
+// ShardRollout applies a rollout to one shard, in small steps. A rollout replaces one generation (loaded
+// version) of a module with another. It assigns a percentage of the entity ids, the share, to the new
+// generation, and the rest to the old one. replacement.md describes the rules. The values of Step are:
 //
-//   entities ─► (share 0 or 100, durable) earlier checkpoint ─► checkpoint ─► commit ─► idle
-//      ▲  └ some are busy: again after a pause                                          │
-//      └───────────────── another rollout; an entity on the wrong generation ◄──────────┘
+//   1. `begin`: prepare a pass over the shard's entities.
+//   2. `entities`: switch each entity to the generation that its id is assigned to. If some entities are
+//      busy, repeat the pass after a pause.
+//   3. `earlier_checkpoint`: finish any checkpoint (a full copy of the shard's state) that is under way.
+//   4. `checkpoint`: write a new checkpoint.
+//   5. `commit`: wait until that checkpoint is committed.
+//   6. `idle`: wait until the rollout changes, or until an entity on the wrong generation needs another pass.
+//
+// Steps 3 to 5 run only if the shard is durable and the share is 0 or 100.
 //
 // An instance is owned by the shard and used only on the shard's lane (worker thread).
 
@@ -75,8 +80,9 @@ class ShardRollout {
   std::int64_t resume_ns_ = 0;  // when a paused pass resumes, or the next pass starts
   // These members track the checkpoint.
   std::uint64_t checkpoint_end_ = 0;
-  // After the checkpoint's commit, the rollout waits until EntityReloads::finished reaches this value,
-  // because reloads up to that one may still replay log records from before the checkpoint.
+  // When a handler fails, the entity's state is reloaded from the shard's log. Reloads are numbered, and this
+  // is the number of the last one requested when the checkpoint was committed. The step `commit` waits for
+  // that reload to finish, because it may still replay log records from before the checkpoint.
   std::uint64_t reloads_ = 0;
   // These members hold the result so far.
   bool is_settled_ = false;  // the step `idle` has been reached since the last `restart`
