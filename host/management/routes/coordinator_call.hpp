@@ -15,7 +15,7 @@ namespace shoal::management {
 // `Given` is the alternative of sharding::Reply that answers the request. Requires: the endpoint is served by
 // the coordinator.
 template <class Given, class Out, class Convert = std::identity>
-void call_coordinator(HostApi& host, sharding::Request request, const Responder<Out>& respond,
+void call_coordinator(HostApi& host, sharding::Request&& request, const Responder<Out>& respond,
                       Convert convert = {}) {
   host.shards().coordinator()->request(
       std::move(request), respond.template with<sharding::Reply>([convert](sharding::Reply reply) -> Out {

@@ -125,7 +125,7 @@ class FakeShards : public ShardsApi {
   std::vector<MemberName> member_list;
   Result<std::optional<MemberName>> home = std::optional<MemberName>();
   std::map<std::string, Result<MemberAnswer>> answers;  // by name
-  std::atomic<int> moving_lookups{0};                     // so many come before `home`
+  std::atomic<int> moving_lookups{0};                   // so many come before `home`
 
   std::string table_type;
   std::vector<MemberRequest> called;
