@@ -111,7 +111,7 @@ class Forming(ClusterTest):
             code, text = host.request(*request)
             self.assertEqual(503, code)
             self.assertIn("does not know the members of its cluster yet", text)
-        self.assertIn("waits for this host to join", host.shoal("ask", "trouble", "x", "ping", '""')[2])
+        self.assertIn("is waiting for this host to join", host.shoal("ask", "trouble", "x", "ping", '""')[2])
         self.assertEqual(0, host.shoal("cluster", "join", host.address)[0])
         host.wait(lambda: host.get("/readyz")[0] == 200, "it is ready")
         self.assertEqual(0, host.shoal("ask", "trouble", "x", "ping", '""')[0])

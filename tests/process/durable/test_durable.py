@@ -233,7 +233,7 @@ class Durable(unittest.TestCase):
         self.assertIn("has no records of this entity", errors)
         code, _, errors = self.history(host, "no-such-type", "a", "--dir", directory)
         self.assertEqual(1, code)
-        self.assertIn("it has account, register", errors)
+        self.assertIn("its types: account, register", errors)
 
         # The next owner has the same history, or a snapshot that stands for it, from an epoch of its own on.
         host.start_ready()

@@ -142,7 +142,7 @@ TEST_F(ShardingTest, ATableOfAStrangerIsIgnoredAndAnInvalidOneIsNamed) {
 
 TEST_F(ShardingTest, OffersBeyondTheBoundsAreRefused) {
   EXPECT_THAT(refusal_of({cars, cars_spec(shards_max + 1), "", 1}), HasSubstr("configure 1 to 16384"));
-  EXPECT_THAT(refusal_of({cars, cars_spec(1), std::string(129, 'r'), 1}), HasSubstr("shorten"));
+  EXPECT_THAT(refusal_of({cars, cars_spec(1), std::string(129, 'r'), 1}), HasSubstr("too long"));
   EXPECT_THAT(host_.offer(std::vector<Offer>(types_max + 1)).error().message, HasSubstr("256 entity types"));
   const Offer twice{cars, cars_spec(1), "", 1};
   EXPECT_THAT(host_.offer({twice, twice}).error().message, HasSubstr("the same hash"));

@@ -39,7 +39,7 @@ TEST(AdmissionTest, SpeaksFromItsHelloOn) {
   ASSERT_NE(admission.speaker(caller), nullptr);
   EXPECT_EQ(*admission.speaker(caller)->node, hello_of("a", "h:1", 1).from);
   EXPECT_EQ(refusal_of(admission, caller, hello_of("a", "h:1", 1)), "") << "the same hello again";
-  EXPECT_NE(refusal_of(admission, caller, hello_of("b", "h:2", 2)).find("already belongs to 'a'"),
+  EXPECT_NE(refusal_of(admission, caller, hello_of("b", "h:2", 2)).find("authenticated as 'a'"),
             std::string::npos);
   EXPECT_EQ(admission.speaker(caller)->node->name, "a");
 }

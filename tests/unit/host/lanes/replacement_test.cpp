@@ -286,9 +286,14 @@ TEST_P(ReplacementTest, NothingIsLostOrReorderedInTwoHundredReplacementsUnderLoa
                                             &make({.name = "bb", .state_version = 2, .has_extra = true})};
   start({both[0]->type});
   std::atomic<bool> is_over{false};
+  // The client creates entities, and each entity makes a replacement slower. Without a limit on the client's
+  // rounds per replacement, the duration would grow exponentially on a slow machine.
+  constexpr std::size_t rounds_per_replacement = 10;
+  std::atomic<std::size_t> rounds_max{0};
   std::thread client([&] {
     std::vector<std::string> texts(8);
     for (std::size_t round = 0; !is_over; ++round) {
+      while (round >= rounds_max && !is_over) std::this_thread::yield();
       std::vector<std::pair<std::future<Result<Reply>>, std::string>> asks;
       for (std::size_t at = 0; at < 3 * texts.size(); ++at) {
         const std::size_t entity = at % texts.size();
@@ -306,6 +311,7 @@ TEST_P(ReplacementTest, NothingIsLostOrReorderedInTwoHundredReplacementsUnderLoa
     }
   });
   for (std::size_t round = 0; round < 200 && !HasFailure(); ++round) {
+    rounds_max += rounds_per_replacement;
     EXPECT_EQ(roll_out({both[round % 2]->type, both[1 - round % 2]->type, 100}).stuck_count, 0U);
     roll_out({both[1 - round % 2]->type});
   }

@@ -370,7 +370,7 @@ TEST_F(AdminRequestsTest, OtherMembersAreSupposedForTheAnchorAndNotForItsColocat
   use("drivers", "with:cars");
   PlanRequest request{"drivers"};
   request.leaving = {"host-3"};
-  EXPECT_THAT(refusal_of(request), HasSubstr("are co-located with those of cars: plan cars"));
+  EXPECT_THAT(refusal_of(request), HasSubstr("are co-located with those of cars: make the plan for cars"));
   request.type = "cars";
   EXPECT_EQ(get<Plan>(request).moves.size(), 2U);
 }
