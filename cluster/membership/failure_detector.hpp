@@ -15,7 +15,7 @@
 // - A node whose probes mostly fail probes the whole cluster, so that an isolated node notices its isolation
 //   quickly.
 // - A node that wakes up late does not blame other members for the responses that it missed.
-// - Unreachable members are still probed. A watcher quarantines such a member (makes it unreachable for good)
+// - Unreachable members are still probed. A watcher quarantines such a member (permanently unreachable)
 //   after `quarantine_after_ms` if the last `quarantine_probes_min` probes failed. A watcher that reaches at
 //   most half of the members does not do so, because it may itself be isolated.
 //
