@@ -15,7 +15,7 @@ endfunction()
 
 add_compile_options(${SHOAL_TEST_OPTIMIZATION})
 # clang reads only those parts of a precompiled header that a source uses; g++ reads all of it.
-if(SHOAL_SANITIZER)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   set(headers <nlohmann/json.hpp> <spdlog/spdlog.h>)
   set(links spdlog::spdlog)
   shoal_precompiled_headers(libraries HEADERS ${headers} LINKS ${links})
