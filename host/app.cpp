@@ -461,6 +461,8 @@ Result<void> Host::start_sharding() {
   }
   options.memory_bytes_max = memory_limit();
   options.resident_bytes = [] { return control::read_memory_used(); };
+  if (kafka_logs_) options.journal_silence_ms = [this] { return kafka_logs_->silence_ms(); };
+  if (sources_) options.source_silence_ms = [this] { return sources_->silence_ms(); };
   sharding_->start(std::move(options));
   return success();
 }

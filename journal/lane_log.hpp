@@ -166,6 +166,8 @@ class LaneLog {
   virtual std::uint64_t retained_bytes(LogShard shard) const = 0;
   // The log's usage of the host's disk, which is zero if the log is stored elsewhere.
   virtual LogSpace space() const { return {}; }
+  // Returns a number that grows while claims read long logs, which yields no result until the end.
+  virtual std::uint64_t scan_progress() const { return 0; }
 
   // Appends a `closed` record and submits it. The result is shard_closed or failed.
   // Requires: the shard is claimed and has not failed; `earlier_lease_ms` has expired, because the next owner

@@ -107,6 +107,11 @@ void Sharding::measure(const Measures& measures, std::int64_t now_ms) {
   owes_loads_ = true;
 }
 
+void Sharding::observe(const Waits& waits, std::int64_t now_ms) {
+  if (stalls_.observe(waits, now_ms)) owes_report_ = true;
+  has_observed_ = true;
+}
+
 void Sharding::answered(AskId ask, AllocationAnswer answer) {
   if (coordinator_) coordinator_->answered(ask, std::move(answer));
 }
@@ -128,6 +133,7 @@ Result<void> Sharding::receive(Uid from, const Message& message, std::int64_t no
   }
   if (const auto* update = std::get_if<Update>(&message)) return take_update(from, *update, now_ms);
   if (const auto* heartbeat = std::get_if<Heartbeat>(&message)) take_heartbeat(from, *heartbeat, now_ms);
+  if (const auto* ping = std::get_if<Ping>(&message)) links_.take(from, *ping);
   if (!coordinator_) return success();
   if (const auto* report = std::get_if<Report>(&message))
     coordinator_->take_report(from, *report, at(now_ms));
@@ -162,6 +168,7 @@ Result<void> Sharding::take_update(Uid from, const Update& update, std::int64_t 
         member_list_.name_of(from));
   }
   if (applied == HomeTable::Applied::changed) region_.follow(update);
+  stalls_.follow_table();
   if (applied == HomeTable::Applied::changed && update.is_whole()) wants_table_ = false;
   if (applied == HomeTable::Applied::gap) wants_table_ = true;
   return success();
@@ -202,6 +209,7 @@ void Sharding::step(Now now, Outputs& outputs) {
     const bool has_coordinator = coordinator_ || election_.has_holder(now.ms) || election_.has_candidate();
     if (member_list_.heirs().empty() || !member_list_.would_go_on() || !has_coordinator) region_.close_all();
   }
+  if (std::exchange(has_observed_, false)) step_links(now.ms, outputs);
   std::size_t first = 0;
   do {
     first = outputs.sends.size();
@@ -209,6 +217,14 @@ void Sharding::step(Now now, Outputs& outputs) {
     step_member(now.ms, outputs);
   } while (deliver_own(outputs.sends, first, now.ms));
   std::erase_if(outputs.sends, [](const Send& send) { return send.to.empty(); });
+}
+
+void Sharding::step_links(std::int64_t now_ms, Outputs& outputs) {
+  links_.step({.coordinator = election_.has_holder(now_ms) ? election_.holder() : Uid{},
+               .lacks_journal = has_broken_journal_ || stalls_.fitness().stalled.has(Stall::journal)},
+              now_ms, outputs);
+  election_.set_deferring(links_.deferring());
+  if (coordinator_) coordinator_->set_sidelined(links_.sidelined());
 }
 
 void Sharding::step_coordinator(Now now, Outputs& outputs) {
@@ -272,17 +288,23 @@ Report Sharding::make_report() const {
   if (is_coordinator_gathering()) {
     for (const auto& [module, deployment] : table_.deployments()) deployments.push_back(deployment.version);
   }
+  std::vector<LocalShard> shards = region_.report();
+  for (LocalShard& shard : shards) {
+    if (const auto found = stalls_.stalled().find(shard.key); found != stalls_.stalled().end())
+      shard.stall = found->second;
+  }
   return {.sequence = report_sequence_,
           .epoch = election_.epoch(),
           .coordinator = election_.holder(),
           .version = table_.version(),
           .lanes = config_.lanes,
           .offers = offers_,
-          .shards = region_.report(),
+          .shards = std::move(shards),
           .has_broken_journal = has_broken_journal_,
           .files = files_,
           .strategies = strategies_,
-          .deployments = std::move(deployments)};
+          .deployments = std::move(deployments),
+          .fitness = stalls_.fitness()};
 }
 
 // The coordinator's own host receives the same messages as all others, but not over the network.
@@ -337,6 +359,8 @@ std::vector<HealthIssue> Sharding::issues(std::int64_t now_ms) const {
                      "this host cannot write its journal, so other members take over its durable shards if "
                      "they can: check its disk and restart it"});
   }
+  add_issues_of_links(member_list_, links_, found);
+  add_issues_of_stalls(table_, stalls_, found);
   add_issues_of_offers(table_, offers_, found);
   add_issues_of_homes(table_, member_list_, found);
   add_issues_of_region(table_, region_, now_ms - config_.handover_timeout_ms, found);

@@ -21,6 +21,8 @@
 #include "cluster/sharding/allocation/load.hpp"
 #include "cluster/sharding/coordinator/election.hpp"
 #include "cluster/sharding/coordinator/history.hpp"
+#include "cluster/sharding/health/link_watch.hpp"
+#include "cluster/sharding/health/stall_watch.hpp"
 #include "cluster/sharding/protocol/health_issue.hpp"
 #include "cluster/sharding/protocol/region.hpp"
 #include "shoal/base/result.hpp"
@@ -51,6 +53,9 @@ class Sharding {
   // Passes this host's load. Must be called at startup and then every `measure_interval_ms`. A module's
   // strategy does not rebalance until all eligible hosts have sent their load.
   void measure(const Measures& measures, std::int64_t now_ms);
+  // Passes what this host is waiting for. Must be called every `observe_interval_ms`, which also paces the
+  // pings to the other members.
+  void observe(const Waits& waits, std::int64_t now_ms);
   // Called when this host can no longer write its journal. Its durable shards move to other members, if any
   // member can run them.
   void journal_broke();
@@ -81,6 +86,7 @@ class Sharding {
   const HomeTable& table() const { return table_; }
   const MemberList& member_list() const { return member_list_; }
   const Region& region() const { return region_; }
+  const LinkWatch& links() const { return links_; }
   // Returns the coordinator that this host follows, or 0 until a coordinator is known.
   Uid coordinator() const { return election_.holder(); }
   // Whether this host is leaving and has no shards left, so that `Membership::release_leave` is due.
@@ -94,6 +100,7 @@ class Sharding {
   void take_heartbeat(Uid from, const Heartbeat& heartbeat, std::int64_t now_ms);
   Now at(std::int64_t now_ms) const { return {now_ms, wall_offset_ms_ + static_cast<std::uint64_t>(now_ms)}; }
   bool is_current(Attempt attempt) const;
+  void step_links(std::int64_t now_ms, Outputs& outputs);
   void step_coordinator(Now now, Outputs& outputs);
   void step_member(std::int64_t now_ms, Outputs& outputs);
   std::int64_t report_due_ms() const { return owes_report_ && !holds_reports_ ? next_report_ms_ : never_ms; }
@@ -109,6 +116,9 @@ class Sharding {
   HomeTable table_;
   Election election_{config_, member_list_, table_};
   Region region_;
+  StallWatch stalls_{config_, table_, region_};
+  LinkWatch links_{config_, member_list_, table_};
+  bool has_observed_ = false;  // since the last step
   std::vector<Offer> offers_;
   bool has_broken_journal_ = false;
 

@@ -36,6 +36,7 @@ shoal_library(shoal_lanes
     group/remote_receiver.cpp
     run/reply_run.cpp
     run/rollout_run.cpp
+    run/shard_waits.cpp
     context/shard_table.cpp
     intake/source_reader.cpp
     send/store_backlog.cpp

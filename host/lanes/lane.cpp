@@ -8,6 +8,7 @@
 
 #include "host/lanes/run/inspection.hpp"
 #include "host/lanes/run/lane_checkpoints.hpp"
+#include "host/lanes/run/shard_waits.hpp"
 #include "host/lanes/turns/crash_report.hpp"
 #include "shoal/base/assert.hpp"
 
@@ -17,7 +18,6 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr auto tick_interval = 100ms;
 constexpr auto blocked_interval = 1ms;
 constexpr auto end_interval = 100ms;
 // A round has one slice for switches, so a long round would give them less than their share of the time.
@@ -142,6 +142,7 @@ void Lane::tick() {
   was_idle_ = false;  // the next round handles what the tick has queued
   due_.show();
   ctx_.shards.show_loads();
+  if (remote_ != nullptr) show_shard_waits(ctx_, sources_, outflow_.backlog(), durable_.recovery_steps());
   show_waiting();
   if (now >= rotate_due_) {
     ctx_.counters.record_latency.rotate();

@@ -1,6 +1,7 @@
 shoal_library(shoal_host_sharding
   SOURCES
     coordinator_log.cpp downed_hosts.cpp
+    lane_waits.cpp
     local_shards.cpp
     offered_types.cpp
     request_queue.cpp

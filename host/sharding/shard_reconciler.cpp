@@ -21,6 +21,7 @@ constexpr std::int64_t parting_interval_ms = 10;
 lanes::ShardHome home_for_lanes(const sharding::Home& home, const sharding::MemberList& member_list) {
   lanes::ShardHome made{
       home.owner.member.value, home.owner.decision.number, !home.former.exists(), {}, home.is_overdue};
+  made.has_stalled = home.cause == sharding::Cause::stalled;
   if (!home.owner.exists() || home.is_overdue) {
     made.why = home.text.empty() ? "it has no home yet" : home.text;
   } else if (home.former.member == home.owner.member) {
@@ -31,6 +32,17 @@ lanes::ShardHome home_for_lanes(const sharding::Home& home, const sharding::Memb
                            member_list.name_of(home.owner.member));
   }
   return made;
+}
+
+// Logs each stall and broken link when it appears.
+void warn_of_new(const std::vector<sharding::HealthIssue>& issues,
+                 const std::vector<sharding::HealthIssue>& before) {
+  using Kind = sharding::HealthIssue::Kind;
+  for (const sharding::HealthIssue& issue : issues) {
+    const bool is_logged = issue.kind == Kind::shards_stalled || issue.kind == Kind::host_stalled ||
+                           issue.kind == Kind::link_broken || issue.kind == Kind::sidelined;
+    if (is_logged && std::ranges::count(before, issue) == 0) spdlog::warn("sharding: {}", issue.message);
+  }
 }
 
 }  // namespace
@@ -82,6 +94,7 @@ void ShardReconciler::step(sharding::Now now) {
   if (shards_.has_broken_journal()) sharding_.journal_broke();
   if (log_) log_->poll(sharding_);
   measure(now.ms);
+  observe(now.ms);
   strategies_.poll(sharding_);
   do {
     outputs_.clear();
@@ -96,7 +109,9 @@ void ShardReconciler::step(sharding::Now now) {
   next_check_ms_ = now.ms + (sharding_.may_leave() && !has_parted_ ? parting_interval_ms : check_interval_ms);
 }
 
-std::int64_t ShardReconciler::wakeup_ms() const { return std::min(sharding_.wakeup_ms(), next_check_ms_); }
+std::int64_t ShardReconciler::wakeup_ms() const {
+  return std::min({sharding_.wakeup_ms(), next_check_ms_, next_observation_ms_});
+}
 
 void ShardReconciler::send(const sharding::Send& send) {
   const std::string bytes = sharding::encode(send.message);
@@ -111,6 +126,15 @@ void ShardReconciler::measure(std::int64_t now_ms) {
   if (measured_ms_) options_.lanes->weigh(now_ms - *measured_ms_);
   measured_ms_ = now_ms;
   sharding_.measure({options_.resident_bytes(), options_.memory_bytes_max, shards_.measures()}, now_ms);
+}
+
+void ShardReconciler::observe(std::int64_t now_ms) {
+  if (now_ms < next_observation_ms_) return;
+  next_observation_ms_ = now_ms + sharding::observe_interval_ms;
+  sharding::Waits waits = waits_.sample(sharding_.region(), now_ms);
+  if (options_.journal_silence_ms) waits.journal_ms = options_.journal_silence_ms();
+  if (options_.source_silence_ms) waits.source_ms = options_.source_silence_ms();
+  sharding_.observe(waits, now_ms);
 }
 
 // Waits until the lanes of a leaving host have flushed their messages. If all shards close without a
@@ -136,6 +160,8 @@ void ShardReconciler::publish_homes() {
   }
   const sharding::Decision version = sharding_.table().version();
   if (std::exchange(homes_version_, version) != version) owes_homes_ = true;
+  const std::set<cluster::Uid>& broken = sharding_.links().broken();
+  if (std::exchange(broken_links_, broken) != broken) owes_homes_ = true;
   if (!std::exchange(owes_homes_, false)) return;
   auto homes = std::make_shared<lanes::Homes>();
   homes->version = version.number;
@@ -145,8 +171,8 @@ void ShardReconciler::publish_homes() {
   homes->goes_on = sharding_.member_list().would_go_on();
   for (const auto& [uid, peer] : peers_) {
     if (!peer.link) continue;
-    homes->members.push_back({uid.value, peer.profile->name, peer.is_reachable, peer.link,
-                              sharding_.member_list().left_during_join(uid)});
+    homes->members.push_back({uid.value, peer.profile->name, peer.is_reachable && !broken.contains(uid),
+                              peer.link, sharding_.member_list().left_during_join(uid)});
   }
   for (const auto& [number, type] : sharding_.table().types()) {
     if (types_.differs(number, type.spec)) continue;
@@ -227,6 +253,7 @@ void ShardReconciler::publish(sharding::Now now) {
     const bool stays = before != view_->shards.end() && before->second.phase == entry.shard.phase;
     view->shards[key] = stays ? before->second : ShardingView::Shard{entry.shard.phase, now.wall_ms};
   }
+  warn_of_new(issues, view_->issues);
   view->issues = std::move(issues);
   view->moves = moves_;
   view->strategy_failures = strategies_.failures();

@@ -17,6 +17,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -26,6 +27,7 @@
 #include "cluster/sharding/sharding.hpp"
 #include "host/sharding/coordinator_log.hpp"
 #include "host/sharding/downed_hosts.hpp"
+#include "host/sharding/lane_waits.hpp"
 #include "host/sharding/local_shards.hpp"
 #include "host/sharding/offered_types.hpp"
 #include "host/sharding/sharding_view.hpp"
@@ -54,6 +56,10 @@ class ShardReconciler {
     // The shard allocation strategies of this host's modules, which also call `wake`. The pointer may be
     // null.
     strategies::Strategies* strategies = nullptr;
+    // These return for how long Kafka has not answered the probes of the journal's and the sources' topics.
+    // They may be empty.
+    std::function<std::int64_t()> journal_silence_ms{};
+    std::function<std::int64_t()> source_silence_ms{};
   };
 
   explicit ShardReconciler(Options options);
@@ -108,6 +114,7 @@ class ShardReconciler {
 
   void send(const sharding::Send& send);
   void measure(std::int64_t now_ms);
+  void observe(std::int64_t now_ms);
   void part(std::int64_t now_ms);
   void publish_homes();
   bool carry_out(std::int64_t now_ms);
@@ -126,6 +133,9 @@ class ShardReconciler {
   DownedHosts downed_;
   std::int64_t next_check_ms_ = 0;
   std::optional<std::int64_t> measured_ms_;
+  LaneWaits waits_{*options_.lanes};
+  std::int64_t next_observation_ms_ = 0;
+  std::set<cluster::Uid> broken_links_;  // as last sent to the lanes
 
   std::optional<std::int64_t> parts_until_ms_;
   bool has_parted_ = false;

@@ -125,6 +125,8 @@ void ShardingThread::start(Options options) {
   made.wake = waker();
   made.memory_bytes_max = options.memory_bytes_max;
   made.resident_bytes = options.resident_bytes;
+  made.journal_silence_ms = std::move(options.journal_silence_ms);
+  made.source_silence_ms = std::move(options.source_silence_ms);
   reconciler_ = std::make_unique<ShardReconciler>(std::move(made));
   reconciler_->hold_reports();
   read_again(*options.config);

@@ -51,6 +51,10 @@ class ShardingThread {
     std::uint64_t memory_bytes_max = 0;     // 0 if unknown
     std::uint64_t (*resident_bytes)() = nullptr;
     strategies::Strategies* strategies = nullptr;
+    // These return for how long Kafka has not answered the probes of the journal's and the sources' topics.
+    // They may be empty.
+    std::function<std::int64_t()> journal_silence_ms{};
+    std::function<std::int64_t()> source_silence_ms{};
   };
 
   ShardingThread();

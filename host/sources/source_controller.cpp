@@ -198,8 +198,7 @@ void SourceController::loop() {
       if (is_stopping()) break;
       if (has_changed) source->opening.hurry();
       step(*source);
-      if (source->state != State::waiting && !options_.lanes->is_withdrawn(*source->type))
-        check_progress(*source);
+      if (source->state != State::waiting) check_progress(*source);
     }
     for (const auto& source : sources_) start_reading(*source);
     has_tried_ = true;

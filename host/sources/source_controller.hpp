@@ -113,6 +113,8 @@ class SourceController {
   // shard. [lane]
   void report_issue(lanes::Issue issue);
 
+  // Returns the longest SourceProgress::silence of any source. [any-thread]
+  std::int64_t silence_ms() const;
   std::vector<management::Check> checks() const;         // [any-thread]
   std::vector<management::SourceStatus> status() const;  // [any-thread]
 

@@ -16,6 +16,7 @@ namespace {
 // Checks are frequent, because two hosts that alternately commit to one group detect each other in only half
 // of their checks.
 constexpr int checks_per_timeout = 10;
+constexpr std::chrono::seconds probe_interval{1};
 
 // The timeout is shortened by one check interval, so that a condition is reported before `timeout` has
 // passed.
@@ -74,6 +75,26 @@ bool SourceProgress::check(kafka::TopicClient& topics, const Partitions& partiti
   find_uncommitted(partitions, now);
   find_failing(now);
   return check_group(topics, partitions, now);
+}
+
+void SourceProgress::probe(kafka::TopicClient& topics, const Partitions& partitions) {
+  if (!options_.is_durable || partitions.empty()) return;
+  if (probe_due_.load() == Clock::time_point::max()) probe_due_ = Clock::now();
+  if (Clock::now() < probe_due_.load()) return;
+  std::vector<kafka::TopicPartition> asked;
+  asked.reserve(partitions.size());
+  for (const lanes::PartitionPlan& plan : partitions) asked.push_back({plan.topic, plan.partition});
+  const auto ends = topics.ends(asked, options_.request_timeout);
+  for (std::size_t i = 0; i < partitions.size(); ++i) {
+    partitions[i].counters->probed_end =
+        ends ? ends.value()[i].value_or(Offset{lanes::unknown_offset}).value : lanes::unanswered_offset;
+  }
+  if (ends) probe_due_ = Clock::now() + probe_interval;
+}
+
+std::chrono::milliseconds SourceProgress::silence() const {
+  const Clock::time_point now = Clock::now();
+  return std::chrono::duration_cast<std::chrono::milliseconds>(now - std::min(now, probe_due_.load()));
 }
 
 // A fetch error stays in effect until the partition's position advances, because there is no other sign of

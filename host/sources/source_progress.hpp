@@ -7,6 +7,7 @@
 // stalled partitions. A failure or stall that is shorter than `timeout` is not reported, because broker
 // restarts and leader changes are normal. The tag [sources] means the SourceController's thread.
 
+#include <atomic>
 #include <chrono>
 #include <cstdint>
 #include <map>
@@ -58,6 +59,15 @@ class SourceProgress {
   // lanes must commit their offsets again. [sources]
   bool check(kafka::TopicClient& topics, const Partitions& partitions, Clock::time_point now);
 
+  // Asks the brokers for the end offsets, at most once a second, so that the lanes can tell a stalled fetch
+  // from an idle partition. It includes the partitions of other hosts, so that a problem of the topic looks
+  // the same on every host. [sources]
+  void probe(kafka::TopicClient& topics, const Partitions& partitions);
+  // Returns for how long an answer to `probe` has been overdue. [any-thread]
+  std::chrono::milliseconds silence() const;
+  // Called when the source is no longer probed. [sources]
+  void stop_probing() { probe_due_ = Clock::time_point::max(); }
+
   // Returns why the source is stalled, as of the last check, or an empty string if it is not. [any-thread]
   std::string reason() const;
   // Problems that do not stop the source. [any-thread]
@@ -85,6 +95,7 @@ class SourceProgress {
 
   const Options options_;
   const std::shared_ptr<journal::KafkaConnections> connections_;
+  std::atomic<Clock::time_point> probe_due_{Clock::time_point::max()};
   // Only the [sources] thread uses this group of members.
   Clock::time_point due_{};
   std::vector<ProgressWatch> watches_;         // watch each partition's consumption

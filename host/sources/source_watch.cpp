@@ -77,7 +77,15 @@ std::string SourceController::why_hold(const Source& source, const Result<Partit
   return "";
 }
 
+std::int64_t SourceController::silence_ms() const {
+  std::chrono::milliseconds longest{0};
+  for (const auto& source : sources_) longest = std::max(longest, source->progress->silence());
+  return longest.count();
+}
+
 void SourceController::check_progress(const Source& source) const {
+  if (options_.lanes->is_withdrawn(*source.type)) return source.progress->stop_probing();
+  if (is_in_cluster()) source.progress->probe(*options_.topics, source.partitions);
   if (!source.progress->check(*options_.topics, source.partitions, Clock::now())) return;
   for (std::uint32_t index = 0; index < options_.lanes->count(); ++index) {
     options_.lanes->lane(LaneIndex{index}).put([number = source.index](lanes::Lane& lane) {

@@ -185,6 +185,7 @@ void KafkaLog::written(const KafkaWritten& outcome) {
 }
 
 void KafkaLog::fetched(KafkaPlace place, Offset offset, std::string_view bytes) {
+  ++fetched_count_;
   broker_answers();
   if (KafkaShard* const shard = shard_at(place)) shard->fetched(offset, bytes);
 }

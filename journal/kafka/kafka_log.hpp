@@ -38,6 +38,7 @@ class KafkaLog final : public LaneLog, private KafkaEvents {
   bool has_capacity() const override;
   std::size_t record_bytes_max() const override { return options_.record_bytes_max; }
   std::uint64_t retained_bytes(LogShard) const override { return 0; }
+  std::uint64_t scan_progress() const override { return fetched_count_; }
   void close(LogShard shard) override;
   bool poll(LogListener& listener) override;
 
@@ -75,6 +76,7 @@ class KafkaLog final : public LaneLog, private KafkaEvents {
   std::vector<KafkaOutcome> delivering_;
   std::unordered_map<std::uint32_t, std::string> chunks_;  // the chunks that the lane holds
   std::uint32_t next_chunk_id_ = 0;
+  std::uint64_t fetched_count_ = 0;
   bool is_away_ = false;
 };
 

@@ -83,6 +83,12 @@ std::shared_ptr<const KafkaEnds> KafkaTopicMonitor::ends_after(std::uint64_t& re
   return ends_;
 }
 
+std::chrono::milliseconds KafkaTopicMonitor::silence() const {
+  const std::lock_guard lock(mutex_);
+  const auto now = std::chrono::steady_clock::now();
+  return std::chrono::duration_cast<std::chrono::milliseconds>(now - silent_since_.value_or(now));
+}
+
 // Errors are ignored here, because `check` reports a broker that does not respond.
 void KafkaTopicMonitor::ask_ends() {
   std::map<std::string, std::uint32_t> shards;
@@ -90,10 +96,12 @@ void KafkaTopicMonitor::ask_ends() {
   for (const auto& [type, topic] : topics_) {
     if (topic.is_watched && topic.issue.empty()) shards[type] = topic.request.shards;
   }
+  if (!silent_since_) silent_since_ = std::chrono::steady_clock::now();
   lock.unlock();
   auto ends = shards.empty() ? Result<KafkaEnds>(KafkaEnds{}) : admin_->ends(shards, options_.timeout);
   lock.lock();
   ask_ends_at_ = std::chrono::steady_clock::now() + options_.ask_ends_after;
+  if (ends) silent_since_.reset();
   if (!ends || (ends_ && *ends_ == ends.value())) return;
   ends_ = std::make_shared<const KafkaEnds>(std::move(ends).value());
   ++ends_revision_;

@@ -75,6 +75,8 @@ class KafkaTopicMonitor {
   // Returns the end offsets of the watched topics, and updates `revision`. Returns null, without locking, if
   // no end offset has changed since the call that set `revision`. [any-thread]
   std::shared_ptr<const KafkaEnds> ends_after(std::uint64_t& revision) const;
+  // Returns for how long the requests for end offsets have gone unanswered. [any-thread]
+  std::chrono::milliseconds silence() const;
 
  private:
   struct Topic {
@@ -106,6 +108,7 @@ class KafkaTopicMonitor {
   std::string unanswered_;  // why the last check got no answer from Kafka; empty if Kafka answered
   std::chrono::steady_clock::time_point check_at_;
   std::chrono::steady_clock::time_point ask_ends_at_ = std::chrono::steady_clock::time_point::max();
+  std::optional<std::chrono::steady_clock::time_point> silent_since_;
   std::shared_ptr<const KafkaEnds> ends_;
   std::atomic<std::uint64_t> ends_revision_{0};
   bool is_stopping_ = false;

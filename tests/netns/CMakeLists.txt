@@ -15,3 +15,13 @@ set_tests_properties(netns_split_year PROPERTIES
   LABELS netns TIMEOUT ${timeout} SKIP_RETURN_CODE 77 DEPENDS kafka.jars RESOURCE_GROUPS brokers:1 COST 1000
   ENVIRONMENT "SHOAL_BINARY=$<TARGET_FILE:shoal>;SHOAL_AIRCRAFT_MODULE=$<TARGET_FILE:aircraft>;\
 SHOAL_DURABLE_MODULE=$<TARGET_FILE:test_module_durable>;SHOAL_BANK_MODULE=$<TARGET_FILE:test_module_bank>")
+
+shoal_test_module(gate SOURCE gate_module.cpp)
+foreach(group Threads Link Kafka)
+  add_test(NAME netns_stalls_${group}
+           COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_stalls.py ${group})
+  set_tests_properties(netns_stalls_${group} PROPERTIES
+    LABELS netns TIMEOUT ${timeout} SKIP_RETURN_CODE 77
+    ENVIRONMENT "SHOAL_BINARY=$<TARGET_FILE:shoal>;SHOAL_GATE_MODULE=$<TARGET_FILE:test_module_gate>")
+endforeach()
+set_tests_properties(netns_stalls_Kafka PROPERTIES DEPENDS kafka.jars RESOURCE_GROUPS brokers:1)

@@ -23,6 +23,8 @@ Candidates::Candidates(const CoordinatorState& known, TypeNumber type, const Wha
   std::erase_if(members_, [sound_version](const Member& member) {
     return member.is_broken && member.state_version <= sound_version;
   });
+  remove_unhealthy(Cause::broken_link);
+  remove_unhealthy(Cause::stalled);
   for (std::uint32_t count = 0; count < what_if.joining && !members_.empty(); ++count) {
     Member joiner = members_.back();
     joiner.uid = Uid{~std::uint64_t{count}};
@@ -41,6 +43,33 @@ Candidates::Candidates(const CoordinatorState& known, TypeNumber type, const Wha
   oldest_version_ = oldest.state_version;
   newest_version_ = newest.state_version;
   required_max_ = std::max(newest.state_version, newest_unreachable_version());
+}
+
+// Removes the members that have this kind of problem, if another member can replace them.
+void Candidates::remove_unhealthy(Cause cause) {
+  const MemberHealth& health = known_.health;
+  for (const Member& member : members_) {
+    const Fitness& fitness = known_.report_of(member.uid)->fitness;
+    if (cause == Cause::stalled ? fitness == Fitness{} : !health.is_sidelined(member.uid)) continue;
+    const auto replaces = [&](const Member& other) {
+      if (other.state_version < member.state_version) return false;
+      return cause == Cause::stalled ? health.is_fitter(known_.report_of(other.uid)->fitness, fitness)
+                                     : !health.is_sidelined(other.uid);
+    };
+    if (std::ranges::any_of(members_, replaces)) unhealthy_.emplace(member.uid, cause);
+  }
+  std::erase_if(members_, [this](const Member& member) { return unhealthy_.contains(member.uid); });
+}
+
+std::optional<Cause> Candidates::unhealthy_by(Uid member) const {
+  const auto found = unhealthy_.find(member);
+  return found == unhealthy_.end() ? std::nullopt : std::optional(found->second);
+}
+
+bool Candidates::any_is_free_of(Stall stall) const {
+  return std::ranges::any_of(members_, [&](const Member& member) {
+    return !known_.health.suspected(known_.report_of(member.profile->uid)->fitness).has(stall);
+  });
 }
 
 // Returns the highest state version among the unreachable members, which may come back.
@@ -105,6 +134,8 @@ std::string Candidates::why_not(Uid member, std::uint32_t state_version) const {
   if (may_have(member, state_version)) return {};
   if (index_of(member) != no_member)
     return fmt::format("its module cannot read state version {}", state_version);
+  if (unhealthy_by(member) == Cause::broken_link) return "its link to another member is broken";
+  if (unhealthy_by(member)) return "it has stalled, or is on probation after a stall";
   std::string why = why_barred(member);
   return why.empty() ? "it cannot write its journal" : why;
 }

@@ -2,7 +2,7 @@
 // Candidates lists the members that are currently eligible for the shards of one entity type. A candidate is
 // up and reachable, has the type's role, and offers the type with the cluster's shard count, durability and
 // partitioner. A member with a broken journal is a candidate for a durable type only if no healthy member can
-// replace it.
+// replace it. The same holds, for all types, for a member that has stalled or is sidelined by a broken link.
 //
 // A shard needs a candidate whose module can read the state format version in the shard's log. If no member
 // can read that version, the members with the newest module are eligible, and they suspend the entities whose
@@ -13,6 +13,8 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <map>
+#include <optional>
 #include <string>
 #include <unordered_map>
 #include <vector>
@@ -59,8 +61,13 @@ class Candidates {
   std::string why_not(Uid member, std::uint32_t state_version) const;
   // Explains why no member is eligible for a shard, and what to do.
   std::string why_nobody(std::uint32_t state_version) const;
+  // If the member is not a candidate only because it has stalled or has a broken link, returns that cause.
+  std::optional<Cause> unhealthy_by(Uid member) const;
+  // Whether some candidate is known to be free of this problem.
+  bool any_is_free_of(Stall stall) const;
 
  private:
+  void remove_unhealthy(Cause cause);
   std::string why_barred(Uid member) const;
   std::uint32_t newest_unreachable_version() const;
   // The version that a candidate must be able to read to get a shard whose log has `state_version`.
@@ -70,6 +77,7 @@ class Candidates {
   TypeNumber type_;
   const TypeSpec& spec_;
   std::vector<Member> members_;
+  std::map<Uid, Cause> unhealthy_;
   std::unordered_map<std::uint64_t, std::uint32_t> indexes_;  // keyed by uid
   std::uint64_t digest_ = 0;
   std::int64_t oldest_version_ = -1;

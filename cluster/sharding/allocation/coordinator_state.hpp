@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "cluster/sharding/allocation/load.hpp"
+#include "cluster/sharding/health/member_health.hpp"
 #include "cluster/sharding/protocol/config.hpp"
 #include "cluster/sharding/protocol/home_table.hpp"
 #include "cluster/sharding/protocol/member_list.hpp"
@@ -54,6 +55,7 @@ struct CoordinatorState {
   std::map<Uid, Report> reports{};  // the latest report of each member
   LoadBoard loads{};
   std::int64_t quiet_at_ms = 0;
+  MemberHealth health{config};
 };
 
 // Joins the names as "a, b, c", or returns "none". A long list is truncated.

@@ -60,10 +60,11 @@ const std::string& Throttle::brake(TypeNumber type) const {
 const std::string& Throttle::waits_for(const TypeSnapshot& snapshot, const Target& target,
                                        std::uint32_t shard, const DesiredMove& desired) const {
   static const std::string nothing;
-  static const std::string away = "its home is not up and reachable";
+  static const std::string away = "its home is not up, reachable and healthy";
   static const std::string placed = "it is in its cooldown after a manual move";
   static const std::string quiet = "the membership has just changed";
   static const std::string moving = "it is not open yet";
+  static const std::string stalled = "it is stalled";
   static const std::string cooling_down = "it is in its cooldown after a rebalance";
   static const std::string stale = "the strategy has to run again";
   static const std::string busy = "sharding.moves_max moves are in progress";
@@ -76,6 +77,7 @@ const std::string& Throttle::waits_for(const TypeSnapshot& snapshot, const Targe
   } else {
     if (!brake(snapshot.number()).empty()) return brake(snapshot.number());
     if (hold == Hold::moving) return moving;
+    if (hold == Hold::stalled) return stalled;
     if (hold == Hold::cooling_down) return cooling_down;
     if (!target.is_fresh) return stale;
   }

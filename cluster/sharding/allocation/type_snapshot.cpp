@@ -64,7 +64,7 @@ void TypeSnapshot::inspect(std::uint32_t shard, Now now, const WhatIf& what_if) 
       found.cause = Cause::claim_refused;
   } else {
     const bool leaves = std::ranges::count(what_if.leaving, home.owner.member) > 0;
-    found.cause = leaves ? Cause::leaving : cause_to_leave(home);
+    found.cause = leaves ? Cause::leaving : cause_to_leave(home, there);
   }
   if (found.pin != Uid{} && !candidates_.may_have(found.pin, found.state_version)) found.pin = {};
   const bool is_cooling_down = stays && is_in_cooldown(home, candidates_, now);
@@ -76,6 +76,8 @@ void TypeSnapshot::inspect(std::uint32_t shard, Now now, const WhatIf& what_if) 
     found.hold = Hold::placed;
   } else if (stays && !is_open_at(home, there)) {
     found.hold = Hold::moving;
+  } else if (stays && there != nullptr && there->stall != Stall::none) {
+    found.hold = Hold::stalled;
   } else if (is_cooling_down) {
     found.hold = Hold::cooling_down;
   } else if (!candidates_.all_may_have(found.state_version)) {
@@ -84,7 +86,7 @@ void TypeSnapshot::inspect(std::uint32_t shard, Now now, const WhatIf& what_if) 
 }
 
 // For a shard whose owner is not eligible now, returns why it must move, or nullopt if it stays anyway.
-std::optional<Cause> TypeSnapshot::cause_to_leave(const Home& home) const {
+std::optional<Cause> TypeSnapshot::cause_to_leave(const Home& home, const LocalShard* there) const {
   const MemberList& member_list = known_.member_list;
   const Uid member = home.owner.member;
   if (!home.owner.exists()) return Cause::first;
@@ -95,10 +97,26 @@ std::optional<Cause> TypeSnapshot::cause_to_leave(const Home& home) const {
     return type_.spec.has_log() || home.former.exists() ? std::optional(Cause::unreachable) : std::nullopt;
   }
   if (member_list.is_leaving(member)) return Cause::leaving;
+  if (const std::optional<Cause> unhealthy = candidates_.unhealthy_by(member)) {
+    if (there != nullptr && there->stall == Stall::own) return std::nullopt;
+    return unhealthy == Cause::stalled ? cause_to_leave_stalled(member, there) : unhealthy;
+  }
+  // The broken link may be the one to this coordinator, so that no report arrives.
+  if (known_.health.is_sidelined(member) && type_.spec.has_log() && !candidates_.members().empty())
+    return Cause::broken_link;
   // This host may not have heard yet that the member is up.
   if (!known_.reports.contains(member) || member_list.find(member)->state != cluster::MemberState::up)
     return std::nullopt;
   return Cause::ineligible;
+}
+
+// A member that has stalled keeps the shards that run, and those that no log can fence.
+std::optional<Cause> TypeSnapshot::cause_to_leave_stalled(Uid member, const LocalShard* there) const {
+  if (!type_.spec.has_log() || there == nullptr) return std::nullopt;
+  if (there->phase == Phase::refused) return Cause::ineligible;
+  const bool would_run_elsewhere =
+      known_.report_of(member)->fitness.stalled.has(there->stall) && candidates_.any_is_free_of(there->stall);
+  return would_run_elsewhere ? std::optional(Cause::stalled) : std::nullopt;
 }
 
 bool TypeSnapshot::has(Hold hold) const {

@@ -22,6 +22,7 @@ enum class Hold : std::uint8_t {
   away,          // the shard stays on a host that is not a candidate
   placed,        // the shard is in its cooldown after a manual move
   moving,        // the shard is not open yet
+  stalled,       // the shard makes no progress, and might not on another host either
   cooling_down,  // the shard is in its cooldown after a rebalance
   restricted,    // only some candidates are eligible for the shard
 };
@@ -65,7 +66,8 @@ class TypeSnapshot {
   void find_pins();
   const LocalShard* next_reported(std::uint32_t candidate, ShardKey key);
   void inspect(std::uint32_t shard, Now now, const WhatIf& what_if);
-  std::optional<Cause> cause_to_leave(const Home& home) const;
+  std::optional<Cause> cause_to_leave(const Home& home, const LocalShard* there) const;
+  std::optional<Cause> cause_to_leave_stalled(Uid member, const LocalShard* there) const;
 
   const CoordinatorState& known_;
   TypeNumber number_;

@@ -107,6 +107,9 @@ void Coordinator::take_deployment(const Deployment& deployment) {
 
 void Coordinator::step(Now now, Outputs& outputs) {
   follow_member_list(now.ms);
+  const bool awaits_log = state_ == State::claiming || state_ == State::appending;
+  needs_review_ |=
+      known_.health.follow_log(awaits_log ? MemberHealth::Log::busy : MemberHealth::Log::idle, now.ms);
   if (asks_.finish(now)) {
     needs_review_ = true;
     admin_requests_.request_review();

@@ -47,6 +47,9 @@ class Coordinator {
   void answered(AskId ask, AllocationAnswer answer) { asks_.answered(ask, std::move(answer)); }
   void request(RequestId id, Request request, Now now) { admin_requests_.take(id, std::move(request), now); }
   void want_table(Uid member) { wanting_.insert(member); }
+  void set_sidelined(const std::vector<Uid>& members) {
+    needs_review_ |= known_.health.set_sidelined(members);
+  }
   // Called when a message from another coordinator has arrived.
   void on_epoch(std::uint64_t epoch);
   void step(Now now, Outputs& outputs);

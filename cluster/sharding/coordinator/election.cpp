@@ -41,7 +41,8 @@ std::int64_t Election::due_ms(std::int64_t now_ms) {
   const bool may_be_silent = !config_.has_journal && holder_ != member_list_.self();
   const bool is_there =
       may_be_silent ? member_list_.presence(holder_) == Presence::reachable : has_holder(now_ms);
-  const bool is_held = is_there && (!member_list_.is_leaving(holder_) || would_successor_wait());
+  const bool stays = !member_list_.is_leaving(holder_) && !deferring_.contains(holder_);
+  const bool is_held = is_there && (stays || would_successor_wait());
   const std::optional<std::uint32_t> own = is_held ? std::nullopt : rank();
   if (!own) {
     vacant_since_ms_.reset();
@@ -78,7 +79,7 @@ std::optional<std::uint32_t> Election::rank() const {
   if (!member_list_.may_decide()) return std::nullopt;
   std::uint32_t older = 0;
   for (const Uid member : member_list_.active()) {
-    if (!has_role(member)) continue;
+    if (!has_role(member) || deferring_.contains(member)) continue;
     if (member == member_list_.self()) return older;
     if (member != holder_) ++older;
   }

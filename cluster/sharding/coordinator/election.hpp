@@ -13,6 +13,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 
 #include "cluster/sharding/protocol/config.hpp"
 #include "cluster/sharding/protocol/home_table.hpp"
@@ -32,6 +33,8 @@ class Election {
   Announcement on_announcement(Uid speaker, std::uint64_t epoch, std::int64_t now_ms);
   // Called when this host has lost the role, or has failed to acquire it.
   void lost(std::int64_t now_ms);
+  // Sets the members that should neither take nor keep the role. See LinkWatch::deferring.
+  void set_deferring(const std::set<Uid>& members) { deferring_ = members; }
   // Returns the time at which this host should try to become coordinator, or should call this function again.
   // Requires: this host is not the coordinator.
   std::int64_t due_ms(std::int64_t now_ms);
@@ -58,6 +61,7 @@ class Election {
   const Config& config_;
   const MemberList& member_list_;
   const HomeTable& table_;
+  std::set<Uid> deferring_;
   Uid holder_;
   std::uint64_t epoch_ = 0;
   std::int64_t silent_at_ms_ = 0;

@@ -34,6 +34,22 @@ std::string text_of(const TypeSpec& spec) {
                      durabilities[static_cast<std::size_t>(spec.durability)], spec.partitioner);
 }
 
+const char* advice_for(Stall stall) {
+  switch (stall) {
+    case Stall::journal:
+      return "the journal or the state store does not respond: check this host's disks and its connection to "
+             "Kafka";
+    case Stall::source:
+      return "Kafka records are not fetched: check the brokers, and this host's connection to them";
+    case Stall::lane:
+      return "a lane hangs: see the host's log, and restart the host";
+    case Stall::pool:
+      return "all threads of the blocking type hang: check what they call, or restart the host";
+    default:
+      return "its own turn hangs or its log is unusable, so it is not moved: see the host's log";
+  }
+}
+
 }  // namespace
 
 void add_issues_of_offers(const HomeTable& table, const std::vector<Offer>& offers,
@@ -104,6 +120,37 @@ void add_issues_of_region(const HomeTable& table, const Region& region, std::int
   for (const auto& [number, shards] : found) {
     const HomeTable::Type* type = table.find(number);
     add_issues_of_type(type == nullptr ? std::to_string(number.value) : type->spec.name, shards, issues);
+  }
+}
+
+void add_issues_of_stalls(const HomeTable& table, const StallWatch& stalls,
+                          std::vector<HealthIssue>& issues) {
+  std::map<TypeNumber, ShardsByCause> found;
+  for (const auto& [key, stall] : stalls.stalled()) {
+    const std::string cause = fmt::format("no progress, because {}", advice_for(stall));
+    found[key.type][{IssueKind::shards_stalled, cause}].push_back(key.shard);
+  }
+  for (const auto& [number, shards] : found) {
+    if (const HomeTable::Type* type = table.find(number)) add_issues_of_type(type->spec.name, shards, issues);
+  }
+  for (const Stall stall : {Stall::journal, Stall::source, Stall::lane}) {
+    if (!stalls.fitness().is_on_probation || !stalls.fitness().stalled.has(stall)) continue;
+    issues.push_back(
+        {IssueKind::host_stalled,
+         fmt::format("other members have taken over shards of this host, because {}", advice_for(stall))});
+  }
+}
+
+void add_issues_of_links(const MemberList& member_list, const LinkWatch& links,
+                         std::vector<HealthIssue>& issues) {
+  for (const Uid member : links.broken()) {
+    const MemberList::Entry* entry = member_list.find(member);
+    if (entry == nullptr) continue;
+    issues.push_back({links.is_sidelined() ? IssueKind::sidelined : IssueKind::link_broken,
+                      fmt::format("the link between this host and {} ({}) is broken{}: check the firewalls "
+                                  "and routes between them",
+                                  member_list.name_of(member), entry->profile->address,
+                                  links.is_sidelined() ? ", so this host gives up its shards" : "")});
   }
 }
 

@@ -5,6 +5,8 @@
 #include <cstdint>
 #include <vector>
 
+#include "cluster/sharding/health/link_watch.hpp"
+#include "cluster/sharding/health/stall_watch.hpp"
 #include "cluster/sharding/protocol/health_issue.hpp"
 #include "cluster/sharding/protocol/home_table.hpp"
 #include "cluster/sharding/protocol/member_list.hpp"
@@ -23,5 +25,9 @@ void add_issues_of_homes(const HomeTable& table, const MemberList& member_list,
 // to load the deployed module version.
 void add_issues_of_region(const HomeTable& table, const Region& region, std::int64_t late_before_ms,
                           std::vector<HealthIssue>& issues);
+// Adds the issues of this host's stalled shards, and of its broken links.
+void add_issues_of_stalls(const HomeTable& table, const StallWatch& stalls, std::vector<HealthIssue>& issues);
+void add_issues_of_links(const MemberList& member_list, const LinkWatch& links,
+                         std::vector<HealthIssue>& issues);
 
 }  // namespace shoal::sharding

@@ -21,6 +21,10 @@ std::string text_of(Cause cause, const std::string& former) {
       return fmt::format("{} has terminated", former);
     case Cause::ineligible:
       return fmt::format("{} is no longer eligible to run it", former);
+    case Cause::stalled:
+      return fmt::format("it made no progress on {}", former);
+    case Cause::broken_link:
+      return fmt::format("{} has a broken link to another member", former);
     case Cause::claim_refused:
       return "another process had claimed its log";
     case Cause::manual:
@@ -163,7 +167,9 @@ void Planner::review_type(const TypeSnapshot& snapshot, Throttle& throttle,
     const TypeSnapshot::Shard& found = snapshot.shards()[shard];
     const Home& before = type.homes[shard];
     if (before.former.exists()) {
-      overdue_at_ms_.try_emplace(key, now_.ms + config_.handover_timeout_ms);
+      const bool is_urgent = before.cause == Cause::stalled;
+      overdue_at_ms_.try_emplace(
+          key, now_.ms + (is_urgent ? config_.stalled_handover_ms() : config_.handover_timeout_ms));
     } else {
       overdue_at_ms_.erase(key);
     }
@@ -204,7 +210,14 @@ void Planner::give_home(const TypeSnapshot& snapshot, const Target& target, std:
   const TypeSnapshot::Shard& found = snapshot.shards()[shard];
   const Cause cause = found.cause.value_or(Cause::first);
   if (cause == Cause::claim_refused) return decide(home, home.owner.member, cause);
-  if (desired.member != Uid{}) return decide(home, desired.member, cause, desired.reason(target, shard));
+  if (desired.member != Uid{}) {
+    decide(home, desired.member, cause, desired.reason(target, shard));
+    if (cause != Cause::stalled) return;
+    // The shard stays there for long enough to show whether it stalls again.
+    home.cooldown_until_ms = cooldown_end_ms();
+    home.cooldown_members = snapshot.candidates().digest();
+    return;
+  }
   if (snapshot.candidates().any_may_have(found.state_version)) return;
   // An unreachable owner may come back, and a leaving owner may still hand the shard over. Either is better
   // than no owner.

@@ -136,9 +136,10 @@ Plans::StoredPlan Plans::begin(const PlanRequest& request, const TypeSnapshot& s
 
 void Plans::add_notes(Plan& plan, const TypeSnapshot& snapshot, Now now) const {
   for (const auto& [hold, what] : {std::pair{Hold::pinned, "pinned"},
-                                   {Hold::away, "on a host that is not up and reachable"},
+                                   {Hold::away, "on a host that is not up, reachable and healthy"},
                                    {Hold::placed, "in cooldown after a manual move"},
                                    {Hold::moving, "not open yet"},
+                                   {Hold::stalled, "stalled"},
                                    {Hold::cooling_down, "in cooldown after a rebalance"},
                                    {Hold::restricted, "in a state version that not all hosts can read"}}) {
     const auto count = std::ranges::count(snapshot.shards(), hold, &TypeSnapshot::Shard::hold);

@@ -2,6 +2,7 @@
 // This file defines the settings of sharding (Config), and the representation of time that its components use
 // (Now).
 
+#include <algorithm>
 #include <cstdint>
 #include <limits>
 #include <string>
@@ -17,6 +18,11 @@ struct Now {
 };
 
 struct Config {
+  // How long a shard with work may make no progress. The minimum covers several probes of Kafka.
+  std::int64_t stall_timeout_ms() const { return std::max<std::int64_t>(handover_timeout_ms, 4'000); }
+  // The time that a host has to close a stalled shard. It is short, because the host will probably fail.
+  std::int64_t stalled_handover_ms() const { return handover_timeout_ms / 5; }
+
   std::uint32_t lanes = 1;   // the number of worker threads on this host; at least 1
   bool has_journal = false;  // the coordinator has a log; must be equal on all members
   // The role of the members that have the journal, and so may become coordinator. If it is empty, every

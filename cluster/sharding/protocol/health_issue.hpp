@@ -24,12 +24,17 @@ struct HealthIssue {
     home_unreachable,     // shards wait until an unreachable member responds or is downed
     handover_overdue,     // a host has not closed or opened shards in time
     deployment_outdated,  // shards wait until this host runs the deployed module version
+    shards_stalled,       // shards of this host have work, but make no progress
+    host_stalled,         // this host has lost stalled shards, and still has the problem
+    link_broken,          // this host and another member cannot talk to each other
+    sidelined,            // this host gives up its shards because of a broken link
   };
   // The public names of the kinds, in the order of Kind. These names never change.
-  static constexpr std::array<std::string_view, 12> codes{
-      "not_joined", "join_pending",     "minority",         "no_coordinator",
-      "no_table",   "journal_broken",   "type_rejected",    "type_mismatch",
-      "no_home",    "home_unreachable", "handover_overdue", "deployment_outdated"};
+  static constexpr std::array<std::string_view, 16> codes{
+      "not_joined",     "join_pending",     "minority",         "no_coordinator",
+      "no_table",       "journal_broken",   "type_rejected",    "type_mismatch",
+      "no_home",        "home_unreachable", "handover_overdue", "deployment_outdated",
+      "shards_stalled", "host_stalled",     "link_broken",      "sidelined"};
 
   std::string_view code() const { return codes.at(static_cast<std::size_t>(kind)); }
   bool operator==(const HealthIssue&) const = default;

@@ -75,12 +75,14 @@ enum class Cause : std::uint8_t {
   manual,         // an operator moved the shard
   pinned,         // the shard is pinned there
   follows,        // the shard is co-located with the same shard of another type
+  stalled,        // the shard made no progress on the previous home
+  broken_link,    // the previous home cannot talk to another member
 };
 
 // The names are indexed by Cause.
-inline constexpr std::array cause_names{"first",  "balance",    "leaving",       "unreachable",
-                                        "gone",   "ineligible", "claim_refused", "reported",
-                                        "manual", "pinned",     "follows"};
+inline constexpr std::array cause_names{"first",      "balance",       "leaving",    "unreachable", "gone",
+                                        "ineligible", "claim_refused", "reported",   "manual",      "pinned",
+                                        "follows",    "stalled",       "broken_link"};
 
 struct Home {
   Owner owner;

@@ -19,6 +19,7 @@
 #include "cluster/sharding/protocol/deployment.hpp"
 #include "cluster/sharding/protocol/home.hpp"
 #include "cluster/sharding/protocol/policy.hpp"
+#include "cluster/sharding/protocol/stall.hpp"
 
 namespace shoal::sharding {
 
@@ -115,6 +116,7 @@ struct LocalShard {
   std::uint32_t state_version = 0;  // the newest state format version known to be in the shard's log
   Decision standing;                // in the phase `refused`, the decision of the conflicting owner
   std::string handover;             // in the phase `closed`, the Kafka offsets for the next owner
+  Stall stall = Stall::none;
   friend bool operator==(const LocalShard&, const LocalShard&) = default;
 };
 
@@ -140,6 +142,7 @@ struct Report {
   // The deployments in the member's table. They are listed only for a coordinator that has no log and has not
   // sent a table yet.
   std::vector<DeploymentVersion> deployments{};
+  Fitness fitness{};
 
   const Offer* find(TypeNumber type) const {
     const auto found = std::ranges::find(offers, type, &Offer::number);
@@ -170,7 +173,16 @@ struct Loads {
   friend bool operator==(const Loads&, const Loads&) = default;
 };
 
+// Every member sends this message to every other member once a second, to find broken links.
+struct Ping {
+  std::vector<Uid> silent{};     // the members whose pings do not reach the sender
+  std::vector<Uid> broken{};     // those that have stayed silent while a third member heard them
+  std::vector<Uid> sidelined{};  // from the coordinator, the members that must give up their shards
+  bool lacks_journal = false;    // the sender's journal is broken or stalled
+  friend bool operator==(const Ping&, const Ping&) = default;
+};
+
 // Deployment is a message too: a member sends each Deployment that its report lists.
-using Message = std::variant<Update, Heartbeat, TableWanted, Report, Loads, Deployment>;
+using Message = std::variant<Update, Heartbeat, TableWanted, Report, Loads, Deployment, Ping>;
 
 }  // namespace shoal::sharding

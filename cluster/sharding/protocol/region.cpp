@@ -19,6 +19,10 @@ bool is_running(Phase phase) { return phase <= Phase::closing; }
 
 }  // namespace
 
+bool Region::Entry::keeps_failing() const {
+  return (shard.phase == Phase::opening || shard.phase == Phase::waiting) && pause_ms >= 4 * pause_ms_min;
+}
+
 Region::Entry& Region::running(ShardKey key) {
   const auto found = entries_.find(key);
   SHOAL_ASSERT(found != entries_.end() && is_running(found->second.shard.phase));

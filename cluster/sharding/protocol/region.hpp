@@ -24,6 +24,9 @@ namespace shoal::sharding {
 class Region {
  public:
   struct Entry {
+    // Whether the shard is not open, and has been lost at least three times in quick succession.
+    bool keeps_failing() const;
+
     LocalShard shard;
     std::int64_t since_ms = 0;  // when the shard began to open or to close
     std::int64_t pause_ms = 0;

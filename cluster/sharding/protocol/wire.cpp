@@ -214,6 +214,27 @@ void fields(Codec& codec, Field<Codec, LocalShard>& shard) {
   codec.number("state version", shard.state_version);
   fields(codec, shard.standing);
   codec.text("handover", shard.handover, handover_bytes_max);
+  if (codec.has_more()) codec.choice("stall", shard.stall, Stall::own);
+}
+
+template <class Codec>
+void fields(Codec& codec, Field<Codec, Fitness>& fitness) {
+  codec.number("stalled", fitness.stalled.bits);
+  codec.number("suspected", fitness.suspected.bits);
+  codec.choice("probation", fitness.is_on_probation, true);
+}
+
+template <class Codec>
+void fields(Codec& codec, Field<Codec, Uid>& member) {
+  codec.number("member", member.value);
+}
+
+template <class Codec>
+void fields(Codec& codec, Field<Codec, Ping>& ping) {
+  codec.list("silent members", ping.silent, cluster::wire_list_max);
+  codec.list("broken links", ping.broken, cluster::wire_list_max);
+  codec.list("sidelined members", ping.sidelined, cluster::wire_list_max);
+  codec.choice("journal", ping.lacks_journal, true);
 }
 
 template <class Codec>
@@ -280,6 +301,7 @@ void fields(Codec& codec, Field<Codec, Report>& report) {
   codec.list("files", report.files, types_max);
   codec.list("strategies", report.strategies, strategies_max);
   if (codec.has_more()) codec.list("deployments", report.deployments, deployments_max);
+  if (codec.has_more()) fields(codec, report.fitness);
 }
 
 // The size prefix of such an element has four bytes instead of two.
@@ -334,7 +356,7 @@ Result<Message> decode(std::string_view bytes) {
   decoder.number("subject", about);
   decoder.require(about == about_homes, "subject", "is not sharding");
   decoder.choice("kind", kind, std::uint8_t{std::variant_size_v<Message> - 1});
-  const Message kinds[] = {Update{}, Heartbeat{}, TableWanted{}, Report{}, Loads{}, Deployment{}};
+  const Message kinds[] = {Update{}, Heartbeat{}, TableWanted{}, Report{}, Loads{}, Deployment{}, Ping{}};
   Message message = kinds[kind];
   std::visit([&](auto& body) { fields(decoder, body); }, message);
   if (decoder.error().empty()) return message;

@@ -130,7 +130,9 @@ std::string HostControl::sharding_issue() {
   const auto view = options_.sharding->view();
   std::string text;
   for (const sharding::HealthIssue& issue : view->issues) {
-    if (issue.kind != sharding::HealthIssue::Kind::home_unreachable)
+    using Kind = sharding::HealthIssue::Kind;
+    if (issue.kind != Kind::home_unreachable && issue.kind != Kind::shards_stalled &&
+        issue.kind != Kind::link_broken)
       text += (text.empty() ? "" : "; ") + issue.message;
   }
   if (!text.empty()) return text;

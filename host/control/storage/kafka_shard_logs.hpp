@@ -49,6 +49,8 @@ class KafkaShardLogs {
   // Describes the topics that are missing or misconfigured. The result is empty if there are none.
   // [any-thread]
   std::string issue() const { return monitor_->issue(); }
+  // See KafkaTopicMonitor::silence. [any-thread]
+  std::int64_t silence_ms() const { return monitor_->silence().count(); }
   // How many Kafka records from other programs were skipped in the journal topics. [any-thread]
   std::uint64_t foreign_records() const { return foreign_records_->load(std::memory_order_relaxed); }
 

@@ -5,6 +5,7 @@
 #include <atomic>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <unordered_map>
 #include <vector>
 
@@ -76,6 +77,11 @@ class ShardTable {
     bool is_closing = false;       // the log is being released, and will not be claimed again
     bool is_taken = false;         // another host has, or will get, the log, so the shard is about to close
     bool is_store_closed = false;  // the closing shard no longer writes to the state store
+    bool is_damaged = false;       // the shard failed to open because of its log's contents
+    // These three fields belong to `show_shard_waits`.
+    std::optional<std::uint64_t> storage_progress{};
+    std::uint32_t waited_ticks = 0;
+    std::uint32_t starved_ticks = 0;
   };
   using ByLog = std::unordered_map<journal::LogShard, Durable>;
 

@@ -72,6 +72,7 @@ class LogOwnership {
   // the submission.
   void handed_over(const ClockReading& now);
   void count_through(journal::Sequence through);
+  bool awaits_commit() const { return !handed_over_.empty(); }
 
   // Whether the previous owner's lease has expired, so that the previous owner can no longer serve stale
   // reads. Only the steady clock is used here, because that clock never jumps ahead.

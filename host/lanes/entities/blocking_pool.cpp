@@ -77,7 +77,8 @@ void BlockingPool::loop(Worker& worker) {
       turn->end = BlockingEnd::not_begun;
     } else {
       worker.watch.set_turn(turn->turn);
-      const WatchedTurn watch(worker.watch, turn->entity.type, to_view(turn->turn.abi()->entity_id));
+      const WatchedTurn watch(worker.watch, turn->entity.type, to_view(turn->turn.abi()->entity_id),
+                              turn->entity.shard);
       turn->run(wall_clock_ns(), steady_ns(), worker.watch);
     }
     ReturnedTurns& home = *turn->home;

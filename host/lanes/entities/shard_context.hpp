@@ -101,7 +101,7 @@ class ShardContext : public ShardOptions {
   void prepare(Turn& turn, const Entity& entity, const Attachment* attachment) const;
   // Lets other threads observe the running turn for as long as the returned object exists.
   [[gnu::always_inline]] WatchedTurn watched(std::string_view entity_id) const {
-    return {shared_state->turn_watch, type_number, entity_id};
+    return {shared_state->turn_watch, type_number, entity_id, id};
   }
 
   EntityRef ref_of(const Entity& entity) const {

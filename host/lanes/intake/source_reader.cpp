@@ -91,6 +91,7 @@ std::optional<SourceReader::Batch> SourceReader::take_from(LanePartition& partit
     taken = after_proof(partition, taken);
     if (taken.empty()) consumer_->release();
   }
+  partition.was_empty |= taken.empty();
   if (taken.empty()) return std::nullopt;
   batch_is_out_ = true;
   count(partition.plan.counters->in, taken.size());

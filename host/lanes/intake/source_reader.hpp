@@ -167,6 +167,9 @@ struct LanePartition {
   std::size_t retained_bytes = 0;         // the size of those records
   // The number of asks and reliable tells that unfinished records wait for.
   std::uint64_t awaited_messages = 0;
+  bool was_empty = false;      // the consumer has had no record for the lane at some time since the last tick
+  Offset ticked_position{-1};  // `position` at the last tick
+  std::uint32_t starved_ticks = 0;  // see `show_shard_waits`
 };
 
 class SourceReader {

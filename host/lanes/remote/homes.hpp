@@ -34,9 +34,10 @@ struct ShardHome {
   std::uint64_t host = 0;  // the owner's uid, even if the owner is this host; 0 if there is no owner
   // The number of the coordinator's decision that assigned or unassigned the shard.
   std::uint64_t decision = 0;
-  bool is_settled = false;  // every former owner has released the shard
-  std::string why;          // tells operators why the shard has no owner or is not settled; may be empty
-  bool is_overdue = false;  // the former owner has not closed the shard in time, and may never do so
+  bool is_settled = false;   // every former owner has released the shard
+  std::string why;           // tells operators why the shard has no owner or is not settled; may be empty
+  bool is_overdue = false;   // the former owner has not closed the shard in time, and may never do so
+  bool has_stalled = false;  // the shard stalled on its former owner, which may never acknowledge a flush
 };
 
 struct Homes {

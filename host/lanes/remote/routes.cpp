@@ -198,7 +198,9 @@ std::vector<Routes::Target> Routes::take_cut(std::int64_t now_ns, bool is_quiet)
     const Route& route = route_of(key);
     const bool is_lost = members_.is_lost(route.host);
     const bool is_gone = is_lost && members_.find(route.host) == nullptr;
-    const bool is_late = is_lost || now_ns - move.flush_sent_ns >= timeout_ns_;
+    const ShardHome* home = home_of(key);
+    const bool is_late =
+        is_lost || (home != nullptr && home->has_stalled) || now_ns - move.flush_sent_ns >= timeout_ns_;
     const std::optional<Route> next = wanted(key);
     const bool is_replaced = next && (next->host != route.host || next->decision != route.decision);
     // A move that a new coordinator has reverted gets no flush ack.

@@ -101,6 +101,7 @@ bool DurableShards::poll() {
 }
 
 void DurableShards::claimed(const journal::Claimed& outcome) {
+  ++recovery_steps_;
   Shard& shard = ctx_.shards.at(outcome.shard);
   shard.journal()->claimed(outcome, ctx_.steady_ns());
   shard.states().open_store(outcome);
@@ -115,6 +116,7 @@ void DurableShards::claim_refused(const journal::ClaimRefused& outcome) {
       outcome.reason == journal::ClaimRefusal::newer_claim || outcome.reason == journal::ClaimRefusal::broken;
   spdlog::error("type {} shard {}: cannot claim the shard's log ({}): {}", outcome.type, outcome.shard.value,
                 is_final ? "the shard stays closed on this host" : "retrying", outcome.message);
+  ctx_.shards.durable(shard).is_damaged = outcome.reason == journal::ClaimRefusal::damaged;
   revoke(shard, is_final ? After::nothing : After::claim);
   if (outcome.reason == journal::ClaimRefusal::broken)
     ctx_.report({ShardEvent::Kind::broken, shard.type_number(), shard.id()});
@@ -135,6 +137,7 @@ void DurableShards::replay() {
   while (!unreplayed_.empty()) {
     Unreplayed next = unreplayed_.front();
     unreplayed_.pop_front();
+    ++recovery_steps_;
     Shard& shard = ctx_.shards.at(next.chunk.shard);
     if (next.is_end) {
       end_read(shard);
@@ -169,6 +172,7 @@ bool DurableShards::replay_records(Shard& shard, std::string_view& bytes) {
       spdlog::error(
           "type {} shard {}: the shard stays closed, because its log holds a record that cannot be read: {}",
           shard.type().name, shard.id().value, record.error().message);
+      ctx_.shards.durable(shard).is_damaged = true;
       revoke(shard, After::nothing);
       break;
     }
@@ -201,6 +205,7 @@ void DurableShards::end_read(Shard& shard) {
 // Records that wait for states from the store are replayed one slice per result.
 void DurableShards::fetch_or_open(Shard& shard) {
   if (is_ending_ || !shard.journal()->is_recovering()) return;
+  ++recovery_steps_;
   const auto records_max = 1 + static_cast<std::size_t>(ctx_.options.replay_slice / deferred_record_time);
   if (!shard.recovery().fetch_deferred(records_max)) open(shard);
 }
@@ -211,6 +216,7 @@ void DurableShards::open(Shard& shard) {
   if (!shard.recovery().misplaced().empty()) {
     spdlog::error("type {} shard {}: the shard stays closed: {}", shard.type().name,
                   shard.journal()->log_shard().shard.value, shard.recovery().misplaced());
+    ctx_.shards.durable(shard).is_damaged = true;
     revoke(shard, After::nothing);
     return sources_.align(shard);
   }
@@ -218,11 +224,13 @@ void DurableShards::open(Shard& shard) {
   if (sources_.has_lost_log(shard)) {
     ctx_.log->close(shard.journal()->log_shard());  // no lease was ever given on an empty log
     ctx_.shards.durable(shard).in_log = ShardTable::InLog::closing;
+    ctx_.shards.durable(shard).is_damaged = true;
     return revoke(shard, After::nothing);
   }
   shard.journal()->recovered();
   warn_of_newer_states(shard);
   ctx_.shards.durable(shard).claims_failed = 0;
+  ctx_.shards.durable(shard).is_damaged = false;
   shard.wakeups().find_remembered(ctx_.turn);
   for (const auto& [id, letter] : shard.journal()->emits().retained_letters())
     outflow_.messages().dead_letters().show(entry_of(letter.record));
@@ -280,6 +288,7 @@ void DurableShards::failed(const journal::Failed& outcome) {
   spdlog::error("type {} shard {}: this host can no longer write the shard's log ({}): {}", shard.type().name,
                 outcome.shard.shard.value,
                 is_taken ? "the shard stays closed on this host" : "claiming the log again", outcome.message);
+  ctx_.shards.durable(shard).is_damaged = outcome.reason == journal::LogFailure::damaged;
   revoke(shard, is_taken ? After::nothing : After::claim);
 }
 

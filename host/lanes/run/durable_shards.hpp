@@ -34,6 +34,10 @@ class DurableShards final : private journal::LogListener, private journal::Store
   bool poll();
   // The time at which the log was last polled.
   std::int64_t polled_ns() const { return polled_ns_; }
+  // A number that grows while any shard's recovery makes progress.
+  std::uint64_t recovery_steps() const {
+    return recovery_steps_ + (ctx_.log ? ctx_.log->scan_progress() : 0);
+  }
 
   // Called when the shard starts closing. From now on the shard neither opens nor claims its log.
   void begin_close(Shard& shard);
@@ -103,6 +107,7 @@ class DurableShards final : private journal::LogListener, private journal::Store
   std::deque<Unreplayed> unreplayed_;  // bounded, because the log limits its outstanding chunks
   std::int64_t replay_until_ns_ = 0;
   std::uint64_t shards_added_ = 0;
+  std::uint64_t recovery_steps_ = 0;
   std::int64_t polled_ns_ = 0;
   bool is_ending_ = false;
 };

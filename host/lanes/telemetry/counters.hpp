@@ -8,6 +8,7 @@
 
 #include <array>
 #include <atomic>
+#include <chrono>
 #include <cstdint>
 #include <vector>
 
@@ -24,6 +25,8 @@ inline void count(std::atomic<std::uint64_t>& counter, std::uint64_t more = 1) {
 }
 
 inline constexpr std::int64_t unknown_offset = -1;
+inline constexpr std::int64_t unanswered_offset = INT64_MAX;
+inline constexpr std::chrono::milliseconds tick_interval{100};
 
 // Why a lane does not consume from a partition.
 enum class PauseReason : std::uint8_t {
@@ -61,6 +64,9 @@ struct PartitionCounters {
   std::atomic<std::int64_t> position{unknown_offset};        // the next offset to consume
   std::atomic<std::int64_t> next_commit{unknown_offset};     // the offset that may be committed
   std::atomic<std::int64_t> high_watermark{unknown_offset};
+  // The partition's end according to the last probe, or `unanswered_offset` if that failed. The
+  // SourceController writes it, for durable types in a cluster.
+  std::atomic<std::int64_t> probed_end{unknown_offset};
   // Offsets that Kafka deleted before they were read.
   std::atomic<std::uint64_t> lost{0};
   // The timestamp of the last consumed record, in ms.
@@ -90,12 +96,25 @@ struct TypeCounters {
   std::atomic<std::uint64_t> shards_closed{0};  // durable shards that do not own their logs
 };
 
+// What a durable shard has been waiting for without any progress, and for how many ticks.
+struct alignas(8) ShardWait {
+  enum class For : std::uint32_t {
+    storage,  // its log or the state store
+    records,  // a fetch from Kafka
+    repair,   // its log is unusable on any host
+  };
+
+  For what = For::storage;
+  std::uint32_t ticks = 0;
+};
+
 // The load that one shard puts on a cluster member, as of the last tick of the lane that has or had the
 // shard.
 struct ShardLoad {
   std::atomic<std::uint64_t> work_ns{0};  // the total time spent on the shard on this host
   std::atomic<std::uint64_t> memory_bytes{0};
   std::atomic<std::uint64_t> log_bytes{0};  // how much of the log the shard's next host would have to replay
+  std::atomic<ShardWait> wait{};
 };
 using ShardLoads = std::vector<ShardLoad>;  // the loads of one type, indexed by shard
 
@@ -128,6 +147,7 @@ struct LaneCounters {
   std::vector<OutputCounters> outputs;
   WaitCounters waiting;
   RemoteCounters remote;
+  std::atomic<std::uint64_t> ticks{0};           // counted only in a cluster
   std::atomic<std::uint64_t> shards_closed{0};   // durable shards that do not own their logs
   std::atomic<std::uint64_t> shards_growing{0};  // open shards that cannot write a checkpoint
   std::atomic<std::uint64_t> log_full{0};        // 1 if the journal is out of space

@@ -32,6 +32,7 @@ class TurnWatch {
     bool is_last = false;  // the turn is in the entity's on_stop
     std::size_t id_bytes = 0;
     std::array<char, shown_id_bytes_max> id_begin{};
+    ShardId shard{};
 
     // The first 64 bytes of the entity's id.
     std::string_view id() const { return {id_begin.data(), std::min(id_bytes, shown_id_bytes_max)}; }
@@ -44,10 +45,11 @@ class TurnWatch {
 
   // Marks the start of a turn, and returns the turn's number for `leave`.
   // Requires: the previous turn has ended. [lane]
-  [[gnu::always_inline]] std::uint64_t enter(TypeNumber type, std::string_view id) {
+  [[gnu::always_inline]] std::uint64_t enter(TypeNumber type, std::string_view id, ShardId shard = {}) {
     // All stores have release order, so a reader that sees any of them also sees that the previous turn has
     // ended.
     head_.store(std::uint64_t{type.value} << 32 | id.size(), std::memory_order_release);
+    shard_.store(shard.value, std::memory_order_release);
     const std::size_t size = std::min(id.size(), shown_id_bytes_max);
     const char* from = id.data();
     std::size_t word = 0;
@@ -76,6 +78,7 @@ class TurnWatch {
     const std::uint64_t turn = steps_.load(std::memory_order_acquire);
     if (turn % 2 == 0) return std::nullopt;
     const std::uint64_t head = head_.load(std::memory_order_acquire);
+    const ShardId shard{shard_.load(std::memory_order_acquire)};
     std::array<std::uint64_t, id_words> words{};
     for (std::size_t i = 0; i < id_words; ++i) words[i] = words_[i].load(std::memory_order_acquire);
     if (steps_.load(std::memory_order_acquire) != turn) return std::nullopt;
@@ -83,7 +86,8 @@ class TurnWatch {
                      TypeNumber{static_cast<std::uint32_t>(head >> 32)},
                      (head & last_flag) != 0,
                      head & (last_flag - 1),
-                     {}};
+                     {},
+                     shard};
     std::memcpy(current.id_begin.data(), words.data(), current.id().size());
     return current;
   }
@@ -115,6 +119,7 @@ class TurnWatch {
 
   std::atomic<std::uint64_t> steps_{0};  // odd while a turn is running
   std::atomic<std::uint64_t> head_{0};   // packs the type, `last_flag`, and the size of the id
+  std::atomic<std::uint32_t> shard_{0};
   std::array<std::atomic<std::uint64_t>, id_words> words_{};
   const Turn* turn_ = nullptr;
 };
@@ -122,8 +127,9 @@ class TurnWatch {
 // A scope guard that registers a running turn in a TurnWatch. [lane]
 class WatchedTurn {
  public:
-  [[gnu::always_inline]] WatchedTurn(TurnWatch& watch, TypeNumber type, std::string_view id)
-      : watch_(watch), turn_(watch.enter(type, id)) {}
+  [[gnu::always_inline]] WatchedTurn(TurnWatch& watch, TypeNumber type, std::string_view id,
+                                     ShardId shard = {})
+      : watch_(watch), turn_(watch.enter(type, id, shard)) {}
   ~WatchedTurn() { watch_.leave(turn_); }
   WatchedTurn(const WatchedTurn&) = delete;
   WatchedTurn& operator=(const WatchedTurn&) = delete;

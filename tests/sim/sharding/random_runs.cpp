@@ -10,7 +10,9 @@ namespace {
 template <Journal journal>
 Outcome run_episodes(std::uint64_t seed, ShardingBug bug) {
   cluster::Random random(seed);
-  ShardingWorld hosts(with_long_timeouts(setup_of(3 + random.below(5), journal, seed, bug)));
+  Setup setup = with_long_timeouts(setup_of(3 + random.below(5), journal, seed, bug));
+  setup.observes = seed % 3 == 0;
+  ShardingWorld hosts(setup);
   World& world = hosts.world();
   Faults faults(hosts, random);
   for (int episode = 0; episode < 4 && hosts.outcome().breaches.empty(); ++episode) {

@@ -28,6 +28,10 @@ const char* name_of(ShardingBug bug) {
       "reports_without_shards",
       "state_version_overstated",
       "first_handover_retained",
+      "moves_while_kafka_is_down",
+      "hung_shard_moves",
+      "probation_ignored",
+      "broken_link_ignored",
       "old_view_carried_out",
       "pin_overwritten",
       "leaving_host_included",
@@ -74,6 +78,7 @@ sharding::MembersView Spoiler::view_of(const cluster::Membership& membership,
 }
 
 bool Spoiler::spoil_sent(sharding::Message& message) {
+  spoil_health(message);
   if (auto* report = std::get_if<sharding::Report>(&message)) {
     last_report_ = report->sequence;
     own_files_ = report->files;
@@ -84,6 +89,19 @@ bool Spoiler::spoil_sent(sharding::Message& message) {
     }
   }
   return bug_ != ShardingBug::gap_not_repaired || !std::holds_alternative<sharding::TableWanted>(message);
+}
+
+void Spoiler::spoil_health(sharding::Message& message) const {
+  auto* ping = std::get_if<sharding::Ping>(&message);
+  if (ping != nullptr && bug_ == ShardingBug::broken_link_ignored) ping->broken.clear();
+  auto* report = std::get_if<sharding::Report>(&message);
+  if (report == nullptr) return;
+  if (bug_ == ShardingBug::moves_while_kafka_is_down) report->fitness.suspected = {};
+  if (bug_ == ShardingBug::probation_ignored) report->fitness.is_on_probation = false;
+  for (sharding::LocalShard& shard : report->shards) {
+    if (bug_ == ShardingBug::hung_shard_moves && shard.stall == sharding::Stall::own)
+      shard.stall = sharding::Stall::lane;
+  }
 }
 
 void Spoiler::spoil_received(sharding::Message& message, const sharding::HomeTable& table) {

@@ -31,6 +31,11 @@ enum class ShardingBug : std::uint8_t {
   reports_without_shards,         // reports that it has nothing
   state_version_overstated,       // offers to read any state version
   first_handover_retained,        // passes on where its sources stood when it opened the shard
+  // Those from here on need hosts that observe their shards and links.
+  moves_while_kafka_is_down,  // takes a member that has no stalled shard yet for healthy
+  hung_shard_moves,           // blames the host for a shard whose own turn hangs
+  probation_ignored,          // gives shards back to a failing host at once
+  broken_link_ignored,        // tells nobody of its broken links
   // Those from here on need a `StrategyWorld`.
   old_view_carried_out,     // a strategy is asked with the view of its last ask
   pin_overwritten,          // a new coordinator reads no pins, so the strategy moves their shards
@@ -65,6 +70,7 @@ class Spoiler {
   std::vector<std::string> spoil_read(std::vector<std::string> records) const;
 
  private:
+  void spoil_health(sharding::Message& message) const;
   void spoil_for_strategies(sharding::Message& message, const sharding::HomeTable& table);
 
   ShardingBug bug_;

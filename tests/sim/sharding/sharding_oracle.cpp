@@ -1,5 +1,7 @@
 #include "tests/sim/sharding/sharding_oracle.hpp"
 
+#include <algorithm>
+
 #include "cluster/sharding/protocol/wire.hpp"
 
 namespace shoal::sim::shards {
@@ -17,7 +19,12 @@ void ShardingOracle::decided(std::size_t node, const sharding::Update& update) {
     breach("a side that would not go on decides homes");
   }
   for (const auto& [key, home] : update.homes) {
-    if (home.former.exists()) told_to_close_ms_.try_emplace({key, home.former.member}, world_.now_ms());
+    if (!home.former.exists()) continue;
+    const std::int64_t due_ms =
+        world_.now_ms() + (home.cause == sharding::Cause::stalled ? config_.stalled_handover_ms()
+                                                                  : config_.handover_timeout_ms);
+    std::int64_t& earliest_ms = close_due_ms_.try_emplace({key, home.former.member}, due_ms).first->second;
+    earliest_ms = std::min(earliest_ms, due_ms);
   }
 }
 
@@ -48,10 +55,9 @@ void ShardingOracle::inspect(std::span<const cluster::MemberEvent> events) {
 void ShardingOracle::opens_beside(const sharding::ShardCommand& command, const sharding::TypeSpec& spec,
                                   Uid other) {
   if (!spec.has_log()) return breach(text_of(command.key) + " has no log and runs on two hosts");
-  const auto told = told_to_close_ms_.find({command.key, other});
+  const auto told = close_due_ms_.find({command.key, other});
   const bool is_overdue =
-      told != told_to_close_ms_.end() &&
-      world_.now_ms() - told->second + jumped_ms_ - forgotten_jumps_ms_ >= config_.handover_timeout_ms;
+      told != close_due_ms_.end() && world_.now_ms() + jumped_ms_ - forgotten_jumps_ms_ >= told->second;
   if (!is_overdue && !suspected_.contains(other)) {
     breach(text_of(command.key) + " is taken from a host that answers and has had no time to close it");
   }
@@ -71,7 +77,7 @@ void ShardingOracle::opens(Uid host, const sharding::ShardCommand& command) {
 }
 
 void ShardingOracle::forget_faults() {
-  told_to_close_ms_.clear();
+  close_due_ms_.clear();
   suspected_.clear();
   forgotten_jumps_ms_ = jumped_ms_;
 }

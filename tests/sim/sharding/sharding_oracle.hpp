@@ -60,7 +60,7 @@ class ShardingOracle {
   const sharding::Config& config_;
   std::set<Decision> committed_;
   std::map<std::pair<ShardKey, Decision>, Uid> owners_;
-  std::map<std::pair<ShardKey, Uid>, std::int64_t> told_to_close_ms_;
+  std::map<std::pair<ShardKey, Uid>, std::int64_t> close_due_ms_;
   std::map<ShardKey, std::string> handovers_;  // of the last closing, until the shard opens again
   std::set<Uid> suspected_;                    // that anybody has called unreachable or down
   std::set<Uid> withdrawn_;

@@ -27,7 +27,9 @@ class PlantedShardingBugTest : public testing::TestWithParam<int> {};
 
 TEST_P(PlantedShardingBugTest, IsCaught) {
   const auto bug = static_cast<ShardingBug>(GetParam());
-  if (bug < ShardingBug::old_view_carried_out) {
+  if (bug >= ShardingBug::moves_while_kafka_is_down && bug <= ShardingBug::broken_link_ignored) {
+    EXPECT_TRUE(catches(stall_stories(), 2, bug));
+  } else if (bug < ShardingBug::old_view_carried_out) {
     EXPECT_TRUE(catches(stories(), 2, bug) || catches(random_runs(), 100, bug));
   } else if (bug >= ShardingBug::deployments_not_read) {
     EXPECT_TRUE(catches(deployment_runs(), deployment_run_seeds, bug));

@@ -23,6 +23,8 @@ const std::vector<ShardingScenario>& stories();
 const std::vector<ShardingScenario>& strategy_runs();
 const std::vector<ShardingScenario>& strategy_stories();
 inline constexpr std::uint64_t strategy_run_seeds = 40;  // of every test run
+// Hosts that run but cannot serve, and broken links.
+const std::vector<ShardingScenario>& stall_stories();
 // Faults while operators replace deployments.
 const std::vector<ShardingScenario>& deployment_runs();
 inline constexpr std::uint64_t deployment_run_seeds = 30;

@@ -69,6 +69,7 @@ class StoryTest : public testing::TestWithParam<ShardingScenario> {};
 TEST_P(StoryTest, EndsWell) { expect_to_hold(GetParam(), {.regular = 6, .sanitized = 1}); }
 
 INSTANTIATE_TEST_SUITE_P(All, StoryTest, testing::ValuesIn(stories()), name_of_scenario);
+INSTANTIATE_TEST_SUITE_P(Stalls, StoryTest, testing::ValuesIn(stall_stories()), name_of_scenario);
 INSTANTIATE_TEST_SUITE_P(Strategies, StoryTest, testing::ValuesIn(strategy_stories()), name_of_scenario);
 
 }  // namespace

@@ -47,7 +47,15 @@ void ShardingWorld::start(std::size_t node) {
   config.lanes = host.lanes;
   host.sharding = std::make_unique<sharding::Sharding>(uid(node), config);
   offer(node, setup_.types.size());
+  if (setup_.observes) observe(node);
   if (companion_ != nullptr) companion_->start(node);
+}
+
+void ShardingWorld::observe(std::size_t node) {
+  Host& host = hosts_[node];
+  const std::int64_t now_ms = world_.clock_ms(node);
+  host.sharding->observe(host.symptoms.of(host.machine.ailments, host.shards, now_ms), now_ms);
+  host.tasks.emplace(now_ms + sharding::observe_interval_ms, [this, node] { observe(node); });
 }
 
 void ShardingWorld::offer(std::size_t node, std::size_t types) {
@@ -240,7 +248,8 @@ void ShardingWorld::claim(std::size_t node, ShardKey key, std::uint32_t known_ve
   Host& host = hosts_[node];
   sharding::Region& region = host.sharding->region();
   if (host.shards.at(key).is_closing) return;
-  if (random_.unit() < host.machine.failing) return lose(node, key);
+  if (random_.unit() < host.machine.failing || host.machine.ailments.unopenable == key)
+    return lose(node, key);
   if (setup_.types[key.type.value].has_log()) {
     ShardLog& log = shard_logs_[key];
     const Decision decision = host.shards.at(key).decision;

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "tests/sim/scenarios.hpp"
+#include "tests/sim/sharding/ailments.hpp"
 #include "tests/sim/sharding/sharding_bugs.hpp"
 #include "tests/sim/sharding/sharding_oracle.hpp"
 
@@ -25,6 +26,7 @@ struct Setup {
   std::vector<sharding::TypeSpec> types;  // the first has number 0
   std::string role;                       // that the homes of all types need
   ShardingBug bug = ShardingBug::none;
+  bool observes = false;  // the hosts look for stalled shards and broken links
 };
 
 // What a machine is like. It holds for all incarnations at its address; lanes and version from the next one
@@ -36,6 +38,7 @@ struct Machine {
   std::int64_t close_ms = 30;  // the same
   bool is_stuck = false;       // no shard finishes closing
   double failing = 0;          // of openings, 0..1
+  Ailments ailments{};
 };
 
 // The rest of each host, where a world has it: wall clock, measures, strategies' processes and requests.
@@ -114,6 +117,7 @@ class ShardingWorld final : private Program {
     Spoiler spoiler{ShardingBug::none};
     std::multimap<std::int64_t, std::function<void()>> tasks;  // by its own clock
     RunningShards shards;
+    Symptoms symptoms;
     sharding::Attempt attempt;  // of its last claim
     std::uint64_t log_epoch = 0;
     std::optional<sharding::LogCommand> appending;
@@ -137,6 +141,7 @@ class ShardingWorld final : private Program {
   void later(std::size_t node, std::int64_t about_ms, std::function<void()> task);
   // The task is void once that opening of the shard has ended.
   void later_for(std::size_t node, ShardKey key, std::int64_t about_ms, std::function<void()> task);
+  void observe(std::size_t node);
   void send(std::size_t node, sharding::Send& send);
   void decided(std::size_t node, const sharding::Update& update);
   void obey(std::size_t node, const sharding::LogCommand& command);

@@ -27,7 +27,7 @@ Update sample_update() {
 }
 
 Report sample_report() {
-  const LocalShard shard{car_shard(1), {2, 3}, Phase::refused, 4, {5, 6}, "handover"};
+  const LocalShard shard{car_shard(1), {2, 3}, Phase::refused, 4, {5, 6}, "handover", Stall::lane};
   return {1,
           2,
           Uid{3},
@@ -38,13 +38,16 @@ Report sample_report() {
           true,
           {{cars, {}}},
           {{"mine", "1"}},
-          {{"fleet", 3}}};
+          {{"fleet", 3}},
+          {{2}, {6}, true}};
 }
 
 std::string refusal_of(const std::string& bytes) {
   const auto decoded = decode(bytes);
   return decoded ? "" : decoded.error().message;
 }
+
+constexpr std::size_t fitness_bytes = 3;  // at the end of a report
 
 // As a version before deployments wrote it. None for the kinds that have not grown.
 std::optional<std::string> without_deployments(Message message) {
@@ -53,7 +56,7 @@ std::optional<std::string> without_deployments(Message message) {
   if (update == nullptr && report == nullptr) return std::nullopt;
   update != nullptr ? update->deployments.clear() : report->deployments.clear();
   const std::string bytes = encode(message);
-  return bytes.substr(0, bytes.size() - 2);
+  return bytes.substr(0, bytes.size() - 2 - (report != nullptr ? fitness_bytes : 0));
 }
 
 TEST(ShardingWireTest, ALogRecordFromBeforeDeploymentsIsRead) {
@@ -82,12 +85,14 @@ TEST(ShardingWireTest, ATableWithTheLargestDeploymentsGoesInPieces) {
 TEST(ShardingWireTest, EachKindReadsBackAndIsRefusedWhenCutOff) {
   for (const Message& message :
        std::vector<Message>{sample_update(), Heartbeat{{1, 2}, 3}, TableWanted{}, sample_report(),
-                            Loads{1, 2, {{car_shard(1), {2, 3}, 4, 5, 6, 7}}}, sample_deployment()}) {
+                            Loads{1, 2, {{car_shard(1), {2, 3}, 4, 5, 6, 7}}}, sample_deployment(),
+                            Ping{{Uid{1}, Uid{2}}, {Uid{2}}, {Uid{3}}, true}}) {
     const std::string bytes = encode(message);
     ASSERT_EQ(refusal_of(bytes), "");
     EXPECT_TRUE(decode(bytes).value() == message);
     for (std::size_t size = 0; size < bytes.size(); ++size) {
       if (bytes.substr(0, size) == without_deployments(message)) continue;
+      if (std::holds_alternative<Report>(message) && size + fitness_bytes == bytes.size()) continue;
       EXPECT_THAT(refusal_of(bytes.substr(0, size)), testing::HasSubstr("truncated"));
     }
   }
@@ -118,7 +123,7 @@ TEST(ShardingWireTest, WhatALaterVersionAddsIsPassedOver) {
 TEST(ShardingWireTest, NamesWhatIsWrong) {
   std::string bytes = encode(TableWanted{});
   EXPECT_THAT(refusal_of(bytes + std::string(message_bytes_max, 0)), testing::HasSubstr("too long"));
-  bytes[2] = 6;
+  bytes[2] = std::variant_size_v<Message>;
   EXPECT_THAT(refusal_of(bytes), testing::HasSubstr("kind is invalid"));
   bytes[0] = 2;
   EXPECT_THAT(refusal_of(bytes), testing::HasSubstr("version is not 1"));

@@ -1,0 +1,19 @@
+#pragma once
+// This function publishes, for each durable shard of a lane (worker thread), how long the shard has waited
+// for the journal or for Kafka records without any progress. In a cluster, a shard that waits too long moves
+// to another host. Back-pressure from receivers and sinks does not count.
+//
+// Waits are counted in ticks, so the time that a busy lane spends on turns is not blamed on the journal.
+
+#include <cstdint>
+
+#include "host/lanes/run/lane_sources.hpp"
+#include "host/lanes/send/store_backlog.hpp"
+
+namespace shoal::lanes {
+
+// Call it at each tick. `recovery_steps` is the result of DurableShards::recovery_steps. [lane]
+void show_shard_waits(LaneContext& ctx, const LaneSources& sources, const StoreBacklog& backlog,
+                      std::uint64_t recovery_steps);
+
+}  // namespace shoal::lanes

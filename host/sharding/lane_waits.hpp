@@ -1,0 +1,41 @@
+#pragma once
+// LaneWaits collects what this host's shards are waiting for. It reads what the lanes (worker threads)
+// publish, and detects hung lanes and blocking pools, which publish nothing. It never waits for them.
+//
+// It is not thread-safe, and holds one entry per lane and pool thread.
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <utility>
+
+#include "cluster/sharding/health/stall_watch.hpp"
+#include "host/lanes/group/lane_group.hpp"
+
+namespace shoal::host_sharding {
+
+class LaneWaits {
+ public:
+  explicit LaneWaits(const lanes::LaneGroup& lanes) : lanes_(lanes) {}
+
+  // Returns the waits of the lanes, and of the region's shards. A thread counts as hung from the first of the
+  // calls that have found it at the same point.
+  sharding::Waits sample(const sharding::Region& region, std::int64_t now_ms);
+
+ private:
+  struct Thread {
+    std::optional<std::pair<std::uint64_t, std::uint64_t>> progress;  // its ticks, and its turn's number
+    std::int64_t since_ms = 0;
+    std::optional<sharding::ShardKey> running;  // the shard whose turn it is in
+  };
+
+  const Thread& follow(const lanes::TurnWatch& watch, std::uint64_t ticks, std::int64_t now_ms);
+  std::int64_t hung_ms(const lanes::BlockingPool& pool, std::int64_t now_ms);
+  sharding::Waits::Shard wait_of(const lanes::OpenType& type, sharding::ShardKey key,
+                                 std::int64_t now_ms) const;
+
+  const lanes::LaneGroup& lanes_;
+  std::map<const lanes::TurnWatch*, Thread> threads_;
+};
+
+}  // namespace shoal::host_sharding
