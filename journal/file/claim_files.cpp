@@ -146,14 +146,25 @@ Result<std::vector<ShardName>> ClaimFiles::shards() {
 
 Result<std::set<Volume>> ClaimFiles::named_volumes() {
   std::set<Volume> volumes;
+  references_.clear();
   SHOAL_TRY(names, shards());
   for (const ShardName& name : names) {
     SHOAL_TRY(found, read(directory_of(name)));
     for (const FoundClaim& claim : found) {
-      if (claim.claim) volumes.insert(claim.claim->volume);
+      if (!claim.claim) continue;
+      volumes.insert(claim.claim->volume);
+      references_[claim.claim->volume].emplace_back(directory_of(name), claim.claim->epoch);
     }
   }
   return volumes;
+}
+
+Result<bool> ClaimFiles::is_still_named(Volume volume) {
+  for (auto& references = references_[volume]; !references.empty(); references.pop_back()) {
+    SHOAL_TRY(found, read(references.back().first, references.back().second));
+    if (found && found->claim && found->claim->volume == volume) return true;
+  }
+  return false;
 }
 
 }  // namespace shoal::journal

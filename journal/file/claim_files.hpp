@@ -5,10 +5,12 @@
 //
 // The class is not thread-safe. Other processes create and delete these files concurrently.
 
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "journal/chain.hpp"
@@ -59,6 +61,9 @@ class ClaimFiles {
   // Returns all volumes that any claim references. Fails if a claim is unreadable, because that claim could
   // reference any volume.
   Result<std::set<Volume>> named_volumes();
+  // Whether any of the claims that the last `named_volumes` found still references the volume. This reads one
+  // claim on average. If the result is false, a claim that was written since may still reference the volume.
+  Result<bool> is_still_named(Volume volume);
 
   static std::string directory_of(const ShardName& name);
   static std::string path(const std::string& directory, Epoch epoch);
@@ -72,6 +77,8 @@ class ClaimFiles {
   Storage& storage_;
   JournalId journal_;
   std::set<std::string> known_;  // the directories that have been synced
+  // The directory and epoch of each claim that the last `named_volumes` found.
+  std::map<Volume, std::vector<std::pair<std::string, Epoch>>> references_;
 };
 
 }  // namespace shoal::journal

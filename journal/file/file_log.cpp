@@ -389,11 +389,15 @@ Result<void> FileLog::collect(const std::set<Volume>& volumes) {
     }
     left.emplace(volume, lock ? std::move(lock).value() : nullptr);
   }
-  if (left.empty()) return success();
+  bool are_all_named = true;
   for (const auto& [volume, lock] : left) {
     SHOAL_TRY(spares, list_spares(storage_, volume));
     for (const std::uint64_t index : spares) SHOAL_TRYV(storage_.remove(spare_path(volume, index)));
+    SHOAL_TRY(is_named, claims_.is_still_named(volume));
+    are_all_named = are_all_named && is_named;
   }
+  // A takeover calls this function for each shard, so reading all claims every time would be quadratic.
+  if (are_all_named) return success();
   SHOAL_TRY(named, claims_.named_volumes());
   SHOAL_TRY(all, list_volumes(storage_));
   for (const auto& [volume, lock] : left) {

@@ -326,6 +326,28 @@ TEST_F(FileLogTest, AllClaimsAreReadOnceHoweverManyVolumesAreLeft) {
   EXPECT_EQ(listed, 1U);
 }
 
+TEST_F(FileLogTest, ATakeoverDoesNotReadAllClaimsForEachShard) {
+  constexpr std::uint32_t shards = 20;
+  Owner& first = owner(1);
+  Owner& second = owner(2);
+  const std::string path = segment_path(first.log().data().volume(), 0);
+  for (std::uint32_t shard = 0; shard < shards; ++shard) claim_and_read(first, shard);
+  disk_.kill(1);
+  for (std::uint32_t shard = 0; shard < shards; ++shard) claim_and_read(second, shard);
+  std::size_t listed = 0;
+  disk_.set_hook([&](const DiskCall& call) {
+    if (call.call == Call::list && call.path == "shards") ++listed;
+    return Fault::none;
+  });
+  for (std::uint32_t shard = shards; shard-- > 0;) {
+    EXPECT_TRUE(disk_.has(path)) << "shard " << shard << " still references the volume";
+    second.append_checkpoint(shard);
+    second.commit();
+  }
+  EXPECT_FALSE(disk_.has(path));
+  EXPECT_EQ(listed, 2U) << "for the first shard, and for the last one";
+}
+
 TEST_F(FileLogTest, ACheckpointWhoseEndWasAppendedAgainIsFound) {
   Owner& first = owner(1);
   claim_and_read(first);
