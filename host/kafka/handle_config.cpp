@@ -6,6 +6,7 @@
 
 #include "host/kafka/client_config.hpp"
 #include "host/kafka/log_bridge.hpp"
+#include "journal/kafka/connection_defaults.hpp"
 #include "shoal/base/assert.hpp"
 
 namespace shoal::kafka {
@@ -75,6 +76,9 @@ Result<ConfHandle> make_conf(ClientKind kind, const config::Kafka& kafka, std::s
                              std::span<const Setting> fixed) {
   SHOAL_TRYV(check_client_keys(kafka.client));
   ConfHandle conf(rd_kafka_conf_new());
+  for (const auto& [key, value] : journal::kafka_connection_defaults) {
+    SHOAL_TRYV(set_key(conf.get(), key, value));
+  }
   for (const Setting& setting : defaults) {
     SHOAL_TRYV(set_key(conf.get(), setting.key, setting.value));
   }

@@ -55,10 +55,6 @@ std::vector<Setting> consumer_defaults(const LaneConsumer::Options& options) {
       {"queued.max.messages.kbytes", std::to_string(options.queued_kbytes_max)},
       {"fetch.wait.max.ms", "50"},
       {"fetch.error.backoff.ms", "100"},
-      {"reconnect.backoff.max.ms", "1000"},
-      {"socket.nagle.disable", "true"},
-      // Only this timeout ends a request to a coordinator that has just failed. Commits wait until then.
-      {"socket.timeout.ms", "8000"},
       // From 2.3 on, librdkafka reports a missing partition only after this time.
       {"topic.metadata.propagation.max.ms", "5000"},
   };

@@ -99,8 +99,7 @@ Result<ClientHandle> make_reader(const config::Kafka& kafka, const std::string& 
   const std::vector<Setting> defaults{{"client.id", client_id},
                                       {"fetch.wait.max.ms", "10"},
                                       {"fetch.message.max.bytes", "262144"},
-                                      {"queued.max.messages.kbytes", "16384"},
-                                      {"socket.nagle.disable", "true"}};
+                                      {"queued.max.messages.kbytes", "16384"}};
   const std::vector<Setting> fixed{{"enable.partition.eof", "true"},
                                    {"enable.auto.commit", "false"},
                                    {"auto.offset.reset", "earliest"},

@@ -170,8 +170,6 @@ std::vector<Setting> producer_defaults(const Producer::Options& options) {
       {"message.max.bytes", std::to_string(record_bytes_max)},
       {"queue.buffering.max.messages", std::to_string(options.queue_records_max)},
       {"queue.buffering.max.kbytes", std::to_string(options.queue_kbytes_max)},
-      {"reconnect.backoff.max.ms", "1000"},
-      {"socket.nagle.disable", "true"},
   };
 }
 

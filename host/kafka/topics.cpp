@@ -64,9 +64,7 @@ AdminOptionsHandle admin_options(rd_kafka_t* client, rd_kafka_admin_op_t operati
   return options;
 }
 
-std::vector<Setting> topic_defaults(const std::string& client_id) {
-  return {{"client.id", client_id}, {"reconnect.backoff.max.ms", "1000"}, {"socket.nagle.disable", "true"}};
-}
+std::vector<Setting> topic_defaults(const std::string& client_id) { return {{"client.id", client_id}}; }
 
 PartitionListHandle list_of(std::span<const TopicPartition> partitions) {
   PartitionListHandle list(rd_kafka_topic_partition_list_new(static_cast<int>(partitions.size())));

@@ -5,6 +5,8 @@
 #include <array>
 #include <initializer_list>
 
+#include "journal/kafka/connection_defaults.hpp"
+
 namespace shoal::journal {
 namespace {
 
@@ -35,6 +37,7 @@ Result<void> set(rd_kafka_conf_t* conf, const std::string& key, const std::strin
 Result<KafkaHandle> make(rd_kafka_type_t type, const KafkaClientOptions& options, const Keys& defaults,
                          const KafkaKeys& given, const Keys& fixed) {
   KafkaConfHandle conf(rd_kafka_conf_new());
+  for (const auto& [key, value] : kafka_connection_defaults) SHOAL_TRYV(set(conf.get(), key, value));
   for (const auto& [key, value] : defaults) SHOAL_TRYV(set(conf.get(), key, value));
   for (const auto& [key, value] : given) SHOAL_TRYV(set(conf.get(), key, value));
   for (const auto& [key, value] : fixed) SHOAL_TRYV(set(conf.get(), key, value));
@@ -58,10 +61,8 @@ Result<KafkaHandle> make(rd_kafka_type_t type, const KafkaClientOptions& options
 Result<KafkaHandle> make_kafka_producer(const KafkaClientOptions& options) {
   return make(RD_KAFKA_PRODUCER, options,
               {{"client.id", options.client_id},
-               {"linger.ms", "0"},  // each message is already a batch
-               {"socket.nagle.disable", "true"},
-               {"socket.timeout.ms", "10000"},
-               {"reconnect.backoff.max.ms", "1000"}},
+               // Each message is already a batch.
+               {"linger.ms", "0"}},
               options.producer,
               {{"enable.idempotence", "true"},
                {"acks", "all"},
@@ -74,12 +75,7 @@ Result<KafkaHandle> make_kafka_producer(const KafkaClientOptions& options) {
 
 Result<KafkaHandle> make_kafka_consumer(const KafkaClientOptions& options) {
   return make(RD_KAFKA_CONSUMER, options,
-              {{"client.id", options.client_id},
-               {"socket.nagle.disable", "true"},
-               {"socket.timeout.ms", "10000"},
-               {"fetch.error.backoff.ms", "100"},
-               {"reconnect.backoff.max.ms", "1000"}},
-              options.consumer,
+              {{"client.id", options.client_id}, {"fetch.error.backoff.ms", "100"}}, options.consumer,
               {{"fetch.wait.max.ms", "10"},  // the delay in detecting the end of a partition
                {"queued.min.messages", "1000000"},
                {"queued.max.messages.kbytes", "4096"},

@@ -52,6 +52,10 @@ class SilentProxy:
         self.held = frozenset()
         self.open.set()
 
+    def abandon(self):
+        """Acts as a NAT that has dropped the held connections: they stay silent, but new ones work."""
+        self.held = frozenset()
+
     def crash(self, topic):
         """Acts as a broker that crashes and comes back. The held requests are lost with their connections.
         The next write to `topic` is refused, as by a broker that has not opened the partition yet."""

@@ -117,6 +117,17 @@ class SilentBroker(HostCase):
         self.assertFalse(self.proxy.unknown, "a write was refused")
         self.assertEqual([*range(10)], [int(r.value.split()[1]) for r in topics.read(self.bootstrap, out)])
 
+    def test_outputs_resume_after_their_connection_is_dropped_silently(self):
+        out = "dropped.out"
+        topics.create(self.bootstrap, {"dropped": 1, out: 1})
+        host = self.make_host("dropped", self.proxy.address, out=out).start_ready()
+        self.proxy.hold(Request.PRODUCE, naming=out)
+        self.produce("dropped", records(10))
+        host.wait(self.proxy.seen.is_set, "the write has come")
+        self.proxy.abandon()
+        host.wait_finished(10, seconds=45)  # librdkafka's default timeout is 60 s
+        self.assertEqual([*range(10)], [int(r.value.split()[1]) for r in topics.read(self.bootstrap, out)])
+
     def test_each_request_while_records_flow(self):
         """A request that is held holds its connection only: the others go on."""
 
