@@ -1,5 +1,6 @@
 #include "host/node/cluster_options.hpp"
 
+#include <string>
 #include <utility>
 
 #include "host/config/type_settings.hpp"
@@ -17,6 +18,17 @@ std::unique_ptr<const cluster::DowningStrategy> strategy_of(const config::Cluste
   return cluster::keep_majority();
 }
 
+// If the two sides of a network partition applied different rules, both could survive.
+cluster::Settings downing_settings(const config::Cluster& config) {
+  return {{"cluster.downing", config.downing},
+          {"cluster.downing_stable_after_ms", std::to_string(config.downing_stable_after_ms)},
+          {"cluster.downing_role", config.downing_role},
+          {"cluster.downing_quorum", std::to_string(config.downing_quorum)},
+          {"cluster.downing_lone_oldest", config.downing_lone_oldest},
+          {"cluster.downing_unstable", config.downing_unstable},
+          {"cluster.downing_indirect_percent", std::to_string(config.downing_indirect_percent)}};
+}
+
 cluster::MembershipConfig membership_of(const config::Cluster& config, cluster::Settings settings) {
   cluster::MembershipConfig made;
   made.join.seeds = config.seeds;
@@ -32,6 +44,7 @@ cluster::MembershipConfig membership_of(const config::Cluster& config, cluster::
   }
   made.weakly_up_after_ms = config.weakly_up_after_ms;
   made.settings = std::move(settings);
+  for (auto& setting : downing_settings(config)) made.settings.push_back(std::move(setting));
   return made;
 }
 

@@ -46,6 +46,13 @@ class ClusterTest(unittest.TestCase):
 
 
 class Forming(ClusterTest):
+    def test_a_host_with_another_downing_strategy_is_refused(self):
+        cluster = self.cluster(("a",)).start().wait_up()
+        other = self.member("b", free_ports(1)[0], cluster.seeds, {"downing": "keep-oldest"}).start()
+        self.assertEqual(78, other.wait_end())
+        self.assertRegex(other.log(), "cluster.downing is 'keep-oldest' .* 'keep-majority' in the cluster")
+        cluster.wait_up()
+
     def test_seeds_alone_make_a_cluster_in_any_order(self):
         cluster = self.cluster(seeds=2)
         a, b, c = cluster.hosts
