@@ -26,7 +26,8 @@ using MoveShards = std::function<void(lanes::LaneGroup& lanes, const lanes::Type
 // - 1 if the host could not start or was downed, or if a second signal or the end of the grace period forced
 //   the shutdown;
 // - 78 if the configuration is invalid or the cluster rejects the configuration.
-// Requires: `main` begins with `strategies::serve_if_asked`. [control]
+// Requires: `main` begins with `strategies::serve_if_asked`, because the host starts this same program as a
+// child process to run shard allocation strategies. [control]
 int run(config::Loaded loaded, const ReadAgain& read_again, const MoveShards& move_shards = {});
 
 }  // namespace shoal::host

@@ -122,7 +122,8 @@ class LogListener {
   // The `closed` record is committed. This is the shard's last result, and the shard may now be claimed
   // elsewhere.
   virtual void shard_closed(LogShard shard) = 0;
-  // `message` names the directory and says what to do.
+  // Writes are stalled until `disk_has_space`, because the disk is full or, for the Kafka log, because no
+  // broker is acknowledging them. `message` explains the problem to the operator.
   virtual void disk_full(const std::string& message) = 0;
   virtual void disk_has_space() = 0;
 };

@@ -18,6 +18,7 @@
 namespace shoal::journal {
 
 // These values are stored in logs, so they must never be reused.
+// A "remembered" entity is restarted after a failover without waiting for a message.
 enum class RecordKind : std::uint8_t {
   turn = 1,              // the events and effects of one turn (durability `events`)
   state = 2,             // the final states and the effects of one batch of turns (durability `state`)

@@ -480,7 +480,7 @@ Result<const Record*> RecordDecoder::decode(std::string_view record) {
   if (!header) return unknown_kind();
   record_.header = *header;
   if (!read_body(record.substr(record_header_bytes), header->kind, record_.body)) {
-    return error(ErrorCode::refused, "the fields of record {} of epoch {} do not match its kind",
+    return error(ErrorCode::refused, "the fields of journal record {} of epoch {} do not match its kind",
                  header->sequence.value, header->epoch.value);
   }
   return &record_;

@@ -25,6 +25,7 @@ std::size_t encoded_bytes_max(const RecordBody& body);
 // Requires: header.kind matches the body; no AskAnswer body is longer than answer_bytes_max.
 std::size_t encode(const RecordHeader& header, const RecordBody& body, char* to);
 
+// The error for a record whose RecordKind this version does not know.
 Error unknown_kind();
 // Changes the epoch of an encoded record, whose checksum must then be recomputed.
 // Requires: the record's checksum has been verified.

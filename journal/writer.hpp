@@ -26,6 +26,7 @@ inline constexpr std::size_t writer_text_bytes_max = 4096;
 
 // Writes one name per line, starting with the host's name. An empty writer gives an empty text.
 std::string text_of(const Writer& writer);
+// Parses the result of `text_of`.
 Writer writer_in(std::string_view text);
 
 // Fails with `refused` if the topics of `earlier` show that another service has written the journal at

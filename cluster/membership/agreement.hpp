@@ -24,6 +24,7 @@ class Agreement {
   bool on_acknowledged(std::uint64_t view, const Bits& acknowledged);
   // Called when another node reports that `view` has converged. If that is also this node's view, this node
   // treats it as converged too.
+  // Returns true if that is news to this node.
   bool on_agreed(std::uint64_t view);
 
   const View& view() const { return view_; }

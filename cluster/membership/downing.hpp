@@ -24,6 +24,8 @@ namespace shoal::cluster {
 struct DowningConfig {
   std::int64_t stable_after_ms = 20'000;
   bool down_all_when_unstable = true;
+  // All members are downed if at least this fraction of the voters is indirectly connected, that is, marked
+  // unreachable although still in contact with some members.
   double down_all_when_indirectly_connected = 0.5;
   std::string role;  // only members with this role vote; if empty, all members vote
 };
@@ -31,6 +33,7 @@ struct DowningConfig {
 struct DowningRecord {
   std::int64_t at_ms = 0;
   std::string strategy;
+  // The partition kept changing for too long, so all members were downed.
   bool was_unstable = false;
   Split split;
   SplitDecision decision;
@@ -46,6 +49,7 @@ class Downing {
   // Restarts the wait, because this node was paused and its earlier observations are stale.
   void start_over(std::int64_t now_ms);
   // Returns the decision if one is due now, and null otherwise. The result is valid until the next decision.
+  // `acknowledged` holds the members that have seen the current membership state (see Agreement).
   const DowningRecord* tick(const MemberTable& table, const Bits& acknowledged, std::int64_t now_ms);
   // Whether the strategy would keep `member` if it decided now. The result is true if all members are
   // reachable. Suspect members are treated as unreachable, because an isolated node marks the other members

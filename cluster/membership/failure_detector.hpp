@@ -88,12 +88,14 @@ class FailureDetector {
   // Notes that a message from the member arrived at `now_ms`, which may be in the past, so the member was
   // alive at that time.
   void on_contact(Uid from, std::int64_t now_ms);
+  // Called when `subject` has acknowledged the probe with that sequence number.
   void answered(Uid subject, std::uint32_t sequence, std::int64_t now_ms);
   // Called when a mediator reports that it got no response either, so this node is not the isolated node.
   void not_answered(std::uint32_t sequence);
   // Called when other nodes have suspected this node, and this node has refuted the suspicion.
   void on_suspected() { local_health_.worsen(1); }
 
+  // Returns the member's phi accrual value, which is only shown to operators (see phi.hpp).
   double phi(Uid subject, std::int64_t now_ms) const;
   bool watches(Uid subject) const;
   std::int64_t health_factor() const { return local_health_.factor(); }

@@ -16,6 +16,7 @@
 
 namespace shoal::cluster {
 
+// How many members the cluster needs, in total and per role, before the leader moves any of them to up.
 struct MembersMin {
   std::uint32_t all = 1;
   std::map<std::string, std::uint32_t> of_role;

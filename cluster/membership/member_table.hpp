@@ -25,12 +25,15 @@ struct Record {
 
 class MemberTable {
  public:
+  // Members are divided into buckets by uid, and each bucket has a hash. Two nodes compare these hashes, and
+  // exchange only the buckets that differ.
   static constexpr std::size_t bucket_count = 64;
   using Buckets = std::array<std::uint64_t, bucket_count>;
   using UidsOfBuckets = std::array<std::vector<Uid>, bucket_count>;
 
   // Says how a merge changed one member. `was` is empty if the member was unknown.
   struct Change {
+    // Whether the merge changed anything.
     bool news = false;
     bool view_changed = false;
     std::optional<MemberState> was;

@@ -52,6 +52,8 @@ struct Message {
   bool is_view_agreed = false;  // the sender knows that gossip has converged on its `view` hash
   Uid from;
   Uid to;  // 0 addresses any incarnation at the address
+  // The two hashes of the sender's member table: `content` covers all data of the live members, and `view`
+  // only their states, up numbers and reachability.
   std::uint64_t content = 0;
   std::uint64_t view = 0;
   std::uint32_t sequence = 0;

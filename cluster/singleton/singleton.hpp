@@ -53,6 +53,8 @@ struct SingletonOutputs {
   }
 };
 
+// Whether membership gossip has converged (`agreed`) or not (`open`). A node starts the instance only after
+// it has seen convergence while up, because until then it may not know all members that it has to ask.
 enum class ViewIs : std::uint8_t { agreed, open };
 
 class SingletonManager {

@@ -55,8 +55,11 @@ class Outbox {
   void take_settled(std::vector<Settled>& settled);
 
   bool empty() const { return !has_frame() && !keeps_frames(); }
+  // Whether a frame is waiting to be sent or resent.
   bool has_frame() const;
+  // Whether sent frames are retained because the remote consumer has not taken them yet.
   bool keeps_frames() const;
+  // Whether nothing is left to send, and all retained frames have reached the receiver's inbox.
   bool is_all_received() const;
   // Whether a batch is addressed to another incarnation than the one that sent the last welcome. Only a new
   // connection can tell which incarnation is at the address.

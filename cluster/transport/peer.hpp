@@ -55,6 +55,7 @@ class Peer {
  public:
   static constexpr std::size_t frames_at_once = 32;
 
+  // `token` is the value with which the Poller reports that this peer's socket is readable.
   Peer(std::shared_ptr<Link> link, PeerSharedState& shared, std::uint64_t token, SessionId session);
   ~Peer();  // drops queued and unacknowledged batches
   Peer(const Peer&) = delete;
@@ -73,6 +74,7 @@ class Peer {
   // Whether the peer's key has been removed from the allow list. Call this after the list has changed.
   bool is_revoked() const;
   void close(std::int64_t now_ms);
+  // Whether a stopping transport should wait, because the connected node has not received everything yet.
   bool must_linger() const { return connection_ && connection_->welcomed && !outbox_.is_all_received(); }
   void set_linger(std::int64_t linger_ms);
 

@@ -20,6 +20,7 @@ class Poller {
   Poller(const Poller&) = delete;
   Poller& operator=(const Poller&) = delete;
 
+  // Watches `fd`. The caller chooses `token`, which `wait` reports when the descriptor is readable.
   void add(int fd, std::uint64_t token) const;
   void remove(int fd) const;
   // Fills `tokens` with the tokens of the readable descriptors. After a timeout, there are no tokens.

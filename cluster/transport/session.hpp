@@ -49,9 +49,11 @@ class SendingSession {
   // frame.
   void keep(Batch batch);
 
+  // Whether a retained frame still has to be resent on this connection.
   bool has_repeat() const { return repeat_index_ < unacknowledged_.size(); }
   // Returns the pieces of the oldest frame that must be resent on this connection. Requires: has_repeat.
   void next_repeat(std::vector<std::string_view>& pieces) const;
+  // Called when the frame from `next_repeat` has been resent.
   void repeated();
 
   // Returns false if the incarnation acknowledges a frame that was never sent to it.

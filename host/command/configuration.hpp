@@ -13,6 +13,7 @@ namespace shoal::command {
 
 struct ConfigSource {
   std::optional<std::filesystem::path> file;
+  // The arguments of --set, such as "node.lanes=4".
   std::vector<std::string> sets;
 };
 

@@ -23,9 +23,13 @@ struct Node {
   std::uint32_t lanes = 0;               // the number of worker threads; at least 1 after loading
   std::uint16_t management_port = 8558;  // 0 selects any free port
   std::uint32_t shutdown_grace_ms = 20'000;
+  // How long an idle lane (worker thread) busy-polls before it sleeps.
   std::uint32_t lane_spin_us = 0;
+  // How long back-pressure blocks a whole sending lane. After that, it blocks only the shards that send
+  // tells.
   std::uint32_t tell_hold_ms = 1'000;
   std::uint32_t turn_warning_ms = 5'000;  // warn about a handler that runs longer; 0 disables this
+  // The host becomes unready if a partition or a reliable tell makes no progress for this long.
   std::uint32_t progress_warning_ms = 60'000;
   std::uint64_t memory_limit_bytes = 0;  // 0 selects the cgroup's limit, or the machine's memory
   // Passivate entities at this percentage of the limit; 0 disables this.
@@ -33,6 +37,7 @@ struct Node {
   std::uint32_t memory_shed_target_percent = 75;
   std::uint32_t memory_poll_ms = 5'000;
   std::vector<std::filesystem::path> module_directories;  // where POST /v1/modules may load from
+  // How long after a module is replaced a crash in the new version still causes a rollback.
   std::uint32_t module_trial_ms = 600'000;
 };
 
@@ -75,6 +80,7 @@ struct Cluster {
   std::vector<std::string> roles = {};
   std::filesystem::path key_file = {};    // empty if the cluster uses no keys
   std::filesystem::path allow_list = {};  // empty if the cluster uses no keys
+  // How long the transport busy-polls for the next message before it sleeps.
   std::uint32_t spin_us = 200;
   std::uint32_t members_min = 1;
   std::vector<RoleMembers> role_members_min = {};
@@ -87,6 +93,7 @@ struct Cluster {
   std::uint32_t downing_quorum = 0;           // the quorum size for static-quorum
   std::string downing_lone_oldest = "down";   // down or keep
   std::string downing_unstable = "down-all";  // down-all or wait
+  // All members are downed if at least this percentage of them is only indirectly connected.
   std::uint32_t downing_indirect_percent = 50;
 
   // Without `bind` and `seeds`, a host is standalone and does not listen for other hosts.
@@ -140,6 +147,7 @@ struct EntityType {
   std::uint32_t backoff_max_ms = 30'000;
   std::uint32_t failures_max = 0;  // park an entity after this many failures; 0 means never
   std::uint32_t failure_window_ms = 60'000;
+  // How long, and with how much memory per host, requests are deduplicated by idempotency key or request id.
   std::uint32_t request_window_ms = 60'000;
   std::uint32_t request_window_mib = 256;
   std::optional<std::string> dead_letter_topic;  // nullopt selects the default topic, and "" no topic
@@ -172,6 +180,7 @@ struct Source {
   std::vector<std::string> topics;                    // an entry that begins with ^ is a pattern
   std::uint32_t topic_refresh_interval_ms = 300'000;  // how often patterns are matched again
   std::vector<std::uint32_t> partitions;              // the partitions to read of each topic; empty for all
+  // The entity type that receives the records, and the message that a record's value is decoded as.
   std::string type;
   std::string message;
   std::string group;  // the consumer group; defaults to the type's name
@@ -194,6 +203,7 @@ struct Source {
   std::uint32_t in_flight_records_max = 100'000;
 };
 
+// A named Kafka output topic.
 struct Sink {
   std::string name;
   std::string topic;

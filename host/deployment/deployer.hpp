@@ -29,6 +29,7 @@ class Deployer {
   // destroyed.
   struct Options {
     std::string member;  // this host's name
+    // How long after a completed replacement a crash in the new file still causes a rollback.
     std::int64_t trial_ms = 0;
     Runtime* runtime = nullptr;
     Peers* peers = nullptr;

@@ -76,6 +76,7 @@ struct Deployment {
   std::optional<File> new_file{};     // empty if and only if the step is `steady`
   std::optional<File> former_file{};  // the file that a rollback loads after a completed replacement
   std::uint32_t share = full_share;
+  // The harmful effects that the operator accepted with --allow, such as resetting entities' states.
   Losses allowed{};
   // True if the module was added at run time, so members that do not configure it load it too.
   bool is_for_all = false;
@@ -87,6 +88,7 @@ struct Deployment {
   // first. The lists are separate so that many loads cannot evict the members' configured files.
   std::vector<std::string> configured{};
   std::vector<std::string> loaded{};
+  // The names of the module's entity types.
   std::vector<std::string> types{};
   std::vector<MessageName> removed_messages{};  // messages that earlier files had, oldest first
 };

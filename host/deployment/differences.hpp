@@ -16,6 +16,7 @@ namespace shoal::deployment {
 struct Signature {
   struct Type {
     bool may_block = false;
+    // Whether the type can serialize an entity's state, which is needed to carry it to another generation.
     bool keeps_state = true;
     std::uint32_t state_version = 1;
     std::uint32_t state_version_min = 1;            // the oldest state version that the type can write
@@ -32,9 +33,14 @@ struct Differences {
 
   bool operator==(const Differences&) const = default;
 
+  // A change that is impossible at run time: a message's codec, whether handlers may block, or whether the
+  // module provides shard allocation strategies.
   std::string incompatible;  // --allow cannot override this
+  // The new generation cannot write the old state version, so a rollback would be impossible.
   std::string one_way;
+  // One of the generations cannot serialize the state, so the entities would start empty.
   std::string cannot_save;
+  // The new generation lacks the type, so the type's shards would close.
   std::string dropped_type;
   std::vector<MessageName> dropped_messages;
   std::vector<MessageName> added_messages;

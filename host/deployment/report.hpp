@@ -36,6 +36,8 @@ struct Progress {
   bool is_applied = false;
   std::vector<management::ModuleOverview::Generation> generations{};  // the loaded generations, old first
   std::vector<TypeProgress> types{};
+  // The number of entities that could not switch generation, plus shards that could not write their
+  // checkpoint. While it is not 0, both generations keep running. `stuck` lists the first few.
   std::uint64_t stuck_count = 0;
   std::vector<management::ModuleOverview::Stuck> stuck{};
 };
@@ -59,6 +61,7 @@ struct Report {
 
   std::uint64_t number = 0;  // the number of the deployment that this report refers to
   Role role = Role::bystander;
+  // Whether the member permits loading modules at run time (node.module_directories is not empty).
   bool allows_loading = false;
   std::optional<File> configured{};
   std::optional<File> running{};  // the old file if two generations are running
@@ -72,6 +75,7 @@ std::string encode(const Report& report);
 // Fails with invalid_argument if the bytes are not a valid report.
 Result<Report> decode_report(std::string_view bytes);
 
+// One member's reply to a request for its Report.
 struct Answer {
   // True if the member has completed all its work for deployment `number`, except for switching entities.
   bool has_settled(std::uint64_t number) const;

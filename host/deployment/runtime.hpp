@@ -2,8 +2,8 @@
 // Runtime is the interface through which the code that deploys modules uses a host's module files,
 // generations (loaded module files) and lanes (worker threads).
 //
-// No function blocks. Each callback is invoked once, later, on the same thread, unless the host stops.
-// [control]
+// All calls are made on the host's control thread, and none blocks. Each callback is invoked once, later, on
+// that thread, unless the host stops. [control]
 
 #include <cstddef>
 #include <cstdint>
@@ -26,7 +26,12 @@ struct Plan {
   std::optional<File> new_file{};
   bool is_switching = false;  // if false, the new file is loaded but no entity uses it
   std::uint32_t share = 0;
+  // An entity is stuck if its state cannot be transferred to the file that should run it. If false, the
+  // entity stays on its current file. If true, it is forced to move, and either loses its state or is parked
+  // (refuses messages).
   bool resets_stuck = false;
+  // The message types that only earlier files of the module had. Such a message becomes a dead letter, and
+  // its sender does not retry it.
   std::vector<MessageName> removed_messages{};
 };
 
@@ -36,10 +41,13 @@ class Runtime {
 
   virtual ~Runtime() = default;
 
+  // Whether modules may be deployed to this host at run time, which requires `node.module_directories`.
   virtual bool allows_loading() const = 0;
-  // Whether some configured files are yet to be read.
+  // Whether the host has yet to read some of the module files that its configuration lists. Until then, a
+  // deployment is applied only if its module's configured file has been read.
   virtual bool is_starting() const = 0;
 
+  // A host keeps its own copy of each deployed module file. These functions check for and write that copy.
   virtual bool has_copy(const File& file) const = 0;
   virtual void store_copy(const File& file, std::vector<std::byte> bytes, Done done) = 0;
 
@@ -47,7 +55,7 @@ class Runtime {
   // it. The error `unavailable` is transient, so the call can be retried.
   virtual void load(const std::string& module, const File& file, Done done) = 0;
   virtual bool is_loaded(const File& file) const = 0;
-  // Requires: the file is loaded.
+  // Returns the entity types and messages that the file provides. Requires: the file is loaded.
   virtual Signature signature_of(const File& file) const = 0;
 
   // Applies the plan, and destroys the module's generations that the plan does not refer to.

@@ -20,8 +20,9 @@ inline constexpr std::int64_t rollback_lanes_timeout_ms = 5'000;
 // The next deployment, with an incremented number, or nullopt if nothing changes.
 using Next = std::optional<Deployment>;
 
-// `file` is the file of a `load`. `asker` is the report of the member that received the command. The errors
-// are those of HostApi::command_module.
+// `file` is the file of a `load`. `asker` is the report of the member that received the command, and
+// `answers` has each cluster member's report on the module, if the member replied. The errors are those of
+// HostApi::command_module.
 Result<Next> after_command(const Deployment& current, const management::ModuleCommand& command,
                            const std::optional<File>& file, const Report& asker, const Answers& answers);
 
@@ -44,6 +45,8 @@ enum class Remedy : std::uint8_t {
   roll_back,
   abandon  // the file crashed while it was being rolled back, so the replacement ends without that file
 };
+// `followed` is the deployment that the host was running. A file stays on trial for `trial_ms` after it has
+// replaced another file: a crash in that period still causes a rollback.
 Remedy remedy_for(const Crash& crash, const Deployment& followed, std::int64_t trial_ms);
 // `member` names the crashed host.
 Next after_crash(const Deployment& current, const Crash& crash, Remedy remedy, const std::string& member);

@@ -77,6 +77,7 @@ class Lane {
 
   // Returns false if the inbox is full; the caller then keeps the batch.
   bool put(std::unique_ptr<MessageBatch>& message_batch) { return ctx_.inbox.put(message_batch); }
+  // Queues a batch from another host, even if the inbox is full, because that host does its own flow control.
   void put_remote(std::unique_ptr<MessageBatch> message_batch) {
     ctx_.inbox.put_always(std::move(message_batch));
   }
@@ -101,7 +102,7 @@ class Lane {
   // Makes a type known and, without a cluster, creates this lane's shards of the type.
   // Requires: the type was not opened before.
   void open_type(TypePlan plan);
-  // See RolloutRun::follow.
+  // Sets which module versions run the type's entities. Progress is published under `number`.
   void roll_out(TypeNumber type, std::shared_ptr<const modules::Rollout> rollout, std::uint64_t number) {
     rollouts_.follow(type, std::move(rollout), number);
   }
@@ -117,7 +118,7 @@ class Lane {
   void credit(HostIndex host, const Credit& credit) { remote_->credit(host, credit); }
   // See LaneSources::open.
   Result<void> open_source(SourcePlan plan);
-  // See LaneSources::begin.
+  // Starts consuming a partition whose start offset has been looked up (see LaneSources::begin).
   void begin_partition(const FoundStart& found) { sources_.begin(found); }
   // Calls `act` with the source's reader, if this lane consumes the source.
   void with_source(SourceIndex source, const std::function<void(SourceReader&)>& act);
@@ -130,7 +131,7 @@ class Lane {
   void make_checkpoint(const journal::LogShard& shard) const;
 
   // --- Inspection [lane]
-  // Returns this lane's TypeMemory for the type, or null if the type is not open.
+  // Returns the object that this lane's shards of the type share, or null if the type is not open.
   TypeMemory* find_memory(TypeNumber type) const;
   // Returns null if the shard is not on this lane.
   Shard* find_shard(TypeNumber type, ShardId shard) const { return ctx_.shards.find(type, shard); }

@@ -25,6 +25,7 @@ namespace shoal::management {
 
 class EventStream {
  public:
+  // Returns the next text to send, an empty string if there is none yet, or nullopt to end the stream.
   using Next = std::function<std::optional<std::string>()>;
 
   struct Options {

@@ -1,5 +1,6 @@
 #pragma once
-// Server is the management HTTP server. It runs on one thread [management] and listens on loopback only.
+// Server is the management HTTP server. It listens on loopback only, and runs on one thread of its own, the
+// management thread. [management]
 
 #include <chrono>
 #include <cstddef>
@@ -24,7 +25,7 @@ struct ServerOptions {
 
 // `start` binds the port, and the server runs until it is stopped or destroyed. `stop` closes the listener,
 // gives pending requests `stop_grace` to finish, closes the remaining connections and joins the thread.
-// `stop` is idempotent, and may be called from any thread except [management]. The host must outlive the
+// `stop` is idempotent, and may be called from any thread except the server's own. The host must outlive the
 // server. A callback that arrives after the server has stopped is ignored.
 class Server {
  public:

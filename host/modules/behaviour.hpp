@@ -35,7 +35,8 @@ class Behaviour {
   const shoal_event_type& event(std::uint32_t index) const;
 
   bool can_admit() const { return table_.admit != nullptr; }
-  // Requires: `can_admit()`.
+  // Filters a Kafka record before it is routed to an entity. Returns OK, or writes to `reason` and returns
+  // DEAD_LETTER. Requires: `can_admit()`.
   shoal_status admit(const shoal_record& record, const shoal_writer* reason) const {
     return table_.admit(state_, &record, reason);
   }

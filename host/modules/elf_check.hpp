@@ -14,6 +14,7 @@
 
 namespace shoal::modules {
 
+// `unique`, `registers_thread_exits` and `no_delete` matter because each can prevent unmapping the library.
 struct ElfSummary {
   std::vector<std::string> needed;    // the libraries that the file depends on, in order
   std::vector<std::string> exported;  // the exported dynamic symbols; at most `elf_names_max`

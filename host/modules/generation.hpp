@@ -74,10 +74,12 @@ class Generation {
   const std::string& version() const { return version_; }
   const std::string& built_with() const { return built_with_; }
   std::uint32_t abi() const { return module_.abi; }
+  // `source` is the module's original file, and `copy` is the private copy that is mapped.
   const std::filesystem::path& source() const { return source_; }
   const std::filesystem::path& copy() const { return copy_; }
   const std::string& sha256() const { return sha256_; }
   const shoal_module& module() const { return module_; }
+  // The opaque object that the module's `init` has created.
   void* instance() const { return instance_; }
   std::vector<MetricValue> metrics() const { return host_->metrics(); }
   const std::shared_ptr<Library>& library() const { return library_; }

@@ -95,8 +95,8 @@ class Registry {
 
   // Returns the generation of the file with that hash, if the file is loaded.
   std::optional<Begun> find(std::string_view sha256) const;
-  // Removes the module's generations whose hashes are not in `retained`. Each generation is destroyed when
-  // its last reference is released.
+  // Removes and returns the module's generations whose file hashes are not in `retained`. Each generation is
+  // destroyed when its last reference is released.
   std::vector<Begun> remove(std::string_view module, const std::vector<std::string>& retained);
 
   // Returns the type from the oldest generation that has it, or null.

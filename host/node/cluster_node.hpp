@@ -43,6 +43,7 @@ struct ClusterNodeOptions {
   cluster::Uid uid;             // unique to this process; if 0, a random uid is drawn
   std::vector<std::string> roles;
   std::optional<transport::Security> security;
+  // How long the transport's thread busy-polls before it sleeps.
   std::int64_t spin_us = transport::Limits{}.spin_us;
   cluster::MembershipConfig membership;  // without seeds, the node waits for `join`
   std::unique_ptr<const cluster::DowningStrategy> strategy;

@@ -13,10 +13,13 @@ namespace shoal::node {
 struct Members {
   cluster::MemberTable table;
   std::vector<cluster::MemberEvent> events;  // all events since the previous snapshot
-  // These four values are copied from `Agreement` and `Membership`.
+  // Whether all members that gossip convergence requires have acknowledged this view of the cluster.
   bool is_acknowledged = false;
+  // Whether the downing strategy (split-brain resolver) would keep this host if it decided now.
   bool would_go_on = true;
+  // How long the membership must be stable before the downing strategy decides.
   std::int64_t stable_after_ms = 0;
+  // How long an isolated member may keep running after the others have downed it.
   std::int64_t removal_margin_ms = 0;
 };
 

@@ -23,12 +23,13 @@ struct LoadSample {
   std::vector<LaneLoad> lanes;
   std::uint64_t resident_bytes = 0;
   std::uint32_t shards = 0;
+  // The host's Kafka consumer lag, in records.
   std::uint64_t lag = 0;
 };
 
 class NodeLoad {
  public:
-  // Each report is sent in two messages, which costs about 30 bytes per second.
+  // The time between two reports. Reports are cheap, because they are piggybacked on membership messages.
   static constexpr std::chrono::seconds interval{5};
 
   bool is_due(std::chrono::steady_clock::time_point now) const {

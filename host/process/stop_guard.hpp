@@ -30,6 +30,7 @@ class StopGuard {
   StopGuard(const StopGuard&) = delete;
   StopGuard& operator=(const StopGuard&) = delete;
 
+  // Names the step that begins now, for `on_late`.
   void enter(std::string step);
 
  private:

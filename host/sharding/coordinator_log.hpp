@@ -84,6 +84,7 @@ class CoordinatorLog final : private journal::LogListener {
   journal::RecordDecoder decoder_;
   Answer read_;
   std::vector<std::string> checkpoint_;  // the records of a checkpoint whose end has not been read yet
+  // A coordinator's record may be split over several log records. These are the pieces read so far.
   std::string pieces_;
 };
 

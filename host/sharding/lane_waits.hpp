@@ -18,11 +18,13 @@ class LaneWaits {
  public:
   explicit LaneWaits(const lanes::LaneGroup& lanes) : lanes_(lanes) {}
 
-  // Returns the waits of the lanes, and of the region's shards. A thread counts as hung from the first of the
-  // calls that have found it at the same point.
+  // Returns the longest time for which any lane has been hung, and what each waiting shard of `region` (this
+  // host's shards) waits for, and for how long. Call this periodically: a thread's hang is measured from the
+  // last call that saw the thread make progress.
   sharding::Waits sample(const sharding::Region& region, std::int64_t now_ms);
 
  private:
+  // What was last observed of a lane or pool thread. A turn is one handler call.
   struct Thread {
     std::optional<std::pair<std::uint64_t, std::uint64_t>> progress;  // its ticks, and its turn's number
     std::int64_t since_ms = 0;

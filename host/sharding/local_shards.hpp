@@ -50,6 +50,7 @@ class LocalShards {
  private:
   struct Closed {
     sharding::ShardKey key;
+    // The encoded Kafka offsets at which the shard stopped, for its next host.
     std::string handover;
   };
   using Answer = std::variant<lanes::ShardEvent, Closed>;

@@ -73,17 +73,19 @@ class ShardReconciler {
   Result<void> receive_section(cluster::Uid from, std::string_view bytes);
   // Use this function as `LaneOptions::on_shard`. [any-thread]
   void on_shard_event(const lanes::ShardEvent& event) { shards_.on_shard_event(event); }
-  // See `sharding::Sharding` for the next three functions. This host's first report to the coordinator lists
-  // all types that the lanes have at that time.
+  // Delays this host's reports to the coordinator until `release_reports`, for a host that does not know its
+  // entity types yet. The first report lists all types that the lanes have at that time.
+  // Requires: `step` has not been called.
   void hold_reports() { sharding_.hold_reports(); }
   void release_reports() { sharding_.release_reports(); }
+  // Sets the shard allocation strategy that this host's configuration file chooses for each type.
   Result<void> set_file_choices(std::vector<sharding::FileChoice> files) {
     return sharding_.set_file_choices(std::move(files));
   }
   // Closes all shards without an orderly handover to other hosts, and opens no more shards.
   void close_all() { sharding_.region().close_all(); }
-  // See `sharding::Sharding`. After a `step`, the result of `view()` reflects the changes that the replies
-  // confirm.
+  // Submits an admin request for the coordinator; `take_replies` later returns the reply. After a `step`, the
+  // result of `view()` reflects the changes that the replies confirm.
   void request(sharding::RequestId id, sharding::Request request) {
     sharding_.request(id, std::move(request));
   }

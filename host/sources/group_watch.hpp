@@ -31,6 +31,8 @@ class GroupWatch {
   struct Options {
     std::string group;
     std::uint64_t run = 0;  // this host's CommitNote::run
+    // Whether the entity type resumes from its journal, not from the group's offsets. This affects only the
+    // advice in a warning.
     bool is_durable = false;
     std::chrono::milliseconds timeout{60'000};  // another host is forgotten after this long
     IsMember is_member = {};                    // empty if this host is standalone
@@ -39,6 +41,7 @@ class GroupWatch {
   struct Found {
     std::string partition;
     std::optional<Offset> next;
+    // The commit's metadata, which is a CommitNote if a Shoal host made the commit.
     std::string note;
   };
 

@@ -19,6 +19,7 @@ struct OutputTopics {
   // The topics from this index on receive only the dead letters of entity types (failed tells and replies).
   // Most of these topics never receive a record, so they are created on first use.
   std::size_t first_lazy = 0;
+  // Selects the dead-letter topic for a failed message, by the entity types of its receiver and sender.
   lanes::DeadLetterRoutes routes;
 };
 

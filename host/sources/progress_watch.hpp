@@ -29,6 +29,7 @@ class ProgressWatch {
 
   // Returns the amount of pending work if the work is stuck, and otherwise 0.
   std::uint64_t stuck() const { return quiet_ >= timeout_ ? waiting_ : 0; }
+  // For how long the pending work had made no progress, as of the last `update`.
   std::chrono::seconds quiet() const { return std::chrono::duration_cast<std::chrono::seconds>(quiet_); }
 
  private:

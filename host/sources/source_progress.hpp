@@ -37,6 +37,7 @@ class SourceProgress {
   struct Options {
     const config::Source* source = nullptr;
     std::string bootstrap_servers;
+    // Whether the source's entity type has a journal. If not, `probe` does nothing.
     bool is_durable = false;
     std::uint64_t run = 0;  // this host's CommitNote::run
     std::chrono::milliseconds timeout{60'000};

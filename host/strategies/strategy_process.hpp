@@ -50,7 +50,8 @@ class StrategyProcess {
   // Starts the process. If the result is not `ok()`, the process is not running. The fault `missing` means
   // that the file has no such strategy. Requires: the process is not running yet.
   AllocationAnswer start(const IsCancelled& is_cancelled = {});
-  // Returns the strategy's final answer (see `settled`), or the reason why the answer was discarded.
+  // Calls the strategy repeatedly, applying each answer to a copy of `view`, until the placement is stable
+  // (see `settled`). Returns that final answer, or the reason why it was discarded.
   // Requires: the process is running, and `view`, the strategy's input, satisfies the ABI's invariants.
   AllocationAnswer ask(const std::vector<sharding::Setting>& settings, const AllocationView& view,
                        std::int64_t timeout_ms, const IsCancelled& is_cancelled = {});

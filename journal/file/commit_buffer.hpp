@@ -22,6 +22,7 @@ class CommitBuffer {
   struct Part {
     LogShard shard;
     Epoch epoch;
+    // The sequence number of the part's last record.
     Sequence through;
     std::optional<Sequence> begins_checkpoint;
     std::optional<Sequence> ends_checkpoint;  // for a checkpoint that ends here, where it began
@@ -53,6 +54,7 @@ class CommitBuffer {
     std::size_t bytes = 0;
     std::uint32_t records = 0;
     bool is_last = false;
+    // Set if the records were written ahead of time; see `written_beside`.
     std::optional<std::uint64_t> beside_sync;
   };
   bool is_written() const { return written_ == used_; }

@@ -204,7 +204,7 @@ Result<void> FileLog::append_again(LogShard shard, Epoch epoch, std::string_view
   while (const std::optional<std::string_view> record = take_record(records)) {
     if (record->size() > data_->commit_bytes_max()) {
       return error(ErrorCode::failed,
-                   "a record of {} bytes does not fit into a segment: increase the segment size",
+                   "a record of {} bytes does not fit into a journal segment: increase the segment size",
                    record->size());
     }
     buffer.append_again(part, *record);

@@ -97,7 +97,8 @@ class FileLog {
   Result<std::optional<ReadPlan>> plan(const ReadRequest& request);
   std::unique_ptr<LogRead> read(std::vector<ReadPlan> plans) const;
 
-  // Sets the shards that are held. While a shard is held, its later checkpoints delete nothing.
+  // Replaces the set of held shards, whose log records must be kept for pending reads. Each shard maps to the
+  // lowest `through` of its reads. While the shard is held, checkpoints after that record delete nothing.
   void hold(std::map<LogShard, Sequence> held);
 
   bool owns(LogShard shard, Epoch epoch) const;

@@ -26,6 +26,7 @@ Result<std::optional<std::uint32_t>> read_shard_count(Storage& storage, const st
 // Stores `count` unless the type already has a shard count, and returns the stored count. The count must
 // never change, because entities would then map to other shards. Fails with `refused` if the file is damaged.
 // Requires: the journal exists.
+// `random` is used to name a temporary file.
 Result<std::uint32_t> register_shard_count(Storage& storage, const std::string& type, std::uint32_t count,
                                            const std::function<std::uint64_t()>& random);
 

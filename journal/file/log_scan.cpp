@@ -44,7 +44,7 @@ Result<std::optional<SegmentHead>> read_head(Storage& storage, const JournalId& 
   if (!stands) return std::optional<SegmentHead>();
   if (!head) return error(head.error().code, "{}: {}", path, head.error().message);
   return error(ErrorCode::refused,
-               "{}: the file contains a different segment: restore the original directory", path);
+               "{}: the file contains a different segment: restore the original journal directory", path);
 }
 
 // Returns nullopt if the file has no valid header of this journal. A read failure is an error instead,
@@ -72,7 +72,8 @@ Result<LogScan> LogScan::begin(Storage& storage, const JournalId& journal, Volum
     const auto found = volumes.find(volume);
     if (found == volumes.end() || found->second.empty()) {
       return error(ErrorCode::refused,
-                   "{} and all later segments are missing: restore the original directory or a backup",
+                   "{} and all later segments are missing: restore the original directory or a backup of the "
+                   "journal",
                    segment_path(volume, 0));
     }
     const std::uint64_t first = first_of(found->second);

@@ -12,7 +12,9 @@
 
 namespace shoal::journal {
 
-// Runs `check_writer` against the stored Writer, unless `answer` is `accept`.
+// Fails with `refused` if the stored Writer and `own`, this host's Writer, both have topics but none in
+// common, which suggests that the journal belongs to another service. If `answer` is `accept`, the check is
+// skipped.
 Result<void> check_file_writer(Storage& storage, const std::string& type, const Writer& own,
                                OtherTopics answer);
 

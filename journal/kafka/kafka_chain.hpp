@@ -27,6 +27,8 @@
 
 namespace shoal::journal {
 
+// The verdict on a message. "Hold" means valid. `passed` means skipped: the message stores the journal's id,
+// or Shoal did not write it.
 enum class KafkaTaken : std::uint8_t { passed, claim_holds, claim_void, records_hold, records_void };
 
 // A checkpoint whose log records are all valid.

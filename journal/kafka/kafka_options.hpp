@@ -20,6 +20,7 @@ struct KafkaClientOptions {
   KafkaKeys producer;
   KafkaKeys consumer;
   std::string client_id;
+  // The name of an entity type's journal topic is this prefix followed by the type's name.
   std::string topic_prefix;
   // A write that is not acknowledged within this time fails, which ends this host's ownership of the shard's
   // log.

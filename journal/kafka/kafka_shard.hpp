@@ -62,9 +62,11 @@ struct KafkaChunkOut {
 struct KafkaShardClosed {
   LogShard shard;
 };
+// No broker is acknowledging writes. The listener receives this as `disk_full`.
 struct KafkaHeld {
   std::string message;
 };
+// A broker responds again. The listener receives this as `disk_has_space`.
 struct KafkaGoesOn {};
 using KafkaOutcome = std::variant<Claimed, ClaimRefused, Committed, Failed, KafkaChunkOut, ReadEnd,
                                   KafkaShardClosed, KafkaHeld, KafkaGoesOn>;
@@ -105,7 +107,8 @@ class KafkaShard {
   void read(Sequence from);
   bool has_appended() const { return next_.value != submitted_.value + 1; }
 
-  // Tells the shard the end offset that was observed for its partition.
+  // Tells the shard the end offset that was observed for its partition. This lets an idle owner notice
+  // messages from others, and fetch them to learn whether a newer claim has fenced it.
   void ends_at(Offset end);
   void start_fetch();
   // Hands a waiting chunk to the lane, if the limit allows.

@@ -28,9 +28,11 @@ class Asks {
   // Calls the strategy with the input `view`. `done` is called once, either here or by `finish`.
   // Requires: `is_free(choice)`, and the choice is not a co-location (`with:TYPE`).
   void ask(const Choice& choice, AllocationView view, Now now, Done done);
+  // Stores a strategy's answer until the next `finish`.
   void answered(AskId id, AllocationAnswer answer);
   // Completes the calls that were answered or have timed out. Returns true if there was such a call.
   bool finish(Now now);
+  // Appends the calls that have not been issued yet to `outputs.asks`.
   void send(Outputs& outputs);
   std::int64_t wakeup_ms() const;
 

@@ -51,6 +51,8 @@ class Candidates {
   // A hash that changes whenever the candidates change. It is never 0.
   std::uint64_t digest() const { return digest_; }
 
+  // Whether this member, any candidate, or every candidate is eligible for a shard whose log has
+  // `state_version`.
   bool may_have(Uid member, std::uint32_t state_version) const;
   bool any_may_have(std::uint32_t state_version) const { return required(state_version) <= newest_version_; }
   bool all_may_have(std::uint32_t state_version) const { return required(state_version) <= oldest_version_; }

@@ -21,6 +21,7 @@ struct CoordinatorState {
   // `quiet_ms`.
   void unsettle(std::int64_t now_ms) { quiet_at_ms = now_ms + config.quiet_ms; }
 
+  // These return the member's latest report, and one shard's entry in it, or null if there is none.
   const Report* report_of(Uid member) const;
   const LocalShard* reported(Uid member, ShardKey key) const;
   // Whether the shard's owner has reported the shard as open, under the table's current assignment.
@@ -39,6 +40,7 @@ struct CoordinatorState {
   Result<TypeNumber> anchor_for(TypeNumber type, const Choice& choice) const;
   // Returns the type's anchor, that anchor's anchor, and so on.
   std::vector<TypeNumber> anchors_of(TypeNumber type) const;
+  // Returns the types that have `type` as a direct or indirect anchor.
   std::vector<TypeNumber> colocated_with(TypeNumber type) const;
 
   // Returns null if the member has not loaded a strategy of that name.

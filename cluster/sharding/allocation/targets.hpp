@@ -45,6 +45,7 @@ class Targets {
 
   // Must be called when an update has been committed.
   void follow(const Update& update);
+  // Called when new load measurements have arrived. Discards the cached totals per member.
   void follow_loads() { shares_.clear(); }
   // The following two functions override the target, after an operator has applied a plan or moved a shard.
   void adopt(const TypeSnapshot& snapshot, Target target, Now now);
@@ -64,6 +65,7 @@ class Targets {
   std::optional<Strategies::Failure> failure(const TypeSnapshot& snapshot) {
     return current(snapshot).failure;
   }
+  // Appends the strategy failures since the last call to `outputs.failures`.
   void send(Outputs& outputs);
 
  private:

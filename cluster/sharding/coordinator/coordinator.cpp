@@ -43,12 +43,12 @@ Result<void> Coordinator::log_claimed(std::uint64_t log_epoch, const std::vector
     const Update* update = std::get_if<Update>(&message);
     const auto applied = update == nullptr ? HomeTable::Applied::invalid : table_.apply(*update);
     if (applied == HomeTable::Applied::gap || applied == HomeTable::Applied::invalid) {
-      return error(ErrorCode::failed, "a log record is out of sequence");
+      return error(ErrorCode::failed, "a record in the coordinator's log is invalid or out of sequence");
     }
     logged_bytes_ += record.size();
   }
   if (!records.empty() && table_.version() == Decision{}) {
-    return error(ErrorCode::failed, "the log begins with an incomplete checkpoint");
+    return error(ErrorCode::failed, "the coordinator's log begins with an incomplete checkpoint");
   }
   epoch_ = std::max({log_epoch, epoch_seen_ + 1, table_.version().epoch + 1});
   number_seen_ = std::max(number_seen_, table_.version().number);

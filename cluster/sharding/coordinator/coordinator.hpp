@@ -33,6 +33,7 @@ class Coordinator {
  public:
   // `last` is this host's own table, and `epoch_seen` the highest epoch that this host knows. All references
   // must outlive the coordinator.
+  // `attempt` tags this coordinator's log commands, so that late results of earlier ones can be ignored.
   Coordinator(const Config& config, const MemberList& member_list, const Election& election,
               const HomeTable& last, History& history, Attempt attempt, std::uint64_t epoch_seen);
   Coordinator(const Coordinator&) = delete;
@@ -46,7 +47,9 @@ class Coordinator {
   void take_deployment(const Deployment& deployment);
   void answered(AskId ask, AllocationAnswer answer) { asks_.answered(ask, std::move(answer)); }
   void request(RequestId id, Request request, Now now) { admin_requests_.take(id, std::move(request), now); }
+  // Called when a member has missed an update, and needs the full table of homes.
   void want_table(Uid member) { wanting_.insert(member); }
+  // Sets the members that must give up their shards because they cannot talk to another member.
   void set_sidelined(const std::vector<Uid>& members) {
     needs_review_ |= known_.health.set_sidelined(members);
   }

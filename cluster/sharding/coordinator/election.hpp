@@ -23,6 +23,7 @@ namespace shoal::sharding {
 
 class Election {
  public:
+  // Whether a message came from the current coordinator, from a newer one, or from one that was replaced.
   enum class Announcement : std::uint8_t { known, new_epoch, superseded };
 
   // `table` is this host's copy. All arguments must outlive the election.

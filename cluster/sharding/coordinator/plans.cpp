@@ -40,7 +40,8 @@ bool Plans::make(const PlanRequest& request, Now now, const Done& done) {
     if (!is_trial && choice.follows() && (request.joining > 0 || !request.leaving.empty())) {
       const std::string anchor = choice.strategy.substr(with_prefix.size());
       return error(ErrorCode::refused,
-                   "the shards of {0} are co-located with those of {1}: make the plan for {1} instead",
+                   "the shards of {0} are co-located with those of {1}: make the plan for {1} instead to "
+                   "simulate joining or leaving hosts",
                    request.type, anchor);
     }
     if (!is_trial && !asks_.is_free(choice)) return false;

@@ -34,6 +34,7 @@ class Plans {
 
   // Returns false and does nothing while the strategy is busy. Otherwise `done` is called once.
   bool make(const PlanRequest& request, Now now, const Done& done);
+  // Completes a stored trial plan with the answer of a strategy that the requester has run itself.
   Result<Plan> complete(const TrialRequest& request);
   // Fails with `refused` if the plan is for display only, or is outdated.
   Result<Applicable> to_apply(std::uint64_t number, Now now);

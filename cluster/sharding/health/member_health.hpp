@@ -1,6 +1,10 @@
 #pragma once
 // MemberHealth is what the coordinator knows about its members' health besides their reports. It decides
 // whether one member is a better home than another.
+//
+// A shard's home is the host that runs it, and a review is a pass in which the coordinator reconsiders the
+// homes. A member's problems are stalls of its journal, its Kafka sources or a worker thread. A member is on
+// probation for a while after stalled shards were moved away from it.
 
 #include <algorithm>
 #include <cstdint>
@@ -24,6 +28,7 @@ class MemberHealth {
   // log is slow, or has just been, the journal is suspected on all members. Idle members would not notice.
   bool follow_log(Log log, std::int64_t now_ms);
   // See LinkWatch::sidelined.
+  // These members must give up their shards because they cannot talk to another member.
   bool set_sidelined(const std::vector<Uid>& members);
 
   bool is_sidelined(Uid member) const { return std::ranges::count(sidelined_, member) > 0; }

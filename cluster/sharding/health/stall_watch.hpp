@@ -2,6 +2,9 @@
 // StallWatch decides which shards of this host are stalled, whether the host is to blame, and for how long
 // the host is on probation after it has lost such shards. The results go into the host's report. They are
 // kept on the member, so they survive a change of coordinator. It holds one entry per local shard at most.
+//
+// A shard is stalled if it has work but makes no progress. During a host's probation, the coordinator prefers
+// other hosts. A lane is a worker thread, and a turn is one call of an entity's handler.
 
 #include <cstdint>
 #include <map>
@@ -38,6 +41,7 @@ class StallWatch {
   // Returns true if `fitness` or `stalled` has changed.
   bool observe(const Waits& waits, std::int64_t now_ms);
 
+  // The problems of the host as a whole, and what each stalled shard is waiting for.
   const Fitness& fitness() const { return fitness_; }
   const std::map<ShardKey, Stall>& stalled() const { return stalled_; }
 

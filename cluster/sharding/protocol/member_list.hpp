@@ -30,6 +30,8 @@ struct MembersView {
   // All events since the previous snapshot. A member may exit and be removed between two snapshots.
   std::span<const cluster::MemberEvent> events;
   // These four values are copied from `Agreement` and `Membership`.
+  // `is_acknowledged`: all required members have seen this state. `would_go_on`: the downing strategy would
+  // keep this host if it decided now.
   bool is_acknowledged = false;
   bool would_go_on = true;
   std::int64_t stable_after_ms = 0;
@@ -66,6 +68,7 @@ class MemberList {
   // margin. If this host is the cluster's first member, such a member is gone at once, because it belonged to
   // an earlier run of the cluster.
   Presence presence(Uid member) const;
+  // Whether the members that this host has never seen count as gone by now.
   bool are_strangers_gone() const { return are_strangers_gone_; }
   bool is_living(Uid member) const;  // the member is neither down nor removed
   bool is_leaving(Uid member) const;
@@ -85,6 +88,7 @@ class MemberList {
   // Whether this host may act as coordinator: it knows every member that is up, it would survive a split, and
   // no split has just healed.
   bool may_decide() const { return knows_all_ && would_go_on_ && !is_healing_; }
+  // Whether the downing strategy would keep this host if it decided now.
   bool would_go_on() const { return would_go_on_; }
   std::string name_of(Uid member) const;
 

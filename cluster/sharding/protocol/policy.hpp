@@ -34,6 +34,7 @@ struct Choice {
   std::vector<Setting> settings{};  // sorted by key
 
   bool is_built_in() const { return strategy == least_shards_name; }
+  // Whether each shard is co-located with the same shard of another type (`with:TYPE`).
   bool follows() const { return strategy.starts_with(with_prefix); }
   // An upper bound of the choice's size on the wire.
   std::size_t bytes() const {
@@ -44,6 +45,7 @@ struct Choice {
   friend auto operator<=>(const Choice&, const Choice&) = default;
 };
 
+// What chose the strategy: nothing yet, the members' configuration files, or an operator's command.
 enum class Setter : std::uint8_t { nobody, files, command };
 
 // Times are Unix milliseconds, by the coordinator's clock.

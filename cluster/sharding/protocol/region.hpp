@@ -29,6 +29,7 @@ class Region {
 
     LocalShard shard;
     std::int64_t since_ms = 0;  // when the shard began to open or to close
+    // The backoff before a lost shard is reopened, and the time at which it ends.
     std::int64_t pause_ms = 0;
     std::int64_t retry_ms = never_ms;
   };

@@ -115,7 +115,9 @@ struct Plan {
   struct Host {
     std::string name;
     std::uint32_t lanes = 1;  // the host's worker threads; 0 if the host is not in the view
+    // The work of the host's shards of other entity types.
     std::uint64_t other_work_us = 0;
+    // The host's part of this type, before and after the plan's moves.
     Share before{};
     Share after{};
   };

@@ -2,6 +2,8 @@
 // A shard is stalled if it has work, and has made no progress for `Config::stall_timeout_ms`. This file
 // defines how a member reports stalls to the coordinator. ../health/README.md describes what follows from
 // them.
+//
+// A turn is one call of an entity's handler.
 
 #include <cstdint>
 

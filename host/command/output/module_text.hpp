@@ -12,6 +12,7 @@ namespace shoal::command {
 
 // Whether the phase is `loading` or `switching`.
 bool is_in_progress(const management::ModuleOverview& module);
+// Whether the replacement cannot finish, because some entities or shards could not switch generation.
 bool is_stuck(const management::ModuleOverview& module);
 // Returns the number of active entities in all generations.
 std::uint64_t entity_count_of(const management::ModuleOverview& module);

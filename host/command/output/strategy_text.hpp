@@ -10,7 +10,7 @@ namespace shoal::command {
 
 // Formats a strategy's name and its settings.
 std::string choice_text(const sharding::Choice& choice);
-// Formats a load as a percentage of one worker thread's time.
+// Formats a load, given in microseconds of work per second, as a percentage of one worker thread's time.
 std::string work_text(std::uint64_t work_us);
 std::string size_text(std::uint64_t bytes);
 

@@ -20,6 +20,7 @@ namespace shoal::control {
 nlohmann::ordered_json json_of(const journal::ShardName& name, const journal::ShardFound& found);
 
 // Returns {"generation", "segments", "bytes", "written", "named"}.
+// "written" is true if a host has the volume open, and "named" if a claim references it.
 nlohmann::ordered_json json_of(const journal::VolumeFound& found);
 
 // Returns {"type", "shard", "checkpoint", "claims"}. "claims" is the number of claims that the compaction
@@ -27,6 +28,7 @@ nlohmann::ordered_json json_of(const journal::VolumeFound& found);
 nlohmann::ordered_json json_of(const journal::Compaction::OfShard& shard);
 
 // Returns {"generation", "segments", "spares", "bytes", "goes"}.
+// "spares" are obsolete segments kept for reuse. "goes" is true if the compaction deletes the whole volume.
 nlohmann::ordered_json json_of(const journal::Compaction::OfVolume& volume);
 
 // Returns {"type", "shard", "epoch", "sequence", "kind", …}, followed by the log record's non-empty fields.

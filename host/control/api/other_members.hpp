@@ -38,7 +38,9 @@ class OtherMembers {
   // The following functions help handlers. The body of an error response is the error message.
   static management::Response response_of(Result<std::string> body);
   static void answer(const management::Deliver& deliver, Result<std::string> body);
+  // Replies with invalid_argument, for a request that the handler cannot decode.
   static void reject(const management::Deliver& deliver);
+  // Parses the whole text as a decimal number.
   static std::optional<std::uint64_t> number_in(std::string_view text);
 
   std::uint64_t unreadable_total() const { return messages_.dropped(); }
@@ -58,6 +60,7 @@ class OtherMembers {
   management::MemberCalls calls_;
 };
 
+// Looks up a member's name and address. An unknown uid gets the name "a former member".
 management::MemberName name_in(const host_sharding::ShardingView& view, cluster::Uid member);
 
 }  // namespace shoal::control

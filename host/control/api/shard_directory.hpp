@@ -35,6 +35,7 @@ class ShardDirectory : public management::ShardsApi, public management::Coordina
 
   explicit ShardDirectory(Options options) : options_(options) {}
 
+  // Gives this object access to the cluster's shard table and to the other members.
   // Requires: this object is not called after `others` has been destroyed.
   void take_part(OtherMembers& others) { others_ = &others; }
   // Returns the current snapshot of the cluster's sharding state. The result is null on a standalone host,
@@ -46,6 +47,7 @@ class ShardDirectory : public management::ShardsApi, public management::Coordina
   // Fails with `not_found` if the type is unloaded, or if the shard table shows that no member can run it.
   // The error is `unavailable` instead while the type's module is still expected to load.
   Result<void> check_runs(const std::string& type) const;
+  // Returns how many of the type's shards are open on this host.
   std::uint32_t open_here(const lanes::OpenType& type) const;
   std::optional<management::ShardingStatus> status() const;
 

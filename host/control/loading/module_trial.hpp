@@ -15,6 +15,7 @@ namespace shoal::control {
 struct Trial {
   std::filesystem::path copy;    // the file to load: a host never maps the original, only its own copy
   std::filesystem::path source;  // the original path, for error messages
+  // The files of the modules that the host has loaded, which the child maps too.
   std::vector<std::filesystem::path> loaded_copies;
   // The ids of the modules that the host has mapped so far. The host never unmaps a module that has run, so a
   // new version of one of these would share the process with an earlier version. To test that case, the child

@@ -40,6 +40,7 @@ class TypeRollouts {
   // Validates the types of a generation before any of these types runs.
   Result<void> admit(const modules::Registry::Types& types);
   // Sets the module's rollouts, and closes the module's types that are not listed.
+  // `deployment` is the number of the deployment::Deployment that the rollouts implement.
   void set(const std::string& module, Rollouts rollouts, std::uint64_t deployment);
   bool has(const std::string& type) const;
   // Applies pending changes. Call it periodically.

@@ -41,7 +41,8 @@ class KafkaShardLogs {
     return make_log(std::move(wake));
   }
   // Creates or validates the type's topic, with retries. The type's shards cannot open their logs until that
-  // succeeds. [any-thread]
+  // succeeds. `writer` names this host and the topics that feed the type. `answer` says whether to accept a
+  // journal that was written for entirely different source topics. [any-thread]
   void open_type(const std::string& type, std::uint32_t shards, journal::Writer writer,
                  journal::OtherTopics answer) {
     monitor_->add_topic({type, shards, 0, std::move(writer), answer});
@@ -49,7 +50,7 @@ class KafkaShardLogs {
   // Describes the topics that are missing or misconfigured. The result is empty if there are none.
   // [any-thread]
   std::string issue() const { return monitor_->issue(); }
-  // See KafkaTopicMonitor::silence. [any-thread]
+  // How long the brokers have left the requests for the topics' end offsets unanswered. [any-thread]
   std::int64_t silence_ms() const { return monitor_->silence().count(); }
   // How many Kafka records from other programs were skipped in the journal topics. [any-thread]
   std::uint64_t foreign_records() const { return foreign_records_->load(std::memory_order_relaxed); }

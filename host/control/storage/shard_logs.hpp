@@ -38,6 +38,7 @@ class ShardLogs {
   }
   // Registers the type in the journal. Fails with `refused` if the journal has a different shard count for
   // the type, or belongs to another service. `writer` names this host and the topics that feed the type.
+  // `answer` says whether to accept a journal that was written for entirely different source topics.
   // Requires: `give` has been called for at least one lane. [control]
   Result<void> open_type(const std::string& type, std::uint32_t shards, journal::Writer writer,
                          journal::OtherTopics answer) const;

@@ -1,10 +1,10 @@
 #pragma once
-// LaneContext holds the data that the components of one lane (worker thread) share: the shards, the Turn (the
-// context for running an entity's handler), the output buffers, the inbox, the log and the state store. It
-// calls none of the components.
+// LaneContext holds the data that the components of one lane (worker thread) share: the shards, the output
+// buffers, the inbox, the log and the state store. It calls none of the components. A turn is one run of an
+// entity's code, such as the handling of one message.
 //
-// The lane owns the context, and declares it before the components. Only the lane's thread may use it [lane],
-// except for the members `inbox`, `counters` and `draining`.
+// The lane owns the context, and declares it before the components so that it outlives them. Other threads
+// may use `inbox`, `counters` and `draining`; everything else is only for the lane's thread. [lane]
 
 #include <atomic>
 #include <cstddef>
@@ -38,18 +38,24 @@ struct LaneContext {
   // The output buffers for turns that need not wait for a log commit. Durable shards send to `held` instead.
   Outbox& outbox() { return shared_state.outputs.records; }
   OutgoingMessages& outgoing() { return shared_state.outputs.outgoing; }
+  // Notifies the cluster code of a change in one of the lane's shards. Does nothing on a standalone host.
   void report(const ShardEvent& event) const {
     if (options.on_shard) options.on_shard(event);
   }
+  // Returns the input partition or durable shard that caused a record to be produced to Kafka. `tag` is the
+  // number that was passed to the producer with the record, and came back in the delivery report.
   const Origin& origin_of(std::uint64_t tag) const { return origins[origin_number_of(tag)]; }
 
   const LaneOptions options;
   const SinkNames output_names;  // the names of the output topics, as stored in logs
   LaneCounters counters;
   Inbox inbox;
+  // The lane's copy of the list of entity types, with their messages and their mapping of ids to shards.
   Catalogue catalogue;
   ShardSharedState shared_state;
+  // The context object through which a handler calls the host. It is reused from one turn to the next.
   Turn turn;
+  // The lookup table for `origin_of`.
   Origins origins;
   std::int64_t wall_clock_ahead_ns;   // wall clock minus steady clock, as of the last periodic tick
   std::atomic<bool> draining{false};  // the lane is shutting down, and starts no work of its own
@@ -57,8 +63,11 @@ struct LaneContext {
   // The following members serve durable shards.
   std::unique_ptr<journal::LaneLog> log;      // null if no type is durable
   std::unique_ptr<journal::LaneStore> store;  // null if passivated states stay in memory
+  // The reads in progress from the logs of open shards.
   LogReads log_reads;
+  // The outputs that must not be sent until the changes that caused them are committed to the log.
   HeldOutputs held;
+  // Collects what the current turn adds to its shard's log, such as events.
   DurableTurn durable_turn;
 
   ShardTable shards{shared_state};

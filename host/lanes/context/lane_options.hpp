@@ -68,10 +68,12 @@ struct LaneOptions {
   OnIssue on_issue;
   DeadLetterLog* dead_letters = nullptr;   // may be null
   std::chrono::milliseconds lease{2'000};  // how long a durable shard may reply without writing to its log
+  // The minimum growth of a shard's log between two checkpoints (full copies of the shard's state).
   std::size_t checkpoint_bytes = checkpoint_bytes_default;
   // The time for replaying logs in each iteration of the lane's loop.
   std::chrono::nanoseconds replay_slice{500'000};
   LaneClock clock;
+  // The initial and maximum delay before an unacknowledged tell is retransmitted.
   TellTimes tell_times;
   DeadLetterRoutes dead_letter_routes;
   // Reliable (retransmitted) tells that make no progress for this long are reported in

@@ -78,7 +78,9 @@ class ShardTable {
     bool is_taken = false;         // another host has, or will get, the log, so the shard is about to close
     bool is_store_closed = false;  // the closing shard no longer writes to the state store
     bool is_damaged = false;       // the shard failed to open because of its log's contents
-    // These three fields belong to `show_shard_waits`.
+    // `show_shard_waits` uses these fields to detect a stalled shard. `storage_progress` changes whenever
+    // storage makes progress, and is empty unless the shard waits for storage. `waited_ticks` counts the
+    // lane's periodic ticks without such a change, and `starved_ticks` those spent waiting for Kafka records.
     std::optional<std::uint64_t> storage_progress{};
     std::uint32_t waited_ticks = 0;
     std::uint32_t starved_ticks = 0;

@@ -71,6 +71,7 @@ class LogOwnership {
   // Called when the appended log records have been submitted for a commit. `now` must have been read before
   // the submission.
   void handed_over(const ClockReading& now);
+  // Called when the log records up to and including `through` are committed. Renews the lease accordingly.
   void count_through(journal::Sequence through);
   bool awaits_commit() const { return !handed_over_.empty(); }
 

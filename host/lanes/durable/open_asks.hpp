@@ -57,6 +57,7 @@ class OpenAsks {
   void accept_end(std::uint64_t number);
   bool has_staged() const { return !staged_.empty(); }
   std::span<const journal::OpenAsk> staged() const { return staged_; }
+  // Called when the log record with the staged asks has been appended.
   void recorded() { staged_.clear(); }
   // Undoes the staging, because the log record will not be appended.
   void take_back();

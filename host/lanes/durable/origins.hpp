@@ -25,6 +25,7 @@ struct Origin {
   LanePartition* partition = nullptr;
   Shard* shard = nullptr;
 
+  // Whether the entry is in use.
   bool somebody() const { return partition != nullptr || shard != nullptr; }
 };
 

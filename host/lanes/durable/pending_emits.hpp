@@ -43,6 +43,7 @@ class PendingEmits {
   void add(journal::Sequence record, std::uint32_t count) {
     ledger_.add(offset_of(record), count, RecordEnd::done);
   }
+  // Called when Kafka has acknowledged one emit. `ticket_low` is the ticket part of the report's tag.
   void acknowledged(std::uint64_t ticket_low);
   bool awaits_reports() const { return ledger_.unfinished() > 0; }
   bool awaits_reports_before(journal::Sequence record) const {

@@ -37,6 +37,7 @@ class ShardTells {
         windows_(options.type, positions, options.times),
         arrivals_(positions) {}
 
+  // `windows` holds the sent tells until they are acknowledged, and `arrivals` tracks the received tells.
   TellWindows& windows() { return windows_; }
   const TellWindows& windows() const { return windows_; }
   TellArrivals& arrivals() { return arrivals_; }
@@ -77,6 +78,7 @@ class ShardTells {
   // Appends the staged tells to `emits`, the list of outputs of the log record with this sequence number.
   void add_emits(journal::Sequence sequence, std::vector<journal::Emit>& emits,
                  std::vector<journal::Header>& headers);
+  // Called when the log record with the staged tells has been appended.
   void recorded() { staged_.clear(); }
   // Removes the staged tells again, because their log record will not be appended.
   void take_back();

@@ -84,6 +84,7 @@ struct Attachment {
   std::uint32_t stuck_in = 0;  // the `Generations::attempt` in which the entity's SwitchTurn failed
   std::list<OwnTurn> own;
   std::list<Retained> stash;
+  // The entity's mailbox. A Retained is an owning copy of a Kafka record, message or reply.
   std::list<Retained> waiting;
   std::size_t retained_bytes = 0;  // the total size of `stash` and `waiting`
 

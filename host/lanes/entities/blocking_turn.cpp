@@ -26,7 +26,7 @@ Result<std::string> describe_slot(const modules::EntityType& type, const void* s
   }
   modules::BoundedWriter text(description_bytes_max);
   if (type.behaviour.describe(slot, text.abi()) != SHOAL_STATUS_OK) {
-    return error(ErrorCode::failed, "describing an entity of type {} failed in module {}", type.name,
+    return error(ErrorCode::failed, "the `describe` function of type {} failed in module {}", type.name,
                  type.module_id);
   }
   return std::string(text.text());

@@ -59,8 +59,10 @@ struct BlockingTurn {
   Turn turn;
 
   // The lane sets the following members, and the pool thread only reads them.
+  // `home` is the lane's queue to which the completed turn returns.
   ReturnedTurns* home = nullptr;
   std::shared_ptr<const Catalogue> catalogue;
+  // How many asks the turn may make. They are reserved from the lane's limit until the turn returns.
   std::size_t lent_asks = 0;
   const modules::EntityType* type = nullptr;
   EntityRef entity;
@@ -83,6 +85,7 @@ struct BlockingTurn {
   bool left = false;  // the object has had its last turn, and is destroyed
   std::optional<Result<std::string>> description;
   std::string switch_failure;  // empty if the entity has moved to the other module version
+  // The size of the turn's outputs. A turn with large outputs is freed instead of reused.
   std::size_t effect_bytes = 0;
 
   // Resets the turn for reuse.

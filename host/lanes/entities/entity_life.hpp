@@ -75,8 +75,9 @@ class EntityLife {
   // Submits a turn to a blocking type's thread pool, which has exclusive use of the entity's slot until the
   // turn comes back.
   void lend_to_pool(Turn& turn, Entity& entity, std::unique_ptr<BlockingTurn> next) const;
-  // Called when a message's turn has ended and has been recorded for the log. `make_retained` copies the
-  // message if the behaviour stashes it.
+  // Called when a message's turn has ended and has been recorded for the log. `is_new` says that the entity's
+  // object was constructed for this message. `make_retained` copies the message if the behaviour (the
+  // entity's code) stashes it.
   template <class MakeRetained>
   TurnResult received(Turn& turn, Entity& entity, shoal_status status, bool is_new,
                       MakeRetained&& make_retained);

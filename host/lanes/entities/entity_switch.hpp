@@ -53,7 +53,8 @@ class EntitySwitch {
   Side side_for(Side side, std::uint64_t hash, MessageNumber message) const;
 
   // The following two functions are the first and last step of a switch whose module calls run on another
-  // thread. `constructed` is the Turn in which the constructor ran.
+  // thread. `without_state` says whether the switch fails or the entity starts empty if its state cannot be
+  // transferred. `constructed` is the Turn (the handler context object) in which the constructor ran.
   WithoutState without_state() const;
   Entity& finish_switch(Turn& constructed, Entity& entity);
 
@@ -66,6 +67,7 @@ class EntitySwitch {
 
   // Notes that an entity was constructed by a generation to which its id is not assigned.
   void note_stray() { has_strays_ = true; }
+  // Returns whether `note_stray` was called since the last call, so that the entities need another pass.
   bool take_strays() { return std::exchange(has_strays_, false); }
 
  private:

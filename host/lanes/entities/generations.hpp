@@ -44,6 +44,7 @@ class Generations {
   const modules::EntityType& operator[](Side side) const { return *sides_[side].type; }
   const std::shared_ptr<const modules::EntityType>& shared(Side side) const { return sides_[side].type; }
   const modules::EntityType& old_type() const { return (*this)[old_side_]; }
+  // Returns the generation with the higher state format version, or the old generation if they are equal.
   const modules::EntityType& with_newest_state() const;
   // The type as senders see it. While there are two generations, the result does not give a message's index
   // in the module's table of messages, because each generation has its own table.

@@ -54,7 +54,8 @@ class InactiveStates {
   // states need not be kept.
   void stop_retaining() { retains_ = false; }
   bool retains() const { return retains_; }
-  // Called when the current batch of messages has appended its log records.
+  // Called when the current batch of messages has appended its log records. Labels the states passivated in
+  // that batch with the last sequence number, which must be committed before they may go to the store.
   void stamp();
   // Called when the last log record of the checkpoint that began at `begin` has been appended.
   void checkpoint_appended(journal::Sequence begin);

@@ -72,6 +72,7 @@ class Shard {
            (lane.is_ask_window_full && lane.asking_types.contains(type_number())) ||
            (is_durable() && journal()->asks().holds());
   }
+  // Whether the shard has so many unacknowledged tells that it runs no timer, reminder or new message.
   bool is_blocked() const { return context_.is_blocked(); }
   // Notes that the shard sends plain tells, which are not acknowledged. From now on, the shard pauses
   // consuming whenever the lane's outgoing messages are congested.
@@ -80,7 +81,7 @@ class Shard {
   std::size_t asks_at_risk() const {
     return is_durable() ? journal()->asks().unrepeatable() : context_.open_asks();
   }
-  // Requires: the shard has no log.
+  // These two functions count the unanswered asks of the shard's entities. Requires: the shard has no log.
   void ask_opened() const { ++context_.open_asks(); }
   void ask_ended() const { --context_.open_asks(); }
 

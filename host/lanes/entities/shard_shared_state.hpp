@@ -31,11 +31,13 @@ struct ShardSharedState {
   TellTimes tell_times;
   bool is_congested = false;  // messages for another lane or host are backing up
 
+  // True while the lane has so many unanswered asks that the `asking_types` pause consuming Kafka records.
   bool is_ask_window_full = false;
   std::set<TypeNumber> asking_types;    // the types whose entities have made asks on this lane
   journal::LaneStore* store = nullptr;  // null if passivated states stay in memory
   std::size_t store_backlog = 0;        // the bytes of states that are not in the state store yet
   bool is_store_stuck = false;          // a write to the state store has failed, and is being retried
+  // Lets other threads see which entity's handler the lane is running.
   TurnWatch turn_watch;
   LogBound stop_timeout_lines;  // limits the log lines about entities that did not stop in time
 };

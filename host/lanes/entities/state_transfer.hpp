@@ -3,8 +3,9 @@
 // serialized in the lower of the two generations' state format versions.
 //
 // The functions call only the module, so they may run on any thread that is allowed to touch the entity's
-// memory. Their error messages are shown to users. `turn` is the context in which constructors run. The
-// caller must have begun that Turn and prepared it for the entity.
+// memory. Their error messages are shown to users. `turn` is the context object through which the entity's
+// constructor calls the host. The caller must have called `Turn::begin` with the entity's id. For an entity
+// in memory, it must also have passed the entity's reference and limits with `ShardContext::prepare`.
 
 #include <cstdint>
 #include <string>

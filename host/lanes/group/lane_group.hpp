@@ -49,6 +49,7 @@ class LaneGroup {
   void on_durable_type(AdmitDurable admit) { admit_durable_ = std::move(admit); }
 
   void start();  // [control]
+  // Starts the graceful shutdown of all lanes (see Lane::drain). `ended` tells when it is complete.
   void drain();  // [control]
   bool ended() const;
   // Describes the lanes that have not ended, and what each is waiting for.

@@ -25,7 +25,8 @@ class RemoteReceiver {
 
   // Requires: the lanes already know the type.
   void make_known(const Catalogue::Entry& type);
-  // Returns the first problem as invalid_argument. The valid entries are delivered regardless.
+  // Delivers one section from the host with the uid `from`. Returns the first problem as invalid_argument.
+  // The valid entries are delivered regardless.
   Result<void> receive(std::uint64_t from, std::string_view bytes);
 
  private:

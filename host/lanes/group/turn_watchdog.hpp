@@ -46,6 +46,7 @@ class TurnWatchdog {
 
   // Call this function frequently. It does its work once per second, or once per `warn_after` if that is
   // shorter. It warns when a turn has taken too long, and then again once a minute.
+  // `epoch_ms` is `now` as Unix time, used to report when the turn was first seen.
   void check(Clock::time_point now, std::int64_t epoch_ms);
 
   // Returns the current state. A turn that has ended since the last check is not reported.

@@ -32,6 +32,7 @@ struct OpenType {
   std::shared_ptr<Placement> placement;  // maps ids to shards
   std::string partitioner;               // the partitioner's name; always set in a cluster
   Durability durability = Durability::none;
+  // Which module versions run the type's entities, and how far a switch between versions has progressed.
   std::shared_ptr<TypeRollout> rollout;
   std::vector<std::shared_ptr<TypeCounters>> counters;     // one for each lane (worker thread)
   std::shared_ptr<std::atomic<std::uint32_t>> active_max;  // the limit of active entities; 0 means no limit

@@ -37,7 +37,9 @@ using SourceIndex = StrongId<struct SourceTag, std::uint32_t>;
 struct SourcePlan {
   SourceIndex source;
   std::string name;
+  // The Kafka consumer group that stores the offsets.
   std::string group;
+  // The entity type that receives the records, and the message as which each record is delivered.
   TypeNumber type;
   MessageNumber message;
   bool commits = true;           // if false, no offsets are committed to the consumer group
@@ -52,7 +54,9 @@ struct SourcePlan {
   // Offsets are recommitted at this interval even if unchanged, because Kafka deletes the offsets of a group
   // without members after `offsets.retention.minutes` without a commit.
   std::chrono::milliseconds commit_again_interval{std::chrono::hours(1)};
+  // Offsets are committed before the interval is over once this many records have finished.
   std::uint64_t commit_records = 100'000;
+  // A partition pauses when it has been read this many records ahead of its committable offset.
   std::uint64_t in_flight_records_max = 100'000;
   std::shared_ptr<journal::KafkaConnections> connections;  // updated by the lane's consumer; may be null
   // The partitions to consume. For a source that is already open, these are only the new partitions.

@@ -22,6 +22,7 @@ class AskWindow {
   // The part of the window that one ask occupies. A default-constructed Share occupies nothing.
   struct Share {
     std::uint64_t weight = 0;
+    // A reply at or after this time counts as slow, and shrinks the window.
     std::int64_t late_from_ns = 0;
   };
 

@@ -37,6 +37,7 @@ enum class RequestState : std::uint8_t {
   forwarded,  // the turn has forwarded the request; `body` identifies the target
 };
 
+// Identifies a request. It is derived from the caller's idempotency key, or from the host's AskId.
 struct RequestKey {
   std::uint64_t high = 0;
   std::uint64_t low = 0;
@@ -54,9 +55,11 @@ struct RequestOutcome {
 struct RequestEntry {
   // For a key that the caller chose, this is the hash of the message name and body. For an ask id, which the
   // host assigns, this is the ask's sequence number.
+  // It distinguishes a true duplicate from a different request that reuses the key.
   std::uint64_t check = 0;
   std::int64_t retention_ms = 0;
   RequestOutcome outcome{};
+  // True if the outcome is written to the shard's log. Checkpoints include only such entries.
   bool is_logged = false;
 };
 

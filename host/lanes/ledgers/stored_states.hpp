@@ -94,6 +94,7 @@ class StoredStates {
   // `number` identifies this write in the later call of `written`. Returns false if there are no such states.
   bool next_write(std::uint64_t committed, std::size_t bytes, std::uint64_t number,
                   std::vector<journal::SharedState>& states);
+  // Called when the store has completed the writes up to `number`. Frees their states.
   void written(std::uint64_t number);
 
   // `puts` counts the calls of `put`. Given an earlier value of this counter, `given_out` tells whether

@@ -130,7 +130,7 @@ class TellWindows {
     }
   }
 
-  // Whether the shard must pause consuming Kafka records.
+  // Whether so many tells are unacknowledged that the shard must pause consuming Kafka records.
   bool holds() const { return holding_ > 0 || bytes_ >= tell_bytes_max / 2; }
   // Whether the shard is blocked. A blocked shard handles only replies, and tells that `admits` allows.
   bool is_blocked() const { return bytes_ >= tell_bytes_max; }

@@ -19,7 +19,7 @@ inline constexpr std::size_t position_bytes_max = 64;  // the largest size of on
 
 class UnloggedRecords {
  public:
-  // Adds a Kafka record that has been handled. Requires: `position.before` is 0.
+  // Adds a Kafka record that has been handled. Requires: `position` covers only one offset (`before` is 0).
   void add(const journal::SourcePosition& position);
   // Each run has the fingerprint (timestamp and CRC) of its last Kafka record.
   const std::vector<journal::SourcePosition>& runs() const { return runs_; }

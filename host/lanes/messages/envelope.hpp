@@ -131,6 +131,7 @@ enum class Receipt : std::uint8_t {
 // The parts that an envelope is packed from. Packing copies the bytes that the string views point to.
 struct EnvelopeParts {
   EnvelopeKind kind = EnvelopeKind::tell;
+  // If true, the message becomes a dead letter instead of activating an entity that is not in memory.
   bool only_if_active = false;
   bool is_to_durable = false;  // the receiving type is durable, as far as the sender knows
   Receipt receipt = Receipt::none;

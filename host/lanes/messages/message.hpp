@@ -16,10 +16,12 @@ struct Message {
   TypeNumber type;
   ShardId shard;
   std::string id;
+  // Selects which of the entity type's messages this is.
   MessageNumber message;
   std::optional<std::string> body;  // encoded with the message's codec; nullopt is a null body
   std::string traceparent;
   std::string request_id;  // an optional idempotency key of at most 255 bytes
+  // If true, the message becomes a dead letter instead of activating an entity that is not in memory.
   bool only_if_active = false;
   // The confirmation that a tell's sender wants in `on_reply`.
   Receipt receipt = Receipt::none;

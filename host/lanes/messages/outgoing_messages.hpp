@@ -22,6 +22,7 @@ inline constexpr std::size_t outgoing_bytes_max = 16 * 1024 * 1024;
 // are valid until the buffer changes.
 struct AskStart {
   EntityRef asker;
+  // The asker's callback for the reply. `payload` is data for that callback, not the body of the ask.
   std::uint32_t continuation_id;
   std::string_view payload;
   std::string_view asker_id{};

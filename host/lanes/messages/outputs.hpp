@@ -10,6 +10,7 @@ struct Outputs {
   Outbox records = Outbox();
   OutgoingMessages outgoing;
 
+  // The ends of both buffers. A mark is taken before a handler runs, to discard its outputs if it fails.
   struct Mark {
     Outbox::Mark records;
     OutgoingMessages::Mark outgoing;

@@ -65,6 +65,7 @@ class HostQueues {
   // Notes that more tells from the lane `to` have completed. A negative count is deducted from the next
   // completions.
   void owe_tells(const LaneAddress& to, std::int64_t tells);
+  // Applies a credit received from `host`, which frees that part of the send window.
   void credit(HostIndex host, const Credit& credit);
   // Sends all owed credits with the next sections, however small the credits are.
   void pay_all();
@@ -121,6 +122,7 @@ class HostQueues {
     std::uint64_t doubted_tells = 0;     // uncredited tells that have already been reported as in doubt
     std::int64_t retry_ns = 0;           // when to try again; 0 if the transport accepted the last section
     std::optional<std::int64_t> waits_since_ns;
+    // When `tick` first found that the host is not a member.
     std::optional<std::int64_t> stranger_since_ns;
   };
 

@@ -30,6 +30,7 @@ class LeaveFlushes {
   DecisionStamp version() const { return version_; }
   // Returns the reachable members that have yet to be sent a leave flush.
   std::vector<HostIndex> take_unsent();
+  // Counts the acknowledgement of one lane of `host`, which has `lane_count` lanes in total.
   void acknowledged(HostIndex host, std::uint32_t lane_count);
   // Whether every lane of every reachable member has acknowledged, and the members know that this host is
   // leaving.

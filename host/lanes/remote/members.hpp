@@ -20,6 +20,7 @@ class Members {
   // `hosts` must outlive this object.
   explicit Members(const Hosts& hosts) : hosts_(hosts) {}
 
+  // Adopts the member list of a new cluster view.
   void follow(std::shared_ptr<const Homes> homes);
 
   // Returns null for this host and for a non-member. The pointer is valid until the next `follow`.

@@ -43,8 +43,10 @@ class Routes {
     HostIndex host = this_host;
     bool is_direct = false;
     bool is_used = false;  // messages were sent that no flush ack covers
+    // The number of the coordinator's decision that assigned the shard to `host`.
     DecisionStamp decision = 0;
   };
+  // A shard, and the host to which `decision` assigned it.
   struct Target {
     ShardKey key;
     HostIndex host = this_host;
@@ -81,6 +83,7 @@ class Routes {
   // Requeues a message that the shard's former home returned, or that was never sent. Returns false if the
   // message comes too late, because the lane has stopped waiting for that host.
   bool put_back(HostIndex from, const Envelope& message, std::int64_t now_ns);
+  // Ends the draining of a route. An ack that does not match the route's host and decision is ignored.
   void acknowledged(const Envelope& flush_ack, std::int64_t now_ns);
   // The following two functions apply and lift the back-pressure that a home requests for one shard. They
   // have no effect if the route has changed in the meantime.

@@ -31,7 +31,7 @@ class RecordRun {
   // again.
   void abandon(const Shard& shard);
 
-  // Runs a record that was queued at its entity.
+  // Runs `retained`, a record that was queued at the entity `ready` until that entity could handle it.
   void run_retained(Shard& shard, const EntityRef& ready, const Retained& retained);
   // Called when a record that was queued at its entity has been handled.
   void finish_retained(Shard& shard, const Retained& retained, const TurnResult& result);

@@ -18,7 +18,8 @@ class ReliableTells {
   ReliableTells(LaneContext& ctx, Outflow& outflow) : ctx_(ctx), outflow_(outflow) {}
 
   // Runs a received tell if the tell is the next in its sender's order. A tell that is refused because of
-  // back-pressure is retransmitted later. Requires: the shard is open.
+  // back-pressure is retransmitted later. `guess` is the prefetched receiver, which speeds up the look-up; it
+  // may be null or wrong. Requires: the shard is open.
   void run(Shard& shard, const Envelope& message, Entity* guess);
   // Called when the entity has handled the tell. The tell is not retransmitted, whatever the outcome.
   void settle(Shard& shard, const Envelope& message, const TurnResult& result);

@@ -25,6 +25,8 @@ class ReplyRun {
  public:
   ReplyRun(LaneContext& ctx, Outflow& outflow) : ctx_(ctx), outflow_(outflow) {}
 
+  // Passes a reply to its asker, unless it is a host error after which the ask stays open for a retry. A
+  // reply to an ask that has already ended becomes a dead letter.
   void run(const Envelope& reply);
   // Called when an ask's timer `deadline` is due. `slot` is the ask's index in the AskTable.
   void expire(std::uint32_t slot, TimerId deadline);

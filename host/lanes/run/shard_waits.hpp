@@ -3,7 +3,8 @@
 // for the journal or for Kafka records without any progress. In a cluster, a shard that waits too long moves
 // to another host. Back-pressure from receivers and sinks does not count.
 //
-// Waits are counted in ticks, so the time that a busy lane spends on turns is not blamed on the journal.
+// Waits are counted in the lane's periodic ticks (100 ms). A lane does not tick while it runs a handler, so
+// time spent in slow handlers is not blamed on the journal.
 
 #include <cstdint>
 

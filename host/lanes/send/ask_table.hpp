@@ -28,8 +28,10 @@ inline constexpr std::size_t ask_copies_bytes_max = 256 * 1024 * 1024;
 struct AskTarget {
   TypeNumber type;
   ShardId shard;
+  // The number of the coordinator's shard assignment by which the ask was routed.
   DecisionStamp decision = 0;
   HostIndex host = this_host;  // the host to which the ask was sent
+  // Where the ask is: delivered on this host, buffered for sending, sent to `host`, or lost with that host.
   enum class Place : std::uint8_t { here, waits, sent, lost } place = Place::here;
 };
 
@@ -37,12 +39,14 @@ struct AskTarget {
 struct AskRetry {
   EnvelopeBuffer message;  // holds exactly one envelope
   std::uint32_t retries = 0;
+  // An earlier attempt may have taken effect, so a later refusal is reported to the asker as IN_DOUBT.
   bool may_have_run = false;
   bool is_scheduled = false;
 };
 
 struct Ask {
   EntityRef asker;  // set only for an entity's ask
+  // The asking entity's callback for the reply. `payload` is data for that callback, not the body of the ask.
   std::uint32_t continuation_id = 0;
   std::string payload;
   OnReply on_reply;  // set only for an external caller's ask
@@ -62,6 +66,7 @@ class AskTable {
 
   // Adds the ask, and returns its reply address. Requires: size() < asks_max.
   ReplyAddress open(Ask&& ask);
+  // How many more asks may be opened.
   std::size_t capacity() const { return copied_bytes_ < ask_copies_bytes_max ? asks_max - size() : 0; }
   // While this is true, the lane consumes no Kafka records, so that record handlers never find the table
   // full.

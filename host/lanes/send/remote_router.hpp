@@ -89,6 +89,8 @@ class RemoteRouter {
   // Returns a message to its sender, or acknowledges a flush. If the sender has left the cluster, this lane
   // routes the message onward in the sender's place.
   void give_back(const Envelope& envelope, DecisionStamp decision);
+  // Acknowledges a flush for a shard that stays on this host under the newer `decision`, and that therefore
+  // returns no messages.
   void acknowledge_staying(const Envelope& flush, DecisionStamp decision);
   // Sends a pause or a resume (`kind`) to a lane that has routed messages by that decision.
   void signal(EnvelopeKind kind, const ShardKey& key, const LaneAddress& to, DecisionStamp decision);

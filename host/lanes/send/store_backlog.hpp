@@ -30,6 +30,7 @@ class StoreBacklog {
   // Returns the kept chunks to the log, unless the backlog is full.
   void release_chunks();
 
+  // These two functions report that the store cannot be written, and that it can be written again.
   void store_stuck(const std::string& message);
   void store_goes_on();
 

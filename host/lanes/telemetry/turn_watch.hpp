@@ -38,7 +38,8 @@ class TurnWatch {
     std::string_view id() const { return {id_begin.data(), std::min(id_bytes, shown_id_bytes_max)}; }
   };
 
-  // Sets the Turn object that all later calls use. [lane]
+  // Sets the context object that `turn()` returns. A Turn object is not one turn: it is reused for all turns
+  // of the thread. [lane]
   void set_turn(const Turn& turn) { turn_ = &turn; }
   // Only meaningful while the calling thread is in a turn. Requires: `set_turn` was called. [lane]
   const Turn& turn() const { return *turn_; }

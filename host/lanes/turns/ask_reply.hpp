@@ -11,8 +11,11 @@ namespace shoal::lanes {
 
 struct AskReply {
   shoal_reply reply;
+  // The data that the entity attached to the ask, and gets back with the reply.
   shoal_continuation continuation;
   std::string_view asker_id;
+  // For a durable asker, the ask's number in the shard's log. Otherwise it identifies the Kafka record whose
+  // offset commit waits for this reply, or is 0.
   std::uint64_t cause = 0;  // see AskStart::cause
 };
 

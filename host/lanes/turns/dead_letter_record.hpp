@@ -52,7 +52,8 @@ class DeadLetterRecord {
   // Drops the value of a dead letter that is too large for a durable shard's log, and adds a header that says
   // so.
   void drop_value();
-  // The result is valid until this object changes.
+  // Returns the record to produce to the topic `output`. `tag` is a correlation id that comes back in Kafka's
+  // delivery report. The result is valid until this object changes.
   OutboxRecord to(OutputIndex output, std::uint64_t tag) const;
 
  private:

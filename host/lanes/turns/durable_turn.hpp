@@ -3,8 +3,8 @@
 // reminders, and the ids of emits (output records for Kafka). A turn is one run of an entity's code, such as
 // the handling of one message.
 //
-// Each lane (worker thread) has one DurableTurn, which the running shard attaches to the lane's Turn. Its
-// memory is reused.
+// Each lane (worker thread) reuses one DurableTurn for all turns. The running shard attaches it to the lane's
+// `Turn`, the context object for calls into entities. A reminder is a timer that is stored in the log.
 
 #include <cstdint>
 #include <span>
@@ -31,6 +31,7 @@ class DurableTurn {
  public:
   struct Event {
     std::uint32_t index;  // the index in the entity type's table of events
+    // The offset and length of the serialized event in the turn's buffer; see `bytes_of`.
     std::size_t at;
     std::size_t size;
   };
@@ -68,8 +69,8 @@ class DurableTurn {
   void set_record(const shoal_record* record) { record_ = record; }
   const shoal_record* record() const { return record_; }
 
-  // Sets the log record that will hold the turn's emits. `emits` is the number of emits that the log record
-  // already has. `log` must outlive the turn.
+  // Sets the parts of the turn's emit ids: the log's name, the sequence number of the log record that will
+  // hold the emits, and the number of emits that this log record already has. `log` must outlive the turn.
   void number_emits(std::string_view log, std::uint64_t sequence, std::uint32_t emits) {
     log_ = log;
     sequence_ = sequence;
@@ -80,6 +81,7 @@ class DurableTurn {
 
   // Records an event and applies it to the entity. On an error nothing is recorded. If the entity's `apply`
   // failed, the turn must fail, even if the behaviour ignores the status.
+  // `index` is as in `Event`. `bytes_max`, here and below, limits the turn's events and reminders together.
   shoal_status persist(shoal_turn& turn, std::uint32_t index, shoal_bytes event, std::size_t bytes_max);
 
   // Buffers a new reminder. Returns TOO_LARGE if the turn or the entity would exceed its limits, and
@@ -113,6 +115,7 @@ class DurableTurn {
   // cancel or reschedule that reminder.
   void change_reminder(std::string_view entity, const ReminderChange& change);
 
+  // Whether the entity's `apply` has failed in `persist`.
   bool has_failed() const { return has_failed_; }
   std::size_t reminders() const { return changes_.size(); }
   // Returns the reminder change number `index`. The result is valid until the next change.

@@ -7,8 +7,9 @@
 
 namespace shoal::lanes {
 
-// If `on_stop` fails, only its own effects are discarded. The entity is destroyed either way.
-// Requires: `turn` has begun, and is registered in `watch`.
+// `slot` points to the entity's object. If `on_stop` fails, only its own effects are discarded, not those
+// that `turn` has collected before. The entity is destroyed either way.
+// Requires: `turn` has begun, and is registered in `watch`, which tracks the running call for diagnostics.
 inline void run_last_turn(const modules::EntityType& type, void* slot, Turn& turn, shoal_stop_reason reason,
                           TurnWatch& watch) {
   if (!type.behaviour.takes_stops()) return;

@@ -14,6 +14,7 @@
 namespace shoal::lanes {
 
 struct PartitionPlan {
+  // False if the partition's shard is on another host, or the start offset is not known yet.
   bool is_read_here() const { return counters->reading == Reading::here; }  // [any-thread]
 
   std::string topic;

@@ -18,6 +18,8 @@ class Retained {
  public:
   explicit Retained(const Envelope& envelope);
   explicit Retained(const AskReply& reply);
+  // `message` is the message type as which the record is delivered. `tag` is the correlation id that links
+  // the delivery reports of the handler's Kafka outputs to this consumed record.
   Retained(const shoal_record& record, MessageNumber message, std::uint64_t tag);
 
   // Returns null unless this object holds a Kafka record.

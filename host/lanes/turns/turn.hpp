@@ -1,6 +1,6 @@
 #pragma once
-// A Turn represents one call into an entity's code (its behaviour) through the module ABI, and collects the
-// effects that the call requests.
+// A turn is one call into an entity's code (its behaviour) through the module ABI. The class Turn is the
+// reusable context for such calls: it holds the current call's arguments and the effects that it requests.
 //
 // Each lane (worker thread) reuses one Turn for every call. Effects are buffered: emitted Kafka records in
 // the lane's Outbox, messages and replies in the lane's OutgoingMessages, and changes to the entity itself in
@@ -51,7 +51,8 @@ struct TurnStart {
   std::string_view entity_id;
   const shoal_record* record = nullptr;  // set if a Kafka record caused the turn
   const Envelope* message = nullptr;     // set if a tell or an ask caused the turn
-  // The tag is attached to the emitted records, and returned in their delivery reports.
+  // A correlation id that is attached to the emitted Kafka records and comes back in their delivery reports.
+  // It identifies the consumed record or the log record that is waiting for these deliveries.
   std::uint64_t tag = 0;
 };
 
@@ -132,6 +133,7 @@ class Turn {
   // Whether the turn has outputs. Only then is `sending_from` valid.
   bool sends() const { return sends_; }
   const Mark& sending_from() const { return mark_; }
+  // Discards only the turn's outputs (Kafka records, messages and replies), and keeps its other effects.
   void take_back_sent() {
     if (sends_) roll_back_to(mark_);
     sends_ = false;
@@ -178,6 +180,7 @@ class Turn {
   void reply_again(const shoal_reply& reply);
   // Forwards the turn's ask to the same target as an earlier attempt of that ask.
   void forward_again(EnvelopeParts ask);
+  // The number of Kafka records that the turn has emitted since `sending_from`.
   std::uint32_t emits() const {
     return sends_ ? static_cast<std::uint32_t>(options_.outbox->records_since(mark_.records)) : 0;
   }

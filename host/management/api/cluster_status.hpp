@@ -125,6 +125,7 @@ inline void describe(Fields& fields, TypeStrategy& type) {
       .without_label("strategy");
 }
 
+// Counts the calls of an allocation strategy that gave the coordinator no usable result, for one `fault`.
 struct DroppedAnswers {
   std::string type;
   std::string strategy;
@@ -143,6 +144,7 @@ inline void describe(Fields& fields, DroppedAnswers& dropped) {
       .counter("shoal_sharding_strategy_failures_total");
 }
 
+// A shard's home is the host to which the coordinator has allocated the shard.
 struct ShardingStatus {
   std::string coordinator;
   std::map<std::string, std::uint64_t> shards_here;

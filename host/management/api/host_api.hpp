@@ -69,16 +69,17 @@ struct Reply {
   std::string error;
 };
 
+// The error for a cluster request to a standalone host.
 inline Error runs_alone() {
   return error(
       ErrorCode::not_found,
       "this host runs alone: start it with --seed HOST:PORT, or set cluster.seeds, to have a cluster");
 }
 
-// The functions are called on the management thread [management] and, in a cluster, on the thread of
-// MemberCalls. They never wait for a lane. Only asks and tells leave this host. A callback that arrives after
-// the caller's timeout, or after the server has stopped, is ignored. The implementation must outlive the
-// server, and fails with `overloaded` when its queues are full.
+// The functions are called on the management thread and, for requests from other cluster members, on the
+// thread of MemberCalls. They never wait for a lane. Only asks and tells leave this host. A callback that
+// arrives after the caller's timeout, or after the server has stopped, is ignored. The implementation must
+// outlive the server, and fails with `overloaded` when its queues are full. [management]
 class HostApi {
  public:
   virtual ~HostApi() = default;

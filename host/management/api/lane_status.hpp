@@ -132,6 +132,8 @@ struct LaneStatus {
   std::uint64_t tells_repeated_total = 0;
   std::uint64_t journal_bytes = 0;
   std::uint64_t journal_freed_bytes_total = 0;
+  // A checkpoint saves the states of a shard's entities so that the older log can be deleted. If an entity's
+  // state cannot be loaded or saved, the log is its only copy and must be kept. This counts such shards.
   std::uint64_t journal_growing_shards = 0;
   double turn_seconds = 0;
   std::optional<StuckTurn> stuck{};

@@ -15,6 +15,10 @@
 namespace shoal::management {
 
 // The kinds of loss that a replacement may cause, if the operator allows them.
+// - one_way: the new version cannot write the old state format, so a rollback would get stuck.
+// - dead_letters: only one of the versions knows some message, which may thus become a dead letter.
+// - reset: an entity that cannot switch versions restarts empty or, if durable, rejects messages.
+// - drop_type: the new version lacks an entity type, whose shards are therefore closed.
 enum class Loss : std::uint8_t { one_way, dead_letters, reset, drop_type };
 inline constexpr std::array<std::string_view, 4> loss_names{"one-way", "dead-letters", "reset", "drop-type"};
 
@@ -97,6 +101,9 @@ inline void describe(Fields& fields, ModuleList& list) {
 struct ModuleOverview {
   static constexpr std::size_t stuck_listed_max = 20;
 
+  // While `switching`, entities move between the generations. In `canary`, both generations run at a share
+  // from 1 to 99. `stuck` means that some entities cannot switch, `missing` that no member can load the
+  // deployed file, and `steady` that one generation runs.
   enum class Phase : std::uint8_t { loading, switching, canary, stuck, missing, steady };
   static constexpr std::array<std::string_view, 6> phase_names{"loading", "switching", "canary",
                                                                "stuck",   "missing",   "steady"};

@@ -10,6 +10,7 @@
 
 namespace shoal::management {
 
+// The harmful consequences of a module replacement that the operator accepts, such as resetting entities.
 struct Losses {
   bool has(Loss loss) const { return bits.test(static_cast<std::size_t>(loss)); }
   void add(Loss loss) { bits.set(static_cast<std::size_t>(loss)); }

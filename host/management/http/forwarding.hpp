@@ -17,6 +17,7 @@
 
 namespace shoal::management {
 
+// How long `at_all_members` waits for each member's reply.
 inline constexpr std::chrono::milliseconds gather_timeout{3'000};
 // A request is retried for this long while a shard moves or a coordinator is elected.
 inline constexpr std::chrono::milliseconds move_timeout{5'000};
@@ -24,6 +25,8 @@ inline constexpr std::chrono::milliseconds move_timeout{5'000};
 // Runs the handler on this host.
 using RunHere = std::function<Handling()>;
 
+// These two functions call `run_here` if this host is the destination, and otherwise forward the request and
+// relay the reply. The result holds either the response, or the time for which the server waits for it.
 Handling at_home(ShardsApi& shards, const RouteCall& call, const EntityPath& entity, const RunHere& run_here);
 Handling at_coordinator(ShardsApi& shards, const RouteCall& call, const RunHere& run_here);
 

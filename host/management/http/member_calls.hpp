@@ -38,6 +38,7 @@ class MemberCalls {
 
   // All functions are called on the member-calls thread.
   struct Options {
+    // This host's member uid. A call to this uid bypasses the transport.
     std::uint64_t self = 0;
     // Delivers the message once, in order, and only to the process with the member's uid. Returns false if
     // the send queue is full.
@@ -45,6 +46,7 @@ class MemberCalls {
     // Calls its argument for each received message, with the authenticated sender.
     std::function<void(const Receive&)> take;
     std::function<bool(std::uint64_t uid)> is_reachable;
+    // Runs an incoming request. It either returns the response, or supplies it later through the Deliver.
     std::function<Handling(const MemberRequest&, const Deliver&)> serve;
   };
 

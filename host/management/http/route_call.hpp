@@ -40,6 +40,7 @@ struct RouteCall {
   std::chrono::milliseconds timeout{0};
   ResponseContext context;
 
+  // These respond at once with an error: `cause`, or `overloaded` because too many requests are pending.
   Handling refuse(const Error& cause) const;
   Handling no_capacity() const;
 };
@@ -84,6 +85,8 @@ bool is_in_doubt(const Error& cause);
 Response json_response(unsigned status, std::string body);
 Response text_response(unsigned status, std::string body);
 
+// These build a handler's result. `answer` responds at once. `wait_for` tells the server that the response
+// will come through the callback `ResponseContext::deliver`, and to respond with 504 after `timeout`.
 Handling answer(Response response);
 Handling wait_for(std::chrono::milliseconds timeout);
 

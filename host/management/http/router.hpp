@@ -25,7 +25,8 @@ struct RouteOptions {
 
 // An endpoint and its handler, type-erased.
 struct Route {
-  // Owns a default-constructed value.
+  // A default-constructed request or reply struct of the endpoint. The router parses a request into it, and
+  // the OpenAPI generator inspects its fields. `storage` owns the struct, and `value` refers to it.
   struct Instance {
     std::shared_ptr<void> storage;
     Value value;
@@ -41,7 +42,9 @@ struct Route {
   Instance (*make_reply)() = nullptr;
   bool (*is_dry_run)(const void* request) = nullptr;
   std::function<Handling(void* request, const RouteCall&)> handle{};
+  // True if the route was added with `add_plain`, so that the router does not forward its requests.
   bool is_plain = false;
+  // The heading under which the endpoint is documented.
   std::string_view section{};
   std::vector<std::string_view> pattern{};  // the path's segments
 };
@@ -84,8 +87,10 @@ class Router {
     add_route(std::move(route));
   }
 
-  // `deliver` is empty if too many requests are pending. A request with an asynchronous handler then gets
-  // 503.
+  // Handles a client's request. The result holds either the response or, for an asynchronous or forwarded
+  // request, the time to wait for it. In the latter case, the response is supplied through the callback
+  // `deliver`, from any thread. The caller passes an empty `deliver` if too many requests are pending, and a
+  // request that needs the callback then gets 503.
   Handling handle(const Request& request, const Deliver& deliver) const;
   // Handles a request that another member has forwarded.
   Handling handle(const MemberRequest& request, const Deliver& deliver) const;
