@@ -101,8 +101,8 @@ class LaneStore {
  public:
   virtual ~LaneStore() = default;
 
-  // Opens the shard. The shard's stored data is dropped unless its StoreMark is valid for `epochs`, the valid
-  // epochs of the shard's log.
+  // Opens the shard. `epochs` lists the periods in which one process owned the shard's log. The stored data
+  // is dropped unless its StoreMark, the log position that the data reflects, lies in one of them.
   virtual void open(StoreShard of, std::vector<OwnedEpoch> epochs) = 0;
   virtual void write(StoreWrite write) = 0;
   virtual void read(StoreShard of, std::vector<std::string> entities) = 0;

@@ -1,5 +1,5 @@
-"""Goal: a host that runs but cannot serve its durable shards loses them, nothing is lost or counted twice, and
-the shards come back afterwards. Method: three real hosts with counters. A turn waits on a file, nft breaks a
+"""Goal: a host that runs but cannot serve its durable shards loses them, nothing is lost or counted twice,
+and the shards come back. Method: three real hosts with counters. A turn waits on a file, nft breaks a
 link, or a proxy holds the requests that one host or all hosts send to a real Kafka."""
 
 import json

@@ -19,7 +19,7 @@ namespace shoal::sharding {
 enum class Hold : std::uint8_t {
   none,
   pinned,        // an operator has pinned the shard to a candidate
-  away,          // the shard stays on a host that is not a candidate
+  away,          // the shard's host is not a candidate, but the shard cannot be taken from it now
   placed,        // the shard is in its cooldown after a manual move
   moving,        // the shard is not open yet
   stalled,       // the shard makes no progress, and might not on another host either
@@ -38,7 +38,8 @@ inline bool is_in_cooldown(const Home& home, const Candidates& candidates, Now n
 class TypeSnapshot {
  public:
   struct Shard {
-    // A shard whose host was refused ownership of the log needs a new assignment, but keeps the same home.
+    // Whether a host must be chosen. If the journal has rejected a shard's assignment as outdated, the shard
+    // is only assigned to the same host again, under a higher number.
     bool needs_home() const { return cause && cause != Cause::claim_refused; }
 
     std::optional<Cause> cause;  // why the shard needs a new assignment now, if it does

@@ -1,7 +1,8 @@
 #pragma once
 // StallWatch decides which shards of this host are stalled, whether the host is to blame, and for how long
-// the host is on probation after it has lost such shards. The results go into the host's report. They are
-// kept on the member, so they survive a change of coordinator. It holds one entry per local shard at most.
+// the host is on probation after it has lost such shards. The host sends the results to the shard
+// coordinator, but keeps them itself, so they survive a change of coordinator. A StallWatch holds at most one
+// entry per local shard.
 //
 // A shard is stalled if it has work but makes no progress. During a host's probation, the coordinator prefers
 // other hosts. A lane is a worker thread, and a turn is one call of an entity's handler.
@@ -14,13 +15,15 @@
 
 namespace shoal::sharding {
 
-// A host passes its Waits at least this often.
+// The longest allowed interval between two calls of `StallWatch::observe`.
 inline constexpr std::int64_t observe_interval_ms = 500;
 
 // What a host has been waiting for without any progress, and for how long.
 struct Waits {
   struct Shard {
-    Stall stall = Stall::none;  // `lane` means that the shard's own lane hangs, but not in a turn
+    // What the shard waits for. If its lane hangs, this is `Stall::own` for the shard whose turn is running,
+    // and `Stall::lane` if no turn is running.
+    Stall stall = Stall::none;
     std::int64_t for_ms = 0;
   };
 

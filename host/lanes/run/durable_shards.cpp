@@ -67,8 +67,8 @@ void DurableShards::claim(Shard& shard) {
   sources_.for_each_partition(shard, [&origins](const SourceReader&, const LanePartition&) { ++origins; });
   if (!ctx_.origins.has_capacity(origins)) {
     spdlog::error(
-        "type {} shard {}: the shard stays closed, because its lane has too many shards and partitions: give "
-        "the host more lanes, or the type fewer shards",
+        "type {} shard {}: the shard stays closed, because its worker thread has too many shards and "
+        "partitions: increase node.lanes, or give the type fewer shards",
         shard.type().name, journal.log_shard().shard.value);
     return journal.log_ownership().give_up();
   }

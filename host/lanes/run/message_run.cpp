@@ -217,8 +217,8 @@ void MessageRun::run_incompatible(const Envelope& message) {
     if (std::exchange(has_named_incompatible_tells_, true)) return;
     const Catalogue::Entry* known = ctx_.catalogue.find(message.type());
     return spdlog::error(
-        "type {}: tells from another host are waiting, because the type is not durable here or lacks their "
-        "message: load the same version of its module on all hosts",
+        "type {}: reliable messages from another host cannot be delivered, because on this host the type is "
+        "not durable or has no handler for them: load the same version of its module on all hosts",
         known == nullptr ? "?" : known->type->name);
   }
   const Catalogue::Entry* known = ctx_.catalogue.find(message.type());
