@@ -149,7 +149,7 @@ std::unique_ptr<lanes::Lane> Host::make_lane(std::uint32_t index,
   };
   options.hosts = hosts;
   options.on_shard = [this, index](const lanes::ShardEvent& event) { on_lane_event(index, event); };
-  options.handover_timeout = milliseconds(handover_timeout_ms);
+  options.handover_timeout = milliseconds(around_.plan.handover_ms);
   auto lane = std::make_unique<lanes::Lane>(std::move(options));
   if (auto log = logs_.open()) lane->use_log(std::move(log));
   return lane;
@@ -161,7 +161,7 @@ void Host::make_reconciler() {
   options.config.lanes = static_cast<std::uint32_t>(lanes_.size());
   options.config.has_journal = around_.plan.log != LogKind::none;
   options.config.quiet_ms = 300;
-  options.config.handover_timeout_ms = handover_timeout_ms;
+  options.config.handover_timeout_ms = around_.plan.handover_ms;
   options.lanes = &*group_;
   options.log = logs_.open();
   options.send = [this](const cluster::Profile& to, std::string_view bytes) {

@@ -15,7 +15,7 @@ std::string durable_entity_at(const HostsWorld& hosts, std::size_t node) {
 }
 
 // The second stage is blocked and refuses the first, whose records wait. Then the receiver comes back, or
-// its host dies.
+// its host dies. The handover timeout is long, so that the stalled receiver does not move meanwhile.
 void receiver_away_for_long(HostsWorld& hosts, Clients& clients) {
   if (!begin_with(3, hosts, clients)) return;
   const std::string receiver = durable_entity_at(hosts, 2);
@@ -30,6 +30,19 @@ void receiver_away_for_long(HostsWorld& hosts, Clients& clients) {
   clients.send_for(1'000);
   if (hosts.plan().seed % 4 > 1) hosts.crash(2);
   clients.check_in_quiet();
+}
+
+// The receiver's shard is taken by force while its lanes hang. They resume later, with stale messages.
+void stalled_receiver_moves(HostsWorld& hosts, Clients& clients) {
+  if (!begin_with(3, hosts, clients)) return;
+  hosts.oracle().expect_faults();
+  const std::string receiver = durable_entity_at(hosts, 2);
+  hosts.host(2)->stall(Host::Part::lanes, 12'000);
+  hosts.pipelines()->flood({durable_entity_at(hosts, 0), durable_entity_at(hosts, 1), receiver});
+  const auto unmoved = [&] { return hosts.home_of(receiver, 0) == 2 ? "a stalled shard does not move" : ""; };
+  if (!clients.wait_until(10'000, unmoved)) return;
+  clients.send_for(1'000);
+  if (clients.wait_until(60'000, [&] { return hosts.disorder_of_shards(); })) clients.check_in_quiet();
 }
 
 // Each shard is blocked by its tells to the next one, which is blocked as well.
@@ -50,8 +63,9 @@ void blocked_shards_in_a_cycle(HostsWorld& hosts, Clients& clients) {
 
 const std::vector<Scenario>& pipeline_stories() {
   static const std::vector<Scenario> all = {
-      {"receiver_away_for_long", receiver_away_for_long, 4, 3, true, Workload::floods},
+      {"receiver_away_for_long", receiver_away_for_long, 4, 3, true, Workload::floods, false, 60'000},
       {"blocked_shards_in_a_cycle", blocked_shards_in_a_cycle, 3, 3, true, Workload::floods},
+      {"stalled_receiver_moves", stalled_receiver_moves, 4, 3, true, Workload::floods},
   };
   return all;
 }

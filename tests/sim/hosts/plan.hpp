@@ -41,6 +41,7 @@ struct Plan {
   Workload workload = Workload::messages;
   bool replaces_module = false;
   std::size_t link_bytes_max = 8 * 1024 * 1024;
+  std::int64_t handover_ms = handover_timeout_ms;
   HostsBug bug = HostsBug::none;
   std::ostream* trace = nullptr;
 };

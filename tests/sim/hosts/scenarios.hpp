@@ -18,6 +18,7 @@ struct Scenario {
   bool has_journal = true;
   Workload workload = Workload::messages;
   bool replaces_module = false;
+  std::int64_t handover_ms = handover_timeout_ms;
 };
 
 const std::vector<Scenario>& random_runs();
