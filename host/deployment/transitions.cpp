@@ -387,6 +387,10 @@ Result<Next> after_command(const Deployment& current, const ModuleCommand& comma
   const bool exists = !current.is_empty() || std::ranges::any_of(answers, [](const Answer& answer) {
     return answer.report && answer.report->running;
   });
+  const auto is_loading = [](const Answer& answer) { return answer.report && answer.report->is_loading; };
+  if (!exists && std::ranges::any_of(answers, is_loading)) {
+    return error(ErrorCode::unavailable, "a host is still loading its modules: retry later");
+  }
   if (!exists) {
     return error(ErrorCode::not_found, "there is no module {}: see `shoal module list`", current.module);
   }

@@ -70,6 +70,17 @@ class TransitionsTest : public testing::Test {
   Answers answers_;
 };
 
+TEST_F(TransitionsTest, AModuleIsNotReportedMissingWhileAHostIsStillLoading) {
+  Answers answers(1);
+  const auto code_of_show = [&] {
+    return after_command({}, {Kind::show, "cars", "", full_share}, {}, {}, answers).error().code;
+  };
+  answers.front().report = Report{.is_loading = true};
+  EXPECT_EQ(code_of_show(), ErrorCode::unavailable);
+  answers.front().report->is_loading = false;
+  EXPECT_EQ(code_of_show(), ErrorCode::not_found);
+}
+
 TEST_F(TransitionsTest, ACanaryStaysUntilItsShareIsFull) {
   switch_to(v2_, 5);
   EXPECT_FALSE(advance());
