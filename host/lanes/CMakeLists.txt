@@ -37,6 +37,7 @@ shoal_library(shoal_lanes
     run/reply_run.cpp
     run/rollout_run.cpp
     run/shard_waits.cpp
+    run/slow_queue.cpp
     context/shard_table.cpp
     intake/source_reader.cpp
     send/store_backlog.cpp

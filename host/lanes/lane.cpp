@@ -63,6 +63,11 @@ void Lane::start() {
   SHOAL_ASSERT(pthread_getcpuclockid(thread_.native_handle(), &cpu_clock_) == 0);
 }
 
+void Lane::set_lease(Clock::time_point until, std::chrono::system_clock::time_point until_wall) {
+  ctx_.lease.set(until, until_wall);
+  put(std::span<const kafka::DeliveryReport>{});
+}
+
 double Lane::cpu_seconds() const {
   timespec time{};
   if (clock_gettime(cpu_clock_, &time) != 0) return 0;
@@ -87,6 +92,7 @@ bool Lane::run_once() {
 bool Lane::work() {
   bool worked = outflow_.outputs().take_reports();
   worked |= run_tasks();
+  if (ctx_.shared_state.is_lease_expired) ready_.resume_if_leased();
   worked |= durable_.poll();
   if (remote_ != nullptr) worked |= run_moves();
   outflow_.release();
@@ -96,7 +102,7 @@ bool Lane::work() {
   worked |= ready_.run_ready();
   worked |= blocking_.run();
   worked |= messages_.run(rollouts_.has_work() ? batches_while_switching : batches_at_once);
-  worked |= records_.run();
+  if (!messages_.slow().is_held()) worked |= records_.run();
   worked |= rollouts_.run(worked ? RolloutRun::LaneLoad::busy : RolloutRun::LaneLoad::idle);
   return worked;
 }
@@ -115,7 +121,7 @@ bool Lane::run_moves() {
   std::set<ShardKey> reached;
   if (remote_->has_moves()) reached = remote_->run(ctx_.inbox.idle() && !messages_.is_paused());
   if (!reached.empty()) tells_.hurry(reached);
-  if (remote_->has_leave_flushes() && !messages_.is_paused()) remote_->run_leave_flushes();
+  if (remote_->has_leave_flushes() && !messages_.is_taking_up()) remote_->run_leave_flushes();
   return !reached.empty();
 }
 
@@ -309,6 +315,7 @@ bool Lane::awaits_replies() {
   }
   bool awaits = !ctx_.held.empty() || (remote_ != nullptr && outflow_.messages().asks().external() > 0);
   ctx_.shards.for_each([&awaits](const Shard& shard) {
+    if (shard.is_suspended()) return;
     awaits =
         awaits || shard.asks_at_risk() > 0 || (!shard.is_durable() && shard.tells().windows().size() > 0);
   });
@@ -320,6 +327,7 @@ bool Lane::awaits_replies() {
 bool Lane::is_drained() {
   if (!ctx_.is_draining() || awaits_replies() || records_.paused() != nullptr || messages_.is_paused())
     return false;
+  if (!ctx_.shared_state.ready.empty()) return false;
   const MessageRouter& router = outflow_.messages().router();
   return ctx_.outbox().empty() && ctx_.held.empty() && ctx_.inbox.idle() && !router.has_local() &&
          !router.blocked() && blocking_.is_idle() && sources_.is_drained() &&
@@ -364,6 +372,7 @@ void Lane::end() {
 // in their logs.
 void Lane::end_asks() {
   ctx_.shards.for_each([this](const Shard& shard) {
+    if (shard.is_suspended()) return;
     for (std::uint32_t i = 0; i < cut_offs_max && messages_.replies().cut_off(shard); ++i) stop_blocking();
   });
   for (const Ask& ask : outflow_.messages().asks().close_all()) {

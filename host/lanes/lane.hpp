@@ -84,6 +84,9 @@ class Lane {
   void put(Task task) { ctx_.inbox.put(std::move(task)); }
   void put(std::span<const kafka::DeliveryReport> reports) { ctx_.inbox.put(reports); }
 
+  // See LaneGroup::set_lease.
+  void set_lease(Clock::time_point until, std::chrono::system_clock::time_point until_wall);
+
   const Options& options() const { return ctx_.options; }
   const LaneCounters& counters() const { return ctx_.counters; }
   // The size of the messages and replies in the lane's inbox.

@@ -4,7 +4,7 @@
 // entity's code, such as the handling of one message.
 //
 // The lane owns the context, and declares it before the components so that it outlives them. Other threads
-// may use `inbox`, `counters` and `draining`; everything else is only for the lane's thread. [lane]
+// may use `inbox`, `counters`, `lease` and `draining`; everything else is only for the lane's thread. [lane]
 
 #include <atomic>
 #include <cstddef>
@@ -13,6 +13,8 @@
 
 #include "host/lanes/context/lane_options.hpp"
 #include "host/lanes/context/shard_table.hpp"
+#include "host/lanes/context/time_slice.hpp"
+#include "host/lanes/context/turn_lease.hpp"
 #include "host/lanes/durable/held_outputs.hpp"
 #include "host/lanes/durable/log_reads.hpp"
 #include "host/lanes/durable/origins.hpp"
@@ -30,8 +32,18 @@ struct LaneContext {
   explicit LaneContext(LaneOptions given);
 
   std::int64_t steady_ns() const { return options.clock.steady_ns(); }
-  // Sets the clock reading that the following turns share.
-  void begin_turns(std::int64_t now_ns) { turn.begin_batch(now_ns + wall_clock_ahead_ns, now_ns); }
+  // Sets the clock reading that the following turns share, and suspends the non-durable shards if their lease
+  // has expired.
+  void begin_turns(std::int64_t now_ns) {
+    turn.begin_batch(now_ns + wall_clock_ahead_ns, now_ns);
+    slice.set_time(now_ns);
+    if (lease.has_expired(now_ns, options.clock)) shared_state.is_lease_expired = true;
+  }
+  // Like `begin_turns`, and starts a time slice.
+  void begin_slice(std::int64_t now_ns) {
+    begin_turns(now_ns);
+    slice.begin();
+  }
   // Returns a scope guard whose lifetime is counted as work of the shard.
   MeasuredTurn measured(Shard& shard) const { return {shard.work(), options.clock}; }
   bool is_draining() const { return draining.load(std::memory_order_acquire); }
@@ -50,6 +62,8 @@ struct LaneContext {
   const SinkNames output_names;  // the names of the output topics, as stored in logs
   LaneCounters counters;
   Inbox inbox;
+  TimeSlice slice{options.clock, inbox};
+  TurnLease lease;
   // The lane's copy of the list of entity types, with their messages and their mapping of ids to shards.
   Catalogue catalogue;
   ShardSharedState shared_state;

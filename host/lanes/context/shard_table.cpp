@@ -54,9 +54,13 @@ Shard& ShardTable::add(TypeNumber type, ShardId shard, std::unique_ptr<ShardJour
 void ShardTable::remove(const Shard& shard) {
   LaneType& type = *types_.find(shard.type_number());
   shared_state_.lists.remove(shard);
-  std::erase_if(shared_state_.ready, [&shard](const EntityRef& ready) {
-    return ready.type == shard.type_number() && ready.shard == shard.id();
-  });
+  const auto is_in_shard = [&shard](const EntityRef& entity) {
+    return entity.type == shard.type_number() && entity.shard == shard.id();
+  };
+  std::erase_if(shared_state_.ready, is_in_shard);
+  std::erase_if(shared_state_.suspended_ready, is_in_shard);
+  std::erase_if(shared_state_.suspended_timers,
+                [&](const TimerQueue::Due& due) { return is_in_shard(due.payload.owner); });
   if (type.blocking != nullptr) type.blocking->forget(shard.id());
   shedding_.forget(shard);
   unpark_all(type, shard.id());

@@ -104,7 +104,7 @@ void BlockingTurn::clear() {
 }
 
 void BlockingTurn::last_turn(shoal_stop_reason reason, TurnWatch& watch) {
-  run_last_turn(*type, slot, turn, reason, watch);
+  if (reason != 0) run_last_turn(*type, slot, turn, reason, watch);
   type->behaviour.destroy(slot);
   left = true;
 }

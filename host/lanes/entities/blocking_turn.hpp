@@ -70,7 +70,7 @@ struct BlockingTurn {
   bool constructs = false;  // the slot has no object, so the turn constructs the entity first
   BlockingCall call;        // empty for a last turn (`on_stop`), or a request for the state
   LeaveRule rule;
-  shoal_stop_reason last_reason = 0;  // the stop reason, for a last turn
+  shoal_stop_reason last_reason = 0;  // the stop reason of a last turn, or 0 to skip `on_stop`
   std::optional<Retained> retained;   // the message that the turn handles
   std::int64_t deadline_ns = 0;       // the deadline of that message
   OnDescribed on_described;           // set if the turn only describes the state

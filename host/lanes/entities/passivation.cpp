@@ -13,7 +13,7 @@ constexpr std::uint32_t eviction_tries = 1024;
 
 void Passivation::passivate_idle(Turn& turn) {
   IdleSweep* idle = activity_.idle();
-  if (idle == nullptr) return;
+  if (idle == nullptr || context_.is_suspended()) return;
   const std::uint32_t now = IdleSweep::tick_of(turn.steady_now_ns());
   idle->sweep(now, swept_at_once, [&](std::uint32_t block) { passivate(turn, *entities_.in_block(block)); });
 }
@@ -22,7 +22,8 @@ std::uint32_t Passivation::evict(Turn& turn, std::uint32_t& tries) {
   activity_.unlisted();
   if (!activity_.active_max()) return 0;
   std::uint32_t gone = 0;
-  for (std::uint32_t own = std::min(tries, eviction_tries); own > 0; --own, --tries) {
+  for (std::uint32_t own = std::min(tries, eviction_tries); own > 0 && !context_.is_suspended();
+       --own, --tries) {
     const auto block = activity_.victim();
     if (!block) return gone;
     if (passivate(turn, *entities_.in_block(*block))) ++gone;
@@ -32,7 +33,7 @@ std::uint32_t Passivation::evict(Turn& turn, std::uint32_t& tries) {
 }
 
 bool Passivation::shed(Turn& turn, std::uint32_t block) {
-  return passivate(turn, *entities_.in_block(block));
+  return !context_.is_suspended() && passivate(turn, *entities_.in_block(block));
 }
 
 // Returns whether the entity is passivated.

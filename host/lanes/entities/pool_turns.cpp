@@ -24,6 +24,9 @@ bool may_take_message(const Attachment& attachment) {
 
 // The entity's own turns and its messages alternate, so that neither starves.
 TurnResult PoolTurns::start_own(Turn& turn, const EntityRef& ready) {
+  // A suspended shard gets here only while it closes, to have its objects destroyed.
+  if (Entity* suspended = context_.is_suspended() ? entities_.at(ready) : nullptr)
+    stop_.stop_on_thread(*suspended);
   for (;;) {
     Entity* entity = entities_.at(ready);
     Attachment* attachment = entity == nullptr ? nullptr : entities_.attachment_of(*entity);
@@ -51,7 +54,7 @@ TurnResult PoolTurns::start_one(Turn& turn, Entity& entity, OwnTurn own) {
     attachment.was_own = true;
   } else if (const auto* last = std::get_if<LastTurn>(&own)) {
     std::unique_ptr<BlockingTurn> next = context_.blocking->make();
-    next->last_reason = last->reason;
+    next->last_reason = context_.is_suspended() ? 0 : last->reason;
     context_.begin(turn, context_.start_of(SHOAL_PHASE_STOP, entity));
     life_.lend_to_pool(turn, entity, std::move(next));
   } else if (std::holds_alternative<SwitchTurn>(own)) {

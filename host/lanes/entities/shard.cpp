@@ -127,6 +127,8 @@ TurnResult Shard::run(Turn& turn, const shoal_record& record, const modules::Mes
     return {reason};
   Entity* entity = entities_.find(id, hash, guess);
   const auto make_retained = [&] { return Retained(record, message.number, tag); };
+  if (is_suspended() && !blocks()) [[unlikely]]
+    return keep_suspended(turn, id, make_retained());
   if (entity != nullptr && waiting_.has_to_wait(entities_.attachment_of(*entity))) [[unlikely]]
     return waiting_.add(turn, *entity, make_retained());
   return receive(turn, entity, id, hash, context_.body_of(record, message), make_retained);
@@ -185,6 +187,8 @@ TurnResult Shard::run(Turn& turn, const AskReply& reply) {
   const std::uint64_t hash = hash_of(reply.asker_id);
   Entity* entity = entities_.find(reply.asker_id, hash);
   const auto make_retained = [&] { return Retained(reply); };
+  if (is_suspended() && !blocks()) [[unlikely]]
+    return keep_suspended(turn, reply.asker_id, make_retained());
   if (entity != nullptr && !entities_.is_active(*entity)) [[unlikely]]
     return waiting_.add(turn, *entity, make_retained());
   if (entity != nullptr && blocks()) {
@@ -206,6 +210,26 @@ TurnResult Shard::run_retained(Turn& turn, const EntityRef& ready, const Retaine
       receive(turn, entity, entity->id(), entity->hash(), context_.body_of(retained), make_retained);
   if (retained.is_message() && retained.envelope().is_request()) requests().settle(turn, result);
   return result;
+}
+
+// Queues a record or reply at its entity, as a blocking type always does.
+TurnResult Shard::keep_suspended(Turn& turn, std::string_view id, Retained retained) {
+  const std::uint64_t hash = hash_of(id);
+  Entity* entity = entities_.find(id, hash);
+  if (entity == nullptr) {
+    if (const auto reason = life_.check_new(turn, id); reason != DeadLetterReason::none) return {reason};
+    entity = &entities_.insert(id, hash);
+    entities_.attach(*entity).mode = EntityMode::backing_off;
+  }
+  if (entities_.attach(*entity).waiting.empty()) waiting_.make_ready(*entity);
+  return waiting_.add(turn, *entity, std::move(retained));
+}
+
+std::optional<std::uint64_t> Shard::find_backlog(const EntityRef& ready) const {
+  const Entity* entity = entities_.at(ready);
+  const Attachment* attachment = entity == nullptr ? nullptr : entities_.attachment_of(*entity);
+  if (attachment == nullptr || attachment->waiting.empty()) return std::nullopt;
+  return entity->hash();
 }
 
 void Shard::refused(const Retained& retained) const { requests().forget(retained.envelope()); }

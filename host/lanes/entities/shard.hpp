@@ -54,6 +54,9 @@ class Shard {
   bool is_durable() const { return journal() != nullptr; }
   // Whether entities may run turns: the shard has recovered from its log, or has no log.
   bool is_open() const { return context_.is_open(); }
+  // Whether the shard runs no turns, because it has no log and the lease has expired (see TurnLease).
+  bool is_suspended() const { return context_.is_suspended(); }
+  bool is_closing() const { return entities_.is_closing(); }
   // Whether the shard may run a message that was routed by this decision (a numbered assignment of the shard
   // to a host by the cluster's coordinator). Only decisions from the shard's current period on this host
   // qualify. A non-durable shard may get newer decisions while it stays on the host.
@@ -63,7 +66,7 @@ class Shard {
   DecisionStamp decision() const { return decision_; }
   void set_decision(DecisionStamp decision) { first_decision_ = decision_ = decision; }
   void renew(DecisionStamp decision) { decision_ = decision; }
-  bool takes_messages() const { return is_open() && !entities_.is_closing(); }
+  bool takes_messages() const { return is_open() && !is_closing() && !is_suspended(); }
   bool takes_records() const { return journal() == nullptr || (journal()->is_open() && !journal()->holds()); }
   // Whether so many of the shard's tells or asks are outstanding that it must pause consuming Kafka records.
   bool waits_for_receivers() const {
@@ -138,6 +141,8 @@ class Shard {
   // Dequeues the next message of a ready entity. Returns nullopt if there is no message, or if the message
   // may not run yet.
   std::optional<Retained> take_waiting(const EntityRef& ready) { return life_.take_waiting(ready); }
+  // Returns the hash of the entity's id if its mailbox is not empty.
+  std::optional<std::uint64_t> find_backlog(const EntityRef& ready) const;
   // Runs a message that `take_waiting` returned.
   TurnResult run_retained(Turn& turn, const EntityRef& ready, const Retained& retained);
   // Called for a message that `take_waiting` returned but that will not run. If the message is a deduplicated
@@ -204,6 +209,7 @@ class Shard {
                          std::uint64_t hash) const;
   TurnResult run_request(Turn& turn, const Envelope& message, const MessageBody& body, Entity* guess);
   TurnResult receive_or_keep(Turn& turn, const Envelope& message, const MessageBody& body, Entity* guess);
+  TurnResult keep_suspended(Turn& turn, std::string_view id, Retained retained);
   template <class Body, class MakeRetained>
   TurnResult receive(Turn& turn, Entity* entity, std::string_view id, std::uint64_t hash, const Body& body,
                      MakeRetained&& make_retained);

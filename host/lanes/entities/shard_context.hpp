@@ -78,6 +78,8 @@ class ShardContext : public ShardOptions {
   bool blocks() const { return blocking != nullptr; }
   // Whether entities may run turns: the shard has recovered from its log, or has no log.
   bool is_open() const { return journal == nullptr || journal->is_open(); }
+  // Whether the shard runs no turns, because it has no log and the lease has expired (see TurnLease).
+  bool is_suspended() const { return shared_state->is_lease_expired && journal == nullptr; }
   // Whether the shard has so many unacknowledged tells that it runs no timer, reminder or new message.
   bool is_blocked() const { return journal != nullptr && journal->tells().windows().is_blocked(); }
   ShardTells& tells() const { return journal ? journal->tells() : volatile_->tells; }

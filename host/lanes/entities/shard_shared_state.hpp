@@ -31,6 +31,12 @@ struct ShardSharedState {
   TellTimes tell_times;
   bool is_congested = false;  // messages for another lane or host are backing up
 
+  // While this is true, non-durable shards are suspended (see TurnLease). The two queues hold what has become
+  // due or ready in those shards meanwhile.
+  bool is_lease_expired = false;
+  std::deque<TimerQueue::Due> suspended_timers;
+  std::deque<EntityRef> suspended_ready;
+
   // True while the lane has so many unanswered asks that the `asking_types` pause consuming Kafka records.
   bool is_ask_window_full = false;
   std::set<TypeNumber> asking_types;    // the types whose entities have made asks on this lane

@@ -17,7 +17,7 @@ bool stops_already(const Attachment& attachment) {
 }  // namespace
 
 bool ShardStop::send_stop_messages(Turn& turn, const std::function<bool()>& may_go_on) {
-  if (!context_.policy.stop_message || !context_.is_open()) return true;
+  if (!context_.policy.stop_message || !context_.is_open() || context_.is_suspended()) return true;
   for (; next_untold_block_ < entities_.block_count(); ++next_untold_block_) {
     if (!may_go_on()) return false;
     Entity* entity = entities_.in_block(next_untold_block_);
@@ -65,7 +65,7 @@ bool ShardStop::stop_some(Turn& turn, const std::function<bool()>& may_go_on) {
 }
 
 void ShardStop::stop(Turn& turn, Entity& entity) {
-  if (!entities_.is_active(entity)) return discard(entity, drop_);
+  if (!entities_.is_active(entity) || context_.is_suspended()) return discard(entity, drop_);
   if (Attachment* attachment = entities_.attachment_of(entity)) waiting_.drop(*attachment, drop_);
   const WatchedTurn watch = context_.watched(entity.id());
   context_.begin(turn, context_.start_of(SHOAL_PHASE_STOP, entity));
@@ -75,7 +75,8 @@ void ShardStop::stop(Turn& turn, Entity& entity) {
 
 bool ShardStop::stop_on_thread(Entity& entity) {
   Attachment& attachment = *entities_.attachment_of(entity);
-  if (attachment.in_pool || stops_already(attachment)) return false;
+  // A suspended entity may have been taken off the ready queue, and may have other turns before its last one.
+  if (attachment.in_pool || (stops_already(attachment) && !context_.is_suspended())) return false;
   waiting_.drop(attachment, drop_);
   life_.cancel_own_turns(attachment);
   if (has_object(attachment.mode)) {

@@ -29,8 +29,8 @@ class ShardStop {
   // The shard creates no more entities from now on. `drop` receives the queued messages of the entities that
   // end.
   void begin(shoal_stop_reason reason, DropWaiting drop);
-  // Ends entities as long as `may_go_on()` is true, and runs their last turns if the shard is open. Returns
-  // true when no entity is left. Requires: `begin` was called.
+  // Ends entities as long as `may_go_on()` is true, and runs their last turns if the shard is open and not
+  // suspended. Returns true when no entity is left. Requires: `begin` was called.
   bool stop_some(Turn& turn, const std::function<bool()>& may_go_on);
   // Queues the entity's last turn for a pool thread. Returns false if the last turn is already queued, or if
   // the entity has other work in the pool. Requires: the type is a blocking type, and `begin` was called.

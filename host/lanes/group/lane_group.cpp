@@ -320,6 +320,10 @@ void LaneGroup::follow(const std::shared_ptr<const Homes>& homes) {
   for (const auto& lane : lanes_) lane->put([homes](Lane& self) { self.follow(homes); });
 }
 
+void LaneGroup::set_lease(Clock::time_point until, std::chrono::system_clock::time_point until_wall) {
+  for (const auto& lane : lanes_) lane->set_lease(until, until_wall);
+}
+
 void LaneGroup::weigh(std::int64_t elapsed_ms) {
   for (const auto& type : types()) choice_.weigh(*type->placement, *type->loads, elapsed_ms);
 }

@@ -115,6 +115,9 @@ class LaneGroup {
   // Makes the lanes route messages by this table, which maps shards to hosts. Call it before the commands to
   // open and close shards that result from the table. [one thread]
   void follow(const std::shared_ptr<const Homes>& homes);
+  // Lets non-durable shards run turns until either time has passed. After that their work waits for the next
+  // call, and they close without `on_stop`. There is no limit before the first call. [any-thread]
+  void set_lease(Clock::time_point until, std::chrono::system_clock::time_point until_wall);
   // Updates LaneChoice with the shards' work since the last call, `elapsed_ms` ago. [one thread]
   void weigh(std::int64_t elapsed_ms);
   // Receives the bytes that the host with the uid `from` sent over its HostLink. Never blocks. The error

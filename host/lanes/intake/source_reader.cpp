@@ -104,7 +104,7 @@ std::optional<SourceReader::Batch> SourceReader::take_from(LanePartition& partit
 PauseReason SourceReader::pause_reason(const LanePartition& partition) const {
   if (held_ || partition.failed || partition.is_leaving) return PauseReason::held;
   if (!partition.shard->takes_records()) return PauseReason::journal;
-  if (!partition.is_assigned()) return PauseReason::held;
+  if (!partition.is_assigned() || partition.shard->is_suspended()) return PauseReason::held;
   if (partition.shard->waits_for_receivers()) return PauseReason::receivers;
   if (partition.ledger.window() >= plan_.in_flight_records_max) return PauseReason::unfinished;
   return partition.retained_bytes >= partition_retained_bytes_max ? PauseReason::retained : PauseReason::none;

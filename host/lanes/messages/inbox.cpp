@@ -21,6 +21,7 @@ Inbox::~Inbox() {
 }
 
 void Inbox::wake() {
+  has_arrival_.store(true, std::memory_order_relaxed);
   // This exchange and the one in `sleep` are ordered: either the lane sees the new item, or this sees it
   // asleep.
   if (!sleeping_.exchange(false, std::memory_order_acq_rel)) return;

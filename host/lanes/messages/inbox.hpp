@@ -57,6 +57,13 @@ class Inbox {
     return batch_bytes_.load(std::memory_order_relaxed) + remote_bytes_.load(std::memory_order_relaxed);
   }
 
+  // Whether anything was put since `clear_arrival`. This is only a hint, and cheap enough for every turn.
+  // [lane]
+  bool has_arrival() const { return has_arrival_.load(std::memory_order_relaxed); }
+  void clear_arrival() {
+    if (has_arrival()) has_arrival_.store(false, std::memory_order_relaxed);
+  }
+
   // Waits until something is put, Kafka signals `wake_fd`, or the timeout expires. [lane]
   void sleep(std::chrono::milliseconds timeout, WakeFor wake_for);
   // The flag is set while the lane is shutting down and still needs replies from other lanes. The lane writes
@@ -80,6 +87,7 @@ class Inbox {
   std::atomic<std::size_t> remote_bytes_{0};
   std::atomic<bool> capacity_again_{false};  // an empty span of reports has arrived
   std::atomic<bool> sleeping_{false};
+  std::atomic<bool> has_arrival_{false};
   std::atomic<bool> awaits_replies_{false};
   int wake_fd_;
   int epoll_fd_;  // edge-triggered on wake_fd_, so each write wakes once and no read is needed

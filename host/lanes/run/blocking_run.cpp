@@ -87,6 +87,7 @@ bool BlockingRun::send_turns(BlockingPort& port) {
 // Submits at most one turn, since an entity may have only one in flight.
 void BlockingRun::send_next(const EntityRef& ready) {
   Shard& shard = ctx_.shards.at(ready);
+  if (shard.is_suspended() && !shard.is_closing()) return ctx_.shared_state.suspended_ready.push_back(ready);
   const MeasuredTurn measured = ctx_.measured(shard);
   outflow_.messages().settle_own(shard, shard.pool_turns().start_own(ctx_.turn, ready));
   while (auto retained = shard.take_waiting(ready)) send_retained(shard, ready, *retained);

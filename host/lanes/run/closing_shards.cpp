@@ -59,8 +59,9 @@ bool ClosingShards::do_step(Closing& closing) {
   const bool is_late = now >= closing.until;
   switch (closing.step) {
     case CloseStep::finish:
-      return is_late || (records_.paused() != &shard && sources_.has_finished(shard) &&
-                         (shard.asks_at_risk() == 0 || now >= closing.replies_until));
+      return is_late || shard.is_suspended() ||
+             (records_.paused() != &shard && sources_.has_finished(shard) &&
+              (shard.asks_at_risk() == 0 || now >= closing.replies_until));
     case CloseStep::message:
       if (!is_late && !send_stop_messages(shard)) return false;
       records_.abandon(shard);
@@ -110,7 +111,7 @@ bool ClosingShards::do_step(Closing& closing) {
 // to come back.
 bool ClosingShards::end_asks(Closing& closing, Clock::time_point now) {
   const Shard& shard = *closing.shard;
-  if (shard.is_durable()) return true;
+  if (shard.is_durable() || shard.is_suspended()) return true;
   while (closing.cut_offs < cut_offs_max && replies_.cut_off(shard)) ++closing.cut_offs;
   return shard.asks_at_risk() == 0 || now >= closing.replies_until ||
          (closing.cut_offs == cut_offs_max && !shard.blocks());

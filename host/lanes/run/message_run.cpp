@@ -39,22 +39,63 @@ bool is_turned_away(DeadLetterReason reason) {
 bool MessageRun::run(std::size_t batches_max) {
   std::size_t ran = 0;
   while (ran < batches_max && outflow_.capacity().for_message() && next_batch()) {
+    const Outflow::Turns turns(outflow_);
+    if (ran++ == 0) ctx_.slice.begin();
     run_batch();
-    ++ran;
+    if (ctx_.slice.is_over()) break;
   }
-  return ran > 0;
+  return run_slow() || ran > 0;
+}
+
+bool MessageRun::run_slow() {
+  if (slow_.empty() || slow_.is_held() || !outflow_.capacity().for_message()) return false;
+  const Outflow::Turns turns(outflow_);
+  ctx_.slice.begin();
+  is_running_slow_ = true;
+  while (!slow_.empty() && !outflow_.must_release() && !ctx_.slice.is_over()) {
+    EnvelopeBuffer taken = slow_.take();
+    Envelope& envelope = taken.at(0);
+    if (envelope.is_message()) {
+      run_message(envelope, {ctx_.shards.find(envelope.type(), envelope.shard()), envelope.hash()});
+    } else {
+      run_flush(envelope);
+    }
+    if (remote_ != nullptr) remote_->taken_up(envelope);
+    ctx_.slice.set_time(ctx_.steady_ns());
+  }
+  is_running_slow_ = false;
+  return true;
+}
+
+[[gnu::always_inline]] inline bool MessageRun::defer(const Envelope& envelope) {
+  if (!is_routed(envelope) || !slow_.defer(envelope)) [[likely]]
+    return false;
+  if (remote_ != nullptr) remote_->on_retained(envelope);
+  return true;
+}
+
+// Requires: the time slice has read the clock just after the envelope was handled.
+void MessageRun::note_duration(const Envelope& envelope) {
+  if (!ctx_.slice.times_each_turn()) return slow_.forget_turns();
+  if (!envelope.is_message() || !is_routed(envelope)) return;
+  if (ctx_.slice.was_slow()) return slow_.note_slow_turn(envelope);
+  slow_.note_fast_turn(envelope);
 }
 
 // Selects the next batch: the rest of the last one, messages that waited for a shard, messages from this lane
 // to itself, or one from the inbox. Returns false if there is none.
 bool MessageRun::next_batch() {
   if (message_batch_) return true;
+  if (slow_.is_full()) return false;
   batch_at_ = 0;
   if (next_.empty()) {
     message_batch_ = sender_.router().take_local();
     if (message_batch_) return true;
     message_batch_ = ctx_.inbox.take_batch();
-    if (!message_batch_) return false;
+    if (!message_batch_) {
+      slow_.forget_turns();
+      return false;
+    }
     if (message_batch_->from.somebody()) remote_->taken(*message_batch_);
     run_tasks_();
     if (message_batch_) return true;
@@ -66,7 +107,6 @@ bool MessageRun::next_batch() {
 }
 
 void MessageRun::run_batch() {
-  const Outflow::Turns turns(outflow_);
   EnvelopeBuffer& envelopes = message_batch_->envelopes;
   Lookahead lookahead;
   std::size_t ahead_at = batch_at_;
@@ -97,6 +137,10 @@ void MessageRun::run_batch() {
     Envelope& envelope = envelopes.at(batch_at_);
     batch_at_ += envelope.size();
     run_envelope(envelope, heading);
+    if (ctx_.slice.count_turn()) [[unlikely]] {
+      note_duration(envelope);
+      if (ctx_.slice.is_over()) break;
+    }
   }
   if (batch_at_ < envelopes.bytes()) return;
   if (remote_ != nullptr) remote_->batch_ended(*message_batch_);
@@ -112,7 +156,7 @@ void MessageRun::run_batch() {
       return on_reply(error(ErrorCode::overloaded, "too many asks are outstanding: try again"));
     envelope.set_reply_to(sender_.open_ask(std::move(on_reply), envelope.deadline_ns()));
   }
-  run_message(envelope, heading);
+  if (!defer(envelope)) run_message(envelope, heading);
 }
 
 [[gnu::always_inline]] inline void MessageRun::run_message(Envelope& message, const Heading& heading) {
@@ -151,7 +195,7 @@ void MessageRun::run_batch() {
 void MessageRun::run_accepted(Shard& shard, Envelope& message) {
   const ReplyAddress sender = message.take_receipt();
   // It is a plain tell from here on, but its sender waits for no credit.
-  if (remote_ != nullptr && message_batch_->has_waited) remote_->on_retained(message);
+  if (remote_ != nullptr && (is_running_slow_ || message_batch_->has_waited)) remote_->on_retained(message);
   const TurnResult result = shard.run(ctx_.turn, message, nullptr);
   count(ctx_.counters.messages);
   settle(message, result);
@@ -203,7 +247,8 @@ void MessageRun::run_other(Envelope& envelope) {
     case EnvelopeKind::acknowledgement:
       return tells_.run_acknowledgement(envelope);
     case EnvelopeKind::flush:
-      return run_flush(envelope);
+      if (!defer(envelope)) run_flush(envelope);
+      return;
     case EnvelopeKind::incompatible:
       return run_incompatible(envelope);
     default:
@@ -253,6 +298,7 @@ void MessageRun::run_unopened(const Shard* shard, const Envelope& message) {
     return sender_.refuse(message, DeadLetterReason::no_shard,
                           has_type ? "the entity's shard is not open on this host" : "the type is not open");
   }
+  if (shard->is_suspended() && !shard->is_closing()) return wait(message);
   const ShardTable::Durable* durable = shard->is_durable() ? &ctx_.shards.durable(*shard) : nullptr;
   const bool closes = durable == nullptr || durable->is_closing || durable->is_taken;
   if (closes && remote_ == nullptr) return sender_.refuse(message, DeadLetterReason::no_shard, why_closing);
@@ -289,7 +335,7 @@ void MessageRun::wait(const Envelope& envelope) {
     if (remote_ == nullptr || envelope.has_tell_mark() || waiting.envelopes.bytes() > paused_bytes_max)
       return sender_.refuse(
           envelope, DeadLetterReason::overloaded,
-          "too many messages are queued while the shard recovers or is under back-pressure");
+          "too many messages are queued while the shard recovers, is suspended or is under back-pressure");
     if (!std::exchange(paused_[{shard_key_of(envelope), envelope.sender(), envelope.decision()}], true))
       remote_->signal(EnvelopeKind::pause, shard_key_of(envelope), envelope.sender(), envelope.decision());
   }
@@ -300,12 +346,11 @@ void MessageRun::wait(const Envelope& envelope) {
 // Messages that were taken up may wait again. A sender ignores a pause while its route changes, so one that
 // keeps sending gets another.
 void MessageRun::resume_senders() {
-  const bool takes_up = !next_.empty() || (message_batch_ != nullptr && message_batch_->has_waited);
   for (auto next = paused_.begin(); next != paused_.end();) {
     const auto at = next++;
     const auto& [key, sender, decision] = at->first;
     at->second = false;
-    if (takes_up || waiting_.contains(key)) continue;
+    if (is_taking_up() || waiting_.contains(key)) continue;
     remote_->signal(EnvelopeKind::resume, key, sender, decision);
     paused_.erase(at);
   }
@@ -314,16 +359,18 @@ void MessageRun::resume_senders() {
 void MessageRun::take_up_waiting(const ShardKey& key) {
   if (const Shard* shard = ctx_.shards.find(key.first, key.second); shard != nullptr && shard->is_durable())
     shard->journal()->stop_deferring();
-  auto waiting = waiting_.extract(key);
-  if (waiting.empty()) return;
+  EnvelopeBuffer envelopes;
+  if (auto waiting = waiting_.extract(key)) envelopes = std::move(waiting.mapped().envelopes);
+  slow_.take_all(key, envelopes);  // these are newer, and must not run first
+  if (envelopes.empty()) return;
   if (message_batch_) next_.push_front({std::move(message_batch_), batch_at_});
   next_.push_front({std::make_unique<MessageBatch>()});
-  next_.front().message_batch->envelopes = std::move(waiting.mapped().envelopes);
+  next_.front().message_batch->envelopes = std::move(envelopes);
   next_.front().message_batch->has_waited = true;
 }
 
 void MessageRun::take_up_waiting() {
-  while (!waiting_.empty()) take_up_waiting(waiting_.begin()->first);
+  while (!waiting_.empty()) take_up_waiting(ShardKey(waiting_.begin()->first));
 }
 
 void MessageRun::refuse(Waiting& waiting, DeadLetterReason reason, std::string_view text) {
@@ -355,7 +402,8 @@ void MessageRun::tick() {
 
 void MessageRun::refuse_waiting() {
   for (auto& [key, waiting] : std::exchange(waiting_, {}))
-    refuse(waiting, DeadLetterReason::shard_lost, "the host shut down before the shard had opened its log");
+    refuse(waiting, DeadLetterReason::shard_lost,
+           "the host shut down while the message was waiting for its shard");
 }
 
 }  // namespace shoal::lanes

@@ -17,6 +17,7 @@
 #include "host/lanes/run/lookahead.hpp"
 #include "host/lanes/run/reliable_tells.hpp"
 #include "host/lanes/run/reply_run.hpp"
+#include "host/lanes/run/slow_queue.hpp"
 #include "host/lanes/send/outflow.hpp"
 
 namespace shoal::lanes {
@@ -30,11 +31,16 @@ class MessageRun {
   MessageRun(LaneContext& ctx, Outflow& outflow, ReliableTells& tells, std::function<void()> run_tasks)
       : ctx_(ctx), outflow_(outflow), tells_(tells), run_tasks_(std::move(run_tasks)) {}
 
-  // Runs at most `batches_max` batches. Returns false if there is no batch, or if back-pressure forbids
-  // running one.
+  // Runs at most `batches_max` batches in one time slice, and then the slow queue in another. Returns false
+  // if there is no message, or if back-pressure forbids running one.
   bool run(std::size_t batches_max = batches_at_once);
-  // Whether a batch is paused by back-pressure.
-  bool is_paused() const { return message_batch_ != nullptr || !next_.empty(); }
+  // Whether messages that have left the inbox wait for capacity or for the next time slice.
+  bool is_paused() const { return message_batch_ != nullptr || !next_.empty() || !slow_.empty(); }
+  // Whether some of the messages that `take_up_waiting` has scheduled have yet to be handled.
+  bool is_taking_up() const {
+    return !next_.empty() || (message_batch_ != nullptr && message_batch_->has_waited);
+  }
+  SlowQueue& slow() { return slow_; }
 
   // Called after an attempt to run a message that was queued at its entity. `result` says whether the message
   // was handled or stays queued.
@@ -66,6 +72,13 @@ class MessageRun {
 
   bool next_batch();
   void run_batch();
+  bool run_slow();
+  void note_duration(const Envelope& envelope);
+  bool defer(const Envelope& envelope);
+  // In a cluster, a message from an external caller first has to be routed to its shard's home.
+  bool is_routed(const Envelope& envelope) const {
+    return remote_ == nullptr || envelope.sender().somebody();
+  }
   void run_envelope(Envelope& envelope, const Heading& heading);
   void run_message(Envelope& message, const Heading& heading);
   void run_sample(Envelope& message, const Heading& heading);
@@ -96,6 +109,8 @@ class MessageRun {
   // The senders that were told to pause because a shard is not open. The value is true if the pause was sent
   // since the last tick.
   std::map<std::tuple<ShardKey, LaneAddress, DecisionStamp>, bool> paused_;
+  SlowQueue slow_;
+  bool is_running_slow_ = false;  // the current message comes from `slow_`, and not from `message_batch_`
   bool has_named_incompatible_tells_ = false;
 };
 

@@ -5,6 +5,10 @@
 //
 // One lane (worker thread) owns and uses the object.
 
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+
 #include "host/lanes/run/message_run.hpp"
 #include "host/lanes/run/record_run.hpp"
 
@@ -22,7 +26,12 @@ class ReadyRun {
   // entities.
   bool run_ready();
 
+  // Resumes the suspended shards if the lease has been extended. Requires: `is_lease_expired` is set.
+  void resume_if_leased();
+
  private:
+  std::optional<TimerQueue::Due> next_timer(std::int64_t now_ns);
+  void run_mailbox(const EntityRef& ready);
   bool evict();
   void run_retained(Shard& shard, const EntityRef& ready, const Retained& retained);
 
@@ -30,6 +39,8 @@ class ReadyRun {
   Outflow& outflow_;
   RecordRun& records_;
   MessageRun& messages_;
+  // The number of entries of the ready queue up to the last mailbox that has outlasted a time slice.
+  std::size_t unfinished_ = 0;
 };
 
 }  // namespace shoal::lanes

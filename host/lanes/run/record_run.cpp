@@ -13,8 +13,6 @@ namespace shoal::lanes {
 
 namespace {
 
-constexpr std::int64_t of_one_partition_ns = 4'000'000;
-
 // The shard's log has the record already: it is not run again.
 bool is_replayed(const LanePartition& partition, Offset offset) {
   if (offset >= partition.replayed_up_to) return false;
@@ -34,9 +32,8 @@ bool RecordRun::run() {
   if (!running_ && !take_batch()) return false;
   SourceReader& reader = *running_->reader;
   LanePartition& partition = *running_->partition;
-  const std::int64_t until_ns = ctx_.steady_ns() + of_one_partition_ns;
-  while (run_batch() && outflow_.capacity().for_record() && nobody_waits() &&
-         ctx_.turn.steady_now_ns() < until_ns) {
+  ctx_.begin_slice(ctx_.steady_ns());
+  while (run_batch() && outflow_.capacity().for_record() && nobody_waits() && !ctx_.slice.is_over()) {
     const auto batch = reader.take_from(partition);
     if (!batch) break;
     begin_batch(reader, *batch);
@@ -67,7 +64,7 @@ void RecordRun::begin_batch(SourceReader& reader, const SourceReader::Batch& bat
   batch.partition->shard->sample_keys(batch.records);
 }
 
-// Returns false if back-pressure pauses the batch.
+// Returns false if back-pressure or the end of the time slice pauses the batch.
 bool RecordRun::run_batch() {
   ctx_.begin_turns(ctx_.steady_ns());
   LanePartition& partition = *running_->partition;
@@ -88,12 +85,14 @@ bool RecordRun::run_batch() {
       if (!outflow_.capacity().for_record()) return false;
     }
     run_record(partition, running_->records[running_->next++], look_ahead());
+    if (ctx_.slice.ends_with_turn()) break;
   }
   note_plain_tells(*partition.shard);
+  if (ShardJournal* journal = partition.shard->journal()) journal->positions().sum_up_record();
+  if (running_->next < running_->records.size()) return false;
   const auto latency_ns = static_cast<std::uint64_t>(ctx_.steady_ns() - running_->taken_ns);
   ctx_.counters.record_latency.add(latency_ns, running_->records.size());
   ctx_.counters.record_latency_total.add(latency_ns, running_->records.size());
-  if (ShardJournal* journal = partition.shard->journal()) journal->positions().sum_up_record();
   running_->reader->release();
   running_.reset();
   return true;

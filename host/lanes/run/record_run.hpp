@@ -25,7 +25,7 @@ class RecordRun {
   // Runs the next batch, or the rest of a paused batch. Returns false if there is no batch, or if
   // back-pressure forbids running one.
   bool run();
-  // Returns the shard whose batch is paused by back-pressure, or null.
+  // Returns the shard whose batch is paused by back-pressure or by the end of its time slice, or null.
   const Shard* paused() const { return running_ ? running_->partition->shard : nullptr; }
   // Abandons the paused batch if it belongs to this shard. The batch's unprocessed records will be consumed
   // again.

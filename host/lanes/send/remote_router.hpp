@@ -103,7 +103,8 @@ class RemoteRouter {
   std::set<ShardKey> run(bool is_quiet);
   bool has_moves() const { return routes_.has_moves(); }
   // Sends and acknowledges leave flushes, which a leaving host sends for all shards at once.
-  // Requires: no batch is paused, because such a batch may have messages to return.
+  // Requires: no messages that have waited for a shard are being taken up, since they may have to be
+  // returned.
   void run_leave_flushes();
   bool has_leave_flushes() const { return leave_flushes_.is_busy(); }
   // Whether this host is about to leave, and only waits for the replies to the asks that it has forwarded.

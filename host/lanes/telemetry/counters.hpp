@@ -31,7 +31,7 @@ inline constexpr std::chrono::milliseconds tick_interval{100};
 // Why a lane does not consume from a partition.
 enum class PauseReason : std::uint8_t {
   none,        // the lane is consuming
-  held,        // the partition has failed, or its source is paused
+  held,        // the partition has failed, its source is paused, or its shard is suspended
   journal,     // the partition's shard waits for its log
   unfinished,  // the limit of in-flight records is reached
   retained,    // too many bytes of the partition's records are queued at their entities

@@ -86,6 +86,9 @@ shoal_test(unit_host_lanes LABEL unit PARTS 24
     run/reliable_tells_test.cpp
     run/reply_run_test.cpp
     context/shard_table_test.cpp
+    context/time_slice_test.cpp
+    context/turn_lease_test.cpp
+    run/slow_queue_test.cpp
     intake/source_reader_test.cpp
     send/store_backlog_test.cpp
     remote/wire_test.cpp

@@ -85,5 +85,24 @@ TEST_F(CloseWithStopMessageTest, AnEntityThatDoesNotStopHoldsItOnlyUntilTheLimit
   EXPECT_EQ(notes("c1", "a0 3"), "a0 3");
 }
 
+using LeasedLanes = ScriptLanes;
+
+TEST_F(LeasedLanes, ALaneResumesWithANewLeaseAndStopsWithoutOne) {
+  Lane& lane = lane_of("a0");
+  lane.set_lease({}, {});
+  tell("a0", "read");
+  await_tick(lane);
+  await_tick(lane);
+  EXPECT_EQ(entities(), 0U);
+  lane.set_lease(Clock::time_point::max(), std::chrono::system_clock::time_point::max());
+  EXPECT_TRUE(grows_to(1));
+  lane.set_lease({}, {});
+  tell("a0", "read");
+  for (const auto& one : lanes_) one->drain();
+  EXPECT_TRUE(comes_true([&] { return lane.ended(); }));
+  EXPECT_EQ(entities(), 0U);
+  EXPECT_EQ(dead_letters(DeadLetterReason::shard_lost), 1U);
+}
+
 }  // namespace
 }  // namespace shoal::lanes

@@ -191,6 +191,9 @@ LaneOptions LanePartTest::options() {
   made.clock.context = this;
   made.clock.wall = made.clock.steady = [](void* self) {
     LanePartTest& test = *static_cast<LanePartTest*>(self);
+    for (; test.ns_per_turn_ > 0 && test.timed_turns_ < test.turns_.size(); ++test.timed_turns_) {
+      if (test.turns_[test.timed_turns_].starts_with("a0 ")) test.now_ns_ += test.ns_per_turn_;
+    }
     return test.now_ns_ += test.ns_per_clock_read_;
   };
   return made;

@@ -73,6 +73,7 @@ class LanePartTest : public testing::Test {
   std::int64_t ns_per_clock_read_ = 0;  // the clock moves so much whenever it is read
   Lines turns_;                         // "ID BODY", or "ID on_timer" and the like
   Lines answers_;
+  std::int64_t ns_per_turn_ = 0;  // the clock moves so much for each entry of `turns_` that is of "a0"
   std::vector<Issue> issues_;
   FakeProducer producer_;
   FakeTopic topic_;
@@ -81,6 +82,8 @@ class LanePartTest : public testing::Test {
   shoal_entity_type table_;
   const TypeNumber type_ = journal::type_number("fake");
   const std::shared_ptr<PartitionCounters> counters_ = std::make_shared<PartitionCounters>();
+
+  std::size_t timed_turns_ = 0;  // the entries of `turns_` that have moved the clock
 
   LaneContext ctx_{options()};
   Outflow outflow_{ctx_};
