@@ -109,7 +109,6 @@ class Host {
   void open_types();
   Result<void> start_sharding();
   void end_if_downed() const;
-  bool is_ready() const;
   void poll_parts();
   void publish_load();
   void reload();
@@ -513,11 +512,6 @@ void Host::reload() {
                    [this, reload] { host_control_->reload_applied(reload); });
 }
 
-bool Host::is_ready() const {
-  const std::vector<management::Check> checks = host_control_->readiness();
-  return std::all_of(checks.begin(), checks.end(), [](const auto& check) { return check.ok; });
-}
-
 // A downed host must exit immediately, because the remaining members rely on that and take over its entities.
 void Host::end_if_downed() const {
   if (!has_left() || !node::is_unwanted(cluster_->ended()->reason)) return;
@@ -539,7 +533,7 @@ void Host::poll_parts() {
   loading_->poll(steady_clock::now());
   host_control_->poll(steady_clock::now());
   if (cluster_ && load_.is_due(steady_clock::now())) publish_load();
-  notifier_.poll(steady_clock::now(), [this] { return is_ready(); });
+  notifier_.poll(steady_clock::now(), [this] { return management::is_ready(host_control_->health()); });
 }
 
 // Publishes this host's load to the other members.

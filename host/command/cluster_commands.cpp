@@ -21,8 +21,8 @@ Result<Frame> check_health(const Client& client) {
   SHOAL_TRY(reply, client.call(endpoints::show_cluster, {}));
   if (const std::string issue = cluster_issue(reply.value); !issue.empty())
     return error(ErrorCode::unavailable, issue);
-  if (const auto ready = client.call(endpoints::readyz, {}); !ready)
-    return error(ready.error().code, "the host is not ready: {}", ready.error().message);
+  if (const auto healthy = client.call(endpoints::healthz, {}); !healthy)
+    return error(healthy.error().code, "the host is unhealthy: {}", healthy.error().message);
   return client.in_format({members_text(reply.value)}, reply.json);
 }
 
@@ -48,7 +48,7 @@ std::string acknowledgement_text(const management::AkkaMessage& reply) { return 
 void add_cluster_members(const Command& command) {
   auto& waits = command.state<bool>();
   command.flag("--exit-when-healthy", waits,
-               "Wait up to --timeout until the host is ready and the membership has converged");
+               "Wait up to --timeout until the host is healthy and the membership has converged");
   const Client& client = add_client(command);
   const Watch& watch = add_watch(command);
   command.footer("Exit code 10 if --exit-when-healthy times out.");

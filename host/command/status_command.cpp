@@ -9,16 +9,16 @@
 namespace shoal::command {
 
 void add_status_command(const Command& root) {
-  const Command command = root.add("status", "Show a host's readiness, sources, sinks and types");
+  const Command command = root.add("status", "Show a host's health, sources, sinks and types");
   const Client& client = add_client(command);
   const Watch& watch = add_watch(command);
-  command.footer("Exit code 10 if the host is not ready.");
+  command.footer("Exit code 10 if the host is not ready, or is unhealthy.");
   command.action([&] {
     return show(watch, client.format, [&]() -> Result<Frame> {
       SHOAL_TRY(reply, client.call(endpoints::show_status, {}));
       const auto status = nlohmann::ordered_json::parse(reply.json, nullptr, false);
       return client.in_format(
-          {status_text(status), is_ready(status) ? process::exit_ok : process::exit_unhealthy}, reply.json);
+          {status_text(status), is_healthy(status) ? process::exit_ok : process::exit_unhealthy}, reply.json);
     });
   });
 }

@@ -29,7 +29,7 @@ struct Node {
   // tells.
   std::uint32_t tell_hold_ms = 1'000;
   std::uint32_t turn_warning_ms = 5'000;  // warn about a handler that runs longer; 0 disables this
-  // The host becomes unready if a partition or a reliable tell makes no progress for this long.
+  // The host becomes unhealthy if a partition or a reliable tell makes no progress for this long.
   std::uint32_t progress_warning_ms = 60'000;
   std::uint64_t memory_limit_bytes = 0;  // 0 selects the cgroup's limit, or the machine's memory
   // Passivate entities at this percentage of the limit; 0 disables this.

@@ -256,7 +256,7 @@ constexpr std::array all_keys = {
         "A turn that runs longer is logged and makes the host unready; 0 disables the check."),
     node_integer<&Node::progress_warning_ms>(
         "progress_warning_ms", "60_000", 100, day_ms, "ms",
-        "The host becomes unready if a partition or a reliable tell makes no progress for this long."),
+        "The host becomes unhealthy if a partition or a reliable tell makes no progress for this long."),
     node_integer<&Node::memory_limit_bytes>(
         "memory_limit_bytes", "0", 0, memory_bytes_max, "bytes",
         "The host's memory limit; 0 uses the cgroup's limit, or the machine's memory."),

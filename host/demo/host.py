@@ -76,7 +76,7 @@ class Host(Child):
     def is_ready(self):
         """Raises NoAnswer with the reasons where it is not."""
         status = self._call("/v1/status")
-        if not status["ready"]:
+        if not status["healthy"]:
             raise NoAnswer(f"{self.name} is not ready: {'; '.join(status['reasons'])}")
         return True
 

@@ -60,7 +60,7 @@ void Commands::step(Pending& pending) {
   const std::string& module = pending.command.module;
   const std::int64_t age_ms = now_ms_ - pending.since_ms.value_or(now_ms_);
   if (age_ms >= (pending.number ? answer_timeout_ms : commit_timeout_ms)) {
-    const std::string advice = fmt::format(": check /readyz and `shoal module show {}`", module);
+    const std::string advice = fmt::format(": check /healthz and `shoal module show {}`", module);
     return std::exchange(pending.done, {})(
         pending.number
             ? error(ErrorCode::deadline, "the command is still in progress{}", advice)

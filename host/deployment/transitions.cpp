@@ -271,7 +271,7 @@ bool has_loaded_new_file(const Deployment& current, const Answer& answer) {
 std::string timeout_reason(const Deployment& current, const Answer* late) {
   if (late != nullptr && has_loaded_new_file(current, *late)) {
     return fmt::format(
-        "the lanes of member {} have not taken it within 30 s: see its /readyz for a turn that does not end",
+        "the lanes of member {} have not taken it within 30 s: see its /healthz for a turn that does not end",
         late->member.name);
   }
   return fmt::format("{} loaded it within 30 s: see its log, and what the module's init waits for",
@@ -479,7 +479,7 @@ std::string unfinished_shards(const Deployment& current, const Answers& answers)
     if (is_idle && (!totals.is_durable || (finished == 0 && current.allowed.has(Loss::reset)))) continue;
     if (is_idle && finished == 0) {
       return fmt::format(
-          "the durable type {} runs on no member, so its logs can't be checked: see /readyz, or accept that "
+          "the durable type {} runs on no member, so its logs can't be checked: see /healthz, or accept that "
           "with --allow reset",
           name);
     }

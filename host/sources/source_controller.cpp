@@ -225,11 +225,13 @@ SourceController::Clock::time_point SourceController::next_check(Clock::time_poi
 void SourceController::step(Source& source) {
   if (source.state != State::waiting) return watch(source);
   if (!source.opening.is_due(Clock::now())) return;
+  const bool has_type = require_generation(source.config->type).has_value();
   if (const auto opened = open(source); !opened) {
     source.opening.failed(Clock::now(), random_());
     const ErrorCode code = opened.error().code;
     source.is_refused =
         code == ErrorCode::not_found || code == ErrorCode::refused || code == ErrorCode::bad_config;
+    source.is_misconfigured = source.is_refused && has_type;
     set_state(source, State::waiting, opened.error().message);
   } else {
     source.opening.succeeded();
@@ -411,19 +413,23 @@ std::string SourceController::state_of(const Source& source) const {
 }
 
 std::vector<management::Check> SourceController::checks() const {
+  using management::Severity;
   const std::lock_guard lock(mutex_);
   std::vector<management::Check> checks;
-  checks.push_back({"kafka", kafka_reason_.empty(), kafka_reason_});
+  checks.push_back(
+      management::Check{"kafka"}.add(has_tried_ ? Severity::unhealthy : Severity::starting, kafka_reason_));
+  management::Check outputs{"outputs"};
   const auto fatal = options_.producer->fatal_error();
-  std::string outputs = fatal ? fatal->message : outputs_reason_;
-  for (std::uint32_t lane = 0; lane < options_.lanes->count(); ++lane) {
-    const std::string letters = options_.lanes->lane(LaneIndex{lane}).counters().retained_letters.text();
-    if (!letters.empty()) outputs += (outputs.empty() ? "" : "; ") + letters;
-  }
-  checks.push_back({"outputs", outputs.empty(), outputs});
+  outputs.add(fatal ? Severity::fatal : Severity::unhealthy, fatal ? fatal->message : outputs_reason_);
+  for (std::uint32_t lane = 0; lane < options_.lanes->count(); ++lane)
+    outputs.add(Severity::unhealthy,
+                options_.lanes->lane(LaneIndex{lane}).counters().retained_letters.text());
+  checks.push_back(std::move(outputs));
   for (const auto& source : sources_) {
-    const std::string reason = whole_reason(*source);
-    checks.push_back({"source-" + source->config->name, reason.empty(), reason});
+    const bool is_starting = source->state == State::waiting && !source->is_misconfigured &&
+                             (!is_in_cluster() || is_loaded(source->config->type));
+    checks.push_back(management::Check{"source-" + source->config->name}.add(
+        is_starting ? Severity::starting : Severity::unhealthy, whole_reason(*source)));
   }
   return checks;
 }

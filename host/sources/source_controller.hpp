@@ -148,6 +148,7 @@ class SourceController {
     std::string start_lookup_error;  // the error of the last lookup of start offsets
     // Consuming starts once entities can send messages to this type.
     std::string awaited_type;
+    std::atomic<bool> is_misconfigured{false};  // like `is_refused`, but not for a type that is still loading
     // Only the [sources] thread uses the remaining members.
     Retry opening{{500, 5'000}};
     Retry starting{{500, 5'000}};

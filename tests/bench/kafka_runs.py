@@ -118,7 +118,7 @@ class Runs:
         host = self.host("counted", topic, lanes, node=replacement.NODE, **more)
 
         def replace():
-            host.wait(lambda: host.get("/readyz")[0] == 200 and records_done(host), "records are counted")
+            host.wait(lambda: host.get("/healthz")[0] == 200 and records_done(host), "records are counted")
             replacement.run(host, self.module)
             assert records_done(host) < records * 0.8, "the replacement has left too few records to measure"
 

@@ -96,7 +96,7 @@ def remote_driver(build):
             member = Member(role, port, [f"127.0.0.1:{ports[0]}"], cluster, tables)
             hosts.append(stack.enter_context(member).start())
         for host in hosts:
-            host.wait(lambda host=host: host.get("/readyz")[0] == 200, "it is ready")
+            host.wait(lambda host=host: host.get("/healthz")[0] == 200, "it is ready")
         yield Driver(hosts[0])
 
 

@@ -159,25 +159,25 @@ class HostCase(unittest.TestCase):
         load.start()
         return load
 
-    def wait_unready(self, host, *words, seconds=60.0):
-        """The host lives, is not ready, and says why, in `/readyz` and in its status."""
+    def wait_unhealthy(self, host, *words, seconds=60.0, livez=200):
+        """The host is unhealthy, and says why, in `/healthz` and in its status."""
 
         def says():
-            code, text = host.get("/readyz?verbose")
+            code, text = host.get("/healthz?verbose")
             return code == 503 and all(word in text for word in words)
 
-        host.wait(says, f"/readyz says {words}", seconds, every=0.1)
-        self.assertEqual(200, host.get("/livez")[0])
+        host.wait(says, f"/healthz says {words}", seconds, every=0.1)
+        self.assertEqual(livez, host.get("/livez")[0])
 
         def status_has_reason():
             status = host.status()
             reasons = " ".join(status["reasons"])
-            return not status["ready"] and all(word in reasons for word in words)
+            return not status["healthy"] and all(word in reasons for word in words)
 
         host.wait(status_has_reason, f"the status says {words}", seconds, every=0.1)
 
     def wait_ready(self, host, seconds=60.0):
-        host.wait(lambda: host.get("/readyz?verbose")[0] == 200, "the host is ready", seconds, every=0.1)
+        host.wait(lambda: host.get("/healthz?verbose")[0] == 200, "the host is ready", seconds, every=0.1)
 
     def produce(self, topic, wanted):
         topics.produce(self.bootstrap, topic, wanted)

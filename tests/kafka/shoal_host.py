@@ -95,7 +95,7 @@ class Host:
 
     def start_ready(self, seconds=60.0):
         self.start()
-        self.wait(lambda: self.get("/readyz?verbose")[0] == 200, "the host is ready", seconds)
+        self.wait(lambda: self.get("/healthz?verbose")[0] == 200, "the host is ready", seconds)
         return self
 
     def wait(self, condition, what, seconds=60.0, every=0.02, progress=lambda: None):

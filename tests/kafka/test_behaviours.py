@@ -1,6 +1,6 @@
 """What a host does when Kafka or a record is not as it should be: a named behaviour each, from outside.
 
-Each test makes one thing wrong with a real broker, reads what `/readyz` and the status say about it, and
+Each test makes one thing wrong with a real broker, reads what `/healthz` and the status say about it, and
 where it can be mended mends it and sees the host go on. The broker's default replication factor cannot
 be met by its one node, so that the host cannot create a topic by itself.
 """
@@ -21,7 +21,8 @@ class Behaviours(HostCase):
     def test_missing_topic_is_named_and_read_once_it_is_there(self):
         host = self.make_host("late", dead_letter_topic="")
         host.start()
-        self.wait_unready(host, "late")
+        self.wait_unhealthy(host, "late")
+        host.wait(lambda: host.get("/readyz")[0] == 200, "a missing topic does not make the host unready")
         topics.create(self.bootstrap, {"late": 3})
         self.wait_ready(host)
         self.produce("late", records(50))
@@ -35,7 +36,7 @@ class Behaviours(HostCase):
         host = Host(tables)
         self.addCleanup(host.close)
         host.start()
-        self.wait_unready(host, "no-out")
+        self.wait_unhealthy(host, "no-out")
         self.assertEqual(0, host.source()["in_total"])
         topics.create(self.bootstrap, {"no-out": 1})
         self.wait_ready(host)
@@ -46,7 +47,8 @@ class Behaviours(HostCase):
         self.addCleanup(with_its_own.close)
         host = self.make_host("absent", with_its_own.bootstrap, dead_letter_topic="")
         host.start()
-        self.wait_unready(host, "kafka.bootstrap_servers")
+        self.wait_unhealthy(host, "kafka.bootstrap_servers")
+        self.assertEqual(503, host.get("/readyz")[0])
         with_its_own.start()
         topics.create(with_its_own.bootstrap, {"absent": 2, "out": 1})
         self.wait_ready(host)
@@ -108,7 +110,7 @@ class Behaviours(HostCase):
         self.produce("held", [*records(5), (b"key", b"fail")])
         host = self.make_host("held")
         host.start()
-        self.wait_unready(host, "held.dead-letters")
+        self.wait_unhealthy(host, "held.dead-letters")
         self.assertEqual(0, host.source()["in_total"])
         topics.create(self.bootstrap, {"held.dead-letters": 1})
         self.wait_ready(host)
@@ -124,9 +126,9 @@ class Behaviours(HostCase):
         host = self.enterContext(shoal_host.Host(tables)).start_ready()
         order = {"type": "chest", "id": "b", "coins": 7, "then": "fail"}
         self.assertEqual(200, host.ask("chest", "a", "send", order)[0])
-        self.wait_unready(host, "of-chests could not be created")
+        self.wait_unhealthy(host, "of-chests could not be created")
         host.kill()
-        self.wait_unready(host.start(), "of-chests could not be created")
+        self.wait_unhealthy(host.start(), "of-chests could not be created")
         topics.create(self.bootstrap, {"of-chests": 1})
         host.wait_equal([b"b"], lambda: [one.key for one in topics.read(self.bootstrap, "of-chests")], "keys")
         self.wait_ready(host)

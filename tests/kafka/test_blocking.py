@@ -154,13 +154,13 @@ class Blocking(ScriptCase):
         for gate in gates:
             gate.wait_reached()
         trouble = "each of the 2 threads of type blocking has been running one turn"
-        host.wait(lambda: trouble in host.get("/readyz?verbose")[1], "the host is not ready")
+        host.wait(lambda: trouble in host.get("/healthz?verbose")[1], "the host is not ready")
         warning = "blocking thread 0 has been running one turn"
         host.wait(lambda: warning in host.log(), "the thread is named in the log")
         host.wait_equal({"a", "b"}, lambda: {turn["id"] for turn in self.blocking(host)["stuck"]}, "stuck")
         gates[0].open()
         # One thread is free again: the other turn is told of, and is no reason not to be ready.
-        host.wait(lambda: host.get("/readyz")[0] == 200, "the host is ready")
+        host.wait(lambda: host.get("/healthz")[0] == 200, "the host is ready")
         host.wait(lambda: [turn["id"] for turn in self.blocking(host)["stuck"]] == ["b"], "b is told of")
         self.assertIn('shoal_blocking_threads{type="blocking"} 2', host.get("/metrics")[1])
         running = 'shoal_blocking_turns_running{type="blocking"} 1'

@@ -48,7 +48,7 @@ class BrokerFaults(HostCase):
     def test_broker_gone(self):
         host, load = self.begin("gone")
         self.broker.kill()
-        self.wait_unready(host, "kafka", "kafka.bootstrap_servers")
+        self.wait_unhealthy(host, "kafka", "kafka.bootstrap_servers")
         Quiet(host).check(GONE_SECONDS)
         self.broker.start()
         self.wait_ready(host)
@@ -60,7 +60,7 @@ class BrokerFaults(HostCase):
         # While five requests of a producer are open and more records wait, librdkafka's sending thread spins.
         quiet = Quiet(host, but="rdk:broker1")
         self.broker.pause()
-        self.wait_unready(host, "kafka", "no broker answers in time")
+        self.wait_unhealthy(host, "kafka", "no broker answers in time")
         quiet.check(SLOW_SECONDS)
         self.broker.resume()
         self.wait_ready(host)

@@ -153,7 +153,7 @@ class ClusterSources(HostCase):
         topics.produce(self.bootstrap, "front", ONES, PYTHON)
         tables = self.adding(role="back")
         a = self.member("a", {name: table for name, table in tables.items() if name != "sources"})
-        a.wait(lambda: "on a member with role back" in a.get("/readyz?verbose")[1], "a has no home to ask")
+        a.wait(lambda: "on a member with role back" in a.get("/healthz?verbose")[1], "a has no home to ask")
         b = self.member("b", tables, {**PATIENT, "roles": ["back"]})
         self.wait_done([b], len(ONES))
         self.check_sums(a)
@@ -166,7 +166,7 @@ class ClusterSources(HostCase):
         a.wait_shards("register", {"a": 64})
         b = self.member("b", tables)
         words = ("4 partitions, but type register has 64 shards", "configure source records on all members")
-        b.wait(lambda: all(each in b.get("/readyz?verbose")[1] for each in words), "b says what to do")
+        b.wait(lambda: all(each in b.get("/healthz?verbose")[1] for each in words), "b says what to do")
         self.assertEqual(0, a.stop(), a.log())
         b.wait_shards("register", {"b": PARTITIONS})
         self.wait_done([b], len(ONES))
@@ -192,29 +192,29 @@ class ClusterSources(HostCase):
             check(host)
             self.assertEqual(0, host.stop(), host.log())
 
-        run(tables, lambda host: self.wait_unready(host, "by crc32", "types.register.partitioner"))
+        run(tables, lambda host: self.wait_unhealthy(host, "by crc32", "types.register.partitioner"))
         run({**self.adding(durability="state", partitioner="crc32"), **journal}, self.check_sums)
-        run({**tables, "modules": []}, lambda host: self.wait_unready(host, "2, 3: no member can run"))
+        run({**tables, "modules": []}, lambda host: self.wait_unhealthy(host, "2, 3: no member can run"))
         run(tables, self.check_sums)
 
     def test_a_member_without_the_module_is_ready_while_another_reads(self):
         self.begin("lacks")
         a = self.member("a", {name: table for name, table in self.echo().items() if name != "modules"})
-        self.wait_unready(a, "source-records", "no member can run type echo")
+        self.wait_unhealthy(a, "source-records", "no member can run type echo")
         self.assertEqual("held", a.source()["state"])
         b = self.member("b", self.echo())
         self.wait_reads(b, PARTITIONS)
         self.wait_reads(a, 0)
         # The topic was empty, so the cluster has taken Java's partitioner.
         topics.produce(self.bootstrap, "lacks", records(100), PYTHON)
-        self.wait_unready(b, "by crc32 it would belong", "stop all members", "types.echo.partitioner")
+        self.wait_unhealthy(b, "by crc32 it would belong", "stop all members", "types.echo.partitioner")
 
     def test_a_source_whose_message_the_type_does_not_have_holds_by_name(self):
         self.begin("unknown")
         self.produce("unknown", records(100))
         hosts = [self.member(name, self.echo(message="nothing")) for name in "ab"]
         for host in hosts:
-            self.wait_unready(host, "source 'records'", "type echo has no message 'nothing'")
+            self.wait_unhealthy(host, "source 'records'", "type echo has no message 'nothing'")
         hosts[0].wait_members({"a": "Up", "b": "Up"})
         for host in hosts:
             self.assertEqual(0, host.source()["in_total"])
@@ -243,7 +243,7 @@ class ClusterSources(HostCase):
             for key in keys:
                 code, reply = b.ask("account", key, "add", {"by": 1, "then": then})
                 self.assertEqual(200, code, reply)
-        self.wait_unready(b, "retains outputs that cannot be sent", "sink 'alerts'")
+        self.wait_unhealthy(b, "retains outputs that cannot be sent", "sink 'alerts'")
         b.wait_shards("register", {"b": 1})
         code, problem = b.ask("register", "x", "add", {"by": 1, "then": "alert"})
         self.assertNotEqual(200, code)
@@ -264,7 +264,7 @@ class ClusterSources(HostCase):
         b = self.member("b", {name: table for name, table in tables.items() if name != "sinks"})
         self.wait_reads(b, 2)
         self.produce("holds", records(100))
-        self.wait_unready(b, "source-records", "which only other members have")
+        self.wait_unhealthy(b, "source-records", "which only other members have")
         self.assertEqual((0, 0), (b.source()["done_total"], b.source()["dead_letters_total"]))
         self.assertEqual(0, b.stop(), b.log())
         self.wait_done([a], 100)

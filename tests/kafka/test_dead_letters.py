@@ -81,7 +81,7 @@ class DeadLetters(HostCase):
         host = self.make("closed", {"max.message.bytes": "10"})
         self.produce("closed", [(b"key", b"fail"), *records(10)])
         host.start()
-        self.wait_unready(host, "outputs", "closed.dead-letters", "max.message.bytes")
+        self.wait_unhealthy(host, "outputs", "closed.dead-letters", "max.message.bytes")
         host.wait_equal(10, lambda: host.source()["done_total"], "finished records")
         topics.alter(self.bootstrap, "closed.dead-letters", {"max.message.bytes": "100000"})
         self.wait_ready(host)

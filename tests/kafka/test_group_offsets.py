@@ -1,6 +1,6 @@
 """Who else touches a source's group or its rights, and partitions that have records and do not move.
 
-Each is made to happen on a real broker beside a running host; the host says it in `/readyz` or as a warning,
+Each is made to happen on a real broker beside a running host; the host says it in `/healthz` or as a warning,
 goes on when it is over, and reads nothing twice after a restart.
 """
 
@@ -41,7 +41,7 @@ class GroupOffsets(HostCase):
 
         def warned():
             warns = any(all(word in one for word in words) for one in host.source()["warnings"])
-            return warns and host.get("/readyz?verbose")[0] == 200
+            return warns and host.get("/healthz?verbose")[0] == 200
 
         host.wait(warned, f"the host is ready and warns of {words}", every=0.1)
 
@@ -87,7 +87,7 @@ class GroupOffsets(HostCase):
         other.subscribe(["joined"])
         host.wait(lambda: other.poll(0.1) and other.assignment(), "a consumer has joined")
         self.produce("joined", records(10))
-        self.wait_unready(host, "offsets of", "a consumer has joined group joined", "its own group")
+        self.wait_unhealthy(host, "offsets of", "a consumer has joined group joined", "its own group")
         other.unsubscribe()
         self.wait_ready(host)
         self.wait_committed(host, "joined")
@@ -108,8 +108,8 @@ class GroupOffsets(HostCase):
         topics.wait_applied(self.bootstrap)
         self.produce("uncommitted", records(10))
         self.produce("unread", records(10))
-        self.wait_unready(committing, "offsets of 2 partitions", "GROUP_AUTHORIZATION_FAILED")
-        self.wait_unready(reading, "unread/", "made no progress", "TOPIC_AUTHORIZATION_FAILED")
+        self.wait_unhealthy(committing, "offsets of 2 partitions", "GROUP_AUTHORIZATION_FAILED")
+        self.wait_unhealthy(reading, "unread/", "made no progress", "TOPIC_AUTHORIZATION_FAILED")
         self.change_rights("--remove", "--group", "uncommitted", "--topic", "unread")
         for host, topic in ((committing, "uncommitted"), (reading, "unread")):
             self.wait_ready(host)
@@ -155,7 +155,7 @@ class GroupOffsets(HostCase):
         host = self.begin("hanging", partitions=1)
         open_one = self.transaction("hanging", 5)
         self.produce("hanging", records(5))
-        self.wait_unready(host, "hanging/0", "from offset 20 on", "an open transaction")
+        self.wait_unhealthy(host, "hanging/0", "from offset 20 on", "an open transaction")
         open_one.commit_transaction(60)
         self.wait_ready(host)
         host.wait_finished(30)

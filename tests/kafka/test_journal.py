@@ -215,8 +215,8 @@ class Topics(OnBroker, unittest.TestCase):
             return {name: entry.value for name, entry in future.result().items()}
 
     def says(self, host, wanted):
-        """Whether `/readyz` does, as the reason why the host is not ready."""
-        code, body = host.get("/readyz?verbose")
+        """Whether `/healthz` does, as the reason why the host is not ready."""
+        code, body = host.get("/healthz?verbose")
         return code == 503 and wanted in json.dumps(body)
 
     def add(self, host):
@@ -242,9 +242,9 @@ class Topics(OnBroker, unittest.TestCase):
         host = self.make_host(self.REGISTER).start()
         wanted = f"topic {self.topic()} has retention.ms=3600000, which would lose records: set it to -1"
         host.wait(lambda: wanted in host.log(1000), "the host names the setting")
-        host.wait(lambda: self.says(host, wanted), "so does /readyz")
+        host.wait(lambda: self.says(host, wanted), "so does /healthz")
         topics.alter(self.broker.bootstrap, self.topic(), {**right, "retention.ms": "-1"})
-        host.wait(lambda: host.get("/readyz")[0] == 200, "the host is ready")
+        host.wait(lambda: host.get("/healthz")[0] == 200, "the host is ready")
         self.assertEqual(1, host.log(1000).count(wanted), "it is said once")
         self.assertEqual(1, self.add(host))
 
@@ -293,9 +293,9 @@ class Topics(OnBroker, unittest.TestCase):
         hosts[0].start_ready()
         self.assertEqual(1, self.add(hosts[0]))
         hosts[1].start()
-        hosts[1].wait(lambda: self.says(hosts[1], "belongs to host of-orders, which"), "/readyz names it")
+        hosts[1].wait(lambda: self.says(hosts[1], "belongs to host of-orders, which"), "/healthz names it")
         for words in ("host of-payments feeds it from", "another journal.kafka_topic_prefix"):
-            hosts[1].wait(lambda: self.says(hosts[1], words), f"/readyz says {words}")
+            hosts[1].wait(lambda: self.says(hosts[1], words), f"/healthz says {words}")
         self.assertEqual(2, self.add(hosts[0]), "it goes on")
         self.assertEqual(0, hosts[1].stop())
         renamed = self.make_fed("payments", renamed_topics="accept").start_ready()
@@ -350,7 +350,7 @@ class Topics(OnBroker, unittest.TestCase):
         topics.produce(bootstrap, copy, [(each.key, each.value, each.partition) for each in copied])
         host = self.make_host(types, kafka_topic_prefix="copy-" + self.prefix).start()
         wanted = f"topic {copy} partition 1: the log is a copy with other offsets"
-        host.wait(lambda: self.says(host, wanted), "/readyz names the copy")
+        host.wait(lambda: self.says(host, wanted), "/healthz names the copy")
         self.assertEqual(0, host.stop())
         left = topics.read(bootstrap, copy)
         self.assertCountEqual([each.value for each in copied], [each.value for each in left])
@@ -360,7 +360,7 @@ class Topics(OnBroker, unittest.TestCase):
         host = self.make_host(self.REGISTER).start()
         wanted = f"topic {self.topic()} has 3 partitions, but type register has 1 shards"
         host.wait(lambda: wanted in host.log(1000), "the host names the counts")
-        host.wait(lambda: self.says(host, wanted), "so does /readyz")
+        host.wait(lambda: self.says(host, wanted), "so does /healthz")
         self.assertEqual(0, host.stop())
 
     def test_a_broker_that_stands_still_is_named(self):
@@ -371,9 +371,9 @@ class Topics(OnBroker, unittest.TestCase):
         client.start()
         self.addCleanup(self.broker.resume)
         self.broker.pause()
-        host.wait(lambda: self.says(host, "the journal's broker is not responding"), "so does /readyz")
+        host.wait(lambda: self.says(host, "the journal's broker is not responding"), "so does /healthz")
         self.broker.resume()
-        host.wait(lambda: host.get("/readyz")[0] == 200, "the host is ready")
+        host.wait(lambda: host.get("/healthz")[0] == 200, "the host is ready")
 
     def test_a_topic_that_is_deleted_or_made_anew_is_named(self):
         host = self.make_host(self.REGISTER).start_ready()
@@ -405,7 +405,7 @@ class Topics(OnBroker, unittest.TestCase):
 
     def wait_named(self, host, what):
         wanted = f"topic {self.topic()} {what}, and its contents are lost"
-        host.wait(lambda: self.says(host, wanted), f"/readyz says that it {what}")
+        host.wait(lambda: self.says(host, wanted), f"/healthz says that it {what}")
         host.says(wanted)
         self.assertEqual(1, host.log(1000).count(wanted), "it is said once")
 
@@ -439,12 +439,12 @@ class Topics(OnBroker, unittest.TestCase):
         asking.start()
         wanted = "the journal is blocked: no broker"
         host.wait(lambda: wanted in host.log(1000), "the host says what it waits for")
-        host.wait(lambda: host.get("/readyz")[0] == 503, "the host is not ready")
+        host.wait(lambda: host.get("/healthz")[0] == 503, "the host is not ready")
         self.assertEqual([], answers)
         self.broker.start()
         asking.join()
         self.assertEqual([(200, 2)], answers)
-        host.wait(lambda: host.get("/readyz")[0] == 200, "the host is ready")
+        host.wait(lambda: host.get("/healthz")[0] == 200, "the host is ready")
         self.assertEqual(3, self.add(host))
 
     def test_what_is_not_written_in_time_is_in_doubt_and_the_shard_gets_its_log_back(self):
@@ -455,7 +455,7 @@ class Topics(OnBroker, unittest.TestCase):
         self.assertEqual(504, code)
         host.says("can no longer write the shard's log (claiming the log again)")
         self.broker.start()
-        host.wait(lambda: host.get("/readyz")[0] == 200, "the host has its log again")
+        host.wait(lambda: host.get("/healthz")[0] == 200, "the host has its log again")
         code, reply = host.ask("register", "a", "look", {})
         self.assertEqual(200, code, reply)
         self.assertIn(reply["changes"], (1, 2), "it may have taken effect")

@@ -71,7 +71,7 @@ class JournalPositions(HostCase):
         host = self.begin("anew", 40)
         self.recreate("anew", 100)
         host.start()
-        self.wait_unready(host, "anew/0", "offset 39", "recreated", "journal.directory")
+        self.wait_unhealthy(host, "anew/0", "offset 39", "recreated", "journal.directory")
         source = host.source()
         self.assertEqual(("held", 0), (source["state"], source["in_total"]))
         self.check_sum(host, 40)
@@ -81,7 +81,7 @@ class JournalPositions(HostCase):
         host = self.begin("fewer", 40)
         self.recreate("fewer", 10)
         host.start()
-        self.wait_unready(host, "fewer/0", "recreated")
+        self.wait_unhealthy(host, "fewer/0", "recreated")
         self.check_sum(host, 40)
         self.assertEqual(0, host.stop())
 
@@ -98,14 +98,14 @@ class JournalPositions(HostCase):
         self.produce_ones("missed", 20)
         delete_records(self.bootstrap, "missed", {0: 50})
         host.start()
-        self.wait_unready(host, "missed/0", "offsets 40 to 49", "lost_records")
+        self.wait_unhealthy(host, "missed/0", "offsets 40 to 49", "lost_records")
         self.check_sum(host, 40)
         self.assertEqual(0, host.stop())
 
     def check_held(self, host):
         """By name, with both answers; its entities do not answer from nothing."""
         host.start()
-        self.wait_unready(host, "lost/0", "has committed offset 40", "lost_journal", "earliest")
+        self.wait_unhealthy(host, "lost/0", "has committed offset 40", "lost_journal", "earliest")
         code, reply = host.ask(TYPE, "sum", "look")
         self.assertNotEqual(200, code, reply)
         self.assertIn("that log is lost", reply["detail"])
@@ -146,7 +146,7 @@ class JournalPositions(HostCase):
         ours = self.make_reader("ours", journal).start_ready()
         ours.wait_finished(3)
         theirs = self.make_reader("theirs", journal).start()
-        self.wait_unready(theirs, "topic ours", "feeds it from topic theirs", "another journal.directory")
+        self.wait_unhealthy(theirs, "topic ours", "feeds it from topic theirs", "another journal.directory")
         self.check_sum(ours, 3)
 
     def test_a_type_that_becomes_durable_asks_too(self):
@@ -156,7 +156,7 @@ class JournalPositions(HostCase):
         host.wait_finished(5)
         self.assertEqual(0, host.stop())
         durable = self.make_reader("became").start()
-        self.wait_unready(durable, "became/0", "was not durable before", "lost_journal")
+        self.wait_unhealthy(durable, "became/0", "was not durable before", "lost_journal")
         self.assertEqual(0, durable.stop())
 
 

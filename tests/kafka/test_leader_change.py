@@ -1,6 +1,6 @@
 """Three brokers: leaders change and brokers die under the host; every record is finished once and once only.
 
-Outputs that Kafka cannot take for a while (too few replicas) are kept, said in `/readyz`, and arrive later.
+Outputs that Kafka cannot take for a while (too few replicas) are kept, said in `/healthz`, and arrive later.
 """
 
 import unittest
@@ -69,7 +69,7 @@ class LeaderChange(HostCase):
         self.produce("lone", records(30))
         self.cluster.leader("lone", gone).kill()
         host.start()
-        self.wait_unready(host, "lone/", "it has no leader")
+        self.wait_unhealthy(host, "lone/", "it has no leader")
         self.cluster.start_all()
         self.wait_ready(host)
         host.wait_finished(30)
@@ -82,7 +82,7 @@ class LeaderChange(HostCase):
             broker.kill()
         self.produce("few", records(550, first=50))
         quiet = Quiet(host)
-        self.wait_unready(host, "outputs", f"topic {self.out}", "min.insync.replicas")
+        self.wait_unhealthy(host, "outputs", f"topic {self.out}", "min.insync.replicas")
         quiet.check(12)
         self.cluster.start_all()
         self.wait_ready(host)

@@ -63,7 +63,7 @@ class OddBrokers(HostCase):
         sizes = {"receive.message.max.bytes": "50000"}
         sizes |= {name: "40000" for name in ("fetch.max.bytes", "message.max.bytes")}
         host = self.make("wide", None, kafka_client=sizes).start()
-        self.wait_unready(host, "topic wide", "Invalid response size", "receive.message.max.bytes")
+        self.wait_unhealthy(host, "topic wide", "Invalid response size", "receive.message.max.bytes")
         self.assertEqual(0, host.stop())
 
     # Addresses
@@ -73,7 +73,7 @@ class OddBrokers(HostCase):
         other = self.begin("web")
         host = self.make("web", f"127.0.0.1:{other.port}").start()
         address = f"127.0.0.1:{other.port}"
-        self.wait_unready(host, address, "Invalid response size", "address of a Kafka broker")
+        self.wait_unhealthy(host, address, "Invalid response size", "address of a Kafka broker")
         self.assertEqual(0, host.stop())
 
     # Groups
@@ -93,7 +93,7 @@ class OddBrokers(HostCase):
         processor.send_offsets_to_transaction(half, before.consumer_group_metadata(), 60)
         before.close()
         host = self.make("left").start()
-        self.wait_unready(host, "group left", "an open transaction", "transaction.timeout.ms")
+        self.wait_unhealthy(host, "group left", "an open transaction", "transaction.timeout.ms")
         processor.commit_transaction(60)
         self.wait_ready(host)
         self.assertEqual(10, host.wait_finished(10)["in_total"])
@@ -123,7 +123,7 @@ class OddBrokers(HostCase):
         for host, topic in ((short, "short"), (grown, "grown")):
             end = lost_from[topic]
             self.assertLess(20, end)
-            self.wait_unready(host, f"{topic}/0 lost records", f"from offset {end} on", "restart the host")
+            self.wait_unhealthy(host, f"{topic}/0 lost records", f"from offset {end} on", "restart the host")
             self.wait_committed(host, topic, end)
             self.assertEqual(0, host.stop())
             before = len(self.offsets_out(topic))
@@ -133,7 +133,7 @@ class OddBrokers(HostCase):
             self.wait_committed(host, topic, there)
             self.assertEqual([*range(end, there)], self.offsets_out(topic, before))
         where = f"offset {damaged_from}"
-        self.wait_unready(damaged, "damaged/0", "damaged", where, "kafka-delete-records.sh")
+        self.wait_unhealthy(damaged, "damaged/0", "damaged", where, "kafka-delete-records.sh")
         damaged.wait_equal(damaged_from - 20, lambda: damaged.source()["in_total"], "records before it")
 
 

@@ -101,13 +101,13 @@ class OffsetStorage(HostCase):
         self.begin("beyond", 5)
         host = self.host("beyond", offsets="none", start_offsets=["beyond/0=50"])
         host.start()
-        self.wait_unready(host, "beyond/0", "offset 50 is beyond the end offset 5", "correct start_offsets")
+        self.wait_unhealthy(host, "beyond/0", "offset 50 is beyond the end offset 5", "correct start_offsets")
 
     def test_start_offset_of_no_partition_is_named(self):
         self.begin("few", 5)
         host = self.host("few", offsets="none", start_offsets=["few/3=0"])
         host.start()
-        self.wait_unready(host, "topic few has 1 partitions", "start_offsets names partition 3")
+        self.wait_unhealthy(host, "topic few has 1 partitions", "start_offsets names partition 3")
 
     def produce_at(self, topic, times_ms):
         one = topics.producer(self.bootstrap)
@@ -189,7 +189,7 @@ class OffsetStorage(HostCase):
         host = self.host("broken", {"file": str(file)}, offsets="module:offset_store")
         host.start()
         reason = "offset_store failed to return the offsets of topic broken"
-        self.wait_unready(host, reason, "the line 'nonsense'")
+        self.wait_unhealthy(host, reason, "the line 'nonsense'")
         mended = self.folder / "mended.offsets"
         mended.write_text("kept broken 0 3\n", encoding="ascii")
         mended.replace(file)  # the module must never find the file empty
@@ -202,7 +202,7 @@ class OffsetStorage(HostCase):
         self.begin("nobody", 5)
         host = self.host("nobody", offsets="module:nobody")
         host.start()
-        self.wait_unready(host, "no loaded module 'nobody' stores offsets")
+        self.wait_unhealthy(host, "no loaded module 'nobody' stores offsets")
 
     def test_a_module_that_waits_holds_up_its_source_only(self):
         self.begin("gated", 5)
@@ -210,7 +210,7 @@ class OffsetStorage(HostCase):
         os.mkfifo(gate)
         host = self.host("gated", {"gate": str(gate)}, offsets="module:offset_store", start="earliest")
         host.start()
-        self.wait_unready(host, "waiting for module offset_store to return the start offsets")
+        self.wait_unhealthy(host, "waiting for module offset_store to return the start offsets")
         self.assertEqual(200, host.get("/v1/status")[0])
         with open(gate, "w", encoding="ascii") as writer:
             writer.write("go\n")
@@ -227,7 +227,7 @@ class OffsetStorage(HostCase):
         # The earlier steps of the stop have to end within the grace period.
         tables.write_text(text.replace("[node]", "[node]\nshutdown_grace_ms = 4500"), encoding="utf-8")
         host.start()
-        self.wait_unready(host, "has not returned the start offsets within 5000 ms")
+        self.wait_unhealthy(host, "has not returned the start offsets within 5000 ms")
         self.assertEqual(1, host.stop())
         host.says("while waiting for modules to store the final offsets")
 

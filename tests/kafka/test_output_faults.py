@@ -28,7 +28,7 @@ class OutputFaults(HostCase):
         self.produce("large", records(10))
         host = self.make_host("large", out=self.out)
         host.start()
-        self.wait_unready(host, "large/0", self.out, "Message size too large", "restart")
+        self.wait_unhealthy(host, "large/0", self.out, "Message size too large", "restart")
         Quiet(host).check(2)
         self.assertEqual("held", host.source()["state"])
         self.assertEqual(0, host.stop())
@@ -47,7 +47,7 @@ class OutputFaults(HostCase):
         # All outputs go in one batch, even where the lane is delayed between two of them.
         host = self.make_host("batch", out=self.out, kafka_client={"linger.ms": "4000"})
         host.start()
-        self.wait_unready(host, "batch/0", self.out, "max.message.bytes", "batch.size")
+        self.wait_unhealthy(host, "batch/0", self.out, "max.message.bytes", "batch.size")
         self.assertEqual(0, host.stop())
         self.assertEqual(0, self.committed("batch"))
         host = self.make_host("batch", out=self.out, kafka_client={"batch.size": "900"})
@@ -69,7 +69,7 @@ class OutputFaults(HostCase):
         self.addCleanup(host.close)
         host.start_ready()
         self.assertEqual(200, host.ask("register", "a", "add", {"by": 1, "then": "alert"})[0])
-        self.wait_unready(host, "type register shard 0", "topic alerts", "max.message.bytes")
+        self.wait_unhealthy(host, "type register shard 0", "topic alerts", "max.message.bytes")
         for filled in range(199):  # more than a segment, and than what makes the next checkpoint
             self.assertEqual(200, host.ask("register", "b", "fill", {"bytes": 400_000 + filled})[0])
         freed = host.folder / "data/journal/data"
@@ -93,7 +93,7 @@ class OutputFaults(HostCase):
         cut_log(self.broker.folder / "data" / f"{self.out}-0")
         self.broker.start()
         self.produce("fatal", records(10, first=50))
-        self.wait_unready(host, "outputs", "the Kafka producer has a fatal error", "restart the host")
+        self.wait_unhealthy(host, "outputs", "producer has a fatal error", "restart the host", livez=503)
         Quiet(host).check(2)
         self.assertEqual(50, self.committed("fatal"))
         self.assertEqual(0, host.stop())

@@ -128,10 +128,10 @@ class Pipelines(HostCase):
         self.assertEqual(0, receiver.stop())
         self.produce(self.topic("lines"), lines(LINES))
         sender.wait(
-            lambda: re.search(r"lanes failed: .*word shard \d", sender.get("/readyz?verbose")[1]),
-            "/readyz names the receiving shard",
+            lambda: re.search(r"lanes failed: .*word shard \d", sender.get("/healthz?verbose")[1]),
+            "/healthz names the receiving shard",
         )
-        self.wait_unready(sender, "back-pressure")
+        self.wait_unhealthy(sender, "back-pressure")
         receiver.start()
         self.wait_drained(sender, "lines")
         self.check_no_dead_letters("lines")
@@ -159,7 +159,7 @@ class Pipelines(HostCase):
         tables["sources"][0]["topics"] = [late]
         self.produce(self.topic("orders"), orders(100))
         host = self.host(tables).start()
-        self.wait_unready(host, "waiting for type customer to open")
+        self.wait_unhealthy(host, "waiting for type customer to open")
         self.assertEqual(0, self.source(host, "orders")["in_total"])
         topics.create(self.bootstrap, {late: 4})
         self.check_enriched(host, 100)

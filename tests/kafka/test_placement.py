@@ -69,7 +69,7 @@ class Placement(HostCase):
             self.assertEqual(200, host.ask("echo", f"asked-{number}", "count")[0])
         self.produce_by(PYTHON, "asked", records(200))
         every = [f"asked/{partition}" for partition in range(PARTITIONS)]
-        self.wait_unready(host, *every, "belongs to partition", "by crc32", "types.echo.partitioner")
+        self.wait_unhealthy(host, *every, "belongs to partition", "by crc32", "types.echo.partitioner")
         host.wait(lambda: host.source()["in_flight"] == 0, "what came before has finished")
         source = host.source()
         self.assertEqual(("held", 0), (source["state"], source["dead_letters_total"]))
@@ -84,7 +84,7 @@ class Placement(HostCase):
         self.produce_by(JAVA, "mixed", records(100))
         self.produce_by(PYTHON, "mixed", records(100, first=100))
         host.start()
-        self.wait_unready(host, "topic mixed", "no known partitioner", "types.echo.partitioner")
+        self.wait_unhealthy(host, "topic mixed", "no known partitioner", "types.echo.partitioner")
         self.assertEqual(0, host.source()["in_total"])
         self.assertEqual(0, host.stop())
         tables = shoal_host.echo(self.bootstrap, "mixed", group="mixed", dead_letter_topic="")
@@ -102,7 +102,7 @@ class Placement(HostCase):
         self.finish(host, 100)
         topics.add_partitions(self.bootstrap, "growing", GROWN)
         self.produce_by(PYTHON, "growing", records(200))
-        self.wait_unready(host, "growing/", "belongs to partition", "partitions were added",
+        self.wait_unhealthy(host, "growing/", "belongs to partition", "partitions were added",
                           "restart the host")
         host.wait(lambda: len(host.source()["partitions"]) == GROWN, "the new partitions are read")
         self.assertEqual(0, host.source()["dead_letters_total"])
@@ -159,7 +159,7 @@ class Placement(HostCase):
     def check_another_is_refused(self, host):
         text = self.configure(host, 'durability = "state"', 'partitioner = "murmur2"')
         host.start()
-        self.wait_unready(host, "holds the state of entity", "by crc32", f"types.{TYPE}.partitioner")
+        self.wait_unhealthy(host, "holds the state of entity", "by crc32", f"types.{TYPE}.partitioner")
         self.assertEqual("held", host.source()["state"])
         self.assertEqual(0, host.stop())
         (host.folder / "shoal.toml").write_text(text, encoding="utf-8")
@@ -180,7 +180,7 @@ class Placement(HostCase):
                 self.assertEqual(PARTITIONS, self.shards_of(host, TYPE))
                 self.check_sums(host, 1)
                 self.produce_by(PYTHON, topic, ONES)
-                self.wait_unready(host, f"{topic}/", "belongs to partition", "partitions were added")
+                self.wait_unhealthy(host, f"{topic}/", "belongs to partition", "partitions were added")
                 source = host.source()
                 self.assertEqual(("held", 0), (source["state"], source["dead_letters_total"]))
                 self.assertEqual(200, host.ask(TYPE, "key-0", "look")[0])

@@ -59,7 +59,7 @@ class Security(HostCase):
 
     def check_masked(self, host, secret):
         config = str(host.folder / "shoal.toml")
-        said = [host.log(100_000), host.get("/readyz?verbose")[1], host.get("/v1/status")[1]]
+        said = [host.log(100_000), host.get("/healthz?verbose")[1], host.get("/v1/status")[1]]
         for command in ("print-config", "check-config"):
             asked = [shoal_host.SHOAL, command, "--config", config]
             done = subprocess.run(asked, capture_output=True, text=True)
@@ -81,16 +81,16 @@ class Security(HostCase):
     def test_wrong_password_is_named(self):
         host = self.make_secure_host(password=WRONG)
         host.start()
-        self.wait_unready(host, "kafka", "uthentication failed", "security", "[kafka.client]")
+        self.wait_unhealthy(host, "kafka", "uthentication failed", "security", "[kafka.client]")
         Quiet(host).check(3)
-        self.wait_unready(host, "uthentication failed")
+        self.wait_unhealthy(host, "uthentication failed")
         self.check_masked(host, WRONG)
         self.assertEqual(0, host.stop())
 
     def test_wrong_authority_is_named(self):
         host = self.make_secure_host(authority=self.stranger)
         host.start()
-        self.wait_unready(host, "kafka", "certificate", "ssl.ca.location", "security", "[kafka.client]")
+        self.wait_unhealthy(host, "kafka", "certificate", "ssl.ca.location", "security", "[kafka.client]")
         Quiet(host).check(3)
         self.check_masked(host, PASSWORD)
         self.assertEqual(0, host.stop())
@@ -98,7 +98,7 @@ class Security(HostCase):
     def test_plaintext_to_a_secure_listener_is_named(self):
         host = self.make_secure_host(protocol="plaintext")
         host.start()
-        self.wait_unready(host, "kafka", "security.protocol")
+        self.wait_unhealthy(host, "kafka", "security.protocol")
         self.assertEqual(0, host.stop())
 
 

@@ -67,7 +67,7 @@ class SilentBroker(HostCase):
             text = read()
             return all(word in text for word in words)
 
-        host.wait(lambda: says(lambda: host.get("/readyz?verbose")[1]), f"/readyz says {words}", every=0.05)
+        host.wait(lambda: says(lambda: host.get("/healthz?verbose")[1]), f"/healthz says {words}", every=0.05)
         host.wait(
             lambda: says(lambda: " ".join(host.status()["reasons"])), f"the status says {words}", every=0.05
         )

@@ -59,7 +59,7 @@ class SourceTopics(HostCase):
         host = self.make("^un-", "un")
         host.start_ready()
         self.fill("un-2", 10, partitions=3)
-        self.wait_unready(host, "topic un-2 has 3 partitions", "type echo has 2 shards", "it is not read")
+        self.wait_unhealthy(host, "topic un-2 has 3 partitions", "type echo has 2 shards", "it is not read")
         self.fill("un-3", 5)
         host.wait_finished(15)
         source = host.source()
@@ -72,7 +72,7 @@ class SourceTopics(HostCase):
         topics.create(self.bootstrap, {"no.out": 1})
         host = self.make("^no-", "no")
         host.start()
-        self.wait_unready(host, "no readable topic matches ^no-", "create one")
+        self.wait_unhealthy(host, "no readable topic matches ^no-", "create one")
         self.fill("no-1", 3)
         self.wait_ready(host)
         host.wait_finished(3)
@@ -85,7 +85,7 @@ class SourceTopics(HostCase):
         host.start_ready()
         host.wait_finished(20)
         topics.delete(self.bootstrap, "de-2")
-        self.wait_unready(host, "topic de-2", "create the topic")
+        self.wait_unhealthy(host, "topic de-2", "create the topic")
         self.assertEqual("held", host.source()["state"])
 
     def test_what_the_host_writes_itself_is_not_matched(self):
@@ -115,7 +115,7 @@ class SourceTopics(HostCase):
         # Either of them may be the first to find the topic.
         host.wait_equal([0, 10], lambda: sorted(done().values()), "finished records of each source")
         (reader,) = (name for name, count in done().items() if count)
-        self.wait_unready(host, f"topic tw-1 is already read by source {reader} as group tw")
+        self.wait_unhealthy(host, f"topic tw-1 is already read by source {reader} as group tw")
 
     # Partitions by hand
 
@@ -153,7 +153,7 @@ class SourceTopics(HostCase):
         topics.create(self.bootstrap, {"none": 2, "none.out": 1})
         host = self.make_host("none", out="none.out", partitions=[0, 7], dead_letter_topic="")
         host.start()
-        self.wait_unready(host, "topic none has 2 partitions", "partitions names partition 7")
+        self.wait_unhealthy(host, "topic none has 2 partitions", "partitions names partition 7")
 
 
 if __name__ == "__main__":

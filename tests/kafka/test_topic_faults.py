@@ -44,7 +44,7 @@ class TopicFaults(HostCase):
     def test_expired_records_hold_their_partition_by_name(self):
         host = self.begin_with_a_gap("expired")
         host.start()
-        self.wait_unready(host, "expired/0", "offsets 20 to 49", "up to 30 records", "lost_records")
+        self.wait_unhealthy(host, "expired/0", "offsets 20 to 49", "up to 30 records", "lost_records")
         Quiet(host).check(2)
         source = host.source()
         self.assertEqual(("held", 0, 0), (source["state"], source["in_total"], source["lost_total"]))
@@ -75,7 +75,7 @@ class TopicFaults(HostCase):
         topics.commit(self.bootstrap, "shrunk", "shrunk", {0: 100})
         host = self.make_host("shrunk", dead_letter_topic="", lost_records="continue")
         host.start()
-        self.wait_unready(host, "shrunk/0", "offset 100 is beyond the end offset 5", "group's offset")
+        self.wait_unhealthy(host, "shrunk/0", "offset 100 is beyond the end offset 5", "group's offset")
 
     def recreate(self, topic, count):
         topics.delete(self.bootstrap, topic)
@@ -88,7 +88,7 @@ class TopicFaults(HostCase):
         host = self.begin("anew", 40)
         Quiet(host).check(LOOK_SECONDS)  # it has looked at the topic meanwhile
         self.recreate("anew", 100)
-        self.wait_unready(host, "topic anew was deleted and recreated", "restart the host")
+        self.wait_unhealthy(host, "topic anew was deleted and recreated", "restart the host")
         self.assertEqual("held", host.source()["state"])
         self.assertEqual(0, host.stop())
         before = len(self.offsets_out())
@@ -103,10 +103,10 @@ class TopicFaults(HostCase):
     def test_topic_deleted_for_a_while(self):
         host = self.begin("away", 40)
         topics.delete(self.bootstrap, "away")
-        self.wait_unready(host, "topic away", "create the topic")
+        self.wait_unhealthy(host, "topic away", "create the topic")
         Quiet(host).check(3)
         topics.create(self.bootstrap, {"away": 1})
-        self.wait_unready(host, "topic away was deleted and recreated")
+        self.wait_unhealthy(host, "topic away was deleted and recreated")
         self.produce("away", spread(10))
         self.assertEqual(0, host.stop(), host.log())
         host.start_ready()
@@ -117,7 +117,7 @@ class TopicFaults(HostCase):
         """librdkafka 2.0 does not end a handle in whose queues something of such a partition is left."""
         host = self.begin("gone", 40)
         topics.delete(self.bootstrap, "gone")
-        self.wait_unready(host, "topic gone", "create the topic")
+        self.wait_unhealthy(host, "topic gone", "create the topic")
         self.assertEqual(0, host.stop(), host.log())
 
     def test_two_topics_feed_one_type(self):
@@ -143,7 +143,7 @@ class TopicFaults(HostCase):
         self.produce("four", records(10))
         host = self.make_host("three", topics=["three", "four"], dead_letter_topic="")
         host.start()
-        self.wait_unready(host, "topic four has 4 partitions", "topic three has 3", "must have the same")
+        self.wait_unhealthy(host, "topic four has 4 partitions", "topic three has 3", "must have the same")
         self.assertEqual(0, host.source()["in_total"])
         topics.add_partitions(self.bootstrap, "three", 4)
         self.wait_ready(host)

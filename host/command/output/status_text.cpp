@@ -35,15 +35,18 @@ std::string rare_text(const Json& status) {
   return text;
 }
 
-}  // namespace
-
 bool is_ready(const Json& status) {
   const auto found = status.find("ready");
   return found != status.end() && *found == true;
 }
 
+}  // namespace
+
+bool is_healthy(const Json& status) { return is_ready(status) && list_of(status, "reasons").empty(); }
+
 std::string headline_text(const Json& status) {
-  std::string text = "host " + cell_of(status, "node") + ": " + (is_ready(status) ? "ready" : "not ready") +
+  const char* if_ready = is_healthy(status) ? "ready" : "ready but unhealthy";
+  std::string text = "host " + cell_of(status, "node") + ": " + (is_ready(status) ? if_ready : "not ready") +
                      ", version " + cell_of(status, "version") + ", " + cell_of(status, "entities") +
                      " entities active\n";
   if (const auto reasons = status.find("reasons"); reasons != status.end() && reasons->is_array()) {

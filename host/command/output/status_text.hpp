@@ -6,8 +6,8 @@
 
 namespace shoal::command {
 
-// Whether the document's `ready` is true.
-bool is_ready(const nlohmann::ordered_json& status);
+// Whether the document's `ready` is true and it lists no failed check.
+bool is_healthy(const nlohmann::ordered_json& status);
 
 // Returns the host's name and readiness, followed by its failed checks and its warnings.
 std::string headline_text(const nlohmann::ordered_json& status);

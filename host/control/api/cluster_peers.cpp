@@ -34,7 +34,7 @@ constexpr std::chrono::milliseconds chunk_timeout{5'000};
 constexpr std::chrono::milliseconds replication_timeout{2'000};
 
 Error not_joined() {
-  return error(ErrorCode::unavailable, "this host has not joined its cluster yet: see /readyz");
+  return error(ErrorCode::unavailable, "this host has not joined its cluster yet: see /healthz");
 }
 
 // Errors that guarantee that the coordinator changed nothing keep their error code.
@@ -125,7 +125,7 @@ void ClusterPeers::propose(deployment::Entry entry, std::uint64_t expected, Prop
   if (others_ == nullptr) return fail(not_joined());
   if (view->coordinator == cluster::Uid{})
     return fail(
-        error(ErrorCode::unavailable, "this host has not discovered the coordinator yet: see /readyz"));
+        error(ErrorCode::unavailable, "this host has not discovered the coordinator yet: see /healthz"));
   const management::MemberName coordinator = name_in(*view, view->coordinator);
   call(coordinator, {propose_call, std::to_string(expected), sharding::encode(proposed)}, proposal_timeout,
        [this, coordinator, version = proposed.version, done](const Result<MemberAnswer>& answer) {

@@ -23,6 +23,9 @@ namespace shoal::control {
 
 namespace {
 
+using management::Check;
+using management::Severity;
+
 static_assert(management::body_bytes_max == lanes::body_bytes_max, "the lanes get what management takes");
 
 Result<void> check_entity_id(const std::string& id) {
@@ -31,6 +34,27 @@ Result<void> check_entity_id(const std::string& id) {
                  id.size());
   }
   return success();
+}
+
+Severity severity_of(sharding::HealthIssue::Kind kind) {
+  using Kind = sharding::HealthIssue::Kind;
+  switch (kind) {
+    case Kind::journal_broken:
+      return Severity::fatal;
+    case Kind::not_joined:
+    case Kind::join_pending:
+    case Kind::minority:
+    case Kind::type_rejected:
+    case Kind::type_mismatch:
+    case Kind::host_stalled:
+    case Kind::sidelined:
+      return Severity::unready;
+    case Kind::no_coordinator:
+    case Kind::no_table:
+      return Severity::starting;
+    default:
+      return Severity::unhealthy;
+  }
 }
 
 }  // namespace
@@ -50,6 +74,7 @@ void HostControl::reload_refused(const std::string& reason) {
 void HostControl::poll(ForeignTypes::Clock::time_point now) {
   foreign_types_.poll(now);
   differences_.poll(now);
+  if (!has_been_ready_) health();  // notices the end of startup even if nobody probes the host
   const auto& hosts = options_.lanes->lane(LaneIndex{0}).options().hosts;
   if (!hosts) return;
   knows_sinks_ = differences_.has_tried_all();  // read first, because a reply may arrive meanwhile
@@ -63,40 +88,34 @@ void HostControl::shut_down() {
 
 // The checks are read in the order in which startup passes them: sources, lanes, journal. When one check
 // stops reporting a wait, the next check already reports the following wait.
-std::vector<management::Check> HostControl::readiness() {
-  std::vector<management::Check> of_sources;
+std::vector<Check> HostControl::health() {
+  std::vector<Check> of_sources;
   if (options_.sources != nullptr) of_sources = options_.sources->checks();
-  std::vector<management::Check> checks;
-  std::string of_modules = options_.loading->issue();
-  if (of_modules.empty()) of_modules = foreign_types_.issue();
-  checks.push_back({"modules", of_modules.empty(), of_modules});
-  {
-    const std::lock_guard lock(mutex_);
-    const std::string issue = shutting_down_ ? "the host is shutting down" : lane_issue();
-    checks.push_back({"lanes", issue.empty(), issue});
-  }
+  std::vector<Check> checks;
+  checks.push_back(options_.loading->check().add(Severity::starting, foreign_types_.issue()));
+  checks.push_back(check_lanes());
   if (needs_journal(*options_.config)) {
     // Shards that are still opening are excluded, because otherwise every handover would make the receiving
-    // host unready. The check `sharding` reports overdue shards.
+    // host unhealthy. The check `sharding` reports overdue shards.
     const std::size_t coming = options_.sharding == nullptr ? 0 : options_.sharding->view()->coming();
+    const Severity severity = options_.sharding == nullptr
+                                  ? standalone_journal_severity(*options_.lanes, *options_.types)
+                                  : Severity::unhealthy;
     const std::string issue = journal_issue(
         *options_.lanes,
         options_.kafka_logs == nullptr ? std::nullopt : std::optional(options_.kafka_logs->issue()), coming);
-    checks.push_back({"journal", issue.empty(), issue});
+    checks.push_back(Check{"journal"}.add(severity, issue));
   }
-  if (options_.stores != nullptr) {
-    const std::string issue = options_.stores->issue(*options_.lanes);
-    checks.push_back({"state_store", issue.empty(), issue});
-  }
-  if (options_.config->cluster.is_on()) {
-    const std::string issue = cluster_issue();
-    checks.push_back({"cluster", issue.empty(), issue});
-  }
-  if (options_.sharding != nullptr) {
-    const std::string issue = sharding_issue();
-    checks.push_back({"sharding", issue.empty(), issue});
-  }
+  if (options_.stores != nullptr)
+    checks.push_back(Check{"state_store"}.add(Severity::unready, options_.stores->issue(*options_.lanes)));
+  if (options_.config->cluster.is_on())
+    checks.push_back(Check{"cluster"}.add(Severity::unready, cluster_issue()));
+  if (options_.sharding != nullptr) checks.push_back(check_sharding());
   std::move(of_sources.begin(), of_sources.end(), std::back_inserter(checks));
+  if (management::is_ready(checks)) has_been_ready_ = true;
+  for (Check& check : checks) {
+    if (check.severity == Severity::starting && has_been_ready_) check.severity = Severity::unhealthy;
+  }
   return checks;
 }
 
@@ -124,42 +143,46 @@ std::string HostControl::cluster_issue() const {
       asked);
 }
 
-// Empty if every shard has a home and this host has opened its initial shards. Shards that arrive later or
-// wait for an unreachable member are ignored, because they would make all members unready at once.
-std::string HostControl::sharding_issue() {
+// A starting host waits for its initial shards, but not for those that are overdue or held by an unreachable
+// member. One such shard would otherwise keep the host out of service.
+Check HostControl::check_sharding() const {
   const auto view = options_.sharding->view();
-  std::string text;
+  Check check{"sharding"};
+  bool awaits_shards = !has_been_ready_;
   for (const sharding::HealthIssue& issue : view->issues) {
     using Kind = sharding::HealthIssue::Kind;
-    if (issue.kind != Kind::home_unreachable && issue.kind != Kind::shards_stalled &&
-        issue.kind != Kind::link_broken)
-      text += (text.empty() ? "" : "; ") + issue.message;
+    check.add(severity_of(issue.kind), issue.message);
+    if (issue.kind == Kind::handover_overdue || issue.kind == Kind::home_unreachable) awaits_shards = false;
   }
-  if (!text.empty()) return text;
-  if (!options_.loading->opens_types()) return "this host is waiting for the table of homes";
+  if (check.fails(Severity::starting)) return check;
+  if (!options_.loading->opens_types())
+    return check.add(Severity::starting, "this host is waiting for the table of homes");
   for (const auto& type : options_.types->all()) {
     if (view->table->find(sharding::TypeNumber{type->number.value}) == nullptr)
-      return fmt::format("type {} has no homes yet", type->name);
+      return check.add(Severity::starting, fmt::format("type {} has no homes yet", type->name));
   }
-  const std::size_t coming = has_opened_shards_ ? 0 : view->coming();
-  if (coming == 0) has_opened_shards_ = true;
-  return coming == 0 ? "" : fmt::format("{} shards of this host are not open yet", coming);
+  if (const std::size_t coming = awaits_shards ? view->coming() : 0; coming > 0)
+    check.add(Severity::starting, fmt::format("{} shards of this host are not open yet", coming));
+  return check;
 }
 
-// Empty if every lane and every blocking type is making progress.
-std::string HostControl::lane_issue() const {
-  std::string text = options_.lanes->is_opening() ? "the shards of a type are being created" : "";
+// A turn cannot be aborted, so only a restart frees a lane that stays blocked. The threads of a blocking type
+// usually wait for a service that all hosts share.
+Check HostControl::check_lanes() const {
+  Check check{"lanes"};
+  const std::lock_guard lock(mutex_);
+  if (shutting_down_) return check.add(Severity::unready, "the host is shutting down");
+  if (options_.lanes->is_opening()) check.add(Severity::starting, "the shards of a type are being created");
+  const std::chrono::milliseconds hung_after(options_.config->node.progress_warning_ms);
   for (std::uint32_t index = 0; index < options_.lanes->count(); ++index) {
-    const auto turn = options_.watchdog->state(LaneIndex{index}, lanes::TurnWatchdog::Clock::now());
-    if (turn.stuck) text += (text.empty() ? "" : "; ") + text_of(LaneIndex{index}, turn);
-    const std::string stalled = options_.lanes->lane(LaneIndex{index}).counters().stalled_tells.text();
-    if (!stalled.empty()) text += (text.empty() ? "" : "; ") + stalled;
+    const LaneIndex lane{index};
+    const auto turn = options_.watchdog->state(lane, lanes::TurnWatchdog::Clock::now());
+    const bool is_hung = std::chrono::duration<double>(turn.seconds) >= hung_after;
+    if (turn.stuck) check.add(is_hung ? Severity::fatal : Severity::unready, text_of(lane, turn));
+    check.add(Severity::unhealthy, options_.lanes->lane(lane).counters().stalled_tells.text());
   }
-  for (const auto& type : options_.types->all()) {
-    const std::string issue = blocking_issue(*type);
-    if (!issue.empty()) text += (text.empty() ? "" : "; ") + issue;
-  }
-  return text;
+  for (const auto& type : options_.types->all()) check.add(Severity::unhealthy, blocking_issue(*type));
+  return check;
 }
 
 std::vector<management::ModuleInfo> HostControl::modules() { return options_.loading->list(); }

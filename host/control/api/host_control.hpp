@@ -78,7 +78,7 @@ class HostControl : public management::HostApi {
   // Rejects all further asks and tells. [control]
   void refuse_messages() { refuses_messages_ = true; }
 
-  std::vector<management::Check> readiness() override;
+  std::vector<management::Check> health() override;
   Result<management::ClusterApi*> cluster() override;
   management::ShardsApi& shards() override { return shards_; }
   management::Status status() override;
@@ -114,9 +114,9 @@ class HostControl : public management::HostApi {
   Result<TypedMessage> make_message(const management::EntityMessage& message) const;
   std::vector<management::SinkStatus> sink_status() const;
   management::LatencyStatus latency() const;
-  std::string lane_issue() const;
+  management::Check check_lanes() const;
   std::string cluster_issue() const;
-  std::string sharding_issue();
+  management::Check check_sharding() const;
   std::vector<management::LaneStatus> lane_status() const;
   using CountsOfReasons = std::array<std::atomic<std::uint64_t>, lanes::dead_letter_reasons>;
   std::map<std::string, std::uint64_t> count_reasons(CountsOfReasons lanes::LaneCounters::*counts) const;
@@ -132,7 +132,7 @@ class HostControl : public management::HostApi {
   bool knows_sinks_ = false;
   std::atomic<node::ClusterNode*> cluster_{nullptr};  // null until the host has joined a cluster
   std::atomic<bool> refuses_messages_{false};
-  std::atomic<bool> has_opened_shards_{false};  // set once the initial shards are open
+  std::atomic<bool> has_been_ready_{false};
   mutable std::mutex mutex_;
   std::optional<management::ReloadStatus> last_reload_;
   bool shutting_down_ = false;

@@ -27,10 +27,12 @@ management::Status HostControl::status() {
   management::Status status;
   status.node = options_.config->node.name;
   status.version = process::version;
-  status.ready = true;
-  for (const management::Check& check : readiness()) {
+  const std::vector<management::Check> checks = health();
+  status.ready = management::is_ready(checks);
+  status.healthy = true;
+  for (const management::Check& check : checks) {
     if (check.ok) continue;
-    status.ready = false;
+    status.healthy = false;
     status.reasons.push_back(check.name + ": " + check.reason);
   }
   for (const auto& type : options_.types->all()) {

@@ -94,7 +94,7 @@ bool ShardDirectory::is_withdrawn(const std::string& type) const {
 // type.
 Error ShardDirectory::runs_nowhere(const std::string& type, std::string reason) const {
   if (!options_.loading->expects_type(type)) return error(ErrorCode::not_found, std::move(reason));
-  return error(ErrorCode::unavailable, "type {} is waiting for its module: see /readyz", type);
+  return error(ErrorCode::unavailable, "type {} is waiting for its module: see /healthz", type);
 }
 
 Error ShardDirectory::why_not_open(const std::string& type) const {
@@ -103,19 +103,19 @@ Error ShardDirectory::why_not_open(const std::string& type) const {
     if (is_withdrawn(type) || (options_.loading->opens_types() && !has_source(*options_.config, type))) break;
     const char* what = options_.loading->opens_types() ? "the partition count of its source's topic"
                                                        : "this host to join its cluster";
-    return error(ErrorCode::unavailable, "type {} is waiting for {}: see /readyz", type, what);
+    return error(ErrorCode::unavailable, "type {} is waiting for {}: see /healthz", type, what);
   }
   if (!options_.config->cluster.is_on())
     return runs_nowhere(type, "no loaded module has a type '" + type + "': load the module that has it");
   if (const auto now = view(); !now || now->table->version() == sharding::Decision{})
     return error(ErrorCode::unavailable,
-                 "this host has not received the shard allocation table yet: see /readyz");
+                 "this host has not received the shard allocation table yet: see /healthz");
   return runs_nowhere(type, sources::no_member_can_run(*options_.config, type));
 }
 
 Error ShardDirectory::why_not_in_table(const std::string& type) const {
   if (options_.types->find(type) == nullptr || is_withdrawn(type)) return why_not_open(type);
-  return error(ErrorCode::unavailable, "the shards of type {} have not been allocated yet: see /readyz",
+  return error(ErrorCode::unavailable, "the shards of type {} have not been allocated yet: see /healthz",
                type);
 }
 
@@ -250,7 +250,7 @@ Result<std::vector<management::MemberName>> ShardDirectory::members() {
   const auto now = view();
   if (!now || now->find(now->self) == nullptr)
     return error(ErrorCode::unavailable,
-                 "this host does not know the members of its cluster yet: see /readyz");
+                 "this host does not know the members of its cluster yet: see /healthz");
   for (const ShardingView::Member& member : now->members) {
     if (member.uid == now->self || member.is_up_or_leaving())
       all.push_back({member.uid.value, member.name, member.address});
@@ -287,7 +287,7 @@ Result<std::optional<management::MemberName>> ShardDirectory::other_coordinator(
   const auto now = view();
   if (!now) return error(ErrorCode::unavailable, joins_later);
   if (now->coordinator == cluster::Uid{})
-    return error(ErrorCode::unavailable, "this host has not discovered the coordinator yet: see /readyz");
+    return error(ErrorCode::unavailable, "this host has not discovered the coordinator yet: see /healthz");
   if (now->coordinator == now->self) return std::optional<management::MemberName>();
   const management::MemberName name = name_in(*now, now->coordinator);
   const ShardingView::Member* member = now->find(now->coordinator);

@@ -216,11 +216,13 @@ void ModuleLoading::follow(Clock::time_point now) {
   runtime_.poll();
   deployer_.poll({now_ms, process::unix_ms()});
   adopt_known_files();
-  std::vector<std::string> issues;
-  for (const auto& [path, configured] : configured_) {
-    if (!configured.failure.empty()) issues.push_back(configured.failure);
-  }
-  std::ranges::move(deployer_.health_issues(), std::back_inserter(issues));
+  management::Check issues;
+  for (const auto& [path, configured] : configured_)
+    issues.add(management::Severity::unready, configured.failure);
+  // All members load a newly deployed module at the same time.
+  const auto severity =
+      deployer_.is_loading_first_file() ? management::Severity::starting : management::Severity::unready;
+  for (const std::string& issue : deployer_.health_issues()) issues.add(severity, issue);
   std::map<std::string, deployment::Report> reports = deployer_.reports();
   std::vector<management::DeploymentStatus> deployments;
   for (const auto& [module, report] : reports) {
@@ -281,18 +283,19 @@ Result<void> ModuleLoading::check_directory(const std::string& path) const {
                file.string());
 }
 
-std::string ModuleLoading::issue() const {
+management::Check ModuleLoading::check() const {
   // A hot-loaded file whose `init` hangs is refused, and the running version keeps serving.
   std::string text = has_loaded() ? "" : late_module();
   if (text.empty() && !has_loaded()) {
     const std::string path = current();
     text = path.empty() ? "modules are being loaded" : fmt::format("module {} is being loaded", path);
   }
-  const std::vector<std::string> of_types = types_.health_issues();
+  const management::Check of_types = types_.check();
   const std::lock_guard lock(mutex_);
-  for (const std::string& why : issues_) text += (text.empty() ? "" : "; ") + why;
-  for (const std::string& why : of_types) text += (text.empty() ? "" : "; ") + why;
-  return text;
+  return management::Check{"modules"}
+      .add(management::Severity::starting, text)
+      .add(issues_.severity, issues_.reason)
+      .add(of_types.severity, of_types.reason);
 }
 
 // Returns an empty string unless the module that is initializing has exceeded the timeout.

@@ -72,9 +72,8 @@ class ModuleLoading : public deployment::PeerService {
   // True if a type that is not running is expected to run later, because a deployment has the type or because
   // configured modules are still being loaded. [any-thread]
   bool expects_type(const std::string& type) const;
-  // Returns an empty string if all configured and deployed modules are running and no other load is overdue.
-  // Otherwise describes the problem. [any-thread]
-  std::string issue() const;
+  // Passes if all configured and deployed modules are running and no other load is overdue. [any-thread]
+  management::Check check() const;
   // [any-thread]
   std::vector<management::ModuleInfo> list() const { return runtime_.list(); }
   std::vector<management::ModuleMetric> metrics() const { return runtime_.metrics(); }
@@ -125,7 +124,7 @@ class ModuleLoading : public deployment::PeerService {
   std::string named_;  // the overdue module that was logged last
 
   mutable std::mutex mutex_;  // guards the next four members, which `poll` updates
-  std::vector<std::string> issues_;
+  management::Check issues_;
   std::map<std::string, deployment::Report> reports_;
   std::vector<management::DeploymentStatus> deployments_;
   std::set<std::string> deployed_types_;

@@ -112,7 +112,7 @@ void TypeRollouts::open_types() {
 }
 
 void TypeRollouts::poll() {
-  std::vector<std::string> issues;
+  management::Check issues;
   for (auto& [name, type] : types_) {
     if (!type.open) type.open = find_open(name);
     if (!type.is_given) give(type);
@@ -123,15 +123,19 @@ void TypeRollouts::poll() {
   issues_ = std::move(issues);
 }
 
-void TypeRollouts::open(const std::string& name, Type& type, std::vector<std::string>& issues) {
+void TypeRollouts::open(const std::string& name, Type& type, management::Check& issues) {
   const modules::EntityType& loaded = *type.wanted.old_type;
-  if (awaits_spec(loaded)) return issues.push_back(sources::no_member_can_run(*options_.config, name));
+  if (awaits_spec(loaded)) {
+    issues.add(management::Severity::unhealthy, sources::no_member_can_run(*options_.config, name));
+    return;
+  }
   if (type.refusal.empty()) {
     const Result<void> admitted = admit_to_journal(loaded);
     if (!admitted) type.refusal = admitted.error().message;
     if (!admitted) spdlog::error("{}", type.refusal);
   }
-  if (!type.refusal.empty()) return issues.push_back(type.refusal);
+  issues.add(management::Severity::unready, type.refusal);
+  if (!type.refusal.empty()) return;
   const std::string agreed = sources::agreed_spec(*options_.config, options_.sharding, name).partitioner;
   const kafka::Partitioner& way =
       agreed.empty() ? kafka::partitioners.front() : kafka::partitioner_of(agreed);
@@ -155,7 +159,7 @@ void TypeRollouts::give(Type& type) const {
   type.is_given = true;
 }
 
-std::vector<std::string> TypeRollouts::health_issues() const {
+management::Check TypeRollouts::check() const {
   const std::lock_guard lock(mutex_);
   return issues_;
 }

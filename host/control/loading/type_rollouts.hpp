@@ -19,6 +19,7 @@
 #include "host/deployment/report.hpp"
 #include "host/lanes/group/lane_group.hpp"
 #include "host/lanes/group/type_directory.hpp"
+#include "host/management/api/check.hpp"
 #include "host/modules/registry.hpp"
 #include "host/sources/source_controller.hpp"
 
@@ -52,7 +53,7 @@ class TypeRollouts {
   void open_types();
   bool opens_types() const { return opens_types_; }  // [any-thread]
   // Explains why types are not open. [any-thread]
-  std::vector<std::string> health_issues() const;
+  management::Check check() const;
 
   // Appends the module's types to `progress`, and sums their entity and turn counts per generation.
   void add_progress(const std::string& module, deployment::Progress& progress) const;
@@ -67,7 +68,7 @@ class TypeRollouts {
   };
 
   std::shared_ptr<const lanes::OpenType> find_open(const std::string& name) const;
-  void open(const std::string& name, Type& type, std::vector<std::string>& issues);
+  void open(const std::string& name, Type& type, management::Check& issues);
   Result<void> admit_to_journal(const modules::EntityType& type);
   void give(Type& type) const;
   std::uint32_t shard_count_of(const modules::EntityType& type) const;
@@ -82,7 +83,7 @@ class TypeRollouts {
   std::set<std::string> admitted_;  // the types that the journal has accepted
   std::atomic<bool> opens_types_{false};
   mutable std::mutex mutex_;
-  std::vector<std::string> issues_;
+  management::Check issues_;
 };
 
 }  // namespace shoal::control

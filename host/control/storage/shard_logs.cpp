@@ -127,4 +127,24 @@ std::string journal_issue(const lanes::LaneGroup& lanes, const std::optional<std
   return text;
 }
 
+management::Severity standalone_journal_severity(const lanes::LaneGroup& lanes,
+                                                 const lanes::TypeDirectory& types) {
+  std::uint64_t closed = 0;
+  std::uint64_t damaged = 0;
+  bool is_blocked = false;
+  for (std::uint32_t index = 0; index < lanes.count(); ++index) {
+    const lanes::LaneCounters& counters = lanes.lane(LaneIndex{index}).counters();
+    if (counters.log_broken != 0) return management::Severity::fatal;
+    closed += counters.shards_closed;
+    damaged += counters.shards_damaged;
+    is_blocked = is_blocked || counters.log_full != 0 || counters.log_delay_ms >= slow_log_ms;
+  }
+  std::uint64_t shards = 0;
+  for (const auto& type : types.all()) {
+    if (type->durability != lanes::Durability::none) shards += type->shard_count;
+  }
+  if (is_blocked || (closed > 0 && closed >= shards)) return management::Severity::unready;
+  return closed > damaged ? management::Severity::starting : management::Severity::unhealthy;
+}
+
 }  // namespace shoal::control

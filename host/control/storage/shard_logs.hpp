@@ -12,6 +12,8 @@
 
 #include "host/config/config.hpp"
 #include "host/lanes/group/lane_group.hpp"
+#include "host/lanes/group/type_directory.hpp"
+#include "host/management/api/check.hpp"
 #include "journal/file/identity.hpp"
 #include "journal/file/posix_storage.hpp"
 #include "journal/writer.hpp"
@@ -67,5 +69,9 @@ Result<void> check_journal(const std::filesystem::path& directory, const std::st
 // not have their logs yet. [any-thread]
 std::string journal_issue(const lanes::LaneGroup& lanes, const std::optional<std::string>& topics,
                           std::uint64_t coming);
+// Returns the severity of such a problem on a standalone host. In a cluster, sharding decides whether this
+// host is to blame. [any-thread]
+management::Severity standalone_journal_severity(const lanes::LaneGroup& lanes,
+                                                 const lanes::TypeDirectory& types);
 
 }  // namespace shoal::control

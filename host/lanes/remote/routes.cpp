@@ -287,7 +287,7 @@ std::string Routes::why(const ShardKey& key) const {
   const std::uint32_t shard = key.second.value;
   const ShardHome* home = home_of(key);
   if (home == nullptr)
-    return fmt::format("shard {} has no home, because the cluster has not placed its type: see /readyz",
+    return fmt::format("shard {} has no home, because the cluster has not placed its type: see /healthz",
                        shard);
   const std::string detail = home->why.empty() ? "see 'shoal shard list'" : home->why;
   const std::optional<HostIndex> host = owner(key);

@@ -118,8 +118,9 @@ void DurableShards::claim_refused(const journal::ClaimRefused& outcome) {
                 is_final ? "the shard stays closed on this host" : "retrying", outcome.message);
   ctx_.shards.durable(shard).is_damaged = outcome.reason == journal::ClaimRefusal::damaged;
   revoke(shard, is_final ? After::nothing : After::claim);
-  if (outcome.reason == journal::ClaimRefusal::broken)
-    ctx_.report({ShardEvent::Kind::broken, shard.type_number(), shard.id()});
+  if (outcome.reason != journal::ClaimRefusal::broken) return;
+  ctx_.counters.log_broken.store(1, std::memory_order_relaxed);
+  ctx_.report({ShardEvent::Kind::broken, shard.type_number(), shard.id()});
 }
 
 void DurableShards::read_chunk(const journal::ReadChunk& chunk) {

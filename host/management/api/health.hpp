@@ -25,7 +25,9 @@ inline constexpr Endpoint<Probe, std::string> livez{{
     .id = "livez",
     .summary = "Check that the host is alive",
     .access = Access::read,
-    .responses = {{{200, "The management thread is running."}}},
+    .responses = {{{200, "The host is alive."},
+                   {503, "The host needs a restart. The body names the failed checks."}}},
+    .errors = {503},
     .content_type = "text/plain; charset=utf-8",
 }};
 
@@ -37,6 +39,18 @@ inline constexpr Endpoint<Probe, std::string> readyz{{
     .access = Access::read,
     .responses = {{{200, "The host is ready."},
                    {503, "The host is not ready. The body names the failed checks."}}},
+    .errors = {503},
+    .content_type = "text/plain; charset=utf-8",
+}};
+
+inline constexpr Endpoint<Probe, std::string> healthz{{
+    .method = Method::get,
+    .path = "/healthz",
+    .id = "healthz",
+    .summary = "Check the host, its cluster, its topics and its shards",
+    .access = Access::read,
+    .responses = {{{200, "All checks pass."},
+                   {503, "Something needs attention. The body names the failed checks."}}},
     .errors = {503},
     .content_type = "text/plain; charset=utf-8",
 }};

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "host/management/api/callback.hpp"
+#include "host/management/api/check.hpp"
 #include "host/management/api/cluster_api.hpp"
 #include "host/management/api/dead_letters.hpp"
 #include "host/management/api/entities.hpp"
@@ -22,13 +23,6 @@
 #include "shoal/base/result.hpp"
 
 namespace shoal::management {
-
-// A readiness check. If the check fails, `reason` gives the cause and says what the operator should do.
-struct Check {
-  std::string name;
-  bool ok = false;
-  std::string reason;
-};
 
 // Selects a part of an entity's history.
 struct HistoryQuery {
@@ -84,8 +78,8 @@ class HostApi {
  public:
   virtual ~HostApi() = default;
 
-  // Returns every check, in a fixed order. The host is ready when all checks are ok.
-  virtual std::vector<Check> readiness() = 0;
+  // Returns every check, in a fixed order.
+  virtual std::vector<Check> health() = 0;
   // The result lives as long as the host. Fails with `not_found` on a standalone host, and with `unavailable`
   // if the host has not joined yet.
   virtual Result<ClusterApi*> cluster() = 0;

@@ -184,6 +184,7 @@ struct ModuleMetric {
 
 struct Status {
   bool ready = false;
+  bool healthy = false;
   std::vector<std::string> reasons;
   std::vector<HealthIssue> warnings;
   std::string node;
@@ -210,11 +211,11 @@ struct Status {
 
 inline void describe(Fields& fields, Status& status) {
   fields.name("Status", "The host as a whole.");
-  fields.add("ready", status.ready, "Whether the host passes all readiness checks.").gauge("shoal_ready");
-  fields.add("reasons", status.reasons, "The name and the message of each failed readiness check.");
-  fields.add(
-      "warnings", status.warnings,
-      "Problems that do not affect readiness. The code parked_entities reports a type with parked entities.");
+  fields.add("ready", status.ready, "Whether the host can do its part, as in /readyz.").gauge("shoal_ready");
+  fields.add("healthy", status.healthy, "Whether all checks pass, as in /healthz.").gauge("shoal_healthy");
+  fields.add("reasons", status.reasons, "The name and the message of each failed check.");
+  fields.add("warnings", status.warnings,
+             "Problems that fail no check. The code parked_entities reports a type with parked entities.");
   fields.add("node", status.node, "The name of the host (node.name).");
   fields.add("version", status.version, "The version of Shoal.");
   fields.add("entities", status.entities, "Entities active in memory.");

@@ -9,30 +9,33 @@
 namespace shoal::management {
 namespace {
 
-Handling readiness(const std::vector<Check>& checks, Probe probe, const RouteCall& call) {
-  std::string lines;
-  std::string failures;
-  for (const Check& check : checks) {
-    lines += check.ok ? fmt::format("[+]{} ok\n", check.name)
-                      : fmt::format("[-]{} failed: {}\n", check.name, check.reason);
-    if (!check.ok)
-      failures += fmt::format("{}{}: {}", failures.empty() ? "" : "; ", check.name, check.reason);
-  }
-  if (failures.empty())
-    return answer(text_response(200, probe.is_verbose ? lines + "readyz check passed\n" : "ok"));
-  if (probe.is_verbose) return answer(text_response(503, lines + "readyz check failed\n"));
-  return call.refuse(error(ErrorCode::unavailable, failures));
+// Adds a probe that ignores the problems below `threshold`.
+void add_probe(Router& router, HostApi& host, const Endpoint<Probe, std::string>& endpoint,
+               Severity threshold) {
+  router.add_plain(endpoint, [&host, threshold](Probe probe, const RouteCall& call) -> Handling {
+    std::string lines;
+    std::string failures;
+    for (const Check& check : host.health()) {
+      if (check.fails(threshold)) {
+        lines += fmt::format("[-]{} failed: {}\n", check.name, check.reason);
+        failures += fmt::format("{}{}: {}", failures.empty() ? "" : "; ", check.name, check.reason);
+      } else {
+        lines += fmt::format("[+]{} ok\n", check.name);
+      }
+    }
+    lines += fmt::format("{} check {}\n", call.context.operation->id, failures.empty() ? "passed" : "failed");
+    if (failures.empty()) return answer(text_response(200, probe.is_verbose ? lines : "ok"));
+    if (probe.is_verbose) return answer(text_response(503, lines));
+    return call.refuse(error(ErrorCode::unavailable, failures));
+  });
 }
 
 }  // namespace
 
 void add_health_routes(Router& router, HostApi& host) {
-  router.add_plain(endpoints::livez, [](Probe probe, const RouteCall&) {
-    return answer(text_response(200, probe.is_verbose ? "[+]management ok\nlivez check passed\n" : "ok"));
-  });
-  router.add_plain(endpoints::readyz, [&host](Probe probe, const RouteCall& call) {
-    return readiness(host.readiness(), probe, call);
-  });
+  add_probe(router, host, endpoints::livez, Severity::fatal);
+  add_probe(router, host, endpoints::readyz, Severity::starting);
+  add_probe(router, host, endpoints::healthz, Severity::unhealthy);
   router.add(endpoints::show_status, [&host](Nothing) { return host.status(); });
   router.add_plain(endpoints::show_metrics, [&host](Nothing, const RouteCall& call) {
     return answer({200, std::string(call.context.operation->content_type), {}, metrics_page(host.status())});

@@ -97,7 +97,7 @@ class Cluster:
         hosts = hosts or self.hosts
         for host in hosts:
             host.wait_members({one.name: "Up" for one in hosts}, seconds)
-            host.wait(lambda: host.get("/readyz")[0] == 200, f"{host.name} has opened its shards", seconds)
+            host.wait(lambda: host.get("/healthz")[0] == 200, f"{host.name} has opened its shards", seconds)
         return self
 
     def close(self):

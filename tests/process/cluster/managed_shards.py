@@ -234,7 +234,7 @@ class ManagedCase(unittest.TestCase):
 
     def assert_ready(self):
         for host in self.shards.running:
-            self.assertEqual(200, host.get("/readyz?verbose")[0], host.last_answer)
+            self.assertEqual(200, host.get("/healthz?verbose")[0], host.last_answer)
 
     def assert_refused(self, line, *words, host=None):
         code, out, err = self.shards.run(line, host)

@@ -108,7 +108,7 @@ class SharedShards:
 
     def is_settled(self):
         members = {host.name: "Up" for host in self.running}
-        if any(host.members() != members or host.get("/readyz")[0] != 200 for host in self.running):
+        if any(host.members() != members or host.get("/healthz")[0] != 200 for host in self.running):
             return False
         homes, *others = [homes_of(host) for host in self.running]
         is_whole = len(homes) == self.count and set(homes.values()) <= set(members)

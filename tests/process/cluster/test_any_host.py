@@ -40,7 +40,7 @@ class AnyHost(unittest.TestCase):
         for host in self.hosts:
             host.wait_shards("account", {"a": 3, "b": 3})
             host.wait_shards("trouble", {"a": 2, "b": 2})
-        self.c.wait(lambda: "[+]modules ok" in self.c.get("/readyz?verbose")[1], "c knows the types")
+        self.c.wait(lambda: "[+]modules ok" in self.c.get("/healthz?verbose")[1], "c knows the types")
 
     def document(self, host, path):
         """A look that a busy machine has cut short is repeated."""
@@ -183,7 +183,7 @@ class AnyHost(unittest.TestCase):
         self.assertEqual((504, "in_doubt"), (answer.status, json.loads(answer.read())["code"]))
 
         self.a.kill()
-        self.c.wait(lambda: "losing side" in self.c.get("/readyz")[1], "c is a minority")
+        self.c.wait(lambda: "losing side" in self.c.get("/healthz")[1], "c is a minority")
         code, problem = self.c.ask("trouble", one, "ping", "-")
         self.assertEqual((503, "unavailable"), (code, problem["code"]), problem)
 
@@ -201,7 +201,7 @@ class AnyHost(unittest.TestCase):
         ping = {"message": "ping", "body": "-", "timeout_ms": 200}
         paths = [f"/v1/entities/trouble/{one}/ask" for one in IDS]
         self.b.wait(lambda: any(self.b.request("POST", path, ping)[0] == 200 for path in paths), "b answers")
-        self.assertEqual(503, self.b.get("/readyz")[0])
+        self.assertEqual(503, self.b.get("/healthz")[0])
         os.close(writer)
         self.assertEqual(0, self.b.wait_end())
 
@@ -212,7 +212,7 @@ class AnyHost(unittest.TestCase):
             self.assertEqual(201, self.c.request("POST", "/v1/modules", {"path": path})[0])
         self.c.wait_shards("account", {"a": 2, "b": 2, "c": 2})
         self.assertEqual([2] * len(IDS), self.sums("look"))
-        self.c.wait(lambda: "trouble with 2 shards" in self.c.get("/readyz")[1], "both shapes are named")
+        self.c.wait(lambda: "trouble with 2 shards" in self.c.get("/healthz")[1], "both shapes are named")
         self.assertEqual({"a": 2, "b": 2}, self.c.open_shards("trouble"))
 
 

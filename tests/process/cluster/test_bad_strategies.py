@@ -52,7 +52,7 @@ class BadStrategies(ManagedCase):
 
         def has_checked():
             for host in hosts:
-                before, checks = count(host, "opening"), host.get("/readyz?verbose")[1]
+                before, checks = count(host, "opening"), host.get("/healthz?verbose")[1]
                 if 0 < before == count(host, "opening"):
                     self.assertIn("[+]journal ok", checks)
             return sum(count(host, "open") for host in hosts) == 12

@@ -54,9 +54,10 @@ class Homes(unittest.TestCase):
             self.assertEqual(200, code, reply)
             self.assertEqual(total, host.ask("account", account, "look")[1]["sum"], account)
 
-    def wait_unready(self, host, words):
-        host.wait(lambda: words in host.get("/readyz?verbose")[1], f"/readyz says {words}")
-        self.assertEqual(503, host.get("/readyz")[0])
+    def wait_unhealthy(self, host, words, readyz=503, livez=200):
+        host.wait(lambda: words in host.get("/healthz?verbose")[1], f"/healthz says {words}")
+        host.wait_equal((readyz, livez), lambda: (host.get("/readyz")[0], host.get("/livez")[0]), "probes")
+        self.assertEqual(10, host.shoal("status")[0])
 
     def assert_has_left(self, host):
         self.assertEqual(0, host.wait_end(), host.log())
@@ -79,7 +80,7 @@ class Homes(unittest.TestCase):
         b = self.member("b", ["bank"], account)
         a.wait_shards("account", {"b": 6})
         a.wait_shards("register", {"a": 3, "b": 3})
-        a.wait(lambda: a.get("/readyz")[0] == 200, "a has learnt the messages of the type that it lacks")
+        a.wait(lambda: a.get("/healthz")[0] == 200, "a has learnt the messages of the type that it lacks")
         self.add(a, 1)
         self.assertFalse(unused.exists())
         b.wait(lambda: [one["load"] and one["load"]["shards"] for one in b.cluster()["members"]
@@ -87,7 +88,7 @@ class Homes(unittest.TestCase):
 
     def test_a_type_whose_role_nobody_has_is_named(self):
         a = self.member("a", tables={"types.register": {"shards": 6, "role": "bank"}})
-        self.wait_unready(a, "load a module that provides it on a member with role bank")
+        self.wait_unhealthy(a, "load a module that provides it on a member with role bank", readyz=200)
         code, problem = a.ask("register", "x", "look")
         self.assertEqual(404, code, problem)
         self.assertIn("on a member with role bank", problem["detail"])
@@ -105,6 +106,7 @@ class Homes(unittest.TestCase):
         c.kill()
         for host in (a, b):
             host.wait(lambda host=host: "home_unreachable" in host.get("/v1/shards")[1], "they are named")
+            self.wait_unhealthy(host, "c is unreachable", readyz=200)
         wait_ready()
         self.assertEqual(0, a.shoal("cluster", "down", c.address)[0])
         a.wait(lambda: "c" not in a.members(), "c is removed")
@@ -136,7 +138,7 @@ class Homes(unittest.TestCase):
         b.wait(lambda: b.get("/readyz")[0] == 200, "b is ready")
         self.assertEqual({"a": 6}, b.open_shards("account"))
         self.assertEqual(0, b.shoal("module", "load", DURABLE_MODULE)[0])
-        self.wait_unready(b, "this host has type register with 4 shards, durability none and partitioner "
+        self.wait_unhealthy(b, "this host has type register with 4 shards, durability none and partitioner "
                              "murmur2, but the cluster has register with 6 shards")
         a.wait_shards("account", {"a": 3, "b": 3})
         self.assertEqual({"a": 6}, a.open_shards("register"))
@@ -162,7 +164,7 @@ class Homes(unittest.TestCase):
         a.wait_shards("account", {"a": 6})
         self.assertEqual(0, a.stop())
         a = self.member("a", tables={"types.account": {"durability": "events", "shards": 4}})
-        self.wait_unready(a, "type account has 6 shards in the journal")
+        self.wait_unhealthy(a, "type account has 6 shards in the journal")
 
     def test_the_shards_of_a_host_that_cannot_write_its_journal_go_to_the_others(self):
         a, b, c = self.three()
@@ -179,7 +181,7 @@ class Homes(unittest.TestCase):
             self.assertIn(f"{host.name} cannot write its journal", b.shoal("shard", "list", "account")[1])
 
         break_disk(c, {"a": 3, "b": 3})
-        self.wait_unready(c, "this host cannot write its journal")
+        self.wait_unhealthy(c, "this host cannot write its journal", livez=503)
         self.add(c, 2)
         break_disk(a, {"b": 6})  # the coordinator
         self.add(a, 3)

@@ -83,7 +83,7 @@ class Refusing(JournalTest):
         self.assert_refused(self.member("b", tables=self.tables(journal={"directory": str(copy)})), ADVICE)
         kafka = {**self.tables(), "journal": {"log": "kafka"}, "kafka": {"bootstrap_servers": "127.0.0.1:1"}}
         c = self.member("c", tables=kafka).start()
-        c.wait(lambda: "is reachable" in c.get("/readyz?verbose")[1], "c waits for its journal", SECONDS)
+        c.wait(lambda: "is reachable" in c.get("/healthz?verbose")[1], "c waits for its journal", SECONDS)
         self.assertEqual({"a": "Up"}, a.members())
 
     def test_a_member_without_the_role_needs_no_journal_and_lets_no_second_one_in(self):

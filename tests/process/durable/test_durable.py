@@ -91,7 +91,7 @@ class Durable(unittest.TestCase):
         config.write_text(text.replace("shards = 8", "shards = 16"), encoding="utf-8")
         host.start()
         # The Kafka log has a partition for each.
-        host.wait(lambda: re.search("has 8 (shards|partitions)", host.get("/readyz")[1]), "the host says why")
+        host.wait(lambda: re.search("has 8 (shards|partitions)", host.get("/healthz")[1]), "it says why")
         self.assertNotEqual(200, host.ask("account", "a", "look")[0])
         self.assertEqual(0, host.stop())
         config.write_text(text, encoding="utf-8")
@@ -173,6 +173,8 @@ class Durable(unittest.TestCase):
         self.assertEqual(1, code)
         self.assertGreater(summary[0]["damaged"], 0)
         self.assertIn("of account: data/", errors)
+        host.start().wait(lambda: host.get("/readyz")[0] == 200, "the host serves its undamaged shards")
+        self.assertIn("have not opened their logs", host.get("/healthz")[1])
 
     def history(self, host, *arguments):
         """(exit code, the printed objects, stderr) of `shoal entity history …`."""

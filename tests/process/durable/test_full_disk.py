@@ -52,10 +52,10 @@ class FullDisk(unittest.TestCase):
         (self.disk / "ballast").unlink()
 
     def reasons(self):
-        return self.host.get("/readyz?verbose")[1]
+        return self.host.get("/healthz?verbose")[1]
 
     def wait_ready(self):
-        self.host.wait(lambda: self.host.get("/readyz")[0] == 200, "the host is ready")
+        self.host.wait(lambda: self.host.get("/healthz")[0] == 200, "the host is ready")
 
 
 class Journal(FullDisk):
@@ -104,7 +104,7 @@ class Journal(FullDisk):
     def test_it_is_said_and_goes_on_where_there_is_room_again(self):
         self.assertEqual((200, {"sum": 1, "changes": 1}), self.ask("add", by=1))
         filling, answers = self.fill_until_full()
-        self.assertEqual(503, self.host.get("/readyz")[0])
+        self.assertEqual(503, self.host.get("/healthz")[0])
         before = len(answers)
         self.assertGreater(before, 10)
         self.host.says("error ", str(self.disk))
@@ -151,7 +151,7 @@ class StateStore(FullDisk):
         return reply["changes"]
 
     def is_named(self):
-        code, reasons = self.host.get("/readyz?verbose")
+        code, reasons = self.host.get("/healthz?verbose")
         return code == 503 and f"the state store in {self.disk / 'store'} cannot be written" in reasons
 
     def fill_until_named(self, changes):

@@ -128,6 +128,7 @@ class Failures(unittest.TestCase):
         self.assertGreaterEqual(self.metric(host, 'shoal_lane_turn_seconds{lane="0"}'), 0.3)
         code, text = host.get("/readyz?verbose")
         self.assertEqual(503, code)
+        self.assertEqual(200, host.get("/livez")[0])
         self.assertIn("[-]lanes failed: lane 0 has been running one turn for", text)
         self.assertIn("type trouble, entity a%20b, module trouble 1.2.3", text)
         host.wait(lambda: "entity a%20b, module trouble 1.2.3" in host.log(), "the log names the turn")
@@ -193,7 +194,7 @@ class Failures(unittest.TestCase):
         self.assertEqual(0, host.stop())
 
     def test_an_on_stop_that_does_not_end_is_named_as_that_and_what_comes_waits_for_it(self):
-        host = self.start_host(turn_warning_ms=300)
+        host = self.start_host(turn_warning_ms=300, progress_warning_ms=600)
         fifo = host.folder / "fifo"
         os.mkfifo(fifo)
         body = json.dumps(str(fifo))
@@ -203,6 +204,7 @@ class Failures(unittest.TestCase):
         stuck = host.wait(lambda: host.status()["lanes"][0]["stuck"], "on_stop is named")
         self.assertEqual(("trouble", "a%20b", True), (stuck["type"], stuck["id"], stuck["on_stop"]))
         self.assertIn("now in on_stop, for", host.get("/readyz?verbose")[1])
+        host.wait(lambda: host.get("/livez")[0] == 503, "the host asks for a restart")
         host.wait(lambda: "now in on_stop, for" in host.log(), "the log names it")
         host.says("type trouble, entity a%20b, module trouble 1.2.3")
         self.ask_in_vain(host, "a b", "ping")

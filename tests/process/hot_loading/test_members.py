@@ -89,7 +89,7 @@ class Members(TallyCase):
             shutil.rmtree(host.folder / "data")
         self.cluster.start()
         self.wait_runs(a, "missing", "2")
-        a.wait(lambda: "no member can run type tally" in a.get("/readyz")[1], "the shards have no homes")
+        a.wait(lambda: "no member can run type tally" in a.get("/healthz")[1], "the shards have no homes")
         self.assertIn(a.ask("tally", "a", "look")[0], (503, 504))
         self.load(b, "3")
         self.wait_settled()

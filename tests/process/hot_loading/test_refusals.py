@@ -120,7 +120,7 @@ class Refusals(TallyCase):
             self.assertEqual(1, code)
             self.assertIn("member test has not loaded it within 30 s", err)
             host.wait(lambda: "has not initialized within" in host.log(), "the init is reported")
-            self.assertEqual(200, host.get("/readyz")[0])
+            self.assertEqual(200, host.get("/healthz")[0])
             self.assert_all(host, 1, "1")
 
 

@@ -60,7 +60,7 @@ class Starts(TallyCase):
         for copy in list((host.folder / "data").rglob(f"*{sha256}*")):
             copy.unlink()
         self.assertIn(sha256, self.wait_runs(host.start(), "missing", "2")["members"][0]["error"])
-        code, text = host.get("/readyz?verbose")
+        code, text = host.get("/healthz?verbose")
         self.assertEqual(503, code)
         self.assertIn("cannot run the types", text)
         self.assertEqual(503, host.ask("tally", "a", "look")[0])
@@ -71,7 +71,7 @@ class Starts(TallyCase):
         host = self.start()
         host.kill()
         self.edit_configuration(host, self.file("1"), self.file("2 hang-init"))
-        host.start().wait(lambda: "is being loaded" in host.get("/readyz")[1], "the host loads the file")
+        host.start().wait(lambda: "is being loaded" in host.get("/healthz")[1], "the host loads the file")
         self.assertEqual(503, host.ask("tally", "a", "look")[0])
 
     def test_load_ends_the_phase_missing(self):
@@ -82,7 +82,7 @@ class Starts(TallyCase):
     def test_forget_ends_the_phase_missing(self):
         host = self.lose_the_deployed_file()
         self.command(host, "forget", "tally")
-        host.wait(lambda: host.get("/readyz")[0] == 200, "the host is ready")
+        host.wait(lambda: host.get("/healthz")[0] == 200, "the host is ready")
         self.assert_all(host, 2, "1")
 
 

@@ -101,7 +101,7 @@ class Metrics(unittest.TestCase):
         committed = samples.get("shoal_source_partition_committed_offset", {})
         ends = samples.get("shoal_source_partition_high_watermark_offset", {})
         is_through = sum(committed.values()) == sum(ends.values()) == RECORDS
-        return samples if is_through and samples["shoal_ready"][""] == 1 else None
+        return samples if is_through and samples["shoal_healthy"][""] == 1 else None
 
     def test_what_happened_is_counted(self):
         bootstrap = self.start_host()

@@ -315,6 +315,14 @@ TEST_F(ClientCommands, StatusEndsWithTenUntilTheHostIsReady) {
   EXPECT_EQ(json::parse(as_json.out).at("ready"), false);
 }
 
+TEST_F(ClientCommands, StatusEndsWithTenIfAReadyHostIsUnhealthy) {
+  host_.status_value.ready = true;
+  host_.status_value.reasons = {"sharding: no home"};
+  const Outcome outcome = run({"status"});
+  EXPECT_EQ(outcome.exit_code, 10);
+  EXPECT_THAT(outcome.out, HasSubstr("ready but unhealthy"));
+}
+
 TEST_F(ClientCommands, StatusOfAReadyHostEndsWithZero) {
   host_.status_value.ready = true;
   host_.status_value.entities = 4'043;

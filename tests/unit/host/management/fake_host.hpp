@@ -139,7 +139,7 @@ class FakeHost : public HostApi {
     if (is_alone) return runs_alone();
     return &fake_cluster;
   }
-  std::vector<Check> readiness() override { return checks; }
+  std::vector<Check> health() override { return checks; }
   Status status() override { return status_value; }
   std::vector<ModuleInfo> modules() override { return module_list; }
 

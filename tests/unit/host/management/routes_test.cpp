@@ -8,20 +8,33 @@ namespace {
 TEST_F(RoutesTest, Liveness) {
   EXPECT_EQ(get("/livez").status, 200U);
   EXPECT_EQ(get("/livez").body, "ok");
-  EXPECT_EQ(get("/livez?verbose").body, "[+]management ok\nlivez check passed\n");
+  EXPECT_EQ(get("/livez?verbose").body, "[+]broker ok\nlivez check passed\n");
 }
 
 TEST_F(RoutesTest, Readiness) {
   EXPECT_EQ(get("/readyz").body, "ok");
   host_.checks = {{"broker", true, ""},
-                  {"dead-letters", false, "the topic x.dead-letters cannot be created"}};
+                  {"dead-letters", false, "the topic x.dead-letters cannot be created", Severity::unready}};
   const Response response = get("/readyz");
   expect_problem(response, 503, "unavailable");
   EXPECT_EQ(Json::parse(response.body)["detail"], "dead-letters: the topic x.dead-letters cannot be created");
 }
 
+TEST_F(RoutesTest, TheWorstProblemDecidesWhichProbesFail) {
+  const auto probes_after = [this](Severity severity, const char* problem) {
+    host_.checks[0].add(severity, problem);
+    return fmt::format("{} {} {}", get("/healthz").status, get("/readyz").status, get("/livez").status);
+  };
+  EXPECT_EQ(probes_after(Severity::fatal, ""), "200 200 200");
+  EXPECT_EQ(probes_after(Severity::unhealthy, "a"), "503 200 200");
+  EXPECT_EQ(probes_after(Severity::starting, "b"), "503 503 200");
+  EXPECT_EQ(probes_after(Severity::fatal, "c"), "503 503 503");
+  EXPECT_EQ(probes_after(Severity::unhealthy, "d"), "503 503 503");
+  EXPECT_EQ(get("/healthz?verbose").body, "[-]broker failed: a; b; c; d\nhealthz check failed\n");
+}
+
 TEST_F(RoutesTest, ReadinessVerbose) {
-  host_.checks = {{"broker", true, ""}, {"sources", false, "no partition"}};
+  host_.checks = {{"broker", true, ""}, {"sources", false, "no partition", Severity::unready}};
   Response response = get("/readyz?verbose");
   EXPECT_EQ(response.status, 503U);
   EXPECT_EQ(response.body, "[+]broker ok\n[-]sources failed: no partition\nreadyz check failed\n");

@@ -200,9 +200,9 @@ class ScriptedHost : public HostApi {
     return &cluster_;
   }
   // Ready at every second poll.
-  std::vector<Check> readiness() override {
+  std::vector<Check> health() override {
     is_ready_ = !is_ready_;
-    return {{"modules", true, ""}, {"lanes", is_ready_, is_ready_ ? "" : "the host is shutting down"}};
+    return {{"modules", true, ""}, {"lanes", is_ready_, is_ready_ ? "" : "a turn hangs", Severity::fatal}};
   }
   Status status() override { return a_status(++polls_); }
   std::vector<ModuleInfo> modules() override { return {a_module("/m/a.so")}; }

@@ -33,7 +33,7 @@ SourceStatus source_of_flights() {
 
 Status status_with_every_member() {
   Status status;
-  status.ready = true;
+  status.ready = status.healthy = true;
   status.warnings = {{"parked_entities", "3 are parked"}};
   status.node = "host-1";
   status.version = "0.1.0";
@@ -62,7 +62,7 @@ TEST(StatusJson, HasEveryMember) {
   const Status status = status_with_every_member();
   EXPECT_EQ(Json::parse(status_json(status)), Json::parse(R"({
     "warnings": [{"code": "parked_entities", "message": "3 are parked"}],
-    "ready": true, "reasons": [], "node": "host-1", "version": "0.1.0", "entities": 12,
+    "ready": true, "healthy": true, "reasons": [], "node": "host-1", "version": "0.1.0", "entities": 12,
     "record_latency": {"p50_us": 12.5, "p99_us": 99.0},
     "sources": [{"name": "flights", "type": "aircraft", "topics": ["flights"], "state": "running",
       "reason": null, "warnings": ["host b reads, too"], "lag": 7,

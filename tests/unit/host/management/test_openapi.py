@@ -179,7 +179,7 @@ class OpenApi(unittest.TestCase):
             documented |= {(method, path, int(status)) for status in operation["responses"]}
             exchanges = list(self.of_every_route(path, method))
             exchanges += self.of_calls(path, method, operation)
-            if path == "/readyz":
+            if path in ("/livez", "/readyz", "/healthz"):
                 exchanges += [self.ask_for(path, method, query=q) for q in ("", "", "?verbose", "?verbose")]
             if (method, path) == ("POST", "/v1/modules"):
                 exchanges += [self.ask_for(path, method, name) for name in ("same", "new")]

@@ -94,13 +94,14 @@ TEST_F(ModuleLoadingTest, AModuleThatDoesNotBeginIsNamedAndOthersFollowIt) {
                             [&] { has_ended = true; });
   EXPECT_FALSE(loading_->has_loaded());
   ASSERT_TRUE(comes_true([&] { return loading_->current() == slow_; }));
-  EXPECT_THAT(loading_->issue(), HasSubstr("module " + slow_.string() + " has not initialized within 0 s"));
+  EXPECT_THAT(loading_->check().reason,
+              HasSubstr("module " + slow_.string() + " has not initialized within 0 s"));
   EXPECT_TRUE(loading_->list().empty());
   go_on_.set_value();
   ASSERT_TRUE(comes_true([&] { return has_ended; }));
   EXPECT_TRUE(loading_->has_loaded());
   EXPECT_EQ(loading_->current(), "");
-  EXPECT_THAT(loading_->issue(), HasSubstr("missing.so"));
+  EXPECT_THAT(loading_->check().reason, HasSubstr("missing.so"));
   ASSERT_EQ(loading_->list().size(), 2U);
   EXPECT_EQ(loading_->list().back().id, "good");
   EXPECT_NE(types_.find("configured-second"), nullptr);
@@ -132,7 +133,7 @@ TEST_F(ModuleLoadingTest, AReloadReplacesStrategiesWhoseFileHasChangedAndKeepsTh
     loading_->reload(config_, {}, [&] { has_ended = true; });
     EXPECT_TRUE(loading_->has_loaded());
     EXPECT_TRUE(comes_true([&] { return has_ended; }));
-    EXPECT_EQ(loading_->issue(), "");
+    EXPECT_EQ(loading_->check().reason, "");
     EXPECT_EQ(loading_->list().size(), 1U);
     return strategies_.at(0).version.substr(0, 5);
   };
