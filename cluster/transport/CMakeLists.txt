@@ -12,7 +12,7 @@ shoal_library(shoal_transport_keys
 target_link_libraries(shoal_transport_keys PRIVATE PkgConfig::LIBSODIUM)
 
 shoal_library(shoal_transport
-  SOURCES admission.cpp counters.cpp link.cpp peer.cpp poller.cpp receiver.cpp send_queue.cpp
+  SOURCES admission.cpp counters.cpp link.cpp peer.cpp poller.cpp receiver.cpp resolver.cpp send_queue.cpp
           transport.cpp transport_loop.cpp zeromq.cpp
   LINKS shoal_transport_frames shoal_transport_keys Threads::Threads)
 # Debian and Ubuntu keep the queue's header in different folders.

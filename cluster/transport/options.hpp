@@ -10,6 +10,7 @@
 
 #include "cluster/transport/keys.hpp"
 #include "cluster/transport/node.hpp"
+#include "cluster/transport/resolver.hpp"
 
 namespace shoal::transport {
 
@@ -58,6 +59,7 @@ struct Options {
   std::string cluster_name;
   std::optional<Security> security;
   Limits limits;
+  LookUp look_up = look_up_host;
 };
 
 }  // namespace shoal::transport

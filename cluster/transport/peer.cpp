@@ -10,6 +10,7 @@ namespace shoal::transport {
 
 namespace {
 
+constexpr std::int64_t resolver_poll_ms = 5;
 constexpr unsigned unanswered_heartbeats_max = 2;
 // The maximum size of the greetings read before the queue is empty. It fits tens of thousands of
 // acknowledgements.
@@ -111,11 +112,20 @@ std::int64_t Peer::wakeup_ms() const {
 }
 
 void Peer::open(std::int64_t now_ms) {
-  const Result<void> connected = connect(now_ms);
+  const Resolution resolved = shared_.resolver.resolve(link_->address(), now_ms);
+  if (resolved.is_pending) {
+    retry_ms_ = now_ms + resolver_poll_ms;
+    return;
+  }
+  if (resolved.addresses.empty()) return fail(now_ms, resolved.issue);
+  if (!resolved.issue.empty()) shared_.warnings.tell(resolved.issue, now_ms);
+  const Result<void> connected = connect(resolved.addresses, now_ms);
   if (!connected) fail(now_ms, connected.error().message);
 }
 
-Result<void> Peer::connect(std::int64_t now_ms) {
+Result<void> Peer::connect(const std::vector<std::string>& addresses, std::int64_t now_ms) {
+  dialled_ = addresses[failures_ % addresses.size()];
+  choice_count_ = addresses.size();
   const Options& options = shared_.options;
   const KeyPair* own = nullptr;
   std::optional<PublicKey> other;
@@ -129,11 +139,12 @@ Result<void> Peer::connect(std::int64_t now_ms) {
                    options.security->allow_list.string(), link_->address());
     }
     // During a key rotation the peer has several keys, so each attempt tries the next.
-    other = keys[failures_ % keys.size()];
+    other = keys[failures_ / addresses.size() % keys.size()];
+    choice_count_ *= keys.size();
   }
   SHOAL_TRY(socket, shared_.zeromq.connector(shared_.bounds, own, other ? &*other : nullptr));
   SHOAL_TRY(monitor, socket.monitor());
-  SHOAL_TRYV(socket.connect(endpoint_of(link_->address())));
+  SHOAL_TRYV(socket.connect(endpoint_of(dialled_)));
   shared_.poller.add(socket.fd(), token_);
   shared_.poller.add(monitor.fd(), token_ | Poller::monitor_bit);
   const std::int64_t timeout_ms = options.limits.connect_ms + options.limits.handshake_ms;
@@ -142,6 +153,12 @@ Result<void> Peer::connect(std::int64_t now_ms) {
   outbox_.connecting();
   send_greeting(Hello{options.cluster_name, options.self, session_});
   return success();
+}
+
+// Whether an outdated DNS answer has led the connection to a node that the name no longer refers to.
+bool Peer::is_misdirected(std::int64_t now_ms) const {
+  if (connection_->welcomed->address == link_->address()) return false;
+  return std::ranges::count(shared_.resolver.resolve(link_->address(), now_ms).addresses, dialled_) == 0;
 }
 
 // Reads all that the other side has sent.
@@ -248,7 +265,8 @@ void Peer::remind(std::int64_t now_ms) {
 // this node does not close any connection.
 void Peer::send_heartbeat(std::int64_t now_ms) {
   if (!connection_->welcomed || now_ms < connection_->heartbeat_ms) return;
-  if (connection_->unanswered_heartbeats == unanswered_heartbeats_max) return end(now_ms);
+  if (connection_->unanswered_heartbeats == unanswered_heartbeats_max || is_misdirected(now_ms))
+    return end(now_ms);
   ++connection_->unanswered_heartbeats;
   connection_->heartbeat_ms = now_ms + shared_.options.limits.heartbeat_ms;
   send_greeting(Reminder{});
@@ -264,11 +282,11 @@ void Peer::fail(std::int64_t now_ms, const std::string& warning) {
   close(now_ms);
   if (!warning.empty()) shared_.warnings.tell(warning, now_ms);
   const Limits& limits = shared_.options.limits;
-  const std::int64_t pause_ms = limits.reconnect_ms << std::min(failures_, 10U);
+  const std::int64_t pause_ms = limits.reconnect_ms << std::min<std::size_t>(failures_ / choice_count_, 10);
   retry_ms_ = now_ms + std::min(pause_ms, limits.reconnect_ms_max);
   ++failures_;
   shared_.tally.event(Tally::Event::connection_failed);
-  outbox_.drop_stale();
+  if (failures_ % choice_count_ == 0) outbox_.drop_stale();
 }
 
 void Peer::end(std::int64_t now_ms) {

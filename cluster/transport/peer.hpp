@@ -40,6 +40,7 @@ struct PeerSharedState {
   ZeroMq& zeromq;
   Poller& poller;
   const Directory& directory;
+  Resolver& resolver;
   const AllowList& allow_list;  // used only if the cluster uses keys
   Tally& tally;
   Warnings& warnings;
@@ -96,7 +97,8 @@ class Peer {
 
   bool exchange(std::int64_t now_ms);
   void open(std::int64_t now_ms);
-  Result<void> connect(std::int64_t now_ms);
+  Result<void> connect(const std::vector<std::string>& addresses, std::int64_t now_ms);
+  bool is_misdirected(std::int64_t now_ms) const;
   void receive_greetings(std::int64_t now_ms);
   void watch(std::int64_t now_ms);
   void take_greeting(std::string_view frame, std::int64_t now_ms);
@@ -120,6 +122,8 @@ class Peer {
   std::optional<Connection> connection_;
   std::int64_t retry_ms_ = 0;
   unsigned failures_ = 0;
+  std::size_t choice_count_ = 1;  // the combinations of IP address and key, which are tried in turn
+  std::string dialled_;           // the resolved address of the last attempt
 };
 
 // The ZeroMQ endpoint of a node's address.

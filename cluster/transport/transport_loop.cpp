@@ -67,8 +67,8 @@ Result<void> TransportLoop::bind() {
   SHOAL_TRY(receiver, Receiver::bind(options_, bounds, *zeromq_, allow_list_, *tally_, warnings_));
   receiver_ = std::move(receiver);
   shared_ = std::make_unique<PeerSharedState>(PeerSharedState{options_, bounds, *zeromq_, poller_, directory_,
-                                                              allow_list_, *tally_, warnings_, new_changes_,
-                                                              hooks_.undelivered});
+                                                              resolver_, allow_list_, *tally_, warnings_,
+                                                              new_changes_, hooks_.undelivered});
   poller_.add(send_queue_->wake_fd(), wake_event);
   receiver_->add_to(poller_, receiver_event);
   return success();

@@ -71,6 +71,7 @@ class TransportLoop {
   const std::shared_ptr<SendQueue> send_queue_ = std::make_shared<SendQueue>();
   Directory directory_;
   Changes changes_;
+  Resolver resolver_{options_.look_up};
 
   std::mutex commands_mutex_;
   std::vector<Command> commands_;
