@@ -17,6 +17,7 @@ shoal_library(shoal_sharding
     coordinator/plans.cpp
     coordinator/admin_requests.cpp
     coordinator/health_issues.cpp
+    health/clock_watch.cpp
     health/link_watch.cpp
     health/member_health.cpp
     health/stall_watch.cpp

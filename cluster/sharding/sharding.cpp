@@ -110,6 +110,7 @@ void Sharding::measure(const Measures& measures, std::int64_t now_ms) {
 void Sharding::observe(const Waits& waits, std::int64_t now_ms) {
   if (stalls_.observe(waits, now_ms)) owes_report_ = true;
   has_observed_ = true;
+  clocks_.poll();
 }
 
 void Sharding::answered(AskId ask, AllocationAnswer answer) {
@@ -134,6 +135,7 @@ Result<void> Sharding::receive(Uid from, const Message& message, std::int64_t no
   if (const auto* update = std::get_if<Update>(&message)) return take_update(from, *update, now_ms);
   if (const auto* heartbeat = std::get_if<Heartbeat>(&message)) take_heartbeat(from, *heartbeat, now_ms);
   if (const auto* ping = std::get_if<Ping>(&message)) links_.take(from, *ping);
+  clocks_.take(from, message);
   if (!coordinator_) return success();
   if (const auto* report = std::get_if<Report>(&message))
     coordinator_->take_report(from, *report, at(now_ms));
@@ -210,6 +212,7 @@ void Sharding::step(Now now, Outputs& outputs) {
     if (member_list_.heirs().empty() || !member_list_.would_go_on() || !has_coordinator) region_.close_all();
   }
   if (std::exchange(has_observed_, false)) step_links(now.ms, outputs);
+  clocks_.step(coordinator_ ? member_list_.self() : election_.holder(), now, outputs);
   std::size_t first = 0;
   do {
     first = outputs.sends.size();
@@ -251,6 +254,7 @@ void Sharding::step_coordinator(Now now, Outputs& outputs) {
     coordinator_ = std::make_unique<Coordinator>(config_, member_list_, election_, table_, history_,
                                                  last_attempt_, std::max(epoch_seen_, election_.epoch()));
   }
+  coordinator_->set_skewed(clocks_.skewed());
   coordinator_->step(now, outputs);
 }
 
@@ -360,6 +364,7 @@ std::vector<HealthIssue> Sharding::issues(std::int64_t now_ms) const {
                      "they can: check its disk and restart it"});
   }
   add_issues_of_links(member_list_, links_, found);
+  add_issues_of_clocks(member_list_, clocks_, found);
   add_issues_of_stalls(table_, stalls_, found);
   add_issues_of_offers(table_, offers_, found);
   add_issues_of_homes(table_, member_list_, found);

@@ -21,6 +21,7 @@
 #include "cluster/sharding/allocation/load.hpp"
 #include "cluster/sharding/coordinator/election.hpp"
 #include "cluster/sharding/coordinator/history.hpp"
+#include "cluster/sharding/health/clock_watch.hpp"
 #include "cluster/sharding/health/link_watch.hpp"
 #include "cluster/sharding/health/stall_watch.hpp"
 #include "cluster/sharding/protocol/health_issue.hpp"
@@ -118,6 +119,7 @@ class Sharding {
   Region region_;
   StallWatch stalls_{config_, table_, region_};
   LinkWatch links_{config_, member_list_, table_};
+  ClockWatch clocks_{member_list_};
   bool has_observed_ = false;  // since the last step
   std::vector<Offer> offers_;
   bool has_broken_journal_ = false;

@@ -34,13 +34,14 @@ lanes::ShardHome home_for_lanes(const sharding::Home& home, const sharding::Memb
   return made;
 }
 
-// Logs each stall and broken link when it appears.
+// Logs each stall, broken link and skewed clock when it appears.
 void warn_of_new(const std::vector<sharding::HealthIssue>& issues,
                  const std::vector<sharding::HealthIssue>& before) {
   using Kind = sharding::HealthIssue::Kind;
   for (const sharding::HealthIssue& issue : issues) {
     const bool is_logged = issue.kind == Kind::shards_stalled || issue.kind == Kind::host_stalled ||
-                           issue.kind == Kind::link_broken || issue.kind == Kind::sidelined;
+                           issue.kind == Kind::link_broken || issue.kind == Kind::sidelined ||
+                           issue.kind == Kind::clock_skew;
     if (is_logged && std::ranges::count(before, issue) == 0) spdlog::warn("sharding: {}", issue.message);
   }
 }

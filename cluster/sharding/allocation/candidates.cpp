@@ -25,6 +25,7 @@ Candidates::Candidates(const CoordinatorState& known, TypeNumber type, const Wha
   });
   remove_unhealthy(Cause::broken_link);
   remove_unhealthy(Cause::stalled);
+  remove_unhealthy(Cause::clock_skew);
   for (std::uint32_t count = 0; count < what_if.joining && !members_.empty(); ++count) {
     Member joiner = members_.back();
     joiner.uid = Uid{~std::uint64_t{count}};
@@ -48,13 +49,16 @@ Candidates::Candidates(const CoordinatorState& known, TypeNumber type, const Wha
 // Removes the members that have this kind of problem, if another member can replace them.
 void Candidates::remove_unhealthy(Cause cause) {
   const MemberHealth& health = known_.health;
+  const auto is_affected = [&](Uid uid) {
+    return cause == Cause::clock_skew ? health.is_skewed(uid) : health.is_sidelined(uid);
+  };
   for (const Member& member : members_) {
     const Fitness& fitness = known_.report_of(member.uid)->fitness;
-    if (cause == Cause::stalled ? fitness == Fitness{} : !health.is_sidelined(member.uid)) continue;
+    if (cause == Cause::stalled ? fitness == Fitness{} : !is_affected(member.uid)) continue;
     const auto replaces = [&](const Member& other) {
       if (other.state_version < member.state_version) return false;
       return cause == Cause::stalled ? health.is_fitter(known_.report_of(other.uid)->fitness, fitness)
-                                     : !health.is_sidelined(other.uid);
+                                     : !is_affected(other.uid);
     };
     if (std::ranges::any_of(members_, replaces)) unhealthy_.emplace(member.uid, cause);
   }
@@ -135,6 +139,7 @@ std::string Candidates::why_not(Uid member, std::uint32_t state_version) const {
   if (index_of(member) != no_member)
     return fmt::format("its module cannot read state version {}", state_version);
   if (unhealthy_by(member) == Cause::broken_link) return "its link to another member is broken";
+  if (unhealthy_by(member) == Cause::clock_skew) return "its clock is skewed";
   if (unhealthy_by(member)) return "it has stalled, or is on probation after a stall";
   std::string why = why_barred(member);
   return why.empty() ? "it cannot write its journal" : why;

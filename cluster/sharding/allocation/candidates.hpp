@@ -2,7 +2,8 @@
 // Candidates lists the members that are currently eligible for the shards of one entity type. A candidate is
 // up and reachable, has the type's role, and offers the type with the cluster's shard count, durability and
 // partitioner. A member with a broken journal is a candidate for a durable type only if no healthy member can
-// replace it. The same holds, for all types, for a member that has stalled or is sidelined by a broken link.
+// replace it. The same holds, for all types, for a member that has stalled, is sidelined by a broken link, or
+// has a skewed clock.
 //
 // A shard needs a candidate whose module can read the state format version in the shard's log. If no member
 // can read that version, the members with the newest module are eligible, and they suspend the entities whose
@@ -63,7 +64,7 @@ class Candidates {
   std::string why_not(Uid member, std::uint32_t state_version) const;
   // Explains why no member is eligible for a shard, and what to do.
   std::string why_nobody(std::uint32_t state_version) const;
-  // If the member is not a candidate only because it has stalled or has a broken link, returns that cause.
+  // If the member is not a candidate only because of a stall, a broken link or its clock, returns that cause.
   std::optional<Cause> unhealthy_by(Uid member) const;
   // Whether some candidate is known to be free of this problem.
   bool any_is_free_of(Stall stall) const;

@@ -53,6 +53,10 @@ class Coordinator {
   void set_sidelined(const std::vector<Uid>& members) {
     needs_review_ |= known_.health.set_sidelined(members);
   }
+  // See ClockWatch::skewed.
+  void set_skewed(const std::map<Uid, std::int64_t>& members) {
+    needs_review_ |= known_.health.set_skewed(members);
+  }
   // Called when a message from another coordinator has arrived.
   void on_epoch(std::uint64_t epoch);
   void step(Now now, Outputs& outputs);

@@ -4,6 +4,7 @@
 
 #include <array>
 #include <cstddef>
+#include <cstdlib>
 #include <map>
 #include <utility>
 
@@ -151,6 +152,17 @@ void add_issues_of_links(const MemberList& member_list, const LinkWatch& links,
                                   "and routes between them",
                                   member_list.name_of(member), entry->profile->address,
                                   links.is_sidelined() ? ", so this host gives up its shards" : "")});
+  }
+}
+
+void add_issues_of_clocks(const MemberList& member_list, const ClockWatch& clocks,
+                          std::vector<HealthIssue>& issues) {
+  for (const auto& [member, skew_ms] : clocks.skewed()) {
+    issues.push_back({IssueKind::clock_skew,
+                      fmt::format("the clock of {} is {} s {} the cluster's, so it gets only the shards that "
+                                  "no other member can run: synchronize the clocks with NTP",
+                                  member_list.name_of(member), (std::abs(skew_ms) + 500) / 1'000,
+                                  skew_ms > 0 ? "ahead of" : "behind")});
   }
 }
 

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "cluster/sharding/health/clock_watch.hpp"
 #include "cluster/sharding/health/link_watch.hpp"
 #include "cluster/sharding/health/stall_watch.hpp"
 #include "cluster/sharding/protocol/health_issue.hpp"
@@ -29,5 +30,7 @@ void add_issues_of_region(const HomeTable& table, const Region& region, std::int
 void add_issues_of_stalls(const HomeTable& table, const StallWatch& stalls, std::vector<HealthIssue>& issues);
 void add_issues_of_links(const MemberList& member_list, const LinkWatch& links,
                          std::vector<HealthIssue>& issues);
+void add_issues_of_clocks(const MemberList& member_list, const ClockWatch& clocks,
+                          std::vector<HealthIssue>& issues);
 
 }  // namespace shoal::sharding

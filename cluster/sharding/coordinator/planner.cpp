@@ -25,6 +25,8 @@ std::string text_of(Cause cause, const std::string& former) {
       return fmt::format("it made no progress on {}", former);
     case Cause::broken_link:
       return fmt::format("{} has a broken link to another member", former);
+    case Cause::clock_skew:
+      return fmt::format("the clock of {} is skewed", former);
     case Cause::claim_refused:
       return "another process had claimed its log";
     case Cause::manual:

@@ -15,6 +15,10 @@ bool MemberHealth::set_sidelined(const std::vector<Uid>& members) {
   return std::exchange(sidelined_, members) != members;
 }
 
+bool MemberHealth::set_skewed(const std::map<Uid, std::int64_t>& members) {
+  return std::exchange(skewed_, members) != members;
+}
+
 Stalls MemberHealth::suspected(const Fitness& member) const {
   Stalls all = member.suspected;
   all.bits |= member.stalled.bits;

@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <map>
 #include <vector>
 
 #include "cluster/sharding/protocol/config.hpp"
@@ -22,7 +23,7 @@ class MemberHealth {
 
   explicit MemberHealth(const Config& config) : timeout_ms_(config.stall_timeout_ms()) {}
 
-  // Both functions return true if the homes need a review.
+  // The next three functions return true if the homes need a review.
   //
   // Must be called in each step of the coordinator, with the state of the coordinator's own log. While that
   // log is slow, or has just been, the journal is suspected on all members. Idle members would not notice.
@@ -30,8 +31,11 @@ class MemberHealth {
   // See LinkWatch::sidelined.
   // These members must give up their shards because they cannot talk to another member.
   bool set_sidelined(const std::vector<Uid>& members);
+  // See ClockWatch::skewed.
+  bool set_skewed(const std::map<Uid, std::int64_t>& members);
 
   bool is_sidelined(Uid member) const { return std::ranges::count(sidelined_, member) > 0; }
+  bool is_skewed(Uid member) const { return skewed_.contains(member); }
   // Returns the problems that a member has or may have.
   Stalls suspected(const Fitness& member) const;
   // Whether `one` has no problem that `other` lacks, and is known to be free of one of `other`'s problems or
@@ -44,6 +48,7 @@ class MemberHealth {
   std::int64_t log_suspected_until_ms_ = 0;
   bool is_log_suspected_ = false;
   std::vector<Uid> sidelined_;
+  std::map<Uid, std::int64_t> skewed_;
 };
 
 }  // namespace shoal::sharding

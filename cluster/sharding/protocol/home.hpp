@@ -77,12 +77,13 @@ enum class Cause : std::uint8_t {
   follows,        // the shard is co-located with the same shard of another type
   stalled,        // the shard made no progress on the previous home
   broken_link,    // the previous home cannot talk to another member
+  clock_skew,     // the previous home's wall clock is wrong
 };
 
 // The names are indexed by Cause.
-inline constexpr std::array cause_names{"first",      "balance",       "leaving",    "unreachable", "gone",
-                                        "ineligible", "claim_refused", "reported",   "manual",      "pinned",
-                                        "follows",    "stalled",       "broken_link"};
+inline constexpr std::array cause_names{"first",      "balance",       "leaving",     "unreachable", "gone",
+                                        "ineligible", "claim_refused", "reported",    "manual",      "pinned",
+                                        "follows",    "stalled",       "broken_link", "clock_skew"};
 
 struct Home {
   Owner owner;

@@ -182,7 +182,20 @@ struct Ping {
   friend bool operator==(const Ping&, const Ping&) = default;
 };
 
+// Asks a member for the time of its wall clock.
+struct ClockQuery {
+  std::uint64_t sent_ms = 0;  // by the sender's steady clock
+  friend bool operator==(const ClockQuery&, const ClockQuery&) = default;
+};
+
+struct ClockReply {
+  std::uint64_t sent_ms = 0;  // copied from the query
+  std::uint64_t wall_ms = 0;  // Unix time
+  friend bool operator==(const ClockReply&, const ClockReply&) = default;
+};
+
 // Deployment is a message too: a member sends each Deployment that its report lists.
-using Message = std::variant<Update, Heartbeat, TableWanted, Report, Loads, Deployment, Ping>;
+using Message =
+    std::variant<Update, Heartbeat, TableWanted, Report, Loads, Deployment, Ping, ClockQuery, ClockReply>;
 
 }  // namespace shoal::sharding

@@ -19,6 +19,7 @@ constexpr std::uint8_t wire_version = 1;
 constexpr std::uint8_t about_homes = 2;
 // Epochs and decision numbers continue from received values, and must never wrap around.
 constexpr std::uint64_t counter_max = std::uint64_t{1} << 62;
+constexpr std::uint64_t wall_ms_max = std::uint64_t{1} << 60;  // differences of times must not overflow
 constexpr std::uint32_t lanes_max = 65'536;
 
 // Each struct lists its fields once, in `fields`. An Encoder writes them, a Decoder reads and checks them.
@@ -238,6 +239,18 @@ void fields(Codec& codec, Field<Codec, Ping>& ping) {
 }
 
 template <class Codec>
+void fields(Codec& codec, Field<Codec, ClockQuery>& query) {
+  codec.number("sent", query.sent_ms);
+}
+
+template <class Codec>
+void fields(Codec& codec, Field<Codec, ClockReply>& reply) {
+  codec.number("sent", reply.sent_ms);
+  codec.number("time", reply.wall_ms);
+  codec.require(reply.wall_ms < wall_ms_max, "time", "is too high");
+}
+
+template <class Codec>
 void fields(Codec& codec, Field<Codec, std::string>& name) {
   codec.text("name", name, name_bytes_max);
 }
@@ -356,7 +369,8 @@ Result<Message> decode(std::string_view bytes) {
   decoder.number("subject", about);
   decoder.require(about == about_homes, "subject", "is not sharding");
   decoder.choice("kind", kind, std::uint8_t{std::variant_size_v<Message> - 1});
-  const Message kinds[] = {Update{}, Heartbeat{}, TableWanted{}, Report{}, Loads{}, Deployment{}, Ping{}};
+  const Message kinds[] = {Update{},     Heartbeat{}, TableWanted{}, Report{},    Loads{},
+                           Deployment{}, Ping{},      ClockQuery{},  ClockReply{}};
   Message message = kinds[kind];
   std::visit([&](auto& body) { fields(decoder, body); }, message);
   if (decoder.error().empty()) return message;

@@ -99,7 +99,8 @@ void ShardingWorld::step(std::size_t node, std::span<const cluster::MemberEvent>
   if (!std::exchange(host.has_input, false) && now_ms < host.wakeup_ms) return;
   sharding::Outputs outputs;
   const std::uint64_t wall_ms =
-      companion_ == nullptr ? static_cast<std::uint64_t>(world_.now_ms()) : companion_->wall_ms(node);
+      companion_ == nullptr ? static_cast<std::uint64_t>(world_.now_ms() + host.machine.clock_ahead_ms)
+                            : companion_->wall_ms(node);
   timed(counts_.work, [&] { host.sharding->step({now_ms, wall_ms}, outputs); });
   for (sharding::Send& each : outputs.sends) send(node, each);
   for (const LogCommand& command : outputs.log) obey(node, command);

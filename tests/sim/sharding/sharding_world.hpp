@@ -39,6 +39,7 @@ struct Machine {
   bool is_stuck = false;       // no shard finishes closing
   double failing = 0;          // of openings, 0..1
   Ailments ailments{};
+  std::int64_t clock_ahead_ms = 0;  // of the wall clock
 };
 
 // The rest of each host, where a world has it: wall clock, measures, strategies' processes and requests.

@@ -225,6 +225,30 @@ Outcome no_host_reaches_all_others(std::uint64_t seed, ShardingBug bug) {
   return ward.heal();
 }
 
+// orleans#2916. Of two hosts, the coordinator is taken to be right.
+template <std::size_t count>
+Outcome a_clock_is_skewed(std::uint64_t seed, ShardingBug bug) {
+  Ward ward(setup_of(count, Journal::shared, seed, bug));
+  const std::size_t blamed = count == 2 ? 1 : seed % count;
+  ward.hosts.machine(seed % count).clock_ahead_ms = 4'000;
+  ward.expect_calm(15'000);
+  ward.hosts.machine(seed % count).clock_ahead_ms = 7'000;
+  ward.world.run_for(15'000);
+  for (std::size_t node = 0; node < count; ++node)
+    ward.hosts.expect(ward.says(node, IssueKind::clock_skew), "every member reports the clock");
+  ward.hosts.expect(ward.hosts.shards(blamed).empty() && ward.served_by_others(blamed) == 16,
+                    "the others have its shards");
+  ward.expect_calm(30'000);
+  return ward.heal();
+}
+
+Outcome all_clocks_are_set_together(std::uint64_t seed, ShardingBug bug) {
+  Ward ward(setup_of(3, Journal::shared, seed, bug));
+  for (std::size_t node = 0; node < 3; ++node) ward.hosts.machine(node).clock_ahead_ms = 60'000;
+  ward.expect_calm(15'000);
+  return ward.heal();
+}
+
 Outcome short_faults_move_nothing(std::uint64_t seed, ShardingBug bug) {
   Ward ward(setup_of(3, Journal::shared, seed, bug));
   for (int round = 0; round < 4; ++round) {
@@ -254,6 +278,9 @@ const std::vector<ShardingScenario>& stall_stories() {
       {"a_link_stays_broken_without_a_journal", a_link_stays_broken<Journal::none>},
       {"one_host_has_two_broken_links", one_host_has_two_broken_links},
       {"no_host_reaches_all_others", no_host_reaches_all_others},
+      {"one_of_two_clocks_is_skewed", a_clock_is_skewed<2>},
+      {"one_of_three_clocks_is_skewed", a_clock_is_skewed<3>},
+      {"all_clocks_are_set_together", all_clocks_are_set_together},
       {"short_faults_move_nothing", short_faults_move_nothing},
   };
   return all;

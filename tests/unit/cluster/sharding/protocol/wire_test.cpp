@@ -83,10 +83,10 @@ TEST(ShardingWireTest, ATableWithTheLargestDeploymentsGoesInPieces) {
 }
 
 TEST(ShardingWireTest, EachKindReadsBackAndIsRefusedWhenCutOff) {
-  for (const Message& message :
-       std::vector<Message>{sample_update(), Heartbeat{{1, 2}, 3}, TableWanted{}, sample_report(),
-                            Loads{1, 2, {{car_shard(1), {2, 3}, 4, 5, 6, 7}}}, sample_deployment(),
-                            Ping{{Uid{1}, Uid{2}}, {Uid{2}}, {Uid{3}}, true}}) {
+  for (const Message& message : std::vector<Message>{
+           sample_update(), Heartbeat{{1, 2}, 3}, TableWanted{}, sample_report(),
+           Loads{1, 2, {{car_shard(1), {2, 3}, 4, 5, 6, 7}}}, sample_deployment(),
+           Ping{{Uid{1}, Uid{2}}, {Uid{2}}, {Uid{3}}, true}, ClockQuery{1}, ClockReply{1, 2}}) {
     const std::string bytes = encode(message);
     ASSERT_EQ(refusal_of(bytes), "");
     EXPECT_TRUE(decode(bytes).value() == message);
@@ -128,6 +128,7 @@ TEST(ShardingWireTest, NamesWhatIsWrong) {
   bytes[0] = 2;
   EXPECT_THAT(refusal_of(bytes), testing::HasSubstr("version is not 1"));
   EXPECT_THAT(refusal_of(encode(Heartbeat{{1, ~std::uint64_t{0}}, 0})), testing::HasSubstr("too high"));
+  EXPECT_THAT(refusal_of(encode(ClockReply{0, ~std::uint64_t{0}})), testing::HasSubstr("too high"));
   Update update = sample_update();
   update.pieces = 2;
   EXPECT_THAT(refusal_of(encode(update)), testing::HasSubstr("piece is invalid"));
