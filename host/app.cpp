@@ -156,6 +156,7 @@ class Host {
   std::unique_ptr<node::ClusterNode> cluster_;  // null on a standalone host, and before the join
   steady_clock::time_point join_due_{};         // then it joins even if modules are still loading
   node::NodeLoad load_;
+  node::FormerMembers former_members_{config_.node.data_dir};
   std::optional<control::ClusterPeers> peers_;  // empty on a standalone host
   std::optional<control::ModuleLoading> loading_;
   std::unique_ptr<control::HostControl> host_control_;
@@ -432,6 +433,8 @@ Result<void> Host::make_cluster() {
   if (needs_journal(config_) && !identity) return success();
   SHOAL_TRY(options, node::options_of(config_, node::cluster_settings(config_, registry_->list())));
   if (identity) node::name_journal(config_, *identity, journal_lock_ ? journal_lock_->place() : "", options);
+  SHOAL_TRY(former_members, former_members_.read(config_.cluster.name));
+  options.former_members = std::move(former_members);
   options.uid = cluster::Uid{host_number_};
   options.on_members = [this](node::Members members) { sharding_->follow(std::move(members)); };
   SHOAL_TRY(cluster, node::ClusterNode::start(std::move(options)));
@@ -532,6 +535,7 @@ void Host::poll_parts() {
   if (peers_) peers_->poll();
   loading_->poll(steady_clock::now());
   host_control_->poll(steady_clock::now());
+  if (cluster_) former_members_.follow(*cluster_->view());
   if (cluster_ && load_.is_due(steady_clock::now())) publish_load();
   notifier_.poll(steady_clock::now(), [this] { return management::is_ready(host_control_->health()); });
 }

@@ -35,7 +35,9 @@ void Joiner::tick(std::int64_t now_ms, JoinActions& actions) {
     state_ = State::asking;
     asking_since_ms_ = now_ms;  // the cluster that did not admit this node may still exist
   }
-  const bool has_waited = other_seeds_.empty() || now_ms - asking_since_ms_ >= config_.seed_timeout_ms;
+  const bool has_timed_out =
+      rule_ == SeedRule::by_timeout && now_ms - asking_since_ms_ >= config_.seed_timeout_ms;
+  const bool has_waited = has_timed_out || (other_seeds_.empty() && rule_ != SeedRule::not_yet);
   if (is_first_ && has_waited) return form(actions);
   ask_all(actions);
 }
@@ -61,7 +63,7 @@ void Joiner::found_member(const std::string& address, Uid uid, std::int64_t now_
 void Joiner::found_outsider(const std::string& address, Uid uid, std::uint32_t round, JoinActions& actions) {
   if (round != round_ || !awaits_answer_of(address)) return;
   outsiders_.emplace(address, uid);
-  if (outsiders_.size() < other_seeds_.size()) return;
+  if (outsiders_.size() < other_seeds_.size() || rule_ == SeedRule::not_yet) return;
   if (outsiders_ == outsiders_before_) return form(actions);
   outsiders_before_ = outsiders_;
   ask_all(actions);
@@ -69,6 +71,25 @@ void Joiner::found_outsider(const std::string& address, Uid uid, std::uint32_t r
 
 void Joiner::asked_by(const std::string& address, JoinActions& actions) {
   if (awaits_answer_of(address) && asked_back_.insert(address).second) actions.ask_seed(address, round_);
+}
+
+void Joiner::set_seeds(Seeds seeds, const std::string& self_address, std::int64_t now_ms) {
+  rule_ = seeds.rule;
+  if (seeds.addresses == config_.seeds) return;
+  config_.seeds = std::move(seeds.addresses);
+  is_first_ = !config_.seeds.empty() && config_.seeds.front() == self_address;
+  other_seeds_ = std::set<std::string>(config_.seeds.begin(), config_.seeds.end());
+  other_seeds_.erase(self_address);
+  outsiders_.clear();
+  outsiders_before_.clear();
+  asked_back_.clear();
+  asking_since_ms_ = next_ms_ = now_ms;
+}
+
+bool Joiner::force_form(JoinActions& actions) {
+  if (state_ != State::asking) return false;
+  form(actions);
+  return true;
 }
 
 bool Joiner::awaits_answer_of(const std::string& address) const {

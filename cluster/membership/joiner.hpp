@@ -41,6 +41,18 @@ struct JoinConfig {
   std::int64_t give_up_after_ms = 0;          // 0 means never
 };
 
+// When the first seed may form a cluster.
+enum class SeedRule : std::uint8_t {
+  by_timeout,    // when all other seeds are outsiders, or after `seed_timeout_ms`
+  by_agreement,  // only when all other seeds are outsiders
+  not_yet,
+};
+
+struct Seeds {
+  std::vector<std::string> addresses{};
+  SeedRule rule = SeedRule::by_timeout;
+};
+
 class JoinActions {
  public:
   virtual void ask_seed(const std::string& address, std::uint32_t round) = 0;
@@ -72,6 +84,10 @@ class Joiner {
   // Called when another node queries this node. The first seed responds by querying that newly started seed
   // at once.
   void asked_by(const std::string& address, JoinActions& actions);
+  // Replaces the seeds. If their addresses change, the rounds and the seed timeout start over.
+  void set_seeds(Seeds seeds, const std::string& self_address, std::int64_t now_ms);
+  // Forms a cluster at an operator's request. Returns false unless this node is still asking.
+  bool force_form(JoinActions& actions);
   void joined() { state_ = State::joined; }
   void failed() { state_ = State::failed; }
 
@@ -90,6 +106,7 @@ class Joiner {
   std::set<std::string> other_seeds_;
   State state_ = State::idle;
   std::uint32_t round_ = 0;
+  SeedRule rule_ = SeedRule::by_timeout;
   std::map<std::string, Uid> outsiders_;         // the outsiders of this round, keyed by address
   std::map<std::string, Uid> outsiders_before_;  // the outsiders of the last round that all seeds answered
   // The seeds that were queried in response to their own query. That is done only once per seed, because two

@@ -76,6 +76,11 @@ class Membership final : private DetectorActions, private JoinActions {
   void receive(const Message& message, const std::string& from_address, std::int64_t now_ms,
                Outputs& outputs);
   void tick(std::int64_t now_ms, Outputs& outputs);
+  // See Joiner for these two functions.
+  void set_seeds(Seeds seeds, std::int64_t now_ms) {
+    joiner_.set_seeds(std::move(seeds), self_->address, now_ms);
+  }
+  bool force_form(std::int64_t now_ms, Outputs& outputs);
   // Starts a graceful leave: leaving, exiting, removed. Returns false if there is no such live member.
   bool leave(Uid member, std::int64_t now_ms, Outputs& outputs);
   // Called when this node has finished its work, and may move from leaving to exiting.

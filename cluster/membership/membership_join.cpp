@@ -29,6 +29,13 @@ void Membership::form_cluster() {
         Spread::told);
 }
 
+bool Membership::force_form(std::int64_t now_ms, Outputs& outputs) {
+  begin(now_ms, outputs);
+  if (!joiner_.force_form(*this)) return false;
+  settle();
+  return true;
+}
+
 void Membership::invite(const std::string& address) {
   Message answer = message_of(MessageKind::seed_answer);
   answer.accepted = true;

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "cluster/transport/key_file.hpp"
+#include "cluster/transport/node.hpp"
 
 namespace shoal::transport {
 
@@ -93,7 +94,8 @@ std::vector<PublicKey> AllowList::keys_for(std::string_view address, std::string
   std::vector<PublicKey> keys;
   for (const AllowedNode& node : nodes_) {
     // An entry with a different fixed address does not apply to this node.
-    if (node.name == expected && (node.address.empty() || node.address == address)) keys.push_back(node.key);
+    const bool is_expected = node.name == expected && (node.address.empty() || node.address == address);
+    if (is_expected || expected == any_node) keys.push_back(node.key);
   }
   std::ranges::reverse(keys);
   return keys;

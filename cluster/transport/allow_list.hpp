@@ -40,7 +40,7 @@ class AllowList {
   // Returns null if the key is not allowed.
   const AllowedNode* find(const PublicKey& key) const;
   // Returns the keys of the node that is listed at `address`, or else the keys of the node `name`, which may
-  // be empty. Later lines come first, because a new key is appended after the old key.
+  // be empty or `any_node`. Later lines come first, because a new key is appended after the old key.
   std::vector<PublicKey> keys_for(std::string_view address, std::string_view name) const;
   // Returns the name that is listed for an address, or an empty string.
   std::string_view owner_of(std::string_view address) const;

@@ -31,6 +31,7 @@ class Directory {
 
   void introduce(const std::string& address, const std::string& name) {
     const std::lock_guard lock(mutex_);
+    if (name == any_node && names_.contains(address)) return;
     if (names_.size() < links_max_ || names_.contains(address)) names_[address] = name;
   }
   std::string name_at(const std::string& address) const {

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <string_view>
 
 #include "cluster/member.hpp"
 
@@ -17,6 +18,9 @@ struct Node {
   cluster::Uid uid;
   friend bool operator==(const Node&, const Node&) = default;
 };
+
+// Stands for the name of a node that is known only to be on the allow list.
+inline constexpr std::string_view any_node = "*";
 
 enum class Channel : std::uint8_t { membership, sharding, user, management };
 inline constexpr std::size_t channels = 4;

@@ -21,6 +21,11 @@ bool is_local(std::string_view endpoint) {
           std::ranges::all_of(host, [](char c) { return c == '.' || (c >= '0' && c <= '9'); }));
 }
 
+bool binds_all_addresses(std::string_view endpoint) {
+  const std::string_view host = endpoint.substr(0, endpoint.rfind(':'));
+  return host == "tcp://*" || host == "tcp://0.0.0.0" || host == "tcp://[::]";
+}
+
 Result<void> check_names(const Options& options) {
   const auto is_name = [](const std::string& name) { return !name.empty() && name.size() <= name_bytes_max; };
   if (is_name(options.self.name) && is_name(options.cluster_name) &&
@@ -61,7 +66,7 @@ Result<AllowList> check_options(const Options& options) {
                  "key generate and allow each with shoal key allow, or bind 127.0.0.1",
                  options.bind);
   }
-  if (options.self.address.empty() && !is_local(options.bind)) {
+  if (options.self.address.empty() && binds_all_addresses(options.bind)) {
     return error(
         ErrorCode::bad_config,
         "{} does not tell other nodes how to reach this one: configure the address HOST:PORT that they use",
@@ -113,6 +118,8 @@ Result<void> Transport::send(const std::string& address, Channel channel, std::s
 void Transport::introduce(const std::string& address, const std::string& name) {
   loop_->introduce(address, name);
 }
+
+Resolution Transport::resolve(const std::string& address) { return loop_->resolve(address); }
 
 void Transport::forget(const std::string& address) { loop_->forget(address); }
 

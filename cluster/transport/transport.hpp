@@ -75,9 +75,11 @@ class Transport {
   Result<void> send(const std::string& address, Channel channel, std::string_view message,
                     cluster::Uid to = {});
   // Associates an address with a node name, so that the node's key can be found even if the allow list has no
-  // address for that node. If keys are used, call this before sending to the address. [any-thread; takes a
-  // lock]
+  // address for that node. If keys are used, call this before sending to the address. With `any_node`, all
+  // allowed keys are tried, unless a name is known already. [any-thread; takes a lock]
   void introduce(const std::string& address, const std::string& name);
+  // See Resolver::resolve. [any-thread; takes a lock]
+  Resolution resolve(const std::string& address);
   // Closes the connection, drops all pending batches for the address, and accepts nothing from that node
   // until its next hello. The messages that the other node is sending are not lost. [any-thread; takes a
   // lock]

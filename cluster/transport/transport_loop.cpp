@@ -81,6 +81,8 @@ std::shared_ptr<Link> TransportLoop::link(const std::string& address) {
   });
 }
 
+Resolution TransportLoop::resolve(const std::string& address) { return resolver_.resolve(address, now_ms()); }
+
 void TransportLoop::take(Channel channel, std::vector<Received>& received) {
   const bool is_acknowledgement_due = receiver_->inbox(channel).take(received) && is_reliable(channel);
   // No wake-up is needed if the caller is the transport thread, which checks for due work before it sleeps.

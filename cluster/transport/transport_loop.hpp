@@ -36,6 +36,7 @@ class TransportLoop {
   const std::string& bound_address() const { return receiver_->bound_address(); }
   std::shared_ptr<Link> link(const std::string& address);
   void introduce(const std::string& address, const std::string& name) { directory_.introduce(address, name); }
+  Resolution resolve(const std::string& address);
   void forget(const std::string& address);
   void take(Channel channel, std::vector<Received>& received);
   void take_life_signs(std::vector<LifeSign>& signs) { receiver_->life_signs().take(signs); }

@@ -60,7 +60,9 @@ void add_cluster_members(const Command& command) {
 
 void add_cluster_join(const Command& command) {
   auto& request = command.state<management::JoinCluster>();
-  command.option("address", request.address, "The other host").required().form("HOST:PORT");
+  command.option("address", request.address, "A member, or the host itself to form a new cluster")
+      .required()
+      .form("HOST:PORT");
   const Client& client = add_client(command);
   command.action([&] { return client.print(endpoints::join_cluster, request, acknowledgement_text); });
 }

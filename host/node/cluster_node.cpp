@@ -97,6 +97,7 @@ Result<void> ClusterNode::open() {
     return why;
   }
   transport_ = std::move(started).value();
+  seeds_.emplace(*transport_, options_.former_members);
   self_ = std::make_shared<const cluster::Profile>(
       cluster::Profile{options_.name, transport_->self().address, options.self.uid, options_.roles});
   management::ClusterView view;
@@ -209,13 +210,16 @@ void ClusterNode::change_member(std::string node, management::MemberOperation op
 
 void ClusterNode::join(std::string address, management::Callback<void> done) {
   const bool taken = put([this, address = std::move(address), done] {
-    if (membership_) {
+    const bool begins = !membership_;
+    if (begins) begin({address});
+    const bool has_formed = address == self_->address && membership_->force_form(steady_ms(), outputs_);
+    if (!begins && !has_formed) {
       return done(error(ErrorCode::already_exists,
                         membership_->is_member()
                             ? "this host is already a member of a cluster: make it leave, then restart it"
                             : "this host is already joining a cluster"));
     }
-    begin({address});
+    follow();
     done(success());
   });
   if (!taken) done(error(ErrorCode::overloaded, "the membership command queue is full: retry later"));
@@ -254,11 +258,12 @@ void ClusterNode::run() {
 }
 
 void ClusterNode::begin(std::vector<std::string> seeds) {
+  options_.membership.join.seeds = std::move(seeds);
   cluster::MembershipConfig config = options_.membership;
-  config.join.seeds = std::move(seeds);
   config.holds_leave = true;
   membership_ = std::make_unique<cluster::Membership>(self_, std::move(config), std::move(options_.strategy),
                                                       process::random_number());
+  membership_->set_seeds(seeds_->poll(options_.membership.join, steady_ms()), steady_ms());
   membership_->start(steady_ms(), outputs_);
   follow();
 }
@@ -295,6 +300,7 @@ void ClusterNode::take_signs_and_changes() {
     if (membership_) membership_->on_traffic(sign.uid, sign.at_ms);
   }
   for (const transport::Change& change : changes_) {
+    if (is_joining()) seeds_->on_change(change, steady_ms());
     if (change.kind != transport::Change::Kind::disconnected || !membership_) continue;
     membership_->connection_lost(change.node.uid, steady_ms(), outputs_);
     follow();
@@ -311,6 +317,7 @@ Result<void> ClusterNode::take_message(const transport::Received& received, std:
     transport_->introduce(address, received.from->name);
     forget_ms_[address] = steady_ms() + forget_after_ms;
   }
+  if (is_joining()) seeds_->on_message(*received.from, steady_ms());
   membership_->receive(message, address, steady_ms(), outputs_);
   follow();
   return success();
@@ -318,6 +325,7 @@ Result<void> ClusterNode::take_message(const transport::Received& received, std:
 
 void ClusterNode::tick() {
   const std::int64_t now = steady_ms();
+  if (is_joining()) membership_->set_seeds(seeds_->poll(options_.membership.join, now), now);
   if (!membership_ || now < membership_->wakeup_ms()) return;
   membership_->tick(now, outputs_);
   follow();

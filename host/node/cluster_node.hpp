@@ -31,6 +31,7 @@
 #include "host/node/channel_reader.hpp"
 #include "host/node/cluster_history.hpp"
 #include "host/node/members.hpp"
+#include "host/node/seed_discovery.hpp"
 
 namespace shoal::node {
 
@@ -42,6 +43,7 @@ struct ClusterNodeOptions {
   std::string name;             // this host's name
   cluster::Uid uid;             // unique to this process; if 0, a random uid is drawn
   std::vector<std::string> roles;
+  std::optional<NamesByAddress> former_members;  // set if this host has been a member before
   std::optional<transport::Security> security;
   // How long the transport's thread busy-polls before it sleeps.
   std::int64_t spin_us = transport::Limits{}.spin_us;
@@ -97,6 +99,8 @@ class ClusterNode final : public management::ClusterApi {
   void leave();
   // Publishes this host's load to the other members. Does nothing if the host is not a member. [any-thread]
   void publish_metrics(cluster::NodeMetrics metrics);
+  // Says what a host that is not a member yet is waiting for. [any-thread]
+  std::string join_status() const { return seeds_->status(); }
   // Reloads the list of allowed keys. [any-thread]
   Result<void> reload_allow_list() { return transport_->reload_allow_list(); }
   management::ClusterStatus status() const;  // [any-thread]
@@ -125,6 +129,7 @@ class ClusterNode final : public management::ClusterApi {
   // [membership]
   void run();
   void begin(std::vector<std::string> seeds);
+  bool is_joining() const { return membership_ && !membership_->is_member() && !membership_->is_over(); }
   void run_commands();
   void take_leave();
   void take_signs_and_changes();
@@ -146,6 +151,7 @@ class ClusterNode final : public management::ClusterApi {
   std::unique_ptr<transport::Transport> transport_;
   std::shared_ptr<const cluster::Profile> self_;
   std::optional<ClusterHistory> history_;
+  std::optional<SeedDiscovery> seeds_;
 
   std::mutex owners_mutex_;  // held while a callback from `listen` runs
   std::array<std::function<void()>, transport::channels> owners_;

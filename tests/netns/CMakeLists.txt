@@ -5,6 +5,9 @@ foreach(group Silence Splits Links Stopped)
   set_tests_properties(netns_cluster_${group} PROPERTIES
     LABELS netns TIMEOUT 600 SKIP_RETURN_CODE 77 ENVIRONMENT "SHOAL_BINARY=$<TARGET_FILE:shoal>")
 endforeach()
+add_test(NAME netns_seed_names COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_seed_names.py)
+set_tests_properties(netns_seed_names PROPERTIES
+  LABELS netns TIMEOUT 600 SKIP_RETURN_CODE 77 ENVIRONMENT "SHOAL_BINARY=$<TARGET_FILE:shoal>")
 add_test(NAME netns_guard COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_guard.py)
 set_tests_properties(netns_guard PROPERTIES LABELS netns TIMEOUT 60 SKIP_RETURN_CODE 77)
 

@@ -132,15 +132,8 @@ std::string HostControl::cluster_issue() const {
   if (view->is_up()) return "";
   if (view->self.status != "Joining")
     return fmt::format("this host is leaving the cluster: its status is {}", view->self.status);
-  const auto& seeds = options_.config->cluster.seeds;
   if (!view->members.empty()) return "this host is joining: it is waiting for the members to converge";
-  if (seeds.empty()) return "this host is not a member yet: run 'shoal cluster join HOST:PORT'";
-  std::string asked;
-  for (const std::string& seed : seeds) asked += (asked.empty() ? "" : ", ") + seed;
-  return fmt::format(
-      "this host is not a member yet: it is contacting the seeds {}, one of which must be running and "
-      "reachable",
-      asked);
+  return "this host is not a member yet: " + cluster_.load()->join_status();
 }
 
 // A starting host waits for its initial shards, but not for those that are overdue or held by an unreachable

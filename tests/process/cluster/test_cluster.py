@@ -88,6 +88,27 @@ class Forming(ClusterTest):
         self.assertIn("all members agree", out)
         first.wait_members({"first": "Up", "late": "Up"})
 
+    def test_restarted_seeds_wait_for_a_silent_former_member_until_an_operator_decides(self):
+        cluster = self.cluster(seeds=2, cluster=PATIENT).start().wait_up()
+        a, b, c = cluster.hosts
+        a.wait(lambda: c.address in (a.folder / "data/members").read_text(), "a has recorded c")
+        for host in cluster.hosts:
+            host.kill()
+        cluster.start([a, b])
+        a.wait(lambda: f"is waiting for {c.address}, where" in a.get("/readyz")[1], "a names c")
+        b.wait(lambda: f"the first seed, {a.address}," in b.get("/readyz")[1], "b names a")
+        self.assertEqual(0, a.shoal("cluster", "join", a.address)[0])
+        cluster.wait_up([a, b])
+
+    def test_a_former_member_is_recognized_at_another_address(self):
+        cluster = self.cluster(("a", "b"), cluster=PATIENT).start().wait_up()
+        a, b = cluster.hosts
+        a.wait(lambda: b.address in (a.folder / "data/members").read_text(), "a has recorded b")
+        for host in cluster.hosts:
+            host.kill()
+        moved = self.member("b", free_ports(1)[0], cluster.seeds, PATIENT)
+        cluster.start([a, moved]).wait_up([a, moved])
+
     def test_who_is_not_let_in_in_time_ends(self):
         seed, late = free_ports(2)
         host = self.member("late", late, [f"127.0.0.1:{seed}"], {"join_timeout_ms": 1000}).start()

@@ -57,6 +57,20 @@ TEST_F(JoinerTest, TheFirstSeedBeginsWhenAllOthersWereOutsidersTwice) {
   EXPECT_EQ(invited, (std::vector<std::string>{"b", "c"}));
 }
 
+TEST_F(JoinerTest, NoClusterIsFormedWhileThatIsRuledOut) {
+  Joiner joiner({.seeds = {"all"}}, "a");
+  joiner.set_seeds({{"a"}, SeedRule::not_yet}, "a", 0);
+  joiner.start(0, *this);
+  joiner.set_seeds({{"a", "b"}, SeedRule::not_yet}, "a", 0);
+  answer(joiner, {"b", "b"});
+  joiner.set_seeds({{"a", "b"}, SeedRule::by_agreement}, "a", 0);
+  run(joiner, 0, 60'000);
+  EXPECT_FALSE(has_formed);
+  answer(joiner, {"b", "b"});
+  EXPECT_TRUE(has_formed);
+  EXPECT_FALSE(joiner.force_form(*this));
+}
+
 TEST_F(JoinerTest, NoAnswerStandsForAnotherSeed) {
   Joiner joiner({.seeds = {"a", "b", "c"}}, "a");
   joiner.start(0, *this);

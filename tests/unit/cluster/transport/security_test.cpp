@@ -316,6 +316,9 @@ TEST_F(SecurityTest, StartWantsItsOwnKeyOnTheList) {
   started = Transport::start(options, {});
   ASSERT_FALSE(started);
   EXPECT_NE(started.error().message.find("configure the address"), std::string::npos);
+  Options specific = options;
+  specific.bind = "tcp://lo:0";  // not a wildcard, and not recognized as loopback
+  EXPECT_TRUE(Transport::start(specific, {}));
   options.self.address = "127.0.0.1:3";
   EXPECT_TRUE(Transport::start(options, {}));
   EXPECT_FALSE(b_->transport().counters().keys_refused);
