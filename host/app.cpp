@@ -20,6 +20,7 @@
 #include "host/control/memory/free_memory.hpp"
 #include "host/control/memory/memory_limit.hpp"
 #include "host/control/memory/memory_shedder.hpp"
+#include "host/control/storage/journal_claim.hpp"
 #include "host/control/storage/journal_lock.hpp"
 #include "host/control/storage/kafka_shard_logs.hpp"
 #include "host/control/storage/lane_stores.hpp"
@@ -147,6 +148,7 @@ class Host {
   // Delivery reports and issues arrive from other threads as soon as the producer and the lanes run.
   std::unique_ptr<lanes::LaneGroup> lanes_;
   std::unique_ptr<control::KafkaShardLogs> kafka_logs_;      // instead of logs_
+  std::optional<control::JournalClaim> journal_claim_;       // for a standalone host with kafka_logs_
   std::optional<strategies::StrategyPool> strategies_;       // empty on a standalone host
   std::unique_ptr<host_sharding::ShardingThread> sharding_;  // null on a standalone host
   std::optional<lanes::TurnWatchdog> watchdog_;
@@ -194,7 +196,12 @@ Result<void> Host::start() {
   if (config_.cluster.is_on()) sharding_ = std::make_unique<host_sharding::ShardingThread>();
   if (sharding_) strategies_.emplace(sharding_->waker());
   SHOAL_TRYV(make_lanes());
-  if (sharding_ && kafka_logs_) kafka_logs_->open_coordinator_topic(config_.node.name);
+  if (kafka_logs_) kafka_logs_->open_coordinator_topic(config_.node.name);
+  if (kafka_logs_ && !sharding_) {
+    journal_claim_.emplace(*kafka_logs_,
+                           sharding::StandaloneClaim({cluster::Uid{host_number_}, config_.node.name, ""},
+                                                     process::data_directory_id(config_)));
+  }
   make_watchdog();
   make_shedder();
   if (producer_) SHOAL_TRYV(make_sources());
@@ -228,7 +235,7 @@ Result<void> Host::make_lanes() {
     SHOAL_TRY(logs, control::KafkaShardLogs::create(config_, host_number_));
     kafka_logs_ = std::move(logs);
   } else if (needs_journal(config_)) {
-    SHOAL_TRY(lock, control::JournalLock::take(process::journal_directory(config_), config_.cluster));
+    SHOAL_TRY(lock, control::JournalLock::take(process::journal_directory(config_), config_));
     journal_lock_.emplace(std::move(lock));
     logs_.emplace(process::journal_directory(config_), host_number_);
   }
@@ -383,15 +390,14 @@ void Host::make_loading() {
 Result<void> Host::join() {
   if (!sharding_) {
     open_types();
-    return success();
+    return journal_claim_ ? journal_claim_->check() : Result<void>(success());
   }
   const bool has_modules = loading_->has_loaded() && !loading_->awaits_deployed_file();
   if (!cluster_ && (has_modules || steady_clock::now() >= join_due_)) return make_cluster();
   if (!has_joined()) return success();
-  if (!sharding_->is_started()) {
+  if (!loading_->opens_types()) {
     SHOAL_TRY(may_use_journal, node::has_journal_of_cluster(config_, *cluster_->view()));
     if (!may_use_journal) return success();
-    SHOAL_TRYV(start_sharding());
   }
   if (!loading_->opens_types() && !awaits_table()) open_types();
   // The first report must include the types that sources feed. Otherwise the fastest host would get all their
@@ -433,8 +439,10 @@ Result<void> Host::make_cluster() {
   if (needs_journal(config_) && !identity) return success();
   SHOAL_TRY(options, node::options_of(config_, node::cluster_settings(config_, registry_->list())));
   if (identity) node::name_journal(config_, *identity, journal_lock_ ? journal_lock_->place() : "", options);
-  SHOAL_TRY(former_members, former_members_.read(config_.cluster.name));
-  options.former_members = std::move(former_members);
+  if (!has_durable_types(config_)) {
+    SHOAL_TRY(former_members, former_members_.read(config_.cluster.name));
+    options.former_members = std::move(former_members);
+  }
   options.uid = cluster::Uid{host_number_};
   options.on_members = [this](node::Members members) { sharding_->follow(std::move(members)); };
   SHOAL_TRY(cluster, node::ClusterNode::start(std::move(options)));
@@ -444,7 +452,7 @@ Result<void> Host::make_cluster() {
       *cluster_, [this] { return sharding_->view(); }, *host_control_);
   host_control_->take_part(*other_members_);
   peers_->take_part(*other_members_);
-  return success();
+  return start_sharding();
 }
 
 void Host::open_types() {
@@ -454,7 +462,7 @@ void Host::open_types() {
 }
 
 Result<void> Host::start_sharding() {
-  host_sharding::ShardingThread::Options options{&config_, cluster_.get(), lanes_.get(), nullptr};
+  host_sharding::ShardingThread::Options options{&config_, cluster_.get(), lanes_.get()};
   options.strategies = &*strategies_;
   if (logs_ || kafka_logs_) {
     SHOAL_TRY(log, logs_ ? logs_->coordinator_log(sharding_->waker())
@@ -535,7 +543,7 @@ void Host::poll_parts() {
   if (peers_) peers_->poll();
   loading_->poll(steady_clock::now());
   host_control_->poll(steady_clock::now());
-  if (cluster_) former_members_.follow(*cluster_->view());
+  if (cluster_ && !has_durable_types(config_)) former_members_.follow(*cluster_->view());
   if (cluster_ && load_.is_due(steady_clock::now())) publish_load();
   notifier_.poll(steady_clock::now(), [this] { return management::is_ready(host_control_->health()); });
 }
@@ -706,6 +714,7 @@ int Host::end_parts(std::chrono::milliseconds timeout) {
   end("the Kafka client of the sources, or a module that stores offsets,", sources_);
   end("the coordinator's log", sharding_);
   end("a strategy process", strategies_);
+  end("the claim on the journal", journal_claim_);
   end("the monitor of the journal topics", kafka_logs_);
   end("a lane", lanes_);
   end("the state store", stores_);
@@ -721,7 +730,7 @@ void Host::leave(steady_clock::time_point deadline) {
   using End = control::ControlLoop::End;
   if (!cluster_ || has_left()) return;
   spdlog::info("stopping: leaving the cluster");
-  sharding_->is_started() ? cluster_->begin_leave() : cluster_->leave();
+  has_joined() ? cluster_->begin_leave() : cluster_->leave();
   const auto what = [this] { return leave_blocker(); };
   const auto leaves_in_half_of_the_time = [&] {
     const auto now = steady_clock::now();

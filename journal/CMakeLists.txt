@@ -6,7 +6,8 @@ shoal_library(shoal_journal
           kafka/kafka_shard.cpp file/log_read.cpp file/log_scan.cpp file/log_thread.cpp
           file/posix_storage.cpp file/read_plan.cpp record_codec.cpp record_sums.cpp file/sector.cpp
           store/store_codec.cpp store_mark.cpp store/store_queue.cpp store/store_sweeper.cpp
-          store/store_thread.cpp writer.cpp file/writer_file.cpp
+          store/store_thread.cpp writer.cpp file/writer_file.cpp file/file_observer.cpp
+          kafka/kafka_observer.cpp
   LINKS Threads::Threads)
 
 # The Kafka log's side to Kafka. What includes its headers needs none of librdkafka's, but for kafka_handles

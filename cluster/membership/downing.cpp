@@ -37,7 +37,7 @@ void Downing::start_over(std::int64_t now_ms) {
 }
 
 const DowningRecord* Downing::tick(const MemberTable& table, const Bits& acknowledged, std::int64_t now_ms) {
-  if (!is_split_) return nullptr;
+  if (!is_split_ || config_.is_by_journal) return nullptr;
   const bool is_unstable =
       config_.down_all_when_unstable && !is_stable(now_ms) && now_ms - split_since_ms_ >= unstable_after_ms();
   if (!is_stable(now_ms) && !is_unstable) return nullptr;
@@ -67,7 +67,7 @@ bool Downing::would_keep(Uid member, const MemberTable& table, const Bits& ackno
 }
 
 std::optional<std::int64_t> Downing::wakeup_ms() const {
-  if (!is_split_) return std::nullopt;
+  if (!is_split_ || config_.is_by_journal) return std::nullopt;
   const std::int64_t stable_ms = changed_ms_ + config_.stable_after_ms;
   if (!config_.down_all_when_unstable) return stable_ms;
   return std::min(stable_ms, split_since_ms_ + unstable_after_ms());

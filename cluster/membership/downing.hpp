@@ -14,6 +14,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "cluster/membership/bits.hpp"
 #include "cluster/membership/downing_strategy.hpp"
@@ -28,7 +29,11 @@ struct DowningConfig {
   // unreachable although still in contact with some members.
   double down_all_when_indirectly_connected = 0.5;
   std::string role;  // only members with this role vote; if empty, all members vote
+  // If true, members are downed by rulings of the journal. The strategy then only says who has the majority.
+  bool is_by_journal = false;
 };
+
+using DowningRule = std::pair<DowningConfig, std::unique_ptr<const DowningStrategy>>;
 
 struct DowningRecord {
   std::int64_t at_ms = 0;

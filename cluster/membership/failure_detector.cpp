@@ -6,6 +6,12 @@
 
 namespace shoal::cluster {
 
+DetectorConfig eager_detector() {
+  return {.probe_interval_ms = 250,
+          .quarantine_after_ms = std::numeric_limits<std::int64_t>::max(),
+          .suspicion = {.suspicion_factor = 3, .suspicion_max_factor = 2, .confirmations = 1}};
+}
+
 FailureDetector::FailureDetector(const DetectorConfig& config, Uid self, std::uint64_t seed)
     : config_(config),
       self_(self),

@@ -58,6 +58,10 @@ struct DetectorConfig {
   SuspicionConfig suspicion;
 };
 
+// Returns the settings for a cluster whose journal settles partitions. There a false suspicion costs only a
+// move of shards, so a silent member is unreachable after about 2 s. Nobody is quarantined.
+DetectorConfig eager_detector();
+
 // The commands that the detector gives to its owner.
 class DetectorActions {
  public:

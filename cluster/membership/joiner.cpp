@@ -4,9 +4,16 @@
 
 namespace shoal::cluster {
 
+namespace {
+
+constexpr std::int64_t first_seed_lead_ms = 3'000;
+
+}  // namespace
+
 Joiner::Joiner(JoinConfig config, const std::string& self_address)
     : config_(std::move(config)),
-      is_first_(!config_.seeds.empty() && config_.seeds.front() == self_address),
+      is_first_(config_.forming != Forming::never && !config_.seeds.empty() &&
+                config_.seeds.front() == self_address),
       other_seeds_(config_.seeds.begin(), config_.seeds.end()) {
   other_seeds_.erase(self_address);
 }
@@ -35,11 +42,11 @@ void Joiner::tick(std::int64_t now_ms, JoinActions& actions) {
     state_ = State::asking;
     asking_since_ms_ = now_ms;  // the cluster that did not admit this node may still exist
   }
-  const bool has_timed_out =
-      rule_ == SeedRule::by_timeout && now_ms - asking_since_ms_ >= config_.seed_timeout_ms;
+  const std::int64_t timeout_ms = config_.seed_timeout_ms + (is_first_ ? 0 : first_seed_lead_ms);
+  const bool has_timed_out = rule_ == SeedRule::by_timeout && now_ms - asking_since_ms_ >= timeout_ms;
   const bool has_waited = has_timed_out || (other_seeds_.empty() && rule_ != SeedRule::not_yet);
-  if (is_first_ && has_waited) return form(actions);
-  ask_all(actions);
+  if (may_form() && has_waited) found_no_cluster(actions);
+  if (state_ == State::asking) ask_all(actions);
 }
 
 void Joiner::on_contact(const std::string& address, Uid uid, std::int64_t now_ms, JoinActions& actions) {
@@ -53,6 +60,7 @@ void Joiner::on_contact(const std::string& address, Uid uid, std::int64_t now_ms
 void Joiner::found_member(const std::string& address, Uid uid, std::int64_t now_ms, JoinActions& actions) {
   if (state_ != State::asking) return;
   state_ = State::requesting;
+  has_found_no_cluster_ = false;
   member_address_ = address;
   member_uid_ = uid;
   requested_ms_ = now_ms;
@@ -64,7 +72,7 @@ void Joiner::found_outsider(const std::string& address, Uid uid, std::uint32_t r
   if (round != round_ || !awaits_answer_of(address)) return;
   outsiders_.emplace(address, uid);
   if (outsiders_.size() < other_seeds_.size() || rule_ == SeedRule::not_yet) return;
-  if (outsiders_ == outsiders_before_) return form(actions);
+  if (outsiders_ == outsiders_before_) return found_no_cluster(actions);
   outsiders_before_ = outsiders_;
   ask_all(actions);
 }
@@ -77,7 +85,8 @@ void Joiner::set_seeds(Seeds seeds, const std::string& self_address, std::int64_
   rule_ = seeds.rule;
   if (seeds.addresses == config_.seeds) return;
   config_.seeds = std::move(seeds.addresses);
-  is_first_ = !config_.seeds.empty() && config_.seeds.front() == self_address;
+  is_first_ =
+      config_.forming != Forming::never && !config_.seeds.empty() && config_.seeds.front() == self_address;
   other_seeds_ = std::set<std::string>(config_.seeds.begin(), config_.seeds.end());
   other_seeds_.erase(self_address);
   outsiders_.clear();
@@ -87,13 +96,13 @@ void Joiner::set_seeds(Seeds seeds, const std::string& self_address, std::int64_
 }
 
 bool Joiner::force_form(JoinActions& actions) {
-  if (state_ != State::asking) return false;
-  form(actions);
+  if (state_ != State::asking || config_.forming == Forming::never) return false;
+  found_no_cluster(actions);
   return true;
 }
 
 bool Joiner::awaits_answer_of(const std::string& address) const {
-  return is_first_ && state_ == State::asking && other_seeds_.contains(address) &&
+  return may_form() && state_ == State::asking && other_seeds_.contains(address) &&
          !outsiders_.contains(address);
 }
 
@@ -101,6 +110,20 @@ void Joiner::ask_all(JoinActions& actions) {
   ++round_;
   outsiders_.clear();
   for (const std::string& seed : other_seeds_) actions.ask_seed(seed, round_);
+  for (const std::string& contact : contacts_) actions.ask_seed(contact, round_);
+}
+
+void Joiner::set_contacts(std::set<std::string> contacts, JoinActions& actions) {
+  for (const std::string& seed : other_seeds_) contacts.erase(seed);
+  for (const std::string& contact : contacts) {
+    if (state_ == State::asking && !contacts_.contains(contact)) actions.ask_seed(contact, round_);
+  }
+  contacts_ = std::move(contacts);
+}
+
+void Joiner::found_no_cluster(JoinActions& actions) {
+  has_found_no_cluster_ = true;
+  if (config_.forming == Forming::by_first_seed) form(actions);
 }
 
 void Joiner::form(JoinActions& actions) {

@@ -11,6 +11,10 @@
 //
 // Only the first seed in the list may form a cluster, so seeds that start together do not form two clusters.
 //
+// If the cluster has a journal, a Ruling decides who forms it, and names further members to ask. Any node
+// then asks for that ruling once its seeds have proved to be outsiders or have timed out. The first seed
+// still goes first, because it never calls itself an outsider and the others' timeout is longer.
+//
 // An outsider is a node that is still asking and may not form a cluster. The first seed asks in numbered
 // rounds, and forms a cluster when the same incarnations of all other seeds were outsiders in two rounds. No
 // seed was a member between these rounds, so no seed can admit another. One round is not enough: a seed may
@@ -32,6 +36,9 @@
 
 namespace shoal::cluster {
 
+// Who may form a new cluster.
+enum class Forming : std::uint8_t { by_first_seed, by_ruling, never };
+
 struct JoinConfig {
   std::vector<std::string> seeds;     // the seeds' addresses, in the same order on every node
   std::int64_t ask_again_ms = 1'000;  // the interval between two queries or join requests
@@ -39,6 +46,7 @@ struct JoinConfig {
   std::int64_t seed_timeout_ms = 5'000;
   std::int64_t retry_join_after_ms = 10'000;  // after this time without a welcome, the seeds are asked again
   std::int64_t give_up_after_ms = 0;          // 0 means never
+  Forming forming = Forming::by_first_seed;
 };
 
 // When the first seed may form a cluster.
@@ -86,24 +94,33 @@ class Joiner {
   void asked_by(const std::string& address, JoinActions& actions);
   // Replaces the seeds. If their addresses change, the rounds and the seed timeout start over.
   void set_seeds(Seeds seeds, const std::string& self_address, std::int64_t now_ms);
-  // Forms a cluster at an operator's request. Returns false unless this node is still asking.
+  // Forms a cluster at an operator's request, or asks for a ruling. Returns false unless this node is still
+  // asking, and may form a cluster at all.
   bool force_form(JoinActions& actions);
+  // Sets the addresses to ask besides the seeds.
+  void set_contacts(std::set<std::string> contacts, JoinActions& actions);
+  void form(JoinActions& actions);
   void joined() { state_ = State::joined; }
   void failed() { state_ = State::failed; }
 
   State state() const { return state_; }
   bool is_outsider() const { return state_ == State::asking && !is_first_; }
   bool awaits_welcome_of(Uid uid) const { return state_ == State::requesting && uid == member_uid_; }
+  bool awaits_ruling() const { return state_ == State::asking && has_found_no_cluster_; }
+  std::int64_t requested_ms() const { return requested_ms_; }
   std::int64_t wakeup_ms() const { return next_ms_; }
 
  private:
   bool awaits_answer_of(const std::string& address) const;
   void ask_all(JoinActions& actions);
-  void form(JoinActions& actions);
+  void found_no_cluster(JoinActions& actions);
+  bool may_form() const { return is_first_ || config_.forming == Forming::by_ruling; }
 
   JoinConfig config_;
   bool is_first_;
   std::set<std::string> other_seeds_;
+  std::set<std::string> contacts_;
+  bool has_found_no_cluster_ = false;
   State state_ = State::idle;
   std::uint32_t round_ = 0;
   SeedRule rule_ = SeedRule::by_timeout;

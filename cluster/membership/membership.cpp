@@ -86,6 +86,16 @@ bool Membership::down(Uid member, std::int64_t now_ms, Outputs& outputs) {
   return advance(member, MemberState::down, now_ms, outputs);
 }
 
+void Membership::obey(const Ruling& ruling, std::int64_t now_ms, Outputs& outputs) {
+  if (is_over_) return;
+  begin(now_ms, outputs);
+  if (ruling.stop) return stop(ruling.stop->reason, ruling.stop->text);
+  if (!ruling.contacts.empty()) joiner_.set_contacts(ruling.contacts, *this);
+  if (ruling.forms_cluster && !is_member()) joiner_.form(*this);
+  settle();
+  for (const Uid member : ruling.downed) down(member, now_ms, outputs);
+}
+
 void Membership::connection_lost(Uid member, std::int64_t now_ms, Outputs& outputs) {
   if (!is_member()) return;
   begin(now_ms, outputs);

@@ -19,6 +19,7 @@
 // Requires: `tick` is called at `wakeup_ms`, or soon after.
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
@@ -30,6 +31,7 @@
 #include "cluster/membership/leader_actions.hpp"
 #include "cluster/membership/outputs.hpp"
 #include "cluster/membership/relays.hpp"
+#include "cluster/membership/ruling.hpp"
 #include "cluster/membership/rumours.hpp"
 
 namespace shoal::cluster {
@@ -57,7 +59,11 @@ struct MembershipConfig {
   GossipConfig gossip;
   DowningConfig downing;
   MembersMin members_min;
-  Settings settings;  // these settings must be equal on all members
+  Settings settings;          // these settings must be equal on all members
+  Settings downing_settings;  // so must these, which a welcome also carries
+  // If set, this node adopts the cluster's `downing_settings`, and this function turns them into its rule.
+  std::function<DowningRule(const Settings&)> adopt_downing;
+  bool has_unique_name = false;  // this node must not join beside a live member with its name
   // For each setting, the advice for a node whose value differs.
   std::map<std::string, std::string> advice;
   std::int64_t weakly_up_after_ms = 7'000;       // 0 means never
@@ -88,6 +94,7 @@ class Membership final : private DetectorActions, private JoinActions {
   // Marks a member as down, for example at an operator's request. Returns false if there is no such live
   // member.
   bool down(Uid member, std::int64_t now_ms, Outputs& outputs);
+  void obey(const Ruling& ruling, std::int64_t now_ms, Outputs& outputs);
   // Called when the connection to a member has closed. The member is probed at once.
   void connection_lost(Uid member, std::int64_t now_ms, Outputs& outputs);
   // Publishes this node's metrics, filling in uid and sequence. Does nothing if the node is not a member.
@@ -113,6 +120,9 @@ class Membership final : private DetectorActions, private JoinActions {
   // and the result is an estimate.
   std::int64_t removal_margin_ms() const;
   std::int64_t stable_after_ms() const { return config_.downing.stable_after_ms; }
+  bool downs_by_journal() const { return config_.downing.is_by_journal; }
+  // Whether this node has asked its seeds in vain, and waits for a ruling that lets it form a cluster.
+  bool may_form_cluster() const { return joiner_.awaits_ruling() && !is_over_; }
   const Agreement& agreement() const { return agreement_; }
   const FailureDetector& detector() const { return detector_; }
   const Downing& downing() const { return downing_; }
@@ -143,6 +153,9 @@ class Membership final : private DetectorActions, private JoinActions {
   void answer_seed_query(const Message& query, const std::string& from_address);
   void admit(const Message& message, const std::string& from_address);
   void add_anybody(Message& welcome);
+  void take_welcome(const Message& welcome);
+  const Member* namesake_of(const Message& request) const;
+  Settings all_settings() const;
   std::string difference_of(const Settings& theirs) const;
 
   // membership_gossip.cpp

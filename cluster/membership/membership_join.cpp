@@ -10,6 +10,13 @@
 
 namespace shoal::cluster {
 
+namespace {
+
+// A member that has died would be suspected by the time a node with its name has asked to join for this long.
+constexpr std::uint32_t namesake_timeout_ms = 5'000;
+
+}  // namespace
+
 void Membership::ask_seed(const std::string& address, std::uint32_t round) {
   Message query = message_of(MessageKind::seed_query);
   query.sequence = round;
@@ -20,7 +27,9 @@ void Membership::request_join(const std::string& address) {
   Message request = message_of(MessageKind::join);
   request.records.push_back(
       {Member{.profile = self_, .state = MemberState::joining, .up_number = 0, .health = {}}, 0});
-  request.settings = config_.settings;
+  request.settings = all_settings();
+  request.accepted = config_.has_unique_name;
+  request.sequence = static_cast<std::uint32_t>(now_ms_ - joiner_.requested_ms());
   outputs_->sends.push_back({address, std::move(request)});
 }
 
@@ -60,17 +69,26 @@ void Membership::receive_joining(const Message& message, const std::string& from
       if (is_member() && message.records.size() == 1) admit(message, from_address);
       return;
     case MessageKind::welcome:
-      if (!joiner_.awaits_welcome_of(message.from)) return;
-      joiner_.joined();
-      for (const Record& record : message.records) {
-        apply(record, record.member.uid() == self_->uid ? Spread::told : Spread::compared);
-      }
+      if (joiner_.awaits_welcome_of(message.from)) take_welcome(message);
       return;
     default:
       if (joiner_.state() != Joiner::State::requesting) return;
       joiner_.failed();
       stop(StopReason::join_refused, message.reason);
       return;
+  }
+}
+
+void Membership::take_welcome(const Message& welcome) {
+  joiner_.joined();
+  if (config_.adopt_downing) {
+    DowningRule rule = config_.adopt_downing(welcome.settings);
+    config_.downing_settings = welcome.settings;
+    config_.downing = rule.first;
+    downing_ = Downing(rule.first, std::move(rule.second));
+  }
+  for (const Record& record : welcome.records) {
+    apply(record, record.member.uid() == self_->uid ? Spread::told : Spread::compared);
   }
 }
 
@@ -92,11 +110,26 @@ void Membership::admit(const Message& message, const std::string& from_address) 
   answer.to = uid;
   std::string reason = difference_of(message.settings);
   if (table_.is_removed(uid)) reason = "this incarnation was removed from the cluster: restart the process";
+  const Member* namesake = reason.empty() ? namesake_of(message) : nullptr;
+  if (namesake != nullptr && !namesake->health.is_unreachable()) {
+    // The node retries until it is clear whether that member is alive and staying.
+    if (message.sequence < namesake_timeout_ms || namesake->health.is_suspect() ||
+        namesake->state == MemberState::leaving)
+      return;
+    reason = fmt::format("node.name '{}' is in use by the member at {}: give each host its own name",
+                         namesake->profile->name, namesake->profile->address);
+  }
   if (!reason.empty()) {
     answer.kind = MessageKind::refusal;
     answer.reason = std::move(reason);
     outputs_->sends.push_back({from_address, std::move(answer)});
     return;
+  }
+  // Without the journal, this could turn the smaller side of a partition into a second cluster.
+  if (namesake != nullptr && downs_by_journal()) {
+    Record replaced{*namesake, 0};
+    replaced.member.state = MemberState::down;
+    apply(replaced, Spread::told);
   }
   const Member* former = table_.find_address(record.member.profile->address);
   if (former != nullptr && former->uid() != uid) {
@@ -112,8 +145,26 @@ void Membership::admit(const Message& message, const std::string& from_address) 
   record.member.up_number = 0;
   apply(record, Spread::told);
   for (const Uid each : {self_->uid, uid}) answer.records.push_back(*table_.record_of(each, now_ms_));
+  answer.settings = config_.downing_settings;
   add_anybody(answer);
   outputs_->sends.push_back({from_address, std::move(answer)});
+}
+
+// Returns the member at another address that has the unique name of the joining node, or null.
+const Member* Membership::namesake_of(const Message& request) const {
+  const Profile& joining = *request.records.front().member.profile;
+  if (!request.accepted || table_.find(joining.uid) != nullptr) return nullptr;
+  const auto found = std::ranges::find_if(table_.members(), [&](const Member& member) {
+    return member.profile->name == joining.name && member.profile->address != joining.address &&
+           member.state < MemberState::exiting;
+  });
+  return found == table_.members().end() ? nullptr : &*found;
+}
+
+Settings Membership::all_settings() const {
+  Settings all = config_.settings;
+  all.insert(all.end(), config_.downing_settings.begin(), config_.downing_settings.end());
+  return all;
 }
 
 // Adds random members up to the byte budget, so that nodes that join together ask different members for the
@@ -133,7 +184,7 @@ void Membership::add_anybody(Message& welcome) {
 // Describes the first setting that differs, or returns an empty string if all match. A setting that only one
 // node has is not a difference, because a node need not have every entity type.
 std::string Membership::difference_of(const Settings& theirs) const {
-  for (const auto& here : config_.settings) {
+  for (const auto& here : all_settings()) {
     const auto there = std::find_if(theirs.begin(), theirs.end(),
                                     [&](const auto& setting) { return setting.first == here.first; });
     if (there == theirs.end() || there->second == here.second) continue;

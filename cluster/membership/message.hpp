@@ -14,8 +14,10 @@
 //   records                          member entries that the receiver lacks; `wanted`: buckets to send back
 //   seed_query    x                  asks whether the receiver is a member
 //   seed_answer   x                  `accepted`: the sender is a member; otherwise it is not (joiner.hpp)
-//   join                             a join request, with the node's own entry and `settings`
-//   welcome, refusal                 the reply to a join; a refusal has a `reason`
+//   join          x                  a join request, with the node's own entry and `settings`; `sequence`:
+//   how
+//                                    long it has asked, in ms; `accepted`: its name must be unique
+//   welcome, refusal                 the reply to a join, with the downing `settings` or with a `reason`
 
 #include <cstdint>
 #include <string>

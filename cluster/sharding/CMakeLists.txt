@@ -8,8 +8,13 @@ shoal_library(shoal_sharding
     allocation/load.cpp
     allocation/throttle.cpp
     allocation/type_snapshot.cpp
+    arbitration/arbiter.cpp
+    arbitration/election.cpp
+    arbitration/leases.cpp
+    arbitration/log_watch.cpp
+    arbitration/standalone_claim.cpp
+    arbitration/tenure.cpp
     coordinator/coordinator.cpp
-    coordinator/election.cpp
     coordinator/explanations.cpp
     coordinator/files.cpp
     coordinator/history.cpp

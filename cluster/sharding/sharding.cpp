@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "cluster/sharding/arbitration/arbiter.hpp"
 #include "cluster/sharding/coordinator/coordinator.hpp"
 #include "cluster/sharding/coordinator/health_issues.hpp"
 #include "shoal/base/assert.hpp"
@@ -42,6 +43,7 @@ std::uint64_t highest_of(const Message& message) {
 Sharding::Sharding(Uid self, Config config)
     : config_(std::move(config)), member_list_(self), region_(self, table_) {
   SHOAL_ASSERT(config_.lanes > 0);
+  if (config_.identity) arbiter_ = std::make_unique<Arbiter>(*config_.identity, member_list_, election_);
 }
 
 Sharding::~Sharding() = default;
@@ -136,6 +138,10 @@ Result<void> Sharding::receive(Uid from, const Message& message, std::int64_t no
   if (const auto* heartbeat = std::get_if<Heartbeat>(&message)) take_heartbeat(from, *heartbeat, now_ms);
   if (const auto* ping = std::get_if<Ping>(&message)) links_.take(from, *ping);
   clocks_.take(from, message);
+  if (arbiter_ && member_list_.downs_by_journal()) {
+    if (const auto* wanted = std::get_if<LeaseRequest>(&message)) arbiter_->leases().take(from, *wanted);
+    if (const auto* grant = std::get_if<LeaseGrant>(&message)) arbiter_->leases().take(from, *grant, now_ms);
+  }
   if (!coordinator_) return success();
   if (const auto* report = std::get_if<Report>(&message))
     coordinator_->take_report(from, *report, at(now_ms));
@@ -192,6 +198,13 @@ void Sharding::log_claimed(Attempt attempt, std::uint64_t epoch, const std::vect
   if (!is_current(attempt)) return;
   const Result<void> read = coordinator_->log_claimed(epoch, records);
   if (!read) log_issue_ = "it cannot be read: " + read.error().message;
+  if (!arbiter_) return;
+  const Result<void> allowed = arbiter_->tenure()->claimed(last_cluster_record(records));
+  if (read && !allowed) log_issue_ = allowed.error().message;
+}
+
+void Sharding::log_read(const Result<LogContents>& read, std::int64_t now_ms) {
+  arbiter_->log_read(read, now_ms);
 }
 
 void Sharding::log_committed(Attempt attempt) {
@@ -210,12 +223,14 @@ void Sharding::step(Now now, Outputs& outputs) {
     // Shards are closed without a handover if no member can take them, or no coordinator can reassign them.
     const bool has_coordinator = coordinator_ || election_.has_holder(now.ms) || election_.has_candidate();
     if (member_list_.heirs().empty() || !member_list_.would_go_on() || !has_coordinator) region_.close_all();
+    if (arbiter_ && !election_.has_candidate() && !region_.has_running_shards()) arbiter_->retire(now.ms);
   }
   if (std::exchange(has_observed_, false)) step_links(now.ms, outputs);
   clocks_.step(coordinator_ ? member_list_.self() : election_.holder(), now, outputs);
   std::size_t first = 0;
   do {
     first = outputs.sends.size();
+    if (arbiter_) arbiter_->step(now, outputs);
     step_coordinator(now, outputs);
     step_member(now.ms, outputs);
   } while (deliver_own(outputs.sends, first, now.ms));
@@ -236,7 +251,10 @@ void Sharding::step_coordinator(Now now, Outputs& outputs) {
     epoch_seen_ = coordinator_->epoch_seen();
     coordinator_->end(outputs);
     coordinator_.reset();
+    // The arbiter already keeps hosts from contending, so only failed attempts need a growing backoff.
+    if (arbiter_ && arbiter_->tenure()->has_committed()) election_.reset_backoff();
     election_.lost(now.ms);
+    if (arbiter_) arbiter_->end_tenure(now, outputs);
   }
   for (auto& [id, request] : std::exchange(requests_, {})) {
     if (coordinator_) {
@@ -247,15 +265,21 @@ void Sharding::step_coordinator(Now now, Outputs& outputs) {
     }
   }
   if (!coordinator_) {
-    election_due_ms_ = election_.due_ms(now.ms);
-    if (now.ms < election_due_ms_) return;
+    if (!wins_election(now.ms)) return;
     last_attempt_ = Attempt{last_attempt_.value + 1};
     log_issue_.reset();
     coordinator_ = std::make_unique<Coordinator>(config_, member_list_, election_, table_, history_,
-                                                 last_attempt_, std::max(epoch_seen_, election_.epoch()));
+                                                 last_attempt_, std::max(epoch_seen_, election_.epoch()),
+                                                 arbiter_ ? arbiter_->tenure() : nullptr);
   }
   coordinator_->set_skewed(clocks_.skewed());
   coordinator_->step(now, outputs);
+}
+
+bool Sharding::wins_election(std::int64_t now_ms) {
+  const std::int64_t turn_ms = election_.due_ms(now_ms);
+  election_due_ms_ = turn_ms > now_ms ? turn_ms : never_ms;
+  return arbiter_ ? arbiter_->try_begin_tenure(turn_ms, now_ms) : now_ms >= turn_ms;
 }
 
 void Sharding::step_member(std::int64_t now_ms, Outputs& outputs) {
@@ -324,22 +348,31 @@ bool Sharding::deliver_own(std::vector<Send>& sends, std::size_t first, std::int
 }
 
 std::int64_t Sharding::wakeup_ms() const {
-  return std::min({member_list_.wakeup_ms(), region_.wakeup_ms(),
+  return std::min({member_list_.wakeup_ms(), region_.wakeup_ms(), arbiter_ ? arbiter_->wakeup_ms() : never_ms,
                    coordinator_ ? coordinator_->wakeup_ms() : election_due_ms_, report_due_ms(),
                    wants_table_ ? next_table_request_ms_ : never_ms});
+}
+
+std::optional<Now> Sharding::lease_end() const {
+  if (!arbiter_ || !member_list_.downs_by_journal()) return std::nullopt;
+  return arbiter_->leases().end();
 }
 
 // While the table refers to this host, the next owners have not yet received its handovers.
 bool Sharding::may_leave() const {
   if (!member_list_.is_leaving(member_list_.self()) || region_.has_running_shards()) return false;
+  if (arbiter_ && arbiter_->delays_leave()) return false;
   if (region_.closes_all()) return true;
   return !table_.names(member_list_.self()) && (!coordinator_ || coordinator_->may_end());
 }
 
-std::vector<HealthIssue> Sharding::issues(std::int64_t now_ms) const {
+void Sharding::add_issues_of_coordination(std::int64_t now_ms, std::vector<HealthIssue>& found) const {
   using Kind = HealthIssue::Kind;
-  std::vector<HealthIssue> found;
-  if (!member_list_.would_go_on()) {
+  const std::optional<Now> lease = lease_end();
+  if (lease && !member_list_.would_go_on()) {
+    found.push_back({Kind::minority, fmt::format("this host does not reach a majority of the members: {}",
+                                                 arbiter_->blocker())});
+  } else if (!member_list_.would_go_on()) {
     found.push_back(
         {Kind::minority,
          "this host is on the losing side of a network partition, so no shard moves: restore the network"});
@@ -353,6 +386,26 @@ std::vector<HealthIssue> Sharding::issues(std::int64_t now_ms) const {
                                                  "for every member to report or be removed",
                                                  member_list_.name_of(election_.holder()))});
   }
+  const auto needs_lease = [this](const auto& each) {
+    const HomeTable::Type* type = table_.find(each.first.type);
+    return type != nullptr && !type->spec.has_log();
+  };
+  if (lease && now_ms >= lease->ms && std::ranges::any_of(region_.entries(), needs_lease)) {
+    found.push_back({Kind::lease_expired,
+                     "this host's lease has expired, so its non-durable shards are paused: restore its "
+                     "connection to the coordinator, or the coordinator's connection to the journal"});
+  }
+}
+
+std::vector<HealthIssue> Sharding::issues(std::int64_t now_ms) const {
+  using Kind = HealthIssue::Kind;
+  if (arbiter_ && !member_list_.has_joined()) {
+    return {{Kind::not_joined,
+             fmt::format("this host has not joined its cluster yet: {}{}", arbiter_->blocker(),
+                         log_issue_ ? "; its claim on the coordinator's log failed: " + *log_issue_ : "")}};
+  }
+  std::vector<HealthIssue> found;
+  add_issues_of_coordination(now_ms, found);
   if (!member_list_.is_join_known()) {
     found.push_back(
         {Kind::join_pending,

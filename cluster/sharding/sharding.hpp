@@ -19,7 +19,7 @@
 #include <vector>
 
 #include "cluster/sharding/allocation/load.hpp"
-#include "cluster/sharding/coordinator/election.hpp"
+#include "cluster/sharding/arbitration/election.hpp"
 #include "cluster/sharding/coordinator/history.hpp"
 #include "cluster/sharding/health/clock_watch.hpp"
 #include "cluster/sharding/health/link_watch.hpp"
@@ -30,6 +30,7 @@
 
 namespace shoal::sharding {
 
+class Arbiter;
 class Coordinator;
 
 class Sharding {
@@ -73,6 +74,8 @@ class Sharding {
   void log_claimed(Attempt attempt, std::uint64_t epoch, const std::vector<std::string>& records);
   void log_committed(Attempt attempt);
   void log_lost(Attempt attempt, std::string why);
+  // Passes the result of `Outputs::reads_log`.
+  void log_read(const Result<LogContents>& read, std::int64_t now_ms);
   // Passes the result of one of `Outputs::asks`. The answer is validated, and is ignored if it is late.
   void answered(AskId ask, AllocationAnswer answer);
   // Submits an admin request. The reply appears in `Outputs::replies` within `request_timeout_ms`, plus the
@@ -90,6 +93,9 @@ class Sharding {
   const LinkWatch& links() const { return links_; }
   // Returns the coordinator that this host follows, or 0 until a coordinator is known.
   Uid coordinator() const { return election_.holder(); }
+  // Returns when this host must stop running the turns of shards without a log, by either clock, or nullopt
+  // if the cluster uses no leases.
+  std::optional<Now> lease_end() const;
   // Whether this host is leaving and has no shards left, so that `Membership::release_leave` is due.
   bool may_leave() const;
   // Returns everything that keeps a shard from running. The result is empty if sharding is healthy.
@@ -103,6 +109,8 @@ class Sharding {
   bool is_current(Attempt attempt) const;
   void step_links(std::int64_t now_ms, Outputs& outputs);
   void step_coordinator(Now now, Outputs& outputs);
+  bool wins_election(std::int64_t now_ms);
+  void add_issues_of_coordination(std::int64_t now_ms, std::vector<HealthIssue>& found) const;
   void step_member(std::int64_t now_ms, Outputs& outputs);
   std::int64_t report_due_ms() const { return owes_report_ && !holds_reports_ ? next_report_ms_ : never_ms; }
   bool is_coordinator_gathering() const {
@@ -133,6 +141,7 @@ class Sharding {
   std::uint64_t wall_offset_ms_ = 0;                     // wall clock minus steady clock, at the last step
   std::vector<std::pair<RequestId, Request>> requests_;  // the requests since the last step
 
+  std::unique_ptr<Arbiter> arbiter_;  // null unless the log records the members
   std::unique_ptr<Coordinator> coordinator_;
   Attempt last_attempt_;
   std::uint64_t epoch_seen_ = 0;

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "host/config/cluster_values.hpp"
+#include "host/config/type_settings.hpp"
 
 namespace shoal::config {
 namespace {
@@ -74,8 +75,20 @@ class ClusterChecker {
 
 }  // namespace
 
-void check_cluster(const Cluster& cluster, std::vector<Problem>& problems) {
+void check_cluster(const Config& config, std::vector<Problem>& problems) {
+  const Cluster& cluster = config.cluster;
   ClusterChecker(cluster, problems).check();
+  if (cluster.downing == "journal" && !has_durable_types(config)) {
+    problems.push_back({Origin{},
+                        "cluster.downing is \"journal\", but the cluster has no journal, because every "
+                        "types.NAME.durability is \"none\": make a type durable, or use \"keep-majority\""});
+  }
+  if (has_durable_types(config) && !needs_journal(config) && cluster.seeds.empty()) {
+    problems.push_back(
+        {Origin{},
+         "this host has the role of no durable type, so it has no journal in which to find the "
+         "cluster: set cluster.seeds"});
+  }
 }
 
 }  // namespace shoal::config

@@ -8,6 +8,6 @@
 
 namespace shoal::config {
 
-void check_cluster(const Cluster& cluster, std::vector<Problem>& problems);
+void check_cluster(const Config& config, std::vector<Problem>& problems);
 
 }  // namespace shoal::config

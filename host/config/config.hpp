@@ -18,6 +18,7 @@ struct ModuleTable {
 };
 
 struct Node {
+  bool is_name_configured = false;       // otherwise the name is the machine's, which several hosts may share
   std::string name;                      // defaults to the machine's host name
   std::filesystem::path data_dir;        // only one host at a time can use it
   std::uint32_t lanes = 0;               // the number of worker threads; at least 1 after loading
@@ -73,9 +74,10 @@ struct RoleMembers {
 inline constexpr const char* default_cluster_bind = "127.0.0.1:25520";
 
 struct Cluster {
-  std::string name = "shoal";  // hosts with a different name are rejected
-  std::string bind = {};       // HOST:PORT; if empty, the default or a free port is used
-  std::string advertise = {};  // HOST:PORT; if empty, the bound address is used
+  std::string name = "shoal";     // hosts with a different name are rejected
+  std::string renamed_from = {};  // the name under which the cluster has used its journal until now
+  std::string bind = {};          // HOST:PORT; if empty, the default or a free port is used
+  std::string advertise = {};     // HOST:PORT; if empty, the bound address is used
   std::vector<std::string> seeds = {};
   std::vector<std::string> roles = {};
   std::filesystem::path key_file = {};    // empty if the cluster uses no keys
@@ -87,9 +89,9 @@ struct Cluster {
   std::uint32_t seed_timeout_ms = 5'000;
   std::uint32_t join_timeout_ms = 0;  // 0 means no timeout
   std::uint32_t weakly_up_after_ms = 7'000;
-  std::string downing = "keep-majority";  // keep-majority, static-quorum, keep-oldest or down-all
-  std::string downing_role = {};          // if empty, all members are considered
-  std::uint32_t downing_stable_after_ms = 20'000;
+  std::string downing = "auto";   // auto, journal, keep-majority, static-quorum, keep-oldest or down-all
+  std::string downing_role = {};  // if empty, all members are considered
+  std::uint32_t downing_stable_after_ms = 0;  // 0 selects the strategy's default
   std::uint32_t downing_quorum = 0;           // the quorum size for static-quorum
   std::string downing_lone_oldest = "down";   // down or keep
   std::string downing_unstable = "down-all";  // down-all or wait

@@ -71,7 +71,7 @@ void check_consistency(const Config& config, const Places& places, std::vector<P
       config.sinks, "sinks", "sink", [](const Sink& sink) { return sink.name; }, places, problems);
   check_sources(config, places, problems);
   check_memory(config.node, problems);
-  check_cluster(config.cluster, problems);
+  check_cluster(config, problems);
   check_remembered(config, problems);
   check_journal(config, problems);
   check_strategies(config, problems);

@@ -51,6 +51,7 @@ class Reader {
   }
 
   Loaded loaded;
+  bool uses_host_name = false;
   std::vector<Problem> problems;
   Places places;
 
@@ -171,6 +172,7 @@ class Reader {
       case Default::absent:
         break;
       case Default::host_name:
+        uses_host_name = true;
         read_value(element, key, Value{options_.host_name, {}, {}, {}});
         break;
       case Default::hardware_threads:
@@ -323,6 +325,7 @@ Result<Loaded> load_text(std::string_view text, const LoadOptions& options) {
   overlay_environment(root, options.environment, reader.problems);
   for (const std::string& assignment : options.sets) overlay_set(root, assignment, reader.problems);
   reader.read_root(std::get<Table>(root.data));
+  reader.loaded.config.node.is_name_configured = !reader.uses_host_name;
   if (reader.problems.empty()) check_consistency(reader.loaded.config, reader.places, reader.problems);
   if (!reader.problems.empty()) return all_problems(std::move(reader.problems));
   return std::move(reader.loaded);

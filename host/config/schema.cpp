@@ -124,8 +124,8 @@ constexpr std::array<std::string_view, 2> log_formats = {"text", "json"};
 constexpr std::array<std::string_view, 3> failure_answers = {"stop", "restart", "park"};
 constexpr std::array<std::string_view, 2> evictions = {"lru", "tinylfu"};
 constexpr std::array<std::string_view, 2> memory_answers = {"keep", "passivate"};
-constexpr std::array<std::string_view, 4> downing_strategies = {"keep-majority", "static-quorum",
-                                                                "keep-oldest", "down-all"};
+constexpr std::array<std::string_view, 6> downing_strategies = {
+    "auto", "journal", "keep-majority", "static-quorum", "keep-oldest", "down-all"};
 constexpr std::array<std::string_view, 2> lone_oldest_answers = {"down", "keep"};
 constexpr std::array<std::string_view, 2> unstable_answers = {"down-all", "wait"};
 constexpr std::array<std::string_view, 2> lost_records_answers = {"hold", "continue"};
@@ -373,6 +373,12 @@ constexpr std::array all_keys = {
         .store = to_cluster<&Cluster::name>,
         .doc = "The cluster's name. Hosts with a different name cannot join."},
     Key{.section = "cluster",
+        .name = "renamed_from",
+        .literal = "\"\"",
+        .problem = element_name_or_empty_problem,
+        .store = to_cluster<&Cluster::renamed_from>,
+        .doc = "The cluster's former name, whose journal it may take over."},
+    Key{.section = "cluster",
         .name = "roles",
         .kind = Kind::text_list,
         .literal = "[]",
@@ -413,11 +419,11 @@ constexpr std::array all_keys = {
     cluster_integer<&Cluster::weakly_up_after_ms>(
         "weakly_up_after_ms", "7_000", 0, day_ms,
         "ms", "When a host that joins while a member is unreachable becomes WeaklyUp; 0: never."),
-    cluster_text<&Cluster::downing>("downing", "\"keep-majority\"", downing_strategies,
+    cluster_text<&Cluster::downing>("downing", "\"auto\"", downing_strategies,
                                     "The split-brain strategy: which side of a network partition survives."),
     cluster_integer<&Cluster::downing_stable_after_ms>(
-        "downing_stable_after_ms", "20_000", 100, day_ms, "ms",
-        "How long reachability must be unchanged before the split-brain strategy decides."),
+        "downing_stable_after_ms", "0", 0, day_ms, "ms",
+        "How long a member must be unreachable before it is downed; 0: 10 s for journal, else 20 s."),
     Key{.section = "cluster",
         .name = "downing_role",
         .literal = "\"\"",

@@ -32,6 +32,16 @@ bool has_durable_types(const Config& config) {
   return std::ranges::any_of(config.types, [](const auto& type) { return type.durability != "none"; });
 }
 
+Cluster resolved_cluster(const Config& config) {
+  constexpr std::uint32_t by_journal_ms = 10'000;
+  constexpr std::uint32_t by_vote_ms = 20'000;
+  Cluster cluster = config.cluster;
+  if (cluster.downing == "auto") cluster.downing = has_durable_types(config) ? "journal" : "keep-majority";
+  if (cluster.downing_stable_after_ms == 0)
+    cluster.downing_stable_after_ms = cluster.downing == "journal" ? by_journal_ms : by_vote_ms;
+  return cluster;
+}
+
 bool may_be_home(const Config& config, const EntityType& type) {
   return !config.cluster.is_on() || type.role.empty() ||
          std::ranges::count(config.cluster.roles, type.role) > 0;

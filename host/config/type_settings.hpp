@@ -25,4 +25,7 @@ bool may_be_home(const Config& config, const EntityType& type);
 // Whether this host may run shards of any durable type.
 bool needs_journal(const Config& config);
 
+// Returns the cluster's settings with the defaults that depend on the types resolved.
+Cluster resolved_cluster(const Config& config);
+
 }  // namespace shoal::config

@@ -9,6 +9,7 @@ shoal_library(shoal_control
     memory/free_memory.cpp
     api/host_control.cpp
     api/host_status.cpp
+    storage/journal_claim.cpp
     storage/journal_lock.cpp
     api/journal_text.cpp
     storage/kafka_shard_logs.cpp

@@ -89,8 +89,7 @@ void check_type(const config::Config& config, const modules::EntityType& type, p
 void check_port_and_journal(const config::Config& config, process::Problems& problems) {
   if (process::DataDirectory::is_locked(config.node.data_dir)) return;
   problems.add(management::check_port(management::ServerOptions().address, config.node.management_port));
-  if (has_file_logs(config))
-    problems.add(JournalLock::check(process::journal_directory(config), config.cluster));
+  if (has_file_logs(config)) problems.add(JournalLock::check(process::journal_directory(config), config));
 }
 
 // If hot loading is enabled, a missing type is not an error, because a module that is loaded later may

@@ -155,6 +155,16 @@ void ClusterNode::leave() {
   wake();
 }
 
+void ClusterNode::obey(cluster::Ruling ruling) {
+  const std::lock_guard lock(mutex_);
+  commands_.emplace_back([this, ruled = std::move(ruling)] {
+    for (const std::string& address : ruled.contacts) introduce(address, std::string(transport::any_node));
+    membership_->obey(ruled, steady_ms(), outputs_);
+    follow();
+  });
+  wake();
+}
+
 // If the command queue is full, these metrics are dropped and the next update replaces them.
 void ClusterNode::publish_metrics(cluster::NodeMetrics metrics) {
   put([this, metrics] {
@@ -243,7 +253,8 @@ void ClusterNode::explain(std::string node, management::Callback<management::Mem
 
 void ClusterNode::run() {
   pthread_setname_np(pthread_self(), "membership");
-  if (!options_.membership.join.seeds.empty()) begin(options_.membership.join.seeds);
+  const cluster::JoinConfig& joining = options_.membership.join;
+  if (!joining.seeds.empty() || joining.forming == cluster::Forming::by_ruling) begin(joining.seeds);
   while (!is_stopping_.load(std::memory_order_acquire)) {
     run_commands();
     take_leave();
@@ -313,14 +324,16 @@ Result<void> ClusterNode::take_message(const transport::Received& received, std:
   SHOAL_TRY(message, cluster::decode(bytes));
   SHOAL_TRYV(transport::check_speaker(received, message.from));
   const std::string& address = received.from->address;
-  if (message.kind >= cluster::MessageKind::seed_query) {
-    transport_->introduce(address, received.from->name);
-    forget_ms_[address] = steady_ms() + forget_after_ms;
-  }
+  if (message.kind >= cluster::MessageKind::seed_query) introduce(address, received.from->name);
   if (is_joining()) seeds_->on_message(*received.from, steady_ms());
   membership_->receive(message, address, steady_ms(), outputs_);
   follow();
   return success();
+}
+
+void ClusterNode::introduce(const std::string& address, const std::string& name) {
+  transport_->introduce(address, name);
+  forget_ms_[address] = steady_ms() + forget_after_ms;
 }
 
 void ClusterNode::tick() {
@@ -336,7 +349,7 @@ void ClusterNode::follow() {
   for (const cluster::MemberEvent& event : outputs_.events) note(event);
   for (const cluster::Send& each : outputs_.sends) send(each);
   if (!outputs_.metrics.empty()) has_new_metrics_ = true;
-  if (outputs_.stop) end({outputs_.stop->reason, describe_stop(*outputs_.stop)});
+  if (outputs_.stop) end({outputs_.stop->reason, describe_stop(*outputs_.stop, *membership_)});
   outputs_.clear();
 }
 
@@ -418,12 +431,14 @@ void ClusterNode::publish() {
 void ClusterNode::publish_members() {
   if (!membership_) return;
   const cluster::Membership& known = *membership_;
-  const std::tuple now{known.table().view(), known.agreement().is_acknowledged(), known.would_go_on()};
+  const std::tuple now{known.table().view(), known.agreement().is_acknowledged(), known.would_go_on(),
+                       known.may_form_cluster()};
   if (std::exchange(told_, now) == now && unpublished_events_.empty()) return;
   auto events = std::exchange(unpublished_events_, {});
   if (!options_.on_members) return;
   options_.on_members({known.table(), std::move(events), std::get<1>(now), std::get<2>(now),
-                       known.stable_after_ms(), known.removal_margin_ms()});
+                       known.stable_after_ms(), known.removal_margin_ms(), known.downs_by_journal(),
+                       std::get<3>(now)});
 }
 
 void ClusterNode::wait() const {
@@ -434,24 +449,6 @@ void ClusterNode::wait() const {
   std::uint64_t wakes = 0;
   const ssize_t woken = read(wake_fd_, &wakes, sizeof wakes);
   SHOAL_ASSERT(woken == static_cast<ssize_t>(sizeof wakes) || errno == EAGAIN);
-}
-
-std::string ClusterNode::describe_stop(const cluster::Stop& stop) const {
-  if (!is_unwanted(stop.reason)) return stop.text;
-  const auto& records = membership_->downing().records();
-  const auto downs_self = [&](const cluster::DowningRecord& record) {
-    const auto& to_down = record.decision.to_down;
-    return std::find(to_down.begin(), to_down.end(), self_->uid) != to_down.end();
-  };
-  if (records.empty() || !downs_self(records.back())) return "by another member or an operator";
-  const management::DowningDecision decision = view_of(records.back(), membership_->table(), 0);
-  std::string words =
-      fmt::format("by its own decision, {} by {}{}; unreachable:", decision.verdict, decision.strategy,
-                  decision.was_unstable ? ", because reachability did not stabilize" : "");
-  for (const management::ClusterMember& member : decision.members) {
-    if (!member.is_reachable) words += " " + member.address;
-  }
-  return words;
 }
 
 management::MemberExplanation ClusterNode::explanation_of(const std::string& node) const {

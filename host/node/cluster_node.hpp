@@ -47,7 +47,7 @@ struct ClusterNodeOptions {
   std::optional<transport::Security> security;
   // How long the transport's thread busy-polls before it sleeps.
   std::int64_t spin_us = transport::Limits{}.spin_us;
-  cluster::MembershipConfig membership;  // without seeds, the node waits for `join`
+  cluster::MembershipConfig membership;  // without seeds or a journal, the node waits for `join`
   std::unique_ptr<const cluster::DowningStrategy> strategy;
   // Called whenever the members change, or the state of gossip convergence does. The callback must not block.
   // [membership]
@@ -97,6 +97,9 @@ class ClusterNode final : public management::ClusterApi {
   // Completes the leave. Call it once the host has no shards left; `ended` reports when the leave is done.
   // [any-thread]
   void leave();
+  // Applies a ruling of the journal. It is never rejected, since rulings arrive only a few times a second.
+  // [any-thread]
+  void obey(cluster::Ruling ruling);
   // Publishes this host's load to the other members. Does nothing if the host is not a member. [any-thread]
   void publish_metrics(cluster::NodeMetrics metrics);
   // Says what a host that is not a member yet is waiting for. [any-thread]
@@ -134,6 +137,7 @@ class ClusterNode final : public management::ClusterApi {
   void take_leave();
   void take_signs_and_changes();
   Result<void> take_message(const transport::Received& received, std::string_view bytes);
+  void introduce(const std::string& address, const std::string& name);
   void tick();
   void follow();
   void send(const cluster::Send& send);
@@ -143,7 +147,6 @@ class ClusterNode final : public management::ClusterApi {
   void publish();
   void publish_members();
   void wait() const;
-  std::string describe_stop(const cluster::Stop& stop) const;
   management::MemberExplanation explanation_of(const std::string& node) const;
 
   ClusterNodeOptions options_;
@@ -172,8 +175,9 @@ class ClusterNode final : public management::ClusterApi {
   std::vector<transport::LifeSign> signs_;
   std::vector<management::ClusterEvent> events_;          // the events since the last `publish`
   std::vector<cluster::MemberEvent> unpublished_events_;  // the events since the last `publish_members`
-  // The values that `on_members` was last given: the view hash, is_acknowledged and would_go_on.
-  std::tuple<std::uint64_t, bool, bool> told_{};
+  // The values that `on_members` was last given: the view hash, is_acknowledged, would_go_on and
+  // may_form_cluster.
+  std::tuple<std::uint64_t, bool, bool, bool> told_{};
   std::map<cluster::Uid, cluster::MemberState> states_;
   std::map<std::string, std::shared_ptr<transport::Link>> links_;
   std::map<std::string, std::int64_t> forget_ms_;  // when each non-member's address will be forgotten

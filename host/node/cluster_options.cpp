@@ -1,6 +1,9 @@
 #include "host/node/cluster_options.hpp"
 
+#include <cstdlib>
+#include <map>
 #include <string>
+#include <tuple>
 #include <utility>
 
 #include "host/config/type_settings.hpp"
@@ -10,13 +13,6 @@ namespace shoal::node {
 namespace {
 
 constexpr double percent = 100;
-
-std::unique_ptr<const cluster::DowningStrategy> strategy_of(const config::Cluster& config) {
-  if (config.downing == "static-quorum") return cluster::static_quorum(config.downing_quorum);
-  if (config.downing == "keep-oldest") return cluster::keep_oldest(config.downing_lone_oldest == "down");
-  if (config.downing == "down-all") return cluster::down_all();
-  return cluster::keep_majority();
-}
 
 // If the two sides of a network partition applied different rules, both could survive.
 cluster::Settings downing_settings(const config::Cluster& config) {
@@ -29,29 +25,46 @@ cluster::Settings downing_settings(const config::Cluster& config) {
           {"cluster.downing_indirect_percent", std::to_string(config.downing_indirect_percent)}};
 }
 
+// Builds the rule from `downing_settings`, either this host's own or those that it adopts from the cluster.
+cluster::DowningRule downing_of(const cluster::Settings& settings) {
+  std::map<std::string, std::string> values(settings.begin(), settings.end());
+  const auto number = [&](const char* key) {
+    return static_cast<std::uint32_t>(std::strtoul(values[key].c_str(), nullptr, 10));
+  };
+  const std::string& name = values["cluster.downing"];
+  cluster::DowningConfig made;
+  made.is_by_journal = name == "journal";
+  made.stable_after_ms = number("cluster.downing_stable_after_ms");
+  made.down_all_when_unstable = values["cluster.downing_unstable"] == "down-all";
+  made.down_all_when_indirectly_connected = number("cluster.downing_indirect_percent") / percent;
+  made.role = values["cluster.downing_role"];
+  if (made.is_by_journal && made.role.empty()) made.role = journal_role;
+  if (name == "static-quorum") return {made, cluster::static_quorum(number("cluster.downing_quorum"))};
+  if (name == "keep-oldest")
+    return {made, cluster::keep_oldest(values["cluster.downing_lone_oldest"] == "down")};
+  return {made, name == "down-all" ? cluster::down_all() : cluster::keep_majority()};
+}
+
 cluster::MembershipConfig membership_of(const config::Cluster& config, cluster::Settings settings) {
   cluster::MembershipConfig made;
   made.join.seeds = config.seeds;
   made.join.seed_timeout_ms = config.seed_timeout_ms;
   made.join.give_up_after_ms = config.join_timeout_ms;
-  made.downing.stable_after_ms = config.downing_stable_after_ms;
-  made.downing.down_all_when_unstable = config.downing_unstable == "down-all";
-  made.downing.down_all_when_indirectly_connected = config.downing_indirect_percent / percent;
-  made.downing.role = config.downing_role;
+  if (config.downing == "journal") made.detector = cluster::eager_detector();
   made.members_min.all = config.members_min;
   for (const config::RoleMembers& role : config.role_members_min) {
     made.members_min.of_role[role.role] = role.members;
   }
   made.weakly_up_after_ms = config.weakly_up_after_ms;
   made.settings = std::move(settings);
-  for (auto& setting : downing_settings(config)) made.settings.push_back(std::move(setting));
+  made.downing_settings = downing_settings(config);
   return made;
 }
 
 }  // namespace
 
 Result<ClusterNodeOptions> options_of(const config::Config& config, cluster::Settings settings) {
-  const config::Cluster& from = config.cluster;
+  const config::Cluster from = resolved_cluster(config);
   ClusterNodeOptions options;
   options.cluster_name = from.name;
   options.bind = from.bind.empty() ? config::default_cluster_bind : from.bind;
@@ -69,7 +82,15 @@ Result<ClusterNodeOptions> options_of(const config::Config& config, cluster::Set
     options.security = transport::Security{std::move(own).value(), from.allow_list};
   }
   options.membership = membership_of(from, std::move(settings));
-  options.strategy = strategy_of(from);
+  options.membership.has_unique_name = config.node.is_name_configured;
+  std::tie(options.membership.downing, options.strategy) = downing_of(options.membership.downing_settings);
+  if (needs_journal(config)) {
+    options.membership.join.forming = cluster::Forming::by_ruling;
+  } else if (has_durable_types(config)) {
+    options.membership.join.forming = cluster::Forming::never;
+    options.membership.downing_settings.clear();
+    options.membership.adopt_downing = downing_of;
+  }
   return options;
 }
 

@@ -146,4 +146,22 @@ Result<management::ClusterMember> find_member(const management::ClusterView& vie
                "{} is not a member of the cluster: 'shoal cluster members' lists the members", node);
 }
 
+std::string describe_stop(const cluster::Stop& stop, const cluster::Membership& membership) {
+  if (stop.reason == cluster::StopReason::left || !stop.text.empty()) return stop.text;
+  const auto& records = membership.downing().records();
+  const auto downs_self = [&](const cluster::DowningRecord& record) {
+    const auto& to_down = record.decision.to_down;
+    return std::find(to_down.begin(), to_down.end(), membership.self().uid) != to_down.end();
+  };
+  if (records.empty() || !downs_self(records.back())) return "by another member or an operator";
+  const management::DowningDecision decision = view_of(records.back(), membership.table(), 0);
+  std::string words =
+      fmt::format("by its own decision, {} by {}{}; unreachable:", decision.verdict, decision.strategy,
+                  decision.was_unstable ? ", because reachability did not stabilize" : "");
+  for (const management::ClusterMember& member : decision.members) {
+    if (!member.is_reachable) words += " " + member.address;
+  }
+  return words;
+}
+
 }  // namespace shoal::node

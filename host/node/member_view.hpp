@@ -30,4 +30,7 @@ Result<management::ClusterMember> find_member(const management::ClusterView& vie
 // Extracts the address from Akka's notation.
 std::string_view address_in(std::string_view node);
 
+// Says why the membership has ended, for the host's log.
+std::string describe_stop(const cluster::Stop& stop, const cluster::Membership& membership);
+
 }  // namespace shoal::node

@@ -21,6 +21,10 @@ struct Members {
   std::int64_t stable_after_ms = 0;
   // How long an isolated member may keep running after the others have downed it.
   std::int64_t removal_margin_ms = 0;
+  // Whether the journal settles network partitions, instead of the downing strategy.
+  bool downs_by_journal = false;
+  // Whether this host has asked its seeds in vain, and would form a cluster if the journal allowed it.
+  bool may_form_cluster = false;
 };
 
 }  // namespace shoal::node

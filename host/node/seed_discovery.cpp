@@ -10,6 +10,14 @@ namespace {
 
 constexpr std::int64_t seed_silence_ms = 3'000;
 
+// For a cluster with a journal, in which the first seed has no special rights.
+std::string describe_search(const cluster::JoinConfig& config) {
+  std::string asked = config.forming == cluster::Forming::never ? "" : "the members that the journal lists";
+  for (const std::string& seed : config.seeds)
+    asked += fmt::format("{}the seed {}", asked.empty() ? "" : ", ", seed);
+  return fmt::format("it is contacting {}", asked);
+}
+
 }  // namespace
 
 void SeedDiscovery::on_change(const transport::Change& change, std::int64_t now_ms) {
@@ -38,7 +46,6 @@ cluster::Seeds SeedDiscovery::poll(const cluster::JoinConfig& config, std::int64
     for (std::string& address : expand(seed)) contacts.push_back(std::move(address));
   }
   if (std::exchange(expanded_, contacts) != contacts) expanded_since_ms_ = now_ms;
-  if (contacts.empty()) return {};
   for (const auto& [address, name] : former_.value_or(NamesByAddress{})) {
     transport_.introduce(address, std::string(transport::any_node));
     contacts.push_back(address);
@@ -52,11 +59,12 @@ cluster::Seeds SeedDiscovery::poll(const cluster::JoinConfig& config, std::int64
     if (silent_from_ms_.emplace(address, before[address]).second) seeds.addresses.push_back(address);
   }
   if (former_) seeds.rule = cluster::SeedRule::by_agreement;
-  if (config.seeds.front() != transport_.self().address &&
+  const bool has_journal = config.forming != cluster::Forming::by_first_seed;
+  if (!has_journal && config.seeds.front() != transport_.self().address &&
       now_ms - expanded_since_ms_ < config.seed_timeout_ms)
     seeds.rule = cluster::SeedRule::not_yet;
 
-  const std::string text = describe(seeds, now_ms) + dns_issues_;
+  const std::string text = (has_journal ? describe_search(config) : describe(seeds, now_ms)) + dns_issues_;
   const std::lock_guard lock(mutex_);
   if (std::exchange(status_, text) != text && seeds.addresses != std::vector{transport_.self().address})
     spdlog::info("cluster: this host is not a member yet: {}", text);

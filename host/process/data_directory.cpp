@@ -14,6 +14,7 @@
 
 #include "host/config/type_settings.hpp"
 #include "host/process/problems.hpp"
+#include "host/process/random_number.hpp"
 #include "journal/file/posix_storage.hpp"
 
 namespace shoal::process {
@@ -77,6 +78,16 @@ fs::path state_store_directory(const config::Config& config) {
 }
 
 // If the data directory is not writable, its subdirectories are not reported separately.
+std::string data_directory_id(const config::Config& config) {
+  const std::filesystem::path file = config.node.data_dir / "id";
+  std::uint64_t id = 0;
+  if (!(std::ifstream(file) >> id)) {
+    id = random_number();
+    std::ofstream(file) << id << '\n';
+  }
+  return std::to_string(id);
+}
+
 Result<void> check_directories(const config::Config& config) {
   const Result<void> own = check_directory("node.data_dir", config.node.data_dir);
   Problems problems;

@@ -22,6 +22,10 @@ std::filesystem::path crashed_records_file(const config::Config& config);
 // Lists the module files whose code crashed the process.
 std::filesystem::path crashed_modules_file(const config::Config& config);
 
+// Returns the data directory's random id, and creates it if it is missing. If it cannot be stored, the next
+// process gets another one. Requires: the directory is locked.
+std::string data_directory_id(const config::Config& config);
+
 // Checks that all required directories can be created and written, without creating them. The error is
 // bad_config, with one line per directory that names the directory's configuration key.
 Result<void> check_directories(const config::Config& config);

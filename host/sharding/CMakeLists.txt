@@ -4,6 +4,7 @@ shoal_library(shoal_host_sharding
     lane_waits.cpp
     local_shards.cpp
     offered_types.cpp
+    record_assembler.cpp
     request_queue.cpp
     shard_reconciler.cpp
     sharding_thread.cpp

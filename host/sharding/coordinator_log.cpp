@@ -3,7 +3,6 @@
 #include <fmt/core.h>
 #include <string_view>
 #include <utility>
-#include <variant>
 
 #include "shoal/base/assert.hpp"
 
@@ -23,6 +22,7 @@ void CoordinatorLog::carry_out(const sharding::LogCommand& command) {
   using Kind = sharding::LogCommand::Kind;
   if (command.kind == Kind::claim) {
     wanted_ = command.attempt;
+    expected_ = command.expected;
     answer_.reset();
   } else if (wanted_ != command.attempt) {
     return;
@@ -45,7 +45,10 @@ void CoordinatorLog::advance() {
   state_ = State::claiming;
   served_ = *wanted_;
   awaited_.reset();
-  log_->claim({coordinator_type, ShardId{0}, std::nullopt, 0});
+  // Of several hosts that claim with the same number, only the first succeeds.
+  std::optional<journal::Decision> number;
+  if (expected_) number = journal::Decision{0, expected_->claim + 1};
+  log_->claim({coordinator_type, ShardId{0}, number, 0});
 }
 
 // A piece's `revision` is its 1-based index, and its `version` is the index of the last piece.
@@ -68,22 +71,13 @@ void CoordinatorLog::write(const sharding::LogCommand& command) {
   log_->submit();
 }
 
-bool CoordinatorLog::poll(sharding::Sharding& sharding) {
-  const sharding::Attempt attempt = wanted_.value_or(sharding::Attempt{});
-  std::optional<Answer> answer = poll();
-  if (!answer) return false;
-  switch (answer->kind) {
-    case Answer::Kind::claimed:
-      sharding.log_claimed(attempt, answer->epoch, answer->records);
-      break;
-    case Answer::Kind::committed:
-      sharding.log_committed(attempt);
-      break;
-    case Answer::Kind::lost:
-      sharding.log_lost(attempt, std::move(answer->why));
-      break;
-  }
-  return true;
+Result<sharding::LogContents> CoordinatorLog::contents_of(const Result<journal::ObservedLog>& observed) {
+  if (!observed) return observed.error();
+  const journal::ObservedLog& log = observed.value();
+  RecordAssembler assembler;
+  SHOAL_TRYV(assembler.add(log.records));
+  return sharding::LogContents{
+      {log.decision.number, log.next.value}, cluster::Uid{log.owner.value}, assembler.finish()};
 }
 
 std::optional<CoordinatorLog::Answer> CoordinatorLog::poll() {
@@ -92,46 +86,24 @@ std::optional<CoordinatorLog::Answer> CoordinatorLog::poll() {
 }
 
 void CoordinatorLog::claimed(const journal::Claimed& outcome) {
+  if (expected_ && outcome.next.value != expected_->sequence)
+    lose("its owner has renewed its claim meanwhile");
   state_ = is_wanted() ? State::reading : State::owned;
   if (!is_wanted()) return;
-  read_ = {.kind = Answer::Kind::claimed, .epoch = outcome.epoch.value};
+  epoch_ = outcome.epoch.value;
+  assembler_.finish();
   log_->read(outcome.shard, journal::Sequence{1});
 }
 
 void CoordinatorLog::read_chunk(const journal::ReadChunk& chunk) {
-  std::string_view rest = chunk.bytes;
-  while (const std::optional<std::string_view> bytes = journal::take_record(rest)) {
-    const Result<const journal::Record*> record = decoder_.decode(*bytes);
-    if (record) {
-      take(record.value()->body);
-    } else {
-      lose(fmt::format("it cannot be read: {}", record.error().message));
-    }
-  }
+  if (const Result<void> added = assembler_.add(chunk.bytes); !added)
+    lose(fmt::format("it cannot be read: {}", added.error().message));
   log_->give_back(chunk);
-}
-
-// A crash may leave a checkpoint or a multi-piece record incomplete. Incomplete data was never committed, and
-// is skipped.
-void CoordinatorLog::take(const journal::RecordBody& body) {
-  if (const auto* states = std::get_if<journal::States>(&body)) {
-    for (const journal::StoredState& piece : states->entities) take_piece(piece, read_.records);
-  }
-  if (std::holds_alternative<journal::CheckpointBegin>(body)) checkpoint_.clear();
-  if (const auto* snapshot = std::get_if<journal::Snapshot>(&body)) take_piece(snapshot->state, checkpoint_);
-  if (std::holds_alternative<journal::CheckpointEnd>(body)) read_.records = std::exchange(checkpoint_, {});
-}
-
-void CoordinatorLog::take_piece(const journal::StoredState& piece, std::vector<std::string>& records) {
-  if (piece.revision == 1) pieces_.clear();
-  pieces_ += piece.bytes;
-  if (piece.revision == piece.version) records.push_back(std::exchange(pieces_, {}));
 }
 
 void CoordinatorLog::read_end(const journal::ReadEnd&) {
   state_ = State::owned;
-  Answer read = std::exchange(read_, {});
-  if (is_wanted()) answer_ = std::move(read);
+  if (is_wanted()) answer_ = Answer{Answer::Kind::claimed, epoch_, assembler_.finish()};
 }
 
 void CoordinatorLog::committed(const journal::Committed& outcome) {

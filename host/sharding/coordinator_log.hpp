@@ -21,9 +21,8 @@
 #include <vector>
 
 #include "cluster/sharding/protocol/outputs.hpp"
-#include "cluster/sharding/sharding.hpp"
-#include "journal/lane_log.hpp"
-#include "journal/record_codec.hpp"
+#include "host/sharding/record_assembler.hpp"
+#include "journal/log_observer.hpp"
 
 namespace shoal::host_sharding {
 
@@ -42,22 +41,37 @@ class CoordinatorLog final : private journal::LogListener {
   };
 
   // Requires: `log` has no other user.
-  explicit CoordinatorLog(std::unique_ptr<journal::LaneLog> log) : log_(std::move(log)) {}
+  explicit CoordinatorLog(std::unique_ptr<journal::LaneLog> log,
+                          std::unique_ptr<journal::LogObserver> observer = nullptr)
+      : log_(std::move(log)), observer_(std::move(observer)) {}
 
   void carry_out(const sharding::LogCommand& command);
-  // Passes a pending answer to `sharding`. Returns true if there was an answer; the caller must then call
-  // `Sharding::step`.
-  bool poll(sharding::Sharding& sharding);
+  // Starts reading the log without a claim. Requires: there is an observer, and no such read is in progress.
+  void read() { observer_->read(); }
+  // Passes the pending answers to a Sharding or a StandaloneClaim. Returns true if there were any; the caller
+  // must then call its `step`.
+  template <class Protocol>
+  bool poll(Protocol& protocol, std::int64_t now_ms) {
+    const auto observed = observer_ ? observer_->poll() : std::nullopt;
+    if (observed) protocol.log_read(contents_of(*observed), now_ms);
+    const sharding::Attempt attempt = wanted_.value_or(sharding::Attempt{});
+    std::optional<Answer> answer = poll();
+    if (!answer) return observed.has_value();
+    if (answer->kind == Answer::Kind::claimed) protocol.log_claimed(attempt, answer->epoch, answer->records);
+    if (answer->kind == Answer::Kind::committed) protocol.log_committed(attempt);
+    if (answer->kind == Answer::Kind::lost) protocol.log_lost(attempt, std::move(answer->why));
+    return true;
+  }
   // Returns the pending answer of the latest attempt, for callers without a `Sharding`.
   std::optional<Answer> poll();
+  // Converts the result of an observer's read.
+  static Result<sharding::LogContents> contents_of(const Result<journal::ObservedLog>& observed);
 
  private:
   enum class State : std::uint8_t { idle, claiming, reading, owned, closing };
 
   void advance();
   void write(const sharding::LogCommand& command);
-  void take(const journal::RecordBody& body);
-  void take_piece(const journal::StoredState& piece, std::vector<std::string>& records);
   void lose(const std::string& why);
   bool is_wanted() const { return wanted_ == served_; }
 
@@ -74,6 +88,8 @@ class CoordinatorLog final : private journal::LogListener {
   void disk_has_space() override {}
 
   std::unique_ptr<journal::LaneLog> log_;
+  std::unique_ptr<journal::LogObserver> observer_;
+  std::optional<sharding::LogPosition> expected_;  // the condition of the latest claim
   State state_ = State::idle;
   std::optional<sharding::Attempt> wanted_;   // the latest attempt, until it is released or lost
   sharding::Attempt served_;                  // the attempt that `state_` refers to
@@ -81,11 +97,8 @@ class CoordinatorLog final : private journal::LogListener {
   std::optional<Answer> answer_;
 
   // These members are used only while the log is being read.
-  journal::RecordDecoder decoder_;
-  Answer read_;
-  std::vector<std::string> checkpoint_;  // the records of a checkpoint whose end has not been read yet
-  // A coordinator's record may be split over several log records. These are the pieces read so far.
-  std::string pieces_;
+  RecordAssembler assembler_;
+  std::uint64_t epoch_ = 0;
 };
 
 }  // namespace shoal::host_sharding

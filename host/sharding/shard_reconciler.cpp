@@ -56,7 +56,7 @@ ShardReconciler::ShardReconciler(Options options)
       // shard is reassigned by force.
       shards_(*options_.lanes, std::chrono::milliseconds(options_.config.handover_timeout_ms / 2),
               options_.wake) {
-  if (options_.log) log_.emplace(std::move(options_.log));
+  if (options_.log) log_.emplace(std::move(options_.log), std::move(options_.observer));
   options_.lanes->on_type_opened(options_.wake);
 }
 
@@ -93,7 +93,7 @@ void ShardReconciler::step(sharding::Now now) {
   if (types_.offer(*options_.lanes, sharding_)) owes_homes_ = true;
   shards_.answer(sharding_.region(), now.ms);
   if (shards_.has_broken_journal()) sharding_.journal_broke();
-  if (log_) log_->poll(sharding_);
+  if (log_) log_->poll(sharding_, now.ms);
   measure(now.ms);
   observe(now.ms);
   strategies_.poll(sharding_);
@@ -104,6 +104,7 @@ void ShardReconciler::step(sharding::Now now) {
     strategies_.carry_out(outputs_);
     for (sharding::Replied& each : outputs_.replies) replies_.push_back(std::move(each));
     part(now.ms);
+    publish_lease();
     publish_homes();
   } while (carry_out(now.ms));
   publish(now);
@@ -153,6 +154,15 @@ void ShardReconciler::part(std::int64_t now_ms) {
   has_parted_ = true;
 }
 
+void ShardReconciler::publish_lease() {
+  using std::chrono::milliseconds;
+  const std::optional<sharding::Now> end = sharding_.lease_end();
+  if (!end || std::exchange(lease_end_, end) == end) return;
+  options_.lanes->set_lease(
+      std::chrono::steady_clock::time_point(milliseconds(end->ms)),
+      std::chrono::system_clock::time_point(milliseconds(static_cast<std::int64_t>(end->wall_ms))));
+}
+
 void ShardReconciler::publish_homes() {
   for (auto& [uid, peer] : peers_) {
     if (peer.link) continue;
@@ -169,7 +179,7 @@ void ShardReconciler::publish_homes() {
   homes->is_join_known = sharding_.member_list().is_join_known();
   homes->is_leaving = parts_until_ms_.has_value();
   homes->is_leave_known = sharding_.member_list().is_leave_known();
-  homes->goes_on = sharding_.member_list().would_go_on();
+  homes->goes_on = sharding_.member_list().has_majority() || sharding_.member_list().downs_by_journal();
   for (const auto& [uid, peer] : peers_) {
     if (!peer.link) continue;
     homes->members.push_back({uid.value, peer.profile->name, peer.is_reachable && !broken.contains(uid),
@@ -211,7 +221,9 @@ bool ShardReconciler::carry_out(std::int64_t now_ms) {
       is_answered = true;
     }
   }
-  return (log_ && log_->poll(sharding_)) || is_answered;
+  if (outputs_.reads_log) log_->read();
+  if (!outputs_.ruling.is_empty()) options_.on_ruling(outputs_.ruling);
+  return (log_ && log_->poll(sharding_, now_ms)) || is_answered;
 }
 
 // Returns false if this host has not offered the shard's type with the table's spec, or has withdrawn the

@@ -60,6 +60,9 @@ class ShardReconciler {
     // They may be empty.
     std::function<std::int64_t()> journal_silence_ms{};
     std::function<std::int64_t()> source_silence_ms{};
+    // These are required if `config.identity` is set. The observer reads `log`, and is null if that is.
+    std::unique_ptr<journal::LogObserver> observer{};
+    std::function<void(cluster::Ruling)> on_ruling{};
   };
 
   explicit ShardReconciler(Options options);
@@ -119,6 +122,7 @@ class ShardReconciler {
   void observe(std::int64_t now_ms);
   void part(std::int64_t now_ms);
   void publish_homes();
+  void publish_lease();
   bool carry_out(std::int64_t now_ms);
   bool open(const sharding::ShardCommand& command);
   void publish(sharding::Now now);
@@ -142,6 +146,7 @@ class ShardReconciler {
   std::optional<std::int64_t> parts_until_ms_;
   bool has_parted_ = false;
 
+  std::optional<sharding::Now> lease_end_;  // as last sent to the lanes
   bool owes_homes_ = false;
   sharding::Decision homes_version_;  // the version of the table that was last sent to the lanes
 

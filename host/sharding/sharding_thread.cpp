@@ -42,11 +42,15 @@ class TransportLink final : public lanes::HostLink {
   const cluster::Uid to_;
 };
 
-sharding::Config sharding_config(const config::Config& config) {
+sharding::Config sharding_config(const config::Config& config, const std::string& address) {
   sharding::Config made;
   made.lanes = config.node.lanes;
   made.has_journal = has_durable_types(config);
-  if (made.has_journal) made.coordinator_role = node::journal_role;
+  if (made.has_journal) {
+    made.coordinator_role = node::journal_role;
+    made.identity = {config.cluster.name, config.cluster.renamed_from, config.node.name, address,
+                     needs_journal(config)};
+  }
   made.members_min = config.cluster.members_min;
   made.moves_max = config.sharding.moves_max;
   made.quiet_ms = config.sharding.quiet_ms;
@@ -61,20 +65,6 @@ sharding::Config sharding_config(const config::Config& config) {
 }
 
 }  // namespace
-
-void ShardingThread::Alarm::ring() {
-  {
-    const std::lock_guard lock(mutex);
-    has_rung = true;
-  }
-  rung.notify_one();
-}
-
-void ShardingThread::Alarm::wait(std::int64_t at_most_ms) {
-  std::unique_lock lock(mutex);
-  rung.wait_for(lock, std::chrono::milliseconds(at_most_ms), [this] { return has_rung; });
-  has_rung = false;
-}
 
 ShardingThread::ShardingThread() : requests_(std::make_unique<RequestQueue>(waker())) {
   auto first = std::make_shared<ShardingView>();
@@ -109,9 +99,11 @@ void ShardingThread::start(Options options) {
 
   ShardReconciler::Options made;
   made.self = node_->uid();
-  made.config = sharding_config(*options.config);
+  made.config = sharding_config(*options.config, node_->address());
   made.lanes = options.lanes;
-  made.log = std::move(options.log);
+  made.log = std::move(options.log.log);
+  made.observer = std::move(options.log.observer);
+  made.on_ruling = [this](cluster::Ruling ruling) { node_->obey(std::move(ruling)); };
   made.strategies = options.strategies;
   made.role_of = [roles = std::move(roles)](const std::string& type) mutable { return roles[type]; };
   // A message is dropped if the send queue is full. The next heartbeat reveals what is missing.
@@ -197,7 +189,8 @@ void ShardingThread::take_members(std::int64_t now_ms) {
   lock.unlock();
   if (!members) return;
   reconciler_->follow({members->table, members->events, members->is_acknowledged, members->would_go_on,
-                       members->stable_after_ms, members->removal_margin_ms},
+                       members->stable_after_ms, members->removal_margin_ms, members->downs_by_journal,
+                       members->may_form_cluster},
                       now_ms);
 }
 

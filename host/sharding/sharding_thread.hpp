@@ -3,14 +3,13 @@
 // ClusterNode and to the lanes (worker threads). It also delivers incoming entity messages to the lanes, on
 // the transport's thread.
 //
-// The application creates this object before the node, starts it once the host has joined, and stops it
+// The application creates this object before the node, starts it once the node exists, and stops it
 // before the lanes drain. The object is destroyed after the node and after the lanes' threads have ended.
 //
 // Bounds: there is one pending membership snapshot, with all events since the previous snapshot. Messages are
 // queued in the transport.
 
 #include <atomic>
-#include <condition_variable>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -24,8 +23,9 @@
 #include "host/config/config.hpp"
 #include "host/node/channel_reader.hpp"
 #include "host/node/cluster_node.hpp"
+#include "host/sharding/alarm.hpp"
 #include "host/sharding/sharding_view.hpp"
-#include "journal/lane_log.hpp"
+#include "journal/log_observer.hpp"
 
 namespace shoal::lanes {
 class LaneGroup;
@@ -47,8 +47,8 @@ class ShardingThread {
     const config::Config* config = nullptr;  // read by `start` only
     node::ClusterNode* node = nullptr;
     lanes::LaneGroup* lanes = nullptr;
-    std::unique_ptr<journal::LaneLog> log;  // the coordinator's log; null if this host has no journal
-    std::uint64_t memory_bytes_max = 0;     // 0 if unknown
+    journal::LogAccess log{};            // the coordinator's log; empty if this host has no journal
+    std::uint64_t memory_bytes_max = 0;  // 0 if unknown
     std::uint64_t (*resident_bytes)() = nullptr;
     strategies::Strategies* strategies = nullptr;
     // These return for how long Kafka has not answered the probes of the journal's and the sources' topics.
@@ -73,7 +73,6 @@ class ShardingThread {
   // Starts the thread. Once the host is leaving and has no shards, the thread completes the node's leave.
   // [control]
   void start(Options options);
-  bool is_started() const { return reconciler_ != nullptr; }  // [control]
   // Sends the reloaded settings of the shard allocation strategies to the coordinator. [control]
   void read_again(const config::Config& config);
   // Until this is called, the host receives the table of shard assignments, but does not report to the
@@ -91,15 +90,6 @@ class ShardingThread {
   std::shared_ptr<const ShardingView> view() const;
 
  private:
-  struct Alarm {
-    void ring();
-    void wait(std::int64_t at_most_ms);
-
-    std::mutex mutex;
-    std::condition_variable rung;
-    bool has_rung = false;
-  };
-
   void run();
   void take_members(std::int64_t now_ms);
   void take_file_strategies();

@@ -50,7 +50,7 @@ class OnBroker:
         self.prefix = next(prefixes)
         super().setUp()
 
-    def make_host(self, types, lanes=2, lease_ms=100, cluster=None, **journal):
+    def make_host(self, types, lanes=2, lease_ms=100, cluster=None, name="test", **journal):
         own = {"log": "kafka", "lease_ms": lease_ms, "kafka_topic_prefix": self.prefix, **journal}
         tables = {
             "kafka": {"bootstrap_servers": self.broker.bootstrap},
@@ -58,7 +58,7 @@ class OnBroker:
             "journal": own,
             **{f"types.{name}": policy for name, policy in types.items()},
         }
-        host = Host({**tables, "cluster": cluster} if cluster else tables, lanes=lanes)
+        host = Host({**tables, "cluster": cluster} if cluster else tables, lanes=lanes, name=name)
         self.addCleanup(host.close)
         return host
 
@@ -92,20 +92,29 @@ class Owners(OnBroker, test_owners.Owners):
         policies = {name: {"durability": kind, "shards": SHARDS} for name, kind in kinds}
         return self.make_host(policies, lease_ms=500).start_ready()
 
-    def test_a_member_takes_back_what_a_host_without_a_cluster_has_taken(self):
+    def test_a_cluster_and_standalone_hosts_keep_each_other_out_and_take_turns(self):
         policies = {"register": {"durability": "state", "shards": 1}}
         seed, other = (f"127.0.0.1:{port}" for port in free_ports(2))
         member = self.make_host(policies, cluster={"bind": seed, "seeds": [seed]}).start_ready()
         self.assertEqual(1, self.look(member, "register/a", "add")[1]["changes"])
-        alone = self.make_host(policies).start()  # neither gets a message from here on
-        member.says("another host has claimed its log")
-        alone.says("the shard stays closed on this host", "has owned it since epoch")
-        self.assertNotEqual(200, self.look(alone, "register/a", "add")[0])
+        alone = self.make_host(policies, name="production")
+        renamed = self.make_host(policies, cluster={"bind": other, "name": "new", "renamed_from": "shoal"})
+        self.expect_refused([alone, renamed], f"in use by test at {seed}")
         self.assertEqual(2, self.look(member, "register/a", "add")[1]["changes"])
 
         stranger = self.make_host(policies, cluster={"bind": other, "seeds": [seed]}, kafka_topic_prefix="x-")
         self.assertEqual(78, stranger.start().process.wait(120))
         stranger.says("topic prefix x-' on the joining node", "journal.kafka_topic_prefix")
+
+        self.assertEqual(0, member.stop())
+        self.assertEqual(3, self.look(alone.start_ready(), "register/a", "add")[1]["changes"])
+        self.expect_refused([member, self.make_host(policies, name="staging")], "standalone host production")
+        self.assertEqual(4, self.look(alone, "register/a", "add")[1]["changes"])
+
+    def expect_refused(self, hosts, reason):
+        for host in [each.start() for each in hosts]:
+            self.assertEqual(78, host.process.wait(120), host.log())
+            host.says(reason, "journal.kafka_topic_prefix")
 
     def test_a_host_that_finds_another_journal_under_the_same_name_is_refused(self):
         policies = {"register": {"durability": "state", "shards": 1}}

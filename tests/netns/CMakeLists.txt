@@ -28,3 +28,11 @@ foreach(group Threads Link Kafka)
     ENVIRONMENT "SHOAL_BINARY=$<TARGET_FILE:shoal>;SHOAL_GATE_MODULE=$<TARGET_FILE:test_module_gate>")
 endforeach()
 set_tests_properties(netns_stalls_Kafka PROPERTIES DEPENDS kafka.jars RESOURCE_GROUPS brokers:1)
+
+foreach(group Names Splits)
+  add_test(NAME netns_arbitration_${group}
+           COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_arbitration.py ${group})
+  set_tests_properties(netns_arbitration_${group} PROPERTIES
+    LABELS netns TIMEOUT ${timeout} SKIP_RETURN_CODE 77
+    ENVIRONMENT "SHOAL_BINARY=$<TARGET_FILE:shoal>;SHOAL_GATE_MODULE=$<TARGET_FILE:test_module_gate>")
+endforeach()

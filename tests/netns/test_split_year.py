@@ -36,7 +36,7 @@ class SplitYear(ClusterYearCase):
     def is_told_of_split(self, host):
         path = f"/v1/entities/{self.shards.chance.choice(COUNTERS)}/ask"
         _, text = host.request("POST", path, {"message": "look", "timeout_ms": 200})
-        return "this side of the network partition will not survive" in text
+        return "is unreachable" in text
 
     def heal(self):
         self.shards.cluster.network.heal()

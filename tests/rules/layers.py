@@ -57,9 +57,10 @@ HOST_LAYERS = {
 # The same for the subfolders of a folder. A subfolder that is not listed includes no other.
 LANE_CORE = ("remote", "entities", "durable", "eviction", "turns", "ledgers", "telemetry", "messages")
 INNER_LAYERS = {
-    "cluster/sharding": ("coordinator", "allocation", "health", "protocol"),
-    "cluster/sharding/coordinator": ("allocation", "health", "protocol"),
+    "cluster/sharding": ("arbitration", "coordinator", "allocation", "health", "protocol"),
+    "cluster/sharding/coordinator": ("allocation", "arbitration", "health", "protocol"),
     "cluster/sharding/allocation": ("health", "protocol"),
+    "cluster/sharding/arbitration": ("protocol",),
     "cluster/sharding/health": ("protocol",),
     "host/command": ("output",),
     "host/control": ("loading", "storage"),

@@ -156,6 +156,12 @@ void World::release_leave(NodeIndex index) {
   finish_step(index);
 }
 
+void World::obey(NodeIndex index, const cluster::Ruling& ruling) {
+  outputs_.clear();
+  nodes_[index].membership->obey(ruling, clock_of(nodes_[index]), outputs_);
+  finish_step(index);
+}
+
 void World::down(NodeIndex by, NodeIndex node) {
   outputs_.clear();
   nodes_[by].membership->down(Uid{nodes_[node].uid}, clock_of(nodes_[by]), outputs_);

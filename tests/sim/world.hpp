@@ -91,6 +91,7 @@ class World {
   void jump_clock(NodeIndex node, std::int64_t ahead_ms);
   void leave(NodeIndex node);
   void release_leave(NodeIndex node);
+  void obey(NodeIndex node, const cluster::Ruling& ruling);
   // As an operator does, at the node `by`.
   void down(NodeIndex by, NodeIndex node);
   // Nothing goes from one to the other any more, and again does.

@@ -25,29 +25,34 @@ constexpr std::uint64_t numbers_left_out = 10'000;
 }  // namespace
 
 Coordinator::Coordinator(const Config& config, const MemberList& member_list, const Election& election,
-                         const HomeTable& last, History& history, Attempt attempt, std::uint64_t epoch_seen)
+                         const HomeTable& last, History& history, Attempt attempt, std::uint64_t epoch_seen,
+                         Tenure* tenure)
     : config_(config),
       member_list_(member_list),
       election_(election),
       last_(last),
       history_(history),
       attempt_(attempt),
+      tenure_(tenure),
       epoch_(epoch_seen + 1),
       epoch_seen_(epoch_seen),
       number_seen_(last.version().number) {}
 
 Result<void> Coordinator::log_claimed(std::uint64_t log_epoch, const std::vector<std::string>& records) {
   SHOAL_ASSERT(state_ == State::claiming);
+  bool has_updates = false;
   for (const std::string& record : records) {
     SHOAL_TRY(message, decode(record));
+    logged_bytes_ += std::max(record.size(), Renewal::log_bytes);
+    if (std::holds_alternative<ClusterRecord>(message) || std::holds_alternative<Renewal>(message)) continue;
+    has_updates = true;
     const Update* update = std::get_if<Update>(&message);
     const auto applied = update == nullptr ? HomeTable::Applied::invalid : table_.apply(*update);
     if (applied == HomeTable::Applied::gap || applied == HomeTable::Applied::invalid) {
       return error(ErrorCode::failed, "a record in the coordinator's log is invalid or out of sequence");
     }
-    logged_bytes_ += record.size();
   }
-  if (!records.empty() && table_.version() == Decision{}) {
+  if (has_updates && table_.version() == Decision{}) {
     return error(ErrorCode::failed, "the coordinator's log begins with an incomplete checkpoint");
   }
   epoch_ = std::max({log_epoch, epoch_seen_ + 1, table_.version().epoch + 1});
@@ -59,6 +64,7 @@ Result<void> Coordinator::log_claimed(std::uint64_t log_epoch, const std::vector
 void Coordinator::log_committed() {
   SHOAL_ASSERT(state_ == State::appending);
   state_ = State::committed;
+  if (tenure_ != nullptr) tenure_->committed();
 }
 
 void Coordinator::on_epoch(std::uint64_t epoch) {
@@ -118,6 +124,9 @@ void Coordinator::step(Now now, Outputs& outputs) {
   if (table_.version().epoch == epoch_) admin_requests_.serve(now);
   // Serving the requests may have turned a plan into a change that needs a review.
   if (now.ms >= review_due_ms()) review(now, outputs);
+  if (state_ == State::deciding && tenure_ != nullptr && tenure_->is_write_due(now.ms))
+    is_checkpoint_due() ? checkpoint(now, outputs)
+                        : write({LogCommand::Kind::append, attempt_, {}}, now, outputs);
   admin_requests_.send(now, outputs);
   targets_.send(outputs);
   asks_.send(outputs);
@@ -132,6 +141,7 @@ void Coordinator::decide(Now now, Outputs& outputs) {
   if (state_ == State::idle) {
     state_ = config_.has_journal ? State::claiming : State::gathering;
     if (config_.has_journal) outputs.log.push_back({LogCommand::Kind::claim, attempt_, {}});
+    if (tenure_ != nullptr) outputs.log.back().expected = tenure_->grounds().position;
   }
   if (state_ == State::claimed) {
     Update opening;
@@ -237,23 +247,32 @@ void Coordinator::review(Now now, Outputs& outputs) {
   if (update.is_empty()) update = planner_.review(update.version, now, by_hand);
   if (!update.is_empty()) return append(std::move(update), now, outputs);
   admin_requests_.committed(update, now);
-  if (logged_bytes_ < 2 * checkpoint_bytes_ + checkpoint_after_bytes) return;
+  if (is_checkpoint_due()) checkpoint(now, outputs);
+}
+
+bool Coordinator::is_checkpoint_due() const {
+  return logged_bytes_ >= 2 * checkpoint_bytes_ + checkpoint_after_bytes;
+}
+
+void Coordinator::checkpoint(Now now, Outputs& outputs) {
   LogCommand command{LogCommand::Kind::checkpoint, attempt_, {}};
+  for (Update& piece : table_.whole()) command.records.push_back(encode(std::move(piece)));
   logged_bytes_ = 0;
-  for (Update& piece : table_.whole()) {
-    logged_bytes_ += command.records.emplace_back(encode(std::move(piece))).size();
-  }
+  write(std::move(command), now, outputs);
   checkpoint_bytes_ = logged_bytes_;
-  outputs.log.push_back(std::move(command));
-  state_ = State::appending;
-  appended_ms_ = now.ms;
 }
 
 void Coordinator::append(Update update, Now now, Outputs& outputs) {
   pending_ = std::move(update);
   if (!config_.has_journal) return publish(now, outputs);
-  outputs.log.push_back({LogCommand::Kind::append, attempt_, {encode(*pending_)}});
-  logged_bytes_ += outputs.log.back().records.front().size();
+  write({LogCommand::Kind::append, attempt_, {encode(*pending_)}}, now, outputs);
+}
+
+void Coordinator::write(LogCommand command, Now now, Outputs& outputs) {
+  if (tenure_ != nullptr) tenure_->begin_write(command, now);
+  for (const std::string& record : command.records)
+    logged_bytes_ += std::max(record.size(), Renewal::log_bytes);
+  outputs.log.push_back(std::move(command));
   state_ = State::appending;
   appended_ms_ = now.ms;
 }
@@ -302,7 +321,9 @@ std::vector<Uid> Coordinator::reachable() const {
 
 std::int64_t Coordinator::wakeup_ms() const {
   const std::int64_t own_ms = may_speak() ? std::min(next_heartbeat_ms_, review_due_ms()) : never_ms;
-  return std::min({own_ms, asks_.wakeup_ms(), admin_requests_.wakeup_ms()});
+  const bool renews = state_ == State::deciding && tenure_ != nullptr;
+  return std::min(
+      {own_ms, renews ? tenure_->wakeup_ms() : never_ms, asks_.wakeup_ms(), admin_requests_.wakeup_ms()});
 }
 
 }  // namespace shoal::sharding

@@ -22,8 +22,9 @@
 #include <utility>
 #include <vector>
 
+#include "cluster/sharding/arbitration/election.hpp"
+#include "cluster/sharding/arbitration/tenure.hpp"
 #include "cluster/sharding/coordinator/admin_requests.hpp"
-#include "cluster/sharding/coordinator/election.hpp"
 #include "cluster/sharding/protocol/outputs.hpp"
 #include "shoal/base/result.hpp"
 
@@ -34,8 +35,10 @@ class Coordinator {
   // `last` is this host's own table, and `epoch_seen` the highest epoch that this host knows. All references
   // must outlive the coordinator.
   // `attempt` tags this coordinator's log commands, so that late results of earlier ones can be ignored.
+  // `tenure` is null unless the log records the members.
   Coordinator(const Config& config, const MemberList& member_list, const Election& election,
-              const HomeTable& last, History& history, Attempt attempt, std::uint64_t epoch_seen);
+              const HomeTable& last, History& history, Attempt attempt, std::uint64_t epoch_seen,
+              Tenure* tenure);
   Coordinator(const Coordinator&) = delete;
   Coordinator& operator=(const Coordinator&) = delete;
 
@@ -81,6 +84,9 @@ class Coordinator {
   void decide(Now now, Outputs& outputs);
   void review(Now now, Outputs& outputs);
   void append(Update update, Now now, Outputs& outputs);
+  bool is_checkpoint_due() const;
+  void checkpoint(Now now, Outputs& outputs);
+  void write(LogCommand command, Now now, Outputs& outputs);
   void publish(Now now, Outputs& outputs);
   void send_whole(const std::vector<Uid>& to, Outputs& outputs) const;
   void send_heartbeats(std::int64_t now_ms, Outputs& outputs);
@@ -94,6 +100,7 @@ class Coordinator {
   const HomeTable& last_;
   History& history_;
   Attempt attempt_;
+  Tenure* tenure_;
   State state_ = State::idle;
   std::uint64_t epoch_;
   std::uint64_t epoch_seen_;
@@ -101,7 +108,7 @@ class Coordinator {
   bool is_superseded_ = false;
   CoordinatorState known_{config_, member_list_};
   HomeTable& table_ = known_.table;
-  std::optional<Update> pending_;  // the update being appended; empty for a checkpoint
+  std::optional<Update> pending_;  // the update being appended; empty for a checkpoint or a renewal
   std::map<Uid, Report>& reports_ = known_.reports;
   Asks asks_{known_, attempt_};
   Targets targets_{known_, asks_};

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <limits>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -15,6 +16,16 @@ inline constexpr std::int64_t never_ms = std::numeric_limits<std::int64_t>::max(
 struct Now {
   std::int64_t ms = 0;        // the time on a steady clock
   std::uint64_t wall_ms = 0;  // Unix time, which is used for stored times, cooldowns and pauses
+  friend bool operator==(const Now&, const Now&) = default;
+};
+
+// How a host appears in the coordinator's log.
+struct HostIdentity {
+  std::string cluster;
+  std::string renamed_from;  // a former name of the cluster, whose log this host may take over
+  std::string name;
+  std::string address;
+  bool has_log = true;  // false for a member without a journal, such as a proxy
 };
 
 struct Config {
@@ -40,6 +51,8 @@ struct Config {
   std::int64_t silence_ms = 5'000;  // the heartbeat timeout, after which another member becomes coordinator
   // The names of the entity types that stay in the coordinator's table even while no member can run them.
   std::vector<std::string> durable_types = {};
+  // If set, the coordinator's log also records the cluster's members (see Arbiter). Requires: `has_journal`.
+  std::optional<HostIdentity> identity = {};
 };
 
 }  // namespace shoal::sharding

@@ -29,13 +29,14 @@ struct HealthIssue {
     link_broken,          // this host and another member cannot talk to each other
     sidelined,            // this host gives up its shards because of a broken link
     clock_skew,           // a member's wall clock differs from the others'
+    lease_expired,        // this host's non-durable shards are paused
   };
   // The public names of the kinds, in the order of Kind. These names never change.
-  static constexpr std::array<std::string_view, 17> codes{
+  static constexpr std::array<std::string_view, 18> codes{
       "not_joined",       "join_pending",        "minority",       "no_coordinator", "no_table",
       "journal_broken",   "type_rejected",       "type_mismatch",  "no_home",        "home_unreachable",
       "handover_overdue", "deployment_outdated", "shards_stalled", "host_stalled",   "link_broken",
-      "sidelined",        "clock_skew"};
+      "sidelined",        "clock_skew",          "lease_expired"};
 
   std::string_view code() const { return codes.at(static_cast<std::size_t>(kind)); }
   bool operator==(const HealthIssue&) const = default;

@@ -1,6 +1,7 @@
 #include "cluster/sharding/protocol/member_list.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <tuple>
 #include <utility>
 
@@ -14,10 +15,15 @@ namespace {
 // refute them. Two such waits are separated by the same time, so that flapping members cannot block all
 // decisions.
 constexpr std::int64_t healing_ms = 1'500;
+// The next coordinator must still know that a member has exited, or it would wait for that member's lease.
+constexpr std::int64_t remembered_ms = 10'000;
 
 }  // namespace
 
 void MemberList::follow(const MembersView& view, std::int64_t now_ms) {
+  may_form_cluster_ = view.may_form_cluster;
+  downs_by_journal_ = view.downs_by_journal;
+  stable_after_ms_ = view.stable_after_ms;
   const cluster::Member* self = view.table.find(self_);
   const auto is_known_as = [&](MemberState state) {
     return view.is_acknowledged && self != nullptr && self->state >= state;
@@ -25,22 +31,36 @@ void MemberList::follow(const MembersView& view, std::int64_t now_ms) {
   if (is_known_as(MemberState::joining)) is_join_known_ = true;
   if (is_known_as(MemberState::leaving)) is_leave_known_ = true;
   const bool learns_all = !knows_all_ && is_known_as(MemberState::up);
-  if (!learns_all && view.table.view() == view_hash_ && view.would_go_on == would_go_on_) return;
+  if (!learns_all && view.table.view() == view_hash_ && view.would_go_on == has_majority_) return;
   view_hash_ = view.table.view();
-  would_go_on_ = view.would_go_on;
+  has_majority_ = view.would_go_on;
   // This precedes setting `knows_all_`, so that a member that leaves in the view that completes the join is
   // treated as having left during the join.
   take_members(view, now_ms);
   if (learns_all) {
     knows_all_ = true;
-    strangers_gone_ms_ =
-        self->up_number == 1 ? now_ms : now_ms + view.stable_after_ms + view.removal_margin_ms;
+    strangers_gone_ms_ = self->up_number == 1 || downs_by_journal_
+                             ? now_ms
+                             : now_ms + view.stable_after_ms + view.removal_margin_ms;
   }
   update_presence(now_ms);
 }
 
 void MemberList::tick(std::int64_t now_ms) {
   if (now_ms >= wakeup_ms_) update_presence(now_ms);
+}
+
+void MemberList::set_leaseholders(std::set<Uid> members) {
+  if (!downs_by_journal_) return;
+  std::vector<Uid> changed;
+  std::ranges::set_symmetric_difference(members, leaseholders_, std::back_inserter(changed));
+  leaseholders_ = std::move(members);
+  const auto matters = [this](Uid member) { return !is_living(member) && !has_terminated(member); };
+  if (std::ranges::any_of(changed, matters)) wakeup_ms_ = 0;
+}
+
+void MemberList::set_prevails(bool prevails) {
+  if (std::exchange(prevails_, prevails) != prevails && !has_majority_) ++revision_;
 }
 
 void MemberList::take_members(const MembersView& view, std::int64_t now_ms) {
@@ -69,6 +89,7 @@ void MemberList::take_members(const MembersView& view, std::int64_t now_ms) {
   for (auto& [uid, entry] : entries_) {
     if (table.find(uid) != nullptr) continue;
     entry.state = MemberState::removed;
+    entry.forgotten_ms = std::min(entry.forgotten_ms, now_ms + (downs_by_journal_ ? remembered_ms : 0));
     silence(entry, view, now_ms);
     if (table.find_address(entry.profile->address) != nullptr) entry.gone_ms = now_ms;
   }
@@ -81,7 +102,7 @@ void MemberList::take_members(const MembersView& view, std::int64_t now_ms) {
 void MemberList::silence(Entry& entry, const MembersView& view, std::int64_t now_ms) {
   if (entry.presence == Presence::reachable) entry.silent_since_ms = now_ms;
   entry.presence = Presence::unreachable;
-  if (entry.state < MemberState::down) return;
+  if (entry.state < MemberState::down || view.downs_by_journal) return;
   const std::int64_t downed_ms = std::max(now_ms, entry.silent_since_ms + view.stable_after_ms);
   entry.gone_ms = std::min(entry.gone_ms, downed_ms + view.removal_margin_ms);
 }
@@ -95,13 +116,15 @@ void MemberList::update_presence(std::int64_t now_ms) {
   for (auto& [uid, entry] : entries_) {
     if (now_ms >= entry.gone_ms) {
       entry.presence = Presence::gone;
+    } else if (downs_by_journal_ && entry.state >= MemberState::down) {
+      entry.presence = leaseholders_.contains(uid) ? Presence::unreachable : Presence::gone;
     } else {
       wakeup_ms_ = std::min(wakeup_ms_, entry.gone_ms);
     }
   }
   if (!are_strangers_gone_) return;
-  std::erase_if(entries_, [](const auto& each) {
-    return each.second.state == MemberState::removed && each.second.presence == Presence::gone;
+  std::erase_if(entries_, [now_ms](const auto& each) {
+    return now_ms >= each.second.forgotten_ms && each.second.presence == Presence::gone;
   });
 }
 
@@ -112,7 +135,7 @@ const MemberList::Entry* MemberList::find(Uid member) const {
 
 Presence MemberList::presence(Uid member) const {
   if (const Entry* entry = find(member)) return entry->presence;
-  return are_strangers_gone_ ? Presence::gone : Presence::unreachable;
+  return are_strangers_gone_ && !leaseholders_.contains(member) ? Presence::gone : Presence::unreachable;
 }
 
 bool MemberList::is_living(Uid member) const {
@@ -123,6 +146,11 @@ bool MemberList::is_living(Uid member) const {
 bool MemberList::is_leaving(Uid member) const {
   const Entry* entry = find(member);
   return entry != nullptr && entry->state >= MemberState::leaving;
+}
+
+bool MemberList::has_terminated(Uid member) const {
+  const Entry* entry = find(member);
+  return entry != nullptr && entry->presence == Presence::gone && entry->gone_ms != never_ms;
 }
 
 bool MemberList::left_during_join(Uid member) const {

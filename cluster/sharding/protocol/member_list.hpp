@@ -7,12 +7,16 @@
 // losing side of a split and still be running. If an operator downs the member before it has been unreachable
 // for `stable_after_ms`, the margin starts only after that time.
 //
+// If the journal settles splits, leases replace the margin: a downed member is gone once the coordinator's
+// log no longer lists it as a leaseholder.
+//
 // The list holds the live members, and removed members during their margin.
 
 #include <cstdint>
 #include <limits>
 #include <map>
 #include <memory>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -29,13 +33,15 @@ struct MembersView {
   const cluster::MemberTable& table;
   // All events since the previous snapshot. A member may exit and be removed between two snapshots.
   std::span<const cluster::MemberEvent> events;
-  // These four values are copied from `Agreement` and `Membership`.
+  // These values are copied from `Agreement` and `Membership`.
   // `is_acknowledged`: all required members have seen this state. `would_go_on`: the downing strategy would
   // keep this host if it decided now.
   bool is_acknowledged = false;
   bool would_go_on = true;
   std::int64_t stable_after_ms = 0;
   std::int64_t removal_margin_ms = 0;
+  bool downs_by_journal = false;
+  bool may_form_cluster = false;
 };
 
 enum class Presence : std::uint8_t { reachable, unreachable, gone };
@@ -50,6 +56,7 @@ class MemberList {
     Presence presence = Presence::reachable;
     std::int64_t silent_since_ms = 0;  // valid while the member is unreachable
     std::int64_t gone_ms = never_ms;
+    std::int64_t forgotten_ms = never_ms;  // when a removed member may be dropped from the list
     bool left_during_join = false;
   };
 
@@ -57,6 +64,10 @@ class MemberList {
 
   void follow(const MembersView& view, std::int64_t now_ms);
   void tick(std::int64_t now_ms);
+  // Sets the members that may still have a lease, which only a coordinator knows. Call `tick` afterwards.
+  void set_leaseholders(std::set<Uid> members);
+  // Sets whether this host's side of a partition holds the coordinator's log.
+  void set_prevails(bool prevails);
   std::int64_t wakeup_ms() const { return wakeup_ms_; }
   // A counter that increases with each change.
   std::uint64_t revision() const { return revision_; }
@@ -72,6 +83,14 @@ class MemberList {
   bool are_strangers_gone() const { return are_strangers_gone_; }
   bool is_living(Uid member) const;  // the member is neither down nor removed
   bool is_leaving(Uid member) const;
+  // Whether the member is known to run nothing, whatever lease it has.
+  bool has_terminated(Uid member) const;
+  bool has_joined() const { return !entries_.empty(); }
+  bool may_form_cluster() const { return may_form_cluster_; }
+  bool downs_by_journal() const { return downs_by_journal_; }
+  std::int64_t stable_after_ms() const { return stable_after_ms_; }
+  // Whether a member has just become reachable again, so that reachability is still in flux.
+  bool is_healing() const { return is_healing_; }
   // Whether the member began to leave, or was downed, before the other members had acknowledged that this
   // host is up. If so, the member may not know this host.
   bool left_during_join(Uid member) const;
@@ -87,9 +106,11 @@ class MemberList {
   const std::vector<Uid>& heirs() const { return heirs_; }
   // Whether this host may act as coordinator: it knows every member that is up, it would survive a split, and
   // no split has just healed.
-  bool may_decide() const { return knows_all_ && would_go_on_ && !is_healing_; }
+  bool may_decide() const { return knows_all_ && would_go_on() && !is_healing_; }
   // Whether the downing strategy would keep this host if it decided now.
-  bool would_go_on() const { return would_go_on_; }
+  bool has_majority() const { return has_majority_; }
+  // Whether this host's side of a partition has the majority, or holds the coordinator's log without one.
+  bool would_go_on() const { return has_majority_ || prevails_; }
   std::string name_of(Uid member) const;
 
  private:
@@ -105,7 +126,12 @@ class MemberList {
   bool knows_all_ = false;
   bool is_join_known_ = false;
   bool is_leave_known_ = false;
-  bool would_go_on_ = true;
+  bool has_majority_ = true;
+  bool prevails_ = false;
+  bool may_form_cluster_ = false;
+  bool downs_by_journal_ = false;
+  std::int64_t stable_after_ms_ = 0;
+  std::set<Uid> leaseholders_;
   bool is_healing_ = false;
   std::int64_t healed_ms_ = std::numeric_limits<std::int64_t>::min();
   bool are_strangers_gone_ = false;

@@ -16,6 +16,8 @@
 #include <variant>
 #include <vector>
 
+#include "cluster/sharding/protocol/cluster_record.hpp"
+#include "cluster/sharding/protocol/config.hpp"
 #include "cluster/sharding/protocol/deployment.hpp"
 #include "cluster/sharding/protocol/home.hpp"
 #include "cluster/sharding/protocol/policy.hpp"
@@ -194,8 +196,23 @@ struct ClockReply {
   friend bool operator==(const ClockReply&, const ClockReply&) = default;
 };
 
-// Deployment is a message too: a member sends each Deployment that its report lists.
-using Message =
-    std::variant<Update, Heartbeat, TableWanted, Report, Loads, Deployment, Ping, ClockQuery, ClockReply>;
+// A member asks the coordinator for its lease once a second. See Leases.
+struct LeaseRequest {
+  Now sent{};  // by the member's clocks
+  Now echo{};  // `sent` of the coordinator's last grant, or 0
+  friend bool operator==(const LeaseRequest&, const LeaseRequest&) = default;
+};
+
+struct LeaseGrant {
+  Now requested{};                // `sent` of the request
+  Now sent{};                     // by the coordinator's clocks
+  std::uint32_t duration_ms = 0;  // counted from `requested`; 0 if the lease is not extended
+  friend bool operator==(const LeaseGrant&, const LeaseGrant&) = default;
+};
+
+// Deployment is a message too: a member sends each Deployment that its report lists. ClusterRecord and
+// Renewal occur only in the coordinator's log.
+using Message = std::variant<Update, Heartbeat, TableWanted, Report, Loads, Deployment, Ping, ClockQuery,
+                             ClockReply, ClusterRecord, Renewal, LeaseRequest, LeaseGrant>;
 
 }  // namespace shoal::sharding

@@ -3,9 +3,11 @@
 // effects, and then clears and reuses the Outputs.
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "cluster/membership/ruling.hpp"
 #include "cluster/sharding/protocol/message.hpp"
 #include "cluster/sharding/protocol/request.hpp"
 #include "shoal/base/result.hpp"
@@ -34,6 +36,20 @@ struct ShardCommand {
 // Identifies one period in which this host owns the coordinator's log, so that late results can be ignored.
 using Attempt = StrongId<struct AttemptTag, std::uint64_t>;
 
+// The end of the coordinator's log. Every claim and every write changes it.
+struct LogPosition {
+  std::uint64_t claim = 0;     // the number of the last valid claim; 0 if there is none
+  std::uint64_t sequence = 0;  // the sequence number of the next journal record
+  friend bool operator==(const LogPosition&, const LogPosition&) = default;
+};
+
+// The result of reading the coordinator's log without claiming it.
+struct LogContents {
+  LogPosition position;
+  Uid owner;                         // 0 if the log has never been claimed
+  std::vector<std::string> records;  // from the last checkpoint on
+};
+
 // A command for the coordinator's log. At most one command is outstanding. Any command may end with
 // `Sharding::log_lost`.
 struct LogCommand {
@@ -46,7 +62,8 @@ struct LogCommand {
 
   Kind kind = Kind::claim;
   Attempt attempt;
-  std::vector<std::string> records;  // each is smaller than 1 MiB
+  std::vector<std::string> records;       // each is smaller than 1 MiB
+  std::optional<LogPosition> expected{};  // if set, a claim is lost unless the log ends here
 };
 
 using AskId = StrongId<struct AskTag, std::uint64_t>;
@@ -82,6 +99,8 @@ struct Outputs {
   std::vector<StrategyAsk> asks;
   std::vector<StrategyFailure> failures;
   std::vector<Replied> replies;
+  bool reads_log = false;  // read the coordinator's log, and pass the result to `Sharding::log_read`
+  cluster::Ruling ruling;  // for `Membership::obey`
 
   void clear() {
     sends.clear();
@@ -90,6 +109,8 @@ struct Outputs {
     asks.clear();
     failures.clear();
     replies.clear();
+    reads_log = false;
+    ruling = {};
   }
 };
 

@@ -32,7 +32,7 @@ class Encoder {
 
   template <class Number>
   void number(const char*, Number value) {
-    writer_.put(value);
+    writer_.put(static_cast<std::make_unsigned_t<Number>>(value));
   }
   template <class Enum>
   void choice(const char*, Enum value, Enum) {
@@ -59,7 +59,7 @@ class Decoder {
 
   template <class Number>
   void number(const char* field, Number& value) {
-    value = reader_.number<Number>(field);
+    value = static_cast<Number>(reader_.number<std::make_unsigned_t<Number>>(field));
   }
   template <class Enum>
   void choice(const char* field, Enum& value, Enum last) {
@@ -317,6 +317,46 @@ void fields(Codec& codec, Field<Codec, Report>& report) {
   if (codec.has_more()) fields(codec, report.fitness);
 }
 
+template <class Codec>
+void fields(Codec& codec, Field<Codec, ListedMember>& member) {
+  fields(codec, member.uid);
+  codec.text("name", member.name, cluster::wire_text_bytes_max);
+  codec.text("address", member.address, cluster::wire_text_bytes_max);
+}
+
+template <class Codec>
+void fields(Codec& codec, Field<Codec, ClusterRecord>& record) {
+  fields(codec, record.writer);
+  codec.text("cluster", record.cluster, name_bytes_max);
+  codec.text("data directory", record.data_directory_id, name_bytes_max);
+  codec.list("members", record.members, cluster::wire_list_max);
+  codec.list("downed members", record.downed, ClusterRecord::downed_max);
+}
+
+template <class Codec>
+void fields(Codec&, Field<Codec, Renewal>&) {}
+
+template <class Codec>
+void fields(Codec& codec, Field<Codec, Now>& time) {
+  codec.number("steady time", time.ms);
+  codec.number("wall time", time.wall_ms);
+  codec.require(static_cast<std::uint64_t>(time.ms) < counter_max && time.wall_ms < counter_max, "a time",
+                "is out of range");
+}
+
+template <class Codec>
+void fields(Codec& codec, Field<Codec, LeaseRequest>& request) {
+  fields(codec, request.sent);
+  fields(codec, request.echo);
+}
+
+template <class Codec>
+void fields(Codec& codec, Field<Codec, LeaseGrant>& grant) {
+  fields(codec, grant.requested);
+  fields(codec, grant.sent);
+  codec.number("duration", grant.duration_ms);
+}
+
 // The size prefix of such an element has four bytes instead of two.
 template <class Element>
 constexpr bool is_long_part = std::is_same_v<Element, Deployment>;
@@ -369,8 +409,9 @@ Result<Message> decode(std::string_view bytes) {
   decoder.number("subject", about);
   decoder.require(about == about_homes, "subject", "is not sharding");
   decoder.choice("kind", kind, std::uint8_t{std::variant_size_v<Message> - 1});
-  const Message kinds[] = {Update{},     Heartbeat{}, TableWanted{}, Report{},    Loads{},
-                           Deployment{}, Ping{},      ClockQuery{},  ClockReply{}};
+  const Message kinds[] = {Update{},     Heartbeat{},    TableWanted{}, Report{},     Loads{},
+                           Deployment{}, Ping{},         ClockQuery{},  ClockReply{}, ClusterRecord{},
+                           Renewal{},    LeaseRequest{}, LeaseGrant{}};
   Message message = kinds[kind];
   std::visit([&](auto& body) { fields(decoder, body); }, message);
   if (decoder.error().empty()) return message;

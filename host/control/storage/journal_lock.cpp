@@ -18,10 +18,11 @@ namespace shoal::control {
 
 namespace {
 
-constexpr off_t byte_of_lone_hosts = 1;
+constexpr off_t first_standalone_byte = off_t{1} << 33;
 
-off_t byte_of(const config::Cluster& cluster) {
-  return byte_of_lone_hosts + (cluster.is_on() ? 1 + off_t{journal::crc32c(cluster.name)} : 0);
+off_t byte_of(const config::Config& config) {
+  return config.cluster.is_on() ? 2 + off_t{journal::crc32c(config.cluster.name)}
+                                : first_standalone_byte + off_t{journal::crc32c(config.node.name)};
 }
 
 // A length of 0 selects all bytes from `start` on.
@@ -42,15 +43,15 @@ std::optional<off_t> other_locked_byte(int fd, off_t own) {
   return std::nullopt;
 }
 
-Result<void> check_other_users(int fd, const std::filesystem::path& directory,
-                               const config::Cluster& cluster) {
-  const std::optional<off_t> other = other_locked_byte(fd, byte_of(cluster));
+Result<void> check_other_users(int fd, const std::filesystem::path& directory, const config::Config& config) {
+  const std::optional<off_t> other = other_locked_byte(fd, byte_of(config));
   if (!other) return success();
   const char* const users =
-      !cluster.is_on() ? "the members of a cluster: set cluster.seeds to make this host join them"
-      : *other == byte_of_lone_hosts
-          ? "a standalone host: stop that host and set its cluster.seeds to make it a member"
-          : "the members of another cluster: set cluster.name and cluster.seeds to make this host join them";
+      *other >= first_standalone_byte
+          ? "a standalone host: stop that host, set cluster.bind on all hosts that should share the journal"
+      : config.cluster.is_on()
+          ? "the members of another cluster: set cluster.name to make this host join them"
+          : "the members of a cluster: set cluster.bind to make this host join them";
   return error(ErrorCode::bad_config, "journal.directory {} is used by {}, or choose another directory",
                directory.string(), users);
 }
@@ -63,11 +64,10 @@ std::string machine_boot_id() {
 
 }  // namespace
 
-Result<JournalLock> JournalLock::take(const std::filesystem::path& directory,
-                                      const config::Cluster& cluster) {
+Result<JournalLock> JournalLock::take(const std::filesystem::path& directory, const config::Config& config) {
   SHOAL_TRYV(journal::PosixStorage::open(directory));
   JournalLock lock(directory);
-  struct flock own = byte_range(F_RDLCK, byte_of(cluster), 1);
+  struct flock own = byte_range(F_RDLCK, byte_of(config), 1);
   struct stat about {};
   if (lock.fd_ < 0 || ::fcntl(lock.fd_, F_OFD_SETLK, &own) != 0 || ::fstat(lock.fd_, &about) != 0) {
     const std::string why = std::strerror(errno);
@@ -75,14 +75,14 @@ Result<JournalLock> JournalLock::take(const std::filesystem::path& directory,
                  "cannot lock journal.directory {} ({}): choose a directory on a local disk",
                  directory.string(), why);
   }
-  SHOAL_TRYV(check_other_users(lock.fd_, directory, cluster));
+  SHOAL_TRYV(check_other_users(lock.fd_, directory, config));
   lock.place_ = fmt::format("inode {} of device {} on the machine with boot id {}", about.st_ino,
                             about.st_dev, machine_boot_id());
   return lock;
 }
 
-Result<void> JournalLock::check(const std::filesystem::path& directory, const config::Cluster& cluster) {
-  return check_other_users(JournalLock(directory).fd_, directory, cluster);
+Result<void> JournalLock::check(const std::filesystem::path& directory, const config::Config& config) {
+  return check_other_users(JournalLock(directory).fd_, directory, config);
 }
 
 JournalLock::JournalLock(const std::filesystem::path& directory)

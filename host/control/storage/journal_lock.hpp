@@ -1,12 +1,12 @@
 #pragma once
-// JournalLock marks which group of hosts uses a journal directory: either standalone hosts, or the members of
-// one cluster. Each group excludes all other groups, because they would fence each other out of the shards'
-// logs.
+// JournalLock marks which group of hosts uses a journal directory: either the processes of one standalone
+// host, or the members of one cluster. Each group excludes all other groups, because they would fence each
+// other out of the shards' logs.
 //
-// It uses fcntl's byte-range locks, which also work on a directory. Each group is assigned one byte offset: 1
-// for standalone hosts, and an offset derived from the cluster's name for a cluster. A host takes a read lock
-// on its group's offset, which the other hosts of that group can share, and then checks that no other offset
-// is locked. This needs no lock file, and the kernel releases the lock when the process ends. [control]
+// It uses fcntl's byte-range locks, which also work on a directory. Each group is assigned one byte offset,
+// derived from the name of the host or the cluster. A host takes a read lock on its group's offset, which the
+// other hosts of that group can share, and then checks that no other offset is locked. This needs no lock
+// file, and the kernel releases the lock when the process ends. [control]
 
 #include <filesystem>
 #include <string>
@@ -20,9 +20,9 @@ class JournalLock {
  public:
   // Takes the lock, and creates the directory if it is missing. Fails with `bad_config` if another group uses
   // the directory. If hosts of two groups start simultaneously, both may fail.
-  static Result<JournalLock> take(const std::filesystem::path& directory, const config::Cluster& cluster);
+  static Result<JournalLock> take(const std::filesystem::path& directory, const config::Config& config);
   // Checks whether another group uses the directory, without taking the lock.
-  static Result<void> check(const std::filesystem::path& directory, const config::Cluster& cluster);
+  static Result<void> check(const std::filesystem::path& directory, const config::Config& config);
   ~JournalLock();
   JournalLock(JournalLock&& other) noexcept;
   JournalLock& operator=(JournalLock&&) = delete;

@@ -10,6 +10,7 @@
 #include "host/sharding/coordinator_log.hpp"
 #include "journal/kafka/kafka_client.hpp"
 #include "journal/kafka/kafka_log.hpp"
+#include "journal/kafka/kafka_observer.hpp"
 
 namespace shoal::control {
 
@@ -59,7 +60,9 @@ Result<std::unique_ptr<journal::LaneLog>> KafkaShardLogs::make_log(std::function
   journal::KafkaLogOptions options;
   options.owner = journal::OwnerId{owner_};
   options.random = [random = std::mt19937_64(std::random_device{}())]() mutable { return random(); };
-  options.journal_of = [monitor = monitor_](const std::string& type) { return monitor->journal_of(type); };
+  options.journal_of = [monitor = monitor_, holds = holds_shards_](const std::string& type) {
+    return *holds && type != host_sharding::coordinator_type ? std::nullopt : monitor->journal_of(type);
+  };
   options.writer_of = [monitor = monitor_](const std::string& type) { return monitor->writer_of(type); };
   options.watch = [monitor = monitor_](const std::string& type) { monitor->watch(type); };
   options.ends = [monitor = monitor_, revision = std::uint64_t{0}]() mutable {
@@ -85,12 +88,34 @@ Result<void> KafkaShardLogs::give(lanes::Lane& lane) {
   monitor_->on_cut([&lane](const journal::LogShard& shard) {
     lane.put([shard](lanes::Lane& self) { self.make_checkpoint(shard); });
   });
+  lane_wakers_.push_back(lane.waker());
   lane.use_log(std::move(log));
   return success();
 }
 
 void KafkaShardLogs::open_coordinator_topic(const std::string& host) {
   open_type(host_sharding::coordinator_type, 1, {host, {}}, journal::OtherTopics::accept);
+}
+
+Result<journal::LogAccess> KafkaShardLogs::coordinator_log(std::function<void()> wake) {
+  SHOAL_TRY(client, journal::KafkaClient::create(client_, wake));
+  SHOAL_TRY(log, make_log(std::move(wake)));
+  return journal::LogAccess{std::move(log), std::make_unique<journal::KafkaObserver>(
+                                                std::move(client), identity().value_or(journal::JournalId{}),
+                                                host_sharding::coordinator_type, ShardId{0})};
+}
+
+void KafkaShardLogs::hold_shards(std::string why) {
+  const std::lock_guard lock(mutex_);
+  hold_reason_ = std::move(why);
+  if (!holds_shards_->exchange(!hold_reason_.empty()) || !hold_reason_.empty()) return;
+  for (const auto& wake : lane_wakers_) wake();
+}
+
+std::string KafkaShardLogs::issue() const {
+  if (std::string of_topics = monitor_->issue(); !of_topics.empty()) return of_topics;
+  const std::lock_guard lock(mutex_);
+  return hold_reason_;
 }
 
 std::optional<journal::JournalId> KafkaShardLogs::identity() const {

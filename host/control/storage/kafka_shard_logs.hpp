@@ -6,13 +6,16 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "host/config/config.hpp"
 #include "host/lanes/lane.hpp"
 #include "journal/kafka/kafka_topic_monitor.hpp"
+#include "journal/log_observer.hpp"
 
 namespace shoal::control {
 
@@ -37,9 +40,10 @@ class KafkaShardLogs {
   std::optional<journal::JournalId> identity() const;
   // Creates a log for `host_sharding::CoordinatorLog`. Any thread may call `wake` until both the log and this
   // object are destroyed.
-  Result<std::unique_ptr<journal::LaneLog>> coordinator_log(std::function<void()> wake) {
-    return make_log(std::move(wake));
-  }
+  // Requires: `identity` is known. [any-thread]
+  Result<journal::LogAccess> coordinator_log(std::function<void()> wake);
+  // Keeps the shards from claiming their logs, until `why` is empty. [any-thread]
+  void hold_shards(std::string why);
   // Creates or validates the type's topic, with retries. The type's shards cannot open their logs until that
   // succeeds. `writer` names this host and the topics that feed the type. `answer` says whether to accept a
   // journal that was written for entirely different source topics. [any-thread]
@@ -49,7 +53,7 @@ class KafkaShardLogs {
   }
   // Describes the topics that are missing or misconfigured. The result is empty if there are none.
   // [any-thread]
-  std::string issue() const { return monitor_->issue(); }
+  std::string issue() const;
   // How long the brokers have left the requests for the topics' end offsets unanswered. [any-thread]
   std::int64_t silence_ms() const { return monitor_->silence().count(); }
   // How many Kafka records from other programs were skipped in the journal topics. [any-thread]
@@ -62,6 +66,10 @@ class KafkaShardLogs {
 
   journal::KafkaClientOptions client_;
   std::uint64_t owner_;
+  std::vector<std::function<void()>> lane_wakers_;
+  const std::shared_ptr<std::atomic<bool>> holds_shards_ = std::make_shared<std::atomic<bool>>(false);
+  mutable std::mutex mutex_;  // guards `hold_reason_`
+  std::string hold_reason_;
   std::shared_ptr<journal::KafkaTopicMonitor> monitor_;  // shared with the lanes
   std::shared_ptr<std::atomic<std::uint64_t>> foreign_records_ =
       std::make_shared<std::atomic<std::uint64_t>>(0);

@@ -10,6 +10,7 @@
 #include "host/config/type_settings.hpp"
 #include "host/process/random_number.hpp"
 #include "host/sharding/coordinator_log.hpp"
+#include "journal/file/file_observer.hpp"
 #include "journal/file/log_thread.hpp"
 #include "journal/file/writer_file.hpp"
 
@@ -61,11 +62,13 @@ Result<void> ShardLogs::give(lanes::Lane& lane) {
   return success();
 }
 
-Result<std::unique_ptr<journal::LaneLog>> ShardLogs::coordinator_log(std::function<void()> wake) {
-  SHOAL_TRY(log, start_log(coordinator_segment_bytes, std::move(wake)));
+Result<journal::LogAccess> ShardLogs::coordinator_log(std::function<void()> wake) {
+  SHOAL_TRY(log, start_log(coordinator_segment_bytes, wake));
   SHOAL_TRYV(
       journal::register_shard_count(*storage_, host_sharding::coordinator_type, 1, process::random_number));
-  return log;
+  const journal::ShardName shard{host_sharding::coordinator_type, ShardId{0}};
+  return journal::LogAccess{std::move(log),
+                            std::make_unique<journal::FileObserver>(*storage_, shard, std::move(wake))};
 }
 
 Result<void> ShardLogs::open_type(const std::string& type, std::uint32_t shards, journal::Writer writer,

@@ -16,6 +16,7 @@
 #include "host/management/api/check.hpp"
 #include "journal/file/identity.hpp"
 #include "journal/file/posix_storage.hpp"
+#include "journal/log_observer.hpp"
 #include "journal/writer.hpp"
 
 namespace shoal::control {
@@ -30,7 +31,7 @@ class ShardLogs {
   Result<void> give(lanes::Lane& lane);
   // Creates a log for `host_sharding::CoordinatorLog`, including its data file. This object must outlive the
   // log. The log's thread calls `wake` until the log is destroyed.
-  Result<std::unique_ptr<journal::LaneLog>> coordinator_log(std::function<void()> wake);
+  Result<journal::LogAccess> coordinator_log(std::function<void()> wake);
   // Returns the journal's id. Requires: `give` has been called for at least one lane.
   Result<std::optional<journal::JournalId>> identity() const { return journal::read_identity(*storage_); }
   // Returns the type's shard count in the journal, or nullopt for an unknown type.

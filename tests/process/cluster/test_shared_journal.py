@@ -97,7 +97,7 @@ class Refusing(JournalTest):
         self.assert_refused(self.member("c", {"roles": ["home"]}, tables("other")), "than member b", ADVICE)
         a.wait_members({"a": "Up", "b": "Up"})
         self.assertFalse((self.root / "unused").exists())
-        self.assertEqual([], list((self.root / "other" / "shards").iterdir()))
+        self.assertEqual([], list((self.root / "other" / "shards").glob("*/*/*")), "it has claimed nothing")
 
 
 class Outliving(JournalTest):
@@ -111,11 +111,11 @@ class Outliving(JournalTest):
         alone = self.alone().start_ready(SECONDS)
         self.earn(alone)
         a = self.member("a")
-        self.assert_refused(a, "is used by a standalone host", "cluster.seeds")
+        self.assert_refused(a, "is used by a standalone host", "cluster.bind")
         self.assertEqual(0, alone.stop())
         self.wait_homes(a.start(), "a")
         self.earn(a)
-        self.assert_refused(alone, "is used by the members of a cluster: set cluster.seeds")
+        self.assert_refused(alone, "is used by the members of a cluster: set cluster.bind")
         words = [SHOAL, "check-config", "--config", str(alone.folder / "shoal.toml")]
         checked = subprocess.run(words, capture_output=True, text=True, timeout=SECONDS, check=False)
         self.assertIn("is used by the members of a cluster", checked.stderr)

@@ -32,6 +32,10 @@ const char* name_of(ShardingBug bug) {
       "hung_shard_moves",
       "probation_ignored",
       "broken_link_ignored",
+      "both_sides_go_on",
+      "minority_beats_majority",
+      "second_cluster_starts",
+      "lease_never_expires",
       "old_view_carried_out",
       "pin_overwritten",
       "leaving_host_included",
@@ -74,7 +78,24 @@ sharding::MembersView Spoiler::view_of(const cluster::Membership& membership,
           membership.agreement().is_acknowledged(),
           bug_ == ShardingBug::minority_coordinates || membership.would_go_on(),
           membership.stable_after_ms(),
-          bug_ == ShardingBug::margin_left_out ? 0 : membership.removal_margin_ms()};
+          bug_ == ShardingBug::margin_left_out ? 0 : membership.removal_margin_ms(),
+          membership.downs_by_journal(),
+          membership.may_form_cluster()};
+}
+
+void Spoiler::spoil_observed(sharding::LogContents& log, const cluster::Membership& membership) const {
+  if (bug_ != (membership.is_member() ? ShardingBug::minority_beats_majority
+                                      : ShardingBug::second_cluster_starts) ||
+      log.owner == Uid{})
+    return;
+  log.position = {};
+}
+
+void Spoiler::spoil_outputs(sharding::Outputs& outputs) const {
+  if (bug_ == ShardingBug::both_sides_go_on) outputs.ruling.stop.reset();
+  for (sharding::LogCommand& command : outputs.log) {
+    if (command.expected == sharding::LogPosition{}) command.expected.reset();
+  }
 }
 
 bool Spoiler::spoil_sent(sharding::Message& message) {

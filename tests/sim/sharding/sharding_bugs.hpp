@@ -36,6 +36,11 @@ enum class ShardingBug : std::uint8_t {
   hung_shard_moves,           // blames the host for a shard whose own turn hangs
   probation_ignored,          // gives shards back to a failing host at once
   broken_link_ignored,        // tells nobody of its broken links
+  // Those from here on need a journal that settles splits.
+  both_sides_go_on,         // does not exit when it has lost
+  minority_beats_majority,  // a member overlooks the renewals of the other side's coordinator
+  second_cluster_starts,    // a starting host overlooks the renewals of a live cluster
+  lease_never_expires,      // runs shards without a log after its lease has ended
   // Those from here on need a `StrategyWorld`.
   old_view_carried_out,     // a strategy is asked with the view of its last ask
   pin_overwritten,          // a new coordinator reads no pins, so the strategy moves their shards
@@ -68,6 +73,8 @@ class Spoiler {
   bool spoil_sent(sharding::Message& message);
   void spoil_received(sharding::Message& message, const sharding::HomeTable& table);
   std::vector<std::string> spoil_read(std::vector<std::string> records) const;
+  void spoil_observed(sharding::LogContents& log, const cluster::Membership& membership) const;
+  void spoil_outputs(sharding::Outputs& outputs) const;
 
  private:
   void spoil_health(sharding::Message& message) const;

@@ -44,6 +44,8 @@ class ShardingOracle {
   void opens_beside(const sharding::ShardCommand& command, const sharding::TypeSpec& spec, Uid other);
   void opens(Uid host, const sharding::ShardCommand& command);
   void closed(ShardKey key, std::string handover) { handovers_[key] = std::move(handover); }
+  // A ruling of the journal may down members that no other member has ever suspected.
+  void downed(Uid member) { suspected_.insert(member); }
   // After a jump, a host's time limits are over early.
   void clock_jumped(std::int64_t ahead_ms) { jumped_ms_ += ahead_ms; }
   std::int64_t jumped_ms() const { return jumped_ms_; }

@@ -25,6 +25,9 @@ const std::vector<ShardingScenario>& strategy_stories();
 inline constexpr std::uint64_t strategy_run_seeds = 40;  // of every test run
 // Hosts that run but cannot serve, and broken links.
 const std::vector<ShardingScenario>& stall_stories();
+// Splits and starts of clusters whose journal is the arbiter.
+const std::vector<ShardingScenario>& split_stories();
+const std::vector<ShardingScenario>& split_runs();
 // Faults while operators replace deployments.
 const std::vector<ShardingScenario>& deployment_runs();
 inline constexpr std::uint64_t deployment_run_seeds = 30;
@@ -46,6 +49,17 @@ inline Setup setup_of(std::size_t nodes, Journal journal, std::uint64_t seed, Sh
   if (journal == Journal::shared)
     setup.types.push_back({"durable", 16, sharding::Durability::state, "crc32"});
   setup.bug = bug;
+  return setup;
+}
+
+// Lets the journal settle splits, with the defaults of a host.
+inline Setup arbitrated(Setup setup) {
+  cluster::MembershipConfig& membership = setup.world.membership;
+  membership.join.forming = cluster::Forming::by_ruling;
+  membership.detector = cluster::eager_detector();
+  membership.downing.is_by_journal = true;
+  membership.downing.stable_after_ms = 10'000;
+  setup.observes = true;
   return setup;
 }
 

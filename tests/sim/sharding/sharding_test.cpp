@@ -39,6 +39,7 @@ TEST_P(RandomRunTest, HoldsForSeedsThatHaveFailed) {
 TEST_P(RandomRunTest, ReplaysToTheBit) { expect_to_replay(GetParam()); }
 
 INSTANTIATE_TEST_SUITE_P(All, RandomRunTest, testing::ValuesIn(random_runs()), name_of_scenario);
+INSTANTIATE_TEST_SUITE_P(Splits, RandomRunTest, testing::ValuesIn(split_runs()), name_of_scenario);
 
 class StrategyRunTest : public RandomRunTest {};
 
@@ -69,6 +70,7 @@ class StoryTest : public testing::TestWithParam<ShardingScenario> {};
 TEST_P(StoryTest, EndsWell) { expect_to_hold(GetParam(), {.regular = 6, .sanitized = 1}); }
 
 INSTANTIATE_TEST_SUITE_P(All, StoryTest, testing::ValuesIn(stories()), name_of_scenario);
+INSTANTIATE_TEST_SUITE_P(Splits, StoryTest, testing::ValuesIn(split_stories()), name_of_scenario);
 INSTANTIATE_TEST_SUITE_P(Stalls, StoryTest, testing::ValuesIn(stall_stories()), name_of_scenario);
 INSTANTIATE_TEST_SUITE_P(Strategies, StoryTest, testing::ValuesIn(strategy_stories()), name_of_scenario);
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "cluster/sharding/arbitration/log_watch.hpp"
 #include "cluster/sharding/protocol/wire.hpp"
 #include "shoal/base/assert.hpp"
 
@@ -17,6 +18,10 @@ namespace {
 WorldConfig holding_leave(WorldConfig config) {
   config.membership.holds_leave = true;
   return config;
+}
+
+bool is_update(const std::string& record) {
+  return std::holds_alternative<sharding::Update>(sharding::decode(record).value());
 }
 
 template <class Work>
@@ -45,6 +50,9 @@ void ShardingWorld::start(std::size_t node) {
   host.spoiler = Spoiler(setup_.bug);
   sharding::Config config = host.spoiler.spoil(setup_.sharding);
   config.lanes = host.lanes;
+  const cluster::Profile& self = world_.membership(node).self();
+  if (world_.membership(node).downs_by_journal())
+    config.identity = {"simulated", "", self.name, self.address};
   host.sharding = std::make_unique<sharding::Sharding>(uid(node), config);
   offer(node, setup_.types.size());
   if (setup_.observes) observe(node);
@@ -86,7 +94,8 @@ void ShardingWorld::step(std::size_t node, std::span<const cluster::MemberEvent>
   Host& host = hosts_[node];
   const cluster::Membership& membership = world_.membership(node);
   const std::int64_t now_ms = world_.clock_ms(node);
-  const std::pair view{membership.table().content(), membership.agreement().is_acknowledged()};
+  const std::tuple view{membership.table().content(), membership.agreement().is_acknowledged(),
+                        membership.may_form_cluster()};
   if (std::exchange(host.view, view) != view || !events.empty()) {
     oracle_.inspect(events);
     timed(counts_.work, [&] { host.sharding->follow(host.spoiler.view_of(membership, events), now_ms); });
@@ -102,6 +111,8 @@ void ShardingWorld::step(std::size_t node, std::span<const cluster::MemberEvent>
       companion_ == nullptr ? static_cast<std::uint64_t>(world_.now_ms() + host.machine.clock_ahead_ms)
                             : companion_->wall_ms(node);
   timed(counts_.work, [&] { host.sharding->step({now_ms, wall_ms}, outputs); });
+  host.spoiler.spoil_outputs(outputs);
+  if (outputs.reads_log) read_log(node);
   for (sharding::Send& each : outputs.sends) send(node, each);
   for (const LogCommand& command : outputs.log) obey(node, command);
   for (const ShardCommand& command : outputs.shards) {
@@ -111,6 +122,9 @@ void ShardingWorld::step(std::size_t node, std::span<const cluster::MemberEvent>
   if (companion_ != nullptr) companion_->carry_out(node, outputs);
   host.wakeup_ms = host.has_input ? now_ms : host.sharding->wakeup_ms();
   if (!host.has_input && host.wakeup_ms <= now_ms) oracle_.breach("a host asks to be woken in the past");
+  if (membership.downs_by_journal()) check_leases(node);
+  if (!outputs.ruling.is_empty()) world_.obey(node, outputs.ruling);
+  if (!world_.is_running(node)) return;
   const cluster::Member* self = membership.table().find(uid(node));
   const bool is_leaving = self != nullptr && self->state == cluster::MemberState::leaving;
   if (host.has_released || !is_leaving) return;
@@ -163,6 +177,57 @@ void ShardingWorld::decided(std::size_t node, const sharding::Update& update) {
   if (companion_ != nullptr) companion_->decided(node, update);
 }
 
+void ShardingWorld::at_journal(std::size_t node, std::function<void()> task) {
+  const Machine& machine = hosts_[node].machine;
+  later(node, machine.reaches_journal ? machine.log_ms : 300, [this, &machine, node, run = std::move(task)] {
+    machine.reaches_journal ? run() : at_journal(node, run);
+  });
+}
+
+void ShardingWorld::read_log(std::size_t node) {
+  at_journal(node, [this, node] {
+    sharding::LogContents log{{log_epoch_, log_sequence_}, log_owner_, log_};
+    hosts_[node].spoiler.spoil_observed(log, world_.membership(node));
+    hosts_[node].sharding->log_read(log, world_.clock_ms(node));
+  });
+}
+
+// A claim that finds only an unexpected write still fences the writer.
+void ShardingWorld::claim_log(std::size_t node, const LogCommand& command) {
+  Host& host = hosts_[node];
+  const sharding::Attempt attempt = command.attempt;
+  const auto expected = command.expected.value_or(sharding::LogPosition{log_epoch_, log_sequence_});
+  if (expected.claim != log_epoch_) return host.sharding->log_lost(attempt, "a newer claim stands");
+  host.log_epoch = ++log_epoch_;
+  log_owner_ = uid(node);
+  if (expected.sequence != log_sequence_) return host.sharding->log_lost(attempt, "the claim was renewed");
+  later(node, 5, [this, &host, node, attempt, epoch = log_epoch_, records = log_] {
+    if (companion_ != nullptr && attempt == host.attempt) companion_->claimed(node, records);
+    host.sharding->log_claimed(attempt, epoch, host.spoiler.spoil_read(records));
+  });
+}
+
+bool ShardingWorld::has_lease(std::size_t node) const {
+  const std::optional<sharding::Now> end = sharding(node).lease_end();
+  return !end || has(ShardingBug::lease_never_expires) ||
+         (world_.clock_ms(node) < end->ms &&
+          static_cast<std::uint64_t>(world_.now_ms() + hosts_[node].machine.clock_ahead_ms) < end->wall_ms);
+}
+
+// When a lease is renewed after it had expired, the host's shards must not be running elsewhere.
+void ShardingWorld::check_leases(std::size_t node) {
+  if (std::exchange(hosts_[node].lease_end, sharding(node).lease_end()) == sharding(node).lease_end() ||
+      !has_lease(node))
+    return;
+  for (std::size_t other = 0; other < hosts_.size(); ++other) {
+    if (other == node || !world_.is_running(other) || !has_lease(other)) continue;
+    for (const auto& [key, shard] : shards(node)) {
+      if (!setup_.types[key.type.value].has_log() && shards(other).contains(key))
+        oracle_.breach(text_of(key) + " has no log and resumes while it runs elsewhere");
+    }
+  }
+}
+
 // An order takes effect after some time, and its answer comes after some more.
 void ShardingWorld::obey(std::size_t node, const LogCommand& command) {
   Host& host = hosts_[node];
@@ -173,23 +238,23 @@ void ShardingWorld::obey(std::size_t node, const LogCommand& command) {
   const sharding::Attempt attempt = command.attempt;
   if (command.kind == LogCommand::Kind::claim) {
     host.attempt = attempt;
-    return later(node, host.machine.log_ms, [this, &host, node, attempt] {
-      host.log_epoch = ++log_epoch_;
-      later(node, 5, [this, &host, node, attempt, epoch = log_epoch_, records = log_] {
-        if (companion_ != nullptr && attempt == host.attempt) companion_->claimed(node, records);
-        host.sharding->log_claimed(attempt, epoch, host.spoiler.spoil_read(records));
-      });
-    });
+    return at_journal(node, [this, node, command] { claim_log(node, command); });
   }
-  if (command.kind == LogCommand::Kind::append) {
-    const sharding::Update update = update_of(command.records.front());
+  if (command.kind == LogCommand::Kind::append && is_update(command.records.back())) {
+    const sharding::Update update = update_of(command.records.back());
     decided(node, update);
     if (!update.homes.empty()) ++counts_.updates;
   }
   host.appending = command;
   const bool is_early = has(ShardingBug::told_before_commit);
   if (is_early) later(node, 0, [&host, attempt] { host.sharding->log_committed(attempt); });
-  later(node, host.machine.log_ms, [this, &host, node, command, is_early, epoch = host.log_epoch] {
+  // The write times out, but may still reach the log.
+  if (!host.machine.reaches_journal) {
+    later(node, 15'000, [&host, attempt] {
+      if (!host.machine.reaches_journal) host.sharding->log_lost(attempt, "the write timed out");
+    });
+  }
+  at_journal(node, [this, &host, node, command, is_early, epoch = host.log_epoch] {
     const bool counts = epoch == host.log_epoch && write(node, command);
     later(node, 2, [&host, attempt = command.attempt, counts, is_early] {
       if (!counts) return host.sharding->log_lost(attempt, "a newer claim stands");
@@ -211,7 +276,9 @@ bool ShardingWorld::write(std::size_t node, const LogCommand& command) {
     log_.clear();
   }
   log_.insert(log_.end(), command.records.begin(), command.records.end());
-  oracle_.on_committed(update_of(command.records.front()));
+  for (const Uid member : sharding::last_cluster_record(command.records).downed) oracle_.downed(member);
+  log_sequence_ += command.records.size();
+  if (is_update(command.records.back())) oracle_.on_committed(update_of(command.records.back()));
   if (companion_ != nullptr) companion_->written(node, command);
   return true;
 }
@@ -232,7 +299,7 @@ void ShardingWorld::open(std::size_t node, const ShardCommand& command) {
     if (other == node) return oracle_.breach(text_of(key) + " opens on a host that still has it");
     const Decision claimed = shard_logs_[key].decision;
     const bool is_fenced = there->second.decision < claimed || command.decision < there->second.decision;
-    if (!spec.has_log() || !is_fenced) oracle_.opens_beside(command, spec, uid(other));
+    if (spec.has_log() ? !is_fenced : has_lease(other)) oracle_.opens_beside(command, spec, uid(other));
   }
   oracle_.opens(uid(node), command);
   ++counts_.opens;
@@ -252,6 +319,7 @@ void ShardingWorld::claim(std::size_t node, ShardKey key, std::uint32_t known_ve
   if (random_.unit() < host.machine.failing || host.machine.ailments.unopenable == key)
     return lose(node, key);
   if (setup_.types[key.type.value].has_log()) {
+    if (!host.machine.reaches_journal) return lose(node, key);
     ShardLog& log = shard_logs_[key];
     const Decision decision = host.shards.at(key).decision;
     if (decision < log.decision || (decision == log.decision && log.owner != uid(node))) {

@@ -11,6 +11,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "tests/sim/scenarios.hpp"
@@ -40,6 +41,7 @@ struct Machine {
   double failing = 0;          // of openings, 0..1
   Ailments ailments{};
   std::int64_t clock_ahead_ms = 0;  // of the wall clock
+  bool reaches_journal = true;
 };
 
 // The rest of each host, where a world has it: wall clock, measures, strategies' processes and requests.
@@ -83,6 +85,8 @@ class ShardingWorld final : private Program {
   Uid uid(std::size_t node) const { return world_.membership(node).self().uid; }
   const sharding::Sharding& sharding(std::size_t node) const { return *hosts_[node].sharding; }
   const RunningShards& shards(std::size_t node) const { return hosts_[node].shards; }
+  // Whether the host may run turns of shards without a log.
+  bool has_lease(std::size_t node) const;
   // The one that the first running host follows.
   std::size_t coordinator() const;
   // Whether the table of any running host names it.
@@ -122,7 +126,9 @@ class ShardingWorld final : private Program {
     sharding::Attempt attempt;  // of its last claim
     std::uint64_t log_epoch = 0;
     std::optional<sharding::LogCommand> appending;
-    std::pair<std::uint64_t, bool> view;  // the hash of its members, and whether its view is acknowledged
+    // The hash of its members, whether its view is acknowledged, and whether it may form a cluster.
+    std::tuple<std::uint64_t, bool, bool> view;
+    std::optional<sharding::Now> lease_end;
     bool has_input = false;
     bool has_released = false;
     std::int64_t wakeup_ms = 0;
@@ -142,6 +148,11 @@ class ShardingWorld final : private Program {
   void later(std::size_t node, std::int64_t about_ms, std::function<void()> task);
   // The task is void once that opening of the shard has ended.
   void later_for(std::size_t node, ShardKey key, std::int64_t about_ms, std::function<void()> task);
+  // Runs the task once the host reaches the journal, after the log's latency.
+  void at_journal(std::size_t node, std::function<void()> task);
+  void read_log(std::size_t node);
+  void claim_log(std::size_t node, const sharding::LogCommand& command);
+  void check_leases(std::size_t node);
   void observe(std::size_t node);
   void send(std::size_t node, sharding::Send& send);
   void decided(std::size_t node, const sharding::Update& update);
@@ -164,6 +175,8 @@ class ShardingWorld final : private Program {
   cluster::Random random_;
   std::vector<Host> hosts_;
   std::uint64_t log_epoch_ = 0;
+  std::uint64_t log_sequence_ = 1;
+  Uid log_owner_;
   std::vector<std::string> log_;
   std::map<ShardKey, ShardLog> shard_logs_;
   std::uint64_t openings_ = 0;

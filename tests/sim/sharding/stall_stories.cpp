@@ -19,7 +19,7 @@ struct Ward {
 
   static Setup observing(Setup setup) {
     setup.observes = true;
-    return setup;
+    return setup.sharding.has_journal ? arbitrated(setup) : setup;
   }
   explicit Ward(const Setup& setup) : hosts(observing(setup)) {
     for (std::size_t node = 0; node < world.nodes(); ++node) world.start(node);
@@ -175,7 +175,7 @@ Outcome a_shard_fails_to_open(std::uint64_t seed, ShardingBug bug) {
   } else {
     ward.hosts.expect(ward.served_by_others(sick) == 13, "it opens there");
   }
-  return ward.heal();
+  return ward.heal(90'000);  // the balance may have to wait for the next periodic plan
 }
 
 // atlasdb#1686, cockroach#49220

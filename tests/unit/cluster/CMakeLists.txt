@@ -7,7 +7,9 @@ shoal_test(unit_cluster LABEL unit
            LINKS shoal_cluster)
 
 shoal_test(unit_sharding LABEL unit
-           SOURCES sharding/allocation/least_shards_test.cpp sharding/coordinator/election_test.cpp
+           SOURCES sharding/allocation/least_shards_test.cpp sharding/arbitration/election_test.cpp
+          sharding/arbitration/standalone_claim_test.cpp
+         
                    sharding/coordinator/history_test.cpp sharding/coordinator/planner_test.cpp
                    sharding/coordinator/admin_requests_test.cpp sharding/protocol/home_table_test.cpp
                    sharding/protocol/region_test.cpp sharding/protocol/member_list_test.cpp

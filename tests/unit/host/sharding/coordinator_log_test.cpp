@@ -14,8 +14,10 @@
 
 #include "host/modules/temporary_directory.hpp"
 #include "journal/file/file_lane_log.hpp"
+#include "journal/file/file_observer.hpp"
 #include "journal/file/posix_storage.hpp"
 #include "journal/kafka/kafka_log.hpp"
+#include "journal/kafka/kafka_observer.hpp"
 #include "tests/sim/journal/kafka_memory.hpp"
 
 namespace shoal::host_sharding {
@@ -42,7 +44,7 @@ class Claimant {
 
   void command(CommandKind kind, std::vector<std::string> records = {}) {
     if (kind == CommandKind::claim) ++attempt_.value;
-    log_.carry_out({kind, attempt_, std::move(records)});
+    log_.carry_out({kind, attempt_, std::move(records), std::exchange(expected, std::nullopt)});
   }
   // Lets the log do all that it can. At most one answer comes of that.
   std::optional<LogAnswer> settle() {
@@ -78,6 +80,7 @@ class Claimant {
 
   journal::LaneLog& raw;
   std::uint64_t epoch = 0;
+  std::optional<sharding::LogPosition> expected;  // the condition of the next claim
 
  private:
   std::function<bool()> work_;
@@ -116,6 +119,18 @@ class CoordinatorLogTest : public testing::TestWithParam<std::string> {
     return {std::make_unique<journal::KafkaLog>(std::move(client), std::move(options)), std::move(work)};
   }
 
+  sharding::LogContents observe() {
+    std::promise<void> woken;
+    journal::FileObserver of_files(*storage_, {coordinator_type, ShardId{0}}, [&] { woken.set_value(); });
+    journal::KafkaObserver of_kafka(std::make_unique<sim::MemoryClient>(kafka_, chance_, false),
+                                    journal::JournalId{1}, coordinator_type, ShardId{0});
+    journal::LogObserver* observer = &of_kafka;
+    if (GetParam() == "file") observer = &of_files;
+    observer->read();
+    if (GetParam() == "file") woken.get_future().wait();
+    return CoordinatorLog::contents_of(observer->poll().value()).value();
+  }
+
   class NoDelays final : public sim::Chance {
    public:
     std::uint64_t below(std::uint64_t end) override { return end - 1; }
@@ -136,6 +151,19 @@ TEST_P(CoordinatorLogTest, TheNextOneReadsWhatHasCountedInAHigherEpoch) {
   first_.write(CommandKind::append, {"two"});
   EXPECT_THAT(second_.claim(), ElementsAre("one", "two"));
   EXPECT_GT(second_.epoch, first_.epoch);
+}
+
+TEST_P(CoordinatorLogTest, AConditionalClaimSucceedsOnlyIfNothingHappenedSinceTheRead) {
+  first_.expected = second_.expected = observe().position;
+  first_.claim();
+  EXPECT_EQ(second_.answer_to(CommandKind::claim).kind, LogAnswer::Kind::lost);
+  first_.write(CommandKind::append, {"one"});
+  second_.expected = observe().position;
+  first_.write(CommandKind::checkpoint, {"two"});
+  EXPECT_THAT(second_.answer_to(CommandKind::claim).why, HasSubstr("renewed"));
+  EXPECT_THAT(observe().records, ElementsAre("two"));
+  second_.expected = observe().position;
+  EXPECT_THAT(second_.claim(), ElementsAre("two"));
 }
 
 TEST_P(CoordinatorLogTest, ACheckpointStandsForAllBeforeIt) {

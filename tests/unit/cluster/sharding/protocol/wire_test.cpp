@@ -83,10 +83,12 @@ TEST(ShardingWireTest, ATableWithTheLargestDeploymentsGoesInPieces) {
 }
 
 TEST(ShardingWireTest, EachKindReadsBackAndIsRefusedWhenCutOff) {
-  for (const Message& message : std::vector<Message>{
-           sample_update(), Heartbeat{{1, 2}, 3}, TableWanted{}, sample_report(),
-           Loads{1, 2, {{car_shard(1), {2, 3}, 4, 5, 6, 7}}}, sample_deployment(),
-           Ping{{Uid{1}, Uid{2}}, {Uid{2}}, {Uid{3}}, true}, ClockQuery{1}, ClockReply{1, 2}}) {
+  for (const Message& message :
+       std::vector<Message>{sample_update(), Heartbeat{{1, 2}, 3}, TableWanted{}, sample_report(),
+                            Loads{1, 2, {{car_shard(1), {2, 3}, 4, 5, 6, 7}}}, sample_deployment(),
+                            Ping{{Uid{1}, Uid{2}}, {Uid{2}}, {Uid{3}}, true}, ClockQuery{1}, ClockReply{1, 2},
+                            ClusterRecord{Uid{1}, "bank", "7", {{Uid{1}, "a", "a:1"}}, {Uid{2}}}, Renewal{},
+                            LeaseRequest{{1, 2}, {3, 4}}, LeaseGrant{{1, 2}, {3, 4}, 5}}) {
     const std::string bytes = encode(message);
     ASSERT_EQ(refusal_of(bytes), "");
     EXPECT_TRUE(decode(bytes).value() == message);

@@ -12,16 +12,16 @@ namespace {
 
 class JournalLockTest : public testing::Test {
  protected:
-  static config::Cluster cluster_named(const std::string& name) {
-    config::Cluster cluster;
-    cluster.name = name;
-    cluster.seeds = {"127.0.0.1:1"};
-    return cluster;
+  static config::Config cluster_named(const std::string& name) {
+    config::Config config;
+    config.cluster.name = name;
+    config.cluster.seeds = {"127.0.0.1:1"};
+    return config;
   }
   // Empty where the lock is given. `check` says the same.
-  std::string refusal(const config::Cluster& cluster) const {
-    const Result<void> checked = JournalLock::check(journal_, cluster);
-    const Result<JournalLock> taken = JournalLock::take(journal_, cluster);
+  std::string refusal(const config::Config& host) const {
+    const Result<void> checked = JournalLock::check(journal_, host);
+    const Result<JournalLock> taken = JournalLock::take(journal_, host);
     EXPECT_EQ(checked ? "" : checked.error().message, taken ? "" : taken.error().message);
     if (taken) return "";
     EXPECT_EQ(taken.error().code, ErrorCode::bad_config);
@@ -36,17 +36,20 @@ TEST_F(JournalLockTest, MembersKeepOutHostsWithoutAClusterAndOtherClustersWhileT
   for (const auto& [own, other] : {std::pair{"red", "blue"}, std::pair{"blue", "red"}}) {
     const auto member = JournalLock::take(journal_, cluster_named(own)).value();
     EXPECT_EQ(refusal(cluster_named(own)), "");
-    EXPECT_THAT(refusal({}), testing::HasSubstr("members of a cluster: set cluster.seeds"));
+    EXPECT_THAT(refusal({}), testing::HasSubstr("members of a cluster: set cluster.bind"));
     EXPECT_THAT(refusal(cluster_named(other)), testing::HasSubstr("members of another cluster"));
   }
   EXPECT_EQ(refusal({}), "");
 }
 
-TEST_F(JournalLockTest, AHostWithoutAClusterKeepsOutMembersOnly) {
+TEST_F(JournalLockTest, AHostWithoutAClusterKeepsOutAllButItsOwnRestart) {
   EXPECT_EQ(refusal(cluster_named("red")), "");
   const auto alone = JournalLock::take(journal_, {}).value();
   EXPECT_EQ(refusal({}), "");
   EXPECT_THAT(refusal(cluster_named("red")), testing::HasSubstr("used by a standalone host"));
+  config::Config other;
+  other.node.name = "staging";
+  EXPECT_THAT(refusal(other), testing::HasSubstr("used by a standalone host"));
 }
 
 TEST_F(JournalLockTest, ADirectoryIsOnePlaceByAnyPathAndItsCopyAnother) {

@@ -1,4 +1,4 @@
-#include "cluster/sharding/coordinator/election.hpp"
+#include "cluster/sharding/arbitration/election.hpp"
 
 #include <algorithm>
 
@@ -41,8 +41,7 @@ std::int64_t Election::due_ms(std::int64_t now_ms) {
   const bool may_be_silent = !config_.has_journal && holder_ != member_list_.self();
   const bool is_there =
       may_be_silent ? member_list_.presence(holder_) == Presence::reachable : has_holder(now_ms);
-  const bool stays = !member_list_.is_leaving(holder_) && !deferring_.contains(holder_);
-  const bool is_held = is_there && (stays || would_successor_wait());
+  const bool is_held = is_there && (!is_replaceable(holder_) || would_successor_wait());
   const std::optional<std::uint32_t> own = is_held ? std::nullopt : rank();
   if (!own) {
     vacant_since_ms_.reset();
@@ -51,6 +50,11 @@ std::int64_t Election::due_ms(std::int64_t now_ms) {
   if (!vacant_since_ms_) vacant_since_ms_ = now_ms;
   const std::int64_t delay_ms = *own == 0 ? 0 : stagger_ms << std::min(*own - 1, doublings_max);
   return std::max(*vacant_since_ms_, backoff_until_ms_) + delay_ms;
+}
+
+bool Election::is_replaceable(Uid member) const {
+  return member_list_.presence(member) != Presence::reachable || member_list_.is_leaving(member) ||
+         deferring_.contains(member);
 }
 
 bool Election::has_role(Uid member) const {
@@ -74,11 +78,17 @@ bool Election::must_yield() const {
 }
 
 // Returns how many candidates are older than this host, or nullopt if this host is not a candidate. A silent
-// coordinator is skipped.
+// coordinator is skipped. If the log records the members, a joining member stands in while no candidate is
+// up, because somebody must renew the claim and down the members that block its promotion.
 std::optional<std::uint32_t> Election::rank() const {
-  if (!member_list_.may_decide()) return std::nullopt;
+  const bool may_survive = member_list_.has_majority() || member_list_.downs_by_journal();
+  if (config_.identity ? !may_survive || member_list_.is_healing() : !member_list_.may_decide())
+    return std::nullopt;
+  const bool stands_in = config_.identity && std::ranges::none_of(member_list_.active(), [this](Uid member) {
+                           return has_role(member);
+                         });
   std::uint32_t older = 0;
-  for (const Uid member : member_list_.active()) {
+  for (const Uid member : stands_in ? member_list_.heirs() : member_list_.active()) {
     if (!has_role(member) || deferring_.contains(member)) continue;
     if (member == member_list_.self()) return older;
     if (member != holder_) ++older;

@@ -9,7 +9,7 @@
 // the next after 1 s, and the others after 2, 4, 8 … s, so even a slow takeover eventually succeeds. A host
 // that has lost the role backs off for 1 s, doubling up to 16 s. In a cluster without a log, a holder that is
 // leaving the cluster keeps the role while any member is unreachable, and until its successor has the table
-// of shard assignments.
+// of shard assignments. If there is an Arbiter, a candidate whose turn has come also needs its consent.
 
 #include <cstdint>
 #include <optional>
@@ -34,6 +34,8 @@ class Election {
   Announcement on_announcement(Uid speaker, std::uint64_t epoch, std::int64_t now_ms);
   // Called when this host has lost the role, or has failed to acquire it.
   void lost(std::int64_t now_ms);
+  void reset_backoff() { backoff_ms_ = 0; }
+  bool is_backing_off(std::int64_t now_ms) const { return now_ms < backoff_until_ms_; }
   // Sets the members that should neither take nor keep the role. See LinkWatch::deferring.
   void set_deferring(const std::set<Uid>& members) { deferring_ = members; }
   // Returns the time at which this host should try to become coordinator, or should call this function again.
@@ -43,6 +45,10 @@ class Election {
   Uid holder() const { return holder_; }
   std::uint64_t epoch() const { return epoch_; }
   bool has_holder(std::int64_t now_ms) const;
+  // When the holder last sent a heartbeat or an update. Requires: `has_holder`.
+  std::int64_t announced_ms() const { return silent_at_ms_ - config_.silence_ms; }
+  // Whether the member should lose the role even if it keeps renewing its claim.
+  bool is_replaceable(Uid member) const;
   // Whether any member can become coordinator, now or once it is up.
   bool has_candidate() const;
   // Whether this host must stop acting as coordinator, because it is leaving and another member can take

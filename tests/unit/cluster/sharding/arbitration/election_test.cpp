@@ -1,7 +1,7 @@
 // Goal: members try to become coordinator one after the other, and only when the seat is vacant. Method:
 // one host's election, with the time by hand.
 
-#include "cluster/sharding/coordinator/election.hpp"
+#include "cluster/sharding/arbitration/election.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,0 +1,41 @@
+#pragma once
+// JournalClaim keeps other hosts off the Kafka journal of a standalone host, as JournalLock does for a
+// directory. It runs a `sharding::StandaloneClaim` on a thread of its own, "journal claim", and lets the
+// shards open their logs once the claim is held. [control]
+
+#include <atomic>
+#include <cstdint>
+#include <memory>
+#include <mutex>
+#include <thread>
+
+#include "cluster/sharding/arbitration/standalone_claim.hpp"
+#include "host/control/storage/kafka_shard_logs.hpp"
+#include "host/sharding/alarm.hpp"
+
+namespace shoal::control {
+
+class JournalClaim {
+ public:
+  // `logs` must outlive this object. Requires: its coordinator topic has been opened.
+  JournalClaim(KafkaShardLogs& logs, sharding::StandaloneClaim claim);
+  // Frees the journal for the next host, unless Kafka takes more than a second. Requires: the shards are
+  // closed.
+  ~JournalClaim();
+
+  // Fails with bad_config if this host must exit, because another one is using the journal.
+  Result<void> check() const;
+
+ private:
+  Result<void> run();
+
+  KafkaShardLogs& logs_;
+  sharding::StandaloneClaim claim_;
+  const std::shared_ptr<host_sharding::Alarm> alarm_ = std::make_shared<host_sharding::Alarm>();
+  std::atomic<std::int64_t> stop_ms_{sharding::never_ms};
+  mutable std::mutex mutex_;  // guards `verdict_`
+  Result<void> verdict_ = success();
+  std::thread thread_;  // declared last, because the thread uses all the other fields
+};
+
+}  // namespace shoal::control
