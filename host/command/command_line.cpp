@@ -56,6 +56,7 @@ void add_all_commands(const Command& root) {
   add_cluster_commands(root);
   add_key_commands(root);
   add_journal_commands(root);
+  add_kafka_commands(root);
   add_status_command(root);
   add_top_command(root);
   add_completion(root);

@@ -14,6 +14,7 @@ void add_host_commands(const Command& root);
 void add_dev_module(const Command& dev);
 void add_dev_kafka(const Command& dev);
 void add_feed_commands(const Command& root);
+void add_kafka_commands(const Command& root);
 void add_entity_commands(const Command& root);
 void add_entity_history(const Command& entity);
 void add_type_commands(const Command& root);

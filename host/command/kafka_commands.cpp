@@ -1,11 +1,16 @@
-// `shoal dev kafka` and `shoal feed`.
+// `shoal kafka`, `shoal dev kafka` and `shoal feed`.
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
 
 #include <iostream>
 
 #include "host/command/arguments.hpp"
 #include "host/command/command_line.hpp"
 #include "host/command/command_options.hpp"
+#include "host/command/output/text_table.hpp"
 #include "host/config/names.hpp"
+#include "host/control/storage/kafka_requirements.hpp"
 #include "host/kafka/feed/feed_csv.hpp"
 #include "host/kafka/feed/mock_cluster.hpp"
 #include "host/process/exit_code.hpp"
@@ -29,7 +34,62 @@ Exit run_feed(const kafka::FeedOptions& options) {
   return process::exit_ok;
 }
 
+std::string requirements_text(const control::KafkaRequirements& required) {
+  if (required.acls.empty()) return "This configuration does not use Kafka.\n";
+  Rows topics{{"TOPIC", "PURPOSE", "PARTITIONS", "SETTINGS"}};
+  for (const control::RequiredTopic& topic : required.topics) {
+    std::string partitions = topic.partitions_as.empty() ? "any" : "same as " + topic.partitions_as;
+    if (topic.partitions) partitions = std::to_string(*topic.partitions);
+    std::vector<std::string> settings;
+    settings.reserve(topic.settings.size());
+    for (const auto& [name, value] : topic.settings) settings.push_back(fmt::format("{}={}", name, value));
+    topics.push_back({topic.name, topic.purpose, partitions, cell(settings)});
+  }
+  Rows acls{{"ACL RESOURCE", "NAME", "PATTERN TYPE", "OPERATIONS", "OPTIONAL"}};
+  for (const control::RequiredAcl& acl : required.acls) {
+    acls.push_back({acl.resource, acl.name, acl.pattern_type, fmt::to_string(fmt::join(acl.operations, ",")),
+                    cell(fmt::to_string(fmt::join(acl.optional_operations, ",")))});
+  }
+  return to_table(topics) + table_below(acls) +
+         "\nThe optional operations let the host create a missing topic and restore changed settings.\n"
+         "Journal topics should have 3 replicas and min.insync.replicas=2.\n"
+         "Brokers before Kafka 2.8 also require IdempotentWrite on the cluster.\n";
+}
+
+std::string requirements_json(const control::KafkaRequirements& required) {
+  nlohmann::json all{{"topics", nlohmann::json::array()}, {"acls", nlohmann::json::array()}};
+  for (const control::RequiredTopic& topic : required.topics) {
+    nlohmann::json one{{"name", topic.name}, {"purpose", topic.purpose}, {"settings", topic.settings}};
+    if (topic.partitions) one["partitions"] = *topic.partitions;
+    if (!topic.partitions_as.empty()) one["partitions_as"] = topic.partitions_as;
+    all["topics"].push_back(one);
+  }
+  for (const control::RequiredAcl& acl : required.acls) {
+    all["acls"].push_back({{"resource", acl.resource},
+                           {"name", acl.name},
+                           {"pattern_type", acl.pattern_type},
+                           {"operations", acl.operations},
+                           {"optional_operations", acl.optional_operations}});
+  }
+  return all.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n";
+}
+
 }  // namespace
+
+void add_kafka_commands(const Command& root) {
+  const Command command =
+      root.group("kafka", "Prepare a Kafka cluster for Shoal")
+          .add("requirements", "List the topics, settings and ACLs that a configuration needs");
+  const ConfigSource& source = add_config(command);
+  auto& format = command.state<Format>();
+  add_format(command, format);
+  command.action([&, command]() -> Exit {
+    SHOAL_TRY(loaded, load_configuration(source, command.process()));
+    SHOAL_TRY(required, control::kafka_requirements(loaded.config));
+    std::cout << (format == Format::json ? requirements_json(required) : requirements_text(required));
+    return process::exit_ok;
+  });
+}
 
 void add_dev_kafka(const Command& dev) {
   const Command command = dev.add("kafka", "Run a mock Kafka cluster until SIGTERM or SIGINT");

@@ -12,6 +12,7 @@ shoal_library(shoal_control
     storage/journal_claim.cpp
     storage/journal_lock.cpp
     api/journal_text.cpp
+    storage/kafka_requirements.cpp
     storage/kafka_shard_logs.cpp
     storage/lane_stores.cpp
     api/member_differences.cpp

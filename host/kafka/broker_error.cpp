@@ -1,6 +1,7 @@
 #include "host/kafka/broker_error.hpp"
 
 #include "journal/kafka/kafka_connections.hpp"
+#include "journal/kafka/missing_acl.hpp"
 
 namespace shoal::kafka {
 
@@ -33,8 +34,7 @@ ErrorCode error_code_of(rd_kafka_resp_err_t code) {
 
 namespace {
 
-// Returns advice for the operator. Suggested ACL commands have upper-case placeholders, such as NAME for the
-// user.
+// Returns advice for the operator.
 std::string_view next_step(rd_kafka_resp_err_t code) {
   switch (code) {
     case RD_KAFKA_RESP_ERR__SSL:
@@ -44,15 +44,6 @@ std::string_view next_step(rd_kafka_resp_err_t code) {
     case RD_KAFKA_RESP_ERR__RESOLVE:
     case RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN:
       return "; check kafka.bootstrap_servers and that the brokers are running";
-    case RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED:
-      return "; grant this client's user read access to the group: kafka-acls.sh --add --allow-principal "
-             "User:NAME --operation Read --group GROUP";
-    case RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED:
-      return "; grant this client's user read access to the topic, or write access if the host writes to it: "
-             "kafka-acls.sh --add --allow-principal User:NAME --operation Read --topic TOPIC";
-    case RD_KAFKA_RESP_ERR_CLUSTER_AUTHORIZATION_FAILED:
-      return "; grant this client's user the permission: kafka-acls.sh --add --allow-principal User:NAME "
-             "--operation Create --cluster";
     case RD_KAFKA_RESP_ERR_LEADER_NOT_AVAILABLE:
     case RD_KAFKA_RESP_ERR_NOT_LEADER_FOR_PARTITION:
       return "; check that the brokers with its replicas are running";
@@ -73,7 +64,8 @@ std::string_view next_step(rd_kafka_resp_err_t code) {
 
 }  // namespace
 
-Error broker_error(rd_kafka_resp_err_t code, std::string_view what, std::string_view detail) {
+Error broker_error(rd_kafka_resp_err_t code, std::string_view what, std::string_view detail,
+                   std::string_view operation) {
   std::string message{what};
   message += ": ";
   message += detail.empty() ? std::string_view{rd_kafka_err2str(code)} : detail;
@@ -81,6 +73,7 @@ Error broker_error(rd_kafka_resp_err_t code, std::string_view what, std::string_
   message += rd_kafka_err2name(code);
   message += ")";
   message += next_step(code);
+  message += journal::missing_acl(code, operation);
   return error(error_code_of(code), std::move(message));
 }
 

@@ -14,7 +14,9 @@ namespace shoal::kafka {
 ErrorCode error_code_of(rd_kafka_resp_err_t code);
 
 // Builds "<what>: <librdkafka's description> (<error name>)", followed by advice for the operator if there is
-// any for this code. A non-empty `detail` replaces the description.
-Error broker_error(rd_kafka_resp_err_t code, std::string_view what, std::string_view detail = {});
+// any for this code. A non-empty `detail` replaces the description. `operation` is the ACL operation that the
+// request needs on its topic.
+Error broker_error(rd_kafka_resp_err_t code, std::string_view what, std::string_view detail = {},
+                   std::string_view operation = "Read");
 
 }  // namespace shoal::kafka

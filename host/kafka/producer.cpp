@@ -16,6 +16,7 @@
 #include "host/kafka/handles.hpp"
 #include "host/kafka/topic_name.hpp"
 #include "journal/kafka/kafka_connections.hpp"
+#include "journal/kafka/missing_acl.hpp"
 #include "shoal/base/assert.hpp"
 #include "shoal/base/bytes.hpp"
 
@@ -65,6 +66,10 @@ bool is_size(rd_kafka_resp_err_t code) {
 
 // librdkafka does not split a batch that a broker rejects as too large, so all records of the batch fail.
 const char* reason_of(rd_kafka_resp_err_t code) {
+  if (code == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED) {
+    static const std::string unauthorized = rd_kafka_err2str(code) + journal::missing_acl(code, "Write");
+    return unauthorized.c_str();
+  }
   if (code != RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE) return rd_kafka_err2str(code);
   return "Broker: Message size too large: the record, or the batch it was in, is larger than the topic's "
          "max.message.bytes; raise that, or for small records set batch.size in [kafka.client] below it";
@@ -312,7 +317,7 @@ struct Producer::State {
     }
     const std::lock_guard lock(fatal_mutex);
     if (fatal) return;
-    Error failure = broker_error(cause, "the Kafka producer has a fatal error", text);
+    Error failure = broker_error(cause, "the Kafka producer has a fatal error", text, "Write");
     failure.message += "; restart the host";
     spdlog::error("{}", failure.message);
     fatal = std::move(failure);
@@ -371,7 +376,7 @@ SendResult Producer::send(LaneIndex lane, std::uint64_t tag, SinkTopic topic, sh
     case RD_KAFKA_RESP_ERR__FATAL:
       return {SendStatus::fatal, rd_kafka_err2str(code)};
     default:
-      if (!is_size(code)) return {SendStatus::refused, rd_kafka_err2str(code)};
+      if (!is_size(code)) return {SendStatus::refused, reason_of(code)};
       return {SendStatus::refused,
               "the record is larger than message.max.bytes of [kafka.client]: raise that, and the topic's "
               "max.message.bytes",

@@ -152,7 +152,8 @@ Result<std::uint32_t> TopicClient::State::count(const std::string& topic, const 
     if (entry == topics.end() || entry->err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART) {
       seen.erase(topic);
       return topic_error(RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART, topic,
-                         "it does not exist, or this client is not authorized to see it");
+                         "it does not exist, or this client is not authorized to see it, which takes the ACL "
+                         "operation Read for a source and Write for an output");
     }
     if (entry->err == RD_KAFKA_RESP_ERR_NO_ERROR && entry->partition_cnt > 0) {
       seen.insert(topic);
@@ -259,7 +260,8 @@ Result<void> TopicClient::create_topic(const std::string& topic, std::uint32_t p
     const auto code = rd_kafka_topic_result_error(topics[i]);
     if (code == RD_KAFKA_RESP_ERR_NO_ERROR || code == RD_KAFKA_RESP_ERR_TOPIC_ALREADY_EXISTS) continue;
     const char* reason = rd_kafka_topic_result_error_string(topics[i]);
-    return topic_error(code, fmt::format("{} cannot be created", topic), reason == nullptr ? "" : reason);
+    return broker_error(code, fmt::format("topic {} cannot be created", topic),
+                        reason == nullptr ? "" : reason, "Create");
   }
   return state_->wait_until_seen(topic, deadline);
 }

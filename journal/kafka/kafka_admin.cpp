@@ -14,6 +14,7 @@
 #include "journal/kafka/kafka_connections.hpp"
 #include "journal/kafka/kafka_handles.hpp"
 #include "journal/kafka/kafka_message.hpp"
+#include "journal/kafka/missing_acl.hpp"
 
 namespace shoal::journal {
 namespace {
@@ -55,9 +56,11 @@ ErrorCode admin_code(rd_kafka_resp_err_t code) {
   }
 }
 
-Error admin_error(rd_kafka_resp_err_t code, const std::string& what, const char* detail = nullptr) {
+Error admin_error(rd_kafka_resp_err_t code, const std::string& what, const char* detail,
+                  std::string_view operation) {
   const std::string text = detail != nullptr && *detail != '\0' ? detail : rd_kafka_err2str(code);
-  return error(admin_code(code), "the journal {}: {} ({})", what, text, rd_kafka_err2name(code));
+  return error(admin_code(code), "the journal {}: {} ({}){}", what, text, rd_kafka_err2name(code),
+               missing_acl(code, operation));
 }
 
 JournalId random_journal() {
@@ -87,7 +90,8 @@ struct KafkaAdmin::State {
                    const AdminDeadline& deadline) const;
   Result<KafkaEventHandle> answer(rd_kafka_queue_t* answers, const std::string& what,
                                   const AdminDeadline& deadline) const;
-  Error failure(rd_kafka_resp_err_t code, const std::string& what, const char* detail = nullptr) const;
+  Error failure(rd_kafka_resp_err_t code, const std::string& what, const char* detail = nullptr,
+                std::string_view operation = "Read") const;
   // Returns the start or end offsets of `count` partitions from `first` on. `which` is
   // RD_KAFKA_OFFSET_BEGINNING or RD_KAFKA_OFFSET_END.
   Result<std::vector<std::int64_t>> ends_of(const std::string& topic, std::int32_t first, std::uint32_t count,
@@ -129,9 +133,9 @@ KafkaAdmin::~KafkaAdmin() {
 }
 
 // Builds the error of a request, including the connection errors that librdkafka has reported meanwhile.
-Error KafkaAdmin::State::failure(rd_kafka_resp_err_t code, const std::string& what,
-                                 const char* detail) const {
-  if (!is_without_answer(code)) return admin_error(code, what, detail);
+Error KafkaAdmin::State::failure(rd_kafka_resp_err_t code, const std::string& what, const char* detail,
+                                 std::string_view operation) const {
+  if (!is_without_answer(code)) return admin_error(code, what, detail, operation);
   connections.take_all(reports.get());
   connections.take_all(errors.get());
   return error(ErrorCode::unreachable, "the journal {}: {}", what, connections.no_answer());
@@ -199,8 +203,14 @@ Result<void> KafkaAdmin::State::make(const std::string& topic, const TopicReques
   for (std::size_t i = 0; i < count; ++i) {
     const auto code = rd_kafka_topic_result_error(topics[i]);
     if (code == RD_KAFKA_RESP_ERR_NO_ERROR || code == RD_KAFKA_RESP_ERR_TOPIC_ALREADY_EXISTS) continue;
-    return failure(code, fmt::format("topic {} cannot be created", topic),
-                   rd_kafka_topic_result_error_string(topics[i]));
+    Error refusal = failure(code, fmt::format("topic {} cannot be created", topic),
+                            rd_kafka_topic_result_error_string(topics[i]), "Create");
+    if (refusal.code != ErrorCode::refused) return refusal;
+    refusal.message += fmt::format(", or have the topic created with {} partitions", request.shards);
+    for (const auto& [name, value] : journal_topic_settings())
+      refusal.message += fmt::format(", {}={}", name, value);
+    refusal.message += "; either way, the host needs Read, Write, Delete and DescribeConfigs on it";
+    return refusal;
   }
   return success();
 }
@@ -220,7 +230,7 @@ Result<KafkaAdmin::State::Described> KafkaAdmin::State::settings(const std::stri
     const auto code = rd_kafka_ConfigResource_error(resources[i]);
     if (code != RD_KAFKA_RESP_ERR_NO_ERROR) {
       return failure(code, fmt::format("topic {} (settings)", topic),
-                     rd_kafka_ConfigResource_error_string(resources[i]));
+                     rd_kafka_ConfigResource_error_string(resources[i]), "DescribeConfigs");
     }
     std::size_t entries = 0;
     const auto* configs = rd_kafka_ConfigResource_configs(resources[i], &entries);
@@ -253,7 +263,7 @@ Result<void> KafkaAdmin::State::set(const std::string& topic, const KafkaTopicSe
     const auto code = rd_kafka_ConfigResource_error(altered[i]);
     if (code == RD_KAFKA_RESP_ERR_NO_ERROR) continue;
     return failure(code, fmt::format("topic {} (settings)", topic),
-                   rd_kafka_ConfigResource_error_string(altered[i]));
+                   rd_kafka_ConfigResource_error_string(altered[i]), "AlterConfigs");
   }
   return success();
 }
@@ -339,7 +349,7 @@ Result<void> KafkaAdmin::State::write_identity(const std::string& topic, const T
   const std::string key(kafka_key_of(bytes));
   if (rd_kafka_produce(handle.get(), 0, RD_KAFKA_MSG_F_COPY, bytes.data(), bytes.size(), key.data(),
                        key.size(), nullptr) != 0) {
-    return failure(rd_kafka_last_error(), "topic " + topic);
+    return failure(rd_kafka_last_error(), "topic " + topic, nullptr, "Write");
   }
   while (!deadline.has_passed()) {
     const KafkaEventHandle event(rd_kafka_queue_poll(reports.get(), deadline.left_ms()));
@@ -347,7 +357,7 @@ Result<void> KafkaAdmin::State::write_identity(const std::string& topic, const T
     if (!event || rd_kafka_event_type(event.get()) != RD_KAFKA_EVENT_DR) continue;
     const rd_kafka_message_t* message = rd_kafka_event_message_next(event.get());
     if (message->err == RD_KAFKA_RESP_ERR_NO_ERROR) return success();
-    return failure(message->err, "topic " + topic);
+    return failure(message->err, "topic " + topic, nullptr, "Write");
   }
   return failure(RD_KAFKA_RESP_ERR__TIMED_OUT, "topic " + topic);
 }

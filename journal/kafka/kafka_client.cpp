@@ -15,6 +15,7 @@
 #include "journal/kafka/kafka_connections.hpp"
 #include "journal/kafka/kafka_handles.hpp"
 #include "journal/kafka/kafka_message.hpp"
+#include "journal/kafka/missing_acl.hpp"
 #include "shoal/base/assert.hpp"
 
 namespace shoal::journal {
@@ -199,7 +200,9 @@ void KafkaClient::State::report(const rd_kafka_message_t& message, KafkaEvents& 
   outcome.bytes = message.len;
   outcome.is_acknowledged = message.err == RD_KAFKA_RESP_ERR_NO_ERROR;
   if (outcome.is_acknowledged && message.offset >= 0) outcome.offset = Offset(message.offset);
-  if (!outcome.is_acknowledged) outcome.reason = rd_kafka_err2str(message.err);
+  const std::string reason =
+      outcome.is_acknowledged ? "" : rd_kafka_err2str(message.err) + missing_acl(message.err, "Write");
+  outcome.reason = reason;
   events.written(outcome);
 }
 
@@ -228,7 +231,12 @@ void KafkaClient::State::check_clock(KafkaEvents& events) {
 bool KafkaClient::State::serve_producer(KafkaEvents& events) {
   bool came = !refused.empty();
   for (const Refused& each : std::exchange(refused, {})) {
-    events.written({each.place, each.ticket, each.bytes, false, {}, rd_kafka_err2str(each.code)});
+    events.written({each.place,
+                    each.ticket,
+                    each.bytes,
+                    false,
+                    {},
+                    rd_kafka_err2str(each.code) + missing_acl(each.code, "Write")});
   }
   for (int left = events_at_once; left > 0; --left) {
     const KafkaEventHandle event(rd_kafka_queue_poll(reports.get(), 0));
@@ -280,8 +288,8 @@ bool KafkaClient::State::serve_answers() const {
     if (one.err == RD_KAFKA_RESP_ERR_NO_ERROR || one.err == RD_KAFKA_RESP_ERR_OFFSET_OUT_OF_RANGE) continue;
     warn(
         fmt::format("topic {} partition {}: the journal could not delete the records before a checkpoint, "
-                    "and retries at the next one: {}",
-                    one.topic, one.partition, rd_kafka_err2str(one.err)));
+                    "so the log grows until a retry at a later one succeeds: {}",
+                    one.topic, one.partition, rd_kafka_err2str(one.err) + missing_acl(one.err, "Delete")));
   }
   return true;
 }
@@ -326,7 +334,8 @@ void KafkaClient::State::hand_on(KafkaPlace place, const rd_kafka_message_t& mes
                           {static_cast<const char*>(message.payload), message.len});
   }
   if (message.err == RD_KAFKA_RESP_ERR__PARTITION_EOF) return events.fetched_all(place);
-  events.fetch_failed(place, named(places[place.value]) + ": " + rd_kafka_message_errstr(&message));
+  events.fetch_failed(place, named(places[place.value]) + ": " + rd_kafka_message_errstr(&message) +
+                                 missing_acl(message.err, "Read"));
 }
 
 // Whether the fetch's next offset has no record although it has not been deleted, because it holds another

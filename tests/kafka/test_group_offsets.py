@@ -4,6 +4,8 @@ Each is made to happen on a real broker beside a running host; the host says it 
 goes on when it is over, and reads nothing twice after a restart.
 """
 
+import collections
+import json
 import subprocess
 import unittest
 
@@ -115,6 +117,56 @@ class GroupOffsets(HostCase):
             self.wait_ready(host)
             host.wait_finished(30)
             self.wait_committed(host, topic)
+
+    def grant(self, operations, *resources, principal=ANYBODY):
+        words = [word for operation in operations for word in ("--operation", operation)]
+        self.change_rights("--add", "--allow-principal", principal, *words, *resources)
+
+    def durable_host(self, journal_prefix):
+        source = {"name": "in", "topics": ["least-in"], "type": "register", "message": "add"}
+        source |= {"group": "least", "commit_interval_ms": 50}
+        sinks = {"out": "least-out"}
+        tables = shoal_host.configuration(self.bootstrap, shoal_host.DURABLE_MODULE, source, sinks)
+        tables["types"] = {"register": {"durability": "state"}}
+        tables["journal"] = {"log": "kafka", "kafka_topic_prefix": journal_prefix}
+        host = shoal_host.Host(tables)
+        self.addCleanup(host.close)
+        return host
+
+    def test_the_printed_requirements_suffice_and_refusals_name_the_acl(self):
+        host = self.durable_host("least-log-")
+        command = [shoal_host.SHOAL, "kafka", "requirements", "--format", "json", *host.command()[2:]]
+        required = json.loads(subprocess.check_output(command))
+        for topic in required["topics"]:
+            topics.create(self.bootstrap, {topic["name"]: topic.get("partitions", 2)}, topic["settings"])
+        self.produce("least-in", [(b"sum", b'{"by": 1}')] * 5 + [(b"sum", b"undecodable")])
+
+        # Once a resource has an ACL, the broker denies whatever is not granted on it.
+        prefixed = "--resource-pattern-type", "prefixed", "--topic", "least", "--group", "least"
+        self.grant(["All"], *prefixed, principal="User:other")
+        self.grant(["ClusterAction", "Alter", "Describe"], "--cluster")
+        self.addCleanup(self.change_rights, "--remove", "--cluster")
+        resources = collections.defaultdict(list)
+        for acl in required["acls"]:
+            for operation in acl["operations"]:
+                resources[operation] += ["--" + acl["resource"], acl["name"]]
+        withheld = resources.pop("DescribeConfigs")
+        for operation, named in resources.items():
+            self.grant([operation], *named)
+        topics.wait_applied(self.bootstrap)
+
+        with self.durable_host("least-absent-").start() as other:
+            other.says("least-absent-", "--operation Create", "retention.ms=-1")
+            wanted = "least-absent-_coordinator, least-absent-register"
+            other.wait(lambda: wanted in other.get("/readyz?verbose")[1], "all topics are named")
+        host.start().says("least-log-", "--operation DescribeConfigs")
+        self.grant(["DescribeConfigs"], *withheld)
+        self.wait_ready(host)
+        host.wait_finished(6)
+        self.assertEqual(0, host.stop())
+        self.assertEqual(5, host.start_ready().ask("register", "sum", "look")[1]["sum"])
+        refusals = [line for line in host.log(5_000).splitlines() if "authoriz" in line.lower()]
+        self.assertEqual([], [line for line in refusals if "DescribeConfigs" not in line])
 
     # Transactions
 

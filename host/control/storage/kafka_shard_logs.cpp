@@ -6,6 +6,7 @@
 #include <random>
 #include <utility>
 
+#include "host/control/storage/kafka_requirements.hpp"
 #include "host/kafka/client_config.hpp"
 #include "host/sharding/coordinator_log.hpp"
 #include "journal/kafka/kafka_client.hpp"
@@ -46,7 +47,10 @@ Result<std::unique_ptr<KafkaShardLogs>> KafkaShardLogs::create(const config::Con
   options.client = client;
   options.replication_factor = config.journal.kafka_replication_factor;
   SHOAL_TRY(monitor, journal::KafkaTopicMonitor::start(std::move(options)));
-  return std::unique_ptr<KafkaShardLogs>(new KafkaShardLogs(std::move(client), owner, std::move(monitor)));
+  std::unique_ptr<KafkaShardLogs> logs(new KafkaShardLogs(std::move(client), owner, std::move(monitor)));
+  for (const RequiredTopic& topic : journal_topics(config))
+    logs->topic_names_ += (logs->topic_names_.empty() ? "" : ", ") + topic.name;
+  return logs;
 }
 
 KafkaShardLogs::KafkaShardLogs(journal::KafkaClientOptions client, std::uint64_t owner,
@@ -112,8 +116,10 @@ void KafkaShardLogs::hold_shards(std::string why) {
   for (const auto& wake : lane_wakers_) wake();
 }
 
+// The types' topics are checked only after the coordinator's, but an operator should learn of all at once.
 std::string KafkaShardLogs::issue() const {
-  if (std::string of_topics = monitor_->issue(); !of_topics.empty()) return of_topics;
+  if (std::string of_topics = monitor_->issue(); !of_topics.empty())
+    return identity() ? of_topics : of_topics + "; the journal needs the topics " + topic_names_;
   const std::lock_guard lock(mutex_);
   return hold_reason_;
 }

@@ -71,6 +71,7 @@ class KafkaShardLogs {
   mutable std::mutex mutex_;  // guards `hold_reason_`
   std::string hold_reason_;
   std::shared_ptr<journal::KafkaTopicMonitor> monitor_;  // shared with the lanes
+  std::string topic_names_;                              // all topics of the journal, for messages
   std::shared_ptr<std::atomic<std::uint64_t>> foreign_records_ =
       std::make_shared<std::atomic<std::uint64_t>>(0);
 };

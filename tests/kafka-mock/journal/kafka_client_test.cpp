@@ -89,6 +89,7 @@ TEST_F(KafkaClientTest, WhatABrokerRefusesForGoodEndsTheEpoch) {
   append_one(side);
   ASSERT_EQ(side.failures.size(), 1U);
   EXPECT_THAT(side.failures.front().message, HasSubstr("was not written"));
+  EXPECT_THAT(side.failures.front().message, HasSubstr("--operation Write"));
 }
 
 TEST_F(KafkaClientTest, WhileTheBrokerIsAwayTheLogSaysSoAndGoesOn) {

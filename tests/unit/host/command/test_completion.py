@@ -10,7 +10,8 @@ import tempfile
 import unittest
 
 SHOAL = os.environ["SHOAL_BINARY"]
-GROUPS = [[], *([name] for name in "cluster dev feed entity journal key module shard strategy type".split())]
+GROUP_NAMES = "cluster dev feed entity journal kafka key module shard strategy type".split()
+GROUPS = [[], *([name] for name in GROUP_NAMES)]
 
 
 @functools.cache

@@ -19,6 +19,7 @@ const std::vector<std::vector<std::string>> commands = {{"run"},
                                                         {"print-config"},
                                                         {"dev", "kafka"},
                                                         {"feed", "csv"},
+                                                        {"kafka", "requirements"},
                                                         {"ask"},
                                                         {"tell"},
                                                         {"entity", "show"},
@@ -147,6 +148,28 @@ TEST_F(ConfigCommands, AKeyThatBreaksAlignmentIsRefused) {
   const Outcome outcome = run_shoal({"check-config", "--set", "kafka.client.enable.auto.commit=true"});
   EXPECT_EQ(outcome.exit_code, 78);
   EXPECT_THAT(outcome.err, HasSubstr("enable.auto.commit"));
+}
+
+TEST_F(ConfigCommands, KafkaRequirementsCoverPatternsAndAHostThatOnlyReads) {
+  write(R"([kafka]
+bootstrap_servers = "broker:9092"
+[[modules]]
+path = "shop.so"
+[[sources]]
+name = "orders"
+topics = ["plain", '^eu\.(de|fr)', "^orders?-", "^a|b"]
+type = "order"
+message = "add"
+offsets = "none"
+start = "latest"
+dead_letter_topic = ""
+)");
+  const Outcome outcome = run_shoal({"kafka", "requirements", "--config", file_});
+  EXPECT_EQ(outcome.exit_code, 0) << outcome.err;
+  for (const char* row : {"source orders +same as plain", "topic +plain +literal +Read",
+                          "topic +eu[.] +prefixed", "topic +order +prefixed", "topic +[*] +literal",
+                          "group +order +literal +Describe", "cluster +literal +IdempotentWrite"})
+    EXPECT_THAT(outcome.out, testing::ContainsRegex(row));
 }
 
 TEST_F(ConfigCommands, WhatAHostWouldRefuseAtItsStartIsNamedAtOnce) {
