@@ -23,6 +23,8 @@ std::chrono::milliseconds commit_limit(const LaneOptions& options) {
 void ClosingShards::close(Shard& shard, std::chrono::milliseconds limit, OnShardClosed done) {
   sources_.for_each_partition(
       shard, [](SourceReader& reader, LanePartition& partition) { reader.begin_to_leave(partition); });
+  // All of the shard's senders wait while it moves, so the rest of a batch is left to the next home.
+  records_.abandon(shard);
   if (shard.is_durable()) durable_.begin_close(shard);
   const Clock::time_point now = ctx_.options.clock.now();
   closing_.push_back(
@@ -60,11 +62,9 @@ bool ClosingShards::do_step(Closing& closing) {
   switch (closing.step) {
     case CloseStep::finish:
       return is_late || shard.is_suspended() ||
-             (records_.paused() != &shard && sources_.has_finished(shard) &&
-              (shard.asks_at_risk() == 0 || now >= closing.replies_until));
+             (sources_.has_finished(shard) && (shard.asks_at_risk() == 0 || now >= closing.replies_until));
     case CloseStep::message:
       if (!is_late && !send_stop_messages(shard)) return false;
-      records_.abandon(shard);
       closing.until = now + commit_limit(ctx_.options);
       return true;
     case CloseStep::commit:

@@ -38,6 +38,17 @@ TEST_F(ClosingShardsPart, RecordsThatDoNotFinishWithinTheLimitAreReadAgain) {
   EXPECT_EQ(ctx_.shards.find(type_, ShardId{0}), nullptr);
 }
 
+TEST_F(ClosingShardsPart, TheRestOfASlowBatchDoesNotDelayTheClose) {
+  add_shards();
+  ns_per_turn_ = 10 * ns_per_ms;
+  feed({"1", "2", "3"});
+  records_.run();
+  close(shard());
+  while (records_.run() || closing_.run()) continue;
+  EXPECT_EQ(turns_, (Lines{"a0 1", "a0 on_stop"}));
+  EXPECT_EQ(closed_.at(0).sources.at(0).partitions.at(0).start, Offset{1});
+}
+
 TEST_F(ClosingShardsPart, ShardsShareASliceAndTheLaneDoesNotSleepBetweenTwo) {
   add_shards();
   for (int id = 0; id < 1'000; ++id) tell(std::to_string(id), "x");
