@@ -301,14 +301,17 @@ class Topics(OnBroker, unittest.TestCase):
         hosts = [self.make_fed(name) for name in names]
         hosts[0].start_ready()
         self.assertEqual(1, self.add(hosts[0]))
+        self.assertEqual(0, hosts[0].stop())
         hosts[1].start()
         hosts[1].wait(lambda: self.says(hosts[1], "belongs to host of-orders, which"), "/healthz names it")
         for words in ("host of-payments feeds it from", "another journal.kafka_topic_prefix"):
             hosts[1].wait(lambda: self.says(hosts[1], words), f"/healthz says {words}")
-        self.assertEqual(2, self.add(hosts[0]), "it goes on")
         self.assertEqual(0, hosts[1].stop())
+        self.assertEqual(2, self.add(hosts[0].start_ready()), "it goes on")
+        hosts[0].pause()  # its claim expires
         renamed = self.make_fed("payments", renamed_topics="accept").start_ready()
         self.assertEqual(3, self.add(renamed), "with the states of the first")
+        hosts[0].resume()
         self.assertNotEqual(200, hosts[0].ask("register", "a", "add", {"by": 1})[0])
         hosts[0].wait(lambda: "host of-payments has owned it since" in hosts[0].log(1000), "it is logged")
 

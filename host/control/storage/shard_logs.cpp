@@ -140,7 +140,8 @@ management::Severity standalone_journal_severity(const lanes::LaneGroup& lanes,
     if (counters.log_broken != 0) return management::Severity::fatal;
     closed += counters.shards_closed;
     damaged += counters.shards_damaged;
-    is_blocked = is_blocked || counters.log_full != 0 || counters.log_delay_ms >= slow_log_ms;
+    is_blocked = is_blocked || counters.shards_fenced != 0 || counters.log_full != 0 ||
+                 counters.log_delay_ms >= slow_log_ms;
   }
   std::uint64_t shards = 0;
   for (const auto& type : types.all()) {

@@ -39,15 +39,18 @@ void write_checkpoints(LaneContext& ctx, const StoreBacklog& backlog) {
   const std::int64_t now_ns = ctx.steady_ns();
   std::uint64_t growing = 0;
   std::uint64_t damaged = 0;
+  std::uint64_t fenced = 0;
   for (const auto& [key, durable] : ctx.shards.durable()) {
     Shard* shard = durable.shard;
     if (durable.is_damaged) ++damaged;
+    if (!durable.is_damaged && shard->journal()->is_given_up()) ++fenced;
     if (!shard->is_open()) continue;
     shard->journal()->append_unlogged(now_ns);
     if (!shard->rollout().writes_checkpoint()) shard->checkpoint().write(std::min(share, shard_bytes_a_tick));
     if (shard->unrecovered().needs_whole_log()) ++growing;
   }
   ctx.counters.shards_damaged.store(damaged, std::memory_order_relaxed);
+  ctx.counters.shards_fenced.store(fenced, std::memory_order_relaxed);
   ctx.counters.shards_growing.store(growing, std::memory_order_relaxed);
   commit_checkpoints(ctx);
 }

@@ -150,6 +150,7 @@ struct LaneCounters {
   std::atomic<std::uint64_t> ticks{0};           // counted only in a cluster
   std::atomic<std::uint64_t> shards_closed{0};   // durable shards that do not own their logs
   std::atomic<std::uint64_t> shards_damaged{0};  // those whose logs are unusable, as of the last tick
+  std::atomic<std::uint64_t> shards_fenced{0};   // those that another host has taken, as of the last tick
   std::atomic<std::uint64_t> shards_growing{0};  // open shards that cannot write a checkpoint
   std::atomic<std::uint64_t> log_broken{0};      // 1 if the journal cannot be written until a restart
   std::atomic<std::uint64_t> log_full{0};        // 1 if the journal is out of space

@@ -183,9 +183,10 @@ class AnyHost(unittest.TestCase):
         self.assertEqual((504, "in_doubt"), (answer.status, json.loads(answer.read())["code"]))
 
         self.a.kill()
-        self.c.wait(lambda: "losing side" in self.c.get("/healthz")[1], "c is a minority")
-        code, problem = self.c.ask("trouble", one, "ping", "-")
-        self.assertEqual((503, "unavailable"), (code, problem["code"]), problem)
+        self.c.wait(lambda: self.c.members()["a"] == "up", "a is unreachable")
+        ping = {"message": "ping", "body": "-", "timeout_ms": 500}
+        code, text = self.c.request("POST", f"/v1/entities/trouble/{one}/ask", ping)
+        self.assertEqual((503, "unavailable"), (code, json.loads(text)["code"]), text)
 
     def test_a_host_takes_asks_while_it_gives_its_shards_away(self):
         """The last turn of one entity holds the leave, and one of the two lanes."""

@@ -117,7 +117,7 @@ class Owners(unittest.TestCase):
                 code, reply = self.look(former, name)
                 self.assertEqual(503, code, f"{name}: {reply}")
                 self.assertIn("another host has the log", reply["detail"])
-            self.assertEqual(503, former.get("/readyz")[0])
+            former.wait(lambda: former.get("/readyz")[0] == 503, "the former owner is not ready")
             former.close()
             self.settle(newer)
             former = newer
