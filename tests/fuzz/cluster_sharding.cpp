@@ -7,13 +7,20 @@
 
 namespace shoal::fuzz {
 
-void run(std::string_view input) {
+namespace {
+
+template <bool has_arbiter>
+void run_host(std::string_view input) {
   using namespace sharding;
   Members members;
   members.set(1, cluster::MemberState::up);
   members.set(2, cluster::MemberState::up);
-  Sharding host(Uid{1}, {});
-  host.follow(members.view(), 0);
+  Config config;
+  MembersView view = members.view();
+  config.has_journal = view.downs_by_journal = has_arbiter;
+  if (has_arbiter) config.identity = {"shoal", "", "a", "a:1"};
+  Sharding host(Uid{1}, config);
+  host.follow(view, 0);
   require(host.offer({{cars, cars_spec(3, Durability::none), "", 1}}).has_value(), "the offer is taken");
   Outputs outputs;
   std::int64_t now_ms = 0;
@@ -29,6 +36,7 @@ void run(std::string_view input) {
     require(again && again.value() == message.value(), "what was read reads back");
     const Result<void> taken = host.receive(Uid{2}, message.value(), now_ms);
     require(taken || !taken.error().message.empty(), "what is refused is refused with a reason");
+    if (outputs.reads_log) host.log_read(LogContents{{1, size}, Uid{2}, {encode(message.value())}}, now_ms);
     outputs.clear();
     host.step({now_ms += 1'500, 0}, outputs);
     for (const ShardCommand& order : outputs.shards) {
@@ -36,6 +44,13 @@ void run(std::string_view input) {
     }
   }
   host.issues(now_ms);
+}
+
+}  // namespace
+
+void run(std::string_view input) {
+  run_host<false>(input);
+  run_host<true>(input);
 }
 
 }  // namespace shoal::fuzz
