@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <cstdlib>
-#include <ctime>
 #include <sstream>
 #include <thread>
 
@@ -13,6 +12,8 @@
 #include "host/config/type_settings.hpp"
 #include "host/control/api/blocking_status.hpp"
 #include "host/control/api/cluster_peers.hpp"
+#include "host/control/api/crash_monitor.hpp"
+#include "host/control/api/crash_notifier.hpp"
 #include "host/control/api/host_control.hpp"
 #include "host/control/control_loop.hpp"
 #include "host/control/loading/module_loading.hpp"
@@ -47,7 +48,6 @@
 #include "host/process/stop_guard.hpp"
 #include "host/process/version.hpp"
 #include "host/sharding/sharding_thread.hpp"
-#include "host/sources/crashed_records.hpp"
 #include "host/sources/output_topics.hpp"
 #include "host/sources/source_controller.hpp"
 #include "host/strategies/strategy_pool.hpp"
@@ -135,7 +135,7 @@ class Host {
   process::ServiceNotifier notifier_{process::ServiceNotifier::options_of_environment()};
   std::optional<process::DataDirectory> data_;
   std::optional<control::JournalLock> journal_lock_;  // for file logs
-  sources::CrashedRecords crashed_;
+  std::optional<control::CrashMonitor> crashes_;
   std::optional<deployment::DiskStore> deployments_;
   std::optional<modules::Registry> registry_;
   lanes::TypeDirectory types_;
@@ -163,6 +163,7 @@ class Host {
   std::optional<control::ModuleLoading> loading_;
   std::unique_ptr<control::HostControl> host_control_;
   std::optional<control::OtherMembers> other_members_;
+  std::optional<control::CrashNotifier> crash_notifier_;
   std::optional<management::Server> server_;
 };
 
@@ -171,8 +172,10 @@ Result<void> Host::start() {
   SHOAL_TRYV(process::check_directories(config_));
   SHOAL_TRY(data, process::DataDirectory::lock(config_.node.data_dir));
   data_.emplace(std::move(data));
-  crashed_ = sources::CrashedRecords(process::crashed_records_file(config_), std::time(nullptr));
-  lanes::report_crashes(process::crashed_records_file(config_), process::await_log);
+  crashes_.emplace(control::CrashMonitor::Options{process::crashes_file(config_), config_.node.name, &types_,
+                                                  [this] { control_.put([] {}); }});
+  lanes::report_crashes(
+      {process::crashes_file(config_), host_number_, config_.node.name, process::await_log});
   SHOAL_TRY(deployments, deployment::DiskStore::open({process::deployments_directory(config_),
                                                       process::module_copies_directory(config_),
                                                       process::crashed_modules_file(config_)}));
@@ -208,7 +211,7 @@ Result<void> Host::start() {
   make_loading();
   host_control_ = std::make_unique<control::HostControl>(control::HostControl::Options{
       &config_, &control_, lanes_.get(), &types_, sources_.get(), &*watchdog_, &*shedder_, &*dead_letters_,
-      stores_.get(), kafka_logs_.get(), &*loading_, sharding_.get()});
+      stores_.get(), kafka_logs_.get(), &*loading_, sharding_.get(), &crashes_->board()});
   lanes_->start();
   loading_->load_configured(config_.modules);
   join_due_ = steady_clock::now() + join_timeout;
@@ -262,6 +265,7 @@ Result<void> Host::make_lanes() {
     options.tell_hold = std::chrono::milliseconds(config_.node.tell_hold_ms);
     options.on_issue = [this](lanes::Issue issue) { sources_->report_issue(std::move(issue)); };
     options.dead_letters = &*dead_letters_;
+    options.crashes = &crashes_->board();
     options.dead_letter_routes = output_topics_.routes;
     options.progress_warning = std::chrono::milliseconds(config_.node.progress_warning_ms);
     options.lease = std::chrono::milliseconds(config_.journal.lease_ms);
@@ -365,7 +369,7 @@ Result<void> Host::make_sources() {
   if (logs_) journal_shards = [this](const std::string& type) { return logs_->shard_count(type); };
   sources_ = std::make_unique<sources::SourceController>(sources::SourceController::Options{
       &config_, lanes_.get(), &types_, std::move(topics), output_topics_, producer_.get(),
-      std::move(journal_shards), process::random_number(), &crashed_, view_of_sharding()});
+      std::move(journal_shards), process::random_number(), view_of_sharding()});
   return success();
 }
 
@@ -452,6 +456,8 @@ Result<void> Host::make_cluster() {
       *cluster_, [this] { return sharding_->view(); }, *host_control_);
   host_control_->take_part(*other_members_);
   peers_->take_part(*other_members_);
+  crashes_->take_part(*other_members_);
+  crash_notifier_.emplace(*other_members_);
   return start_sharding();
 }
 
@@ -542,6 +548,7 @@ void Host::poll_parts() {
   shedder_->poll(steady_clock::now());
   if (peers_) peers_->poll();
   loading_->poll(steady_clock::now());
+  crashes_->poll(*loading_, steady_clock::now());
   host_control_->poll(steady_clock::now());
   if (cluster_ && !has_durable_types(config_)) former_members_.follow(*cluster_->view());
   if (cluster_ && load_.is_due(steady_clock::now())) publish_load();
@@ -697,6 +704,7 @@ int Host::end_parts(std::chrono::milliseconds timeout) {
     part.reset();
   };
   end("the management server", server_);
+  end("the sender of crash notices", crash_notifier_);
   end("the handler of requests from other members", other_members_);
   const std::string module = loading_->current();
   guard_->enter(module.empty() ? "the module thread"

@@ -30,6 +30,7 @@ enum class RecordKind : std::uint8_t {
   closed = 8,            // the owner has stopped; this is the last record of its epoch
   entity_started = 9,    // the entities are remembered from now on
   entity_stopped = 10,   // the entities are no longer remembered
+  crashes = 11,          // turns that have crashed a host, or are suspected of it
 };
 
 struct Event {
@@ -190,9 +191,15 @@ struct EntitiesStopped {
   std::span<const std::string_view> entities;
 };
 
+// Either text may be empty. The host encodes both.
+struct Crashes {
+  std::string_view crashes;
+  std::string_view trace;
+};
+
 // The order of the alternatives is that of RecordKind.
 using RecordBody = std::variant<TurnRecord, States, Snapshot, CheckpointBegin, CheckpointPart, CheckpointEnd,
-                                Renew, Closed, EntitiesStarted, EntitiesStopped>;
+                                Renew, Closed, EntitiesStarted, EntitiesStopped, Crashes>;
 
 inline RecordKind kind_of(const RecordBody& body) { return static_cast<RecordKind>(body.index() + 1); }
 

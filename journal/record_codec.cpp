@@ -169,6 +169,10 @@ class BodyWriter {
   void put(const EntitiesStarted& started) { put_all(started.entities); }
 
   void put(const EntitiesStopped& stopped) { put_all(stopped.entities); }
+  void put(const Crashes& record) {
+    put(record.crashes);
+    put(record.trace);
+  }
 
   void put(const CheckpointBegin&) {}
   void put(const Closed&) {}
@@ -454,6 +458,9 @@ bool RecordDecoder::read_body(std::string_view fields, RecordKind kind, RecordBo
       break;
     case RecordKind::entity_stopped:
       body = EntitiesStopped{read_entities(reader)};
+      break;
+    case RecordKind::crashes:
+      body = Crashes{reader.text(), reader.text()};
       break;
   }
   return is_done(reader);

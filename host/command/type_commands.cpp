@@ -1,4 +1,4 @@
-// `shoal type`: the settings of a type that can change at run time.
+// `shoal type`: changes a type's settings at run time, and resumes a suspended type.
 
 #include "host/command/arguments.hpp"
 #include "host/command/command_line.hpp"
@@ -12,9 +12,9 @@
 
 namespace shoal::command {
 
-void add_type_commands(const Command& root) {
-  const Command command = root.group("type", "Change entity types at run time")
-                              .add("set", "Change a type's setting on each host, until that host restarts");
+namespace {
+
+void add_type_set(const Command& command) {
   auto& type = command.state<std::string>();
   auto& limit = command.state<std::optional<std::uint32_t>>();
   add_entity_type(command, type);
@@ -33,6 +33,25 @@ void add_type_commands(const Command& root) {
     return error(ErrorCode::failed, "{}; the setting may be unchanged there: run this command again",
                  missing);
   });
+}
+
+void add_type_resume(const Command& command) {
+  auto& type = command.state<std::string>();
+  add_entity_type(command, type);
+  const Client& client = add_client(command);
+  command.action([&]() -> Exit {
+    SHOAL_TRYV(client.call(endpoints::resume_type, {type}));
+    std::cout << client.in_format({"resumed\n"}, R"({"resumed":true})").page;
+    return process::exit_ok;
+  });
+}
+
+}  // namespace
+
+void add_type_commands(const Command& root) {
+  const Command type = root.group("type", "Change entity types at run time");
+  add_type_set(type.add("set", "Change a type's setting on each host, until that host restarts"));
+  add_type_resume(type.add("resume", "Let a type that was suspended after repeated crashes run again"));
 }
 
 }  // namespace shoal::command

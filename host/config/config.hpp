@@ -149,6 +149,7 @@ struct EntityType {
   std::uint32_t backoff_max_ms = 30'000;
   std::uint32_t failures_max = 0;  // park an entity after this many failures; 0 means never
   std::uint32_t failure_window_ms = 60'000;
+  std::vector<std::string> parked{};  // the ids of entities whose code never runs
   // How long, and with how much memory per host, requests are deduplicated by idempotency key or request id.
   std::uint32_t request_window_ms = 60'000;
   std::uint32_t request_window_mib = 256;
@@ -195,8 +196,8 @@ struct Source {
   // What to do if the consumer group has offsets but the journal has none, which suggests that the journal
   // was lost: hold (pause the partitions) or continue.
   std::string lost_journal = "hold";
-  std::string misplaced_records = "hold";  // hold (pause) or refuse, if a key belongs to another shard
-  std::string crashing_records = "retry";  // retry or refuse, if a record has caused three crashes
+  std::string misplaced_records = "hold";   // hold (pause) or refuse, if a key belongs to another shard
+  std::string crashing_records = "refuse";  // refuse or retry, if a record has crashed a host
   // nullopt selects <topic>.dead-letters. With "", dead letters are only counted and logged.
   std::optional<std::string> dead_letter_topic;
   std::uint32_t commit_interval_ms = 1'000;

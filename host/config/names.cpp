@@ -82,4 +82,8 @@ std::string_view topic_or_pattern_problem(std::string_view text) {
   return is_topic_pattern(text) ? topic_pattern_problem(text) : topic_problem(text);
 }
 
+std::string_view entity_id_problem(std::string_view text) {
+  return text.empty() || text.size() > 1'024 ? "must be an entity id of 1 to 1024 bytes" : "";
+}
+
 }  // namespace shoal::config

@@ -3,6 +3,8 @@ shoal_library(shoal_control
     api/blocking_status.cpp
     api/cluster_peers.cpp
     control_loop.cpp
+    api/crash_monitor.cpp
+    api/crash_notifier.cpp
     api/entity_history.cpp
     api/entity_queries.cpp
     api/foreign_types.cpp

@@ -134,6 +134,28 @@ void Deployer::remedy_crash(Module& module) {
     options_.store->clear_crashes();
 }
 
+// Only the crashed host knows whether it was already rolling back, so a file is never abandoned here.
+Deployer::Rollback Deployer::roll_back_after(const Crash& crash, const std::string& member) {
+  if (!has_table_) return Rollback::pending;
+  const File file{crash.sha256, ""};
+  for (auto& [id, module] : modules_) {
+    const Deployment& current = module.deployment;
+    const bool is_own = module.report.role == Report::Role::own_file && module.report.running == file;
+    if (is_own || !current.knows(crash.sha256)) continue;
+    if (module.crash || !is_committed(id)) return Rollback::pending;
+    if (current.old_file != file && current.new_file != file) return Rollback::done;
+    if (remedy_for(crash, current, options_.trial_ms) == Remedy::none) {
+      const bool is_under_way =
+          current.crashed_ms == crash.unix_ms && current.step != Deployment::Step::steady;
+      return is_under_way ? Rollback::pending : Rollback::none;
+    }
+    const Next next = after_crash(current, crash, Remedy::roll_back, member);
+    if (next && !module.is_calling && now_.steady_ms >= module.call_due_ms) propose(module, *next);
+    return Rollback::pending;
+  }
+  return Rollback::none;
+}
+
 // The deployment is saved before it is applied, because a crash is attributed to the stored deployment.
 void Deployer::follow(Module& module) const {
   save(module);

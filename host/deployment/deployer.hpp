@@ -45,6 +45,11 @@ class Deployer {
   // Must be called periodically.
   void poll(Now now);
 
+  enum class Rollback : std::uint8_t { none, pending, done };
+  // Rolls the cluster back if the file that has crashed `member` is on trial. Call it again while the result
+  // is `pending`.
+  Rollback roll_back_after(const Crash& crash, const std::string& member);
+
   Follower& follower(const std::string& module) { return module_of(module).follower; }
   // Returns the newest deployment that this host has seen. If it has seen none, the result has the number 0.
   Deployment deployment(const std::string& module) const;

@@ -12,6 +12,7 @@ shoal_library(shoal_lanes
     send/asks_away.cpp
     run/blocking_run.cpp
     run/closing_shards.cpp
+    run/crash_run.cpp
     send/dead_letters.cpp
     run/due_turns.cpp
     send/durable_batches.cpp
@@ -44,6 +45,7 @@ shoal_library(shoal_lanes
     group/turn_watchdog.cpp
     context/type_rollout.cpp
     durable/checkpoint.cpp
+    durable/crash_log.cpp
     durable/dead_letter_emits.cpp
     durable/event_recorder.cpp
     durable/held_outputs.cpp
@@ -61,6 +63,7 @@ shoal_library(shoal_lanes
     entities/blocking_pool.cpp
     entities/blocking_port.cpp
     entities/blocking_turn.cpp
+    entities/crash_guard.cpp
     entities/entity_activity.cpp
     entities/entity_checkpoint.cpp
     entities/entity_life.cpp
@@ -89,6 +92,8 @@ shoal_library(shoal_lanes
     eviction/frequency_sketch.cpp
     eviction/lru_eviction.cpp
     eviction/tinylfu_eviction.cpp
+    ledgers/crash.cpp
+    ledgers/crash_list.cpp
     ledgers/failure_budget.cpp
     ledgers/offset_ledger.cpp
     ledgers/unlogged_records.cpp
@@ -102,6 +107,7 @@ shoal_library(shoal_lanes
     ledgers/tell_queue.cpp
     ledgers/tell_windows.cpp
     ledgers/timer_queue.cpp
+    ledgers/turn_trace.cpp
     messages/entity_ref.cpp
     messages/hosts.cpp
     messages/inbox.cpp
@@ -123,6 +129,7 @@ shoal_library(shoal_lanes
     turns/placement.cpp
     turns/turn.cpp
     turns/turn_effects.cpp
+    turns/turn_identity.cpp
   LINKS shoal_config shoal_journal shoal_kafka shoal_envelopes shoal_management_routes shoal_modules
         spdlog::spdlog Threads::Threads)
 # Debian and Ubuntu keep the queue's header in different folders.

@@ -92,6 +92,7 @@ bool Lane::run_once() {
 bool Lane::work() {
   bool worked = outflow_.outputs().take_reports();
   worked |= run_tasks();
+  crashes_.follow();
   if (ctx_.shared_state.is_lease_expired) ready_.resume_if_leased();
   worked |= durable_.poll();
   if (remote_ != nullptr) worked |= run_moves();
@@ -99,6 +100,7 @@ bool Lane::work() {
   worked |= closing_.run();
   if (outflow_.waits_for_producer()) return worked;
   worked |= ready_.run_timers();
+  worked |= crashes_.run();
   worked |= ready_.run_ready();
   worked |= blocking_.run();
   worked |= messages_.run(rollouts_.has_work() ? batches_while_switching : batches_at_once);
@@ -145,6 +147,7 @@ void Lane::tick() {
   if (remote_ != nullptr) remote_->tick();
   messages_.tick();
   rollouts_.tick();
+  crashes_.tick();
   was_idle_ = false;  // the next round handles what the tick has queued
   due_.show();
   ctx_.shards.show_loads();
@@ -187,7 +190,8 @@ void Lane::sleep() {
       std::chrono::ceil<std::chrono::milliseconds>(std::max(due - now, Clock::duration::zero()));
   const MessageRouter& router = outflow_.messages().router();
   // A full lane does not signal when it has capacity again, nor a draining one when it has its replies.
-  const bool polls = router.blocked() || (replies_until_ && now < *replies_until_) ||
+  const bool polls = router.blocked() || crashes_.needs_retry() ||
+                     (replies_until_ && now < *replies_until_) ||
                      (remote_ != nullptr && remote_->needs_retry());
   const bool is_full = router.full() || (remote_ != nullptr && remote_->holds_messages());
   wait(polls ? blocked_interval : timeout,
@@ -330,7 +334,7 @@ bool Lane::is_drained() {
   if (!ctx_.shared_state.ready.empty()) return false;
   const MessageRouter& router = outflow_.messages().router();
   return ctx_.outbox().empty() && ctx_.held.empty() && ctx_.inbox.idle() && !router.has_local() &&
-         !router.blocked() && blocking_.is_idle() && sources_.is_drained() &&
+         !router.blocked() && blocking_.is_idle() && sources_.is_drained() && crashes_.is_drained() &&
          (remote_ == nullptr || remote_->is_drained());
 }
 

@@ -21,6 +21,7 @@
 #include "host/lanes/messages/message.hpp"
 #include "host/lanes/run/blocking_run.hpp"
 #include "host/lanes/run/closing_shards.hpp"
+#include "host/lanes/run/crash_run.hpp"
 #include "host/lanes/run/due_turns.hpp"
 #include "host/lanes/run/ready_run.hpp"
 #include "host/lanes/run/rollout_run.hpp"
@@ -172,6 +173,7 @@ class Lane {
   ReliableTells tells_{ctx_, outflow_};
   MessageRun messages_{ctx_, outflow_, tells_, [this] { run_tasks(); }};
   ReadyRun ready_{ctx_, outflow_, records_, messages_};
+  CrashRun crashes_{ctx_, outflow_, ready_};
   BlockingRun blocking_{ctx_, outflow_, records_, messages_};
   DueTurns due_{ctx_, outflow_};
   RolloutRun rollouts_{ctx_, outflow_, blocking_};

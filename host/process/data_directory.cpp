@@ -65,9 +65,7 @@ fs::path crashed_modules_file(const config::Config& config) {
   return config.node.data_dir / "crashed-modules";
 }
 
-fs::path crashed_records_file(const config::Config& config) {
-  return config.node.data_dir / "crashed-records";
-}
+fs::path crashes_file(const config::Config& config) { return config.node.data_dir / "crashes"; }
 
 fs::path journal_directory(const config::Config& config) {
   return or_default(config.journal.directory, config, "journal");

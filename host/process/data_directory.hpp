@@ -17,8 +17,8 @@ std::filesystem::path deployments_directory(const config::Config& config);
 // Holds the shards' logs, if the journal is stored in files.
 std::filesystem::path journal_directory(const config::Config& config);
 std::filesystem::path state_store_directory(const config::Config& config);
-// Lists the Kafka records whose handling crashed the process.
-std::filesystem::path crashed_records_file(const config::Config& config);
+// Lists the turns that have crashed a host of the cluster.
+std::filesystem::path crashes_file(const config::Config& config);
 // Lists the module files whose code crashed the process.
 std::filesystem::path crashed_modules_file(const config::Config& config);
 

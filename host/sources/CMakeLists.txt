@@ -2,7 +2,6 @@ shoal_library(shoal_sources
   SOURCES
     cluster_type.cpp
     commit_note.cpp
-    crashed_records.cpp
     group_watch.cpp
     log_identity.cpp
     module_offsets.cpp

@@ -314,7 +314,6 @@ void SourceController::check_sinks() {
 
 void SourceController::give_to_lanes(const Source& source,
                                      const std::vector<lanes::PartitionPlan>& partitions) {
-  for (const lanes::PartitionPlan& partition : partitions) log_crashes(*source.config, partition);
   CommitNote last_note = note_;
   last_note.has_ended = true;
   lanes::SourcePlan plan;
@@ -326,6 +325,7 @@ void SourceController::give_to_lanes(const Source& source,
   plan.connections = source.progress->connections();
   plan.commits = source.config->offsets == config::OffsetStorage::group;
   plan.holds_misplaced = source.config->misplaced_records == "hold";
+  plan.refuses_crashing = source.config->crashing_records == "refuse";
   plan.commit_note = text_of(note_);
   plan.last_commit_note = text_of(last_note);
   plan.commit_interval = std::chrono::milliseconds(source.config->commit_interval_ms);

@@ -44,7 +44,6 @@
 #include "host/management/api/host_api.hpp"
 #include "host/modules/registry.hpp"
 #include "host/sources/cluster_type.hpp"
-#include "host/sources/crashed_records.hpp"
 #include "host/sources/lazy_topic.hpp"
 #include "host/sources/log_identity.hpp"
 #include "host/sources/module_offsets.hpp"
@@ -74,7 +73,6 @@ class SourceController {
     const kafka::Producer* producer = nullptr;
     JournalShards journal_shards;  // empty if no type is durable, or if the journal is stored in Kafka
     std::uint64_t random_seed = 0;
-    const CrashedRecords* crashed = nullptr;
     ViewOfSharding sharding = {};
   };
 
@@ -210,7 +208,6 @@ class SourceController {
   Result<std::vector<lanes::PartitionPlan>> plan_partitions(const Source& source,
                                                             const std::vector<PartitionRange>& ranges,
                                                             config::Start start);
-  void log_crashes(const config::Source& source, const lanes::PartitionPlan& plan) const;
   Result<ModuleOffsets::Starts> own_starts(const config::Source& source,
                                            const std::vector<kafka::TopicPartition>& partitions);
   Result<std::vector<Beginning>> beginnings(const config::Source& source,

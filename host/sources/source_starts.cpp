@@ -98,8 +98,7 @@ Result<std::vector<SourceController::Beginning>> SourceController::beginnings(
 }
 
 // In a cluster, these start offsets are not used for reading, because each partition requests its offset
-// again when its shard arrives. They only determine which crashed records get a warning, and `lost_reason`
-// keeps a shard with an empty log closed.
+// again when its shard arrives. Only `lost_reason` matters: it keeps a shard with an empty log closed.
 Result<std::vector<lanes::PartitionPlan>> SourceController::plan_partitions(
     const Source& source, const std::vector<PartitionRange>& ranges, config::Start start) {
   const config::Source& config = *source.config;
@@ -119,11 +118,6 @@ Result<std::vector<lanes::PartitionPlan>> SourceController::plan_partitions(
     plan.counters->committed = starts[i].committed.value_or(Offset{lanes::unknown_offset}).value;
     plan.counters->position = plan.counters->next_commit = plan.start.value;
     if (is_in_cluster()) plan.counters->forget_offsets();
-    if (config.crashing_records == "refuse") {
-      for (const CrashedRecord& record : options_.crashed->of(topic, plan.partition)) {
-        if (record.count >= crashes_max) plan.crashing.push_back(record.offset);
-      }
-    }
     plans.push_back(std::move(plan));
   }
   return plans;
@@ -203,22 +197,6 @@ void SourceController::forget(Source& source, const lanes::Issue& left) {
   std::erase_if(source.questions, [&left](const lanes::Issue& one) {
     return one.topic == left.topic && one.partition == left.partition;
   });
-}
-
-// Logs one warning for each record at or after the partition's start offset that has crashed the process.
-void SourceController::log_crashes(const config::Source& source, const lanes::PartitionPlan& plan) const {
-  const bool refuses = source.crashing_records == "refuse";
-  for (const CrashedRecord& record : options_.crashed->of(plan.topic, plan.partition)) {
-    if (record.offset < plan.start) continue;
-    spdlog::warn(
-        "source {}: the process crashed {} times within a day while processing the record at offset {} of "
-        "{}: {}",
-        source.name, record.count, record.offset.value, name_of(plan.topic, plan.partition),
-        refuses && record.count >= crashes_max ? "it becomes a dead letter"
-        : refuses ? "it is retried, and becomes a dead letter after the third crash"
-                  : "it is retried; fix the module, or set the source's crashing_records = \"refuse\" to "
-                    "make it a dead letter after the third crash");
-  }
 }
 
 void SourceController::release_offsets() {

@@ -60,6 +60,11 @@ set(section_sources messages/entity_ref.cpp messages/hosts.cpp remote/wire.cpp)
 list(TRANSFORM section_sources PREPEND ${PROJECT_SOURCE_DIR}/host/lanes/)
 target_sources(fuzz_section PRIVATE ${section_sources})  # the lanes' library needs Kafka and threads
 target_compile_definitions(fuzz_section PRIVATE XXH_INLINE_ALL)
+shoal_fuzz_target(crashes shoal_envelopes)
+set(crash_sources ledgers/crash.cpp ledgers/crash_list.cpp ledgers/turn_trace.cpp messages/entity_ref.cpp)
+list(TRANSFORM crash_sources PREPEND ${PROJECT_SOURCE_DIR}/host/lanes/)
+target_sources(fuzz_crashes PRIVATE ${crash_sources})
+target_compile_definitions(fuzz_crashes PRIVATE XXH_INLINE_ALL)
 
 # The proof that a bug is found.
 shoal_fuzz_program(planted_bug planted_bug.cpp)

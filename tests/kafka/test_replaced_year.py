@@ -103,7 +103,7 @@ class ReplacedShards(SharedShards):
             self.wait_settled()
 
     def outlive_crashes(self, tailnum):
-        """No command rolls it back: a host that it has crashed does that when it starts."""
+        """No command rolls it back: the cluster does that after the first crash."""
         self.story.append("the crashing version is loaded")
         crashes = 0
 

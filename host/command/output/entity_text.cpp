@@ -35,8 +35,9 @@ Frame ids_frame(const management::EntityList& list) {
 Frame parked_frame(const management::ParkedList& list) {
   Rows rows{{"ENTITY", "SINCE", "FAILURES", "REASON"}};
   for (const management::ParkedEntity& entity : list.parked) {
-    rows.push_back({management::percent_encode(entity.id), utc_text(entity.since_ms),
-                    std::to_string(entity.failures), entity.reason});
+    rows.push_back({management::percent_encode(entity.id),
+                    entity.since_ms == 0 ? "-" : utc_text(entity.since_ms), std::to_string(entity.failures),
+                    entity.reason});
   }
   return {list.parked.empty() ? "no parked entities\n" : to_table(rows), 0, list_note(list)};
 }

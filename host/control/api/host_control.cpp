@@ -9,6 +9,7 @@
 #include "host/config/secrets.hpp"
 #include "host/config/type_settings.hpp"
 #include "host/control/api/blocking_status.hpp"
+#include "host/control/api/crash_monitor.hpp"
 #include "host/control/api/entity_history.hpp"
 #include "host/control/api/parked_entities.hpp"
 #include "host/control/loading/type_policies.hpp"
@@ -112,6 +113,8 @@ std::vector<Check> HostControl::health() {
   if (options_.config->cluster.is_on())
     checks.push_back(Check{"cluster"}.add(Severity::unready, cluster_issue()));
   if (options_.sharding != nullptr) checks.push_back(check_sharding());
+  if (const std::string issue = suspension_issue(*options_.crashes, *options_.types); !issue.empty())
+    checks.push_back(Check{"types"}.add(Severity::unhealthy, issue));
   std::move(of_sources.begin(), of_sources.end(), std::back_inserter(checks));
   if (management::is_ready(checks)) has_been_ready_ = true;
   for (Check& check : checks) {
@@ -320,6 +323,14 @@ void HostControl::unpark_entity(std::string type, std::string id, management::Ca
   if (!addressed) return done(addressed.error());
   const Addressed& to = addressed.value();
   control::unpark_entity(*options_.lanes, *to.type, to.shard, std::move(id), done);
+}
+
+void HostControl::resume_type(std::string type, management::Callback<void> done) {
+  const auto known = options_.types->known(type);
+  if (!known) return done(shards_.why_not_open(type));
+  options_.crashes->change([&known](lanes::CrashList& crashes) { crashes.resume(known->type->number); });
+  spdlog::info("type {} is resumed: its crashes so far no longer count towards a suspension", type);
+  done(success());
 }
 
 void HostControl::change_type(std::string type, management::TypeChange change,

@@ -51,6 +51,7 @@ class HostControl : public management::HostApi {
     const KafkaShardLogs* kafka_logs = nullptr;  // null unless the journal is in Kafka
     ModuleLoading* loading = nullptr;
     const host_sharding::ShardingThread* sharding = nullptr;  // null on a standalone host
+    lanes::CrashBoard* crashes = nullptr;
   };
 
   explicit HostControl(Options options) : options_(options) {}
@@ -96,6 +97,7 @@ class HostControl : public management::HostApi {
   void list_parked(std::string type, std::size_t limit,
                    management::Callback<std::vector<management::ParkedEntity>> done) override;
   void unpark_entity(std::string type, std::string id, management::Callback<void> done) override;
+  void resume_type(std::string type, management::Callback<void> done) override;
   void change_type(std::string type, management::TypeChange change,
                    management::Callback<management::TypeChange> done) override;
 

@@ -10,6 +10,7 @@
 #include <variant>
 #include <vector>
 
+#include "host/lanes/ledgers/turn_trace.hpp"
 #include "host/management/api/body_codec.hpp"
 #include "host/management/api/percent.hpp"
 #include "journal/hex.hpp"
@@ -43,6 +44,8 @@ const char* name_of(journal::RecordKind kind) {
       return "entity_started";
     case journal::RecordKind::entity_stopped:
       return "entity_stopped";
+    case journal::RecordKind::crashes:
+      return "crashes";
   }
   return "unknown";
 }
@@ -192,6 +195,15 @@ struct AddBody {
   void operator()(const journal::Closed&) const {}
   void operator()(const journal::EntitiesStarted& started) const { add_entities(started.entities); }
   void operator()(const journal::EntitiesStopped& stopped) const { add_entities(stopped.entities); }
+  void operator()(const journal::Crashes& record) const {
+    lanes::CrashList crashes;
+    crashes.merge_encoded(record.crashes);
+    for (const lanes::Crash& crash : crashes.all())
+      object["crashed"].push_back(management::percent_encode(crash.entity));
+    const auto note = lanes::TraceNote::decode(record.trace);
+    if (note) object["watched"] = note->is_watched;
+    if (note && note->turn) object["announced"] = management::percent_encode(note->turn->entity);
+  }
 
   void add_entities(std::span<const std::string_view> entities) const {
     add_list(object, "entities", entities,

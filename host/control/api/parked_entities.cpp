@@ -13,8 +13,9 @@ namespace {
 using management::Callback;
 using management::ParkedEntity;
 
-// Returns the entities that have failed too often, and those that could not be recovered from the log.
-std::vector<ParkedEntity> read(lanes::Lane& lane, lanes::TypeNumber type, std::uint32_t shard_count,
+// Returns the entities that have failed too often, have crashed a host, are parked by the configuration, or
+// could not be recovered from the log.
+std::vector<ParkedEntity> read(lanes::Lane& lane, lanes::TypeNumber type, const lanes::Placement& placement,
                                std::size_t limit) {
   const std::int64_t epoch_ms = (lanes::wall_clock_ns() - lanes::steady_ns()) / lanes::ns_per_ms;
   std::vector<ParkedEntity> parked;
@@ -23,10 +24,19 @@ std::vector<ParkedEntity> read(lanes::Lane& lane, lanes::TypeNumber type, std::u
     return parked.size() < limit;
   };
   lane.find_memory(type)->failures.list_parked("", add);
-  for (std::uint32_t index = 0; index < shard_count; ++index) {
+  for (std::uint32_t index = 0; index < placement.shard_count(); ++index) {
     const lanes::Shard* shard = lane.find_shard(type, ShardId{index});
     if (shard == nullptr) continue;
-    for (const auto& [id, entity] : shard->unrecovered().all()) add(id, entity);
+    for (const auto& [id, entity] : shard->guard().parked())
+      parked.push_back({id, entity.unix_ms, entity.crashes, entity.reason});
+    for (const auto& [id, entity] : shard->unrecovered().all()) {
+      if (!shard->guard().is_parked(id)) add(id, entity);
+    }
+    if (shard->guard().configured() == nullptr) continue;
+    for (const std::string& id : *shard->guard().configured()) {
+      if (placement.home(to_bytes(id)) == shard->id() && !shard->guard().parked().contains(id))
+        parked.push_back({id, 0, 0, std::string(lanes::why_parked_by_configuration)});
+    }
   }
   return parked;
 }
@@ -35,8 +45,8 @@ std::vector<ParkedEntity> read(lanes::Lane& lane, lanes::TypeNumber type, std::u
 
 void list_parked(lanes::LaneGroup& lanes, const lanes::OpenType& type, std::size_t limit,
                  Callback<std::vector<ParkedEntity>> done) {
-  const auto read_lane = [number = type.number, shards = type.shard_count, limit](lanes::Lane& lane) {
-    return read(lane, number, shards, limit);
+  const auto read_lane = [number = type.number, placement = type.placement, limit](lanes::Lane& lane) {
+    return read(lane, number, *placement, limit);
   };
   gather_from_lanes<ParkedEntity>(
       lanes, read_lane, [limit, done = std::move(done)](std::vector<ParkedEntity> all) {
@@ -52,6 +62,13 @@ void unpark_entity(lanes::LaneGroup& lanes, const lanes::OpenType& type, ShardId
   lanes.lane(type, shard)
       .put([number = type.number, shard, name = type.name, id = std::move(id), done](lanes::Lane& lane) {
         const lanes::Shard* const home = lane.find_shard(number, shard);
+        if (home != nullptr && home->guard().is_configured(id))
+          return done(error(ErrorCode::refused, std::string(lanes::why_parked_by_configuration)));
+        if (home != nullptr && home->guard().is_parked(id)) {
+          lane.options().crashes->change([&](lanes::CrashList& crashes) { crashes.unpark(number, id); });
+          lane.find_memory(number)->unpark(id);
+          return done(success());
+        }
         if (home != nullptr && home->unrecovered().all().contains(id))
           return done(error(ErrorCode::refused, home->unrecovered().all().at(id).reason));
         if (lane.find_memory(number)->unpark(id)) return done(success());

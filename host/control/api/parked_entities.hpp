@@ -20,7 +20,7 @@ void list_parked(lanes::LaneGroup& lanes, const lanes::OpenType& type, std::size
                  management::Callback<std::vector<management::ParkedEntity>> done);
 
 // Fails with `not_found` if the entity is not parked, and with `refused` if the entity could not be recovered
-// from its log and a retry would not help.
+// from its log and a retry would not help, or if the configuration parks it.
 void unpark_entity(lanes::LaneGroup& lanes, const lanes::OpenType& type, ShardId shard, std::string id,
                    const management::Callback<void>& done);
 

@@ -59,6 +59,10 @@ class ModuleLoading : public deployment::PeerService {
   void command(const management::ModuleCommand& command, const deployment::Commands::Done& done);
   // Advances loads and commands, and retries modules whose copy could not be written. Call it periodically.
   void poll(Clock::time_point now);
+  // See Deployer::roll_back_after.
+  deployment::Deployer::Rollback roll_back_after(const deployment::Crash& crash, const std::string& member) {
+    return deployer_.roll_back_after(crash, member);
+  }
   // See TypeRollouts::open_types.
   void open_types() { types_.open_types(); }
   bool opens_types() const { return types_.opens_types(); }  // [any-thread]

@@ -70,6 +70,8 @@ Result<lanes::TypePolicy> read_policy(const config::EntityType& from, const modu
   policy.failure.backoff_max_ms = from.backoff_max_ms;
   policy.failure.failures_max = from.failures_max;
   policy.failure.failure_window_ms = from.failure_window_ms;
+  if (!from.parked.empty())
+    policy.parked = std::make_shared<lanes::EntityIds>(from.parked.begin(), from.parked.end());
   policy.requests.window_ms = from.request_window_ms;
   policy.requests.bytes_max = std::uint64_t{from.request_window_mib} * 1024 * 1024;
   policy.blocking_threads = from.blocking_threads;

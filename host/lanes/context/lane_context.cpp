@@ -24,6 +24,7 @@ LaneContext::LaneContext(LaneOptions given)
       wall_clock_ahead_ns(options.clock.wall_ns() - steady_ns()) {
   shared_state.turn_watch.set_turn(turn);
   shared_state.tell_times = options.tell_times;
+  shared_state.crashes = options.crashes;
 }
 
 }  // namespace shoal::lanes

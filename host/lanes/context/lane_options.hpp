@@ -17,6 +17,7 @@
 #include "host/lanes/messages/dead_letter_routes.hpp"
 #include "host/lanes/messages/hosts.hpp"
 #include "host/lanes/telemetry/dead_letter_log.hpp"
+#include "host/lanes/turns/crash_board.hpp"
 
 namespace shoal::lanes {
 
@@ -67,6 +68,7 @@ struct LaneOptions {
   std::chrono::milliseconds tell_hold{1'000};
   OnIssue on_issue;
   DeadLetterLog* dead_letters = nullptr;   // may be null
+  CrashBoard* crashes = nullptr;           // if null, crashes have no consequences
   std::chrono::milliseconds lease{2'000};  // how long a durable shard may reply without writing to its log
   // The minimum growth of a shard's log between two checkpoints (full copies of the shard's state).
   std::size_t checkpoint_bytes = checkpoint_bytes_default;

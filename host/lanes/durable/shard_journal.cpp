@@ -49,6 +49,7 @@ void ShardJournal::claimed(const journal::Claimed& outcome, std::int64_t now_ns)
   emits_.claimed(outcome);
   asks_.claimed(outcome.next);
   checkpoint_.claimed(outcome);
+  crashes_.claimed(outcome);
 }
 
 void ShardJournal::replay(const journal::RecordHeader& header, const journal::Effects& effects) {
@@ -229,6 +230,11 @@ bool ShardJournal::renew(HeldOutputs::Part& part, std::int64_t now_ns) {
 
 void ShardJournal::append_unlogged(std::int64_t now_ns) {
   if (positions_.check_overdue(now_ns)) recorder_->append_staged();
+}
+
+void ShardJournal::append_progress() {
+  flush();
+  if (positions_.has_unlogged()) recorder_->append_staged();
 }
 
 // The state may come from a staged turn. That turn's record goes first, or a crash could leave the state

@@ -16,6 +16,7 @@
 #include <string_view>
 
 #include "host/lanes/durable/checkpoint.hpp"
+#include "host/lanes/durable/crash_log.hpp"
 #include "host/lanes/durable/dead_letter_emits.hpp"
 #include "host/lanes/durable/held_outputs.hpp"
 #include "host/lanes/durable/log_appender.hpp"
@@ -86,6 +87,7 @@ class ShardJournal {
   ShardRequests& requests() { return requests_; }
   Remembered& remembered() { return remembered_.entities(); }
   Reminders& reminders() { return reminders_; }
+  CrashLog& crashes() { return crashes_; }
 
   // Sets the module version that is written in log records. A log record with events instead names the
   // version that produced the events.
@@ -195,6 +197,8 @@ class ShardJournal {
   // Logs the offsets of Kafka records that changed nothing, if these offsets have waited too long for a log
   // record. Call it at each tick, when nothing is staged.
   void append_unlogged(std::int64_t now_ns);
+  // Appends whatever the turns so far have left unlogged, so that the next owner does not repeat them.
+  void append_progress();
   void append_snapshot(const journal::StoredState& state);
 
  private:
@@ -220,6 +224,7 @@ class ShardJournal {
   std::unique_ptr<Recorder> recorder_;
   DeadLetterEmits dead_letters_;
   Checkpoint checkpoint_;
+  CrashLog crashes_{appender_};
 };
 
 }  // namespace shoal::lanes

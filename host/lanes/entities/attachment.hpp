@@ -81,6 +81,8 @@ struct Attachment {
   bool is_switching = false;      // a SwitchTurn is queued or running
   // the reload is an attempt to recover a parked (suspended) entity, and was not caused by a failed turn
   bool is_retried = false;
+  // The shard has deferred the queued messages, so the limit per entity does not apply until they have run.
+  bool has_deferred = false;
   std::uint32_t stuck_in = 0;  // the `Generations::attempt` in which the entity's SwitchTurn failed
   std::list<OwnTurn> own;
   std::list<Retained> stash;

@@ -13,6 +13,7 @@ bool EntityCheckpoint::write(std::size_t bytes, const Check* check) {
   if (unrecovered_.needs_whole_log() || entities_.is_closing()) return false;
   if (journal.checkpoint().is_due()) {
     journal.checkpoint().begin();
+    journal.crashes().append_to_checkpoint();
     progress_ = {};
   }
   if (!journal.checkpoint().is_under_way()) return false;

@@ -25,6 +25,10 @@ DeadLetterReason EntityLife::check_new(Turn& turn, std::string_view id) const {
     turn.set_error(context_.why_elsewhere(id));
     return DeadLetterReason::misaligned_key;
   }
+  if (context_.guard().is_parked(id)) [[unlikely]] {
+    turn.set_error(context_.guard().why_parked(id));
+    return DeadLetterReason::parked;
+  }
   if (const FailureBudget::Parked* parked = unrecovered_.find(id)) [[unlikely]] {
     turn.set_error(parked->reason);
     return DeadLetterReason::parked;
@@ -68,10 +72,18 @@ bool EntityLife::constructed(Turn& turn, Entity& entity, shoal_status status) {
 // --- Turns
 
 std::optional<Retained> EntityLife::take_waiting(const EntityRef& ready) {
+  Attachment* attachment = prepare_waiting(ready);
+  if (attachment == nullptr) return std::nullopt;
+  if (!context_.guard().is_gated()) return waiting_.take(*attachment);
+  context_.defer(ready);
+  return std::nullopt;
+}
+
+Attachment* EntityLife::prepare_waiting(const EntityRef& ready) {
   Entity* entity = entities_.at(ready);
   Attachment* attachment = entity == nullptr ? nullptr : entities_.attachment_of(*entity);
-  if (attachment == nullptr || holds_what_waits(attachment->mode) || attachment->in_pool) return std::nullopt;
-  if (attachment->mode == EntityMode::backing_off && attachment->mode_due != TimerId{}) return std::nullopt;
+  if (attachment == nullptr || holds_what_waits(attachment->mode) || attachment->in_pool) return nullptr;
+  if (attachment->mode == EntityMode::backing_off && attachment->mode_due != TimerId{}) return nullptr;
   if (attachment->waiting.empty()) {
     if (attachment->mode == EntityMode::replaying) attachment->mode = EntityMode::running;
     if (attachment->mode == EntityMode::backing_off) {
@@ -80,16 +92,16 @@ std::optional<Retained> EntityLife::take_waiting(const EntityRef& ready) {
     } else if (!context_.blocks() && attachment->is_bare()) {
       detach(*entity);
     }
-    return std::nullopt;
+    return nullptr;
   }
   if (attachment->mode == EntityMode::running) attachment->mode = EntityMode::replaying;
   // The state is requested before a message is dequeued, which would otherwise be requeued behind the others.
   if (context_.journal && !has_object(attachment->mode) &&
       snapshots_.is_in_store(entity, entity->id(), entity->hash())) {
     snapshots_.await_state(entity, entity->id(), entity->hash());
-    return std::nullopt;
+    return nullptr;
   }
-  return waiting_.take(*attachment);
+  return attachment;
 }
 
 void EntityLife::lend_to_pool(Turn& turn, Entity& entity, std::unique_ptr<BlockingTurn> next) const {
@@ -248,6 +260,7 @@ void EntityLife::queue_last_turn(Entity& entity, shoal_stop_reason reason) {
 }
 
 void EntityLife::unload(Turn& turn, Entity& entity) {
+  const WatchedState watch = context_.watched_state(entity.id());
   context_.begin(turn, context_.start_of(SHOAL_PHASE_STOP, entity));
   snapshots_.retain(turn, entity);
   destroy_object(entity);
@@ -262,7 +275,7 @@ void EntityLife::last_turn(Turn& turn, Entity& entity, shoal_stop_reason reason)
     context_.direct_outputs(turn);
     turn.durable()->set_record(nullptr);
   }
-  if (!context_.blocks()) {
+  if (!context_.blocks() && !context_.guard().is_parked(entity.id())) {
     run_last_turn(context_.type_of(entity), ShardEntities::slot(entity), turn, reason,
                   context_.shared_state->turn_watch);
   }

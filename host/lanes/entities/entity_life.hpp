@@ -72,6 +72,8 @@ class EntityLife {
   // Dequeues the next message of a ready entity. Returns nullopt if there is no message, or if the message
   // may not run yet.
   std::optional<Retained> take_waiting(const EntityRef& ready);
+  // Returns the entity's attachment if the entity could run its next queued message now, and otherwise null.
+  Attachment* prepare_waiting(const EntityRef& ready);
   // Submits a turn to a blocking type's thread pool, which has exclusive use of the entity's slot until the
   // turn comes back.
   void lend_to_pool(Turn& turn, Entity& entity, std::unique_ptr<BlockingTurn> next) const;

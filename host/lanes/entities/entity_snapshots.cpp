@@ -93,6 +93,7 @@ bool EntitySnapshots::retain_staged(const Entity& entity) {
 }
 
 std::size_t EntitySnapshots::append_active(const Entity& entity) {
+  const WatchedState watch = context_.watched_state(entity.id());
   const DurableState& state = ShardEntities::durable(entity);
   if (!entities_.is_active(entity) || state.revision == 0 || !save(entity)) return 0;
   const std::string_view bytes(reinterpret_cast<const char*>(snapshot_.data()), snapshot_.size());
@@ -126,8 +127,12 @@ void EntitySnapshots::append(const journal::SharedState& state, std::uint64_t ha
 void EntitySnapshots::append_checked(const Turn& turn, const journal::SharedState& state,
                                      StuckEntities& stuck) {
   const std::uint64_t hash = hash_of(state->entity);
+  const Generations& generations = context_.generations();
+  if (context_.guard().bars(state->entity, generations[generations.side_of(hash)]))
+    return append(state->view());
   const WatchedTurn watch = context_.watched(state->entity);
-  const EntitySwitch::Adapted adapted = switches_.adapt(turn, state, context_.generations().side_of(hash));
+  const WatchedState access = context_.watched_state(state->entity);
+  const EntitySwitch::Adapted adapted = switches_.adapt(turn, state, generations.side_of(hash));
   if (adapted.state != state) {
     // An outdated state is a valid base for the records that follow, but must not overwrite the store's.
     if (states_.ledger().was_put(hash) && states_.ledger().find(state->entity) != state)

@@ -45,6 +45,7 @@ TurnResult OwnTurns::run_stop_message(Turn& turn, const EntityRef& ready) {
   Attachment* attachment = entity == nullptr ? nullptr : entities_.attachment_of(*entity);
   if (attachment == nullptr || !attachment->stop_message_due) return {};
   attachment->stop_message_due = false;
+  if (context_.guard().is_parked(entity->id())) return {};
   const MessageNumber number = *context_.policy.stop_message;
   context_.begin(turn, context_.start_of(SHOAL_PHASE_RECEIVE, *entity));
   return run_own(turn, *entity, [number](const modules::EntityType& type, void* slot, const shoal_turn* abi) {
@@ -54,13 +55,22 @@ TurnResult OwnTurns::run_stop_message(Turn& turn, const EntityRef& ready) {
 }
 
 TurnResult OwnTurns::run_timer(Turn& turn, const TimerQueue::Due& due) {
+  if (!context_.guard().is_gated() || context_.guard().is_held()) [[likely]]
+    return run_deferred_timer(turn, due);
+  context_.defer(due);
+  return {};
+}
+
+TurnResult OwnTurns::run_deferred_timer(Turn& turn, const TimerQueue::Due& due) {
   const EntityRef& owner = due.payload.owner;
   Entity* entity = entities_.at(owner);
   Attachment* attachment = entity == nullptr ? nullptr : entities_.attachment_of(*entity);
   if (attachment == nullptr) return {};
-  // A timer that a constructor has set waits until the log has been read. Back-pressure delays all timers
-  // but those that end a mode.
-  if (!context_.is_open() || (context_.is_blocked() && due.id != attachment->mode_due)) {
+  // A timer that a constructor has set waits until the log has been read. Back-pressure and crashes delay
+  // all timers but those that end a mode.
+  const CrashGuard& guard = context_.guard();
+  const bool is_delayed = context_.is_blocked() || guard.is_held() || guard.is_parked(entity->id());
+  if (!context_.is_open() || (is_delayed && due.id != attachment->mode_due)) {
     timers_.postpone(turn, *entity, *attachment, due.id);
     return {};
   }

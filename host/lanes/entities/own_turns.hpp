@@ -21,6 +21,8 @@ class OwnTurns {
 
   // Handles a due timer of one of the shard's entities.
   TurnResult run_timer(Turn& turn, const TimerQueue::Due& due);
+  // Handles a timer that `run_timer` has deferred.
+  TurnResult run_deferred_timer(Turn& turn, const TimerQueue::Due& due);
   // Runs the stop message of a passivating entity, unless the message has already run.
   TurnResult run_stop_message(Turn& turn, const EntityRef& ready);
 

@@ -47,7 +47,7 @@ bool Passivation::passivate(Turn& turn, Entity& entity) {
   const bool is_busy = attachment != nullptr && (attachment->mode != EntityMode::running ||
                                                  attachment->in_pool || !attachment->own.empty() ||
                                                  !attachment->waiting.empty() || !attachment->stash.empty());
-  if (is_busy) {
+  if (is_busy || context_.is_paused()) {
     activity_.touch(turn, entity);
     return false;
   }

@@ -32,7 +32,8 @@ TurnResult PoolTurns::start_own(Turn& turn, const EntityRef& ready) {
     Attachment* attachment = entity == nullptr ? nullptr : entities_.attachment_of(*entity);
     if (attachment == nullptr || attachment->in_pool) return {};
     if (attachment->stop_message_due) return own_turns_.run_stop_message(turn, ready);
-    if (attachment->own.empty() || (attachment->was_own && may_take_message(*attachment))) return {};
+    const bool yields = attachment->was_own && may_take_message(*attachment) && !context_.guard().is_gated();
+    if (attachment->own.empty() || yields) return {};
     OwnTurn own = std::move(attachment->own.front());
     attachment->own.pop_front();
     attachment->was_own = true;
@@ -128,6 +129,10 @@ TurnResult PoolTurns::start(Turn& turn, const EntityRef& ready, Retained& retain
   }
   Entity& entity = *found;
   context_.begin(turn, context_.start_of(retained, entity));
+  // A reply was screened when it arrived.
+  if (context_.guard().screens() && retained.reply() == nullptr) {
+    if (const auto reason = context_.guard().screen(turn); reason != DeadLetterReason::none) return {reason};
+  }
   if (is_new) {
     if (const auto reason = life_.check_new(turn, entity.id()); reason != DeadLetterReason::none)
       return {reason};

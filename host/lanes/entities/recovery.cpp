@@ -101,7 +101,13 @@ void Recovery::replay_events(Turn& turn, const journal::TurnRecord& record) {
     stateless_.emplace(record.entity);
     return;
   }
-  const std::optional<Side> recorder = recorder_of(record);
+  const WatchedState watch = context_.watched_state(record.entity);
+  std::optional<Side> recorder = recorder_of(record);
+  if (context_.guard().screens() && !avoid_barred(record.entity, recorder)) [[unlikely]] {
+    unrecovered_.keep_whole_log();
+    if (has_state) return life_.not_recovered(turn, *known, "its state has crashed a host");
+    return unrecovered_.park(turn, record.entity, context_.guard().why_parked(record.entity));
+  }
   Entity* entity = has_state ? known : recover(turn, record.entity, known, recorder);
   if (entity != nullptr && recorder && entity->side() != *recorder)
     entity = switch_to(turn, *entity, *recorder);
@@ -140,6 +146,15 @@ std::optional<Side> Recovery::recorder_of(const journal::TurnRecord& record) con
   return std::nullopt;
 }
 
+// Replaces a generation that must not touch the entity's state with the one that the entity belongs to.
+// Returns false if that one is barred too.
+bool Recovery::avoid_barred(std::string_view id, std::optional<Side>& side) const {
+  const Generations& generations = context_.generations();
+  const Side own = generations.side_of(hash_of(id));
+  if (side && context_.guard().bars(id, generations[*side])) side = own;
+  return !context_.guard().bars(id, generations[side.value_or(own)]);
+}
+
 // Returns null, and parks the entity, if it can't switch.
 Entity* Recovery::switch_to(Turn& turn, Entity& entity, Side side) {
   if (side != context_.generations().side_of(entity.hash())) switches_.note_stray();
@@ -170,6 +185,7 @@ void Recovery::replay_state(Turn& turn, const journal::StoredState& state) {
   }
   DurableState& known = ShardEntities::durable(*entity);
   if (state.revision <= known.revision) return;
+  const WatchedState watch = context_.watched_state(state.entity);
   if (context_.generations().are_two()) {
     // The state may need the other generation, so it is loaded like that of an entity without an object.
     life_.destroy_object(*entity);
@@ -297,6 +313,7 @@ void Recovery::reloaded(Turn& turn) {
     Entity* entity = entities_.find(id, hash_of(id));
     Attachment* attachment = entity == nullptr ? nullptr : entities_.attachment_of(*entity);
     if (attachment == nullptr) return;
+    const WatchedState watch = context_.watched_state(id);
     context_.begin(turn, context_.start_of(SHOAL_PHASE_RECEIVE, *entity));
     turn.set_error(attachment->failure);
     if (has_object(attachment->mode)) {
@@ -304,7 +321,9 @@ void Recovery::reloaded(Turn& turn) {
       life_.destroy_object(*entity);
     }
     const Generations& generations = context_.generations();
-    if (generations.are_two()) snapshots_.adapt(turn, *entity, generations.side_of(entity->hash()));
+    const Side side = generations.side_of(entity->hash());
+    if (generations.are_two() && !context_.guard().bars(id, generations[side]))
+      snapshots_.adapt(turn, *entity, side);
     snapshots_.append_again(turn, *entity);
     if (std::exchange(attachment->is_retried, false)) return life_.end(*entity);
     life_.settle_failure(turn, *entity);

@@ -76,6 +76,7 @@ class Recovery {
   // A closing shard is discarding its entities. It neither creates nor reloads entities, and never opens.
   bool is_abandoned() const { return entities_.is_closing(); }
   std::optional<Side> recorder_of(const journal::TurnRecord& record) const;
+  bool avoid_barred(std::string_view id, std::optional<Side>& side) const;
   Entity* recover(Turn& turn, std::string_view id, Entity* entity, std::optional<Side> side);
   Entity* switch_to(Turn& turn, Entity& entity, Side side);
   void replay_entities(Turn& turn, const journal::Record& record, std::string_view bytes);

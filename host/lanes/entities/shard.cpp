@@ -41,7 +41,7 @@ shoal_status call_behaviour(const modules::EntityType& type, void* slot, Turn& t
 
 }  // namespace
 
-Shard::Shard(Options options) : context_(std::move(options), this) {}
+Shard::Shard(Options options) : context_(std::move(options), this) { follow_crashes(); }
 
 Shard::~Shard() { SHOAL_ASSERT(entities_.size() == 0); }
 
@@ -51,6 +51,9 @@ template <class Body, class MakeRetained>
 [[gnu::always_inline]] inline TurnResult Shard::receive(Turn& turn, Entity* entity, std::string_view id,
                                                         std::uint64_t hash, const Body& body,
                                                         MakeRetained&& make_retained) {
+  if (guard().screens()) [[unlikely]] {
+    if (const auto reason = guard().screen(turn); reason != DeadLetterReason::none) return {reason};
+  }
   const bool is_new = entity == nullptr || !entities_.is_made(*entity);
   if (is_new) {
     // An existing entity's partition was checked when it was created, so only a key's first record pays for
@@ -127,6 +130,8 @@ TurnResult Shard::run(Turn& turn, const shoal_record& record, const modules::Mes
     return {reason};
   Entity* entity = entities_.find(id, hash, guess);
   const auto make_retained = [&] { return Retained(record, message.number, tag); };
+  if (guard().is_gated()) [[unlikely]]
+    return defer_message(turn, entity, make_retained());
   if (is_suspended() && !blocks()) [[unlikely]]
     return keep_suspended(turn, id, make_retained());
   if (entity != nullptr && waiting_.has_to_wait(entities_.attachment_of(*entity))) [[unlikely]]
@@ -176,6 +181,8 @@ TurnResult Shard::run_request(Turn& turn, const Envelope& message, const Message
   Entity* entity = entities_.find(message.id(), message.hash(), guess);
   if (entity == nullptr && message.only_if_active()) return {DeadLetterReason::not_active};
   const auto make_retained = [&] { return Retained(message); };
+  if (guard().is_gated()) [[unlikely]]
+    return defer_message(turn, entity, make_retained());
   if (entity != nullptr && waiting_.has_to_wait(entities_.attachment_of(*entity))) [[unlikely]]
     return waiting_.add(turn, *entity, make_retained());
   return receive(turn, entity, message.id(), message.hash(), body, make_retained);
@@ -187,11 +194,18 @@ TurnResult Shard::run(Turn& turn, const AskReply& reply) {
   const std::uint64_t hash = hash_of(reply.asker_id);
   Entity* entity = entities_.find(reply.asker_id, hash);
   const auto make_retained = [&] { return Retained(reply); };
+  if (guard().is_gated()) [[unlikely]] {
+    // A stopping entity runs no queued message, but may need the reply in order to stop.
+    const Attachment* attachment = entity == nullptr ? nullptr : entities_.attachment_of(*entity);
+    if (attachment == nullptr || attachment->mode != EntityMode::stopping)
+      return defer_message(turn, entity, make_retained());
+  }
   if (is_suspended() && !blocks()) [[unlikely]]
     return keep_suspended(turn, reply.asker_id, make_retained());
   if (entity != nullptr && !entities_.is_active(*entity)) [[unlikely]]
     return waiting_.add(turn, *entity, make_retained());
   if (entity != nullptr && blocks()) {
+    if (const auto reason = guard().screen(turn); reason != DeadLetterReason::none) return {reason};
     waiting_.add_own(*entity, make_retained());
     return {DeadLetterReason::none, true};
   }
@@ -234,6 +248,51 @@ std::optional<std::uint64_t> Shard::find_backlog(const EntityRef& ready) const {
 
 void Shard::refused(const Retained& retained) const { requests().forget(retained.envelope()); }
 
+// Whether the entity is parked is decided when its turn is due, because a rollback may unpark it.
+[[gnu::noinline]] TurnResult Shard::defer_message(Turn& turn, Entity* entity, Retained retained) {
+  if (guard().is_type_suspended() && retained.is_message() && retained.envelope().reply_to().somebody()) {
+    turn.set_error(why_suspended(type().name));
+    return {DeadLetterReason::suspended};
+  }
+  const std::string_view entity_id = to_view(turn.abi()->entity_id);
+  const auto reason = entity == nullptr ? life_.check_new(turn, entity_id) : DeadLetterReason::none;
+  if (reason != DeadLetterReason::none && reason != DeadLetterReason::parked) return {reason};
+  return waiting_.defer(turn, entity, entity_id, std::move(retained));
+}
+
+void Shard::follow_crashes() {
+  const CrashBoard* board = context_.shared_state->crashes;
+  if (board == nullptr || board->version() == 0) return;
+  guard().follow(*board->list(), generations(), rollout_.reached());
+  recover_unparked();
+}
+
+void Shard::recover_unparked() {
+  if (!unrecovered_.needs_whole_log() || !takes_messages() || !recovery_.may_retry_parked() ||
+      !guard().take_lifted())
+    return;
+  checkpoint_.start_over();
+  recovery_.retry_parked();
+}
+
+const Retained* Shard::next_waiting(const EntityRef& ready) {
+  const Attachment* attachment = life_.prepare_waiting(ready);
+  return attachment == nullptr ? nullptr : &attachment->waiting.front();
+}
+
+Retained Shard::take_deferred(const EntityRef& ready) {
+  return waiting_.take(*entities_.attachment_of(*entities_.at(ready)));
+}
+
+void Shard::make_ready(const EntityRef& ready) {
+  if (const Entity* entity = entities_.at(ready)) waiting_.make_ready(*entity);
+}
+
+std::string_view Shard::id_of(const EntityRef& ref) const {
+  const Entity* entity = entities_.at(ref);
+  return entity == nullptr ? std::string_view() : entity->id();
+}
+
 void Shard::write_states() {
   if (!states_.is_store_open()) return;
   states_.write();
@@ -272,12 +331,16 @@ void Shard::throw_away(const DropWaiting& drop) {
   states_.clear();
   unrecovered_.clear();
   rollout_.restart();
+  guard().set_traced(false);
+  deferred().queue.clear();
+  deferred().has_reminder = false;
 }
 
 Result<std::string> Shard::describe(std::string_view id) const {
   const Entity* entity = entities_.find(id, hash_of(id));
   if (entity == nullptr || !entities_.is_active(*entity)) return context_.not_active();
   const WatchedTurn watch = context_.watched(id);
+  const WatchedState access = context_.watched_state(id);
   return describe_slot(context_.type_of(*entity), ShardEntities::slot(*entity));
 }
 
@@ -286,8 +349,12 @@ bool Shard::is_inactive(std::string_view id) const {
 }
 
 Result<std::string> Shard::describe(const Turn& turn, const journal::ReadState& state) const {
+  const Side side = generations().side_of(hash_of(state.entity));
+  if (guard().bars(state.entity, generations()[side]))
+    return error(ErrorCode::refused, std::string(guard().why_parked(state.entity)));
   const WatchedTurn watch = context_.watched(state.entity);
-  return switches_.describe(turn, state, generations().side_of(hash_of(state.entity)));
+  const WatchedState access = context_.watched_state(state.entity);
+  return switches_.describe(turn, state, side);
 }
 
 void Shard::describe(std::string_view id, OnDescribed done) {

@@ -67,7 +67,9 @@ class Shard {
   void set_decision(DecisionStamp decision) { first_decision_ = decision_ = decision; }
   void renew(DecisionStamp decision) { decision_ = decision; }
   bool takes_messages() const { return is_open() && !is_closing() && !is_suspended(); }
-  bool takes_records() const { return journal() == nullptr || (journal()->is_open() && !journal()->holds()); }
+  bool takes_records() const {
+    return journal() == nullptr || (journal()->is_open() && !journal()->holds() && !deferred().is_listed);
+  }
   // Whether so many of the shard's tells or asks are outstanding that it must pause consuming Kafka records.
   bool waits_for_receivers() const {
     const ShardSharedState& lane = *context_.shared_state;
@@ -149,6 +151,23 @@ class Shard {
   // request, its sender may then retry it.
   void refused(const Retained& retained) const;
 
+  // --- Crashes (see ../crashes.md)
+  CrashGuard& guard() const { return context_.guard(); }
+  DeferredTurns& deferred() const { return context_.deferred(); }
+  void defer(const DeferredTurn& turn) const { context_.defer(turn); }
+  bool is_paused() const { return context_.is_paused(); }
+  // Updates the guard after a change in the list of crashes or in the type's generations.
+  void follow_crashes();
+  // Reads unparked entities from the log if their recovery was skipped.
+  void recover_unparked();
+  // Returns the message that the entity could run next, or null. `take_deferred` then dequeues it.
+  const Retained* next_waiting(const EntityRef& ready);
+  Retained take_deferred(const EntityRef& ready);
+  // Schedules the entity's queued messages. Does nothing if the entity is gone.
+  void make_ready(const EntityRef& ready);
+  // Empty if the entity is gone.
+  std::string_view id_of(const EntityRef& ref) const;
+
   // --- Module replacement
   // Called before the generation (loaded module version) that `side` selects is unloaded.
   // Requires: no entity uses that generation.
@@ -207,6 +226,7 @@ class Shard {
  private:
   DeadLetterReason admit(Turn& turn, const shoal_record& record, const modules::MessageType& known,
                          std::uint64_t hash) const;
+  TurnResult defer_message(Turn& turn, Entity* entity, Retained retained);
   TurnResult run_request(Turn& turn, const Envelope& message, const MessageBody& body, Entity* guess);
   TurnResult receive_or_keep(Turn& turn, const Envelope& message, const MessageBody& body, Entity* guess);
   TurnResult keep_suspended(Turn& turn, std::string_view id, Retained retained);

@@ -17,6 +17,11 @@ ShardContext::ShardContext(ShardOptions options, Shard* shard)
   if (journal) journal->set_module_version(generations().old_type().module_version);
 }
 
+void ShardContext::defer(const DeferredTurn& turn) const {
+  deferred_.queue.push_back(turn);
+  if (!std::exchange(deferred_.is_listed, true)) enlist(ShardList::deferring);
+}
+
 void ShardContext::direct_outputs(Turn& turn) const {
   if (journal) return turn.set_tag(journal->begin(turn));
   turn.send_to(shared_state->outputs, nullptr);

@@ -13,6 +13,7 @@
 #include "host/lanes/durable/shard_journal.hpp"
 #include "host/lanes/entities/attachment.hpp"
 #include "host/lanes/entities/blocking_port.hpp"
+#include "host/lanes/entities/crash_guard.hpp"
 #include "host/lanes/entities/entity_table.hpp"
 #include "host/lanes/entities/shard_shared_state.hpp"
 #include "host/lanes/entities/type_policy.hpp"
@@ -88,6 +89,13 @@ class ShardContext : public ShardOptions {
   std::size_t& open_asks() const { return volatile_->open_asks; }
   // Adds the shard to one of the lane's work lists.
   void enlist(ShardList list) const { shared_state->lists[list].push_back(shard_); }
+  CrashGuard& guard() const { return guard_; }
+  DeferredTurns& deferred() const { return deferred_; }
+  void defer(const DeferredTurn& turn) const;
+  // Whether the shard must not start or passivate entities: it is held, or a traced turn is running alone.
+  bool is_paused() const {
+    return guard_.is_gated() && (guard_.is_held() || journal->crashes().trace().holds_lock());
+  }
 
   // Every call into a behaviour starts here.
   [[gnu::always_inline]] void begin(Turn& turn, const TurnStart& start) const {
@@ -105,6 +113,10 @@ class ShardContext : public ShardOptions {
   [[gnu::always_inline]] WatchedTurn watched(std::string_view entity_id) const {
     return {shared_state->turn_watch, type_number, entity_id, id};
   }
+  // Attributes a crash to the entity's state for as long as the returned object exists.
+  WatchedState watched_state(std::string_view entity_id) const {
+    return {shared_state->turn_watch, {&generations()[generations().side_of(0)], id, entity_id}};
+  }
 
   EntityRef ref_of(const Entity& entity) const {
     return {type_number, id, entity.block(), entity.incarnation()};
@@ -117,7 +129,8 @@ class ShardContext : public ShardOptions {
     return {.phase = SHOAL_PHASE_REPLY,
             .shard = id,
             .entity_id = reply.asker_id,
-            .tag = journal ? 0 : reply.cause};
+            .tag = journal ? 0 : reply.cause,
+            .reply = &reply};
   }
   MessageBody body_of(const shoal_record& record, const modules::MessageType& message) const;
   // Requires: `retained` is not a reply.
@@ -131,6 +144,8 @@ class ShardContext : public ShardOptions {
  private:
   Shard* shard_;
   std::unique_ptr<VolatileLedgers> volatile_;  // null if the shard has a journal
+  mutable CrashGuard guard_{type_number, id, policy.parked};
+  mutable DeferredTurns deferred_;
 };
 
 [[gnu::always_inline]] inline void ShardContext::prepare(Turn& turn, const Entity& entity,

@@ -22,6 +22,7 @@ enum class ShardList : std::uint8_t {
   resending,      // some of the shard's outputs are unacknowledged
   acknowledging,  // the shard has received tells since the last commit, and must acknowledge them
   leaving,        // the shard wants to release its log, but cannot yet
+  deferring,      // the shard has deferred turns (see CrashGuard)
   to_claim,       // the shard will try again to take ownership of its log
 };
 

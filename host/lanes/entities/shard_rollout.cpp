@@ -117,6 +117,7 @@ void ShardRollout::visit(Turn& turn, std::uint32_t block) {
     visit_on_thread(entity);
   } else {
     const WatchedTurn watch = context.watched(entity.id());
+    const WatchedState access = context.watched_state(entity.id());
     context.begin(turn, context.start_of(SHOAL_PHASE_CONSTRUCT, entity));
     const Result<Entity*> switched = needs_.switches.switch_entity(turn, entity);
     if (switched) return;

@@ -56,6 +56,11 @@ class ShardRollout {
   // Whether this object is writing the shard's checkpoint. The lane's periodic checkpointing then skips the
   // shard.
   bool writes_checkpoint() const { return step_ == Step::earlier_checkpoint || step_ == Step::checkpoint; }
+  CrashGuard::Progress reached() const {
+    if (!is_settled_) return CrashGuard::Progress::switching;
+    return stuck_active_.count + stuck_stored_.count > 0 ? CrashGuard::Progress::stuck
+                                                         : CrashGuard::Progress::finished;
+  }
   // Adds the shard's progress to the progress of its type. Requires: Generations::is_switching().
   void report(RolloutProgress& progress) const;
 

@@ -14,6 +14,7 @@
 #include "host/lanes/messages/outputs.hpp"
 #include "host/lanes/telemetry/log_bound.hpp"
 #include "host/lanes/telemetry/turn_watch.hpp"
+#include "host/lanes/turns/crash_board.hpp"
 #include "journal/lane_store.hpp"
 
 namespace shoal::lanes {
@@ -45,7 +46,9 @@ struct ShardSharedState {
   bool is_store_stuck = false;          // a write to the state store has failed, and is being retried
   // Lets other threads see which entity's handler the lane is running.
   TurnWatch turn_watch;
-  LogBound stop_timeout_lines;  // limits the log lines about entities that did not stop in time
+  LogBound stop_timeout_lines;          // limits the log lines about entities that did not stop in time
+  LogBound trace_lines;                 // limits the log lines about shards whose turns are traced
+  const CrashBoard* crashes = nullptr;  // may be null
 };
 
 }  // namespace shoal::lanes

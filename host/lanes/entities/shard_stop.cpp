@@ -17,7 +17,9 @@ bool stops_already(const Attachment& attachment) {
 }  // namespace
 
 bool ShardStop::send_stop_messages(Turn& turn, const std::function<bool()>& may_go_on) {
-  if (!context_.policy.stop_message || !context_.is_open() || context_.is_suspended()) return true;
+  if (!context_.policy.stop_message || !context_.is_open() || context_.is_suspended() ||
+      context_.guard().is_held())
+    return true;
   for (; next_untold_block_ < entities_.block_count(); ++next_untold_block_) {
     if (!may_go_on()) return false;
     Entity* entity = entities_.in_block(next_untold_block_);

@@ -7,6 +7,8 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <set>
+#include <string>
 #include <string_view>
 #include <utility>
 
@@ -26,6 +28,8 @@ enum class Durability : std::uint8_t {
   events,  // the events that the entity has persisted
 };
 
+using EntityIds = std::set<std::string, std::less<>>;
+
 // The policy is read-only after the type is opened.
 struct TypePolicy {
   Durability durability = Durability::none;
@@ -44,6 +48,7 @@ struct TypePolicy {
   std::optional<MessageNumber> stop_message;
   std::chrono::milliseconds stop_timeout{10'000};  // after this time, the host stops the entity itself
   FailurePolicy failure;
+  std::shared_ptr<const EntityIds> parked{};  // the entities that the configuration parks; null if none
   RequestWindow::Options requests;
   // These two settings apply only to a blocking type, which runs in its own thread pool.
   std::uint32_t blocking_threads = 16;
@@ -91,13 +96,18 @@ class TypeMemory {
   FailureBudget::Answer failed(std::string_view id, std::string_view reason, std::int64_t now_ms,
                                std::uint64_t random) {
     const FailureBudget::Answer answer = failures.failed(id, reason, now_ms, random);
-    show(counters_->parked, failures.parked());
+    show(counters_->parked, failures.parked() + guarded_);
     return answer;
   }
   bool unpark(std::string_view id) {
     const bool was_parked = failures.is_parked(id) && failures.reset(id);
-    show(counters_->parked, failures.parked());
+    show(counters_->parked, failures.parked() + guarded_);
     return was_parked;
+  }
+  // Sets the number of entities that crashes or the configuration have parked.
+  void set_guarded(std::uint64_t parked) {
+    guarded_ = parked;
+    show(counters_->parked, failures.parked() + guarded_);
   }
 
   Generations generations;
@@ -109,6 +119,7 @@ class TypeMemory {
   }
 
   std::uint64_t entities_ = 0;
+  std::uint64_t guarded_ = 0;
   std::size_t retained_bytes_ = 0;
   std::size_t retained_message_bytes_ = 0;
   std::shared_ptr<TypeCounters> counters_;

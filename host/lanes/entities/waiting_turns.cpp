@@ -8,12 +8,14 @@
 
 namespace shoal::lanes {
 
-// Every message of a blocking type is queued, so an empty queue has to accept even a large one.
-bool WaitingTurns::has_capacity(Turn& turn, const Retained& retained, std::size_t entity_bytes) const {
-  const std::size_t bytes = context_.blocks() && entity_bytes == 0
+// Every message of a blocking type is queued, so an empty queue has to accept even a large one. Without
+// `entity_bytes`, only the type's limit applies.
+bool WaitingTurns::has_capacity(Turn& turn, const Retained& retained,
+                                std::optional<std::size_t> entity_bytes) const {
+  const std::size_t bytes = !entity_bytes || (context_.blocks() && *entity_bytes == 0)
                                 ? std::min(retained.bytes(), retained_bytes_max)
                                 : retained.bytes();
-  const RetainedBytes now{entity_bytes, context_.memory->retained_message_bytes()};
+  const RetainedBytes now{entity_bytes.value_or(0), context_.memory->retained_message_bytes()};
   if (!retained.is_message() || now.has_capacity_for(bytes)) return true;
   turn.set_error("too many messages are queued for the entity, or for its type");
   return false;
@@ -21,7 +23,8 @@ bool WaitingTurns::has_capacity(Turn& turn, const Retained& retained, std::size_
 
 TurnResult WaitingTurns::add(Turn& turn, Entity& entity, Retained retained) const {
   Attachment& attachment = *entities_.attachment_of(entity);
-  if (!has_capacity(turn, retained, attachment.retained_bytes)) return {DeadLetterReason::overloaded};
+  const auto bytes = attachment.has_deferred ? std::nullopt : std::optional(attachment.retained_bytes);
+  if (!has_capacity(turn, retained, bytes)) return {DeadLetterReason::overloaded};
   push(attachment, std::move(retained));
   if (context_.blocks() && attachment.waiting.size() == 1) make_ready(entity);
   return {DeadLetterReason::none, true};
@@ -41,9 +44,23 @@ TurnResult WaitingTurns::add_first(Turn& turn, std::string_view id, std::uint64_
   return add(turn, entity, std::move(retained));
 }
 
+TurnResult WaitingTurns::defer(Turn& turn, Entity* entity, std::string_view id, Retained retained) {
+  if (!has_capacity(turn, retained, std::nullopt)) return {DeadLetterReason::overloaded};
+  if (entity == nullptr) {
+    entity = &entities_.insert(id, hash_of(id));
+    entities_.attach(*entity).mode = EntityMode::backing_off;
+  }
+  Attachment& attachment = entities_.attach(*entity);
+  attachment.has_deferred = true;
+  push(attachment, std::move(retained));
+  context_.defer(context_.ref_of(*entity));
+  return {DeadLetterReason::none, true};
+}
+
 Retained WaitingTurns::take(Attachment& attachment) const {
   Retained retained = std::move(attachment.waiting.front());
   attachment.waiting.pop_front();
+  if (attachment.waiting.empty()) attachment.has_deferred = false;
   attachment.retained_bytes -= retained.bytes();
   context_.memory->retained_gone(retained);
   if (context_.blocks()) context_.blocking->waits_no_more(retained.bytes());

@@ -11,6 +11,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string_view>
 
 #include "host/lanes/entities/shard_context.hpp"
@@ -36,6 +37,8 @@ class WaitingTurns {
   TurnResult add(Turn& turn, Entity& entity, Retained retained) const;
   // Queues the first message of a blocking entity, which has no object until a pool thread constructs it.
   TurnResult add_first(Turn& turn, std::string_view id, std::uint64_t hash, Retained retained);
+  // Queues a message of a gated shard (see CrashGuard). `entity` may be null.
+  TurnResult defer(Turn& turn, Entity* entity, std::string_view id, Retained retained);
   // Dequeues the oldest message. Requires: the queue is not empty.
   Retained take(Attachment& attachment) const;
   // Undoes `take`.
@@ -55,7 +58,7 @@ class WaitingTurns {
   void make_ready(const Entity& entity) const;
 
  private:
-  bool has_capacity(Turn& turn, const Retained& retained, std::size_t entity_bytes) const;
+  bool has_capacity(Turn& turn, const Retained& retained, std::optional<std::size_t> entity_bytes) const;
   void push(Attachment& attachment, Retained retained) const;
 
   const ShardContext& context_;

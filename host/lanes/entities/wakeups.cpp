@@ -32,10 +32,17 @@ TurnResult Wakeups::run_reminder(Turn& turn, const Reminders::Due& due) {
   return result.reason == DeadLetterReason::parked ? TurnResult{} : result;
 }
 
+bool Wakeups::can_remind(std::string_view id) const {
+  const Entity* entity = entities_.find(id, hash_of(id));
+  if (entity == nullptr) return !snapshots_.is_in_store(nullptr, id, hash_of(id));
+  return !waiting_.has_to_wait(entities_.attachment_of(*entity));
+}
+
 // If `entity` is null, it is created.
 TurnResult Wakeups::remind(Turn& turn, Entity* entity, const Reminders::Due& due, std::uint64_t hash) {
   const WatchedTurn watch = context_.watched(due.entity);
   context_.begin(turn, {.phase = SHOAL_PHASE_REMINDER, .shard = context_.id, .entity_id = due.entity});
+  if (context_.guard().is_parked(due.entity)) return {DeadLetterReason::parked};
   const bool is_new = entity == nullptr;
   if (is_new) {
     if (const auto reason = life_.check_new(turn, due.entity); reason != DeadLetterReason::none)
@@ -138,6 +145,7 @@ void Wakeups::returned(Turn& turn, Entity& entity, journal::SharedState state) {
   attachment.mode = EntityMode::backing_off;
   attachment.mode_due = {};
   if (!attachment.waiting.empty()) return waiting_.make_ready(entity);
+  const WatchedTurn watch = context_.watched(entity.id());
   context_.begin(turn, context_.start_of(SHOAL_PHASE_RECEIVE, entity));
   make_active(turn, entity);
 }

@@ -35,6 +35,8 @@ class Wakeups {
   // Runs a reminder, and first activates the entity if necessary. If the reminder cannot run, or its handler
   // fails, the reminder is retried later. `due` must outlive the turn (the handler's run).
   TurnResult run_reminder(Turn& turn, const Reminders::Due& due);
+  // False if `run_reminder` would only postpone a reminder of this entity.
+  bool can_remind(std::string_view id) const;
 
   // Called after recovery, and does nothing unless the type remembers entities. Replaying the log may have
   // created entities that had stopped and so are no longer remembered; these are removed from memory.

@@ -102,7 +102,8 @@ std::optional<SourceReader::Batch> SourceReader::take_from(LanePartition& partit
 }
 
 PauseReason SourceReader::pause_reason(const LanePartition& partition) const {
-  if (held_ || partition.failed || partition.is_leaving) return PauseReason::held;
+  if (held_ || partition.failed || partition.is_leaving || partition.shard->guard().is_held())
+    return PauseReason::held;
   if (!partition.shard->takes_records()) return PauseReason::journal;
   if (!partition.is_assigned() || partition.shard->is_suspended()) return PauseReason::held;
   if (partition.shard->waits_for_receivers()) return PauseReason::receivers;

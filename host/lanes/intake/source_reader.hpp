@@ -48,8 +48,9 @@ struct SourcePlan {
   // If true, a record whose key belongs to another partition pauses its partition. If false, such a record
   // becomes a dead letter.
   bool holds_misplaced = true;
-  bool is_held = false;         // if true, nothing is read before `resume`
-  bool follows_shards = false;  // the partitions move between hosts with their shards
+  bool refuses_crashing = true;  // if false, a record that has crashed a host runs again
+  bool is_held = false;          // if true, nothing is read before `resume`
+  bool follows_shards = false;   // the partitions move between hosts with their shards
   std::chrono::milliseconds commit_interval{1'000};
   // Offsets are recommitted at this interval even if unchanged, because Kafka deletes the offsets of a group
   // without members after `offsets.retention.minutes` without a commit.

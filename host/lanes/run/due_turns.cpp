@@ -18,6 +18,7 @@ void DueTurns::run_reminders() {
   const std::size_t share = std::max<std::size_t>(reminders_a_tick / ctx_.shards.durable().size(), 1);
   for (const auto& [key, durable] : ctx_.shards.durable()) {
     Shard& shard = *durable.shard;
+    if (shard.guard().is_gated()) continue;  // CrashRun runs its reminders
     for (std::size_t ran = 0; ran < share && takes_turns(shard); ++ran) {
       if (!outflow_.prepare_own_turn()) return;
       const auto due = shard.journal()->reminders().due(now_ms);

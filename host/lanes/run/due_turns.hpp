@@ -28,7 +28,8 @@ class DueTurns {
  private:
   void start_remembered(const LaneType& type);
   bool takes_turns(const Shard& shard) const {
-    return shard.is_open() && !shard.is_blocked() && !ctx_.shards.durable(shard).is_closing;
+    return shard.is_open() && !shard.is_blocked() && !shard.is_paused() &&
+           !ctx_.shards.durable(shard).is_closing;
   }
 
   LaneContext& ctx_;

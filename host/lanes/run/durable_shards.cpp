@@ -6,6 +6,8 @@
 #include <utility>
 
 #include "host/lanes/ledgers/backoff.hpp"
+#include "host/lanes/run/crash_run.hpp"
+#include "host/lanes/run/lane_checkpoints.hpp"
 #include "host/lanes/turns/dead_letter_record.hpp"
 #include "shoal/base/assert.hpp"
 
@@ -96,6 +98,7 @@ bool DurableShards::poll() {
   replay();
   if (ctx_.log->poll(*this)) came = true;
   if (ctx_.store != nullptr && ctx_.store->poll(*this)) came = true;
+  if (std::exchange(has_crash_notes_, false)) commit_checkpoints(ctx_);
   if (came) outflow_.release();
   return came;
 }
@@ -181,6 +184,8 @@ bool DurableShards::replay_records(Shard& shard, std::string_view& bytes) {
     if (!shard.is_open()) {
       shard.journal()->replayed(*record.value(), bytes_of_record->size());
       if (is_log_too_new(shard)) break;
+      if (const auto* crashes = std::get_if<journal::Crashes>(&record.value()->body))
+        replay_crashes(ctx_, shard, *crashes);
     }
     shard.recovery().replay(ctx_.turn, *record.value(), *bytes_of_record);
   }
@@ -229,6 +234,8 @@ void DurableShards::open(Shard& shard) {
     return revoke(shard, After::nothing);
   }
   shard.journal()->recovered();
+  open_crash_log(ctx_, shard);
+  if (shard.journal()->log_ownership().has_uncommitted()) has_crash_notes_ = true;
   warn_of_newer_states(shard);
   ctx_.shards.durable(shard).claims_failed = 0;
   ctx_.shards.durable(shard).is_damaged = false;

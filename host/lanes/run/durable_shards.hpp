@@ -110,6 +110,7 @@ class DurableShards final : private journal::LogListener, private journal::Store
   std::uint64_t recovery_steps_ = 0;
   std::int64_t polled_ns_ = 0;
   bool is_ending_ = false;
+  bool has_crash_notes_ = false;  // a shard that has opened in this poll has appended to its CrashLog
 };
 
 // How long to wait for Kafka's delivery reports before a log closes. The log's next owner resends the output

@@ -20,7 +20,8 @@ constexpr std::int64_t unplaced_timeout_ns = 60'000 * ns_per_ms;
 bool is_turned_away(DeadLetterReason reason) {
   return reason == DeadLetterReason::parked || reason == DeadLetterReason::not_active ||
          reason == DeadLetterReason::overloaded || reason == DeadLetterReason::repeated ||
-         reason == DeadLetterReason::key_reused || reason == DeadLetterReason::no_shard;
+         reason == DeadLetterReason::key_reused || reason == DeadLetterReason::no_shard ||
+         reason == DeadLetterReason::suspended;
 }
 
 // Another core may have written the envelopes, and each holds the offset of the next. Without this prefetch,

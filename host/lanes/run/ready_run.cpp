@@ -86,7 +86,7 @@ void ReadyRun::run_mailbox(const EntityRef& ready) {
   outflow_.messages().settle_own(shard, shard.own_turns().run_stop_message(ctx_.turn, ready));
   while (const auto retained = shard.take_waiting(ready)) {
     run_retained(shard, ready, *retained);
-    if (!ctx_.slice.ends_with_turn()) continue;
+    if (!ctx_.slice.ends_with_turn() && !outflow_.must_release()) continue;
     if (const auto id_hash = shard.find_backlog(ready)) {
       ctx_.shared_state.ready.push_back(ready);
       unfinished_ = ctx_.shared_state.ready.size();

@@ -25,6 +25,8 @@ class ReadyRun {
   // when the entity stopped. Before that, passivates entities of shards that exceed their limit of active
   // entities.
   bool run_ready();
+  // Runs a message that was dequeued from the entity `ready`.
+  void run_retained(Shard& shard, const EntityRef& ready, const Retained& retained);
 
   // Resumes the suspended shards if the lease has been extended. Requires: `is_lease_expired` is set.
   void resume_if_leased();
@@ -33,7 +35,6 @@ class ReadyRun {
   std::optional<TimerQueue::Due> next_timer(std::int64_t now_ns);
   void run_mailbox(const EntityRef& ready);
   bool evict();
-  void run_retained(Shard& shard, const EntityRef& ready, const Retained& retained);
 
   LaneContext& ctx_;
   Outflow& outflow_;

@@ -58,8 +58,9 @@ bool RecordRun::take_batch() {
 }
 
 void RecordRun::begin_batch(SourceReader& reader, const SourceReader::Batch& batch) {
-  running_ = Running{&reader, batch.partition,  batch.records,
-                     0,       ctx_.steady_ns(), !batch.partition->plan.crashing.empty()};
+  running_ = Running{
+      &reader, batch.partition,  batch.records,
+      0,       ctx_.steady_ns(), batch.partition->shard->guard().screens() && reader.plan().refuses_crashing};
   for (std::size_t i = 0; i < batch.records.size(); ++i) hashes_[i] = hash_of(to_view(batch.records[i].key));
   batch.partition->shard->sample_keys(batch.records);
 }
@@ -108,10 +109,8 @@ bool RecordRun::run_batch() {
   }
   const std::uint64_t tag = tag_of(partition.origin, partition.ledger.next_ticket().value);
   TurnResult result;
-  if (running_->has_crashing && std::ranges::binary_search(partition.plan.crashing, Offset{record.offset}))
-      [[unlikely]] {
-    result = heading.shard->refuse(ctx_.turn, record, tag, DeadLetterReason::crashed,
-                                   "the process has crashed too often while handling this record");
+  if (running_->has_crashing && partition.shard->guard().has_crashed(record)) [[unlikely]] {
+    result = heading.shard->refuse(ctx_.turn, record, tag, DeadLetterReason::crashed, why_crashed);
   } else {
     result = heading.shard->run(ctx_.turn, record, *running_->message, heading.hash, heading.entity, tag);
   }

@@ -48,7 +48,7 @@ class RecordRun {
     std::span<shoal_record> records;
     std::size_t next;
     std::int64_t taken_ns;
-    bool has_crashing;  // the partition has records that are known to crash the process
+    bool has_crashing;  // the batch may have a record that is refused because it has crashed a host
     // The message type of the batch's records. The pointer is invalid while the batch is paused.
     const modules::MessageType* message = nullptr;
   };

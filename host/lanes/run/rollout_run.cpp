@@ -121,6 +121,7 @@ ShardRollout::Outcome RolloutRun::run_shard(Shard& shard, std::int64_t until_ns,
     if (shard.rollout().writes_checkpoint()) shard.rollout().restart();
     return Outcome::idles;
   }
+  if (shard.guard().halts_rollout()) return Outcome::idles;
   for (; steps_left > 0; --steps_left) {
     if (shard.rollout().writes_checkpoint() && (!ctx_.log->has_capacity() || outflow_.backlog().is_full()))
       return Outcome::waits;

@@ -25,6 +25,7 @@ shoal_status status_of(DeadLetterReason reason) {
     case DeadLetterReason::no_shard:
     case DeadLetterReason::shard_lost:
     case DeadLetterReason::home_lost:
+    case DeadLetterReason::suspended:
       return SHOAL_STATUS_UNAVAILABLE;
     case DeadLetterReason::not_active:
       return SHOAL_STATUS_NOT_ACTIVE;

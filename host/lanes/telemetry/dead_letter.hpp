@@ -27,13 +27,14 @@ enum class DeadLetterReason : std::uint8_t {
   nobody_waits,      // the reply's ask has already ended
   no_shard,          // the shard is not open on its worker thread, or is closing
   shard_lost,        // the shard lost its log before the message could run
-  crashed,           // the process has crashed too often while handling the record
+  crashed,           // a host has crashed while handling the record or message
   home_lost,         // the shard's host died, or was replaced without an orderly handover
   key_reused,        // the idempotency key was first used with another message or body
   unknown_message,   // the module version that runs the entity has no handler for the message
+  suspended,         // the type runs no turns after repeated crashes
 };
 
-inline constexpr std::size_t dead_letter_reasons = 22;
+inline constexpr std::size_t dead_letter_reasons = 23;
 
 // In a shard's log, an output name with this prefix stands for a dead-letter topic; no sink can have such a
 // name. The prefix alone marks a dead letter that has no topic, and so stays in the log.
@@ -85,6 +86,8 @@ constexpr std::string_view name_of(DeadLetterReason reason) {
       return "key_reused";
     case DeadLetterReason::unknown_message:
       return "unknown_message";
+    case DeadLetterReason::suspended:
+      return "suspended";
   }
   return "unknown";
 }

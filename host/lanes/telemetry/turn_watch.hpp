@@ -15,8 +15,13 @@
 #include <cstring>
 #include <optional>
 #include <string_view>
+#include <utility>
 
 #include "host/lanes/messages/entity_ref.hpp"
+
+namespace shoal::modules {
+struct EntityType;
+}
 
 namespace shoal::lanes {
 
@@ -37,6 +42,15 @@ class TurnWatch {
     // The first 64 bytes of the entity's id.
     std::string_view id() const { return {id_begin.data(), std::min(id_bytes, shown_id_bytes_max)}; }
   };
+
+  // Calls into an entity's code that are not a turn, such as replaying its events or saving its state.
+  struct StateAccess {
+    const modules::EntityType* type = nullptr;
+    ShardId shard;
+    std::string_view id;
+  };
+  // Null if there is none. [lane]
+  const StateAccess* state_access() const { return state_access_; }
 
   // Sets the context object that `turn()` returns. A Turn object is not one turn: it is reused for all turns
   // of the thread. [lane]
@@ -94,6 +108,8 @@ class TurnWatch {
   }
 
  private:
+  friend class WatchedState;
+
   static_assert(std::endian::native == std::endian::little);
   static constexpr std::uint64_t last_flag = std::uint64_t{1} << 31;  // an id's size never reaches this bit
   static constexpr std::size_t word_bytes = sizeof(std::uint64_t);
@@ -123,6 +139,7 @@ class TurnWatch {
   std::atomic<std::uint32_t> shard_{0};
   std::array<std::atomic<std::uint64_t>, id_words> words_{};
   const Turn* turn_ = nullptr;
+  const StateAccess* state_access_ = nullptr;
 };
 
 // A scope guard that registers a running turn in a TurnWatch. [lane]
@@ -138,6 +155,21 @@ class WatchedTurn {
  private:
   TurnWatch& watch_;
   std::uint64_t turn_;
+};
+
+// A scope guard that attributes a crash to an entity's state. Scopes may nest. [lane]
+class WatchedState {
+ public:
+  WatchedState(TurnWatch& watch, const TurnWatch::StateAccess& access)
+      : watch_(watch), access_(access), outer_(std::exchange(watch.state_access_, &access_)) {}
+  ~WatchedState() { watch_.state_access_ = outer_; }
+  WatchedState(const WatchedState&) = delete;
+  WatchedState& operator=(const WatchedState&) = delete;
+
+ private:
+  TurnWatch& watch_;
+  TurnWatch::StateAccess access_;
+  const TurnWatch::StateAccess* outer_;
 };
 
 }  // namespace shoal::lanes

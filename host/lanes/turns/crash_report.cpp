@@ -5,6 +5,7 @@
 #include <fcntl.h>
 #include <link.h>
 #include <poll.h>
+#include <setjmp.h>
 #include <signal.h>
 #include <string.h>
 #include <sys/prctl.h>
@@ -20,6 +21,7 @@
 #include <string_view>
 
 #include "host/lanes/turns/turn.hpp"
+#include "host/lanes/turns/turn_identity.hpp"
 #include "shoal/base/bytes.hpp"
 
 namespace shoal::lanes {
@@ -34,6 +36,11 @@ constexpr int report_timeout_ms = 10'000;
 int crash_file = -1;
 int crashed_modules_file = -1;
 bool (*await_log_lines)() = nullptr;
+std::uint64_t own_process = 0;
+std::array<char, crash_name_bytes_max + 1> own_member{};
+constinit std::atomic<int> notice_socket{-1};
+sigjmp_buf after_stack_walk;
+constinit std::atomic<bool> is_walking_stack{false};
 constinit std::atomic<pid_t> reporting_thread{0};
 constinit thread_local const TurnWatch* watch_of_thread = nullptr;
 
@@ -77,16 +84,15 @@ class Text {
   std::size_t size_ = 0;
 };
 
-void note_module(std::string_view sha256) {
-  timespec now{};
-  ::clock_gettime(CLOCK_REALTIME, &now);
+void note_module(std::string_view sha256, std::int64_t unix_ms) {
+  if (sha256.empty()) return;
   Text line;
-  line << std::int64_t{now.tv_sec} * 1'000 + now.tv_nsec / 1'000'000 << " " << sha256 << "\n";
+  line << unix_ms << " " << sha256 << "\n";
   line.write_to(crashed_modules_file);
 }
 
 // The name of a module's copy begins with the file's hash. `_dl_find_object` takes no lock.
-void note_module_on_stack() {
+[[gnu::noinline]] std::string_view walk_to_module() {
   constexpr std::size_t hash_digits = 64;
   std::array<void*, frames_max> frames{};
   const int count = ::backtrace(frames.data(), frames_max);
@@ -95,9 +101,20 @@ void note_module_on_stack() {
     if (::_dl_find_object(frame, &found) != 0) continue;
     const std::string_view path = found.dlfo_link_map->l_name;
     const std::string_view name = path.substr(path.rfind('/') + 1);
-    if (name.find_first_not_of("0123456789abcdef") == hash_digits)
-      return note_module(name.substr(0, hash_digits));
+    if (name.find_first_not_of("0123456789abcdef") == hash_digits) return name.substr(0, hash_digits);
   }
+  return {};
+}
+
+// Returns the hash of the innermost module on the stack, or an empty text. A corrupt stack faults again, and
+// the handler then jumps back here.
+[[gnu::noinline]] std::string_view module_on_stack() {
+  if (crashed_modules_file < 0) return {};
+  if (sigsetjmp(after_stack_walk, 1) != 0) return {};
+  is_walking_stack = true;
+  const std::string_view sha256 = walk_to_module();
+  is_walking_stack = false;
+  return sha256;
 }
 
 void add_turn(Text& text, const TurnWatch::Snapshot& current, const Turn& turn) {
@@ -108,7 +125,6 @@ void add_turn(Text& text, const TurnWatch::Snapshot& current, const Turn& turn) 
     text << "... (" << static_cast<std::int64_t>(current.id_bytes) << " bytes)";
   }
   if (const modules::EntityType* runs = turn.entity().type; runs != nullptr && runs->number == type.number) {
-    note_module(runs->generation->sha256());
     text << ", module " << runs->module_id << " " << runs->module_version;
   }
   if (const shoal_record* record = turn.abi()->record) {
@@ -121,13 +137,15 @@ void add_turn(Text& text, const TurnWatch::Snapshot& current, const Turn& turn) 
   }
 }
 
-void note_record(const shoal_record& record) {
-  timespec now{};
-  ::clock_gettime(CLOCK_REALTIME, &now);
-  Text line;
-  line << std::int64_t{now.tv_sec} << " " << record.offset << " " << std::int64_t{record.partition} << " "
-       << to_view(record.topic) << "\n";
-  line.write_to(crash_file);
+void publish_crash(const CrashView& crash) {
+  std::array<char, crash_bytes_max> bytes;
+  journal::FieldWriter writer(bytes.data());
+  put_crash(writer, crash);
+  const auto size = static_cast<std::size_t>(writer.end() - bytes.data());
+  [[maybe_unused]] const ssize_t written = ::write(crash_file, bytes.data(), size);
+  pollfd notice{notice_socket, POLLIN, 0};
+  if (::write(notice.fd, bytes.data(), size) > 0)
+    ::poll(&notice, 1, static_cast<int>(crash_notice_timeout.count()));
 }
 
 // A stalled reader of stderr must not keep the process alive.
@@ -136,15 +154,15 @@ void write_line(const Text& text) {
   if (::poll(&writable, 1, 0) == 1) text.write_to(STDERR_FILENO);
 }
 
-// Uses only async-signal-safe calls, and reads only what this thread itself has written.
-void report_crash(int signal) {
+void print_crash(int signal) {
   Text text;
   text << "shoal: SIG" << ::sigabbrev_np(signal) << " ends this process";
   const auto current = watch_of_thread == nullptr ? std::nullopt : watch_of_thread->current();
-  if (current) {
-    const Turn& turn = watch_of_thread->turn();
-    add_turn(text, *current, turn);
-    if (turn.abi()->record != nullptr) note_record(*turn.abi()->record);
+  if (const auto* access = watch_of_thread == nullptr ? nullptr : watch_of_thread->state_access()) {
+    text << " while it reads or writes a state of type " << access->type->name << ", entity ";
+    text.add_id(access->id.substr(0, TurnWatch::shown_id_bytes_max));
+  } else if (current) {
+    add_turn(text, *current, watch_of_thread->turn());
   } else {
     std::array<char, 16> thread{};
     ::prctl(PR_GET_NAME, thread.data());
@@ -153,8 +171,27 @@ void report_crash(int signal) {
   text << "\n";
   await_log_lines();
   write_line(text);
-  // Last, since a corrupt stack may end the process in here.
-  if (crashed_modules_file >= 0) note_module_on_stack();
+}
+
+// Uses only async-signal-safe calls, and reads only what this thread itself has written.
+void report_crash(const siginfo_t& info) {
+  timespec now{};
+  ::clock_gettime(CLOCK_REALTIME, &now);
+  const std::int64_t unix_ms = std::int64_t{now.tv_sec} * 1'000 + now.tv_nsec / 1'000'000;
+  std::optional<CrashView> crash;
+  if (watch_of_thread != nullptr) crash = running_code(*watch_of_thread);
+  print_crash(info.si_signo);
+  // During a switch, the stack shows which of the two generations has crashed.
+  std::string_view file = module_on_stack();
+  if (file.empty() && crash) file = crash->file;
+  note_module(file, unix_ms);
+  // A signal from another process may hit any turn.
+  if (!crash || (info.si_code <= 0 && info.si_pid != ::getpid())) return;
+  crash->process = own_process;
+  crash->unix_ms = unix_ms;
+  crash->member = own_member.data();
+  crash->file = file;
+  publish_crash(*crash);
 }
 
 // A bad module often crashes on several lanes at once. The first thread reports, and ends the process; the
@@ -162,31 +199,37 @@ void report_crash(int signal) {
 void on_crash(int signal, siginfo_t* info, void*) {
   pid_t first = 0;
   if (reporting_thread.compare_exchange_strong(first, ::gettid())) {
-    report_crash(signal);
+    report_crash(*info);
   } else if (first != ::gettid()) {
     ::poll(nullptr, 0, report_timeout_ms);
+  } else if (is_walking_stack.exchange(false)) {
+    ::siglongjmp(after_stack_walk, 1);
   }
   struct sigaction as_before {};
   as_before.sa_handler = SIG_DFL;
   ::sigaction(signal, &as_before, nullptr);
-  // A fault recurs when this returns, but a signal that was sent does not.
-  if (info->si_code <= 0) ::raise(signal);
+  // A fault recurs when this returns, but a trap or a signal that was sent does not.
+  if (info->si_code <= 0 || signal == SIGTRAP) ::raise(signal);
 }
 
 }  // namespace
 
-void report_crashes(const std::filesystem::path& file, bool (*await_log)()) {
-  await_log_lines = await_log;
-  crash_file = ::open(file.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
-  for (const int signal : {SIGSEGV, SIGABRT, SIGFPE, SIGBUS, SIGILL}) {
+void report_crashes(const CrashReporting& reporting) {
+  await_log_lines = reporting.await_log;
+  own_process = reporting.process;
+  reporting.member.copy(own_member.data(), crash_name_bytes_max);
+  crash_file = ::open(reporting.file.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
+  for (const int signal : {SIGSEGV, SIGABRT, SIGFPE, SIGBUS, SIGILL, SIGTRAP}) {
     struct sigaction action {};
     ::sigaction(signal, nullptr, &action);
     if ((action.sa_flags & SA_SIGINFO) != 0 || action.sa_handler != SIG_DFL) continue;
     action.sa_sigaction = on_crash;
-    action.sa_flags = SA_SIGINFO | SA_ONSTACK;
+    action.sa_flags = SA_SIGINFO | SA_ONSTACK | SA_NODEFER;
     ::sigaction(signal, &action, nullptr);
   }
 }
+
+void send_crash_notice_to(int socket) { notice_socket = socket; }
 
 void report_crashed_modules(const std::filesystem::path& file) {
   void* frame = nullptr;

@@ -28,9 +28,6 @@ struct PartitionPlan {
   // If the text is empty, consuming then begins at `start`. Otherwise the partition is paused, and the text
   // is shown as the reason.
   std::string lost_reason = {};
-  // The offsets, in ascending order, of records that have crashed the process. They become dead letters
-  // without running a handler.
-  std::vector<Offset> crashing{};
   // These two flags are set when a lane releases the partition. They say whether the partition is stopped
   // until a restart, and whether its topic was recreated.
   bool is_stopped = false;

@@ -20,6 +20,7 @@ void Turn::copy_call(const Turn& other) {
   abi_.now_ns = now_ns;
   entity_ = other.entity_;
   message_ = other.message_;
+  ask_reply_ = other.ask_reply_;
   tag_ = other.tag_;
 }
 

@@ -18,6 +18,7 @@
 #include "host/lanes/messages/hosts.hpp"
 #include "host/lanes/messages/outgoing_messages.hpp"
 #include "host/lanes/messages/outputs.hpp"
+#include "host/lanes/turns/ask_reply.hpp"
 #include "host/lanes/turns/catalogue.hpp"
 #include "host/lanes/turns/durable_turn.hpp"
 #include "host/lanes/turns/entity_changes.hpp"
@@ -54,6 +55,7 @@ struct TurnStart {
   // A correlation id that is attached to the emitted Kafka records and comes back in their delivery reports.
   // It identifies the consumed record or the log record that is waiting for these deliveries.
   std::uint64_t tag = 0;
+  const AskReply* reply = nullptr;  // set if the reply to an ask caused the turn
 };
 
 // The entity whose turn it is, and its current use of bounded resources.
@@ -115,6 +117,8 @@ class Turn {
   DurableTurn* durable() const { return durable_; }
   // Null unless a tell or an ask caused the turn.
   const Envelope* message() const { return message_; }
+  // Null unless the reply to an ask caused the turn.
+  const AskReply* ask_reply() const { return ask_reply_; }
   // Whether the turn's Kafka record or message is stashed, and so runs again later.
   bool stashes() const { return changed_ && changes_.stash && !dead_lettered_; }
   // Sets the entity types that turns may send to. The catalogue must outlive the turn.
@@ -231,6 +235,7 @@ class Turn {
   Mark mark_{};  // where the turn's outputs begin, if it has any
   TurnEntity entity_;
   const Envelope* message_ = nullptr;
+  const AskReply* ask_reply_ = nullptr;
   DurableTurn* durable_ = nullptr;
   std::uint64_t tag_ = 0;
   std::string error_;
@@ -268,6 +273,7 @@ inline void Turn::begin(const TurnStart& start) {
   abi_.shard = start.shard.value;
   abi_.expects_reply = start.message != nullptr && start.message->asker().somebody() ? 1 : 0;
   message_ = start.message;
+  ask_reply_ = start.reply;
   tag_ = start.tag;
   reset();
 }

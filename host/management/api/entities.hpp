@@ -133,7 +133,8 @@ struct ParkedEntity {
 inline void describe(Fields& fields, ParkedEntity& entity) {
   fields.name("Parked", "An entity that rejects messages after repeated failures, until it is unparked.");
   fields.add("id", entity.id, "The id, percent-encoded.").percent_encoded();
-  fields.add("since_ms", entity.since_ms, "When it was parked, in Unix time.");
+  fields.add("since_ms", entity.since_ms,
+             "When it was parked, in Unix time; 0 if the configuration parks it.");
   fields.add("failures", entity.failures, "Its failures within the type's window at that time.");
   fields.add("reason", entity.reason, "The cause of the last failure.");
 }

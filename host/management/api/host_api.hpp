@@ -131,6 +131,9 @@ class HostApi {
   // Changes a type's settings in all its shards until the host restarts, and returns the settings in effect.
   // Fails with `not_found` for an unknown type.
   virtual void change_type(std::string type, TypeChange change, Callback<TypeChange> done) = 0;
+  // Ends the suspension of a type after repeated crashes, in the whole cluster. Fails with `not_found` for an
+  // unknown type.
+  virtual void resume_type(std::string type, Callback<void> done) = 0;
 };
 
 }  // namespace shoal::management

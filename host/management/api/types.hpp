@@ -94,5 +94,16 @@ inline constexpr Endpoint<ChangeType, TypeSettings> change_type{{
     .errors = {500, 504},
 }};
 
+inline constexpr Endpoint<TypePath, Nothing> resume_type{{
+    .method = Method::post,
+    .path = "/v1/types/{type}/resume",
+    .id = "resumeType",
+    .summary = "Let a type that was suspended after repeated crashes run again on all hosts",
+    .access = Access::change,
+    .served_by = ServedBy::here,
+    .responses = {{{204, "The type is not suspended.", ResponseSpec::Body::none}}},
+    .errors = {500, 503, 504},
+}};
+
 }  // namespace endpoints
 }  // namespace shoal::management

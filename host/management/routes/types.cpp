@@ -16,6 +16,9 @@ void add_type_routes(Router& router, HostApi& host) {
     const auto convert = [type = request.type](TypeChange applied) { return TypeSettings{{type, applied}}; };
     host.change_type(request.type, request.change, respond.with<TypeChange>(convert));
   });
+  router.add(endpoints::resume_type, [&host](const TypePath& path, const Responder<Nothing>& respond) {
+    host.resume_type(path.type, respond.with<void>([] { return Nothing{}; }));
+  });
 }
 
 }  // namespace shoal::management

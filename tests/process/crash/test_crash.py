@@ -1,7 +1,6 @@
-"""Goal: a host that a module crashes says in whose turn, and by which record; a record that does so again
-and again becomes a dead letter where its source says so. Method: a real host whose module aborts, or
-overflows its stack, when a record of a mock cluster or a message tells it to; after each crash it is started
-again."""
+"""Goal: a host that a module crashes says in whose turn, and by which record; the same cause does not
+crash it again. Method: a real host whose module aborts, kills it or overflows its stack, when a record of a
+mock cluster or a message tells it to; after each crash it is started again."""
 
 import ctypes
 import os
@@ -19,6 +18,7 @@ from shoal_host import SHOAL, Host  # noqa: E402
 from waiting import wait_until  # noqa: E402
 
 MODULE = os.environ["SHOAL_TROUBLE_MODULE"]
+FRAGILE_MODULE = os.environ["SHOAL_FRAGILE_MODULE"]
 SECONDS = 60
 
 
@@ -54,30 +54,85 @@ class Crash(unittest.TestCase):
         self.addCleanup(cluster.kill)
         return wait_until(lambda: file.exists() and file.read_text(encoding="utf-8").strip(), "no cluster")
 
-    def test_a_record(self):
+    def source_of(self, csv, kind, message):
+        """The tables of a source whose records are the rows."""
         folder = self.make_host({}).folder
         bootstrap = self.start_cluster(folder)
         rows = folder / "orders.csv"
-        rows.write_text("id,how\na,not\nb c,overflow\nd,not\n", encoding="utf-8")
+        rows.write_text(csv, encoding="utf-8")
         feed = ["feed", "csv", str(rows), "--topic", "orders", "--key", "id", "--bootstrap", bootstrap]
         subprocess.run([SHOAL, *feed], check=True, capture_output=True, timeout=SECONDS)
-        source = {"name": "orders", "topics": ["orders"], "type": "trouble", "message": "crash"}
-        source |= {"dead_letter_topic": "letters", "start": "earliest", "crashing_records": "refuse"}
-        host = self.make_host({"kafka": {"bootstrap_servers": bootstrap}, "sources": [source]})
-        for _ in range(3):
-            host.start()
-            self.assertEqual(
-                "shoal: SIGSEGV ends this process in a turn of type trouble, entity b%20c, module trouble "
-                "1.2.3, caused by the record at offset 1 of orders/0",
-                host.last_words(signal.SIGSEGV),
-            )
+        source = {"name": "orders", "topics": ["orders"], "type": kind, "message": message}
+        source |= {"dead_letter_topic": "letters", "start": "earliest"}
+        return {"kafka": {"bootstrap_servers": bootstrap}, "sources": [source]}
+
+    def make_fragile(self, tables=None, **settings):
+        kind = {"durability": "events", "shards": 1, **settings}
+        own = {"modules": [{"path": FRAGILE_MODULE}], "journal": {"lease_ms": 100}, "types.fragile": kind}
+        return self.make_host(own | (tables or {}))
+
+    def add(self, host, entity, then="nothing", path="none"):
+        return host.ask("fragile", entity, "add", {"then": then, "path": str(path)})
+
+    def restart(self, host, number):
+        self.assertEqual(-number, host.process.wait(SECONDS), host.log())
+        host.disconnect()
+        return host.start()
+
+    def test_a_record(self):
+        host = self.make_host(self.source_of("id,how\na,not\nb c,overflow\nd,not\n", "trouble", "crash"))
+        host.start()
+        self.assertEqual(
+            "shoal: SIGSEGV ends this process in a turn of type trouble, entity b%20c, module trouble "
+            "1.2.3, caused by the record at offset 1 of orders/0",
+            host.last_words(signal.SIGSEGV),
+        )
         host.start_ready()
         finished = host.wait_finished(3)
         self.assertEqual((2, 1), (finished["done_total"], finished["dead_letters_total"]))
         self.assertEqual(1, host.status()["record_dead_letters"]["crashed"])
-        told = "the process crashed 3 times within a day while processing the record at offset 1 of orders/0"
-        host.says(told + ": it becomes a dead letter")
+        host.says("type trouble entity b%20c has crashed host test: the record becomes a dead letter")
         self.assertEqual(0, host.stop())
+
+    def test_a_retried_record_parks_its_blocking_entity(self):
+        tables = self.source_of("id,how\na,abort\n", "trouble-blocking", "crash")
+        tables["sources"][0]["crashing_records"] = "retry"
+        host = self.make_host(tables).start()
+        for _ in range(3):
+            self.restart(host, signal.SIGABRT)
+        host.wait(lambda: host.status()["record_dead_letters"].get("parked") == 1, "the record is refused")
+        self.assertIn("crashed a host 3 times", host.shoal("entity", "parked", "trouble-blocking")[1])
+
+    def test_a_tell_that_a_replayed_record_sends_again(self):
+        host = self.make_fragile(self.source_of("id,then,path\na,abort,x\na,not,x\n", "relay", "add")).start()
+        self.restart(host, signal.SIGABRT).wait(lambda: host.get("/readyz")[0] == 200, "it is ready")
+        host.wait_finished(2)
+        self.assertEqual((200, {"count": 2}), self.add(host, "a"))
+
+    def test_a_record_that_leaves_no_notice(self):
+        tables = self.source_of("id,then,path\na,not,x\na,kill,x\na,not,x\n", "fragile", "add")
+        host = self.make_fragile(tables).start()
+        for _ in range(4):
+            self.restart(host, signal.SIGKILL)
+        host.wait(lambda: '"count":2' in host.get("/v1/entities/fragile/a")[1], "the other records have run")
+        self.assertEqual(1, host.status()["record_dead_letters"]["crashed"])
+
+    def test_an_event_that_crashes_the_recovery(self):
+        host = self.make_fragile(parked=["listed"]).start_ready()
+        curse = host.folder / "curse"
+        self.assertEqual(200, self.add(host, "a", "curse", curse)[0])
+        host.kill()
+        curse.touch()
+        self.assertIn("a state of type fragile, entity a", host.start().last_words(signal.SIGABRT))
+        host.start().wait(lambda: self.add(host, "b")[0] == 200, "another entity runs")
+        self.assertIn("it has crashed a host", str(self.add(host, "a")))
+        self.assertIn("parked by the configuration", str(self.add(host, "listed")))
+        self.assertRegex(host.shoal("entity", "parked", "fragile")[1], r"\na .*\nlisted .*\n$")
+        host.wait(lambda: sum(one["parked"] for one in host.status()["types"]) == 2, "both are counted")
+        self.assertNotEqual(0, host.shoal("entity", "unpark", "fragile", "listed")[0])
+        curse.unlink()
+        self.assertEqual(0, host.shoal("entity", "unpark", "fragile", "a")[0])
+        self.assertEqual((200, {"count": 2}), self.add(host, "a"))
 
     def test_messages_and_a_signal_from_outside(self):
         host = self.make_host({}).start_ready()

@@ -6,7 +6,7 @@
 //   picky         `migrate` refuses a count of 13
 //   no-save, no-add, blocking, msgpack, spare
 //                 no state is saved; "add" is missing; turns may block; its codec differs; a second type
-//   abort-init, abort-migrate, hang-init, hang-add
+//   abort-init, abort-migrate, abort-add, hang-init, hang-add
 //   singleton     its static constructor aborts where a second copy is in the process
 
 #include <unistd.h>
@@ -87,6 +87,7 @@ struct Plain {
   SHOAL_FIELDS(Plain, count)
 
   void on(shoal::Context& ctx, const Add& add) {
+    if (has("abort-add")) std::abort();
     while (has("hang-add")) ::pause();
     reply(ctx, count += add.by, "");
   }

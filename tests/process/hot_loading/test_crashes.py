@@ -1,11 +1,18 @@
-"""Goal: a version that crashes its host is rolled back by the next start, unless its trial is over. Method:
-versions that abort in a turn, in `init` (on two threads at once) and in a switch; the real host is started
-again."""
+"""Goal: a version that crashes its host is rolled back, unless its trial is over, and one crash ends one
+member. Method: versions that abort in a turn, in `init` (on two threads at once) and in a switch, on real
+hosts."""
 
+import pathlib
 import signal
+import sys
 import unittest
 
-from tally_case import IDS, TallyCase
+from tally_case import IDS, TallyCase, without_core_dumps
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "cluster"))
+
+from cluster_hosts import PATIENT, Cluster  # noqa: E402
+from waiting import wait_until  # noqa: E402
 
 
 class Crashes(TallyCase):
@@ -60,6 +67,70 @@ class Crashes(TallyCase):
                 self.assertEqual(1, host.shoal("module", "load", self.file(version))[0])
                 self.restart_after_crash(host)
                 self.assert_rolled_back(host)
+
+    def suspend(self, host, entities):
+        for entity in entities:
+            host.wait(lambda: host.ask("tally", "bystander", "look")[0] == 200, "the type runs")
+            host.shoal("tell", "tally", entity, "crash", "{}")
+            self.assertEqual(-signal.SIGABRT, host.process.wait(60), host.log())
+            host.disconnect()
+            host.start()
+        host.wait(lambda: "type resume tally" in str(host.ask("tally", "a", "look")), "it is suspended")
+        code, out, _ = host.shoal("status")
+        self.assertEqual((10, True), (code, "type tally is suspended" in out), out)
+
+    def test_a_suspension_ends_by_command_or_with_a_new_version(self):
+        host = self.start()
+        self.suspend(host, IDS[:5])
+        self.assertEqual(0, host.shoal("tell", "tally", "a", "crash", "{}")[0])
+        self.assertEqual(503, host.ask("tally", "a", "look")[0])
+        host.shoal("type", "resume", "tally")
+        self.restart_after_crash(host)  # the tell has waited
+        self.suspend(host, IDS[5:9])
+        self.load(host, "2")
+        host.wait(lambda: host.ask("tally", "a", "look")[0] == 200, "the type runs")
+        self.assert_all(host, 1, "2")
+
+
+class CrashesInACluster(TallyCase):
+    """Nobody restarts the member that crashes."""
+
+    def setUp(self):
+        super().setUp()
+        tables = self.tables("1")
+        tables["journal"]["directory"] = str(self.files / "journal")
+        tables["sharding"] = {"quiet_ms": 0, "cooldown_ms": 0, "plan_interval_ms": 100}
+        cluster = Cluster("abc", cluster=PATIENT, tables=tables, module_directories=[str(self.files)])
+        self.addCleanup(cluster.close)
+        self.hosts = cluster.hosts
+        for host in self.hosts:
+            host.enter = without_core_dumps
+        cluster.start().wait_up()
+        self.hosts[0].wait_shards("tally", dict.fromkeys("abc", 2))
+        self.assert_all(self.hosts[0], 1, "1")
+
+    def living(self):
+        return [host for host in self.hosts if host.process.poll() is None]
+
+    def ask_until_answered(self, message, body):
+        def answer():
+            try:
+                code, document = self.living()[0].ask("tally", IDS[0], message, body, key="once")
+            except OSError:
+                return None
+            return code not in (409, 503, 504) and (code, document)
+
+        return wait_until(answer, "the ask is answered", 120)
+
+    def test_the_message_does_not_run_again(self):
+        self.assertIn("a host crashed while handling it", str(self.ask_until_answered("crash", {})))
+        self.assertEqual(2, len(self.living()))
+
+    def test_the_message_runs_again_after_the_rollback(self):
+        self.load(self.hosts[0], "2 abort-add")
+        code, answer = self.ask_until_answered("add", {"by": 1})
+        self.assertEqual((200, "1", 2), (code, answer.get("version"), answer.get("changes")), answer)
+        self.assertEqual(2, len(self.living()))
 
 
 if __name__ == "__main__":

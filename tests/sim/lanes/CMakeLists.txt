@@ -3,6 +3,7 @@ shoal_test(sim_lanes LABEL sim TIMEOUT 300 COMPUTES
            SOURCES lane_bugs.cpp lane_host.cpp lane_oracle.cpp lane_scenarios.cpp lane_world.cpp
                    lane_world_pipelines.cpp lane_world_quiet.cpp lane_world_replacements.cpp
                    lane_world_test.cpp machine_states.cpp memory_topics.cpp
+                   crashes/crash_world.cpp crashes/crash_world_test.cpp
                    moves/moves_test.cpp moves/moves_world.cpp
                    spoiled_log.cpp
            ONCE lane_planted_bugs_test.cpp moves/moves_planted_bugs_test.cpp

@@ -31,7 +31,6 @@ shoal_test(unit_host LABEL unit
     sharding/coordinator_log_test.cpp
     sources/cluster_type_test.cpp
     sources/commit_note_test.cpp
-    sources/crashed_records_test.cpp
     sources/group_watch_test.cpp
     sources/lazy_topic_test.cpp
     sources/log_identity_test.cpp

@@ -75,6 +75,7 @@ TEST(RecordCodecTest, EachKindComesBack) {
   comes_back(Closed{});
   comes_back(EntitiesStarted{entities});
   comes_back(EntitiesStopped{entities});
+  comes_back(Crashes{"crashes", "trace"});
 }
 
 TEST(RecordCodecTest, TheFieldsAreThoseThatWereGiven) {
@@ -170,7 +171,7 @@ TEST(RecordCodecTest, TheBytesStayWhatTheyAre) {
 
 TEST(RecordCodecTest, AnUnknownKindIsNamed) {
   std::string bytes = encoded(Closed{});
-  bytes[32] = 11;
+  bytes[32] = 12;
   EXPECT_EQ(header_of(bytes), std::nullopt);
   RecordDecoder decoder;
   EXPECT_FALSE(decoder.decode(bytes));

@@ -53,6 +53,7 @@ shoal_test(unit_host_lanes LABEL unit PARTS 24
     eviction/idle_census_test.cpp
     eviction/idle_sweep_test.cpp
     ledgers/ask_window_test.cpp
+    ledgers/crash_list_test.cpp
     ledgers/failure_budget_test.cpp
     ledgers/log_retention_test.cpp
     ledgers/offset_ledger_test.cpp

@@ -69,7 +69,6 @@ class LaneBatchesTest : public testing::Test {
     for (const auto& [partition, all] : bodies_) {
       source.partitions.push_back(
           {"topic", Partition{partition}, Offset{0}, dead_letters_, std::make_shared<PartitionCounters>()});
-      source.partitions.back().crashing = crashing_;
     }
     EXPECT_TRUE(lane_->open_source(source));
     return source;
@@ -108,7 +107,6 @@ class LaneBatchesTest : public testing::Test {
   std::vector<std::int32_t> taken_;  // partitions, in the order in which something was taken of them
   std::function<void()> on_take_;
   std::optional<OutputIndex> dead_letters_;
-  std::vector<Offset> crashing_;
   std::int64_t now_ns_ = 0;
   tests::TestDirectory directory_;
   tests::LogLines log_;
@@ -235,15 +233,6 @@ TEST_F(LaneBatchesTest, OfASchemaRegistrysFramingJsonIsRead) {
   EXPECT_THAT(shown.entries[0].detail, HasSubstr("Avro or Protobuf: write JSON to the topic, or"));
   EXPECT_EQ(shown.entries[1].detail,
             "message 'add': field 'by': expected an integer, found a string (at byte 16 of 17)");
-}
-
-TEST_F(LaneBatchesTest, ARecordThatCrashesTheProcessHasNoTurn) {
-  dead_letters_ = 1;
-  crashing_ = {Offset{1}, Offset{7}};
-  alerts_.mood = AlertSink::Mood::takes;
-  run({{0, {add(1), add(100), add(2)}}, {1, {add(1)}}});
-  EXPECT_THAT(alerts_.taken(), ElementsAre(testing::EndsWith(add(100))));
-  EXPECT_EQ(state_of("a0"), R"({"sum":3,"changes":2,"filling":""})");
 }
 
 // Though its first turn makes the entity, and its last one sends something.

@@ -208,6 +208,7 @@ class FakeHost : public HostApi {
     return std::exchange(dead_letter_page, DeadLetterPage{{}, dead_letter_page.last, 0});
   }
 
+  void resume_type(std::string, Callback<void> done) override { done(success()); }
   void change_type(std::string type, TypeChange change, Callback<TypeChange> done) override {
     changed_type = std::move(type);
     if (!change_result) return done(change_result.error());

@@ -272,6 +272,9 @@ class ScriptedHost : public HostApi {
   void change_type(std::string type, TypeChange change, Callback<TypeChange> done) override {
     done(answer_to(type, change));
   }
+  void resume_type(std::string type, Callback<void> done) override {
+    unpark_entity(std::move(type), "", std::move(done));
+  }
   void unpark_entity(std::string type, std::string, Callback<void> done) override {
     const auto found = codes.find(type);
     if (found == codes.end()) return done(success());

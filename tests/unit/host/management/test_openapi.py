@@ -136,7 +136,7 @@ class OpenApi(unittest.TestCase):
             body = json.dumps({member: name})
             if path == "/v1/types/{type}":
                 body = '{"active_entities_max": 5}'
-            if path.endswith(("/unpark", "/rollback", "/unload", "/forget")):
+            if path.endswith(("/unpark", "/resume", "/rollback", "/unload", "/forget")):
                 body = "{}"
             if path.endswith("/share"):
                 body = '{"share": 5, "allow": ["one-way"]}'
@@ -164,7 +164,7 @@ class OpenApi(unittest.TestCase):
             if str(status) not in operation["responses"]:
                 continue
             for name in names:
-                by_type = method == "GET" or path.endswith("/unpark") or path == "/v1/types/{type}"
+                by_type = method == "GET" or path.endswith("/unpark") or path.startswith("/v1/types/")
                 if path in OF_COORDINATOR:
                     self.ask_for("/v1/shards/{type}/{shard}/move", "POST", body=json.dumps({"host": name}))
                     yield self.ask_for(path, method)

@@ -1,0 +1,144 @@
+#include "host/control/api/crash_monitor.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <fstream>
+#include <sstream>
+
+#include "host/lanes/entities/crash_guard.hpp"
+#include "host/lanes/turns/turn_identity.hpp"
+#include "host/management/api/percent.hpp"
+#include "host/management/http/member_wire.hpp"
+
+namespace shoal::control {
+
+namespace {
+
+static_assert(lanes::CrashList::crashes_max * lanes::crash_bytes_max <= management::member_field_bytes_max);
+
+constexpr std::chrono::milliseconds crashes_call_timeout{2'000};
+constexpr std::chrono::milliseconds crashes_retry{200};
+
+bool write_crashes(const std::filesystem::path& file, std::ios::openmode mode, const std::string& bytes) {
+  std::ofstream out(file, std::ios::binary | mode);
+  out << bytes;
+  out.close();
+  if (!out) spdlog::warn("cannot write {}, so a restart may repeat a crash: check its disk", file.string());
+  return out.good();
+}
+
+std::string_view consequence_of(const lanes::Crash& crash, const lanes::CrashList& crashes) {
+  if (crash.verdict == lanes::CrashVerdict::rolled_back) return "the module has been rolled back";
+  if (crashes.parks_entity(crash)) return "the entity is parked";
+  if (crash.turn.cause == lanes::CrashCause::record)
+    return "the record becomes a dead letter, unless its source has crashing_records = \"retry\"";
+  return crash.turn.has_message() ? "the message is not run again" : "the entity has been unparked since";
+}
+
+}  // namespace
+
+CrashMonitor::CrashMonitor(Options options) : options_(std::move(options)), board_(options_.member) {
+  std::ostringstream bytes;
+  bytes << std::ifstream(options_.file, std::ios::binary).rdbuf();
+  board_.merge_encoded(bytes.str());
+  saved_ = *board_.list();
+  for (const lanes::Crash& crash : saved_.all()) {
+    if (crash.verdict != lanes::CrashVerdict::pending) logged_.merge(crash);
+  }
+  // This also drops a truncated last entry, which would hide the entries that are appended after it.
+  const std::string compacted = saved_.encode();
+  const std::filesystem::path beside = options_.file.string() + ".new";
+  std::error_code ignored;
+  if (compacted != bytes.str() && write_crashes(beside, std::ios::trunc, compacted))
+    std::filesystem::rename(beside, options_.file, ignored);
+}
+
+void CrashMonitor::take_part(OtherMembers& others) {
+  others_ = &others;
+  others.serve(crashes_call,
+               [this](const management::MemberRequest& request, const management::Deliver& deliver) {
+                 if (!board_.merge_encoded(request.body)) return OtherMembers::reject(deliver);
+                 options_.wake();
+                 OtherMembers::answer(deliver, std::string());
+               });
+}
+
+void CrashMonitor::poll(ModuleLoading& loading, Clock::time_point now) {
+  using Rollback = deployment::Deployer::Rollback;
+  if (board_.version() == 0) return;
+  auto crashes = board_.list();
+  for (const lanes::Crash& crash : crashes->all()) {
+    if (crash.verdict != lanes::CrashVerdict::pending) continue;
+    const Rollback rollback = loading.roll_back_after({crash.file, crash.unix_ms}, crash.member);
+    if (rollback == Rollback::pending) continue;
+    lanes::Crash decided = crash;
+    decided.verdict =
+        rollback == Rollback::done ? lanes::CrashVerdict::rolled_back : lanes::CrashVerdict::counted;
+    board_.merge(decided);
+  }
+  crashes = board_.list();
+  if (others_ != nullptr) replicate(now);
+  if (crashes->all() != saved_.all()) save(*crashes);
+  log_new(*crashes);
+}
+
+// The file is only appended to, because the signal handler keeps it open.
+void CrashMonitor::save(const lanes::CrashList& crashes) {
+  std::string changes;
+  for (const lanes::Crash& crash : crashes.all()) {
+    if (saved_.merge(crash)) changes += lanes::encode_crash(crash);
+  }
+  write_crashes(options_.file, std::ios::app, changes);
+}
+
+// A crash is logged once its verdict and the name of its type are known.
+void CrashMonitor::log_new(const lanes::CrashList& crashes) {
+  for (const auto& type : options_.types->all()) {
+    bool is_suspended = false;
+    for (const lanes::Crash& crash : crashes.all()) {
+      if (crash.type != type->number || crash.verdict == lanes::CrashVerdict::pending ||
+          logged_.has(crash.process) || !logged_.merge(crash))
+        continue;
+      spdlog::warn("type {} entity {} has crashed host {}: {}", type->name,
+                   management::percent_encode(crash.entity), crash.member, consequence_of(crash, crashes));
+      is_suspended = crashes.suspends(crash.type, crash.file);
+    }
+    if (is_suspended) spdlog::error("{}", lanes::why_suspended(type->name));
+  }
+}
+
+void CrashMonitor::replicate(Clock::time_point now) {
+  const std::uint64_t version = board_.version();
+  const auto view = others_->view();
+  std::erase_if(members_, [&view](const auto& entry) { return view->find(entry.first) == nullptr; });
+  for (const host_sharding::ShardingView::Member& each : view->members) {
+    if (each.uid == view->self || each.presence != sharding::Presence::reachable) continue;
+    std::shared_ptr<Member>& member = members_[each.uid];
+    if (member == nullptr) member = std::make_shared<Member>();
+    if (member->version == version || now < member->retry_due) continue;
+    member->retry_due = now + crashes_retry;
+    others_->calls().call(name_in(*view, each.uid), {crashes_call, "", board_.list()->encode()},
+                          crashes_call_timeout,
+                          [member, version](const Result<management::MemberAnswer>& answer) {
+                            if (answer && answer.value().status == 200) member->version = version;
+                          });
+  }
+}
+
+std::string suspension_issue(const lanes::CrashBoard& board, const lanes::TypeDirectory& types) {
+  const auto crashes = board.list();
+  std::string text;
+  for (const auto& type : types.all()) {
+    const auto rollout = type->rollout->current();
+    const auto is_suspended = [&](const std::shared_ptr<const modules::EntityType>& generation) {
+      return generation != nullptr && crashes->suspends(type->number, lanes::module_file_of(*generation));
+    };
+    if (is_suspended(rollout->old_type) || is_suspended(rollout->new_type))
+      text += (text.empty() ? "" : "; ") + lanes::why_suspended(type->name);
+  }
+  return text;
+}
+
+}  // namespace shoal::control

@@ -1,0 +1,65 @@
+#pragma once
+// CrashMonitor owns a host's list of crashes (host/lanes/crashes.md). It keeps the list in a file, sends it
+// to every member that lacks its current version, logs new crashes, and records whether they cause a
+// rollback.
+//
+// This object must outlive the lanes and the OtherMembers that it was given. [control]
+
+#include <atomic>
+#include <chrono>
+#include <cstdint>
+#include <filesystem>
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+
+#include "host/control/api/other_members.hpp"
+#include "host/control/loading/module_loading.hpp"
+#include "host/lanes/turns/crash_board.hpp"
+
+namespace shoal::control {
+
+// The call between members whose body is a list of crashes.
+inline constexpr const char* crashes_call = "crashes";
+
+class CrashMonitor {
+ public:
+  using Clock = std::chrono::steady_clock;
+
+  struct Options {
+    std::filesystem::path file;
+    std::string member;  // this host's name
+    const lanes::TypeDirectory* types = nullptr;
+    std::function<void()> wake;  // schedules a call of `poll` [any-thread]
+  };
+
+  // Reads and compacts the file, so it must precede `lanes::report_crashes`.
+  explicit CrashMonitor(Options options);
+
+  lanes::CrashBoard& board() { return board_; }
+  void take_part(OtherMembers& others);
+  void poll(ModuleLoading& loading, Clock::time_point now);
+
+ private:
+  struct Member {
+    std::atomic<std::uint64_t> version{0};  // the version that it has acknowledged
+    Clock::time_point retry_due{};
+  };
+
+  void save(const lanes::CrashList& crashes);
+  void log_new(const lanes::CrashList& crashes);
+  void replicate(Clock::time_point now);
+
+  const Options options_;
+  lanes::CrashBoard board_;
+  lanes::CrashList saved_;
+  lanes::CrashList logged_;
+  OtherMembers* others_ = nullptr;
+  std::map<cluster::Uid, std::shared_ptr<Member>> members_;
+};
+
+// Describes the suspended types, or returns an empty text. [any-thread]
+std::string suspension_issue(const lanes::CrashBoard& board, const lanes::TypeDirectory& types);
+
+}  // namespace shoal::control
