@@ -8,6 +8,7 @@
 #include <sstream>
 #include <thread>
 
+#include "host/config/memory_budget.hpp"
 #include "host/config/reload.hpp"
 #include "host/config/type_settings.hpp"
 #include "host/control/api/blocking_status.hpp"
@@ -96,7 +97,6 @@ class Host {
   Result<void> make_lanes();
   Result<void> open_journal(const std::string& type, std::uint32_t shards);
   void make_watchdog();
-  std::uint64_t memory_limit() const;
   void make_shedder();
   Result<void> make_sources();
   void make_loading();
@@ -130,6 +130,8 @@ class Host {
   config::Loaded loaded_;  // the running configuration; only `reload` changes it
   const config::Config& config_ = loaded_.config;
   const ReadAgain& read_again_;
+  const std::uint64_t memory_limit_ = control::memory_limit(config_.node);
+  const config::MemoryBudget budget_{config_, memory_limit_};
   const std::uint64_t host_number_ = process::random_number();  // identifies this run; the member's uid
   control::ControlLoop control_;  // blocks the signals, so it must precede all threads
   process::ServiceNotifier notifier_{process::ServiceNotifier::options_of_environment()};
@@ -169,6 +171,7 @@ class Host {
 
 Result<void> Host::start() {
   guard_signals();
+  SHOAL_TRYV(budget_.check());
   SHOAL_TRYV(process::check_directories(config_));
   SHOAL_TRY(data, process::DataDirectory::lock(config_.node.data_dir));
   data_.emplace(std::move(data));
@@ -189,6 +192,7 @@ Result<void> Host::start() {
     kafka::Producer::Options options;
     options.lane_count = config_.node.lanes;
     options.client_id = "shoal-" + config_.node.name;
+    options.memory_bytes_max = budget_.producer_bytes();
     options.on_reports = [this](LaneIndex lane, std::span<const kafka::DeliveryReport> reports) {
       lanes_->lane(lane).put(reports);
     };
@@ -235,17 +239,16 @@ Result<void> Host::make_outputs() {
 Result<void> Host::make_lanes() {
   dead_letters_.emplace(config_.node.lanes);
   if (needs_journal(config_) && config_.journal.log == "kafka") {
-    SHOAL_TRY(logs, control::KafkaShardLogs::create(config_, host_number_));
+    SHOAL_TRY(logs, control::KafkaShardLogs::create(config_, host_number_, budget_));
     kafka_logs_ = std::move(logs);
   } else if (needs_journal(config_)) {
     SHOAL_TRY(lock, control::JournalLock::take(process::journal_directory(config_), config_));
     journal_lock_.emplace(std::move(lock));
-    logs_.emplace(process::journal_directory(config_), host_number_);
+    logs_.emplace(process::journal_directory(config_), host_number_, budget_);
   }
   if (needs_journal(config_) && config_.journal.state_store == "rocksdb") {
-    SHOAL_TRY(stores,
-              control::LaneStores::open(process::state_store_directory(config_),
-                                        std::size_t{config_.journal.state_store_cache_mib} * 1024 * 1024));
+    SHOAL_TRY(stores, control::LaneStores::open(process::state_store_directory(config_),
+                                                budget_.store_cache_bytes()));
     stores_ = std::move(stores);
     if (config_.cluster.is_on()) stores_->sweep_every(control::store_sweep_interval);
   }
@@ -271,6 +274,8 @@ Result<void> Host::make_lanes() {
     options.lease = std::chrono::milliseconds(config_.journal.lease_ms);
     options.clock.boot = [](void*) { return lanes::boot_clock_ns(); };
     options.checkpoint_bytes = std::size_t{config_.journal.checkpoint_mib} * 1024 * 1024;
+    options.held_bytes_max = std::min(options.held_bytes_max, budget_.held_bytes());
+    options.store_backlog_bytes_max = std::min(options.store_backlog_bytes_max, budget_.unwritten_bytes());
     options.hosts = hosts;
     if (sharding_)
       options.on_shard = [this](const lanes::ShardEvent& event) { sharding_->on_shard_event(event); };
@@ -278,15 +283,16 @@ Result<void> Host::make_lanes() {
     made.push_back(std::make_unique<lanes::Lane>(std::move(options)));
     if (logs_) SHOAL_TRYV(logs_->give(*made.back()));
     if (kafka_logs_) SHOAL_TRYV(kafka_logs_->give(*made.back()));
-    if (stores_) stores_->give(*made.back(), memory_limit() / unwritten_share / config_.node.lanes);
+    if (stores_) stores_->give(*made.back(), memory_limit_ / unwritten_share / config_.node.lanes);
   }
   for (const config::EntityType& type : config_.types)
     limits_.set(type.name, type.active_entities_max.value_or(0));
   lanes_ = std::make_unique<lanes::LaneGroup>(
       std::move(made),
       [this](const modules::EntityType& type) {
-        const auto policy = control::type_policy(config_, type);
+        auto policy = control::type_policy(config_, type);
         SHOAL_ASSERT(policy.has_value());  // a type is opened only after it was checked
+        policy.value().requests.bytes_max = budget_.request_window_bytes(settings_of(config_, type.name));
         return policy.value();
       },
       limits_);
@@ -325,14 +331,9 @@ void Host::make_watchdog() {
   watchdog_.emplace(std::move(options));
 }
 
-std::uint64_t Host::memory_limit() const {
-  return config_.node.memory_limit_bytes != 0 ? config_.node.memory_limit_bytes
-                                              : control::read_memory_limit();
-}
-
 void Host::make_shedder() {
   control::MemoryShedder::Options options;
-  options.pressure = {memory_limit(), config_.node.memory_shed_percent,
+  options.pressure = {memory_limit_, config_.node.memory_shed_percent,
                       config_.node.memory_shed_target_percent};
   options.interval = std::chrono::milliseconds(config_.node.memory_poll_ms);
   options.lane_count = lanes_->count();
@@ -368,7 +369,7 @@ Result<void> Host::make_sources() {
   sources::SourceController::JournalShards journal_shards;
   if (logs_) journal_shards = [this](const std::string& type) { return logs_->shard_count(type); };
   sources_ = std::make_unique<sources::SourceController>(sources::SourceController::Options{
-      &config_, lanes_.get(), &types_, std::move(topics), output_topics_, producer_.get(),
+      &config_, &budget_, lanes_.get(), &types_, std::move(topics), output_topics_, producer_.get(),
       std::move(journal_shards), process::random_number(), view_of_sharding()});
   return success();
 }
@@ -475,7 +476,7 @@ Result<void> Host::start_sharding() {
                          : kafka_logs_->coordinator_log(sharding_->waker()));
     options.log = std::move(log);
   }
-  options.memory_bytes_max = memory_limit();
+  options.memory_bytes_max = memory_limit_;
   options.resident_bytes = [] { return control::read_memory_used(); };
   if (kafka_logs_) options.journal_silence_ms = [this] { return kafka_logs_->silence_ms(); };
   if (sources_) options.source_silence_ms = [this] { return sources_->silence_ms(); };

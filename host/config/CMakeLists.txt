@@ -10,6 +10,7 @@ shoal_library(shoal_config
     key_value.cpp
     layers.cpp
     loader.cpp
+    memory_budget.cpp
     names.cpp
     reload.cpp
     schema.cpp

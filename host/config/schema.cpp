@@ -259,7 +259,7 @@ constexpr std::array all_keys = {
         "The host becomes unhealthy if a partition or a reliable tell makes no progress for this long."),
     node_integer<&Node::memory_limit_bytes>(
         "memory_limit_bytes", "0", 0, memory_bytes_max, "bytes",
-        "The host's memory limit; 0 uses the cgroup's limit, or the machine's memory."),
+        "The memory limit, which sizes all buffers; 0 uses the cgroup's limit, or the machine's memory."),
     node_integer<&Node::memory_shed_percent>(
         "memory_shed_percent", "80", 0, 100, "percent",
         "The memory usage at which the host starts to passivate the longest idle entities; 0: never."),

@@ -7,9 +7,11 @@
 #include <string>
 #include <vector>
 
+#include "host/config/memory_budget.hpp"
 #include "host/config/topic_pattern.hpp"
 #include "host/config/type_settings.hpp"
 #include "host/control/loading/type_policies.hpp"
+#include "host/control/memory/memory_limit.hpp"
 #include "host/control/storage/journal_lock.hpp"
 #include "host/control/storage/kafka_shard_logs.hpp"
 #include "host/control/storage/shard_logs.hpp"
@@ -132,6 +134,7 @@ void check_modules(const config::Config& config, process::Problems& problems) {
 Result<void> check_start(const config::Config& config) {
   process::Problems problems;
   check_kafka(config, problems);
+  problems.add(config::MemoryBudget(config, memory_limit(config.node)).check());
   problems.add(sources::output_topics(config));
   problems.add(process::check_directories(config));
   if (!config.modules.empty())

@@ -5,6 +5,7 @@ shoal_library(shoal_kafka
   SOURCES
     broker_error.cpp
     client_config.cpp
+    consumer_settings.cpp
     handle_config.cpp
     lane_commits.cpp
     lane_consumer.cpp
@@ -12,6 +13,7 @@ shoal_library(shoal_kafka
     newest_keys.cpp
     partitioner.cpp
     partitioner_choice.cpp
+    prefetch_limiter.cpp
     producer.cpp
     topic_name.cpp
     topics.cpp

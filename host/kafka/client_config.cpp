@@ -100,9 +100,8 @@ constexpr BoundedKey bounded_keys[] = {
     {"max.in.flight", 1, 5, keeps_order},
     {"max.in.flight.requests.per.connection", 1, 5, keeps_order},
     {"queued.min.messages", 1'000'000, unbounded,
-     "a full local queue stops fetching for up to 1 s; limit the queue with queued.max.messages.kbytes "
-     "instead"},
-    {"queued.max.messages.kbytes", 1'024, unbounded, "a full local queue stops fetching for up to 1 s"},
+     "the host sizes the queue itself; limit it with node.memory_limit_bytes or queued.max.messages.kbytes"},
+    {"queued.max.messages.kbytes", 1'024, unbounded, "to save more memory, set node.memory_limit_bytes"},
     {"queue.buffering.max.messages", 10'000, unbounded,
      "a small queue blocks every lane during each round trip"},
     {"queue.buffering.max.kbytes", 1'024, unbounded,

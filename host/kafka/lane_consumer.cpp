@@ -8,9 +8,13 @@
 #include <utility>
 
 #include "host/kafka/broker_error.hpp"
+#include "host/kafka/consumed_record.hpp"
+#include "host/kafka/consumer_settings.hpp"
 #include "host/kafka/handle_config.hpp"
 #include "host/kafka/handles.hpp"
 #include "host/kafka/lane_commits.hpp"
+#include "host/kafka/prefetch_limiter.hpp"
+#include "journal/kafka/fetch_queue.hpp"
 #include "journal/kafka/kafka_connections.hpp"
 #include "shoal/base/assert.hpp"
 #include "shoal/base/bytes.hpp"
@@ -30,49 +34,15 @@ std::string name_of(const std::string& topic, Partition partition) {
   return fmt::format("topic {} partition {}", topic, partition.value);
 }
 
-// Header number `index` of a record; librdkafka parses the headers at the first call.
-shoal_status read_header(const shoal_record* record, std::uint32_t index, shoal_header* header) {
-  const auto* message = static_cast<const rd_kafka_message_t*>(record->state);
-  rd_kafka_headers_t* headers = nullptr;
-  const auto found = rd_kafka_message_headers(message, &headers);
-  if (found == RD_KAFKA_RESP_ERR__NOENT) return SHOAL_STATUS_NOT_FOUND;
-  if (found != RD_KAFKA_RESP_ERR_NO_ERROR) return SHOAL_STATUS_UNDECODABLE;
-  const char* name = nullptr;
-  const void* value = nullptr;
-  std::size_t value_size = 0;
-  if (rd_kafka_header_get_all(headers, index, &name, &value, &value_size) != RD_KAFKA_RESP_ERR_NO_ERROR) {
-    return SHOAL_STATUS_NOT_FOUND;
+// Stops the queue's wake-ups, and discards its contents.
+void drain(rd_kafka_queue_t* queue) {
+  rd_kafka_queue_io_event_enable(queue, -1, nullptr, 0);
+  rd_kafka_message_t* dropped[dropped_at_once];
+  for (;;) {
+    const auto count = rd_kafka_consume_batch_queue(queue, 0, dropped, dropped_at_once);
+    if (count <= 0) return;
+    for (ssize_t i = 0; i < count; ++i) rd_kafka_message_destroy(dropped[i]);
   }
-  header->name = to_bytes(name);
-  header->value = {static_cast<const std::uint8_t*>(value), value_size};
-  return SHOAL_STATUS_OK;
-}
-
-std::vector<Setting> consumer_defaults(const LaneConsumer::Options& options) {
-  return {
-      {"client.id", options.client_id},
-      {"queued.min.messages", "1000000"},
-      {"queued.max.messages.kbytes", std::to_string(options.queued_kbytes_max)},
-      {"fetch.wait.max.ms", "50"},
-      {"fetch.error.backoff.ms", "100"},
-      // From 2.3 on, librdkafka reports a missing partition only after this time.
-      {"topic.metadata.propagation.max.ms", "5000"},
-  };
-}
-
-std::vector<Setting> consumer_fixed(const std::string& group) {
-  return {
-      {"group.id", group},
-      {"enable.auto.commit", "false"},
-      {"enable.auto.offset.store", "false"},
-      {"auto.offset.reset", "error"},
-      // The last offset of a log may hold no record, but a transaction marker, for example.
-      {"enable.partition.eof", "true"},
-      {"allow.auto.create.topics", "false"},
-      {"check.crcs", "true"},
-      // Without group membership, this only limits how long a commit or a close waits for a coordinator.
-      {"session.timeout.ms", "3000"},
-  };
 }
 
 }  // namespace
@@ -86,9 +56,11 @@ struct LaneConsumer::State {
     std::uint64_t use = 0;  // distinguishes this use of the slot from earlier ones
     // set by a misrouted or corrupt record; cleared on reassignment
     bool halted = false;
+    std::optional<journal::FetchWaker> waker;
   };
 
-  explicit State(const std::string& of_group) : commits(of_group) {}
+  State(const std::string& of_group, std::size_t prefetch_bytes)
+      : commits(of_group), limiter(prefetch_bytes) {}
 
   // Members that depend on the client are declared after it, so that they are destroyed first.
   ClientHandle client;
@@ -98,6 +70,7 @@ struct LaneConsumer::State {
   std::vector<rd_kafka_message_t*> taken;
   std::vector<ConsumerEvent> events;
   LaneCommits commits;
+  PrefetchLimiter limiter;
   Options options;
   std::optional<PartitionSlot> taking;  // being polled; errors without a record belong to it
   std::uint64_t uses = 0;
@@ -149,6 +122,29 @@ struct LaneConsumer::State {
     return queue;
   }
 
+  // Returns the partitions' queues.
+  Result<std::vector<QueueHandle>> start_fetching(std::span<const PartitionStart> starts) const {
+    const PartitionListHandle list(rd_kafka_topic_partition_list_new(static_cast<int>(starts.size())));
+    std::vector<QueueHandle> queues;
+    for (const PartitionStart& start : starts) {
+      // The queue is detached before fetching can start, so that no record goes to the consumer's queue.
+      if (!queues.emplace_back(own_queue(start)))
+        return error(ErrorCode::invalid_argument, "{}: librdkafka refuses the topic's name",
+                     name_of(start.topic, start.partition));
+      rd_kafka_topic_partition_list_add(list.get(), start.topic.c_str(), start.partition.value)->offset =
+          start.offset.value;
+    }
+    if (const ErrorHandle failure{rd_kafka_incremental_assign(client.get(), list.get())})
+      return broker_error(rd_kafka_error_code(failure.get()), "assign", rd_kafka_error_string(failure.get()));
+    for (std::size_t i = 0; i < starts.size(); ++i) {
+      queues[i] = own_queue(starts[i]);  // the assignment may have replaced the earlier queue
+      SHOAL_ASSERT(queues[i]);
+      watch(queues[i].get());
+    }
+    wake();  // for records that arrived before the queues were watched
+    return queues;
+  }
+
   PartitionSlot occupy(const PartitionStart& start, QueueHandle queue) {
     auto free_slot = std::find_if(slots.begin(), slots.end(), [](const Slot& slot) { return !slot.queue; });
     if (free_slot == slots.end()) free_slot = slots.emplace(slots.end());
@@ -158,12 +154,16 @@ struct LaneConsumer::State {
     free_slot->next = start.offset.value >= 0 ? start.offset : any_offset;
     free_slot->use = ++uses;
     free_slot->halted = false;
-    return PartitionSlot{static_cast<std::uint32_t>(free_slot - slots.begin())};
+    free_slot->waker.emplace(client.get());
+    const PartitionSlot index{static_cast<std::uint32_t>(free_slot - slots.begin())};
+    limiter.add(index);
+    return index;
   }
 
   // On unassignment, librdkafka queues one more operation for the partition. If the partition no longer
   // exists, only this function frees that operation, and the client would otherwise hang on destruction.
-  Result<void> unassign(std::span<const PartitionSlot> indices) {
+  Result<void> stop_fetching(std::span<const PartitionSlot> indices) {
+    if (indices.empty()) return success();
     const PartitionListHandle list(rd_kafka_topic_partition_list_new(static_cast<int>(indices.size())));
     for (const PartitionSlot index : indices) {
       const Slot& slot = at(index);
@@ -176,20 +176,39 @@ struct LaneConsumer::State {
     rd_kafka_topic_partition_list_t* assigned = nullptr;  // the reply arrives after that operation is queued
     static_cast<void>(rd_kafka_assignment(client.get(), &assigned));
     const PartitionListHandle told(assigned);
+    for (const PartitionSlot index : indices) drain(at(index).queue.get());
+    return success();
+  }
+
+  Result<void> unassign(std::span<const PartitionSlot> indices) {
+    std::vector<PartitionSlot> fetching(indices.begin(), indices.end());
+    std::erase_if(fetching, [this](PartitionSlot index) { return limiter.is_suspended(index); });
+    SHOAL_TRYV(stop_fetching(fetching));
     for (const PartitionSlot index : indices) vacate(index);
     return success();
   }
 
+  // A partition that starts at a symbolic offset cannot be resumed, and so not suspended, before its first
+  // record. Assignments fail only after a fatal error of the client.
+  void limit_prefetch() {
+    const auto decision = limiter.check(Clock::now(), [this](PartitionSlot index) -> std::size_t {
+      return at(index).next == any_offset ? 0 : rd_kafka_queue_length(at(index).queue.get());
+    });
+    if (const auto stopped = stop_fetching(decision.suspend); !stopped)
+      handle_failed(RD_KAFKA_RESP_ERR__FATAL, stopped.error().message);
+    if (!decision.resume) return;
+    Slot& slot = at(*decision.resume);
+    const PartitionStart start{slot.topic, slot.partition, slot.next};
+    drain(slot.queue.get());
+    auto queues = start_fetching({&start, 1});
+    if (!queues) return handle_failed(RD_KAFKA_RESP_ERR__FATAL, queues.error().message);
+    slot.queue = std::move(queues.value().front());
+  }
+
   void vacate(PartitionSlot index) {
-    Slot& slot = at(index);
-    rd_kafka_queue_io_event_enable(slot.queue.get(), -1, nullptr, 0);
-    rd_kafka_message_t* dropped[dropped_at_once];
-    for (;;) {
-      const auto count = rd_kafka_consume_batch_queue(slot.queue.get(), 0, dropped, dropped_at_once);
-      if (count <= 0) break;
-      for (ssize_t i = 0; i < count; ++i) rd_kafka_message_destroy(dropped[i]);
-    }
-    slot.queue.reset();
+    drain(at(index).queue.get());
+    at(index).queue.reset();
+    limiter.remove(index);
     std::erase_if(events, [index](const ConsumerEvent& event) {
       return event.kind != ConsumerEvent::Kind::unreachable && event.kind != ConsumerEvent::Kind::failed &&
              event.slot == index;
@@ -345,7 +364,7 @@ LaneConsumer::~LaneConsumer() = default;
 
 Result<std::unique_ptr<LaneConsumer>> LaneConsumer::create(const config::Kafka& kafka,
                                                            const std::string& group, const Options& options) {
-  auto state = std::make_unique<State>(group);
+  auto state = std::make_unique<State>(group, options.prefetch_bytes_max);
   state->wake_fd = options.wake_fd;
   state->options = options;
   if (options.names_group) state->group = group;
@@ -364,8 +383,6 @@ Result<std::unique_ptr<LaneConsumer>> LaneConsumer::create(const config::Kafka& 
 Result<std::vector<PartitionSlot>> LaneConsumer::assign(std::span<const PartitionStart> starts) {
   std::vector<PartitionSlot> result;
   if (starts.empty()) return result;
-  PartitionListHandle list(rd_kafka_topic_partition_list_new(static_cast<int>(starts.size())));
-  std::vector<QueueHandle> early;
   for (const PartitionStart& start : starts) {
     const std::string name = name_of(start.topic, start.partition);
     if (state_->find(start.topic, start.partition.value)) {
@@ -374,24 +391,10 @@ Result<std::vector<PartitionSlot>> LaneConsumer::assign(std::span<const Partitio
     if (start.offset.value < offset_earliest.value || start.partition.value < 0) {
       return error(ErrorCode::invalid_argument, "{}: offset {} is invalid", name, start.offset.value);
     }
-    // The queue is detached before fetching can start, so that no record goes to the consumer's queue.
-    early.push_back(state_->own_queue(start));
-    if (!early.back())
-      return error(ErrorCode::invalid_argument, "{}: librdkafka refuses the topic's name", name);
-    rd_kafka_topic_partition_list_add(list.get(), start.topic.c_str(), start.partition.value)->offset =
-        start.offset.value;
   }
-  if (const ErrorHandle failure{rd_kafka_incremental_assign(state_->client.get(), list.get())}) {
-    return broker_error(rd_kafka_error_code(failure.get()), "assign", rd_kafka_error_string(failure.get()));
-  }
-  for (const PartitionStart& start : starts) {
-    // The queue is looked up again, because the assignment may have replaced the earlier one.
-    QueueHandle queue = state_->own_queue(start);
-    SHOAL_ASSERT(queue);
-    state_->watch(queue.get());
-    result.push_back(state_->occupy(start, std::move(queue)));
-  }
-  state_->wake();  // for records that arrived before the queues were watched
+  SHOAL_TRY(queues, state_->start_fetching(starts));
+  for (std::size_t i = 0; i < starts.size(); ++i)
+    result.push_back(state_->occupy(starts[i], std::move(queues[i])));
   return result;
 }
 
@@ -403,7 +406,7 @@ std::size_t LaneConsumer::take(PartitionSlot index, std::span<shoal_record> reco
   State::Slot& slot = state_->at(index);
   auto& taken = state_->taken;
   std::size_t filled = 0;
-  while (filled == 0 && !slot.halted) {
+  while (filled == 0 && !slot.halted && !state_->limiter.is_suspended(index)) {
     const std::size_t before = taken.size();
     taken.resize(before + records.size());
     state_->taking = index;
@@ -420,29 +423,24 @@ std::size_t LaneConsumer::take(PartitionSlot index, std::span<shoal_record> reco
       }
       slot.next = Offset{message->offset + 1};
       __builtin_prefetch(message->key);  // written by another thread; the lane hashes it next
-      rd_kafka_timestamp_type_t timestamp_type = RD_KAFKA_TIMESTAMP_NOT_AVAILABLE;
-      const std::int64_t timestamp_ms = rd_kafka_message_timestamp(message, &timestamp_type);
-      records[filled++] = {
-          sizeof(shoal_record),
-          message->partition,
-          {reinterpret_cast<const std::uint8_t*>(rd_kafka_topic_name(message->rkt)), slot.topic.size()},
-          message->offset,
-          timestamp_type == RD_KAFKA_TIMESTAMP_NOT_AVAILABLE ? -1 : timestamp_ms,
-          {static_cast<const std::uint8_t*>(message->key), message->key_len},
-          {static_cast<const std::uint8_t*>(message->payload), message->len},
-          message,
-          read_header,
-          state_->group ? to_bytes(*state_->group) : null_bytes,
-      };
+      slot.waker->consumed(*message);
+      records[filled++] =
+          record_of(message, slot.topic.size(), state_->group ? to_bytes(*state_->group) : null_bytes);
       taken[retained++] = message;
     }
     taken.resize(retained);
     if (count <= 0) break;
   }
+  state_->limiter.taken(index, records.first(filled));
   return filled;
 }
 
 void LaneConsumer::release() { state_->release(); }
+
+bool LaneConsumer::limit_prefetch() {
+  state_->limit_prefetch();
+  return state_->limiter.has_waiting();
+}
 
 CommitStart LaneConsumer::commit(std::span<const CommitPosition> positions) {
   if (state_->commits.in_flight()) return CommitStart::busy;

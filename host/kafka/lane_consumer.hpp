@@ -24,7 +24,7 @@ namespace shoal::kafka {
 //
 // The lane owns the consumer and makes all calls; librdkafka's threads only write to `wake_fd` and the host's
 // log. Records point into librdkafka's buffers without a copy, and are valid from `take` until the next
-// `release`. librdkafka prefetches up to `queued_kbytes_max` per partition, so the lane applies back-pressure
+// `release`. librdkafka prefetches up to `prefetch_bytes_max` in total, so the lane applies back-pressure
 // without losing records by not calling `take` for a partition. [lane]
 class LaneConsumer final : public PartitionReader {
  public:
@@ -36,7 +36,9 @@ class LaneConsumer final : public PartitionReader {
     std::string last_commit_note;  // the offset metadata of `commit_now`
     // This object is notified of unreachable brokers. It may be null.
     std::shared_ptr<journal::KafkaConnections> connections;
-    std::size_t queued_kbytes_max = 65'536;  // prefetched KiB per partition; 1,024..2,097,151
+    // The memory for the prefetched records of all partitions, including librdkafka's overhead.
+    std::size_t prefetch_bytes_max = SIZE_MAX;
+    std::size_t partition_count = 1;  // how many partitions are expected to share that memory
   };
 
   // Does not wait for a broker. Fails with bad_config if a property of `[kafka.client]` is rejected.
@@ -50,6 +52,7 @@ class LaneConsumer final : public PartitionReader {
   Result<void> unassign(std::span<const PartitionSlot> slots) override;
   std::size_t take(PartitionSlot slot, std::span<shoal_record> records) override;
   void release() override;
+  bool limit_prefetch() override;
   CommitStart commit(std::span<const CommitPosition> positions) override;
   Result<void> commit_now(std::span<const CommitPosition> positions,
                           std::chrono::milliseconds timeout) override;

@@ -9,6 +9,7 @@
 #include "host/kafka/broker_error.hpp"
 #include "host/kafka/handle_config.hpp"
 #include "host/kafka/handles.hpp"
+#include "journal/kafka/fetch_queue.hpp"
 #include "journal/kafka/kafka_connections.hpp"
 
 namespace shoal::kafka {
@@ -19,6 +20,8 @@ using Clock = std::chrono::steady_clock;
 
 constexpr std::size_t keys_max = 50'000;  // for all partitions together
 constexpr int ends_ms = 500;              // librdkafka's own delay before it queries an end offset
+// The keys are sampled before their source prefetches anything, so they can use its memory.
+constexpr std::size_t sample_queue_bytes = 16 * 1024 * 1024;
 
 // Returns the end offsets of all partitions. An entry without a response keeps RD_KAFKA_OFFSET_END.
 PartitionListHandle ends_of(rd_kafka_t* client, const std::map<std::string, std::uint32_t>& topics) {
@@ -96,10 +99,10 @@ class Readings {
 
 Result<ClientHandle> make_reader(const config::Kafka& kafka, const std::string& client_id,
                                  journal::KafkaConnections& connections) {
-  const std::vector<Setting> defaults{{"client.id", client_id},
-                                      {"fetch.wait.max.ms", "10"},
-                                      {"fetch.message.max.bytes", "262144"},
-                                      {"queued.max.messages.kbytes", "16384"}};
+  std::vector<Setting> defaults{{"client.id", client_id}, {"fetch.wait.max.ms", "10"}};
+  for (const auto& [key, value] :
+       journal::fetch_queue_settings(sample_queue_bytes, journal::FetchedRecords::any))
+    defaults.push_back({key, value});
   const std::vector<Setting> fixed{{"enable.partition.eof", "true"},
                                    {"enable.auto.commit", "false"},
                                    {"auto.offset.reset", "earliest"},
@@ -124,11 +127,14 @@ Result<std::vector<PlacedKey>> newest_keys(const config::Kafka& kafka, const std
       std::clamp<std::size_t>(keys_max / std::max<std::size_t>(partitions.size(), 1), 1, newest_keys_max));
   for (const rd_kafka_topic_partition_t& end : partitions)
     SHOAL_TRYV(readings.start(client.get(), queue.get(), end));
+  journal::FetchWaker waker(client.get());
   while (!readings.are_finished()) {
     const auto left = std::chrono::duration_cast<std::chrono::milliseconds>(deadline - Clock::now());
     if (left.count() <= 0) break;
     const MessageHandle message(rd_kafka_consume_queue(queue.get(), static_cast<int>(left.count())));
-    if (message) readings.take(*message);
+    if (!message) continue;
+    waker.consumed(*message);
+    readings.take(*message);
   }
   if (!readings.has_answer() && !readings.are_finished()) {
     static_cast<void>(rd_kafka_poll(client.get(), 0));

@@ -89,6 +89,10 @@ class PartitionReader {
   // Frees all records taken since the last release().
   virtual void release() = 0;
 
+  // Keeps the prefetched records within their memory. Call it after every batch and wake-up, also under
+  // back-pressure. Returns true if a partition waits for memory, so that another call must follow soon.
+  virtual bool limit_prefetch() { return false; }
+
   // Starts an asynchronous offset commit. Only one commit is in flight at a time.
   virtual CommitStart commit(std::span<const CommitPosition> positions) = 0;
 

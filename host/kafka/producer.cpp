@@ -15,6 +15,7 @@
 #include "host/kafka/handle_config.hpp"
 #include "host/kafka/handles.hpp"
 #include "host/kafka/topic_name.hpp"
+#include "journal/kafka/fetch_queue.hpp"
 #include "journal/kafka/kafka_connections.hpp"
 #include "journal/kafka/missing_acl.hpp"
 #include "shoal/base/assert.hpp"
@@ -168,13 +169,18 @@ const char* requests_in_flight_max() {
 }
 
 std::vector<Setting> producer_defaults(const Producer::Options& options) {
+  // Half of the memory is for the values, and half for the keys, the headers and librdkafka's overhead.
+  const std::size_t half = options.memory_bytes_max / 2;
+  const auto records =
+      std::min<std::size_t>(options.queue_records_max, half / journal::kafka_record_overhead_bytes);
+  const auto kbytes = std::min<std::size_t>(options.queue_kbytes_max, half / 1024);
   return {
       {"client.id", options.client_id},
       {"linger.ms", "5"},
       {"max.in.flight.requests.per.connection", requests_in_flight_max()},
       {"message.max.bytes", std::to_string(record_bytes_max)},
-      {"queue.buffering.max.messages", std::to_string(options.queue_records_max)},
-      {"queue.buffering.max.kbytes", std::to_string(options.queue_kbytes_max)},
+      {"queue.buffering.max.messages", std::to_string(records)},
+      {"queue.buffering.max.kbytes", std::to_string(kbytes)},
   };
 }
 

@@ -33,6 +33,8 @@ class Producer final : public RecordSender {
     std::string client_id;
     std::uint32_t queue_records_max = 500'000;
     std::uint32_t queue_kbytes_max = 262'144;
+    // Lowers both limits so that the queue, including librdkafka's overhead, fits into this memory.
+    std::size_t memory_bytes_max = SIZE_MAX;
   };
 
   // Does not wait for a broker. Fails with bad_config if a property of `[kafka.client]` is rejected.

@@ -84,6 +84,7 @@ bool Lane::run_once() {
     return false;
   }
   was_idle_ = !work();
+  if (!was_idle_) sources_.limit_prefetch();
   if (ctx_.options.clock.now() >= tick_due_) tick();
   return true;
 }
@@ -190,7 +191,7 @@ void Lane::sleep() {
       std::chrono::ceil<std::chrono::milliseconds>(std::max(due - now, Clock::duration::zero()));
   const MessageRouter& router = outflow_.messages().router();
   // A full lane does not signal when it has capacity again, nor a draining one when it has its replies.
-  const bool polls = router.blocked() || crashes_.needs_retry() ||
+  const bool polls = sources_.limit_prefetch() || router.blocked() || crashes_.needs_retry() ||
                      (replies_until_ && now < *replies_until_) ||
                      (remote_ != nullptr && remote_->needs_retry());
   const bool is_full = router.full() || (remote_ != nullptr && remote_->holds_messages());

@@ -253,6 +253,7 @@ Result<void> SourceController::open(Source& source) {
   // This must precede opening the type, because each shard looks up its partitions as soon as its log is
   // open.
   SHOAL_TRY(partitions, plan_partitions(source, all, config.start));
+  SHOAL_TRYV(options_.budget->check(config, partitions.size()));
   SHOAL_TRY(open_type, require_type(source, shard_count));
   {
     const std::lock_guard lock(mutex_);
@@ -331,6 +332,13 @@ void SourceController::give_to_lanes(const Source& source,
   plan.commit_interval = std::chrono::milliseconds(source.config->commit_interval_ms);
   plan.commit_records = source.config->commit_records;
   plan.in_flight_records_max = source.config->in_flight_records_max;
+  // The memory is divided among all partitions, because a failover may bring them all to this host.
+  const std::size_t partition_count = std::max<std::size_t>(source.partitions.size(), 1);
+  const auto lane_count =
+      std::min<std::size_t>({options_.lanes->count(), source.type->shard_count, partition_count});
+  plan.prefetch_bytes_max = options_.budget->prefetch_bytes() / lane_count;
+  plan.partitions_per_lane = (partition_count + lane_count - 1) / lane_count;
+  plan.waiting_bytes_max = options_.budget->waiting_bytes() / partition_count;
   plan.partitions = partitions;
   options_.lanes->open_source(*source.type, plan);
 }

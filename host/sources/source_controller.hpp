@@ -35,6 +35,7 @@
 #include <vector>
 
 #include "host/config/config.hpp"
+#include "host/config/memory_budget.hpp"
 #include "host/config/topic_pattern.hpp"
 #include "host/kafka/partitioner.hpp"
 #include "host/kafka/producer.hpp"
@@ -66,6 +67,7 @@ class SourceController {
 
   struct Options {
     const config::Config* config = nullptr;
+    const config::MemoryBudget* budget = nullptr;
     lanes::LaneGroup* lanes = nullptr;
     lanes::TypeDirectory* types = nullptr;
     std::unique_ptr<kafka::TopicClient> topics;

@@ -170,7 +170,8 @@ std::string SourceProgress::why_stalled(kafka::TopicClient& topics,
           options_.source->in_flight_records_max);
     case lanes::PauseReason::retained:
       return fmt::format(
-          "its entities hold {} MiB of stashed records, which is the limit: they must unstash them",
+          "its entities hold the maximum of stashed records ({} MiB, or less with a low memory limit): they "
+          "must unstash them",
           lanes::partition_retained_bytes_max / 1024 / 1024);
     case lanes::PauseReason::receivers:
       return "back-pressure: too many tells or asks of its shard are waiting for their receivers; the check "

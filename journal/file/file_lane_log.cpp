@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <set>
 #include <utility>
 
 #include "journal/record_codec.hpp"
@@ -373,12 +374,12 @@ bool FileLaneLog::start_reading() {
       return true;
   }
   std::vector<FileLog::ReadRequest> requests;
+  std::set<LogShard> started;
   std::vector<ReadPlan> plans;
   std::erase_if(reads_, [&](const FileLog::ReadRequest& request) {
     if (!log_->owns(request.shard, request.epoch)) return true;  // already reported as ended
     if (log_->committed(request.shard) < request.through) return false;
-    const auto is_same = [&](const auto& other) { return other.shard == request.shard; };
-    if (std::any_of(requests.begin(), requests.end(), is_same)) return false;
+    if (started.contains(request.shard)) return false;
     if (std::optional<Failed> failed = log_->check_fence(request.shard)) {
       report(std::move(*failed));
       return true;
@@ -388,12 +389,16 @@ bool FileLaneLog::start_reading() {
       fail_read(request, plan.error());
       return true;
     }
+    started.insert(request.shard);
     requests.push_back(request);
     if (plan.value()) plans.push_back(std::move(*plan.value()));
     return true;
   });
   if (requests.empty()) return false;
-  reading_ = std::make_unique<ChunkFiller>(log_->read(std::move(plans)), requests, options_.chunk_bytes);
+  // Each shard fills its own chunk, whose buffer may grow to twice the chunk's size.
+  const std::size_t chunk_bytes =
+      std::min(options_.chunk_bytes, options_.read_bytes_max / 2 / requests.size());
+  reading_ = std::make_unique<ChunkFiller>(log_->read(std::move(plans)), requests, chunk_bytes);
   return true;
 }
 

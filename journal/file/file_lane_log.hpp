@@ -46,6 +46,7 @@ struct FileLaneLogOptions {
   std::size_t record_bytes_max = record_bytes_max_default;
   std::size_t chunk_bytes = 64 * 1024;     // a chunk may be longer by one record
   std::size_t chunks_out_max = 32;         // the most chunks that the lane may hold at a time
+  std::size_t read_bytes_max = SIZE_MAX;   // shrinks the chunks of shards that are read together
   std::size_t gather_bytes = 1024 * 1024;  // a waiting commit grows until it has this size
   std::int64_t disk_full_retry_ms = 500;   // the delay before `work` should be retried on a full disk
   // How much of a volume is scanned between two commits. This exceeds a commit's size, so that a scan catches

@@ -23,7 +23,9 @@ using AdminClock = std::chrono::steady_clock;
 using std::chrono::milliseconds;
 
 constexpr milliseconds admin_ask_again{100};
-constexpr std::size_t partitions_at_once = 32;  // fetched concurrently, with a 4 MiB queue each
+constexpr std::size_t partitions_at_once = 32;  // fetched concurrently
+// The time that librdkafka needs for an offset request is quadratic in the number of its partitions.
+constexpr int ends_at_once = 256;
 
 class AdminDeadline {
  public:
@@ -449,21 +451,27 @@ Result<std::vector<ShardId>> KafkaAdmin::cut_shards(const std::string& type, std
 }
 
 Result<KafkaEnds> KafkaAdmin::ends(const std::map<std::string, std::uint32_t>& shards, milliseconds timeout) {
+  KafkaEnds found;
   const std::string& prefix = state_->options.topic_prefix;
-  const KafkaListHandle asked(rd_kafka_topic_partition_list_new(0));
+  std::vector<KafkaListHandle> requests;
   for (const auto& [type, count] : shards) {
     const std::string topic = prefix + type;
-    for (std::int32_t partition = 0; std::cmp_less(partition, count); ++partition)
-      rd_kafka_topic_partition_list_add(asked.get(), topic.c_str(), partition)->offset = RD_KAFKA_OFFSET_END;
+    for (std::int32_t partition = 0; std::cmp_less(partition, count); ++partition) {
+      if (requests.empty() || requests.back()->cnt == ends_at_once)
+        requests.emplace_back(rd_kafka_topic_partition_list_new(ends_at_once));
+      rd_kafka_topic_partition_list_add(requests.back().get(), topic.c_str(), partition)->offset =
+          RD_KAFKA_OFFSET_END;
+    }
   }
-  const auto code =
-      rd_kafka_offsets_for_times(state_->consumer.get(), asked.get(), AdminDeadline(timeout).left_ms());
-  if (code != RD_KAFKA_RESP_ERR_NO_ERROR) return state_->failure(code, "topics");
-  KafkaEnds found;
-  for (const auto& answer : std::span(asked->elems, static_cast<std::size_t>(asked->cnt))) {
-    if (answer.err != RD_KAFKA_RESP_ERR_NO_ERROR || answer.offset < 0) continue;
-    const TypeNumber type = type_number(std::string_view(answer.topic).substr(prefix.size()));
-    found[{type, ShardId(static_cast<std::uint32_t>(answer.partition))}] = Offset(answer.offset);
+  const AdminDeadline deadline(timeout);
+  for (const KafkaListHandle& asked : requests) {
+    const auto code = rd_kafka_offsets_for_times(state_->consumer.get(), asked.get(), deadline.left_ms());
+    if (code != RD_KAFKA_RESP_ERR_NO_ERROR) return state_->failure(code, "topics");
+    for (const auto& answer : std::span(asked->elems, static_cast<std::size_t>(asked->cnt))) {
+      if (answer.err != RD_KAFKA_RESP_ERR_NO_ERROR || answer.offset < 0) continue;
+      const TypeNumber type = type_number(std::string_view(answer.topic).substr(prefix.size()));
+      found[{type, ShardId(static_cast<std::uint32_t>(answer.partition))}] = Offset(answer.offset);
+    }
   }
   return found;
 }

@@ -74,7 +74,7 @@ class KafkaAdmin {
   // Returns the shards that cannot be recovered, because Kafka has deleted the beginning of their log.
   Result<std::vector<ShardId>> cut_shards(const std::string& type, std::uint32_t shards,
                                           std::chrono::milliseconds timeout);
-  // Returns the end offsets of all shards, with one request per broker. `shards` has each type's shard count.
+  // Returns the end offsets of all shards. `shards` has each type's shard count.
   Result<KafkaEnds> ends(const std::map<std::string, std::uint32_t>& shards,
                          std::chrono::milliseconds timeout);
 

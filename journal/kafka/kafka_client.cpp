@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "journal/kafka/fetch_queue.hpp"
 #include "journal/kafka/kafka_connections.hpp"
 #include "journal/kafka/kafka_handles.hpp"
 #include "journal/kafka/kafka_message.hpp"
@@ -43,7 +44,10 @@ KafkaTicket ticket_of(void* tag) { return KafkaTicket(reinterpret_cast<std::uint
 
 struct KafkaClient::State {
   struct Fetch {
+    explicit Fetch(rd_kafka_t* client) : queue(rd_kafka_queue_new(client)), waker(client) {}
+
     KafkaQueueHandle queue;
+    FetchWaker waker;
     std::deque<KafkaMessageHandle> taken;  // fetched but not yet delivered
     std::optional<Offset> next;            // empty: the start of the log
     bool is_held = false;
@@ -300,8 +304,7 @@ void KafkaClient::fetch(KafkaPlace place, std::optional<Offset> from) {
   State::Place& at = state_->places[place.value];
   SHOAL_ASSERT(!at.fetch);
   if (!at.to_read) at.to_read.reset(rd_kafka_topic_new(state_->consumer.get(), at.topic.c_str(), nullptr));
-  State::Fetch fetch;
-  fetch.queue.reset(rd_kafka_queue_new(state_->consumer.get()));
+  State::Fetch fetch(state_->consumer.get());
   fetch.next = from;
   fetch.use = ++state_->uses;
   state_->wake_on(fetch.queue.get());
@@ -370,6 +373,7 @@ bool KafkaClient::State::serve_fetch(KafkaPlace place, KafkaEvents& events) {
     }
     const KafkaMessageHandle message = std::move(fetch->taken.front());
     fetch->taken.pop_front();
+    fetch->waker.consumed(*message);
     if (message->err == RD_KAFKA_RESP_ERR_NO_ERROR) fetch->next = Offset(message->offset + 1);
     hand_on(place, *message, events);
   }

@@ -6,7 +6,8 @@
 // Starting or stopping a fetch waits for a librdkafka thread, but not for a broker. After a fatal producer
 // error, all pending messages fail and the producer is replaced.
 //
-// Bounds: 64 MiB of pending writes, and 4 MiB per fetched partition.
+// Bounds: `fetch_queue_bytes` per fetched partition. KafkaLog applies back-pressure long before the pending
+// writes reach the producer's limit of 64 MiB.
 
 #include <functional>
 #include <memory>

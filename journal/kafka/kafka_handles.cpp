@@ -3,9 +3,9 @@
 #include <fmt/core.h>
 
 #include <array>
-#include <initializer_list>
 
 #include "journal/kafka/connection_defaults.hpp"
+#include "journal/kafka/fetch_queue.hpp"
 
 namespace shoal::journal {
 namespace {
@@ -23,7 +23,7 @@ void log_of_kafka(const rd_kafka_t* client, int level, const char* facility, con
   options->log(severity, fmt::format("journal: kafka {}: {}", facility, text));
 }
 
-using Keys = std::initializer_list<std::pair<const char*, std::string>>;
+using Keys = std::vector<std::pair<const char*, std::string>>;
 
 Result<void> set(rd_kafka_conf_t* conf, const std::string& key, const std::string& value) {
   std::array<char, 512> text{};
@@ -74,17 +74,16 @@ Result<KafkaHandle> make_kafka_producer(const KafkaClientOptions& options) {
 }
 
 Result<KafkaHandle> make_kafka_consumer(const KafkaClientOptions& options) {
+  Keys fixed = fetch_queue_settings(options.fetch_queue_bytes, FetchedRecords::journal);
+  fixed.insert(fixed.end(), {{"fetch.wait.max.ms", "10"},  // the delay in detecting the end of a partition
+                             {"enable.auto.commit", "false"},
+                             {"enable.partition.eof", "true"},
+                             {"auto.offset.reset", "earliest"},  // the log detects the jump in offsets
+                             {"allow.auto.create.topics", "false"},
+                             {"isolation.level", "read_uncommitted"},
+                             {"check.crcs", "true"}});
   return make(RD_KAFKA_CONSUMER, options,
-              {{"client.id", options.client_id}, {"fetch.error.backoff.ms", "100"}}, options.consumer,
-              {{"fetch.wait.max.ms", "10"},  // the delay in detecting the end of a partition
-               {"queued.min.messages", "1000000"},
-               {"queued.max.messages.kbytes", "4096"},
-               {"enable.auto.commit", "false"},
-               {"enable.partition.eof", "true"},
-               {"auto.offset.reset", "earliest"},  // the log detects the jump in offsets
-               {"allow.auto.create.topics", "false"},
-               {"isolation.level", "read_uncommitted"},
-               {"check.crcs", "true"}});
+              {{"client.id", options.client_id}, {"fetch.error.backoff.ms", "100"}}, options.consumer, fixed);
 }
 
 }  // namespace shoal::journal

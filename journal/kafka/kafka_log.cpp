@@ -18,23 +18,20 @@ KafkaLog::~KafkaLog() = default;
 void KafkaLog::claim(ClaimRequest request) {
   const LogShard shard{type_number(request.type), request.shard};
   SHOAL_ASSERT(!shards_.contains(shard));
-  claims_.push_back(std::move(request));
+  const auto journal = options_.journal_of(request.type);
+  if (!journal) return claims_.push_back(std::move(request));
   const std::size_t before = shared_.outcomes.size();
-  start_claims();
+  start(std::move(request), *journal);
   wake_for(before);
 }
 
 // Starts the claims whose topic has been validated.
 void KafkaLog::start_claims() {
-  for (auto at = claims_.begin(); at != claims_.end();) {
-    const auto journal = options_.journal_of(at->type);
-    if (!journal) {
-      ++at;
-      continue;
-    }
-    start(std::move(*at), *journal);
-    at = claims_.erase(at);
-  }
+  std::erase_if(claims_, [this](const ClaimRequest& request) {
+    const auto journal = options_.journal_of(request.type);
+    if (journal) start(request, *journal);
+    return journal.has_value();
+  });
 }
 
 void KafkaLog::start(ClaimRequest request, const JournalId& journal) {

@@ -1,6 +1,7 @@
 #pragma once
 // KafkaClientOptions says how the Kafka journal reaches its brokers.
 
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <string>
@@ -25,6 +26,8 @@ struct KafkaClientOptions {
   // A write that is not acknowledged within this time fails, which ends this host's ownership of the shard's
   // log.
   std::uint32_t message_timeout_ms = 30'000;
+  // The memory for each partition that is being fetched, including librdkafka's overhead.
+  std::size_t fetch_queue_bytes = 32 * 1024 * 1024;
   std::function<void(KafkaLogLevel, const std::string&)> log;  // [any-thread]
 };
 

@@ -207,8 +207,9 @@ void KafkaShard::send() {
       return;
     }
     if (fetching_ == Fetching::peek) end_fetch();  // the acknowledgement replaces it
-    if (shared_.spare.size() < spare_max) shared_.spare.push_back(std::move(message.bytes));
-    message.bytes = {};
+    const bool is_small = message.bytes.capacity() * shared_.spare.size() <= shared_.options.append_bytes_max;
+    if (is_small && shared_.spare.size() < spare_max) shared_.spare.push_back(std::move(message.bytes));
+    std::string().swap(message.bytes);  // an assignment would keep the buffer
     in_flight_.push_back(std::move(message));
     ready_.pop_front();
   }

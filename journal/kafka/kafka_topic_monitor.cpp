@@ -100,7 +100,10 @@ void KafkaTopicMonitor::ask_ends() {
   lock.unlock();
   auto ends = shards.empty() ? Result<KafkaEnds>(KafkaEnds{}) : admin_->ends(shards, options_.timeout);
   lock.lock();
-  ask_ends_at_ = std::chrono::steady_clock::now() + options_.ask_ends_after;
+  constexpr std::int64_t partitions_per_pause = 200;
+  const std::int64_t pauses = ends ? std::ssize(ends.value()) / partitions_per_pause : 1;
+  ask_ends_at_ =
+      std::chrono::steady_clock::now() + options_.ask_ends_after * std::clamp<std::int64_t>(pauses, 1, 10);
   if (ends) silent_since_.reset();
   if (!ends || (ends_ && *ends_ == ends.value())) return;
   ends_ = std::make_shared<const KafkaEnds>(std::move(ends).value());

@@ -41,7 +41,8 @@ class KafkaTopicMonitor {
     std::chrono::milliseconds timeout{5'000};  // the time limit for each topic
     std::chrono::milliseconds try_again_after{2'000};
     std::chrono::milliseconds check_interval{10'000};  // how often a healthy topic is checked
-    // The pause between two requests for the end offsets of the watched topics.
+    // The pause between two requests for the end offsets of the watched topics. It is up to ten times as
+    // long if they have many partitions.
     std::chrono::milliseconds ask_ends_after{100};
   };
 

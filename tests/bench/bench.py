@@ -47,11 +47,11 @@ def number(value):
 
 
 def table(rows):
-    print(f"{'id':<20} {'value':>12} {'unit':<15} {'floor':>12} {'ratio':>6}")
+    print(f"{'id':<22} {'value':>12} {'unit':<15} {'floor':>12} {'ratio':>6}")
     for row in rows:
         floor = "" if row["floor"] is None else number(row["floor"])
         ratio = "" if row["ratio"] is None else f"{row['ratio']:.{3 if row['ratio'] < 0.1 else 2}f}"
-        print(f"{row['id']:<20} {number(row['value']):>12} {row['unit']:<15} {floor:>12} {ratio:>6}")
+        print(f"{row['id']:<22} {number(row['value']):>12} {row['unit']:<15} {floor:>12} {ratio:>6}")
 
 
 def main():

@@ -23,6 +23,12 @@ constexpr std::size_t body_bytes = 100;
 constexpr shoal::Milliseconds ask_timeout = 30s;
 constexpr shoal::Milliseconds retry_pause = 5ms;
 
+struct Locate {};
+struct Work {
+  std::int64_t us = 0;
+  SHOAL_FIELDS(Work, us)
+};
+
 // Adds one for a message with a body, and answers with its count in decimal digits.
 struct Target {
   std::uint64_t count = 0;
@@ -32,6 +38,16 @@ struct Target {
     if (!body.data.empty()) ++count;
     if (ctx.expects_reply()) ctx.reply(shoal::Raw{std::to_string(count)});
   }
+
+  void on(shoal::Context&, const Work& work) {
+    ++count;
+    const std::int64_t end_ns = steady_ns() + work.us * 1'000;
+    while (steady_ns() < end_ns) {
+    }
+  }
+
+  // Answers with the process id of its host.
+  void on(shoal::Context& ctx, const Locate&) const { ctx.reply(std::int64_t{::getpid()}); }
 };
 
 // Messages go to the targets 0 to `targets` - 1 in turn.
@@ -41,8 +57,9 @@ struct Start {
   std::uint32_t outstanding = 1;
   std::uint32_t tells = 0;  // before each ask
   bool adds = true;
-  bool retries = false;  // an ask that fails is sent again
-  SHOAL_FIELDS(Start, targets, asks, outstanding, tells, adds, retries)
+  bool retries = false;          // an ask that fails is sent again
+  std::vector<std::string> ids;  // replace the numbers of the first targets
+  SHOAL_FIELDS(Start, targets, asks, outstanding, tells, adds, retries, ids)
 };
 struct End {};
 struct Query {};
@@ -65,7 +82,8 @@ class Driver {
   void on(shoal::Context& ctx, const Start& start) {
     *this = Driver();
     plan_ = start;
-    for (std::uint32_t i = 0; i < plan_.targets; ++i) ids_.push_back(std::to_string(i));
+    ids_ = plan_.ids;
+    while (ids_.size() < plan_.targets) ids_.push_back(std::to_string(ids_.size()));
     body_.assign(plan_.adds ? body_bytes : 0, 'x');
     slots_.resize(std::min<std::uint64_t>(plan_.outstanding, plan_.asks));
     report_.began_ns = steady_ns();
@@ -145,7 +163,11 @@ class Driver {
 }  // namespace
 
 SHOAL_MODULE("sharding_bench", "1.0.0",
-             shoal::entity<Target>("target").state(shoal::msgpack).on<shoal::Raw>("count", shoal::raw),
+             shoal::entity<Target>("target")
+                 .state(shoal::msgpack)
+                 .on<shoal::Raw>("count", shoal::raw)
+                 .on<Work>("work", shoal::json)
+                 .on<Locate>("locate", shoal::json),
              shoal::entity<Driver>("driver")
                  .on<Start>("start", shoal::json)
                  .on<End>("end", shoal::json)

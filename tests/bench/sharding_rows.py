@@ -3,7 +3,9 @@
 What a run is stands in sharding_runs.py; here is which runs there are, and their floors.
 """
 
+import contextlib
 import os
+import statistics
 import subprocess
 import sys
 
@@ -20,6 +22,14 @@ ASKS_ALONE = 20_000
 ASKS_TOGETHER = 500_000
 OUTSTANDING = 64
 FAILOVERS = 30
+SLOW_RUNS = 3  # each of three hosts fails once
+MANY_SHARDS = 2_048
+LIMIT_MIB = 256
+LOGS = ("file", "kafka")
+
+
+def largest(name, unit, figures):
+    return row(name, unit, [[(max(figures), None)]], COMMAND)
 
 
 class Sharding:
@@ -27,13 +37,16 @@ class Sharding:
 
     def __init__(self, build, long, runs):
         os.environ["SHOAL_BINARY"] = str(build / "shoal")
+        import backlog_runs
         import sharding_runs
 
+        self.backlogs = backlog_runs
         self.hosts = sharding_runs
         self.build = build
         self.long = long
         self.runs = runs or (9 if long else 5)
         self.failovers = runs or FAILOVERS
+        self.slow_runs = runs or SLOW_RUNS * (3 if long else 1)
 
     def repeated(self, name, run, count=None):
         found = []
@@ -100,6 +113,78 @@ class Sharding:
             row("failover_max_ms", "ms largest", [[max(found)]], COMMAND, more_is_better=False),
         ]
 
+    @contextlib.contextmanager
+    def cluster_with(self, log, **options):
+        with kafka_rows.start_broker(self.build) if log == "kafka" else contextlib.nullcontext() as broker:
+            options["bootstrap"] = broker and broker.bootstrap
+            with self.hosts.durable_cluster(self.build, DURABLE_TARGETS, **options) as shards:
+                yield shards
+
+    def failover_silent_ms(self):
+        def times(log):
+            with self.cluster_with(log) as shards:
+
+                def run(number):
+                    return self.hosts.silent_ms(shards, shards.cluster.hosts[number % 3], DURABLE_TARGETS)
+
+                return self.repeated(f"failover_silent_ms, {log} log", run, self.slow_runs)
+
+        found = [times(log) for log in LOGS]
+        return [
+            largest("failover_silent_ms", "ms p50", map(statistics.median, found)),
+            largest("failover_silent_max_ms", "ms largest", map(max, found)),
+        ]
+
+    def failover_growth(self):
+        def takeovers(log, count):
+            with self.cluster_with(log, shard_count=count) as shards:
+
+                def run(number):
+                    if number > 0:
+                        shards.running.append(shards.cluster.hosts[(number - 1) % 3].start())
+                        shards.wait_settled()
+                    return self.hosts.takeover_ms(shards, shards.cluster.hosts[number % 3], DURABLE_TARGETS)
+
+                return zip(*self.repeated(f"failover_growth, {log} log, {count} shards", run, self.slow_runs))
+
+        growth, asks = [], []
+        for log in LOGS:
+            few, _ = takeovers(log, self.hosts.TARGET_SHARDS)
+            many, longest = takeovers(log, MANY_SHARDS)
+            growth.append(list(zip(many, few)))
+            asks += longest
+        return [
+            row("failover_growth", "ms p50", growth, COMMAND, more_is_better=False),
+            largest("failover_growth_ask_ms", "ms largest", asks),
+        ]
+
+    def with_each_log(self, name, run):
+        """For each log, the results of `run(runs, log)`."""
+        with kafka_rows.start_broker(self.build) as broker:
+            runs = Runs(self.build, broker.bootstrap)
+            return [
+                self.repeated(f"{name}, {log} log", lambda _, log=log: run(runs, log), self.slow_runs)
+                for log in LOGS
+            ]
+
+    def backlog_memory(self):
+        records = kafka_rows.Sizes(self.long).counted
+
+        def run(runs, log):
+            return [self.backlogs.catch_up(runs, records, log, limit) for limit in (LIMIT_MIB, 0)]
+
+        found = self.with_each_log("backlog_memory", run)
+        peak = max(limited[0] for of_log in found for limited, _ in of_log)
+        rates = [[(limited[1], free[1]) for limited, free in of_log] for of_log in found]
+        return [
+            row("backlog_memory", "MiB largest", [[(peak, LIMIT_MIB)]], COMMAND, more_is_better=False),
+            row("backlog_rate", "records/s", rates, COMMAND),
+        ]
+
+    def hot_key_gap_ms(self):
+        found = self.with_each_log("hot_key_gap_ms", self.backlogs.hot_key_gap_ms)
+        return [largest("hot_key_gap_ms", "ms p99", map(statistics.median, found))]
+
     def failover_failed(self):
         with self.hosts.durable_cluster(self.build, DURABLE_TARGETS) as shards:
 
@@ -129,7 +214,11 @@ ROWS = (
     "asks_remote",
     "kafka_three_hosts",
     "failover_ms",
+    "failover_silent_ms",
+    "failover_growth",
     "failover_failed",
+    "backlog_memory",
+    "hot_key_gap_ms",
     "join_ms",
     "sim_homes_ms",
 )

@@ -27,6 +27,7 @@ TARGET_SHARDS = 64
 DRIVER_SHARDS = 3  # each of three hosts has one, and none moves to a fourth
 TELLS_OF_BATCH = 499  # and one ask
 BATCHES_OUTSTANDING = 16
+BYSTANDERS = 48  # enough targets to have some on every lane
 ENDLESS = 1 << 50
 
 
@@ -45,9 +46,9 @@ class Driver:
         assert code == 200, (code, report)
         return report
 
-    def start(self, targets, asks, outstanding, tells=0, adds=True, retries=False):
+    def start(self, targets, asks, outstanding, tells=0, adds=True, retries=False, ids=()):
         plan = {"targets": targets, "asks": asks, "outstanding": outstanding, "tells": tells}
-        self.ask("start", {**plan, "adds": adds, "retries": retries})
+        self.ask("start", {**plan, "adds": adds, "retries": retries, "ids": ids})
 
     def report(self):
         def over():
@@ -135,15 +136,24 @@ def durable_host(build, targets):
 
 
 @contextlib.contextmanager
-def durable_cluster(build, targets, modules=()):
-    """Three of four hosts run, with two lanes each and one journal; each target has counted one."""
+def durable_cluster(build, targets, modules=(), shard_count=TARGET_SHARDS, bootstrap=None):
+    """Three of four hosts run, with two lanes each and one journal; each target has counted one. The journal
+    is in Kafka if `bootstrap` names a broker."""
     with tempfile.TemporaryDirectory(prefix="shoal-journal-", dir=build) as journal:
         tables = durable_tables(build, journal)
         tables["modules"] += [{"path": str(path)} for path in modules]
+        tables["types.target"]["shards"] = shard_count
+        if bootstrap:
+            tables["kafka"] = {"bootstrap_servers": bootstrap}
+            tables["journal"] = {"log": "kafka", "kafka_topic_prefix": f"{pathlib.Path(journal).name}-"}
         settings = {**DEFAULTS, "members_min": 3}
         cluster = Cluster("abcd", seeds=3, cluster=settings, tables=tables, lanes=2, **replacement.NODE)
         with contextlib.closing(cluster):
-            shards = SharedShards(cluster, DRIVER_SHARDS + TARGET_SHARDS).start()
+            shards = SharedShards(cluster, DRIVER_SHARDS + shard_count)
+            cluster.start(shards.running)
+            for host in shards.running:  # a broker can take minutes to create thousands of partitions
+                host.wait(lambda host=host: host.get("/healthz")[0] == 200, "it is healthy", 600, every=0.2)
+            shards.wait_settled()
             Driver(shards.running[0]).run(targets, targets, 256)
             yield shards
 
@@ -162,6 +172,38 @@ def failover_ms(shards, victim, targets):
     shards.running.append(victim.start())
     shards.wait_settled()
     return (report["ended_ns"] - killed_ns) / 1e6, seen_ms - killed_unix_ms + LEASE_MS
+
+
+def silent_ms(shards, victim, targets):
+    """From SIGSTOP until every target has answered. The victim is then restarted."""
+    driver = Driver(shards.others(victim)[0])
+    before = driver.read_all(targets)["sum"]
+    paused_ns = time.monotonic_ns()
+    victim.pause()
+    report = driver.read_all(targets)
+    assert report["sum"] == before, f"counts are lost: {report}{shards.logs()}"
+    victim.kill()
+    victim.start()
+    shards.wait_settled()
+    return (report["ended_ns"] - paused_ns) / 1e6
+
+
+def takeover_ms(shards, victim, targets):
+    """From SIGKILL until every target has answered, and the longest write meanwhile to a shard that stays.
+    The victim is not restarted."""
+    reader, writer = map(Driver, shards.others(victim))
+    homes = {str(number): victim.ask("target", str(number), "locate") for number in range(BYSTANDERS)}
+    assert all(code == 200 for code, _ in homes.values()), homes
+    ids = [name for name, (_, process) in homes.items() if process != victim.process.pid]
+    writer.start(len(ids), ENDLESS, 1, ids=ids)
+    shards.running.remove(victim)
+    killed_ns = time.monotonic_ns()
+    victim.kill()
+    ended_ns = reader.read_all(targets)["ended_ns"]
+    writer.ask("end")
+    written = writer.report()
+    assert written["failed"] == 0, f"{written}{shards.logs()}"
+    return (ended_ns - killed_ns) / 1e6, written["longest_ns"] / 1e6
 
 
 def homes_ms(shards, victim, strategy):

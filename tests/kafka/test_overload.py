@@ -2,14 +2,19 @@
 
 While it lasts the process stays within its bounds, and who asks is told. Then everything drains: every record
 has run once, every message has run or was counted as refused, and the group's offsets are at the end.
-SHOAL_TEST_LONG=1 makes it last a minute.
+SHOAL_TEST_LONG=1 makes it last a minute. A host with a memory limit stays within it during a backlog.
 """
 
 import os
+import re
+import subprocess
 import unittest
+
+from confluent_kafka import Producer
 
 import overload
 import requirements
+import shoal_host
 import topics
 from host_case import LONG, HostCase
 from overload import LANES, RECORD_BYTES, SLOW_LANES, Overload, memory_bytes
@@ -45,6 +50,36 @@ class OverloadTest(HostCase):
         self.check_memory(idle, memory_bytes(pid, "VmHWM"))
         self.check_asks(load, report)
         self.check_nothing_lost(load, report)
+
+    def test_a_backlog_of_large_compressed_batches_fits_the_limit_that_the_host_asks_for(self):
+        partitions, each = 48, 50_000 if LONG else 10_000
+        topics.create(self.bootstrap, {"backlog": partitions})
+        refused = self.make_host("backlog", node={"memory_limit_bytes": 90 * MIB}).start()
+        refused.says(f"too small for the {partitions} partitions of source records")
+        limit = int(re.search(r"to at least (\d+)", refused.log()).group(1))
+        refused.close()
+
+        topics.produce(self.bootstrap, "backlog", [(b"key-%d" % number, b"") for number in range(1_000)])
+        keys = {record.partition: record.key for record in topics.read(self.bootstrap, "backlog")}
+        batching = {"compression.type": "lz4", "linger.ms": 1_000}
+        producer = Producer({"bootstrap.servers": self.bootstrap, **batching})
+        for partition, key in keys.items():
+            for _ in range(each):
+                producer.produce("backlog", b"v" * 80, key, partition)
+            self.assertEqual(0, producer.flush(60))
+        total = 1_000 + partitions * each
+
+        host = self.make_host("backlog", node={"memory_limit_bytes": limit}).start()
+        self.assertEqual(total, host.wait_finished(total, 600)["done_total"])
+        self.assertLessEqual(memory_bytes(host.process.pid, "VmHWM") // MIB, limit // MIB)
+
+    def test_a_limit_that_is_too_small_for_the_configured_partitions_is_refused(self):
+        host = self.make_host("wide", node={"memory_limit_bytes": 128 * MIB}, partitions=list(range(200)))
+        for verb in ("check-config", "run"):
+            command = [shoal_host.SHOAL, verb, "--config", str(host.folder / "shoal.toml")]
+            done = subprocess.run(command, capture_output=True, text=True, timeout=60, check=False)
+            self.assertEqual(78, done.returncode, done.stderr)
+            self.assertRegex(done.stderr, r"200 partitions .* node.memory_limit_bytes.* \(286 MiB\)")
 
     def check_memory(self, idle, most):
         bound = (idle + LANE_BYTES + KAFKA_BYTES) * 11 // 10

@@ -63,7 +63,7 @@ INNER_LAYERS = {
     "cluster/sharding/arbitration": ("protocol",),
     "cluster/sharding/health": ("protocol",),
     "host/command": ("output",),
-    "host/control": ("loading", "storage"),
+    "host/control": ("loading", "storage", "memory"),
     "host/control/api": ("", "loading", "storage", "memory"),
     "host/kafka/feed": ("",),
     "host/lanes/group": ("", "run", "send", "context", "intake", *LANE_CORE),

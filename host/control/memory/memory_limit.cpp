@@ -67,6 +67,10 @@ std::uint64_t read_memory_limit(const fs::path& root) {
   return machine == 0 ? (limit == no_limit ? 0 : limit) : std::min(limit, machine);
 }
 
+std::uint64_t memory_limit(const config::Node& node) {
+  return node.memory_limit_bytes != 0 ? node.memory_limit_bytes : read_memory_limit();
+}
+
 std::uint64_t read_memory_used(const fs::path& root) {
   std::ifstream file(root / "proc/self/statm");
   std::uint64_t total_pages = 0;

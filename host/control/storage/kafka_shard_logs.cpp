@@ -2,6 +2,7 @@
 
 #include <spdlog/spdlog.h>
 
+#include <algorithm>
 #include <bit>
 #include <random>
 #include <utility>
@@ -25,6 +26,12 @@ void log_of_journal(journal::KafkaLogLevel level, const std::string& text) {
   spdlog::log(severity, "{}", text);
 }
 
+// A takeover mostly waits for round trips, so a lane reads as many logs at a time as its memory allows. Each
+// fetch must be able to hold a message of the maximum size.
+std::size_t fetches_max(const config::MemoryBudget& budget) {
+  return std::clamp<std::size_t>(budget.read_bytes() / journal::record_bytes_max_default, 4, 64);
+}
+
 }  // namespace
 
 journal::KafkaClientOptions journal_client(const config::Config& config) {
@@ -41,21 +48,26 @@ journal::KafkaClientOptions journal_client(const config::Config& config) {
 }
 
 Result<std::unique_ptr<KafkaShardLogs>> KafkaShardLogs::create(const config::Config& config,
-                                                               std::uint64_t owner) {
+                                                               std::uint64_t owner,
+                                                               const config::MemoryBudget& budget) {
   journal::KafkaClientOptions client = journal_client(config);
+  client.fetch_queue_bytes =
+      std::min(client.fetch_queue_bytes, budget.read_bytes() / fetches_max(budget) / 2);
   journal::KafkaTopicMonitor::Options options;
   options.client = client;
   options.replication_factor = config.journal.kafka_replication_factor;
   SHOAL_TRY(monitor, journal::KafkaTopicMonitor::start(std::move(options)));
-  std::unique_ptr<KafkaShardLogs> logs(new KafkaShardLogs(std::move(client), owner, std::move(monitor)));
+  std::unique_ptr<KafkaShardLogs> logs(
+      new KafkaShardLogs(std::move(client), owner, budget, std::move(monitor)));
   for (const RequiredTopic& topic : journal_topics(config))
     logs->topic_names_ += (logs->topic_names_.empty() ? "" : ", ") + topic.name;
   return logs;
 }
 
 KafkaShardLogs::KafkaShardLogs(journal::KafkaClientOptions client, std::uint64_t owner,
+                               const config::MemoryBudget& budget,
                                std::shared_ptr<journal::KafkaTopicMonitor> monitor)
-    : client_(std::move(client)), owner_(owner), monitor_(std::move(monitor)) {}
+    : client_(std::move(client)), owner_(owner), budget_(budget), monitor_(std::move(monitor)) {}
 
 KafkaShardLogs::~KafkaShardLogs() { monitor_->stop(); }
 
@@ -63,6 +75,9 @@ Result<std::unique_ptr<journal::LaneLog>> KafkaShardLogs::make_log(std::function
   SHOAL_TRY(client, journal::KafkaClient::create(client_, wake));
   journal::KafkaLogOptions options;
   options.owner = journal::OwnerId{owner_};
+  options.append_bytes_max = std::min(options.append_bytes_max, budget_.append_bytes());
+  options.fetches_max = fetches_max(budget_);
+  options.chunk_bytes = std::min(options.chunk_bytes, client_.fetch_queue_bytes / 2);
   options.random = [random = std::mt19937_64(std::random_device{}())]() mutable { return random(); };
   options.journal_of = [monitor = monitor_, holds = holds_shards_](const std::string& type) {
     return *holds && type != host_sharding::coordinator_type ? std::nullopt : monitor->journal_of(type);

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "host/config/config.hpp"
+#include "host/config/memory_budget.hpp"
 #include "host/lanes/lane.hpp"
 #include "journal/kafka/kafka_topic_monitor.hpp"
 #include "journal/log_observer.hpp"
@@ -26,7 +27,8 @@ class KafkaShardLogs {
  public:
   // `owner` is a random id for this run of the host. The call does not wait for a broker. It fails with
   // `bad_config` if librdkafka rejects a property. Requires: `[kafka.client]` has been validated.
-  static Result<std::unique_ptr<KafkaShardLogs>> create(const config::Config& config, std::uint64_t owner);
+  static Result<std::unique_ptr<KafkaShardLogs>> create(const config::Config& config, std::uint64_t owner,
+                                                        const config::MemoryBudget& budget);
   // Stops waking the lanes. Requires: the lanes still exist.
   ~KafkaShardLogs();
 
@@ -60,12 +62,13 @@ class KafkaShardLogs {
   std::uint64_t foreign_records() const { return foreign_records_->load(std::memory_order_relaxed); }
 
  private:
-  KafkaShardLogs(journal::KafkaClientOptions client, std::uint64_t owner,
+  KafkaShardLogs(journal::KafkaClientOptions client, std::uint64_t owner, const config::MemoryBudget& budget,
                  std::shared_ptr<journal::KafkaTopicMonitor> monitor);
   Result<std::unique_ptr<journal::LaneLog>> make_log(std::function<void()> wake);
 
   journal::KafkaClientOptions client_;
   std::uint64_t owner_;
+  config::MemoryBudget budget_;
   std::vector<std::function<void()>> lane_wakers_;
   const std::shared_ptr<std::atomic<bool>> holds_shards_ = std::make_shared<std::atomic<bool>>(false);
   mutable std::mutex mutex_;  // guards `hold_reason_`

@@ -46,6 +46,8 @@ Result<std::unique_ptr<journal::LaneLog>> ShardLogs::start_log(std::uint64_t seg
   options.log.on_undeleted = [](const std::string& why) {
     spdlog::warn("journal: obsolete files could not be deleted: {}", why);
   };
+  options.append_bytes_max = std::min(options.append_bytes_max, budget_.append_bytes());
+  options.read_bytes_max = budget_.read_bytes();
   options.wake = std::move(wake);
   auto log = journal::LogThread::start(*storage_, std::move(options));
   if (!log) {

@@ -11,6 +11,7 @@
 #include <string_view>
 
 #include "host/config/config.hpp"
+#include "host/config/memory_budget.hpp"
 #include "host/lanes/group/lane_group.hpp"
 #include "host/lanes/group/type_directory.hpp"
 #include "host/management/api/check.hpp"
@@ -24,8 +25,8 @@ namespace shoal::control {
 class ShardLogs {
  public:
   // `owner` is a random id for this run of the host.
-  ShardLogs(std::filesystem::path directory, std::uint64_t owner)
-      : directory_(std::move(directory)), owner_(owner) {}
+  ShardLogs(std::filesystem::path directory, std::uint64_t owner, const config::MemoryBudget& budget)
+      : directory_(std::move(directory)), owner_(owner), budget_(budget) {}
 
   // Gives a lane its logs. Requires: the lane has not been started; this object outlives the lane.
   Result<void> give(lanes::Lane& lane);
@@ -52,6 +53,7 @@ class ShardLogs {
 
   std::filesystem::path directory_;
   std::uint64_t owner_;
+  config::MemoryBudget budget_;
   std::unique_ptr<journal::PosixStorage> storage_;
 };
 

@@ -72,6 +72,10 @@ struct LaneOptions {
   std::chrono::milliseconds lease{2'000};  // how long a durable shard may reply without writing to its log
   // The minimum growth of a shard's log between two checkpoints (full copies of the shard's state).
   std::size_t checkpoint_bytes = checkpoint_bytes_default;
+  // The lane applies back-pressure when this much output waits for log commits.
+  std::size_t held_bytes_max = 32 * 1024 * 1024;
+  // It also does so when this much entity state waits for a working state store.
+  std::size_t store_backlog_bytes_max = 64 * 1024 * 1024;
   // The time for replaying logs in each iteration of the lane's loop.
   std::chrono::nanoseconds replay_slice{500'000};
   LaneClock clock;

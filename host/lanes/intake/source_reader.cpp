@@ -106,8 +106,11 @@ PauseReason SourceReader::pause_reason(const LanePartition& partition) const {
     return PauseReason::held;
   if (!partition.shard->takes_records()) return PauseReason::journal;
   if (!partition.is_assigned() || partition.shard->is_suspended()) return PauseReason::held;
-  if (partition.shard->waits_for_receivers()) return PauseReason::receivers;
+  if (partition.shard->waits_for_receivers() ||
+      partition.shard->tells().windows().bytes() >= plan_.waiting_bytes_max)
+    return PauseReason::receivers;
   if (partition.ledger.window() >= plan_.in_flight_records_max) return PauseReason::unfinished;
+  if (partition.retained_memory() >= plan_.waiting_bytes_max) return PauseReason::retained;
   return partition.retained_bytes >= partition_retained_bytes_max ? PauseReason::retained : PauseReason::none;
 }
 

@@ -59,6 +59,11 @@ struct SourcePlan {
   std::uint64_t commit_records = 100'000;
   // A partition pauses when it has been read this many records ahead of its committable offset.
   std::uint64_t in_flight_records_max = 100'000;
+  // A partition also pauses when this much memory waits for its entities, or for their receivers.
+  std::size_t waiting_bytes_max = SIZE_MAX;
+  // The memory for the lane's prefetched records, and how many partitions are expected to share it.
+  std::size_t prefetch_bytes_max = SIZE_MAX;
+  std::size_t partitions_per_lane = 1;
   std::shared_ptr<journal::KafkaConnections> connections;  // updated by the lane's consumer; may be null
   // The partitions to consume. For a source that is already open, these are only the new partitions.
   std::vector<PartitionPlan> partitions;
@@ -140,6 +145,11 @@ struct LanePartition {
   // Abandons the records in flight, and restarts the ledger at `at`.
   void forget_unfinished(Offset at);
   bool is_assigned() const { return slot != no_slot; }
+  // The approximate memory of the records that are queued at their entities.
+  std::size_t retained_memory() const {
+    constexpr std::size_t overhead_bytes = 256;
+    return retained_bytes + retained_records * overhead_bytes;
+  }
 
   PartitionPlan plan;
   kafka::PartitionSlot slot;
@@ -207,6 +217,8 @@ class SourceReader {
     batch_is_out_ = false;
     consumer_->release();
   }
+  // See PartitionReader::limit_prefetch.
+  bool limit_prefetch() { return consumer_->limit_prefetch(); }
 
   // The following two functions pause and resume consumption. Records in flight still finish.
   void hold() { held_ = true; }

@@ -54,6 +54,8 @@ Result<std::unique_ptr<kafka::PartitionReader>> LaneSources::make_consumer(const
   options.commit_note = plan.commit_note;
   options.last_commit_note = plan.last_commit_note;
   options.connections = plan.connections;
+  options.prefetch_bytes_max = plan.prefetch_bytes_max;
+  options.partition_count = plan.partitions_per_lane;
   SHOAL_TRY(consumer, kafka::LaneConsumer::create(ctx_.options.kafka, plan.group, options));
   return std::unique_ptr<kafka::PartitionReader>(std::move(consumer));
 }
@@ -169,6 +171,12 @@ bool LaneSources::is_drained() const {
     }
   }
   return true;
+}
+
+bool LaneSources::limit_prefetch() const {
+  bool has_waiting = false;
+  for (const auto& reader : readers_) has_waiting |= reader->limit_prefetch();
+  return has_waiting;
 }
 
 void LaneSources::commit_last() const {

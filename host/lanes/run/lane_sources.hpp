@@ -60,6 +60,8 @@ class LaneSources {
   void commit_last() const;
   // Closes the Kafka consumers.
   void clear() { readers_.clear(); }
+  // Keeps the consumers within their memory. Returns true if it must be called again soon.
+  bool limit_prefetch() const;
 
  private:
   Result<std::unique_ptr<kafka::PartitionReader>> make_consumer(const SourcePlan& plan);

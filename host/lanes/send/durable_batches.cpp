@@ -7,7 +7,6 @@ namespace shoal::lanes {
 
 namespace {
 
-constexpr std::size_t held_bytes_max = 32 * 1024 * 1024;
 constexpr std::size_t held_batches_max = 64;
 
 }  // namespace
@@ -146,7 +145,7 @@ bool DurableBatches::resend() {
 }
 
 bool DurableBatches::is_full() const {
-  return ctx_.held.bytes() >= held_bytes_max || ctx_.held.batches() >= held_batches_max ||
+  return ctx_.held.bytes() >= ctx_.options.held_bytes_max || ctx_.held.batches() >= held_batches_max ||
          !ctx_.log->has_capacity();
 }
 

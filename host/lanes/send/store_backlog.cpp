@@ -9,8 +9,9 @@ namespace shoal::lanes {
 
 void StoreBacklog::write() {
   if (ctx_.store == nullptr) return;
-  if (!ctx_.shared_state.is_store_stuck && ctx_.shared_state.store_backlog < bytes_max_default)
-    bytes_max_ = bytes_max_default;
+  if (!ctx_.shared_state.is_store_stuck &&
+      ctx_.shared_state.store_backlog < ctx_.options.store_backlog_bytes_max)
+    bytes_max_ = ctx_.options.store_backlog_bytes_max;
   for (const auto& [key, durable] : ctx_.shards.durable()) durable.shard->write_states();
   release_chunks();
 }
@@ -27,7 +28,7 @@ void StoreBacklog::release_chunks() {
 
 void StoreBacklog::store_stuck(const std::string& message) {
   ctx_.shared_state.is_store_stuck = true;
-  bytes_max_ = std::max(unwritten_bytes_max_, bytes_max_default);
+  bytes_max_ = std::max(unwritten_bytes_max_, ctx_.options.store_backlog_bytes_max);
   ctx_.counters.store_stuck.store(1, std::memory_order_relaxed);
   spdlog::error("lane {}: the state store cannot be written; keeping states in memory and retrying: {}",
                 ctx_.options.index.value, message);

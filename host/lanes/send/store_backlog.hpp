@@ -15,8 +15,6 @@ namespace shoal::lanes {
 
 class StoreBacklog {
  public:
-  static constexpr std::size_t bytes_max_default = 64 * 1024 * 1024;
-
   explicit StoreBacklog(LaneContext& ctx) : ctx_(ctx) {}
   // Sets the limit that applies while the store cannot be written, and until the store has caught up.
   void set_unwritten_bytes_max(std::size_t bytes) { unwritten_bytes_max_ = bytes; }
@@ -36,7 +34,7 @@ class StoreBacklog {
 
  private:
   LaneContext& ctx_;
-  std::size_t bytes_max_ = bytes_max_default;
+  std::size_t bytes_max_ = ctx_.options.store_backlog_bytes_max;
   std::size_t unwritten_bytes_max_ = 0;
   std::vector<journal::ReadChunk> chunks_;
 };

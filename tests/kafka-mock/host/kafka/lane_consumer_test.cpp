@@ -242,7 +242,7 @@ TEST_F(LaneConsumerTest, ABrokerThatGoesAndComesLosesNothing) {
   fill(cluster.config(), "flap", 1, 2'000);
   auto kafka = cluster.config();
   kafka.client["fetch.message.max.bytes"] = "1000";
-  Lane lane(kafka, "group", 1'024);
+  Lane lane(kafka, "group", 4 * 1024 * 1024);
   const PartitionSlot slot = lane.assign("flap", 0, 0);
   auto records = lane.take(slot, 100);
   cluster.set_down();
@@ -255,11 +255,25 @@ TEST_F(LaneConsumerTest, ABrokerThatGoesAndComesLosesNothing) {
 TEST_F(LaneConsumerTest, AHeldPartitionLosesNothingWhenItsQueueIsFull) {
   cluster.make_topic("held", 2);
   fill(cluster.config(), "held", 2, 4'000, 1'000);  // four times the bound of the queue
-  Lane lane(cluster.config(), "group", 1'024);
+  Lane lane(cluster.config(), "group", 4 * 1024 * 1024);
   const PartitionSlot held = lane.assign("held", 0, 0);
   const PartitionSlot running = lane.assign("held", 1, 0);
   EXPECT_EQ(offsets_of(lane.take(running, 4'000)), range(0, 4'000));
   EXPECT_EQ(offsets_of(lane.take(held, 4'000)), range(0, 4'000));
+}
+
+TEST_F(LaneConsumerTest, ASuspendedPartitionCommitsAndResumesAtItsFirstUnreadRecord) {
+  cluster.make_topic("turns", 3);
+  fill(cluster.config(), "turns", 3, 2'000, 100);
+  Lane lane(cluster.config(), "group", 16 * 1024);
+  const std::array slots{lane.assign("turns", 0, 0), lane.assign("turns", 1, 0), lane.assign("turns", 2, 0)};
+  EXPECT_EQ(offsets_of(lane.take(slots[0], 10)), range(0, 10));
+  EXPECT_EQ(offsets_of(lane.take(slots[1], 2'000)), range(0, 2'000));
+  lane.consumer().limit_prefetch();
+  const CommitPosition position{slots[0], Offset{10}};
+  EXPECT_TRUE(lane.consumer().commit_now({&position, 1}, test_deadline));
+  EXPECT_TRUE(lane.consumer().unassign({&slots[2], 1}));
+  EXPECT_EQ(offsets_of(lane.take(slots[0], 1'990)), range(10, 2'000));
 }
 
 TEST_F(LaneConsumerTest, TakenRecordsOutliveTheirPartition) {

@@ -36,11 +36,11 @@ bool WakeFd::wait(std::chrono::milliseconds timeout) const {
   return ::eventfd_read(fd_, &written) == 0;
 }
 
-Lane::Lane(const config::Kafka& kafka, const std::string& group, std::size_t queued_kbytes_max) {
+Lane::Lane(const config::Kafka& kafka, const std::string& group, std::size_t prefetch_bytes_max) {
   LaneConsumer::Options options;
   options.wake_fd = wake_.get();
   options.client_id = "shoal-test-lane";
-  options.queued_kbytes_max = queued_kbytes_max;
+  options.prefetch_bytes_max = prefetch_bytes_max;
   auto created = LaneConsumer::create(kafka, group, options);
   SHOAL_ASSERT(created.has_value());
   consumer_ = std::move(created).value();
@@ -56,6 +56,7 @@ PartitionSlot Lane::assign(const std::string& topic, std::int32_t partition, std
 bool Lane::until(const std::function<bool()>& condition) {
   const auto deadline = Clock::now() + test_deadline;
   for (;;) {
+    consumer_->limit_prefetch();
     consumer_->poll(events);
     if (condition()) return true;
     if (Clock::now() > deadline) return false;

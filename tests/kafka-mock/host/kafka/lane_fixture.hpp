@@ -52,7 +52,7 @@ struct TakenRecord {
 // A LaneConsumer with its descriptor, the events it gave and the records of whatever slot was taken from.
 class Lane {
  public:
-  Lane(const config::Kafka& kafka, const std::string& group, std::size_t queued_kbytes_max = 65'536);
+  Lane(const config::Kafka& kafka, const std::string& group, std::size_t prefetch_bytes_max = SIZE_MAX);
   LaneConsumer& consumer() { return *consumer_; }
   const WakeFd& wake() const { return wake_; }
   PartitionSlot assign(const std::string& topic, std::int32_t partition, std::int64_t offset);

@@ -5,6 +5,7 @@ shoal_test(unit_host_kafka LABEL unit
     client_config_test.cpp
     partitioner_choice_test.cpp
     partitioner_test.cpp
+    prefetch_limiter_test.cpp
   LINKS shoal_kafka)
 # The parts of `shoal feed csv` that need no broker.
 shoal_test(unit_host_kafka_feed LABEL unit

@@ -68,6 +68,18 @@ TEST_F(SourceReaderPart, NothingIsTakenWhileTheSourceIsHeldOrEntitiesKeepTooMuch
   EXPECT_EQ(reader_.take().value().records.size(), 3U);
 }
 
+TEST_F(SourceReaderPart, EmptyRecordsThatWaitAtEntitiesCountTowardsTheMemoryLimit) {
+  reader_.leave(only());
+  SourcePlan plan = source_plan();
+  plan.waiting_bytes_max = 10'000;
+  SourceReader limited(plan, topic_.make_consumer(), ctx_.options.on_issue, ctx_.options.clock);
+  ASSERT_TRUE(limited.assign(plan.partitions, [this](Partition) -> Shard& { return shard(); }));
+  limited.partitions().front()->retained_records = 100;
+  EXPECT_FALSE(limited.take());
+  limited.partitions().front()->retained_records = 10;
+  EXPECT_TRUE(limited.take());
+}
+
 TEST_F(SourceReaderPart, APartitionLeavesWhenItsCommitIsAnswered) {
   take_all();
   finish(0);

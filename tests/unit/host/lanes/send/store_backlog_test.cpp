@@ -12,8 +12,8 @@ using StoreBacklogPart = LanePartTest;
 TEST_F(StoreBacklogPart, TheWiderBoundHoldsUntilTheStoreHasCaughtUp) {
   StoreBacklog& backlog = outflow_.backlog();
   ctx_.store = std::make_unique<shard_fakes::NotingStore>();
-  backlog.set_unwritten_bytes_max(2 * StoreBacklog::bytes_max_default);
-  std::size_t& bytes = ctx_.shared_state.store_backlog = StoreBacklog::bytes_max_default;
+  backlog.set_unwritten_bytes_max(2 * ctx_.options.store_backlog_bytes_max);
+  std::size_t& bytes = ctx_.shared_state.store_backlog = ctx_.options.store_backlog_bytes_max;
   EXPECT_FALSE(outflow_.capacity().for_record());
   backlog.store_stuck("the disk is full");
   EXPECT_TRUE(outflow_.capacity().for_record());
