@@ -184,8 +184,8 @@ void Lane::sleep() {
   }
   const auto now = ctx_.options.clock.now();
   auto due = tick_due_;
-  if (const auto timer = ctx_.shared_state.timers.next_due_ns()) {
-    due = std::min(due, Clock::time_point(std::chrono::nanoseconds(*timer)));
+  for (const auto due_ns : {ctx_.shared_state.timers.next_due_ns(), durable_.next_due_ns()}) {
+    if (due_ns) due = std::min(due, Clock::time_point(std::chrono::nanoseconds(*due_ns)));
   }
   const auto timeout =
       std::chrono::ceil<std::chrono::milliseconds>(std::max(due - now, Clock::duration::zero()));

@@ -94,6 +94,7 @@ class HeldOutputs {
   void seal();
   // Returns the oldest sealed batch, or null.
   Batch* front() { return sealed_.empty() ? nullptr : &sealed_.front(); }
+  std::deque<Batch>& sealed() { return sealed_; }
   // Removes the oldest sealed batch, and recycles its memory. Requires: its outputs have been taken.
   void pop();
 

@@ -78,6 +78,7 @@ class LogOwnership {
   // Whether the previous owner's lease has expired, so that the previous owner can no longer serve stale
   // reads. Only the steady clock is used here, because that clock never jumps ahead.
   bool may_reply(std::int64_t now_ns) const { return now_ns >= answers_from_ns_; }
+  std::int64_t answers_from_ns() const { return answers_from_ns_; }
   // Whether the shard may answer reads without writing to its log.
   bool has_lease(const ClockReading& now) const;
 

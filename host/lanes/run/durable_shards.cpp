@@ -98,6 +98,7 @@ bool DurableShards::poll() {
   replay();
   if (ctx_.log->poll(*this)) came = true;
   if (ctx_.store != nullptr && ctx_.store->poll(*this)) came = true;
+  if (open_due(now_ns)) came = true;
   if (std::exchange(has_crash_notes_, false)) commit_checkpoints(ctx_);
   if (came) outflow_.release();
   return came;
@@ -195,6 +196,7 @@ bool DurableShards::replay_records(Shard& shard, std::string_view& bytes) {
 // Discards the shard's chunks that have not been replayed.
 void DurableShards::drop_reads(journal::LogShard shard) {
   ctx_.log_reads.drop(shard);
+  std::erase_if(awaiting_lease_, [shard](const auto& one) { return one.second == shard; });
   std::erase_if(unreplayed_, [this, shard](const Unreplayed& one) {
     if (one.chunk.shard != shard) return false;
     if (!one.is_end) ctx_.log->give_back(one.chunk);
@@ -213,7 +215,23 @@ void DurableShards::fetch_or_open(Shard& shard) {
   if (is_ending_ || !shard.journal()->is_recovering()) return;
   ++recovery_steps_;
   const auto records_max = 1 + static_cast<std::size_t>(ctx_.options.replay_slice / deferred_record_time);
-  if (!shard.recovery().fetch_deferred(records_max)) open(shard);
+  if (shard.recovery().fetch_deferred(records_max)) return;
+  // A lane releases its outputs in order, so a turn that had to wait for the previous owner's lease would
+  // delay the shards that were already running. Without a coordinator, all shards open together.
+  const LogOwnership& ownership = shard.journal()->log_ownership();
+  if (shard.decision() == DecisionStamp{} || ownership.may_reply(ctx_.steady_ns())) return open(shard);
+  awaiting_lease_.emplace(ownership.answers_from_ns(), shard.journal()->log_shard());
+}
+
+// Opens at most one shard, so that the lane's other work continues. Returns false if none is due.
+bool DurableShards::open_due(std::int64_t now_ns) {
+  if (awaiting_lease_.empty()) return false;
+  ++recovery_steps_;  // waiting for a lease is not a stall
+  const auto [due_ns, shard] = *awaiting_lease_.begin();
+  if (due_ns > now_ns) return false;
+  awaiting_lease_.erase(awaiting_lease_.begin());
+  fetch_or_open(ctx_.shards.at(shard));
+  return true;
 }
 
 // The shard has replayed its whole log, so the work that waited for it may run.

@@ -34,6 +34,10 @@ class DurableShards final : private journal::LogListener, private journal::Store
   bool poll();
   // The time at which the log was last polled.
   std::int64_t polled_ns() const { return polled_ns_; }
+  // When the next recovered shard may open, because its previous owner's lease expires.
+  std::optional<std::int64_t> next_due_ns() const {
+    return awaiting_lease_.empty() ? std::nullopt : std::optional(awaiting_lease_.begin()->first);
+  }
   // A number that grows while any shard's recovery makes progress.
   std::uint64_t recovery_steps() const {
     return recovery_steps_ + (ctx_.log ? ctx_.log->scan_progress() : 0);
@@ -88,6 +92,7 @@ class DurableShards final : private journal::LogListener, private journal::Store
   void end_read(Shard& shard);
   void fetch_or_open(Shard& shard);
   void drop_reads(journal::LogShard shard);
+  bool open_due(std::int64_t now_ns);
   void open(Shard& shard);
   void revoke(Shard& shard, After after);
   bool hand_back(Shard& shard, const std::optional<journal::Decision>& standing, const std::string& why);
@@ -105,6 +110,7 @@ class DurableShards final : private journal::LogListener, private journal::Store
   MessageRun& messages_;
   journal::RecordDecoder decoder_;
   std::deque<Unreplayed> unreplayed_;  // bounded, because the log limits its outstanding chunks
+  std::set<std::pair<std::int64_t, journal::LogShard>> awaiting_lease_;  // ordered by the lease's end
   std::int64_t replay_until_ns_ = 0;
   std::uint64_t shards_added_ = 0;
   std::uint64_t recovery_steps_ = 0;

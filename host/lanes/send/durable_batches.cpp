@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <string>
+#include <unordered_set>
 
 namespace shoal::lanes {
 
@@ -78,13 +79,31 @@ bool DurableBatches::is_committed(Batch& batch) const {
   for (HeldOutputs::Part& part : batch.parts) {
     if (part.is_lost() || part.journal->may_leave(part, now_)) continue;
     if (part.journal->renew(part, now_.steady_ns)) {
-      ctx_.log->submit();
-      part.journal->log_ownership().handed_over(now_);
+      renew_leases(*part.journal);
       batch.committed_ns = now_.steady_ns;
     }
     return false;
   }
   return true;
+}
+
+// Submits the renewal that `first` has appended, together with those that all other waiting parts need.
+// Otherwise, reads of n idle shards would block the lane's outputs for n consecutive commits.
+void DurableBatches::renew_leases(ShardJournal& first) const {
+  std::unordered_set<ShardJournal*> renewed{&first};
+  for (Batch& batch : ctx_.held.sealed()) {
+    for (HeldOutputs::Part& part : batch.parts) {
+      if (part.is_lost() || part.appended || part.journal->may_leave(part, now_)) continue;
+      if (renewed.contains(part.journal)) {
+        part.needs = std::max(part.needs, part.journal->appended());  // that renewal follows this turn, too
+        part.appended = true;
+      } else if (part.journal->renew(part, now_.steady_ns)) {
+        renewed.insert(part.journal);
+      }
+    }
+  }
+  ctx_.log->submit();
+  for (ShardJournal* journal : renewed) journal->log_ownership().handed_over(now_);
 }
 
 bool DurableBatches::release(Batch& batch) {

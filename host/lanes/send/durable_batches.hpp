@@ -35,6 +35,7 @@ class DurableBatches {
   bool enter(Batch& batch, BatchStage stage);
   void submit(Batch& batch);
   bool is_committed(Batch& batch) const;
+  void renew_leases(ShardJournal& first) const;
   bool release(Batch& batch);
   void finish(const HeldOutputs::Records& records) const;
   void acknowledge_tells();

@@ -34,6 +34,28 @@ TEST_F(DurableShardsPart, MessagesWaitUntilTheShardHasItsLogAgain) {
   EXPECT_EQ(shard().describe("a0").value(), "2") << "the one that counted, and the one that waited";
 }
 
+TEST_F(DurableShardsPart, AShardThatWaitsForThePreviousLeaseDelaysNoOtherShard) {
+  MemoryJournal::Log& log = journal_.logs[{type_, ShardId{0}}];
+  log.epoch = 1;
+  log.lease_ms = 500;
+  TypePolicy policy;
+  policy.durability = Durability::state;
+  const LaneType& type = add_type(policy);
+  durable_.add(type, ShardId{0}, journal::Decision{1, 1});
+  durable_.add(type, ShardId{1}, std::nullopt);
+  poll_log();
+  ask("b1", "reply");
+  messages_.run();
+  poll_log();
+  messages_.run();
+  EXPECT_EQ(answers_, Lines{"b1"});
+  EXPECT_FALSE(shard().is_open());
+  EXPECT_EQ(durable_.next_due_ns(), now_ns_ + 500 * ns_per_ms);
+  pass_ms(500);
+  poll_log();
+  EXPECT_TRUE(shard().is_open());
+}
+
 TEST_F(DurableShardsPart, ALongLogIsReplayedInSlices) {
   open_durable();
   for (int turn = 0; turn <= 500; ++turn) {

@@ -30,6 +30,22 @@ TEST_F(DurableBatchesPart, ABatchGoesThroughItsStages) {
   EXPECT_EQ(counters_->done, 1U);
 }
 
+TEST_F(DurableBatchesPart, OneCommitRenewsAllExpiredLeases) {
+  open_durable();
+  pass_ms(60'000);
+  const std::uint64_t before = shard(0).journal()->appended() + shard(1).journal()->appended();
+  for (const std::uint32_t number : {0U, 1U, 0U, 1U}) {
+    ShardJournal* journal = shard(number).journal();
+    ctx_.held.open().parts.push_back({journal, journal->ownership(), 0, false, {}});
+    batches_.submit();
+  }
+  batches_.release_committed();
+  EXPECT_EQ(shard(0).journal()->appended() + shard(1).journal()->appended(), before + 2);
+  EXPECT_EQ(ctx_.held.batches(), 4U);
+  poll_log();
+  EXPECT_TRUE(ctx_.held.empty());
+}
+
 TEST_F(DurableBatchesPart, TheAskerOfALostBatchIsToldSo) {
   open_durable();
   journal_.fails_next = true;
