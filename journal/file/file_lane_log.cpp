@@ -351,6 +351,11 @@ void FileLaneLog::prepare_segment(const CommitBuffer& buffer) {
 // Protects the data of pending reads before a later commit is written, so that a checkpoint in that commit
 // does not delete it.
 void FileLaneLog::hold_what_is_read() {
+  const auto ends_checkpoint = [](const CommitBuffer::Part& part) {
+    return part.ends_checkpoint.has_value();
+  };
+  const bool may_delete = writing_ != nullptr && std::ranges::any_of(writing_->parts(), ends_checkpoint);
+  if (!may_delete && !log_->has_held_deletions()) return;
   std::map<LogShard, Sequence> held;
   const auto hold = [&held](const FileLog::ReadRequest& request) {
     const auto at = held.try_emplace(request.shard, request.through).first;

@@ -231,6 +231,7 @@ CommitOutcome FileLog::commit(CommitBuffer& buffer, const DataFile::BesideSync& 
     return outcome;
   }
   for (const CommitBuffer::Part& part : buffer.parts()) settle(part, buffer.position(), outcome);
+  delete_unneeded_data();
   return outcome;
 }
 
@@ -323,6 +324,7 @@ void FileLog::note_failure(const Error& failure) {
 void FileLog::hold(std::map<LogShard, Sequence> held) {
   held_ = std::move(held);
   delete_what_may_go();
+  delete_unneeded_data();
 }
 
 // A failed deletion is retried at the next checkpoint, or by the next process that opens the journal.
@@ -348,12 +350,17 @@ void FileLog::delete_what_may_go() {
 void FileLog::delete_below(const Owned& owned, Position begin) {
   needs_[{owned.claim.shard, owned.claim.epoch}].from = begin;
   auto named = claims_.remove_before(owned.directory, owned.claim.epoch);
-  if (named) {
-    named.value().erase(data_->volume());
-    deleted(collect(named.value()));
-  } else {
-    deleted(std::move(named).error());
-  }
+  if (!released_) released_.emplace();
+  if (!named) return deleted(std::move(named).error());
+  released_->merge(named.value());
+}
+
+// This visits all shards of the log, so it runs once for all the checkpoints of a commit.
+void FileLog::delete_unneeded_data() {
+  if (!released_) return;
+  released_->erase(data_->volume());
+  deleted(collect(*released_));
+  released_.reset();
   deleted(delete_own_segments());
 }
 
@@ -396,7 +403,7 @@ Result<void> FileLog::collect(const std::set<Volume>& volumes) {
     SHOAL_TRY(is_named, claims_.is_still_named(volume));
     are_all_named = are_all_named && is_named;
   }
-  // A takeover calls this function for each shard, so reading all claims every time would be quadratic.
+  // A takeover may call this function for each shard, so reading all claims every time would be quadratic.
   if (are_all_named) return success();
   SHOAL_TRY(named, claims_.named_volumes());
   SHOAL_TRY(all, list_volumes(storage_));

@@ -100,6 +100,8 @@ class FileLog {
   // Replaces the set of held shards, whose log records must be kept for pending reads. Each shard maps to the
   // lowest `through` of its reads. While the shard is held, checkpoints after that record delete nothing.
   void hold(std::map<LogShard, Sequence> held);
+  // Whether a deletion waits for a read to end.
+  bool has_held_deletions() const { return !deletable_.empty(); }
 
   bool owns(LogShard shard, Epoch epoch) const;
   // Returns the number of the shard's last committed log record, including those of earlier owners. Requires:
@@ -150,6 +152,7 @@ class FileLog {
   void settle(const CommitBuffer::Part& part, Position commit, CommitOutcome& outcome);
   void deleted(const Result<void>& outcome);
   void delete_what_may_go();
+  void delete_unneeded_data();
   void delete_below(const Owned& owned, Position begin);
   Result<void> delete_own_segments();
   Result<void> collect(const std::set<Volume>& volumes);
@@ -159,7 +162,9 @@ class FileLog {
   FileLogOptions options_;
   ClaimFiles claims_;
   std::unique_ptr<DataFile> data_;
-  std::string broken_;     // why the log is broken
+  std::string broken_;  // why the log is broken
+  // The volumes that deleted claims referred to. It is set while `delete_unneeded_data` has work.
+  std::optional<std::set<Volume>> released_;
   std::string undeleted_;  // the last reason that was passed to `on_undeleted`
   std::unordered_map<LogShard, Owned> owned_;
   // A claim whose file exists but is still empty, because the previous owner's log records could not be read.

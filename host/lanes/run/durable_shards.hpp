@@ -9,8 +9,11 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <optional>
+#include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "host/lanes/run/lane_sources.hpp"
 #include "host/lanes/run/message_run.hpp"
