@@ -223,14 +223,15 @@ void DurableShards::fetch_or_open(Shard& shard) {
   awaiting_lease_.emplace(ownership.answers_from_ns(), shard.journal()->log_shard());
 }
 
-// Opens at most one shard, so that the lane's other work continues. Returns false if none is due.
+// Opens shards whose previous lease has expired, until the slice is over. Returns false if none is due.
 bool DurableShards::open_due(std::int64_t now_ns) {
   if (awaiting_lease_.empty()) return false;
   ++recovery_steps_;  // waiting for a lease is not a stall
-  const auto [due_ns, shard] = *awaiting_lease_.begin();
-  if (due_ns > now_ns) return false;
-  awaiting_lease_.erase(awaiting_lease_.begin());
-  fetch_or_open(ctx_.shards.at(shard));
+  const auto is_due = [&] { return !awaiting_lease_.empty() && awaiting_lease_.begin()->first <= now_ns; };
+  if (!is_due()) return false;
+  do {
+    fetch_or_open(ctx_.shards.at(awaiting_lease_.extract(awaiting_lease_.begin()).value().second));
+  } while (is_due() && ctx_.steady_ns() < replay_until_ns_);
   return true;
 }
 
