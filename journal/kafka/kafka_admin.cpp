@@ -119,6 +119,8 @@ struct KafkaAdmin::State {
 };
 
 Result<std::unique_ptr<KafkaAdmin>> KafkaAdmin::create(KafkaClientOptions options) {
+  // This producer's events are rarely polled, so statistics would accumulate.
+  options.producer.emplace_back("statistics.interval.ms", "0");
   auto state = std::make_unique<State>(std::move(options));
   SHOAL_TRY(producer, make_kafka_producer(state->options));
   state->producer = std::move(producer);

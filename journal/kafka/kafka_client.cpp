@@ -24,6 +24,7 @@ namespace {
 
 constexpr unsigned place_bits = 20;
 constexpr std::size_t fetched_at_once = 64;
+constexpr int deletions_at_once = 16;
 constexpr int events_at_once = 256;
 constexpr std::chrono::seconds away_after{2};
 
@@ -58,6 +59,7 @@ struct KafkaClient::State {
     std::int32_t partition = 0;
     // The log's start offset after a deletion. The client's own cached start offset may have been deleted.
     std::int64_t beginning = RD_KAFKA_OFFSET_BEGINNING;
+    bool awaits_deletion = false;  // the place is in `to_delete`
     KafkaTopicHandle to_write;
     KafkaTopicHandle to_read;
     std::optional<Fetch> fetch;
@@ -76,7 +78,8 @@ struct KafkaClient::State {
   void take_error(rd_kafka_event_t* event);
   void give_up_producer(const char* why);
   void check_clock(KafkaEvents& events);
-  bool serve_answers() const;
+  void request_deletions();
+  bool serve_answers();
   bool serve_fetch(KafkaPlace place, KafkaEvents& events);
   bool is_in_gap(const Place& place, const rd_kafka_message_t& message) const;
   void hand_on(KafkaPlace place, const rd_kafka_message_t& message, KafkaEvents& events);
@@ -103,9 +106,11 @@ struct KafkaClient::State {
   // Members that depend on a client are declared after it, so that they are destroyed first.
   KafkaHandle producer;
   KafkaQueueHandle reports;
-  KafkaQueueHandle answers;
   KafkaHandle consumer;
   KafkaQueueHandle consumer_errors;
+  KafkaQueueHandle answers;  // to deletions
+  std::deque<KafkaPlace> to_delete;
+  bool is_deleting = false;
   std::map<std::pair<std::string, ShardId>, KafkaPlace> known;
   std::vector<Place> places;
   std::vector<Refused> refused;
@@ -121,9 +126,7 @@ Result<void> KafkaClient::State::make_producer() {
   SHOAL_TRY(made, make_kafka_producer(options));
   producer = std::move(made);
   reports.reset(rd_kafka_queue_get_main(producer.get()));
-  answers.reset(rd_kafka_queue_new(producer.get()));
   wake_on(reports.get());
-  wake_on(answers.get());
   is_producer_dead = false;
   under_way = 0;
   return success();
@@ -131,9 +134,7 @@ Result<void> KafkaClient::State::make_producer() {
 
 void KafkaClient::State::end_producer() {
   for (Place& place : places) place.to_write.reset();
-  if (answers) rd_kafka_queue_cb_event_enable(answers.get(), nullptr, nullptr);
   if (reports) rd_kafka_queue_cb_event_enable(reports.get(), nullptr, nullptr);
-  answers.reset();
   reports.reset();
   if (producer) rd_kafka_purge(producer.get(), RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_INFLIGHT);
   producer.reset();
@@ -141,11 +142,14 @@ void KafkaClient::State::end_producer() {
 
 Result<std::unique_ptr<KafkaClient>> KafkaClient::create(KafkaClientOptions options,
                                                          std::function<void()> wake) {
+  options.producer.emplace_back("statistics.interval.ms", "1000");  // drives the timeout checks
   auto state = std::make_unique<State>(std::move(options), std::move(wake));
   SHOAL_TRYV(state->make_producer());
   SHOAL_TRY(consumer, make_kafka_consumer(state->options));
   state->consumer = std::move(consumer);
   state->consumer_errors.reset(rd_kafka_queue_get_main(state->consumer.get()));
+  state->answers.reset(rd_kafka_queue_new(state->consumer.get()));
+  state->wake_on(state->answers.get());
   return std::unique_ptr<KafkaClient>(new KafkaClient(std::move(state)));
 }
 
@@ -154,6 +158,7 @@ KafkaClient::KafkaClient(std::unique_ptr<State> state) : state_(std::move(state)
 KafkaClient::~KafkaClient() {
   while (!state_->fetching.empty()) stop(state_->fetching.back());
   state_->end_producer();
+  rd_kafka_queue_cb_event_enable(state_->answers.get(), nullptr, nullptr);
   state_->places.clear();
 }
 
@@ -264,19 +269,32 @@ bool KafkaClient::State::serve_producer(KafkaEvents& events) {
 // --- Deleting -------------------------------------------------------------------------------------
 
 void KafkaClient::delete_before(KafkaPlace place, Offset offset) {
-  if (state_->is_producer_dead) return;
   State::Place& at = state_->places[place.value];
   at.beginning = offset.value;
-  const KafkaListHandle list(rd_kafka_topic_partition_list_new(1));
-  rd_kafka_topic_partition_list_add(list.get(), at.topic.c_str(), at.partition)->offset = offset.value;
-  const KafkaDeleteHandle request(rd_kafka_DeleteRecords_new(list.get()));
-  rd_kafka_DeleteRecords_t* all[] = {request.get()};
-  rd_kafka_DeleteRecords(state_->producer.get(), all, 1, nullptr, state_->answers.get());
+  if (!std::exchange(at.awaits_deletion, true)) state_->to_delete.push_back(place);
+  state_->request_deletions();
 }
 
-bool KafkaClient::State::serve_answers() const {
+// A broker serves the requests of a connection one at a time, and all shards of a takeover delete together.
+// Deletions therefore avoid the producer's connections, and only one request is in flight.
+void KafkaClient::State::request_deletions() {
+  if (to_delete.empty() || std::exchange(is_deleting, true)) return;
+  const KafkaListHandle list(rd_kafka_topic_partition_list_new(deletions_at_once));
+  for (; !to_delete.empty() && list->cnt < deletions_at_once; to_delete.pop_front()) {
+    Place& at = places[to_delete.front().value];
+    at.awaits_deletion = false;
+    rd_kafka_topic_partition_list_add(list.get(), at.topic.c_str(), at.partition)->offset = at.beginning;
+  }
+  const KafkaDeleteHandle request(rd_kafka_DeleteRecords_new(list.get()));
+  rd_kafka_DeleteRecords_t* all[] = {request.get()};
+  rd_kafka_DeleteRecords(consumer.get(), all, 1, nullptr, answers.get());
+}
+
+bool KafkaClient::State::serve_answers() {
   const KafkaEventHandle event(rd_kafka_queue_poll(answers.get(), 0));
   if (!event) return false;
+  is_deleting = false;
+  request_deletions();
   if (rd_kafka_event_error(event.get()) != RD_KAFKA_RESP_ERR_NO_ERROR) {
     warn(fmt::format(
         "the journal could not delete the records before a checkpoint, and retries at the next one: {}",

@@ -67,8 +67,7 @@ Result<KafkaHandle> make_kafka_producer(const KafkaClientOptions& options) {
               {{"enable.idempotence", "true"},
                {"acks", "all"},
                {"message.timeout.ms", std::to_string(options.message_timeout_ms)},
-               {"message.max.bytes", "1114112"},    // the record limit plus a header
-               {"statistics.interval.ms", "1000"},  // drives the timeout checks
+               {"message.max.bytes", "1114112"},  // the record limit plus a header
                {"queue.buffering.max.messages", "100000"},
                {"queue.buffering.max.kbytes", "65536"}});
 }

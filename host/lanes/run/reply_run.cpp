@@ -162,6 +162,7 @@ void ReplyRun::tick() {
 
 // A receiver may have forgotten an ask that is older than its retention.
 void ReplyRun::recover(Shard& shard) {
+  if (!shard.journal()->asks().holds()) return;  // it has no recovered asks
   const std::int64_t now_ns = ctx_.turn.steady_now_ns();
   const std::int64_t retained_from_ms = ctx_.turn.abi()->now_ns / ns_per_ms - logged_ask_retention_ms;
   // Turns keep their share of the table: see MessageSender::share_ask_capacity.
