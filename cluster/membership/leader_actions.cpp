@@ -42,7 +42,8 @@ std::vector<Member> moves_of_agreed(const MemberTable& table, const MembersMin& 
     moves.push_back(member);
     moves.back().state = MemberState::removed;
   }
-  if (!are_enough(table, members_min)) return moves;
+  // The minimum only delays the start. Later it would keep replacements out of a cluster that has shrunk.
+  if (last_number == 0 && !are_enough(table, members_min)) return moves;
   for (Member& member : arrivals(table)) {
     member.state = MemberState::up;
     member.up_number = ++last_number;

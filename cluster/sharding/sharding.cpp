@@ -369,9 +369,15 @@ bool Sharding::may_leave() const {
 void Sharding::add_issues_of_coordination(std::int64_t now_ms, std::vector<HealthIssue>& found) const {
   using Kind = HealthIssue::Kind;
   const std::optional<Now> lease = lease_end();
+  const auto is_unreachable = [](const auto& each) { return each.second.presence == Presence::unreachable; };
   if (lease && !member_list_.would_go_on()) {
     found.push_back({Kind::minority, fmt::format("this host does not reach a majority of the members: {}",
                                                  arbiter_->blocker())});
+  } else if (lease && now_ms - election_.announced_ms() >= config_.silence_ms &&
+             std::ranges::any_of(member_list_.entries(), is_unreachable)) {
+    found.push_back({Kind::minority,
+                     fmt::format("members are unreachable, and may have taken over this host's shards: {}",
+                                 arbiter_->blocker())});
   } else if (!member_list_.would_go_on()) {
     found.push_back(
         {Kind::minority,

@@ -83,7 +83,7 @@ class Names(ArbitrationTest):
 
 class Splits(ArbitrationTest):
     def test_a_minority_yields_to_a_live_majority_and_outlives_a_dead_one(self):
-        cluster = NetworkCluster(3, SOON, tables=self.tables)
+        cluster = NetworkCluster(3, {**SOON, "members_min": 3}, tables=self.tables)
         self.addCleanup(cluster.close)
         a, b, c = cluster.start().hosts
         self.expect_served_by(a, b, c)
@@ -100,7 +100,7 @@ class Splits(ArbitrationTest):
         self.expect_served_by(c)
         b.resume()
         self.assertEqual(1, b.wait_end(), b.log())
-        self.expect_served_by(c)
+        self.expect_served_by(c, b.start())  # fewer than members_min
 
 
 def main():

@@ -190,7 +190,7 @@ void Arbiter::follow_retirement(std::int64_t now_ms) {
 std::string Arbiter::blocker() const {
   if (!identity_.has_log) return "waiting for a member that has the journal";
   if (!tenure_) return watch_.blocker();
-  return tenure_->has_committed() ? "waiting to see whether another host claims the journal"
+  return tenure_->has_committed() ? "waiting until this host has renewed its claim on the journal for 5 s"
                                   : "waiting for the journal to accept this host's claim";
 }
 

@@ -136,7 +136,9 @@ std::string HostControl::cluster_issue() const {
   if (view->is_up()) return "";
   if (view->self.status != "Joining")
     return fmt::format("this host is leaving the cluster: its status is {}", view->self.status);
-  if (!view->members.empty()) return "this host is joining: it is waiting for the members to converge";
+  if (!view->members.empty())
+    return "this host is joining: it is waiting for the members to converge and, in a new cluster, for "
+           "cluster.members_min and cluster.role_members_min";
   return "this host is not a member yet: " + cluster_.load()->join_status();
 }
 

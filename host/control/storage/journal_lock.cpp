@@ -49,9 +49,9 @@ Result<void> check_other_users(int fd, const std::filesystem::path& directory, c
   const char* const users =
       *other >= first_standalone_byte
           ? "a standalone host: stop that host, set cluster.bind on all hosts that should share the journal"
-      : config.cluster.is_on()
-          ? "the members of another cluster: set cluster.name to make this host join them"
-          : "the members of a cluster: set cluster.bind to make this host join them";
+      : config.cluster.is_on() ? "the members of another cluster: set cluster.name to theirs to join them, "
+                                 "stop them all to rename the cluster"
+                               : "the members of a cluster: set cluster.bind to make this host join them";
   return error(ErrorCode::bad_config, "journal.directory {} is used by {}, or choose another directory",
                directory.string(), users);
 }

@@ -13,7 +13,9 @@ namespace {
 
 std::vector<std::string> problems_of(const Cluster& cluster) {
   std::vector<Problem> problems;
-  check_cluster(cluster, problems);
+  Config config;
+  config.cluster = cluster;
+  check_cluster(config, problems);
   std::vector<std::string> texts;
   for (const Problem& problem : problems) texts.push_back(problem.text);
   return texts;
