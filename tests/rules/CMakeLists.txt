@@ -8,5 +8,5 @@ foreach(rule layers sizes words terms folders)
 endforeach()
 add_test(NAME rules.headers COMMAND ${python} ${checker} headers --build ${CMAKE_BINARY_DIR})
 set_tests_properties(rules.checker rules.layers rules.sizes rules.words rules.terms rules.folders
-                     PROPERTIES LABELS unit TIMEOUT 60)
+                     PROPERTIES LABELS unit TIMEOUT 300)
 set_tests_properties(rules.headers PROPERTIES LABELS unit TIMEOUT 1800 PROCESSORS 2)

@@ -30,8 +30,9 @@ class AnyHost(unittest.TestCase):
         homes = {**tables, "modules": [{"path": path} for path in MODULES]}
         bare = {**tables, "types.trouble": {"shards": 2}}
         node = {"module_directories": [str(pathlib.Path(path).parent) for path in MODULES]}
+        cluster = {**PATIENT, "downing": "keep-majority"}  # under which a minority refuses asks at once
         self.a, self.b, self.c = self.hosts = [
-            Member(name, port, [f"127.0.0.1:{ports[0]}"], PATIENT, own, lanes=2, **node)
+            Member(name, port, [f"127.0.0.1:{ports[0]}"], cluster, own, lanes=2, **node)
             for name, port, own in zip("abc", ports, (homes, homes, bare))
         ]
         for host in self.hosts:
@@ -183,10 +184,9 @@ class AnyHost(unittest.TestCase):
         self.assertEqual((504, "in_doubt"), (answer.status, json.loads(answer.read())["code"]))
 
         self.a.kill()
-        self.c.wait(lambda: self.c.members()["a"] == "up", "a is unreachable")
-        ping = {"message": "ping", "body": "-", "timeout_ms": 500}
-        code, text = self.c.request("POST", f"/v1/entities/trouble/{one}/ask", ping)
-        self.assertEqual((503, "unavailable"), (code, json.loads(text)["code"]), text)
+        self.c.wait(lambda: "losing side" in self.c.get("/healthz")[1], "c is a minority")
+        code, problem = self.c.ask("trouble", one, "ping", "-")
+        self.assertEqual((503, "unavailable"), (code, problem["code"]), problem)
 
     def test_a_host_takes_asks_while_it_gives_its_shards_away(self):
         """The last turn of one entity holds the leave, and one of the two lanes."""

@@ -180,7 +180,7 @@ TEST_F(ClientCommands, EntityParkedPrintsATable) {
   EXPECT_EQ(run({"entity", "parked", "aircraft"}).out,
             "ENTITY  SINCE                 FAILURES  REASON\n"
             "a%20b   2013-11-09T12:26:40Z  3         told? so\n"
-            "c       1970-01-01T00:00:00Z  1         again\n");
+            "c       -                     1         again\n");
   const Outcome some = run({"entity", "parked", "aircraft", "--limit", "1"});
   EXPECT_THAT(some.err, HasSubstr("there are more"));
   const Outcome as_json = run({"entity", "parked", "aircraft", "--limit", "1", "--format", "json"});

@@ -296,7 +296,8 @@ constexpr BadFile bad_files[] = {
     {"bind", "[cluster]\nbind = \"10.0.0.1\"",
      "2:8: 'cluster.bind' must be HOST:PORT, such as 10.0.0.1:25520, not '10.0.0.1'"},
     {"downing", "[cluster]\ndowning = \"keep\"",
-     "2:11: 'cluster.downing' must be one of keep-majority, static-quorum, keep-oldest, down-all, not "
+     "2:11: 'cluster.downing' must be one of auto, journal, keep-majority, static-quorum, keep-oldest, "
+     "down-all, not "
      "'keep'"},
     {"role_members", "[cluster]\nrole_members_min = [\"a=0\"]",
      "2:20: 'cluster.role_members_min' must be ROLE=N with N from 1 to 10000, such as backend=2, not 'a=0'"},

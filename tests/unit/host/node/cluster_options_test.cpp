@@ -53,7 +53,8 @@ TEST(ClusterOptions, KeysReachTheMembership) {
   EXPECT_EQ(membership.downing.role, "backend");
   EXPECT_FALSE(membership.downing.down_all_when_unstable);
   EXPECT_EQ(membership.downing.down_all_when_indirectly_connected, 0.25);
-  EXPECT_EQ(membership.settings.size(), 9U);
+  EXPECT_EQ(membership.settings.size(), 2U);
+  EXPECT_EQ(membership.downing_settings.size(), 7U);
 }
 
 TEST(ClusterOptions, WithoutABindThePortMayMove) {
