@@ -49,7 +49,7 @@ class EntityLife(ScriptCase):
         host = self.make_scripts("kept", kept[:40], progress_warning_ms=2_000).start()
         host.wait(lambda: host.source()["in_total"] * 500_000 > 16 << 20, "the bound is reached")
         self.produce("kept", kept[40:])
-        self.wait_unhealthy(host, "kept/0", "its entities hold 16 MiB", "unstash")
+        self.wait_unhealthy(host, "kept/0", "maximum of stashed", "unstash")
         for key in keys:
             self.tell(host, key.decode(), "open")
         self.wait_ready(host)
