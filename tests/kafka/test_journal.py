@@ -124,15 +124,18 @@ class Owners(OnBroker, test_owners.Owners):
         def identity():
             return topics.read(self.broker.bootstrap, coordinator)[0].value[16:32].hex()
 
-        self.make_host(policies, cluster={"bind": seed, "seeds": [seed]}).start_ready()
-        joining = {"bind": other, "seeds": [seed]}
+        member = self.make_host(policies, cluster={"bind": seed, "seeds": [seed]}).start_ready()
+        joining = {"bind": other, "seeds": [seed], "seed_timeout_ms": 600_000}
         in_files = self.make_host(policies, cluster=joining, log="file")
         self.assertEqual(78, in_files.start().process.wait(120))
         in_files.says("journal.log is 'file' on the joining node")
         first = identity()
+        member.pause()  # or its renewals would be the first records of the new topic
         topics.delete(self.broker.bootstrap, coordinator)
-        stranger = self.make_host(policies, cluster=joining)
-        self.assertEqual(78, stranger.start().process.wait(120))
+        stranger = self.make_host(policies, cluster=joining).start()
+        stranger.says("it is contacting")
+        member.resume()
+        self.assertEqual(78, stranger.process.wait(120))
         stranger.says(first, identity(), "kafka.bootstrap_servers")
 
 

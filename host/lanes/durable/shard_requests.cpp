@@ -98,6 +98,23 @@ bool asks_for_retry(const Turn& turn) {
          (answer->status() == SHOAL_STATUS_OVERLOADED || answer->status() == SHOAL_STATUS_UNAVAILABLE);
 }
 
+// An ask that is in progress has its own key, so that the slot keeps the outcome of the previous ask. If this
+// ask ends without an effect, that outcome must still stop a delayed attempt of the previous one.
+RequestKey running_key_of(const auto& name) {
+  return {name.key.high, name.key.low | (name.is_ask_id ? std::uint64_t{1} << 63 : 0)};
+}
+
+const RequestEntry* latest_entry(const RequestWindow& window, const auto& name) {
+  const RequestEntry* ended = window.find(name.key);
+  const RequestEntry* running = name.is_ask_id ? window.find(running_key_of(name)) : nullptr;
+  return running != nullptr && (ended == nullptr || running->check > ended->check) ? running : ended;
+}
+
+void end_running_ask(RequestWindow& window, const auto& name) {
+  const RequestEntry* running = window.find(running_key_of(name));
+  if (running != nullptr && running->check <= name.check) window.erase(running_key_of(name));
+}
+
 }  // namespace
 
 // The hop count is part of the key, so that a request that is forwarded back to an entity is not a duplicate.
@@ -125,7 +142,7 @@ ShardRequests::Names ShardRequests::names_of(const Envelope& request, std::int64
 
 // Whether the window already has an outcome under this name, or a later ask in the same slot.
 bool ShardRequests::is_superseded(const Name& name) const {
-  const RequestEntry* known = window_.find(name.key);
+  const RequestEntry* known = latest_entry(window_, name);
   if (known == nullptr) return false;
   if (name.is_ask_id && known->check != name.check) return known->check > name.check;
   return known->outcome.state != RequestState::running;
@@ -136,7 +153,7 @@ std::optional<DeadLetterReason> ShardRequests::admit(Turn& turn) {
   window_.set_time(turn.steady_now_ns() / ns_per_ms);
   bool is_full = false;
   for (const Name& name : names_of(request, turn.steady_now_ns())) {
-    const RequestEntry* known = window_.find(name.key);
+    const RequestEntry* known = latest_entry(window_, name);
     if (known == nullptr) {
       is_full = is_full || window_.is_full(name.is_ask_id ? ask_id_budget_factor : 1);
     } else if (known->check == name.check || (!name.is_ask_id && !request.is_external())) {
@@ -182,12 +199,11 @@ void ShardRequests::settle(const Turn& turn, const TurnResult& result) {
   if (!has_run || asks_for_retry(turn)) return forget(request);
   const bool waits = result.retained && turn.answer() == nullptr;
   for (const Name& name : names_of(request, turn.steady_now_ns())) {
+    if (name.is_ask_id && !waits) end_running_ask(window_, name);  // `accept` has kept any effect's outcome
     if (is_superseded(name)) continue;
     if (waits) {
-      window_.put(name.key, {name.check, name.retention_ms});
-    } else if (name.is_ask_id) {
-      window_.erase(name.key);  // the turn had no effect, or `accept` would have kept its outcome
-    } else {
+      window_.put(running_key_of(name), {name.check, name.retention_ms});
+    } else if (!name.is_ask_id) {
       window_.put(name.key, {name.check, name.retention_ms, outcome_of(turn)});
     }
   }
@@ -195,7 +211,11 @@ void ShardRequests::settle(const Turn& turn, const TurnResult& result) {
 
 void ShardRequests::forget(const Envelope& request) {
   for (const Name& name : names_of(request, 0)) {
-    if (!is_superseded(name)) window_.erase(name.key);
+    if (name.is_ask_id) {
+      end_running_ask(window_, name);
+    } else if (!is_superseded(name)) {
+      window_.erase(name.key);
+    }
   }
 }
 

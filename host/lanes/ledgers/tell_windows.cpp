@@ -160,7 +160,11 @@ TellWindows::Window* TellWindows::acknowledge(const TellTarget& target, const Te
     update_hold(window);
     if (!std::exchange(window.is_to_be_noted, true)) to_note_.push_back(&window);
   }
-  if (mark.again) window.due_ns = now_ns;
+  // The backoff is for a receiver that does not respond. Requested retransmissions must not drive it up.
+  if (mark.again) {
+    window.due_ns = now_ns;
+    window.pause_ns = times_.resend_after_ns;
+  }
   return &window;
 }
 
