@@ -67,9 +67,11 @@ TurnResult OwnTurns::run_deferred_timer(Turn& turn, const TimerQueue::Due& due) 
   Attachment* attachment = entity == nullptr ? nullptr : entities_.attachment_of(*entity);
   if (attachment == nullptr) return {};
   // A timer that a constructor has set waits until the log has been read. Back-pressure and crashes delay
-  // all timers but those that end a mode.
+  // all timers but those that end a mode. In a deadlock, timers must run, because one may unstash the tell
+  // that the cycle is waiting for.
   const CrashGuard& guard = context_.guard();
-  const bool is_delayed = context_.is_blocked() || guard.is_held() || guard.is_parked(entity->id());
+  const bool is_blocked = context_.is_blocked() && context_.tells().windows().distance() < cycle_distance;
+  const bool is_delayed = is_blocked || guard.is_held() || guard.is_parked(entity->id());
   if (!context_.is_open() || (is_delayed && due.id != attachment->mode_due)) {
     timers_.postpone(turn, *entity, *attachment, due.id);
     return {};
