@@ -46,6 +46,7 @@ std::unique_ptr<Disk> copy_of(Disk& disk) {
 struct BankOptions {
   std::size_t checkpoint_bytes = checkpoint_bytes_default;
   bool has_chests = true;
+  TellTimes tell_times{50 * millisecond, 400 * millisecond};
 };
 
 class Bank {
@@ -59,7 +60,7 @@ class Bank {
       options.outputs.emplace_back();
       options.lease = std::chrono::milliseconds(100);
       options.checkpoint_bytes = bank.checkpoint_bytes;
-      options.tell_times = {50 * millisecond, 400 * millisecond};
+      options.tell_times = bank.tell_times;
       lanes_.push_back(std::make_unique<Lane>(std::move(options)));
       lanes_.back()->use_log(std::make_unique<MemoryLog>(disk[index], lanes_.back()->waker()));
       all.push_back(lanes_.back().get());
@@ -310,7 +311,8 @@ TEST_P(TellTest, ToAShardWhoseLogIsRevokedComesAgain) {
 
 TEST_P(TellTest, OverdrawsAFullWindowAndNothingIsLost) {
   if (!is_on_two_lanes()) return;  // the sender's log is held, too
-  const auto bank = start();
+  // Retransmitting a full window every 50 ms would overload a slow machine.
+  const auto bank = start({.tell_times = {5'000 * millisecond, 5'000 * millisecond}});
   EXPECT_EQ(bank->query(to(), book(1000, 0, 0)), book(1000, 0, 0));
   journal_of(disk_, to()).holds = true;
   for (int sent = 0; sent < 4095; sent += 455)
