@@ -137,7 +137,7 @@ def durable_host(build, targets):
 
 @contextlib.contextmanager
 def durable_cluster(build, targets, modules=(), shard_count=TARGET_SHARDS, bootstrap=None):
-    """Three of four hosts run, with two lanes each and one journal; each target has counted one. The journal
+    """Three of four hosts run, with two lanes each and one journal; each target has a count of 1. The journal
     is in Kafka if `bootstrap` names a broker."""
     with tempfile.TemporaryDirectory(prefix="shoal-journal-", dir=build) as journal:
         tables = durable_tables(build, journal)
