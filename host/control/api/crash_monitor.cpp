@@ -39,11 +39,13 @@ std::string_view consequence_of(const lanes::Crash& crash, const lanes::CrashLis
 
 }  // namespace
 
-CrashMonitor::CrashMonitor(Options options) : options_(std::move(options)), board_(options_.member) {
+CrashMonitor::CrashMonitor(Options options)
+    : options_(std::move(options)),
+      board_(options_.member, [this](const lanes::CrashList& crashes) { save(crashes); }) {
   std::ostringstream bytes;
   bytes << std::ifstream(options_.file, std::ios::binary).rdbuf();
+  saved_.merge_encoded(bytes.str());
   board_.merge_encoded(bytes.str());
-  saved_ = *board_.list();
   for (const lanes::Crash& crash : saved_.all()) {
     if (crash.verdict != lanes::CrashVerdict::pending) logged_.merge(crash);
   }
@@ -80,7 +82,6 @@ void CrashMonitor::poll(ModuleLoading& loading, Clock::time_point now) {
   }
   crashes = board_.list();
   if (others_ != nullptr) replicate(now);
-  if (crashes->all() != saved_.all()) save(*crashes);
   log_new(*crashes);
 }
 
@@ -90,7 +91,7 @@ void CrashMonitor::save(const lanes::CrashList& crashes) {
   for (const lanes::Crash& crash : crashes.all()) {
     if (saved_.merge(crash)) changes += lanes::encode_crash(crash);
   }
-  write_crashes(options_.file, std::ios::app, changes);
+  if (!changes.empty()) write_crashes(options_.file, std::ios::app, changes);
 }
 
 // A crash is logged once its verdict and the name of its type are known.

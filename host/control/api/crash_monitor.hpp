@@ -53,7 +53,7 @@ class CrashMonitor {
 
   const Options options_;
   lanes::CrashBoard board_;
-  lanes::CrashList saved_;
+  lanes::CrashList saved_;  // the file's content; guarded by the board's lock
   lanes::CrashList logged_;
   OtherMembers* others_ = nullptr;
   std::map<cluster::Uid, std::shared_ptr<Member>> members_;

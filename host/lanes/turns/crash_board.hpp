@@ -18,7 +18,11 @@ namespace shoal::lanes {
 
 class CrashBoard {
  public:
-  explicit CrashBoard(std::string name) : member_(std::move(name)) {}
+  // Persists a changed list before any reader sees it, because a change may release a turn that crashes the
+  // process at once. Calls are serialized, and run on the thread that makes the change.
+  using Save = std::function<void(const CrashList&)>;
+
+  explicit CrashBoard(std::string name, Save save = {}) : member_(std::move(name)), save_(std::move(save)) {}
 
   // This host's name.
   const std::string& member() const { return member_; }
@@ -35,6 +39,7 @@ class CrashBoard {
     auto next = std::make_shared<CrashList>(*list_);
     edit(*next);
     if (next->all() == list_->all()) return;
+    if (save_) save_(*next);
     list_ = std::move(next);
     version_.fetch_add(1, std::memory_order_release);
   }
@@ -50,6 +55,7 @@ class CrashBoard {
 
  private:
   const std::string member_;
+  const Save save_;
   SoloLock solo_lock_;
   std::atomic<std::uint64_t> version_{0};
   mutable std::mutex mutex_;  // guards `list_`

@@ -15,6 +15,7 @@ endif()
 shoal_test(unit_host LABEL unit
   SOURCES
     control/storage/journal_lock_test.cpp
+    control/api/crash_monitor_test.cpp
     control/api/journal_text_test.cpp
     control/api/member_differences_test.cpp
     control/memory/memory_limit_test.cpp
