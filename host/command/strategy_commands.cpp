@@ -136,7 +136,8 @@ void add_strategy_plan(const Command& command) {
   auto& options = command.state<PlanOptions>();
   add_entity_type(command, options.request.type);
   command.option("name", options.request.strategy,
-                 "The strategy, or with:TYPE (default: the type's current one, or the one in --module)");
+                 "The strategy's name, or 'with:TYPE' to co-locate the shards with another type's "
+                 "(default: the strategy in --module, or else the current one)");
   add_settings(command, options.settings);
   command.number("--join", options.request.joining, {}, "Simulate this many additional hosts");
   command.option("--leave", options.request.leaving, "Simulate that this host has left; repeatable")
@@ -177,7 +178,11 @@ void add_strategy_use(const Command& command) {
   auto& request = command.state<NewPlan>();
   auto& settings = command.state<Assignments>();
   add_entity_type(command, request.type);
-  command.option("name", request.strategy, "The strategy, or with:TYPE").required().not_empty();
+  command
+      .option("name", request.strategy,
+              "The strategy's name, or 'with:TYPE' to co-locate the shards with another type's")
+      .required()
+      .not_empty();
   add_settings(command, settings);
   const Client& client = add_client(command, coordinator_timeout);
   command.action([&] {

@@ -13,7 +13,7 @@ namespace {
 
 constexpr const char* identity_setting = "the journal's identity";
 constexpr const char* file_advice =
-    "set journal.directory to the same directory on one machine, or journal.log to kafka";
+    "give members on one machine the same journal.directory, or else set journal.log to kafka";
 constexpr const char* kafka_advice =
     "set journal.log, kafka.bootstrap_servers and journal.kafka_topic_prefix to the same values as on the "
     "other members";

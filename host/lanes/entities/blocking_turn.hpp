@@ -2,7 +2,7 @@
 // A BlockingTurn carries one turn of a blocking entity to a pool thread, and back to the entity's lane (its
 // regular worker thread). A turn is one run of an entity's code, such as the handling of one message.
 //
-// The object has one owner at a time: the lane, a queue, or a pool thread [blocking]. The pool thread touches
+// The object has one owner at a time: the lane, a queue, or a pool thread. The pool thread touches
 // the entity's slot (the memory that holds the entity's object) and nothing else that belongs to the lane.
 // The turn's outputs stay in the turn's own buffers until the lane takes them. The outputs are limited to 16
 // MiB of Kafka records, 16 MiB of messages and 1,000 asks.
@@ -49,7 +49,7 @@ struct BlockingTurn {
   // `options` are those of the Turn that the lane itself uses, but this turn gets its own output buffers.
   explicit BlockingTurn(Turn::Options options);
 
-  // Runs the turn on a pool thread. Other threads can observe the running turn through `watch`. [blocking]
+  // Runs the turn on a pool thread. Other threads can observe the running turn through `watch`.
   void run(std::int64_t wall_clock_ns, std::int64_t steady_ns, TurnWatch& watch);
 
   // These two buffers hold the turn's outputs until the lane takes them, and are then reused. They are
@@ -68,7 +68,7 @@ struct BlockingTurn {
   EntityRef entity;
   void* slot = nullptr;
   bool constructs = false;  // the slot has no object, so the turn constructs the entity first
-  BlockingCall call;        // empty for a last turn (`on_stop`), or a request for the state
+  BlockingCall call;        // empty if the turn only runs `on_stop` or describes the state
   LeaveRule rule;
   shoal_stop_reason last_reason = 0;  // the stop reason of a last turn, or 0 to skip `on_stop`
   std::optional<Retained> retained;   // the message that the turn handles

@@ -34,15 +34,16 @@ inline constexpr std::size_t tell_window_bytes_max = 1024 * 1024;
 // The limit for all windows of a shard together. At half of the limit, the shard stops consuming Kafka
 // records. At the full limit, the shard is "blocked", and pauses its other input too.
 inline constexpr std::size_t tell_bytes_max = 8 * 1024 * 1024;
-// The hard limit for all windows of a shard. It stops entities that send each other ever more tells in a
-// cycle.
+// The hard limit for all windows of a shard. It bounds memory use when entities in a cycle send each other
+// more and more tells.
 inline constexpr std::size_t tell_overdraft_bytes_max = 64 * 1024 * 1024;
 inline constexpr std::size_t tell_bytes_each_max = 512 * 1024;
 // Blocked shards compute their distance to an unblocked receiver from the distances that their receivers
 // report (see TellWindows::distance). If they wait for each other in a cycle, the distances keep growing, and
 // reaching this value reveals the cycle. It corresponds to "infinity" in the routing protocol RIP (RFC 2453).
 inline constexpr std::uint8_t cycle_distance = 16;
-// The log stores a tell like an output record for a sink, whose name is this prefix and the receiving type.
+// In the log, a tell is stored as an output record for the sink `entity:TYPE`, where TYPE is the receiving
+// type.
 inline constexpr std::string_view tell_sink = "entity:";
 
 struct TellTimes {
@@ -102,8 +103,9 @@ class TellWindows {
   void take_back(Window& window);
 
   // Handles an acknowledgement, which says that the receiver has committed all tells below `mark.number`.
-  // Calls `committed` with the `cause` of each such tell that has a cause. Returns the window, or null if the
-  // acknowledgement does not match any current window.
+  // If a Kafka record's offset commit is waiting for one of these tells, calls `committed` with the tell's
+  // `cause`, which identifies that record. Returns the window, or null if the acknowledgement does not match
+  // any current window.
   Window* acknowledge(const TellTarget& target, const TellMark& mark, std::int64_t now_ns,
                       const std::function<void(std::uint64_t cause)>& committed = {});
   // Finds a window whose latest acknowledgement is not in the log yet, and returns how far that window is
@@ -216,8 +218,8 @@ void TellWindows::resend_burst(Window& window, std::uint64_t committed, Send&& s
   number = std::max(number, window.first);
   for (std::size_t tells = 0, bytes = 0; number < window.next(); ++number, ++tells) {
     const std::size_t index = number - window.first;
-    // An uncommitted tell is skipped, because it will be sent with the other outputs of its turn. For a tell
-    // that is not logged yet, the sequence number 0 wraps around to the maximum.
+    // Retransmission stops at an uncommitted tell, which will be sent with the other outputs of its turn. For
+    // a tell that is not logged yet, the sequence number 0 wraps around to the maximum.
     if (window.queue.emit_id(index).sequence.value - 1 >= committed) break;
     const StoredTell tell = window.queue.at(index);
     if (tells == tell_window_max || bytes >= tell_window_bytes_max || !send(window, tell, number)) return;

@@ -28,7 +28,8 @@ class ReadyRun {
   // Runs a message that was dequeued from the entity `ready`.
   void run_retained(Shard& shard, const EntityRef& ready, const Retained& retained);
 
-  // Resumes the suspended shards if the lease has been extended. Requires: `is_lease_expired` is set.
+  // Shards without a log are suspended while their lease has expired (see TurnLease). Resumes them if the
+  // lease has been extended since. Requires: `is_lease_expired` is set.
   void resume_if_leased();
 
  private:
@@ -40,7 +41,8 @@ class ReadyRun {
   Outflow& outflow_;
   RecordRun& records_;
   MessageRun& messages_;
-  // The number of entries of the ready queue up to the last mailbox that has outlasted a time slice.
+  // An entity that cannot drain its mailbox within a time slice goes to the back of the ready queue. This
+  // counts the queue's entries up to the last such entity. At 0, the SlowQueue may run again.
   std::size_t unfinished_ = 0;
 };
 

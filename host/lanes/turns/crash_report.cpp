@@ -159,7 +159,7 @@ void print_crash(int signal) {
   text << "shoal: SIG" << ::sigabbrev_np(signal) << " ends this process";
   const auto current = watch_of_thread == nullptr ? std::nullopt : watch_of_thread->current();
   if (const auto* access = watch_of_thread == nullptr ? nullptr : watch_of_thread->state_access()) {
-    text << " while it reads or writes a state of type " << access->type->name << ", entity ";
+    text << " while accessing the state of an entity: type " << access->type->name << ", entity ";
     text.add_id(access->id.substr(0, TurnWatch::shown_id_bytes_max));
   } else if (current) {
     add_turn(text, *current, watch_of_thread->turn());

@@ -17,7 +17,7 @@ MODULES = {1: os.environ["SHOAL_WALLET_1_MODULE"], 2: os.environ["SHOAL_WALLET_2
 TYPES = {"wallet": "events", "purse": "state"}
 SHARDS = 6
 IDS = [f"id{number}" for number in range(16)]
-ADVICE = "set journal.directory to the same directory on one machine, or journal.log to kafka"
+ADVICE = "give members on one machine the same journal.directory, or else set journal.log to kafka"
 
 
 class JournalTest(unittest.TestCase):
