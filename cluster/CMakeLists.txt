@@ -1,10 +1,9 @@
 shoal_library(shoal_cluster
   SOURCES membership/agreement.cpp membership/downing.cpp membership/downing_strategy.cpp
           membership/failure_detector.cpp membership/joiner.cpp membership/leader_actions.cpp member.cpp
-          membership/member_events.cpp membership/member_table.cpp membership/membership.cpp
+          membership/member_table.cpp membership/membership.cpp
           membership/membership_gossip.cpp membership/membership_join.cpp membership/membership_sync.cpp
-          membership/node_metrics.cpp membership/phi.cpp membership/rumours.cpp singleton/singleton.cpp
-          singleton/singleton_message.cpp singleton/singleton_proxy.cpp membership/suspicion.cpp
+          membership/node_metrics.cpp membership/phi.cpp membership/rumours.cpp membership/suspicion.cpp
           membership/view.cpp membership/watch_ring.cpp membership/wire.cpp)
 
 add_subdirectory(sharding)

@@ -130,17 +130,6 @@ std::int64_t Membership::removal_margin_ms() const {
   return std::max(stable_after_ms(), blind_ms + stable_after_ms() * 3 / 4);
 }
 
-std::vector<MemberEvent> Membership::initial_events() const {
-  std::vector<MemberEvent> events;
-  for (const Member& member : table_.members()) {
-    events.push_back({member.profile, MemberEvent::Kind::state, member.state});
-    if (member.health.is_unreachable() && member.state != MemberState::exiting) {
-      events.push_back({member.profile, MemberEvent::Kind::unreachable, member.state});
-    }
-  }
-  return events;
-}
-
 void Membership::begin(std::int64_t now_ms, Outputs& outputs) {
   now_ms_ = now_ms;
   outputs_ = &outputs;

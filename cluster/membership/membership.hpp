@@ -128,8 +128,6 @@ class Membership final : private DetectorActions, private JoinActions {
   const Downing& downing() const { return downing_; }
   // The latest metrics of each member.
   const MetricsBoard& metrics() const { return metrics_; }
-  // Returns synthetic events that describe the current state to a new listener.
-  std::vector<MemberEvent> initial_events() const;
 
  private:
   // Says how a change reaches the other nodes: either it is gossiped, or they find it when they compare their

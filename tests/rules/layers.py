@@ -85,7 +85,7 @@ INNER_LAYERS = {
 # Inside cluster/ and journal/: the folders beside it that a folder may include; none where it is not named.
 # All may include the files that lie directly in cluster/ or journal/, and those include no folder.
 SIBLING_LAYERS = {
-    "cluster": {"sharding": ("membership",), "singleton": ("membership",)},
+    "cluster": {"sharding": ("membership",)},
     "journal": {},
 }
 

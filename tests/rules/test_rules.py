@@ -133,7 +133,7 @@ class PlantedViolations(unittest.TestCase):
     def test_layers_inside_cluster_and_journal(self):
         for path, target in (
             ("cluster/a.cpp", "cluster/membership/view.hpp"),
-            ("cluster/membership/a.cpp", "cluster/singleton/singleton.hpp"),
+            ("cluster/membership/a.cpp", "cluster/sharding/sharding.hpp"),
             ("cluster/membership/a.cpp", "cluster/transport/transport.hpp"),
             ("cluster/transport/a.cpp", "cluster/membership/view.hpp"),
             ("journal/a.cpp", "journal/file/file_log.hpp"),
@@ -142,7 +142,7 @@ class PlantedViolations(unittest.TestCase):
         ):
             self.expect("layers", path, f'#include "{target}"\n')
         for path, target in (
-            ("cluster/singleton/a.cpp", "cluster/membership/view.hpp"),
+            ("cluster/sharding/a.cpp", "cluster/membership/view.hpp"),
             ("journal/file/a.cpp", "journal/file/storage.hpp"),
             ("journal/file/a.cpp", "journal/record.hpp"),
         ):

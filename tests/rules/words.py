@@ -12,7 +12,6 @@ PURE_FILES = (
     "cluster/membership/*",
     "cluster/sharding/*",
     "cluster/sharding/*/*",
-    "cluster/singleton/*",
     "cluster/transport/admission.*",
     "cluster/transport/allow_list.*",
     "cluster/transport/frame.*",

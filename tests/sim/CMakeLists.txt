@@ -13,7 +13,7 @@ if(SHOAL_SANITIZER STREQUAL "thread")
 endif()
 
 # The world and its figures, for tests and benches.
-add_library(shoal_sim STATIC bugs.cpp oracles.cpp scenarios.cpp world.cpp world_singleton.cpp)
+add_library(shoal_sim STATIC bugs.cpp oracles.cpp scenarios.cpp world.cpp)
 target_include_directories(shoal_sim PUBLIC ${PROJECT_SOURCE_DIR})
 target_link_libraries(shoal_sim PUBLIC shoal_cluster PRIVATE shoal_options)
 add_subdirectory(sharding)

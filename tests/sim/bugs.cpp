@@ -58,9 +58,6 @@ const char* name_of(Bug bug) {
                                 "tie_keeps_both",
                                 "quorum_below_half",
                                 "silent_metrics",
-                                "forged_words",
-                                "lost_words",
-                                "no_removal_margin",
                                 "unseeded_chance"};
   return names[static_cast<std::size_t>(bug)];
 }
@@ -77,10 +74,6 @@ void spoil(Bug bug, cluster::MembershipConfig& config, const std::string& own_ad
     const auto own = std::find(seeds.begin(), seeds.end(), own_address);
     if (own != seeds.end()) seeds = {own_address};
   }
-}
-
-void spoil(Bug bug, cluster::SingletonConfig& config) {
-  if (bug == Bug::no_removal_margin) config.removal_margin_ms = 0;
 }
 
 std::unique_ptr<const cluster::DowningStrategy> spoil(

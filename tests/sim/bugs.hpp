@@ -7,7 +7,6 @@
 #include <memory>
 
 #include "cluster/membership/membership.hpp"
-#include "cluster/singleton/singleton.hpp"
 
 namespace shoal::sim {
 
@@ -29,9 +28,6 @@ enum class Bug : std::uint8_t {
   tie_keeps_both,           // half of the members are taken for a majority
   quorum_below_half,        // a quorum that two sides can have
   silent_metrics,           // never says its metrics
-  forged_words,             // says that it does not run the singleton, whatever it does
-  lost_words,               // never says so
-  no_removal_margin,        // takes over from a removed member at once
   unseeded_chance,          // draws from what no seed gives
 };
 
@@ -41,14 +37,12 @@ inline constexpr std::array all_bugs = {
     Bug::forged_answers,          Bug::no_repair,           Bug::oversized_messages,
     Bug::impatient_suspicion,     Bug::every_seed_is_first, Bug::reused_uid,
     Bug::both_sides_go_on,        Bug::tie_keeps_both,      Bug::quorum_below_half,
-    Bug::silent_metrics,          Bug::forged_words,        Bug::lost_words,
-    Bug::no_removal_margin,       Bug::unseeded_chance,
+    Bug::silent_metrics,          Bug::unseeded_chance,
 };
 
 const char* name_of(Bug bug);
 
 void spoil(Bug bug, cluster::MembershipConfig& config, const std::string& own_address);
-void spoil(Bug bug, cluster::SingletonConfig& config);
 std::unique_ptr<const cluster::DowningStrategy> spoil(
     Bug bug, std::unique_ptr<const cluster::DowningStrategy> strategy);
 // False where the message is lost to the bug.

@@ -172,13 +172,11 @@ bool all_have_left(const World& world, const Nodes& nodes) {
                      [&](auto node) { return world.stop_reason(node) == cluster::StopReason::left; });
 }
 
-// One, some or all of the living leave within a moment; the leader and the singleton's node are among them by
-// chance.
+// One, some or all of the living leave within a moment; the leader is among them by chance.
 TEST(LeaveTest, MembersLeaveAtOnceBesideADeadOne) {
   for (const std::size_t count : {1U, 2U, 4U, 6U}) {
     SCOPED_TRACE(std::to_string(count) + " leave");
     WorldConfig config = config_of(7);
-    config.singleton = Singleton::on_the_oldest;
     for_each_seed(config, [&](World& world, cluster::Random& random) {
       Nodes staying = shuffled_nodes(world, random);
       ASSERT_TRUE(forms_and_loses(world, staying.back()));
@@ -198,7 +196,6 @@ TEST(LeaveTest, MembersLeaveAtOnceBesideADeadOne) {
       }
       EXPECT_TRUE(settles(world));
       EXPECT_EQ(world.running(), staying.size());
-      EXPECT_TRUE(world.run_until(30'000, [&] { return world.singleton_at().size() == 1; }));
     });
   }
 }
@@ -275,7 +272,6 @@ TEST(LeaveTest, NoTwoSidesGoOnWhileMembersLeave) {
     SCOPED_TRACE("strategy " + std::to_string(static_cast<int>(strategy)));
     WorldConfig config = config_of(7);
     config.strategy = strategy;
-    config.singleton = Singleton::on_the_oldest;
     config.network.loss = 0.02;
     for_each_seed(config, split_while_members_leave);
   }

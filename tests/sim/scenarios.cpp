@@ -1,7 +1,6 @@
 #include "tests/sim/scenarios.hpp"
 
 #include <algorithm>
-#include <array>
 
 namespace shoal::sim {
 
@@ -195,73 +194,8 @@ Outcome flapping_split(std::uint64_t seed, Bug bug) {
   });
 }
 
-// Waits until it runs once, and what each node tells it arrives.
-void expect_singleton(World& world, std::int64_t length_ms, const char* when) {
-  if (!world.run_until(length_ms, [&] { return world.singleton_at().size() == 1; })) {
-    world.oracles().add(std::string("the singleton runs nowhere ") + when, world.now_ms());
-    return;
-  }
-  world.run_for(3'000);  // so that all ask where it is
-  const std::uint64_t delivered = world.singleton_delivered();
-  for (World::NodeIndex node = 0; node < world.nodes(); ++node) {
-    if (world.is_running(node)) world.tell_singleton(node, "hello");
-  }
-  world.run_for(3'000);
-  if (world.singleton_delivered() - delivered != world.running()) {
-    world.oracles().add(std::string("messages for the singleton do not arrive ") + when, world.now_ms());
-  }
-}
-
-Outcome singleton_moves(std::uint64_t seed, Bug bug) {
-  WorldConfig config = config_of(7, seed, bug);
-  config.singleton = Singleton::on_the_oldest;
-  config.seeds = config.nodes;
-  return after_forming(config, [](World& world, cluster::Random&) {
-    expect_singleton(world, 10'000, "at first");
-    struct Move {
-      const char* when;
-      void (*make)(World& world, World::NodeIndex at);
-    };
-    constexpr std::array moves = {
-        Move{"after its node left", [](World& w, World::NodeIndex at) { w.leave(at); }},
-        Move{"after its node crashed", [](World& w, World::NodeIndex at) { w.crash(at); }},
-        Move{"after its node was started again", [](World& w, World::NodeIndex at) { w.restart(at); }},
-        Move{"after its node was paused",
-             [](World& w, World::NodeIndex at) { w.pause(at, 8'000, ClockWhile::runs); }},
-    };
-    for (const Move& move : moves) {
-      const auto at = world.singleton_at();
-      if (at.empty()) break;
-      move.make(world, at.front());
-      world.run_for(3'000);
-      expect_singleton(world, 2 * minute_ms, move.when);
-      expect_settled(world, move.when);
-    }
-  });
-}
-
-Outcome singleton_split(std::uint64_t seed, Bug bug) {
-  WorldConfig config = config_of(9, seed, bug);
-  config.singleton = Singleton::on_the_oldest;
-  config.seeds = config.nodes;
-  config.strategy =
-      std::array{Strategy::keep_majority, Strategy::static_quorum, Strategy::keep_oldest}[seed % 3];
-  return after_forming(config, [](World& world, cluster::Random& random) {
-    expect_singleton(world, 10'000, "before the split");
-    const auto at = world.singleton_at();
-    if (at.empty()) return;
-    // The side of the singleton, of one to eight nodes.
-    std::vector<World::NodeIndex> side;
-    for (std::size_t i = 0; i <= random.below(8); ++i) side.push_back((at.front() + i) % 9);
-    world.cut_apart(side);
-    world.run_for(3 * minute_ms);
-    if (world.running() > 0) expect_singleton(world, minute_ms, "after the split");
-  });
-}
-
 Outcome rolling_restart(std::uint64_t seed, Bug bug) {
   WorldConfig config = config_of(6, seed, bug);
-  config.singleton = Singleton::on_the_oldest;
   config.seeds = config.nodes;
   return after_forming(config, [](World& world, cluster::Random&) {
     for (World::NodeIndex node = 0; node < 6; ++node) {
@@ -271,7 +205,6 @@ Outcome rolling_restart(std::uint64_t seed, Bug bug) {
       }
       world.start(node);
       expect_settled(world, "after a restart of the rolling one");
-      expect_singleton(world, 30'000, "after a restart of the rolling one");
     }
   });
 }
@@ -295,8 +228,6 @@ const std::vector<Scenario>& all_scenarios() {
       {"slow_links", slow_links},
       {"long_pause", long_pause},
       {"quarantine", quarantine},
-      {"singleton_moves", singleton_moves},
-      {"singleton_split", singleton_split},
       {"rolling_restart", rolling_restart},
   };
   return scenarios;

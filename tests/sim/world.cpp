@@ -56,7 +56,6 @@ std::unique_ptr<Membership> World::make_membership(NodeIndex index) {
   node.was_disturbed = false;
   node.stop_reason.reset();
   node.wake_ms = 0;
-  start_singleton(node);
   outputs_.clear();
   return std::make_unique<Membership>(std::move(profile), std::move(membership),
                                       spoil(config_.bug, strategy()), seed);
@@ -110,7 +109,6 @@ void World::crash(NodeIndex node) {
   nodes_[node].waiting.clear();
   nodes_[node].paused_until_ms = 0;
   nodes_[node].deaf_until_ms = 0;
-  nodes_[node].runs_singleton = false;
 }
 
 void World::lose_connection(NodeIndex by, NodeIndex node) {
@@ -268,9 +266,6 @@ void World::deliver_waiting(NodeIndex index) {
 
 void World::deliver(NodeIndex index, const Delivery& delivery) {
   Node& node = nodes_[index];
-  if (const auto* about_singleton = std::get_if<cluster::SingletonMessage>(&delivery.message_batch)) {
-    return deliver_singleton(index, *about_singleton);
-  }
   if (const auto* for_program = std::get_if<ProgramMessage>(&delivery.message_batch)) {
     if (for_program->to != Uid{node.uid}) return;
     program_->receive(index, for_program->from, *for_program->bytes);
@@ -319,7 +314,6 @@ void World::finish_step(NodeIndex index) {
     crash(index);
     return;
   }
-  if (node.singleton != nullptr) follow_singleton(index);
   if (program_ != nullptr) program_->step(index, outputs_.events);
   plan_wake(index);
 }
@@ -380,7 +374,6 @@ void World::plan_wake(NodeIndex index) {
   Node& node = nodes_[index];
   if (!node.is_running || now_ms_ < node.paused_until_ms) return;
   std::int64_t asked_ms = node.membership->wakeup_ms() - node.clock_ahead_ms;
-  if (node.singleton != nullptr) asked_ms = std::min(asked_ms, singleton_wakeup_ms(node));
   if (program_ != nullptr) {
     asked_ms = std::min(asked_ms + node.clock_ahead_ms, program_->wakeup_ms(index)) - node.clock_ahead_ms;
   }

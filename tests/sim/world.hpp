@@ -22,8 +22,6 @@
 
 #include "cluster/membership/membership.hpp"
 #include "cluster/random.hpp"
-#include "cluster/singleton/singleton.hpp"
-#include "cluster/singleton/singleton_proxy.hpp"
 #include "tests/sim/bugs.hpp"
 #include "tests/sim/oracles.hpp"
 
@@ -32,7 +30,6 @@ namespace shoal::sim {
 enum class Strategy : std::uint8_t { keep_majority, static_quorum, keep_oldest, down_all };
 enum class ClockWhile : std::uint8_t { runs, stands };
 
-enum class Singleton : std::uint8_t { none, on_the_oldest };
 enum class Oracle : std::uint8_t { every_step, none };
 
 struct NetworkConfig {
@@ -51,7 +48,6 @@ struct WorldConfig {
   cluster::MembershipConfig membership;
   std::map<std::size_t, std::vector<std::string>> roles;  // by node
   std::int64_t metrics_interval_ms = 5'000;
-  Singleton singleton = Singleton::none;
   Bug bug = Bug::none;
   Oracle oracle = Oracle::every_step;  // what it keeps grows with the square of the nodes
 };
@@ -135,11 +131,6 @@ class World {
   bool is_seen_gone(NodeIndex by, NodeIndex node) const;
   std::optional<cluster::StopReason> stop_reason(NodeIndex node) const { return nodes_[node].stop_reason; }
 
-  // The nodes that run the singleton.
-  std::vector<NodeIndex> singleton_at() const;
-  void tell_singleton(NodeIndex from, std::string payload);
-  std::uint64_t singleton_delivered() const { return singleton_delivered_; }
-
   Oracles& oracles() { return oracles_; }
   std::int64_t now_ms() const { return now_ms_; }
   std::uint64_t trace_hash() const { return trace_hash_; }
@@ -156,7 +147,7 @@ class World {
     cluster::Uid to;
     std::shared_ptr<const std::string> bytes;
   };
-  using MessageBatch = std::variant<cluster::Message, cluster::SingletonMessage, ProgramMessage>;
+  using MessageBatch = std::variant<cluster::Message, ProgramMessage>;
   struct Delivery {
     NodeIndex from;
     MessageBatch message_batch;
@@ -174,10 +165,6 @@ class World {
     std::vector<Delivery> waiting;  // while it is paused
     std::optional<cluster::StopReason> stop_reason;
     bool was_disturbed = false;  // paused or deaf since it started
-    std::unique_ptr<cluster::SingletonManager> singleton;
-    std::unique_ptr<cluster::SingletonProxy> proxy;
-    bool runs_singleton = false;
-    std::int64_t singleton_stops_ms = 0;  // 0: it is not stopping
   };
   struct Event {
     std::int64_t at_ms;
@@ -198,14 +185,6 @@ class World {
   void carry(NodeIndex from, cluster::Send& send);
   bool is_lost(NodeIndex from, NodeIndex to);
   std::int64_t draw_delay_ms(NodeIndex from, NodeIndex to);
-
-  // world_singleton.cpp
-  void start_singleton(Node& node);
-  void deliver_singleton(NodeIndex node, const cluster::SingletonMessage& message);
-  void follow_singleton(NodeIndex node);
-  void finish_singleton(NodeIndex node);
-  void check_singleton(NodeIndex node);
-  std::int64_t singleton_wakeup_ms(const Node& node) const;
   void post(NodeIndex to, Delivery delivery, std::int64_t delay_ms);
   void publish_metrics(Node& node);
   std::int64_t clock_of(const Node& node) const { return now_ms_ + node.clock_ahead_ms; }
@@ -223,9 +202,6 @@ class World {
   std::vector<Delivery> message_batches_;
   std::vector<std::size_t> free_batches_;
   cluster::Outputs outputs_;
-  cluster::SingletonOutputs singleton_outputs_;
-  cluster::SingletonProxyOutputs proxy_outputs_;
-  std::uint64_t singleton_delivered_ = 0;
   Oracles oracles_;
   std::int64_t now_ms_ = 1'000'000;  // clocks do not begin at 0
   std::uint64_t last_number_ = 0;

@@ -1,8 +1,8 @@
 shoal_test(unit_cluster LABEL unit
            SOURCES membership/downing_strategy_test.cpp membership/failure_detector_test.cpp
-                   membership/joiner_test.cpp membership/member_events_test.cpp member_test.cpp
+                   membership/joiner_test.cpp member_test.cpp
                    membership/member_table_test.cpp membership/membership_test.cpp
-                   membership/node_metrics_test.cpp membership/rumours_test.cpp singleton/singleton_test.cpp
+                   membership/node_metrics_test.cpp membership/rumours_test.cpp
                    membership/wire_test.cpp
            LINKS shoal_cluster)
 

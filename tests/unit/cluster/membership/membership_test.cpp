@@ -48,10 +48,8 @@ TEST_F(MembershipTest, TwoNodesBecomeUpAndTellWhatIsThere) {
     second->tick(now_ms, outputs);
     exchange(*first, *second, now_ms);
   }
-  const std::vector<MemberEvent> events = second->initial_events();
-  ASSERT_EQ(events.size(), 2U);
-  EXPECT_EQ(events[0].state, MemberState::up);
-  EXPECT_EQ(events[1].state, MemberState::up);
+  ASSERT_EQ(second->table().members().size(), 2U);
+  for (const Member& member : second->table().members()) EXPECT_EQ(member.state, MemberState::up);
   EXPECT_EQ(oldest_of(second->table(), nullptr), Uid{1});
 }
 
