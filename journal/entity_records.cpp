@@ -38,7 +38,7 @@ struct ConcernsEntity {
 }  // namespace
 
 bool concerns_entity(const Record& record, std::string_view entity) {
-  return std::visit(ConcernsEntity{entity}, record.body);
+  return has(erased_by(record.body), entity) || std::visit(ConcernsEntity{entity}, record.body);
 }
 
 // A record that does not contain the entity id's bytes is skipped without decoding.

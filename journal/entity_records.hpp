@@ -14,8 +14,8 @@
 
 namespace shoal::journal {
 
-// Whether the log record changes the entity or its reminders, or marks the entity as remembered. Checkpoint
-// parts only repeat earlier log records, and are excluded.
+// Whether the log record changes or erases the entity, changes its reminders, or marks it as remembered.
+// Checkpoint parts only repeat earlier log records, and are excluded.
 bool concerns_entity(const Record& record, std::string_view entity);
 
 class EntityRecords final : public RecordSink {

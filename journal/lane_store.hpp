@@ -47,6 +47,7 @@ struct StoreWrite {
   std::uint64_t number = 0;  // increases with each write of the shard
   std::vector<SharedState> states;
   StoreMark mark;
+  bool drops_earlier = false;  // all that the store has of the shard is deleted first
 };
 
 struct StoreOpened {

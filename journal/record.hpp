@@ -148,6 +148,9 @@ struct Effects {
   std::optional<EmitId> emits_done;
   std::span<const AskAnswer> answers{};
   std::span<const OpenAsk> asks{};
+  // The ids of erased entities. Erasures take effect first: a state or reminder of such an id in the same
+  // record belongs to a new entity.
+  std::span<const std::string_view> erased{};
 };
 
 struct TurnRecord {
@@ -202,6 +205,13 @@ using RecordBody = std::variant<TurnRecord, States, Snapshot, CheckpointBegin, C
                                 Renew, Closed, EntitiesStarted, EntitiesStopped, Crashes>;
 
 inline RecordKind kind_of(const RecordBody& body) { return static_cast<RecordKind>(body.index() + 1); }
+
+// Returns the ids of the entities that the record erases.
+inline std::span<const std::string_view> erased_by(const RecordBody& body) {
+  if (const auto* turn = std::get_if<TurnRecord>(&body)) return turn->effects.erased;
+  if (const auto* states = std::get_if<States>(&body)) return states->effects.erased;
+  return {};
+}
 
 struct RecordHeader {
   LogShard shard;

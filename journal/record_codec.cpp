@@ -101,12 +101,14 @@ class BodyWriter {
     for (const Element& element : elements) put(element);
   }
 
-  // Answers and asks come last in a record, so a record with neither also omits their counts.
-  void put_requests(std::span<const AskAnswer> answers, std::span<const OpenAsk> asks) {
-    if (answers.empty() && asks.empty()) [[likely]]
+  // Answers and asks omit their counts if there are none, and no erased ids follow.
+  void put_requests(std::span<const AskAnswer> answers, std::span<const OpenAsk> asks,
+                    std::span<const std::string_view> erased = {}) {
+    if (answers.empty() && asks.empty() && erased.empty()) [[likely]]
       return;
     put_all(answers);
     put_all(asks);
+    if (!erased.empty()) put_all(erased);
   }
 
   void put(const SourceProgress& progress) {
@@ -134,7 +136,7 @@ class BodyWriter {
     put_all(effects.emits);
     put_all(effects.reminders);
     put(effects.emits_done);
-    put_requests(effects.answers, effects.asks);
+    put_requests(effects.answers, effects.asks, effects.erased);
   }
 
   void put(const TurnRecord& turn) {
@@ -332,7 +334,7 @@ void RecordDecoder::read_requests(FieldReader& reader) {
   }
   for (std::size_t left = reader.count(); left > 0 && reader.ok(); --left)
     asks_.push_back({reader.number(), reader.signed_number(), reader.text()});
-  if (answers_.empty() && asks_.empty()) reader.fail();  // two empty lists are never written
+  if (answers_.empty() && asks_.empty() && reader.at_end()) reader.fail();  // never written at the end
 }
 
 void RecordDecoder::read_effects(FieldReader& reader, Effects& effects) {
@@ -348,6 +350,8 @@ void RecordDecoder::read_effects(FieldReader& reader, Effects& effects) {
   read_requests(reader);
   effects.answers = answers_;
   effects.asks = asks_;
+  if (!reader.at_end() && read_entities(reader).empty()) reader.fail();  // an empty list is never written
+  effects.erased = entities_;
   lay_headers();
   effects.sources = sources_;
   effects.emits = emits_;

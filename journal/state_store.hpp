@@ -65,9 +65,9 @@ class StateStore {
   // Returns nullopt if the store has no data for the shard. Fails with `refused` if the mark is damaged.
   virtual Result<std::optional<StoreMark>> mark(LogShard shard) = 0;
 
-  // Atomically replaces the entities' states and the mark. Fails with `refused` if the shard's earlier data
-  // has been lost. Fails with `failed` if the disk rejects writes; existing data then stays readable, and
-  // each further call tries the disk again.
+  // Atomically replaces the entities' states and the mark. A tombstone (a state with revision 0) deletes the
+  // entity's state. Fails with `refused` if the shard's earlier data has been lost. Fails with `failed` if
+  // the disk rejects writes; existing data then stays readable, and each further call tries the disk again.
   virtual Result<void> write(LogShard shard, std::span<const StoredState> states, const StoreMark& mark) = 0;
 
   // Returns one result per id, in the same order. A result is nullopt if the entity is not stored. Fails with

@@ -75,13 +75,16 @@ void add_listing(const Command& command, const management::Endpoint<management::
   command.action([&, to_frame] { return client.print(endpoint, query, to_frame, watch); });
 }
 
-void add_entity_unpark(const Command& command) {
+// `done` is the word that confirms the change.
+void add_entity_change(const Command& command,
+                       const management::Endpoint<management::EntityPath, management::Nothing>& endpoint,
+                       const std::string& done) {
   auto& entity = command.state<management::EntityPath>();
   add_entity(command, entity);
   const Client& client = add_client(command);
-  command.action([&]() -> Exit {
-    SHOAL_TRYV(client.call(endpoints::unpark_entity, entity));
-    std::cout << client.in_format({"unparked\n"}, R"({"unparked":true})").page;
+  command.action([&, done]() -> Exit {
+    SHOAL_TRYV(client.call(endpoint, entity));
+    std::cout << client.in_format({done + "\n"}, "{\"" + done + "\":true}").page;
     return process::exit_ok;
   });
 }
@@ -101,14 +104,17 @@ void add_dead_letters(const Command& command) {
 void add_entity_commands(const Command& root) {
   add_ask(root.add("ask", "Send a message to an entity and print its reply as one line of JSON"));
   add_tell(root.add("tell", "Send a message to an entity without waiting for a reply"));
-  const Command entity = root.group("entity", "Inspect entities, and unpark them");
+  const Command entity = root.group("entity", "Inspect, unpark and erase entities");
   add_entity_show(entity.add("show", "Show the state of an active or stored entity, without activating it"));
   add_listing(entity.add("list", "List the ids of active and stored entities, percent-encoded"),
               endpoints::list_entities, ids_frame);
   add_entity_history(entity);
   add_listing(entity.add("parked", "List the entities that are parked after repeated failures"),
               endpoints::list_parked, parked_frame);
-  add_entity_unpark(entity.add("unpark", "Let a parked entity accept messages again"));
+  add_entity_change(entity.add("unpark", "Let a parked entity accept messages again"),
+                    endpoints::unpark_entity, "unparked");
+  add_entity_change(entity.add("erase", "Delete a durable entity with its state and reminders"),
+                    endpoints::erase_entity, "erased");
   add_dead_letters(root.add("dead-letters", "Show recent records and messages that were rejected, and why"));
 }
 

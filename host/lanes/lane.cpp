@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "host/lanes/run/inspection.hpp"
 #include "host/lanes/run/lane_checkpoints.hpp"
 #include "host/lanes/run/shard_waits.hpp"
 #include "host/lanes/turns/crash_report.hpp"
@@ -291,6 +290,11 @@ void Lane::describe_entity(TypeNumber type, ShardId shard, std::string_view id, 
                            const journal::ReadState* stored) {
   if (step() != LaneStep::runs) return done(shutting_down());
   lanes::describe_entity(ctx_, outflow_, find_shard(type, shard), id, std::move(done), stored);
+}
+
+void Lane::erase_entity(TypeNumber type, ShardId shard, std::string_view id, OnErased done) {
+  if (step() != LaneStep::runs) return done(shutting_down());
+  lanes::erase_entity(ctx_, outflow_, find_shard(type, shard), id, std::move(done));
 }
 
 void Lane::read_history(TypeNumber type, ShardId shard, journal::EntityRecords::Wanted wanted,

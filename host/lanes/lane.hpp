@@ -23,6 +23,7 @@
 #include "host/lanes/run/closing_shards.hpp"
 #include "host/lanes/run/crash_run.hpp"
 #include "host/lanes/run/due_turns.hpp"
+#include "host/lanes/run/inspection.hpp"
 #include "host/lanes/run/ready_run.hpp"
 #include "host/lanes/run/rollout_run.hpp"
 
@@ -145,6 +146,7 @@ class Lane {
                        const journal::ReadState* stored = nullptr);
   void read_history(TypeNumber type, ShardId shard, journal::EntityRecords::Wanted wanted,
                     const LogReads::Done& done);
+  void erase_entity(TypeNumber type, ShardId shard, std::string_view id, OnErased done);
   // Exposes the shards' work lists and timers, for a simulator's checks.
   ShardSharedState& shared_state() { return ctx_.shared_state; }
 

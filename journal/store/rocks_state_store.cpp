@@ -265,7 +265,7 @@ class RocksStateStore final : public StateStore {
     if (status.ok()) status = batch.Put(slice(mark_key(shard)), slice(mark_value(shard, mark)));
     for (auto state = states.begin(); status.ok() && state != states.end(); ++state) {
       const std::string key = state_key(shard, state->entity);
-      status = batch.Put(slice(key), slice(state_value(key, *state)));
+      status = state->revision == 0 ? batch.Delete(key) : batch.Put(key, slice(state_value(key, *state)));
     }
     if (status.ok()) status = opening_.database->Write({}, &batch);
     if (opening_.disk->has_stopped()) return cannot_write();

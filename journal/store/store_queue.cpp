@@ -150,6 +150,12 @@ void StoreQueue::do_open(const Open& command) {
 
 bool StoreQueue::do_write(const StoreWrite& command) {
   if (has_failed(command.of)) return true;
+  if (command.drops_earlier) {
+    if (const auto dropped = store_.drop(command.of.shard); !dropped) {
+      fail(command.of, dropped.error());
+      return true;
+    }
+  }
   std::vector<StoredState> states;
   states.reserve(command.states.size());
   for (const SharedState& state : command.states) states.push_back(state->view());

@@ -51,6 +51,7 @@ constexpr shoal_effects effects = {
     .cancel_reminder = unsupported,
     .passivate = unsupported,
     .stop = unsupported,
+    .erase = unsupported,
 };
 
 shoal_turn make_turn(shoal_phase phase, std::string_view id, Outcome& outcome) {

@@ -17,6 +17,7 @@ namespace {
 struct ShardListing {
   std::vector<std::string> ids;             // an id may occur twice
   std::optional<journal::LogShard> stored;  // set if the state store may have more
+  std::set<std::string> erased;             // ids that the state store has yet to delete
 };
 
 Error control_queue_full() { return error(ErrorCode::overloaded, "the control queue is full: try again"); }
@@ -34,18 +35,22 @@ std::vector<ShardListing> list_in_memory(lanes::Lane& lane, journal::TypeNumber 
       listing.ids.push_back(std::move(id));
       ++inactive;
     }
-    if (shard.states().is_store_open()) listing.stored = shard.journal()->log_shard();
+    if (!shard.states().is_store_open()) return;
+    listing.stored = shard.journal()->log_shard();
+    shard.states().ledger().for_each([&listing](const journal::ReadState& state) {
+      if (state.revision == 0) listing.erased.insert(state.entity);
+    });
   });
   return listings;
 }
 
-Result<void> add_stored_ids(journal::StateStore& store, journal::LogShard shard, std::size_t limit,
+Result<void> add_stored_ids(journal::StateStore& store, const ShardListing& listing, std::size_t limit,
                             std::set<std::string>& ids) {
-  const std::unique_ptr<journal::StoreWalk> walk = store.walk(shard);
+  const std::unique_ptr<journal::StoreWalk> walk = store.walk(*listing.stored);
   while (ids.size() < limit) {
     SHOAL_TRY(state, walk->next());
     if (!state) break;
-    if (state->revision > 0) ids.insert(std::move(state->entity));
+    if (!listing.erased.contains(state->entity)) ids.insert(std::move(state->entity));
   }
   return success();
 }
@@ -59,7 +64,7 @@ Result<std::vector<std::string>> merge_listings(const std::vector<ShardListing>&
     }
   }
   for (const ShardListing& listing : listings) {
-    if (listing.stored && ids.size() < limit) SHOAL_TRYV(add_stored_ids(*store, *listing.stored, limit, ids));
+    if (listing.stored && ids.size() < limit) SHOAL_TRYV(add_stored_ids(*store, listing, limit, ids));
   }
   return std::vector<std::string>(ids.begin(), ids.end());
 }

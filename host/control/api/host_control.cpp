@@ -327,6 +327,15 @@ void HostControl::unpark_entity(std::string type, std::string id, management::Ca
   control::unpark_entity(*options_.lanes, *to.type, to.shard, std::move(id), done);
 }
 
+void HostControl::erase_entity(std::string type, std::string id, management::Callback<void> done) {
+  const auto addressed = address(type, id);
+  if (!addressed) return done(addressed.error());
+  const Addressed& to = addressed.value();
+  options_.lanes->lane(*to.type, to.shard)
+      .put([number = to.type->number, shard = to.shard, id = std::move(id),
+            done = std::move(done)](lanes::Lane& lane) { lane.erase_entity(number, shard, id, done); });
+}
+
 void HostControl::resume_type(std::string type, management::Callback<void> done) {
   const auto known = options_.types->known(type);
   if (!known) return done(shards_.why_not_open(type));

@@ -145,6 +145,8 @@ void add_effects(Json& object, const journal::Effects& effects) {
   if (effects.emits_done) object["emits_done"] = json_of_id(*effects.emits_done);
   add_list(object, "answers", effects.answers, json_of_answer);
   add_list(object, "asks", effects.asks, json_of_ask);
+  add_list(object, "erased", effects.erased,
+           [](std::string_view id) { return management::percent_encode(id); });
 }
 
 // Adds the fields of a body to the record's object.
@@ -344,6 +346,8 @@ Json json_of_history(const journal::Record& record, std::string_view entity, con
                  {"epoch", record.header.epoch.value},
                  {"sequence", record.header.sequence.value},
                  {"kind", name_of(record.header.kind)}};
+  const auto erased = journal::erased_by(record.body);
+  if (std::ranges::find(erased, entity) != erased.end()) object["erased"] = true;
   std::visit(AddHistory{object, entity, names}, record.body);
   return object;
 }

@@ -56,6 +56,11 @@ class Checkpoint {
   // Makes a checkpoint due regardless of the log's size. Does nothing while a checkpoint is under way or not
   // yet committed.
   void request();
+  // Like `request`, for a shard whose next checkpoint will be much smaller than its last one. Does nothing if
+  // there is little to gain.
+  void request_smaller() {
+    if (last_bytes_ >= interval_bytes_min_) request();
+  }
   // The size of the last checkpoint, or of the checkpoint under way if that is already larger.
   std::size_t bytes() const { return std::max(last_bytes_, needs_.log.repeated_bytes()); }
 

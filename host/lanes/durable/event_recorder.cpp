@@ -11,20 +11,22 @@ Recorder::Outcome EventRecorder::record(Turn& turn, std::string_view id, const v
   const modules::EntityType& type = *turn.entity().type;
   events_.clear();
   for (const DurableTurn::Event& event : recorded.events()) {
+    if (turn.erases()) break;
     const modules::EventTable::Identity& identity = type.events[event.index];
     events_.push_back({identity.number, identity.version, recorded.bytes_of(event)});
   }
   next_.add_turn(turn, id);
   journal::Effects effects = next_.effects();
   if (!events_.empty()) effects.module_version = type.build;
-  const journal::RecordBody body = journal::TurnRecord{id, state.revision + events_.size(),
-                                                       type.behaviour.state_version(), events_, effects};
+  const std::uint64_t revision = turn.erases() ? 0 : state.revision + events_.size();
+  const journal::RecordBody body =
+      journal::TurnRecord{id, revision, type.behaviour.state_version(), events_, effects};
   if (lacks_dead_letter(turn) || !next_.fits(body)) {
     next_.discard();
     turn.set_error("the turn's events and outputs exceed the maximum size of a log record");
     return {.status = SHOAL_STATUS_TOO_LARGE};
   }
-  state.revision += events_.size();
+  state.revision = revision;
   next_.append(body);
   next_.accept_turn(turn, id);
   return {.names_entity = true};

@@ -21,6 +21,7 @@ class EventRecorder final : public Recorder {
   std::optional<journal::StoredState> staged_state(const DurableState&) const override {
     return std::nullopt;
   }
+  void drop_states_of(std::string_view) override {}
   void drop_staged_states() override {}
 
  private:

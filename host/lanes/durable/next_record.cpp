@@ -3,6 +3,7 @@
 #include <optional>
 #include <span>
 
+#include "host/lanes/durable/remembered_log.hpp"
 #include "shoal/base/bytes.hpp"
 
 namespace shoal::lanes {
@@ -39,11 +40,18 @@ void NextRecord::add_reminders(const DurableTurn& recorded, std::string_view id)
   }
 }
 
+void NextRecord::add_erasure(std::string_view id) {
+  std::erase_if(reminders_, [id](const StagedReminder& staged) { return staged.entity == id; });
+  erased_.emplace_back(id);
+  effect_bytes_ += id.size() + id_bytes_beside;
+}
+
 journal::Effects NextRecord::effects() {
   view_emits();
   reminder_views_.clear();
   for (const StagedReminder& staged : reminders_)
     reminder_views_.push_back({staged.entity, staged.name, staged.due_ms, staged.content});
+  erased_views_.assign(erased_.begin(), erased_.end());
   return {.now_ms = now_ns_ / ns_per_ms,
           .module_version = needs_.module_version,
           .sources = needs_.positions.collect(needs_.tells.windows().take_note()),
@@ -51,7 +59,8 @@ journal::Effects NextRecord::effects() {
           .reminders = reminder_views_,
           .emits_done = needs_.emits.note_done(),
           .answers = needs_.requests.answers(),
-          .asks = needs_.asks.staged()};
+          .asks = needs_.asks.staged(),
+          .erased = erased_views_};
 }
 
 // Tells follow the emits to Kafka.
@@ -104,6 +113,7 @@ void NextRecord::clear() {
   needs_.requests.drop_staged();
   emits_.clear();
   reminders_.clear();
+  erased_.clear();
   emit_count_ = 0;
   state_bytes_ = effect_bytes_ = 0;
 }

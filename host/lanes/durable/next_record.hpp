@@ -1,8 +1,8 @@
 #pragma once
 // NextRecord assembles a shard's next log record. It stages (collects) the effects of turns, where a turn is
 // the handling of one message, and estimates the log record's size. The effects are the positions (partitions
-// and offsets) of consumed Kafka records, emitted Kafka records, tells, asks, answers and reminders. A
-// Recorder adds the events or states.
+// and offsets) of consumed Kafka records, emitted Kafka records, tells, asks, answers, reminders and
+// erasures. A Recorder adds the events or states.
 //
 // An instance is owned by the shard's journal and used only on the shard's lane (worker thread). Emitted
 // records are not copied. They stay in the open batch of HeldOutputs, so the log record has to be appended
@@ -59,8 +59,8 @@ class NextRecord {
 
   // Whether something is staged that has to be appended before the current batch of turns ends.
   bool has_content() const {
-    return state_bytes_ > 0 || !emits_.empty() || !reminders_.empty() || needs_.tells.staged() > 0 ||
-           needs_.asks.has_staged() || needs_.requests.has_staged() ||
+    return state_bytes_ > 0 || !emits_.empty() || !reminders_.empty() || !erased_.empty() ||
+           needs_.tells.staged() > 0 || needs_.asks.has_staged() || needs_.requests.has_staged() ||
            needs_.positions.needs_record(bytes_max());
   }
   std::size_t bytes() const { return state_bytes_ + effect_bytes_ + needs_.positions.staged_bytes(); }
@@ -78,7 +78,7 @@ class NextRecord {
   // Whether the turn needs a log record even if the entity's state has not changed.
   bool is_needed_by(const Turn& turn) const {
     return turn.emits() + turn.durable()->reminders() + turn.durable()->tells() > 0 ||
-           turn.durable()->needs_record() || needs_.tells.is_finished_by(turn);
+           turn.durable()->needs_record() || turn.erases() || needs_.tells.is_finished_by(turn);
   }
   // Called for a turn that has nothing to log. The position of its Kafka record is kept for a later log
   // record.
@@ -88,12 +88,15 @@ class NextRecord {
     const DurableTurn& recorded = *turn.durable();
     add_emits(turn);
     if (recorded.reminders() > 0) add_reminders(recorded, id);
+    if (turn.erases()) add_erasure(id);
     if (needs_.tells.is_finished_by(turn)) add_tell(turn.message()->tell_mark());
     if (recorded.record() != nullptr && !turn.stashes())
       needs_.positions.stage(recorded.source(), *recorded.record());
     if (recorded.tells() > 0) needs_.tells.collect(turn);
     if (recorded.message_bytes() > 0) add_requests(turn);
   }
+  // Sets the Unix time of a log record that has no turn.
+  void set_time(std::int64_t now_ns) { now_ns_ = now_ns; }
   // Stages only the turn's time and emits.
   void add_emits(const Turn& turn) {
     now_ns_ = turn.abi()->now_ns;
@@ -102,6 +105,8 @@ class NextRecord {
       emit_count_ += count;
     }
   }
+  // Stages the erasure of an entity, and drops the entity's staged reminders.
+  void add_erasure(std::string_view id);
   // Stages the fact that a received reliable (retransmitted) tell has been handled.
   void add_tell(const TellMark& tell) const;
   // Called once the turn that was given to `add_turn` is sure to be appended. The turn's changes to
@@ -150,10 +155,12 @@ class NextRecord {
   std::uint32_t emit_count_ = 0;
   std::vector<StagedEmits> emits_;
   std::vector<StagedReminder> reminders_;
+  std::vector<std::string> erased_;
   // These buffers hold the result of `effects()`, and are reused for each log record.
   std::vector<journal::Emit> emit_views_;
   std::vector<journal::Header> header_views_;
   std::vector<journal::Reminder> reminder_views_;
+  std::vector<std::string_view> erased_views_;
 };
 
 }  // namespace shoal::lanes

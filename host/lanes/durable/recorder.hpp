@@ -42,6 +42,8 @@ class Recorder {
   // Returns the entity's last staged state, if any. The result points into a buffer that is valid until the
   // next turn.
   virtual std::optional<journal::StoredState> staged_state(const DurableState& state) const = 0;
+  // Drops the states that are staged for an entity that has been erased.
+  virtual void drop_states_of(std::string_view id) = 0;
   virtual void drop_staged_states() = 0;
 };
 

@@ -19,6 +19,11 @@ bool RememberedLog::stopped(std::string_view id) {
   return true;
 }
 
+void RememberedLog::erased(std::string_view id) {
+  stopped(id);
+  if (const auto found = stopped_.find(id); found != stopped_.end()) stopped_.erase(found);
+}
+
 template <class Body>
 void RememberedLog::append_ids(const Ids& ids) {
   const std::size_t capacity = log_.record_bytes_max() / 2;
@@ -42,8 +47,9 @@ void RememberedLog::append_changes() {
 }
 
 void RememberedLog::replay(const journal::RecordBody& body) {
+  for (const std::string_view id : journal::erased_by(body)) remembered_.remove(id, hash_of(id));
   if (const auto* turn = std::get_if<journal::TurnRecord>(&body)) {
-    remembered_.add(turn->entity, hash_of(turn->entity));
+    if (turn->effects.erased.empty()) remembered_.add(turn->entity, hash_of(turn->entity));
   } else if (const auto* states = std::get_if<journal::States>(&body)) {
     for (const journal::StoredState& state : states->entities)
       remembered_.add(state.entity, hash_of(state.entity));

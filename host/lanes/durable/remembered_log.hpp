@@ -35,6 +35,8 @@ class RememberedLog {
   void started(std::string_view id, Start start);
   // Returns false if the entity was not remembered.
   bool stopped(std::string_view id);
+  // An erasure's own log record implies the stop.
+  void erased(std::string_view id);
   bool has_starts() const { return !started_.empty(); }
   // Appends the starts and stops that happened in the current batch of messages.
   // Requires: the batch's other log records have been appended.

@@ -56,6 +56,7 @@ void ShardJournal::replay(const journal::RecordHeader& header, const journal::Ef
   for (const journal::SourcePosition& position : effects.sources) positions_.add_logged(position);
   std::uint32_t index = 0;
   for (const journal::Emit& emit : effects.emits) replay(journal::EmitId{header.sequence, index++}, emit);
+  for (const std::string_view id : effects.erased) reminders_.erase(id);
   replay(effects.reminders);
   requests_.replay(effects.answers);
   asks_.replay(effects.asks);
@@ -160,7 +161,9 @@ shoal_status ShardJournal::turn_ended(Turn& turn, std::string_view id, const voi
   if (requests_.has_prepared()) requests_.drop_prepared();
   if (outcome.status != SHOAL_STATUS_OK) return outcome.status;
   options_.turn->clear();
-  if (options_.remembers && !std::exchange(state.is_remembered, true)) [[unlikely]] {
+  if (turn.erases()) [[unlikely]] {
+    forget(id);
+  } else if (options_.remembers && !std::exchange(state.is_remembered, true)) [[unlikely]] {
     using Start = RememberedLog::Start;
     remembered_.started(id, outcome.names_entity ? Start::implied : Start::unrecorded);
   }
@@ -180,6 +183,21 @@ shoal_status ShardJournal::turn_ended(Turn& turn, std::string_view id, const voi
   }
   turn.sent_is_recorded();
   return SHOAL_STATUS_OK;
+}
+
+void ShardJournal::erase(std::string_view id, std::int64_t now_ns) {
+  flush();
+  next_.set_time(now_ns);
+  next_.add_erasure(id);
+  forget(id);
+  flush();
+}
+
+// Called when the entity's erasure is staged or appended.
+void ShardJournal::forget(std::string_view id) {
+  recorder_->drop_states_of(id);
+  reminders_.erase(id);
+  remembered_.erased(id);
 }
 
 void ShardJournal::end_tell(const TellMark& tell) {

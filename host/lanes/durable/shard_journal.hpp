@@ -178,6 +178,8 @@ class ShardJournal {
   void entity_stopped(const Turn& turn, std::string_view id) {
     if (remembered_.stopped(id)) add_part(turn);
   }
+  // Appends the erasure of an entity that no turn has asked for. Requires: `is_open()`.
+  void erase(std::string_view id, std::int64_t now_ns);
   // Logs that the received tell has been handled, unless a turn's log record already says so.
   void end_tell(const TellMark& tell);
   // Logs the end of an ask whose `on_reply` did not succeed.
@@ -203,6 +205,7 @@ class ShardJournal {
 
  private:
   void flush();
+  void forget(std::string_view id);
   void clear_parts();
   void replay(const journal::EmitId& id, const journal::Emit& emit);
   void replay(std::span<const journal::Reminder> changes);

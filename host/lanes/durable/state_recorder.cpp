@@ -60,13 +60,16 @@ Recorder::Outcome StateRecorder::record(Turn& turn, std::string_view id, const v
   const std::size_t bytes_max = next_.bytes_max();
   const std::size_t capacity = bytes_max / 2;
   const std::size_t at = bytes_.size();
-  if (const shoal_status status = type.behaviour.save(slot, capacity, bytes_); status != SHOAL_STATUS_OK) {
+  const bool erases = turn.erases();
+  const shoal_status status =
+      erases ? shoal_status{SHOAL_STATUS_OK} : type.behaviour.save(slot, capacity, bytes_);
+  if (status != SHOAL_STATUS_OK) {
     turn.set_error(why_not_saved(type, id, slot, capacity));
     return {.status = status};
   }
   const std::size_t size = bytes_.size() - at;
   const std::uint64_t hash = state_hash({reinterpret_cast<const char*>(bytes_.data()) + at, size}, version);
-  const bool changed = state.revision == 0 || hash != state.saved_hash;
+  const bool changed = !erases && (state.revision == 0 || hash != state.saved_hash);
   if (!changed) bytes_.resize(at);
   if (!changed && !next_.is_needed_by(turn)) {
     next_.skip_turn(turn);
@@ -104,8 +107,14 @@ void StateRecorder::append_before(std::size_t at) {
 void StateRecorder::append_staged() {
   const std::string_view bytes(reinterpret_cast<const char*>(bytes_.data()), bytes_.size());
   views_.clear();
-  for (const StagedState& staged : staged_)
+  for (std::size_t index = 0; index < staged_.size(); ++index) {
+    const StagedState& staged = staged_[index];
+    if (!erased_below_.empty()) [[unlikely]] {
+      const auto erased = erased_below_.find(staged.id);
+      if (erased != erased_below_.end() && index < erased->second) continue;
+    }
     views_.push_back({staged.id, staged.revision, staged.version, bytes.substr(staged.at, staged.size)});
+  }
   next_.append(journal::States{views_, next_.effects()});
   staged_from_ += staged_.size();
   drop_staged_states();
@@ -120,7 +129,12 @@ std::optional<journal::StoredState> StateRecorder::staged_state(const DurableSta
                               {reinterpret_cast<const char*>(bytes_.data()) + staged.at, staged.size}};
 }
 
+void StateRecorder::drop_states_of(std::string_view id) {
+  if (!staged_.empty()) erased_below_.insert_or_assign(std::string(id), staged_.size());
+}
+
 void StateRecorder::drop_staged_states() {
+  erased_below_.clear();
   staged_.clear();
   bytes_.clear();
 }

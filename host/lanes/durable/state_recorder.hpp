@@ -6,6 +6,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -28,6 +29,7 @@ class StateRecorder final : public Recorder {
   Outcome record(Turn& turn, std::string_view id, const void* slot, DurableState& state) override;
   void append_staged() override;
   std::optional<journal::StoredState> staged_state(const DurableState& state) const override;
+  void drop_states_of(std::string_view id) override;
   void drop_staged_states() override;
 
  private:
@@ -46,6 +48,9 @@ class StateRecorder final : public Recorder {
   NextRecord& next_;
   std::uint64_t staged_from_ = 0;  // how many states were staged for earlier log records
   std::vector<StagedState> staged_;
+  // For each erased entity, the size of `staged_` at its erasure. Its states below that index are not
+  // written.
+  std::map<std::string, std::size_t> erased_below_;
   std::vector<std::uint8_t> bytes_;
   // These two buffers are reused for each log record.
   std::vector<std::uint8_t> carried_over_;

@@ -1,5 +1,6 @@
 #include "host/lanes/entities/entity_checkpoint.hpp"
 
+#include <algorithm>
 #include <memory>
 #include <utility>
 
@@ -11,16 +12,25 @@ bool EntityCheckpoint::write(std::size_t bytes, const Check* check) {
   ShardJournal& journal = *context_.journal;
   // A closing shard may have ended an entity that waited for its reload, whose state only the log has.
   if (unrecovered_.needs_whole_log() || entities_.is_closing()) return false;
+  // Erasures add little to the log, so they alone would never free the space of the erased entities.
+  if (2 * state_count() < progress_.state_count_max) journal.checkpoint().request_smaller();
   if (journal.checkpoint().is_due()) {
     journal.checkpoint().begin();
     journal.crashes().append_to_checkpoint();
     progress_ = {};
   }
   if (!journal.checkpoint().is_under_way()) return false;
+  progress_.state_count_max = std::max(progress_.state_count_max, state_count());
   const std::uint64_t last_record = journal.appended();
   const Step step = progress_.step;
   append_entities(bytes, check);
   return journal.appended() != last_record || progress_.step != step;
+}
+
+// A checkpoint copies all states to the store, so only erasures lower the count after it.
+std::size_t EntityCheckpoint::state_count() const {
+  const StoredStates& stored = states_.ledger();
+  return stored.has_store() ? stored.in_store_min() : entities_.size() + stored.size();
 }
 
 void EntityCheckpoint::append_entities(std::size_t bytes, const Check* check) {
@@ -53,6 +63,7 @@ bool EntityCheckpoint::append_inactive(std::size_t bytes, const Check* check) {
     progress_.step = Step::settling;
     progress_.puts = states_.ledger().puts();
     progress_.in_store_min = states_.ledger().in_store_min();
+    if (states_.ledger().has_store()) states_.ledger().track_erasures();
     if (check != nullptr && states_.ledger().has_store()) states_.ledger().track_puts();
     if (!states_.ledger().has_store())
       states_.ledger().for_each([&](const auto& state) { progress_.in_memory.push_back(state.entity); });
@@ -81,20 +92,23 @@ void EntityCheckpoint::states_walked(const journal::StatesWalked& outcome) {
   if (progress_.step != Step::walking) return;
   progress_.walked += outcome.states.size();
   // A state that the scan misses would be lost when the log before the checkpoint is deleted.
-  if (outcome.is_end && progress_.walked < progress_.in_store_min) {
+  const std::size_t accounted = progress_.walked + states_.ledger().tracked_erasures();
+  if (outcome.is_end && accounted < progress_.in_store_min) {
     return states_.discard_store(
-        fmt::format("{} of {} states", progress_.in_store_min - progress_.walked, progress_.in_store_min));
+        fmt::format("{} of {} states", progress_.in_store_min - accounted, progress_.in_store_min));
   }
   progress_.step = Step::walked;
   progress_.chunk = outcome.states;
   progress_.is_last_chunk = outcome.is_end;
 }
 
-// Active entities are written with their current state. The scan's snapshot of them may be outdated.
+// Active entities are written with their current state. The scan's snapshot of them may be outdated. A
+// snapshot that followed its entity's erasure in the log would bring the entity back.
 void EntityCheckpoint::append_chunk(const Check* check) {
   for (journal::ReadState& state : std::exchange(progress_.chunk, {})) {
-    const Entity* entity = entities_.find(state.entity, hash_of(state.entity));
-    if (entity != nullptr && entities_.is_active(*entity)) continue;
+    const std::uint64_t hash = hash_of(state.entity);
+    const Entity* entity = entities_.find(state.entity, hash);
+    if ((entity != nullptr && entities_.is_active(*entity)) || states_.ledger().was_erased(hash)) continue;
     if (check == nullptr || !states_.ledger().is_tracking()) {
       snapshots_.append(state.view());
     } else if (const journal::SharedState newer = states_.ledger().find(state.entity)) {
@@ -103,19 +117,22 @@ void EntityCheckpoint::append_chunk(const Check* check) {
       append_state(std::make_shared<const journal::ReadState>(std::move(state)), check);
     }
   }
-  if (progress_.is_last_chunk) states_.ledger().stop_tracking();
+  if (progress_.is_last_chunk) {
+    states_.ledger().stop_tracking();
+    states_.ledger().stop_tracking_erasures();
+  }
   progress_.step = progress_.is_last_chunk ? Step::appended : Step::settling;
 }
 
 // An entity that is being reloaded has failed since the checkpoint visited it, or will be appended after the
-// reload. Its state here may be outdated.
+// reload. Its state here may be outdated, or even that of an erased entity with the same id.
 void EntityCheckpoint::append_state(const journal::SharedState& state, const Check* check) {
-  if (check == nullptr) return snapshots_.append(state->view());
   const Entity* entity = entities_.find(state->entity, hash_of(state->entity));
   const Attachment* attachment = entity == nullptr ? nullptr : entities_.attachment_of(*entity);
   if (attachment != nullptr &&
       (attachment->mode == EntityMode::reloading || attachment->mode == EntityMode::rebuilding))
     return;
+  if (check == nullptr) return snapshots_.append(state->view());
   snapshots_.append_checked(check->turn, state, check->stuck);
 }
 

@@ -70,9 +70,11 @@ class EntityCheckpoint {
     std::size_t walked = 0;
     std::vector<journal::ReadState> chunk;  // states from the scan that remain to be written
     bool is_last_chunk = false;
-    bool starts_over = false;  // the checkpoint will start over when the scan has ended
+    bool starts_over = false;         // the checkpoint will start over when the scan has ended
+    std::size_t state_count_max = 0;  // the highest `state_count` while the checkpoint was under way
   };
 
+  std::size_t state_count() const;
   void append_entities(std::size_t bytes, const Check* check);
   bool append_inactive(std::size_t bytes, const Check* check);
   void append_chunk(const Check* check);

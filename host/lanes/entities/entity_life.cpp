@@ -329,4 +329,24 @@ void EntityLife::detach(Entity& entity) {
   entities_.detach(entity);
 }
 
+// --- Erasure
+
+void EntityLife::erased(std::string_view id) {
+  const std::uint64_t hash = hash_of(id);
+  snapshots_.erase(id, hash);
+  reloads_.cancel(id);
+  unrecovered_.forget(id);
+  context_.memory->unpark(id);
+  Entity* entity = entities_.find(id, hash);
+  if (entity == nullptr) return;
+  entities_.count_erasure();
+  if (entities_.is_made(*entity)) destroy_object(*entity);
+  ShardEntities::durable(*entity) = {};
+  if (Attachment* attachment = entities_.attachment_of(*entity)) {
+    attachment->returned.reset();
+    attachment->is_retried = false;
+  }
+  end(*entity);
+}
+
 }  // namespace shoal::lanes

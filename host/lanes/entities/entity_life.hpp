@@ -121,6 +121,12 @@ class EntityLife {
   // Removes the entity from the table. Requires: the entity has no object and no queued message.
   void erase(Entity& entity);
 
+  // --- Erasure
+  // Called for every erasure in an open shard, once it is staged for the log. Ends the entity without a last
+  // turn, whether it is active, inactive or parked, and deletes its state. Queued messages create a new
+  // entity. `id` may point into the entity.
+  void erased(std::string_view id);
+
  private:
   template <class MakeRetained>
   bool apply(Turn& turn, Entity& entity, MakeRetained&& make_retained);
@@ -172,7 +178,11 @@ bool EntityLife::apply(Turn& turn, Entity& entity, MakeRetained&& make_retained)
     }
     if (changes.unstash) waiting_.unstash(entity, attachment);
   }
-  if (changes.stop_reason != 0) leave(turn, entity, changes.stop_reason);
+  if (changes.erase) {
+    erased(entity.id());
+  } else if (changes.stop_reason != 0) {
+    leave(turn, entity, changes.stop_reason);
+  }
   return retained;
 }
 

@@ -23,9 +23,11 @@ class EntityReloads {
   EntityReloads(const ShardContext& context, InactiveStates& states) : context_(context), states_(states) {}
 
   void add(std::string_view id);
+  // Excludes an erased entity from the pending reload and from the one in progress, which both still finish.
+  void cancel(std::string_view id);
   // Adds the shard to the lane's work list `to_reload` if entities are waiting for a reload.
   void enlist() const {
-    if (!to_reload_.empty()) context_.enlist(ShardList::to_reload);
+    if (is_pending_) context_.enlist(ShardList::to_reload);
   }
   // Whether a reload may start. During a reload, the entities' states are not written to the state store (the
   // local cache on disk). The next reload waits until those delayed writes have been issued.
@@ -40,13 +42,12 @@ class EntityReloads {
   // `finished` counts the finished reloads. `wanted` also counts the reload in progress and the pending
   // reload, if any.
   std::uint64_t finished() const { return finished_; }
-  std::uint64_t wanted() const {
-    return finished_ + (reloading_.empty() ? 0 : 1) + (to_reload_.empty() ? 0 : 1);
-  }
+  std::uint64_t wanted() const { return finished_ + (is_reading_ ? 1 : 0) + (is_pending_ ? 1 : 0); }
 
   void clear() {
     to_reload_.clear();
     reloading_.clear();
+    is_pending_ = is_reading_ = false;
   }
 
  private:
@@ -54,6 +55,8 @@ class EntityReloads {
   InactiveStates& states_;
   std::unordered_set<std::string> to_reload_;
   std::unordered_set<std::string> reloading_;
+  bool is_pending_ = false;
+  bool is_reading_ = false;
   std::uint64_t finished_ = 0;
   std::uint64_t puts_ = 0;  // the value of StoredStates::puts when the last reload ended
 };

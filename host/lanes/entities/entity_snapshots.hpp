@@ -47,6 +47,8 @@ class EntitySnapshots {
   // Keeps, as the entity's passivated state, the state that was already serialized for the next log record.
   // Returns false if there is no such state.
   bool retain_staged(const Entity& entity);
+  // Deletes the passivated state of an entity whose erasure is in the current batch.
+  void erase(std::string_view id, std::uint64_t hash) { states_.erase(id, hash); }
 
   // Appends a snapshot of the entity's object to the log, and returns the snapshot's size. Returns 0 if the
   // entity has no object, or has never written to the log.

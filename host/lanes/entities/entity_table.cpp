@@ -138,8 +138,19 @@ void EntityTable::free_empty_chunks() {
   if (second_ != nullptr) second_->arena.free_empty_chunks();
 }
 
+void EntityTable::shrink() {
+  if (second_ != nullptr) return;
+  while (next_block_ > 0 && in_block(next_block_ - 1) == nullptr) first_.vacate(--next_block_);
+  first_.free_empty_chunks();
+  first_free_ = no_block;
+  for (std::uint32_t number = next_block_; number-- > 0;) {
+    if (in_block(number) == nullptr) block(number)->hash_ = std::exchange(first_free_, number);
+  }
+  rehash(std::max<std::size_t>(entity_cells_min, std::bit_ceil(2 * size_)));
+}
+
 Entity& EntityTable::insert(std::string_view id, std::uint64_t hash) {
-  if ((size_ + 1) * 5 > cells_.size() * 4) grow();
+  if ((size_ + 1) * 5 > cells_.size() * 4) rehash(cells_.size() * 2);
   const std::uint32_t number = take_block();
   Entity* entity = block(number);
   entity->attachment = Entity::no_attachment;
@@ -201,8 +212,8 @@ bool EntityTable::drop_some() {
 }
 
 // The blocks are read in the order of their memory; in the order of the old cells each would miss the cache.
-void EntityTable::grow() {
-  cells_.assign(cells_.size() * 2, Cell{0, no_block});
+void EntityTable::rehash(std::size_t cell_count) {
+  cells_ = std::vector<Cell>(cell_count, Cell{0, no_block});
   mask_ = cells_.size() - 1;
   for (std::uint32_t number = 0; number < next_block_; ++number) {
     if (number + blocks_ahead < next_block_) prefetch_cell(block(number + blocks_ahead)->hash_);

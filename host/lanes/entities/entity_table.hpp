@@ -109,7 +109,7 @@ class EntityTable {
   // Prefetches the cell of `hash`.
   void prefetch_cell(std::uint64_t hash) const { __builtin_prefetch(&cells_[hash & mask_]); }
   // Prefetches the header and the start of the slot to which the cell of `hash` points. Returns that block as
-  // a guess for `find`. The guess is valid until `free_empty_chunks` or `remove_side`.
+  // a guess for `find`. The guess is valid until `free_empty_chunks`, `shrink` or `remove_side`.
   Entity* prefetch_entity(std::uint64_t hash) const {
     Entity* entity = probe(hash, [](const Entity*) { return true; });
     if (entity == nullptr) return nullptr;
@@ -148,6 +148,10 @@ class EntityTable {
   Entity& move_empty(std::uint32_t number, Side side);
   // Frees the chunks that have no block left. No pointer to a block may be kept across this call.
   void free_empty_chunks();
+  // Frees the chunks above the last block in use, and the surplus cells. New entities then take the lowest
+  // free blocks. The cost is proportional to `block_count`, and no pointer to a free block may be kept across
+  // this call. Does nothing while the table has two sides.
+  void shrink();
 
   std::uint64_t size() const { return size_; }
   // The memory of the cells and of the blocks in use.
@@ -253,7 +257,7 @@ class EntityTable {
   }
   std::uint32_t take_block();
   void put_cell(std::uint64_t hash, std::uint32_t block);
-  void grow();
+  void rehash(std::size_t cell_count);
 
   std::vector<Cell> cells_;
   std::uint64_t mask_;

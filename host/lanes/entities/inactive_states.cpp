@@ -1,5 +1,6 @@
 #include "host/lanes/entities/inactive_states.hpp"
 
+#include <algorithm>
 #include <memory>
 #include <utility>
 
@@ -31,7 +32,8 @@ void InactiveStates::open_store(const journal::Claimed& outcome) {
 
 void InactiveStates::store_opened(const std::optional<journal::StoreMark>& mark) {
   is_store_open_ = true;
-  is_store_as_left_ = mark.has_value();
+  is_store_as_left_ = is_age_unchecked_ = mark.has_value();
+  is_store_outdated_ = false;
   if (mark) {
     mark_.checkpoint_begin = mark->checkpoint_begin;
     mark_.checkpoint_end = mark->checkpoint_end;
@@ -49,6 +51,14 @@ void InactiveStates::discard_store(const std::string& what) {
   context_.shared_state->store->discard(store_shard(), fmt::format("it has lost {}", what));
 }
 
+// Such a store would save no work either, because the log begins with a newer checkpoint than the store's.
+void InactiveStates::drop_if_older_than(journal::Sequence first) {
+  if (first.value <= std::max<std::uint64_t>(mark_.checkpoint_begin.value, 1)) return;
+  mark_.checkpoint_begin = mark_.checkpoint_end = {};
+  is_store_as_left_ = false;
+  is_store_outdated_ = true;
+}
+
 bool InactiveStates::is_in_stored_checkpoint(const journal::Record& record) const {
   if (context_.is_open()) return false;
   const bool is_snapshot = record.header.kind == journal::RecordKind::snapshot;
@@ -58,8 +68,16 @@ bool InactiveStates::is_in_stored_checkpoint(const journal::Record& record) cons
 
 void InactiveStates::retain(journal::ReadState state, std::uint64_t hash, std::uint64_t needs) {
   stored_.put(std::make_shared<const journal::ReadState>(std::move(state)), hash, needs);
-  if (needs == StoredStates::not_appended && stored_.has_store() && !std::exchange(is_to_stamp_, true))
-    context_.enlist(ShardList::to_stamp);
+  if (needs == StoredStates::not_appended) enlist_to_stamp();
+}
+
+void InactiveStates::erase(std::string_view id, std::uint64_t hash) {
+  stored_.put_tombstone(id, hash, StoredStates::not_appended);
+  enlist_to_stamp();
+}
+
+void InactiveStates::enlist_to_stamp() {
+  if (stored_.has_store() && !std::exchange(is_to_stamp_, true)) context_.enlist(ShardList::to_stamp);
 }
 
 void InactiveStates::stamp() {
@@ -92,7 +110,8 @@ bool InactiveStates::write_some() {
     appended_checkpoint_.reset();
     is_due = true;
   }
-  if (!is_due) return false;
+  next.drops_earlier = std::exchange(is_store_outdated_, false);
+  if (!is_due && !next.drops_earlier) return false;
   mark_.committed = journal::Sequence{committed};
   next.of = store_shard();
   next.number = ++writes_;

@@ -44,12 +44,19 @@ class InactiveStates {
   bool is_store_as_left() const { return is_store_as_left_; }
   // Whether the store contains all states of some checkpoint (a full copy of the shard in the log).
   bool has_stored_checkpoint() const { return mark_.checkpoint_end.value > 0; }
+  // Called for each log record of a recovery. A store that is older than the log's first record may hold
+  // entities whose erasures the log no longer has. It is then emptied, and rebuilt by the same recovery.
+  void note_replayed(journal::Sequence sequence) {
+    if (std::exchange(is_age_unchecked_, false)) drop_if_older_than(sequence);
+  }
   // Whether the store already has the states that a replayed log record contains, or newer states.
   bool is_in_stored_checkpoint(const journal::Record& record) const;
 
   // Keeps a state, which may be written to the store once the log record with sequence number `needs` is
   // committed.
   void retain(journal::ReadState state, std::uint64_t hash, std::uint64_t needs);
+  // Deletes the state of an entity whose erasure is in the current batch.
+  void erase(std::string_view id, std::uint64_t hash);
   // Called for a closing shard. Such a shard activates no more entities, and its log has their states, so the
   // states need not be kept.
   void stop_retaining() { retains_ = false; }
@@ -89,13 +96,17 @@ class InactiveStates {
 
   journal::StoreShard store_shard() const;
   bool write_some();
+  void drop_if_older_than(journal::Sequence first);
+  void enlist_to_stamp();
 
   const ShardContext& context_;
   StoredStates stored_;
   bool retains_ = true;
   bool is_store_open_ = false;
   bool is_store_as_left_ = false;
-  journal::StoreMark mark_;  // the mark for the next write
+  bool is_age_unchecked_ = false;
+  bool is_store_outdated_ = false;  // the next write empties the store first
+  journal::StoreMark mark_;         // the mark for the next write
   std::optional<AppendedCheckpoint> appended_checkpoint_;
   std::uint64_t writes_ = 0;
   std::uint64_t written_ = 0;  // the number of completed writes

@@ -46,6 +46,8 @@ void Recovery::replay(Turn& turn, const journal::Record& record, std::string_vie
 }
 
 void Recovery::replay_entities(Turn& turn, const journal::Record& record, std::string_view bytes) {
+  states_.note_replayed(record.header.sequence);
+  for (const std::string_view id : journal::erased_by(record.body)) replay_erasure(id, record);
   const bool is_in_store = states_.is_in_stored_checkpoint(record);
   const auto replay_stored = [&](const journal::StoredState& state) {
     check_placement(state.entity);
@@ -59,7 +61,7 @@ void Recovery::replay_entities(Turn& turn, const journal::Record& record, std::s
     if (turn_record->revision == turn_record->events.size()) check_placement(turn_record->entity);
     if (is_in_store) {
       if (!turn_record->events.empty()) states_.ledger().note_in_store(hash_of(turn_record->entity));
-    } else if (is_replayed(turn_record->entity) && !defer(*turn_record, bytes)) {
+    } else if (is_replayed(turn_record->entity) && !defer(*turn_record, bytes, record.header.sequence)) {
       replay_events(turn, *turn_record);
     }
   } else if (const auto* states = std::get_if<journal::States>(&record.body)) {
@@ -69,6 +71,35 @@ void Recovery::replay_entities(Turn& turn, const journal::Record& record, std::s
     const std::string_view id = snapshot->state.entity;
     if (context_.is_open() || !states_.ledger().is_in_store(id, hash_of(id))) replay_stored(snapshot->state);
   }
+}
+
+// Revisions begin at 1 again after an erasure, so they cannot tell an erased entity from its successor. All
+// that is known about the id is therefore dropped, even a newer state in the store: the rest of the log has
+// the successor's whole history.
+void Recovery::replay_erasure(std::string_view id, const journal::Record& record) {
+  const std::uint64_t hash = hash_of(id);
+  if (states_.is_in_stored_checkpoint(record)) return states_.ledger().note_not_in_store(hash);
+  if (context_.is_open() && !reloads_.includes(id)) return;
+  states_.ledger().put_tombstone(id, hash, context_.is_open() ? StoredStates::held : 1);
+  unrecovered_.forget(id);
+  const std::string key(id);
+  stateless_.erase(key);
+  if (deferred_ids_.erase(key) > 0) erased_at_.insert_or_assign(key, record.header.sequence);
+  Entity* entity = entities_.find(id, hash);
+  if (entity != nullptr && entities_.is_made(*entity)) {
+    const WatchedState watch = context_.watched_state(id);
+    life_.destroy_object(*entity);
+    if (!context_.is_open()) life_.end(*entity);
+  }
+  if (context_.is_open()) await_reload(id);
+}
+
+// Queues the entity's messages until its reload has ended. Requires: the entity has no object.
+Attachment& Recovery::await_reload(std::string_view id) {
+  Entity* found = entities_.find(id, hash_of(id));
+  Attachment& attachment = entities_.attach(found != nullptr ? *found : entities_.insert(id, hash_of(id)));
+  attachment.mode = EntityMode::reloading;
+  return attachment;
 }
 
 // Messages for a misplaced entity would go to another shard.
@@ -104,7 +135,7 @@ void Recovery::replay_events(Turn& turn, const journal::TurnRecord& record) {
   const WatchedState watch = context_.watched_state(record.entity);
   std::optional<Side> recorder = recorder_of(record);
   if (context_.guard().screens() && !avoid_barred(record.entity, recorder)) [[unlikely]] {
-    unrecovered_.keep_whole_log();
+    unrecovered_.keep_whole_log(record.entity);
     if (has_state) return life_.not_recovered(turn, *known, "its state has crashed a host");
     return unrecovered_.park(turn, record.entity, context_.guard().why_parked(record.entity));
   }
@@ -112,7 +143,8 @@ void Recovery::replay_events(Turn& turn, const journal::TurnRecord& record) {
   if (entity != nullptr && recorder && entity->side() != *recorder)
     entity = switch_to(turn, *entity, *recorder);
   if (entity == nullptr) {
-    unrecovered_.keep_whole_log();  // a checkpoint would store its state from before these events
+    unrecovered_.keep_whole_log(
+        record.entity);  // a checkpoint would store its state from before these events
     return;
   }
   const modules::EntityType& type = context_.type_of(*entity);
@@ -128,7 +160,7 @@ void Recovery::replay_events(Turn& turn, const journal::TurnRecord& record) {
           type.behaviour.apply(ShardEntities::slot(*entity), *index, event.version, to_bytes(event.bytes));
     }
     if (status != SHOAL_STATUS_OK) [[unlikely]] {
-      unrecovered_.keep_whole_log();
+      unrecovered_.keep_whole_log(record.entity);
       return life_.not_recovered(turn, *entity, why_not_applied(type, event, first + at));
     }
   }
@@ -201,7 +233,7 @@ void Recovery::replay_state(Turn& turn, const journal::StoredState& state) {
   const shoal_status status = context_.type_of(*entity).behaviour.load(ShardEntities::slot(*entity),
                                                                        state.version, to_bytes(state.bytes));
   if (status != SHOAL_STATUS_OK) {
-    unrecovered_.keep_whole_log();
+    unrecovered_.keep_whole_log(state.entity);
     return life_.not_recovered(turn, *entity, why_not_loaded(context_.type_of(*entity), state.version));
   }
   known.revision = state.revision;
@@ -237,7 +269,7 @@ Entity* Recovery::recover(Turn& turn, std::string_view id, Entity* entity, std::
 
 // A record that changes a state which only the store may have waits for it, and so do the entity's later
 // records. An entity that was evicted during the replay may have reached the store since.
-bool Recovery::defer(const journal::TurnRecord& record, std::string_view bytes) {
+bool Recovery::defer(const journal::TurnRecord& record, std::string_view bytes, journal::Sequence sequence) {
   if (context_.is_open() || !states_.ledger().has_store() || record.events.empty()) return false;
   if (!deferred_ids_.contains(std::string(record.entity))) {
     const std::uint64_t hash = hash_of(record.entity);
@@ -248,11 +280,18 @@ bool Recovery::defer(const journal::TurnRecord& record, std::string_view bytes) 
     if (!may_be_there || entities_.find(record.entity, hash) != nullptr) return false;
     deferred_ids_.emplace(record.entity);
   }
-  deferred_.push_back({std::string(record.entity), std::string(bytes)});
+  deferred_.push_back({std::string(record.entity), std::string(bytes), sequence});
   return true;
 }
 
 bool Recovery::fetch_deferred(std::size_t records_max) {
+  if (!erased_at_.empty()) {
+    std::erase_if(deferred_, [this](const Deferred& deferred) {
+      const auto erased = erased_at_.find(deferred.entity);
+      return erased != erased_at_.end() && deferred.sequence < erased->second;
+    });
+    erased_at_.clear();
+  }
   if (deferred_.empty() || is_abandoned()) return false;
   fetching_ = std::min(deferred_.size(), records_max);
   // Entities with an object are requested too, because they may be evicted before the result arrives.
@@ -301,7 +340,7 @@ void Recovery::park_stateless(const Turn& turn) {
         "the log has its events, but not the snapshot that precedes them: restore a backup of the journal";
     spdlog::error("type {} entity {}: {}", context_.type->name, id, why);
     unrecovered_.park(turn, id, why);
-    unrecovered_.keep_whole_log();
+    unrecovered_.keep_whole_log(id);
   }
 }
 
@@ -338,10 +377,7 @@ bool Recovery::may_retry_parked() const {
 void Recovery::retry_parked() {
   for (const auto& [id, parked] : unrecovered_.all()) {
     if (!unrecovered_.needs_whole_log()) break;
-    Entity* found = entities_.find(id, hash_of(id));
-    Attachment& attachment = entities_.attach(found != nullptr ? *found : entities_.insert(id, hash_of(id)));
-    attachment.mode = EntityMode::reloading;
-    attachment.is_retried = true;
+    await_reload(id).is_retried = true;
     reloads_.add(id);
   }
   unrecovered_.clear();
@@ -353,6 +389,7 @@ void Recovery::clear() {
   deferred_.clear();
   fetching_ = 0;
   deferred_ids_.clear();
+  erased_at_.clear();
 }
 
 }  // namespace shoal::lanes

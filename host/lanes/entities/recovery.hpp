@@ -12,6 +12,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 #include <unordered_set>
 #include <vector>
 
@@ -71,6 +72,7 @@ class Recovery {
   struct Deferred {
     std::string entity;
     std::string record;
+    journal::Sequence sequence;
   };
 
   // A closing shard is discarding its entities. It neither creates nor reloads entities, and never opens.
@@ -82,8 +84,10 @@ class Recovery {
   void replay_entities(Turn& turn, const journal::Record& record, std::string_view bytes);
   void replay_events(Turn& turn, const journal::TurnRecord& record);
   void replay_state(Turn& turn, const journal::StoredState& state);
+  void replay_erasure(std::string_view id, const journal::Record& record);
+  Attachment& await_reload(std::string_view id);
   bool is_replayed(std::string_view id) const;
-  bool defer(const journal::TurnRecord& record, std::string_view bytes);
+  bool defer(const journal::TurnRecord& record, std::string_view bytes, journal::Sequence sequence);
   void check_placement(std::string_view id);
   void park_stateless(const Turn& turn);
 
@@ -103,6 +107,8 @@ class Recovery {
   // This many entries at the front of `deferred_` wait for the store.
   std::size_t fetching_ = 0;
   std::unordered_set<std::string> deferred_ids_;  // the entities that `deferred_` changes
+  // The last erasure of each entity that had deferred records then. These records are obsolete.
+  std::unordered_map<std::string, journal::Sequence> erased_at_;
 };
 
 }  // namespace shoal::lanes

@@ -181,6 +181,13 @@ class Shard {
   // Passes states from the store to the waiting entities, or to the recovery.
   void states_fetched(Turn& turn, const journal::StatesRead& outcome);
 
+  // --- Erasing
+  // Erases an entity without a turn, and without loading its state. Returns false if the shard has nothing of
+  // the entity. `now_ns` is the Unix time. Requires: the shard is durable, and takes messages.
+  bool erase(std::string_view id, std::int64_t now_ns);
+  // Returns the memory of erased entities to the allocator. Call it between batches.
+  void free_erased() { entities_.free_erased(); }
+
   // --- Stopping
   // See ShardStop::send_stop_messages.
   bool send_stop_messages(Turn& turn, const std::function<bool()>& may_go_on) {

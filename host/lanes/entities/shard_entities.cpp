@@ -4,6 +4,8 @@ namespace shoal::lanes {
 
 namespace {
 
+constexpr std::uint32_t blocks_to_shrink_min = 1024;
+
 EntityTable::SlotLayout layout_of(const modules::EntityType& type) {
   return {type.behaviour.slot_bytes(), type.behaviour.slot_alignment()};
 }
@@ -29,6 +31,13 @@ std::vector<Entity*> ShardEntities::all() const {
     return true;
   });
   return found;
+}
+
+void ShardEntities::free_erased() {
+  if (erasures_ == 0 || is_closing_ || block_count() < blocks_to_shrink_min) return;
+  if (size() > 0 && (8 * erasures_ < block_count() || 4 * size() > block_count())) return;
+  erasures_ = 0;
+  shrink();
 }
 
 Attachment& ShardEntities::attach(Entity& entity) {

@@ -57,6 +57,10 @@ class ShardEntities : private EntityTable {
   }
   // Requires: the entity has no object and no attachment.
   using EntityTable::erase;
+  // Counts a durable entity that was erased while it was in the table. `free_erased` shrinks the table once
+  // there have been enough of them to pay for that.
+  void count_erasure() { ++erasures_; }
+  void free_erased();
 
   // A closing shard creates no more entities. The shard's components check `is_closing` before they create an
   // entity.
@@ -93,6 +97,7 @@ class ShardEntities : private EntityTable {
   std::vector<std::unique_ptr<Attachment>> attachments_;
   std::vector<std::uint32_t> free_attachments_;
   bool is_closing_ = false;
+  std::uint64_t erasures_ = 0;  // since the table last shrank
 };
 
 }  // namespace shoal::lanes

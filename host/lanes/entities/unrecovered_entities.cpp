@@ -3,8 +3,6 @@
 #include <fmt/core.h>
 #include <spdlog/spdlog.h>
 
-#include <utility>
-
 #include "host/lanes/messages/lane_clock.hpp"
 
 namespace shoal::lanes {
@@ -19,8 +17,15 @@ void UnrecoveredEntities::park(const Turn& turn, std::string_view id, std::strin
                                                  fmt::format("the entity could not be recovered: {}", why)});
 }
 
+void UnrecoveredEntities::forget(std::string_view id) {
+  if (!parked_.empty()) parked_.erase(std::string(id));
+  if (needs_whole_log()) only_in_log_.erase(std::string(id));
+}
+
 void UnrecoveredEntities::cannot_checkpoint(std::string_view id, std::string_view why) {
-  if (std::exchange(needs_whole_log_, true)) return;
+  const bool is_first = !needs_whole_log();
+  keep_whole_log(id);
+  if (!is_first) return;
   spdlog::error(
       "type {} shard {}: the state of entity {} cannot be written to a checkpoint: {}. The shard keeps "
       "running, but its log grows until you load a module that can write the state, or restart the host",

@@ -10,6 +10,7 @@
 #include <string>
 #include <string_view>
 #include <unordered_map>
+#include <unordered_set>
 
 #include "host/lanes/entities/shard_context.hpp"
 #include "host/lanes/ledgers/failure_budget.hpp"
@@ -33,22 +34,25 @@ class UnrecoveredEntities {
   }
   const std::unordered_map<std::string, FailureBudget::Parked>& all() const { return parked_; }
 
-  // Prevents checkpoints from completing, so that no part of the log is deleted.
-  void keep_whole_log() { needs_whole_log_ = true; }
+  // Prevents checkpoints from completing, so that no part of the log is deleted, because only the log has
+  // this entity's state.
+  void keep_whole_log(std::string_view id) { only_in_log_.emplace(id); }
   // Like `keep_whole_log`, for an entity whose state cannot be written to a checkpoint. Also logs an error
   // once.
   void cannot_checkpoint(std::string_view id, std::string_view why);
-  bool needs_whole_log() const { return needs_whole_log_; }
+  bool needs_whole_log() const { return !only_in_log_.empty(); }
 
+  // Called for an erased entity, which is no longer parked and no longer needs the log.
+  void forget(std::string_view id);
   void clear() {
     parked_.clear();
-    needs_whole_log_ = false;
+    only_in_log_.clear();
   }
 
  private:
   const ShardContext& context_;
   std::unordered_map<std::string, FailureBudget::Parked> parked_;
-  bool needs_whole_log_ = false;
+  std::unordered_set<std::string> only_in_log_;
 };
 
 }  // namespace shoal::lanes

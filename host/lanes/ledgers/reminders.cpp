@@ -118,13 +118,18 @@ void Reminders::move(Reminder& reminder, std::int64_t at_ms) {
   reminder.at = order_.emplace(at_ms, place);
 }
 
-bool Reminders::drop_some() {
-  if (entities_.empty()) return true;
-  const auto own = entities_.extract(entities_.begin());
-  for (const auto& [name, reminder] : own.mapped()) {
-    bytes_ -= bytes_of(own.key(), name, reminder);
+void Reminders::erase(std::string_view entity) {
+  const auto own = entities_.find(entity);
+  if (own == entities_.end()) return;
+  for (const auto& [name, reminder] : own->second) {
+    bytes_ -= bytes_of(entity, name, reminder);
     order_.erase(reminder.at);
   }
+  entities_.erase(own);
+}
+
+bool Reminders::drop_some() {
+  if (!entities_.empty()) erase(entities_.begin()->first);
   return entities_.empty();
 }
 

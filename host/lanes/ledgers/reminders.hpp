@@ -73,6 +73,8 @@ class Reminders {
 
   // Sets, replaces or cancels a reminder.
   void apply(std::string_view entity, const ReminderChange& change);
+  // Cancels all reminders of the entity.
+  void erase(std::string_view entity);
   // Returns the earliest reminder that is due, without removing it.
   std::optional<Due> due(std::int64_t now_ms) const;
   // Delays a reminder whose handler has failed, with a back-off that doubles. Does nothing if the reminder no

@@ -1,6 +1,7 @@
 #include "host/lanes/ledgers/stored_states.hpp"
 
 #include <iterator>
+#include <memory>
 #include <utility>
 
 namespace shoal::lanes {
@@ -15,25 +16,44 @@ constexpr std::uint64_t cell_of(std::uint64_t hash) { return hash == 0 ? 1 : has
 
 }  // namespace
 
+// The middle bits are used, because the lowest ones correlate with the shard.
+std::size_t IdHashes::home_of(std::uint64_t hash) const {
+  return static_cast<std::size_t>(hash >> 16) & (cells_.size() - 1);
+}
+
 std::size_t IdHashes::place_of(std::uint64_t hash) const {
   const std::size_t mask = cells_.size() - 1;
-  // The middle bits are used, because the lowest ones correlate with the shard.
-  std::size_t at = static_cast<std::size_t>(hash >> 16) & mask;
+  std::size_t at = home_of(hash);
   while (cells_[at] != 0 && cells_[at] != hash) at = (at + 1) & mask;
   return at;
 }
 
-void IdHashes::add(std::uint64_t hash) {
-  if (4 * (size_ + 1) > 3 * cells_.size()) {
-    std::vector<std::uint64_t> old(cells_.empty() ? state_cells_min : 2 * cells_.size());
-    old.swap(cells_);
-    for (const std::uint64_t cell : old) {
-      if (cell != 0) cells_[place_of(cell)] = cell;
-    }
+void IdHashes::resize(std::size_t cells) {
+  for (const std::uint64_t cell : std::exchange(cells_, std::vector<std::uint64_t>(cells))) {
+    if (cell != 0) cells_[place_of(cell)] = cell;
   }
+}
+
+void IdHashes::add(std::uint64_t hash) {
+  if (4 * (size_ + 1) > 3 * cells_.size()) resize(cells_.empty() ? state_cells_min : 2 * cells_.size());
   std::uint64_t& cell = cells_[place_of(cell_of(hash))];
   if (cell == 0) ++size_;
   cell = cell_of(hash);
+}
+
+// Backward-shift deletion keeps every probe sequence unbroken.
+void IdHashes::remove(std::uint64_t hash) {
+  if (!has(hash)) return;
+  const std::size_t mask = cells_.size() - 1;
+  std::size_t hole = place_of(cell_of(hash));
+  for (std::size_t next = (hole + 1) & mask; cells_[next] != 0; next = (next + 1) & mask) {
+    if (((next - home_of(cells_[next])) & mask) < ((next - hole) & mask)) continue;
+    cells_[hole] = cells_[next];
+    hole = next;
+  }
+  cells_[hole] = 0;
+  --size_;
+  if (cells_.size() > state_cells_min && 8 * size_ < cells_.size()) resize(cells_.size() / 2);
 }
 
 bool IdHashes::has(std::uint64_t hash) const {
@@ -75,8 +95,17 @@ void StoredStates::put(journal::SharedState state, std::uint64_t hash, std::uint
   bytes_ += bytes_of(*entry);
   if (backlog_ == nullptr) return;
   *backlog_ += bytes_of(*entry);
-  hashes_.add(hash);
   if (tracked_) tracked_->add(hash);
+  if (entry->state->revision > 0) return hashes_.add(hash);
+  hashes_.remove(hash);
+  if (erased_) erased_->add(hash);
+}
+
+void StoredStates::put_tombstone(std::string_view id, std::uint64_t hash, std::uint64_t needs) {
+  if (has_store())
+    return put(std::make_shared<const journal::ReadState>(journal::ReadState{std::string(id), 0, 0, {}}),
+               hash, needs);
+  if (const auto found = index_.find(id); found != index_.end()) erase(found->second);
 }
 
 bool StoredStates::replace(journal::SharedState state, std::uint64_t hash) {
@@ -136,6 +165,7 @@ void StoredStates::clear() {
   next_ = entries_.end();
   unstamped_.clear();
   hashes_ = {};
+  erased_.reset();
   tracked_.reset();
 }
 

@@ -5,11 +5,12 @@
 //
 //   put ─► (its batch ends) stamp ─► (it is committed) next_write ─► written: freed
 //
-// Without a store, the states stay in memory. States of active entities may pass through this class too.
+// Without a store, the states stay in memory. States of active entities may pass through this class too. An
+// erased entity's state is replaced by a tombstone, a state with revision 0, which deletes it from the store.
 //
 // An instance is owned by the shard and used only on the shard's lane (worker thread). It uses memory for the
-// unwritten states, which the lane limits by watching `backlog`, and 8 to 16 bytes for each entity that the
-// object has ever seen.
+// unwritten states, which the lane limits by watching `backlog`, and 8 to 16 bytes for each entity in the
+// store.
 
 #include <cstddef>
 #include <cstdint>
@@ -28,12 +29,15 @@ namespace shoal::lanes {
 class IdHashes {
  public:
   void add(std::uint64_t hash);
+  void remove(std::uint64_t hash);
   bool has(std::uint64_t hash) const;
   std::size_t size() const { return size_; }
   std::size_t bytes() const { return cells_.size() * sizeof(std::uint64_t); }
 
  private:
   std::size_t place_of(std::uint64_t hash) const;
+  std::size_t home_of(std::uint64_t hash) const;
+  void resize(std::size_t cells);
 
   std::vector<std::uint64_t> cells_;  // the size is a power of two; 0 marks a free cell
   std::size_t size_ = 0;
@@ -63,6 +67,8 @@ class StoredStates {
   // may be written to the store. The state replaces the entity's previous state, and takes its place in the
   // write order unless the previous state is being written.
   void put(journal::SharedState state, std::uint64_t hash, std::uint64_t needs);
+  // Like `put`, for an erased entity. Without a store, it only frees the entity's state.
+  void put_tombstone(std::string_view id, std::uint64_t hash, std::uint64_t needs);
   // Replaces the entity's state with another encoding of the same revision, which waits for the same log
   // record. Returns false if the entity has no state in memory.
   bool replace(journal::SharedState state, std::uint64_t hash);
@@ -73,14 +79,20 @@ class StoredStates {
   void stop_tracking() { tracked_.reset(); }
   bool is_tracking() const { return tracked_.has_value(); }
   bool was_put(std::uint64_t hash) const { return tracked_ && tracked_->has(hash); }
+  // Likewise records the entities that get a tombstone, whose scanned states are obsolete.
+  void track_erasures() { erased_.emplace(); }
+  void stop_tracking_erasures() { erased_.reset(); }
+  bool was_erased(std::uint64_t hash) const { return erased_ && erased_->has(hash); }
+  std::size_t tracked_erasures() const { return erased_ ? erased_->size() : 0; }
   // Returns null if the state is not in memory. It may still be in the store.
   journal::SharedState find(std::string_view id) const;
   // Whether only the store has the entity's state.
   bool is_in_store(std::string_view id, std::uint64_t hash) const {
     return has_store() && hashes_.has(hash) && !index_.contains(id);
   }
-  // Notes that the store has a state for this hash.
+  // Note that the store has a state for this hash, or has none.
   void note_in_store(std::uint64_t hash) { hashes_.add(hash); }
+  void note_not_in_store(std::uint64_t hash) { hashes_.remove(hash); }
   // A lower bound on the number of states in the store, once all pending writes are done.
   std::size_t in_store_min() const { return hashes_.size(); }
   // Called when the entity is active again. Its state is dropped from memory unless the state has yet to be
@@ -134,6 +146,7 @@ class StoredStates {
   Entries::iterator next_ = entries_.end();
   IdHashes hashes_;
   std::optional<IdHashes> tracked_;
+  std::optional<IdHashes> erased_;
   std::uint64_t puts_ = 0;
   std::vector<std::string> unstamped_;  // ids that were put since the last stamp
 };

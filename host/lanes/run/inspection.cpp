@@ -10,11 +10,30 @@ namespace shoal::lanes {
 
 namespace {
 
-constexpr std::int64_t describe_timeout_ns = 10'000'000'000;
+constexpr std::int64_t commit_timeout_ns = 10'000'000'000;
 
 Error without_log() {
   return error(ErrorCode::unavailable,
                "this host does not currently own the log of the entity's shard: try again");
+}
+
+Result<void> check_log(const ShardJournal& journal, Outflow& outflow) {
+  if (!journal.is_open()) return without_log();
+  if (!outflow.capacity().in_log || outflow.messages().ask_capacity() == 0)
+    return error(ErrorCode::overloaded, "the entity's lane is overloaded: try again later");
+  return success();
+}
+
+// Passes `body` to `on_reply` once all that the shard has logged so far is committed.
+void reply_after_commit(LaneContext& ctx, Outflow& outflow, ShardJournal& journal, std::string_view body,
+                        OnReply on_reply) {
+  EnvelopeParts parts;
+  parts.kind = EnvelopeKind::reply;
+  parts.reply_to = outflow.messages().open_ask(std::move(on_reply), ctx.steady_ns() + commit_timeout_ns);
+  parts.body = to_bytes(body);
+  Outputs& held = ctx.held.open().outputs;
+  ctx.held.add_part(journal, journal.ownership(), held.mark());
+  held.outgoing.add_unbounded(parts);
 }
 
 }  // namespace
@@ -26,21 +45,38 @@ void describe_entity(LaneContext& ctx, Outflow& outflow, Shard* shard, std::stri
   ctx.turn.begin({});  // if the module crashes, no record is blamed
   ShardJournal* journal = shard->journal();
   if (journal == nullptr) return shard->describe(id, std::move(done));
-  if (!journal->is_open()) return done(without_log());
-  if (!outflow.capacity().in_log || outflow.messages().ask_capacity() == 0)
-    return done(error(ErrorCode::overloaded, "the entity's lane is overloaded: try again later"));
+  if (const auto checked = check_log(*journal, outflow); !checked) return done(checked.error());
   Result<std::string> state = stored == nullptr ? shard->describe(id) : shard->describe(ctx.turn, *stored);
   if (!state) return done(std::move(state));
-  OnReply on_reply = [done = std::move(done)](Result<Reply> reply) {
+  reply_after_commit(ctx, outflow, *journal, state.value(), [done = std::move(done)](Result<Reply> reply) {
     done(reply ? Result<std::string>(std::move(reply.value().body)) : reply.error());
-  };
-  EnvelopeParts parts;
-  parts.kind = EnvelopeKind::reply;
-  parts.reply_to = outflow.messages().open_ask(std::move(on_reply), ctx.steady_ns() + describe_timeout_ns);
-  parts.body = to_bytes(std::string_view(state.value()));
-  Outputs& held = ctx.held.open().outputs;
-  ctx.held.add_part(*journal, journal->ownership(), held.mark());
-  held.outgoing.add_unbounded(parts);
+  });
+}
+
+// "Not found" waits for the commit too, because the entity may be missing due to an uncommitted erasure.
+void erase_entity(LaneContext& ctx, Outflow& outflow, Shard* shard, std::string_view id, OnErased done) {
+  if (shard == nullptr || shard->is_closing())
+    return done(error(ErrorCode::unavailable, "the entity's shard is not open: try again"));
+  const std::string& type = shard->type().name;
+  if (!shard->is_durable()) {
+    return done(error(ErrorCode::refused,
+                      "type {} has no stored entities: its durability is none, set types.{}.durability", type,
+                      type));
+  }
+  if (const auto checked = check_log(*shard->journal(), outflow); !checked) return done(checked.error());
+  ctx.turn.begin({});  // if the module crashes, no record is blamed
+  Result<void> outcome = success();
+  if (!shard->erase(id, ctx.options.clock.wall_ns()))
+    outcome = error(ErrorCode::not_found, "no entity of type {} has this id", type);
+  if (shard->guard().parked().contains(id))
+    ctx.options.crashes->change([&](CrashList& crashes) { crashes.unpark(shard->type_number(), id); });
+  reply_after_commit(ctx, outflow, *shard->journal(), {},
+                     [done = std::move(done), outcome = std::move(outcome)](const Result<Reply>& reply) {
+                       if (!reply) return done(reply.error());
+                       if (reply.value().status == SHOAL_STATUS_OK) return done(outcome);
+                       done(error(ErrorCode::unreachable,
+                                  "the erasure was not confirmed, and may have taken effect: try again"));
+                     });
 }
 
 void read_history(LaneContext& ctx, const Shard* shard, journal::EntityRecords::Wanted wanted,

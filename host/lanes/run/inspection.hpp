@@ -1,7 +1,8 @@
 #pragma once
-// These functions read an entity's state and history for the management API. `done` is called once, on the
-// shard's lane (worker thread). [lane]
+// These functions read an entity's state and history, and erase an entity, for the management API. `done` is
+// called once, on the shard's lane (worker thread). [lane]
 
+#include <functional>
 #include <string_view>
 
 #include "host/lanes/send/outflow.hpp"
@@ -15,6 +16,13 @@ namespace shoal::lanes {
 // overloaded if the lane has no capacity.
 void describe_entity(LaneContext& ctx, Outflow& outflow, Shard* shard, std::string_view id, OnDescribed done,
                      const journal::ReadState* stored = nullptr);
+
+using OnErased = std::function<void(Result<void>)>;
+// Erases a durable entity, and waits until the erasure is committed.
+// Errors: not_found if the shard has nothing of the entity, refused if the type is not durable, unavailable
+// if `shard` is null, is closing or does not own its log, overloaded if the lane has no capacity, and
+// unreachable if the outcome is unknown.
+void erase_entity(LaneContext& ctx, Outflow& outflow, Shard* shard, std::string_view id, OnErased done);
 
 // Reads an entity's committed log records from its shard's log.
 // Errors: unavailable if `shard` is null or does not own its log, and overloaded if too many reads are in

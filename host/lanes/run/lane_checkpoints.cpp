@@ -46,6 +46,7 @@ void write_checkpoints(LaneContext& ctx, const StoreBacklog& backlog) {
     if (!durable.is_damaged && shard->journal()->is_given_up()) ++fenced;
     if (!shard->is_open()) continue;
     shard->journal()->append_unlogged(now_ns);
+    shard->free_erased();
     if (!shard->rollout().writes_checkpoint()) shard->checkpoint().write(std::min(share, shard_bytes_a_tick));
     if (shard->unrecovered().needs_whole_log()) ++growing;
   }

@@ -1,7 +1,7 @@
 #pragma once
 // EntityChanges holds the changes that a turn (one run of an entity's handler) requests for its own entity:
-// timers, receive timeout, stash and stop. The changes are buffered until the turn has succeeded. The
-// strings' memory is reused.
+// timers, receive timeout, stash, stop and erasure. The changes are buffered until the turn has succeeded.
+// The strings' memory is reused.
 
 #include <chrono>
 #include <cstdint>
@@ -36,6 +36,7 @@ struct EntityChanges {
   std::optional<std::chrono::milliseconds> receive_timeout;
   bool stash = false;
   bool unstash = false;
+  bool erase = false;  // takes precedence over `stop_reason`
   shoal_stop_reason stop_reason = 0;
 
   void clear() {
@@ -44,6 +45,7 @@ struct EntityChanges {
     receive_timeout.reset();
     stash = false;
     unstash = false;
+    erase = false;
     stop_reason = 0;
   }
 };

@@ -121,6 +121,8 @@ class Turn {
   const AskReply* ask_reply() const { return ask_reply_; }
   // Whether the turn's Kafka record or message is stashed, and so runs again later.
   bool stashes() const { return changed_ && changes_.stash && !dead_lettered_; }
+  // Whether the turn has asked to erase its entity.
+  bool erases() const { return changed_ && changes_.erase; }
   // Sets the entity types that turns may send to. The catalogue must outlive the turn.
   void set_catalogue(const Catalogue& catalogue) { options_.catalogue = &catalogue; }
 

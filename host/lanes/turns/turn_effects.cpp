@@ -195,6 +195,13 @@ struct TurnEffects {
     of(turn).change().stop_reason = SHOAL_STOP_REASON_STOPPED;
     return SHOAL_STATUS_OK;
   }
+
+  static shoal_status erase(const shoal_turn* turn) {
+    if (!legal(turn, SHOAL_EFFECT_ERASE)) return SHOAL_STATUS_WRONG_PHASE;
+    if (of(turn).durable_ == nullptr) return SHOAL_STATUS_UNSUPPORTED;
+    of(turn).change().erase = true;
+    return SHOAL_STATUS_OK;
+  }
 };
 
 const shoal_effects& turn_effects() {
@@ -221,6 +228,7 @@ const shoal_effects& turn_effects() {
       TurnEffects::cancel_reminder,
       TurnEffects::passivate,
       TurnEffects::stop,
+      TurnEffects::erase,
   };
   return effects;
 }

@@ -22,6 +22,7 @@ std::string_view history_record_schema() {
       "shard": {3}, "epoch": {3}, "sequence": {3},
       "kind": {{"enum": ["turn", "state", "snapshot", "entity_started", "entity_stopped"]}},
       "time_ms": {3}, "revision": {3}, "module_version": {0}, "state_version": {3}, "state": {0},
+      "erased": {{"const": true}},
       "sources": {2}, "batch_sources": {2},
       "events": {{"type": "array", "items": {{"type": "object", "required": ["event", "version", "bytes"],
         "properties": {{"event": {3}, "version": {3}, "bytes": {0}}}}}}},

@@ -1,6 +1,6 @@
 #pragma once
 // This file declares the HTTP endpoints for entities. They send messages, inspect an entity's state and
-// history, and manage parked entities, which reject messages after repeated failures.
+// history, erase entities, and manage parked entities, which reject messages after repeated failures.
 
 #include <array>
 #include <cstddef>
@@ -202,6 +202,17 @@ inline constexpr Endpoint<EntityPath, EntityState> show_entity{{
     .access = Access::read,
     .served_by = ServedBy::home,
     .errors = {500},
+}};
+
+inline constexpr Endpoint<EntityPath, Nothing> erase_entity{{
+    .method = Method::del,
+    .path = "/v1/entities/{type}/{id}",
+    .id = "eraseEntity",
+    .summary = "Erase a durable entity with its state and reminders, whether it is active, stored or parked",
+    .access = Access::change,
+    .served_by = ServedBy::home,
+    .responses = {{{204, "The erasure is committed.", ResponseSpec::Body::none}}},
+    .errors = {422, 500, 504},
 }};
 
 inline constexpr Endpoint<HistoryRequest, HistoryPage> show_history{{

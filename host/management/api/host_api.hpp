@@ -127,6 +127,10 @@ class HostApi {
   // Lets a parked entity accept messages again. Fails with `not_found` if the type is unknown or the entity
   // is not parked.
   virtual void unpark_entity(std::string type, std::string id, Callback<void> done) = 0;
+  // Erases a durable entity, whether it is active, stored or parked, and waits until the erasure is
+  // committed. Fails with `not_found` if the type or the entity is unknown, and with `refused` if the type is
+  // not durable. After `unreachable`, the entity may have been erased.
+  virtual void erase_entity(std::string type, std::string id, Callback<void> done) = 0;
 
   // Changes a type's settings in all its shards until the host restarts, and returns the settings in effect.
   // Fails with `not_found` for an unknown type.

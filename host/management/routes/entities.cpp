@@ -132,6 +132,9 @@ void add_entity_routes(Router& router, HostApi& host) {
   router.add(endpoints::unpark_entity, [&host](const EntityPath& entity, const Responder<Nothing>& respond) {
     host.unpark_entity(entity.type, entity.id, respond.with<void>([] { return Nothing{}; }));
   });
+  router.add(endpoints::erase_entity, [&host](const EntityPath& entity, const Responder<Nothing>& respond) {
+    host.erase_entity(entity.type, entity.id, respond.with<void>([] { return Nothing{}; }));
+  });
   router.add(endpoints::list_dead_letters,
              [&host](const PageQuery& query) { return host.dead_letters(query.after, query.limit); });
 }

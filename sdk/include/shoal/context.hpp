@@ -14,6 +14,7 @@
 // shoal::Tombstone is sent as a null value.
 
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -271,6 +272,15 @@ class Context {
 
   // Stops the entity after this turn. The next message creates a new incarnation.
   void stop() { require(turn_.effects->stop(&turn_), "stop"); }
+
+  // Ends a durable entity after this turn, and deletes its state, its events and its reminders, including
+  // those of this turn. The turn's replies, messages and records are still sent, and `on_stop` is not called.
+  // The next message creates a new entity. Throws EffectError if the type is not durable.
+  void erase() {
+    if (turn_.effects->size < offsetof(shoal_effects, erase) + sizeof(shoal_effects::erase))
+      throw EffectError(Status::unsupported, "erase", "this host is older than the module: upgrade the host");
+    require_durability(turn_.effects->erase(&turn_), "erase", id(), R"("state" or "events")");
+  }
 
  private:
   friend struct MessageOfTurn;

@@ -1,7 +1,8 @@
 # Production lanes on the disk in memory of the journal's simulator.
 shoal_test(sim_lanes LABEL sim TIMEOUT 300 COMPUTES
-           SOURCES lane_bugs.cpp lane_host.cpp lane_oracle.cpp lane_scenarios.cpp lane_world.cpp
-                   lane_world_pipelines.cpp lane_world_quiet.cpp lane_world_replacements.cpp
+           SOURCES erasure_oracle.cpp lane_bugs.cpp lane_host.cpp lane_oracle.cpp lane_scenarios.cpp
+                   lane_world.cpp lane_world_erasures.cpp lane_world_pipelines.cpp lane_world_quiet.cpp
+                   lane_world_replacements.cpp
                    lane_world_test.cpp machine_states.cpp memory_topics.cpp
                    crashes/crash_world.cpp crashes/crash_world_test.cpp
                    moves/moves_test.cpp moves/moves_world.cpp

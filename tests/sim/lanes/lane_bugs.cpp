@@ -21,7 +21,9 @@ const char* name_of(LaneBug bug) {
                                 "forgets_open_asks",
                                 "forgets_outcomes",
                                 "forgets_letter_bodies",
-                                "ends_before_checkpoint"};
+                                "ends_before_checkpoint",
+                                "keeps_erased_states",
+                                "trusts_old_store"};
   return names[static_cast<std::size_t>(bug)];
 }
 

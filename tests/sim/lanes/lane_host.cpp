@@ -329,6 +329,12 @@ bool LaneWorld::Host::ask(std::uint32_t type, const std::string& id, const std::
   return put(message, timeout_ms);
 }
 
+void LaneWorld::Host::erase(std::uint32_t type, const std::string& id, lanes::OnErased done) {
+  lane_->put([number = world_.types_[type]->number, id, done = std::move(done)](lanes::Lane& lane) {
+    lane.erase_entity(number, ShardId{shard_of_id(id)}, id, done);
+  });
+}
+
 bool LaneWorld::Host::put(lanes::Message& message, std::int64_t timeout_ms) {
   message.deadline = lanes::Clock::time_point(std::chrono::nanoseconds(steady_ns() + timeout_ms * ms));
   auto message_batch = std::make_unique<lanes::MessageBatch>();

@@ -66,6 +66,7 @@ class LaneWorld::Host {
   lanes::RolloutProgress progress_of(std::uint32_t type) const { return rollouts_[type]->progress(); }
 
   bool ask(std::uint32_t type, const std::string& id, const std::string& commands, lanes::OnReply on_reply);
+  void erase(std::uint32_t type, const std::string& id, lanes::OnErased done);
   bool put(lanes::Message& message, std::int64_t timeout_ms);
   MemorySender& sender() { return sender_; }
   // Between entities, that nobody had acknowledged at the lane's last tick.

@@ -60,6 +60,7 @@ struct LanePlan {
   std::uint32_t active_max = 0;         // of a type, in all shards; 0: any number
   std::int64_t passivate_after_ms = 0;  // 0: entities stay in memory
   bool has_store = false;               // states of those that leave it are in a state store
+  bool has_erasures = false;            // further entities are erased and created again
   bool replaces_module = false;
   tests::BuildBug build_bug = tests::BuildBug::none;
   LaneBug bug = LaneBug::none;

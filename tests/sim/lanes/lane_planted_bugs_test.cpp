@@ -58,6 +58,26 @@ void expect_caught_in_replacements(LaneBug bug, tests::BuildBug build_bug) {
   FAIL() << "it was not caught";
 }
 
+void expect_resurrection(LaneBug bug) {
+  for (std::uint64_t seed = 1; seed <= 1'000; ++seed) {
+    const LaneRun run = run_lane_erasures(seed, bug);
+    if (run.breaches.empty() || !run.breaches.front().starts_with("resurrected")) continue;
+    std::cout << "caught by seed " << seed << ": " << run.breaches.front() << "\n";
+    const LaneRun without_bug = run_lane_erasures(seed, LaneBug::none);
+    EXPECT_TRUE(without_bug.breaches.empty()) << "it is not the bug: " << without_bug.breaches.front();
+    return;
+  }
+  FAIL() << name_of(bug) << " was not caught";
+}
+
+TEST(BugInErasures, AnErasedEntityBackFromTheStateStoreIsCaught) {
+  expect_resurrection(LaneBug::keeps_erased_states);
+}
+
+TEST(BugInErasures, AnErasedEntityBackFromAnOldStateStoreIsCaught) {
+  expect_resurrection(LaneBug::trusts_old_store);
+}
+
 TEST(BugInReplacements, AnEndBeforeTheCheckpointIsCaught) {
   expect_caught_in_replacements(LaneBug::ends_before_checkpoint, tests::BuildBug::none);
 }

@@ -192,6 +192,17 @@ LaneRun run_lanes_that_close(std::uint64_t seed, std::ostream* trace) {
   return run(plan, seed);
 }
 
+LaneRun run_lane_erasures(std::uint64_t seed, LaneBug bug, std::ostream* trace) {
+  LanePlan plan = plan_of(seed, LaneBug::none);
+  if (seed % 3 == 2) let_stores_age(plan);
+  plan.has_erasures = true;
+  plan.closes_shards = seed % 5 == 1;
+  plan.replaces_module = seed % 7 == 3;
+  plan.bug = bug;
+  plan.trace = trace;
+  return run(plan, seed);
+}
+
 LaneRun run_lane_pipelines(std::uint64_t seed, LaneBug bug, std::ostream* trace) {
   LanePlan plan = plan_of_pipelines(seed, trace);
   plan.bug = bug;

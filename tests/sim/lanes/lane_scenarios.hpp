@@ -22,6 +22,8 @@ LaneRun run_lanes(std::uint64_t seed, LaneBug bug, std::ostream* trace = nullptr
 LaneRun run_lanes_without_bug(std::uint64_t seed, LaneBug bug);
 // Hosts also close shards, and open them again.
 LaneRun run_lanes_that_close(std::uint64_t seed, std::ostream* trace = nullptr);
+// Further entities are erased and created again meanwhile.
+LaneRun run_lane_erasures(std::uint64_t seed, LaneBug bug, std::ostream* trace = nullptr);
 // Clients send pipelines; with `LaneBug::none` unless one is planted.
 LaneRun run_lane_pipelines(std::uint64_t seed, LaneBug bug, std::ostream* trace = nullptr);
 // Some pipelines send more than blocks a shard.

@@ -115,6 +115,7 @@ void LaneWorld::step() {
     if (!plan_.only_tells && chance_.once_in(6)) ask_somebody();
     if (chance_.once_in(16) && records_ < plan_.records_max) add_record();
   }
+  if (plan_.has_erasures) step_erasures();
   if (replacements_) step_replacements();
   meddle();
   remove_ended();
@@ -149,7 +150,7 @@ void LaneWorld::start_host() {
   while (std::any_of(hosts_.begin(), hosts_.end(), is_taken)) ++directory;
   if (directory == stores_.size()) {
     stores_.push_back(std::make_unique<MachineStates>(
-        [this] { return plan_.has_disk_errors && !is_quiet_ && chance_.once_in(40); }));
+        [this] { return plan_.has_disk_errors && !is_quiet_ && chance_.once_in(40); }, plan_.bug));
   }
   // The best chance for a stale read: the former owner is suspended for as long as the takeover lasts.
   if (plan_.has_frozen_clocks && !is_quiet_ && !hosts_.empty() && chance_.once_in(2))
@@ -335,8 +336,15 @@ LaneRun LaneWorld::run() {
   if (oracle_.breaches().empty()) end_in_quiet();
   kill_all();
   const std::uint64_t answers = pipelines_ ? pipelines_->answers() : oracle_.answers();
-  return {oracle_.breaches(), hash_,          answers,      oracle_.emits(),
-          records_,           next_host_ - 1, was_blocked_, replacements_ ? replacements_->ended() : 0};
+  return {oracle_.breaches(),
+          hash_,
+          answers,
+          oracle_.emits(),
+          records_,
+          next_host_ - 1,
+          was_blocked_,
+          replacements_ ? replacements_->ended() : 0,
+          erasures_.erased_notes()};
 }
 
 }  // namespace shoal::sim

@@ -20,6 +20,7 @@
 #include "host/modules/entity_type.hpp"
 #include "tests/sim/journal/chance.hpp"
 #include "tests/sim/journal/memory_disk.hpp"
+#include "tests/sim/lanes/erasure_oracle.hpp"
 #include "tests/sim/lanes/lane_oracle.hpp"
 #include "tests/sim/lanes/lane_plan.hpp"
 #include "tests/sim/lanes/machine_states.hpp"
@@ -39,6 +40,7 @@ struct LaneRun {
   std::uint64_t hosts = 0;
   bool was_blocked = false;        // a shard, by its unacknowledged tells
   std::uint64_t replacements = 0;  // that have ended
+  std::uint64_t erased_notes = 0;
 };
 
 using LaneTypes = std::vector<std::shared_ptr<const modules::EntityType>>;
@@ -82,6 +84,10 @@ class LaneWorld {
   void step_pipelines();
   void finish_pipelines(Host& host);
 
+  void step_erasures();
+  void ask_erasable(Host& host, std::uint32_t type, const std::string& id);
+  void read_erasable(Host& host);
+
   void step_replacements();
   void roll_out();
   bool end_replacement(const Host& host);
@@ -102,6 +108,7 @@ class LaneWorld {
   std::mt19937_64 ids_;
   std::int64_t now_ns_ = 0;
   LaneOracle oracle_;
+  ErasureOracle erasures_{oracle_};
   MemoryTopics topics_;
   std::optional<pipelines::Pipelines> pipelines_;
   std::optional<Replacements> replacements_;

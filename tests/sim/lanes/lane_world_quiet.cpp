@@ -133,6 +133,7 @@ void LaneWorld::end_in_quiet() {
   Host& second = *hosts_.back();
   if (!run_quietly("another host", [&second] { return second.has_lane(); })) return;
   if (read_all(second) != last) oracle_.breach("the next host has something else");
+  if (plan_.has_erasures) read_erasable(second);
 }
 
 }  // namespace shoal::sim

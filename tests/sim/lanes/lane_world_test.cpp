@@ -46,6 +46,21 @@ TEST(LaneWorld, HoldsWhileShardsCloseAndOpen) {
   }
 }
 
+TEST(LaneWorld, ErasedEntitiesStayErased) {
+  if (const auto seed = lane_seed_to_trace()) {
+    const LaneRun run = run_lane_erasures(*seed, LaneBug::none, &std::cout);
+    ASSERT_TRUE(run.breaches.empty()) << run.breaches.front();
+    return;
+  }
+  std::uint64_t erased_notes = 0;
+  for (const std::uint64_t seed : seed_batch(lane_seeds_of_a_run() / 4)) {
+    const LaneRun run = run_lane_erasures(seed, LaneBug::none);
+    ASSERT_TRUE(run.breaches.empty()) << "seed " << seed << ": " << run.breaches.front();
+    erased_notes += run.erased_notes;
+  }
+  EXPECT_GT(erased_notes, lane_seeds_of_a_run() / 4);
+}
+
 TEST(LaneWorld, KeepsTheGuaranteesOfPipelines) {
   if (const auto seed = lane_seed_to_trace()) {
     const LaneRun run = run_lane_pipelines(*seed, LaneBug::none, &std::cout);

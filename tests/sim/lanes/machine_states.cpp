@@ -30,8 +30,14 @@ class MachineStates::Walk final : public journal::StoreWalk {
 void MachineStates::apply(const Write& write) {
   Shard& shard = shards_[write.shard];
   shard.mark = write.mark;
-  if (!write.mark) shard.states.clear();
-  for (const journal::ReadState& state : write.states) shard.states.insert_or_assign(state.entity, state);
+  if (!write.mark && bug_ != LaneBug::trusts_old_store) shard.states.clear();
+  for (const journal::ReadState& state : write.states) {
+    if (state.revision > 0) {
+      shard.states.insert_or_assign(state.entity, state);
+    } else if (bug_ != LaneBug::keeps_erased_states) {
+      shard.states.erase(state.entity);
+    }
+  }
 }
 
 Result<std::optional<journal::StoreMark>> MachineStates::mark(journal::LogShard shard) {

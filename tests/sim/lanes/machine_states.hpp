@@ -13,13 +13,14 @@
 #include <vector>
 
 #include "journal/state_store.hpp"
+#include "tests/sim/lanes/lane_bugs.hpp"
 
 namespace shoal::sim {
 
 class MachineStates final : public journal::StateStore {
  public:
   // `fails()`: whether this write or read does.
-  explicit MachineStates(std::function<bool()> fails) : fails_(std::move(fails)) {}
+  MachineStates(std::function<bool()> fails, LaneBug bug) : fails_(std::move(fails)), bug_(bug) {}
 
   Result<std::optional<journal::StoreMark>> mark(journal::LogShard shard) override;
   Result<void> write(journal::LogShard shard, std::span<const journal::StoredState> states,
@@ -49,6 +50,7 @@ class MachineStates final : public journal::StateStore {
   void apply(const Write& write);
 
   std::function<bool()> fails_;
+  LaneBug bug_;
   std::map<journal::LogShard, Shard> shards_;
   std::vector<Write> writes_;  // all of them
 };

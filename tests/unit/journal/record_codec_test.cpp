@@ -196,5 +196,16 @@ TEST(RecordCodecTest, ARecordOfAnotherEpochIsTheSameRecord) {
   EXPECT_EQ(header_of(bytes)->sequence, Sequence(7));
 }
 
+TEST(RecordErasures, FollowTheRequestsAndAreNeverAnEmptyList) {
+  constexpr std::array<std::string_view, 2> ids = {"a", "bc"};
+  const std::string without = encoded(States{{}, {}});
+  const std::string with = encoded(States{{}, Effects{0, {}, {}, {}, {}, {}, {}, {}, ids}});
+  EXPECT_EQ(with.substr(without.size()), std::string_view("\0\0\2\1a\2bc", 8));
+  RecordDecoder decoder;
+  EXPECT_TRUE(std::ranges::equal(erased_by(decoder.decode(with).value()->body), ids));
+  EXPECT_TRUE(erased_by(decoder.decode(without).value()->body).empty());
+  EXPECT_FALSE(decoder.decode(without + std::string(3, '\0')));
+}
+
 }  // namespace
 }  // namespace shoal::journal

@@ -186,7 +186,8 @@ std::vector<shoal_status> call_every_effect(const shoal_turn* turn) {
           effects.set_reminder(turn, &reminder),
           effects.cancel_reminder(turn, bytes("r")),
           effects.passivate(turn),
-          effects.stop(turn)};
+          effects.stop(turn),
+          effects.erase(turn)};
 }
 
 std::vector<shoal_status> statuses;
@@ -266,7 +267,8 @@ TEST_F(Testkit, ServesEveryEffectInATurnOfAnAsk) {
   EXPECT_EQ(turn.tells.size(), 1U);
   EXPECT_EQ(turn.asks.size(), 1U);
   EXPECT_EQ(turn.events.size(), 1U);
-  EXPECT_EQ(turn.stopped, shoal::StopReason::stopped);
+  EXPECT_TRUE(turn.erased);
+  EXPECT_FALSE(turn.stopped);
 }
 
 TEST_F(Testkit, BoundsWhatItTakes) {

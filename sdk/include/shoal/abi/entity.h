@@ -175,6 +175,11 @@ typedef struct shoal_effects {
   shoal_status (*passivate)(const struct shoal_turn* turn);
   /* Stops the entity after this turn. The next message creates a new incarnation. */
   shoal_status (*stop)(const struct shoal_turn* turn);
+
+  /* In older hosts, the struct may end here: check `size`. */
+  /* Ends a durable entity after this turn, without `on_stop`, and deletes its state and reminders. The next
+   * message creates a new entity. Returns UNSUPPORTED if the type is not durable. */
+  shoal_status (*erase)(const struct shoal_turn* turn);
 } shoal_effects;
 
 /* One call into a behaviour. */

@@ -31,7 +31,8 @@ enum {
   SHOAL_EFFECT_CANCEL_REMINDER = 15,
   SHOAL_EFFECT_PASSIVATE = 16,
   SHOAL_EFFECT_STOP = 17,
-  SHOAL_EFFECT_COUNT = 18
+  SHOAL_EFFECT_ERASE = 18,
+  SHOAL_EFFECT_COUNT = 19
 };
 
 #define SHOAL_PHASE_BIT(phase) (UINT32_C(1) << (phase))
@@ -66,6 +67,7 @@ static inline uint32_t shoal_effect_phases(shoal_effect effect) {
     case SHOAL_EFFECT_PERSIST:
     case SHOAL_EFFECT_PASSIVATE:
     case SHOAL_EFFECT_STOP:
+    case SHOAL_EFFECT_ERASE:
       return SHOAL_PHASES_TURN;
     default:
       return 0;

@@ -96,6 +96,7 @@ struct Turn {
   bool stashed = false;
   bool unstashed = false;
   bool took_reply_token = false;
+  bool erased = false;                // the entity ended with this turn, and its state and reminders are gone
   std::optional<StopReason> stopped;  // set if the entity left memory after this turn
   std::vector<Turn> caused;           // the turns that followed immediately: unstashed messages, or `on_stop`
 

@@ -169,6 +169,7 @@ class Kit {
   void commit(TurnRecorder& recorder, Incarnation& entity, const Delivery* delivery);
   void commit_replies(TurnRecorder& recorder);
   void after(Turn& turn);
+  void erase(Turn& turn);
   void discard(const std::string& id);
   Turn last_turn(const std::string& id, StopReason reason);
   TurnStart start_of(shoal_phase phase, const std::string& id);

@@ -278,12 +278,24 @@ inline void Kit::after(Turn& turn) {
     if (turn.status != Status::undecodable) discard(id);
     return;
   }
+  if (turn.erased) return erase(turn);
   if (turn.stopped) {
     turn.caused.push_back(last_turn(id, *turn.stopped));
     return;
   }
   if (!turn.unstashed) return;
   const std::deque<Delivery> stashed = std::exchange(entities_.at(id)->stash, {});
+  for (const Delivery& delivery : stashed) turn.caused.push_back(deliver(id, delivery));
+}
+
+// As in a host, stashed messages go to the next entity with this id.
+inline void Kit::erase(Turn& turn) {
+  const std::string id = turn.entity_id;
+  const std::deque<Delivery> stashed = std::move(entities_.at(id)->stash);
+  discard(id);
+  events_.erase(id);
+  std::erase_if(reminders_, [&id](const auto& reminder) { return reminder.first.first == id; });
+  turn.stopped.reset();
   for (const Delivery& delivery : stashed) turn.caused.push_back(deliver(id, delivery));
 }
 

@@ -314,6 +314,12 @@ struct TurnEffects {
     return SHOAL_STATUS_OK;
   }
 
+  static shoal_status erase(const shoal_turn* turn) {
+    if (const auto status = start(turn, SHOAL_EFFECT_ERASE); status != SHOAL_STATUS_OK) return status;
+    of(turn).turn.erased = true;
+    return SHOAL_STATUS_OK;
+  }
+
   static const shoal_effects* table() {
     static constexpr shoal_effects effects{sizeof(shoal_effects),
                                            0,
@@ -336,7 +342,8 @@ struct TurnEffects {
                                            &set_reminder,
                                            &cancel_reminder,
                                            &passivate,
-                                           &stop};
+                                           &stop,
+                                           &erase};
     return &effects;
   }
 };

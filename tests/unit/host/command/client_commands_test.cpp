@@ -227,6 +227,11 @@ TEST_F(ClientCommands, EntityUnparkSaysSoOrWhyNot) {
   EXPECT_THAT(outcome.err, HasSubstr("the entity is not parked (HTTP 404)"));
 }
 
+TEST_F(ClientCommands, EntityEraseConfirmsTheErasure) {
+  EXPECT_EQ(run({"entity", "erase", "aircraft", "a b", "--format", "json"}).out, "{\"erased\":true}\n");
+  EXPECT_EQ(stopped_host().erased, "aircraft/a b");
+}
+
 TEST_F(ClientCommands, DeadLettersAreLinesOrJson) {
   management::DeadLetter ask{
       9, 1'384'000'000'250, "ask", "parked", "told\x1b so", "aircraft", "a b", "summary", 12, {}, {}};

@@ -49,6 +49,7 @@ class MemoryStates final : public journal::StateStore {
     for (const journal::StoredState& state : states) {
       into.states[std::string(state.entity)] = {std::string(state.entity), state.revision, state.version,
                                                 std::string(state.bytes)};
+      if (state.revision == 0) into.states.erase(std::string(state.entity));
       ++written;
     }
     return success();

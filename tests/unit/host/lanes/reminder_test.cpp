@@ -441,6 +441,21 @@ TEST_P(ReminderTest, AnEntityThatSetsTooManyFails) {
   EXPECT_EQ(host->query("a", said(1, 1)), said(1, 1));
 }
 
+TEST_P(ReminderTest, AnErasureDeletesOnlyTheRemindersOfTheErasedEntity) {
+  const RemindingHost::Lengths left{{{"a0", "successor"}, false}, {{"b0", "other"}, false}};
+  {
+    const auto host = start();
+    host->remind("a0", "old", an_hour, 1);
+    host->remind("b0", "other", an_hour, 1);
+    host->remind("a0", "last", an_hour, 1, R"(,"then":"erase")");
+    host->remind("a0", "successor", an_hour, 1);
+    EXPECT_TRUE(host->has(left));
+  }
+  const auto host = start();
+  EXPECT_EQ(host->query("b0", said_nothing), said_nothing);
+  EXPECT_TRUE(host->has(left));
+}
+
 INSTANTIATE_TEST_SUITE_P(Each, ReminderTest, testing::Values("diary", "pad"),
                          [](const auto& test) { return test.param; });
 

@@ -202,6 +202,11 @@ class FakeHost : public HostApi {
     done(unpark_result);
   }
 
+  void erase_entity(std::string type, std::string id, Callback<void> done) override {
+    erased = type + "/" + id;
+    done(erase_result);
+  }
+
   DeadLetterPage dead_letters(std::optional<std::uint64_t> after, std::size_t limit) override {
     dead_letters_after = after;
     dead_letters_limit = limit;
@@ -238,6 +243,7 @@ class FakeHost : public HostApi {
   std::optional<std::uint64_t> history_next;  // of the next answer
   Result<std::vector<ParkedEntity>> parked_result = std::vector<ParkedEntity>{};
   Result<void> unpark_result = success();
+  Result<void> erase_result = success();
   Result<void> change_result = success();
   bool keeps_asks = false;
   bool drops_asks = false;
@@ -255,6 +261,7 @@ class FakeHost : public HostApi {
   std::vector<HistoryQuery> history_queries;
   std::string unparked_type;
   std::string unparked_id;
+  std::string erased;  // TYPE/ID
   std::string changed_type;
   std::optional<std::uint64_t> dead_letters_after;
   std::size_t dead_letters_limit = 0;

@@ -150,6 +150,14 @@ TEST_F(RocksStateStoreTest, WhatIsWrittenIsThereAfterAnotherOpening) {
   EXPECT_GE(store_->size().entities, 2U);
 }
 
+TEST_F(RocksStateStoreTest, ATombstoneDeletesTheState) {
+  open();
+  write({state("a", 3, "first"), state("b", 1, "x")}, 10);
+  write({state("a", 0, ""), state("unknown", 0, "")}, 11);
+  EXPECT_EQ(bytes_of("a", stored_shard), "-");
+  EXPECT_EQ(ids(stored_shard).size(), 1U);
+}
+
 TEST_F(RocksStateStoreTest, ShardsAreApart) {
   open();
   const std::vector<LogShard> shards = {

@@ -25,6 +25,20 @@ TEST_F(EntityCheckpointPart, ActiveEntitiesComeFirstAndOnlyOnce) {
   EXPECT_FALSE(context.journal->checkpoint().is_under_way());
 }
 
+// The scan has seen "a", and has missed "b". Both are erased after the checkpoint has begun.
+TEST_F(EntityCheckpointPart, EntitiesThatAreErasedDuringTheScanAreNeitherWrittenNorMissed) {
+  for (const char* id : {"a", "b", "c"}) states.ledger().note_in_store(hash_of(id));
+  checkpoint.write(100);
+  life.erased("a");
+  life.erased("b");
+  states.retain({"a", 1, 1, "successor"}, hash_of("a"), 1);
+  checkpoint.states_walked({{}, {{"a", 9, 1, "erased"}, {"c", 1, 1, "stored"}}, true});
+  checkpoint.write(100);
+  EXPECT_EQ(log.snapshots, Texts{"c=stored"});
+  EXPECT_EQ(store.discarded, "");
+  EXPECT_FALSE(context.journal->checkpoint().is_under_way());
+}
+
 TEST_F(EntityCheckpointPart, AWalkThatMissesAStateDiscardsTheStore) {
   states.ledger().note_in_store(1);
   checkpoint.write(100);

@@ -146,5 +146,21 @@ TEST(EntityTableDropTest, AnEmptiedTableFreesItsMemoryInSteps) {
 
 INSTANTIATE_TEST_SUITE_P(Seeds, EntityTableRandomTest, testing::Range<std::uint64_t>(0, 10));
 
+TEST(EntityTableShrink, KeepsTheSurvivorsAndReusesTheLowestBlocks) {
+  EntityTable table({8, 8});
+  const auto insert = [&table](const std::string& id) -> Entity& { return table.insert(id, hash_of(id)); };
+  const auto find = [&table](const std::string& id) { return table.find(id, hash_of(id)); };
+  for (int number = 0; number < 2'000; ++number) insert(std::to_string(number));
+  for (int number = 1; number < 2'000; ++number) {
+    if (number != 300) table.erase(*find(std::to_string(number)));
+  }
+  table.shrink();
+  EXPECT_EQ(table.block_count(), 301U);
+  EXPECT_EQ(insert("new").block(), 1U);
+  for (int number = 2'000; number < 3'000; ++number) insert(std::to_string(number));
+  EXPECT_EQ(table.block_count(), 1'003U);
+  for (const char* id : {"0", "300", "new", "2999"}) EXPECT_NE(find(id), nullptr) << id;
+}
+
 }  // namespace
 }  // namespace shoal::lanes

@@ -40,6 +40,7 @@ TEST_F(RecoveryPart, EventsWaitForTheStoredStateAndAreAppliedOnce) {
 }
 
 TEST_F(RecoveryPart, EventsWithoutTheirStateDiscardTheStore) {
+  replay("b", 1, "x");
   replay("a", 2, "y");
   EXPECT_FALSE(recovery.has_found_all(turn));
   EXPECT_EQ(store.discarded, "it has lost the state of entity a");

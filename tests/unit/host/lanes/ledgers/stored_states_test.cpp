@@ -193,5 +193,18 @@ TEST_F(StoredStatesTest, RandomStepsBesideAModel) {
   }
 }
 
+TEST(IdHashesTest, RemovalKeepsTheOtherHashesAndFreesMemory) {
+  IdHashes hashes;
+  const auto hash = [](int number) { return hash_of(std::to_string(number)); };
+  for (int number = 0; number < 3'000; ++number) hashes.add(hash(number));
+  const std::size_t full = hashes.bytes();
+  for (int number = 0; number < 4'000; ++number) {
+    if (number % 100 != 0) hashes.remove(hash(number));
+  }
+  for (int number = 0; number < 3'000; ++number) ASSERT_EQ(hashes.has(hash(number)), number % 100 == 0);
+  EXPECT_EQ(hashes.size(), 30U);
+  EXPECT_LT(hashes.bytes(), full / 8);
+}
+
 }  // namespace
 }  // namespace shoal::lanes
