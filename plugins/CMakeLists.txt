@@ -4,6 +4,8 @@ add_subdirectory(least-load)
 target_link_libraries(least-load PRIVATE shoal_options)
 add_subdirectory(order-lookup)
 target_link_libraries(order-lookup PRIVATE shoal_options)
+add_subdirectory(topic)
+target_link_libraries(topic PRIVATE shoal_options)
 add_subdirectory(word-count)
 target_link_libraries(word-count PRIVATE shoal_options)
 

@@ -33,3 +33,9 @@ set_tests_properties(process_shared_journal PROPERTIES
   LABELS process TIMEOUT 1200
   ENVIRONMENT "SHOAL_BINARY=$<TARGET_FILE:shoal>;SHOAL_WALLET_1_MODULE=$<TARGET_FILE:test_module_wallet_1>;\
 SHOAL_WALLET_2_MODULE=$<TARGET_FILE:test_module_wallet_2>")
+
+add_test(NAME process_topics COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_topics.py)
+set_tests_properties(process_topics PROPERTIES
+  LABELS process TIMEOUT ${timeout}
+  ENVIRONMENT "SHOAL_BINARY=$<TARGET_FILE:shoal>;SHOAL_TOPIC_MODULE=$<TARGET_FILE:topic>;\
+SHOAL_DURABLE_MODULE=$<TARGET_FILE:test_module_durable>")
