@@ -19,7 +19,6 @@
 #include "host/control/control_loop.hpp"
 #include "host/control/loading/module_loading.hpp"
 #include "host/control/loading/type_policies.hpp"
-#include "host/control/memory/free_memory.hpp"
 #include "host/control/memory/memory_limit.hpp"
 #include "host/control/memory/memory_shedder.hpp"
 #include "host/control/storage/journal_claim.hpp"
@@ -42,6 +41,7 @@
 #include "host/process/clock.hpp"
 #include "host/process/data_directory.hpp"
 #include "host/process/exit_code.hpp"
+#include "host/process/free_memory.hpp"
 #include "host/process/logging.hpp"
 #include "host/process/process_status.hpp"
 #include "host/process/random_number.hpp"
@@ -343,7 +343,7 @@ void Host::make_shedder() {
       self.count_sheddable(now_tick, [done](const lanes::ShedCandidates& candidates) {
         // Memory that this thread has freed is released first, because it would otherwise be measured as in
         // use.
-        control::release_free_memory();
+        process::release_free_memory();
         done(candidates);
       });
     });

@@ -8,7 +8,6 @@ shoal_library(shoal_control
     api/entity_history.cpp
     api/entity_queries.cpp
     api/foreign_types.cpp
-    memory/free_memory.cpp
     api/host_control.cpp
     api/host_status.cpp
     storage/journal_claim.cpp

@@ -131,7 +131,7 @@ shoal_library(shoal_lanes
     turns/turn_effects.cpp
     turns/turn_identity.cpp
   LINKS shoal_config shoal_journal shoal_kafka shoal_envelopes shoal_management_routes shoal_modules
-        spdlog::spdlog Threads::Threads)
+        shoal_process spdlog::spdlog Threads::Threads)
 # Debian and Ubuntu keep the queue's header in different folders.
 target_include_directories(shoal_lanes SYSTEM PUBLIC ${CONCURRENTQUEUE_INCLUDE_DIR})
 # xxHash's functions are inlined: ids are short, and a call would cost as much as the hash.

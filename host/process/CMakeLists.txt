@@ -1,6 +1,7 @@
 shoal_library(shoal_process
   SOURCES
     data_directory.cpp
+    free_memory.cpp
     log_line.cpp
     log_writer.cpp
     logging.cpp

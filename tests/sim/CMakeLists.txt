@@ -38,7 +38,7 @@ if(SHOAL_TESTS)
   if(NOT SHOAL_SANITIZER)
     add_test(NAME sim.no_bugs_in_what_users_run
              COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/no_bugs_in.py
-                     ${CMAKE_CURRENT_SOURCE_DIR}/bugs.cpp 20 $<TARGET_FILE:sim_cluster> $<TARGET_FILE:shoal>)
+                     ${CMAKE_CURRENT_SOURCE_DIR}/bugs.cpp 17 $<TARGET_FILE:sim_cluster> $<TARGET_FILE:shoal>)
     add_test(NAME sim.no_journal_bugs_in_what_users_run
              COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/no_bugs_in.py
                      ${CMAKE_CURRENT_SOURCE_DIR}/journal/log_bugs.cpp 8 $<TARGET_FILE:sim_journal>

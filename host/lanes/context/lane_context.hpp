@@ -83,6 +83,8 @@ struct LaneContext {
   HeldOutputs held;
   // Collects what the current turn adds to its shard's log, such as events.
   DurableTurn durable_turn;
+  // When the memory of erased entities is returned to the operating system, on the steady clock; 0 if never.
+  std::int64_t release_memory_at_ns = 0;
 
   ShardTable shards{shared_state};
 };

@@ -185,8 +185,8 @@ class Shard {
   // Erases an entity without a turn, and without loading its state. Returns false if the shard has nothing of
   // the entity. `now_ns` is the Unix time. Requires: the shard is durable, and takes messages.
   bool erase(std::string_view id, std::int64_t now_ns);
-  // Returns the memory of erased entities to the allocator. Call it between batches.
-  void free_erased() { entities_.free_erased(); }
+  // Frees the slots of erased entities, and returns true, if there are many. Call it between batches.
+  bool free_erased() { return entities_.free_erased(); }
 
   // --- Stopping
   // See ShardStop::send_stop_messages.

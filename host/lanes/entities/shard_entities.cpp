@@ -33,11 +33,12 @@ std::vector<Entity*> ShardEntities::all() const {
   return found;
 }
 
-void ShardEntities::free_erased() {
-  if (erasures_ == 0 || is_closing_ || block_count() < blocks_to_shrink_min) return;
-  if (size() > 0 && (8 * erasures_ < block_count() || 4 * size() > block_count())) return;
+bool ShardEntities::free_erased() {
+  if (erasures_ == 0 || is_closing_ || block_count() < blocks_to_shrink_min) return false;
+  if (size() > 0 && (8 * erasures_ < block_count() || 4 * size() > block_count())) return false;
   erasures_ = 0;
   shrink();
+  return true;
 }
 
 Attachment& ShardEntities::attach(Entity& entity) {

@@ -58,9 +58,9 @@ class ShardEntities : private EntityTable {
   // Requires: the entity has no object and no attachment.
   using EntityTable::erase;
   // Counts a durable entity that was erased while it was in the table. `free_erased` shrinks the table once
-  // there have been enough of them to pay for that.
+  // there have been enough of them to pay for that, and then returns true.
   void count_erasure() { ++erasures_; }
-  void free_erased();
+  bool free_erased();
 
   // A closing shard creates no more entities. The shard's components check `is_closing` before they create an
   // entity.

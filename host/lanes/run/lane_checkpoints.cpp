@@ -4,6 +4,7 @@
 #include <cstdint>
 
 #include "host/lanes/ledgers/log_retention.hpp"
+#include "host/process/free_memory.hpp"
 
 namespace shoal::lanes {
 
@@ -11,6 +12,9 @@ namespace {
 
 constexpr std::size_t shard_bytes_a_tick = 256 * 1024;
 constexpr std::size_t lane_bytes_a_tick = 4 * 1024 * 1024;
+// The allocator caches freed memory for as long as the lane is idle, so it is told to release that of erased
+// entities. The delay lets their tombstones reach the state store first.
+constexpr std::int64_t release_memory_delay_ns = 2'000'000'000;
 
 // Requests a checkpoint from the shard that pins too much of the log.
 void want_checkpoint(LaneContext& ctx) {
@@ -46,7 +50,7 @@ void write_checkpoints(LaneContext& ctx, const StoreBacklog& backlog) {
     if (!durable.is_damaged && shard->journal()->is_given_up()) ++fenced;
     if (!shard->is_open()) continue;
     shard->journal()->append_unlogged(now_ns);
-    shard->free_erased();
+    if (shard->free_erased()) ctx.release_memory_at_ns = now_ns + release_memory_delay_ns;
     if (!shard->rollout().writes_checkpoint()) shard->checkpoint().write(std::min(share, shard_bytes_a_tick));
     if (shard->unrecovered().needs_whole_log()) ++growing;
   }
@@ -54,6 +58,9 @@ void write_checkpoints(LaneContext& ctx, const StoreBacklog& backlog) {
   ctx.counters.shards_fenced.store(fenced, std::memory_order_relaxed);
   ctx.counters.shards_growing.store(growing, std::memory_order_relaxed);
   commit_checkpoints(ctx);
+  if (ctx.release_memory_at_ns == 0 || now_ns < ctx.release_memory_at_ns) return;
+  ctx.release_memory_at_ns = 0;
+  process::release_free_memory();
 }
 
 void commit_checkpoints(LaneContext& ctx) {

@@ -288,15 +288,12 @@ inline void Kit::after(Turn& turn) {
   for (const Delivery& delivery : stashed) turn.caused.push_back(deliver(id, delivery));
 }
 
-// As in a host, stashed messages go to the next entity with this id.
 inline void Kit::erase(Turn& turn) {
   const std::string id = turn.entity_id;
-  const std::deque<Delivery> stashed = std::move(entities_.at(id)->stash);
   discard(id);
   events_.erase(id);
   std::erase_if(reminders_, [&id](const auto& reminder) { return reminder.first.first == id; });
   turn.stopped.reset();
-  for (const Delivery& delivery : stashed) turn.caused.push_back(deliver(id, delivery));
 }
 
 inline Turn Kit::last_turn(const std::string& id, StopReason reason) {

@@ -354,7 +354,7 @@ TEST_F(RoutesTest, OtherMethodsNameTheAllowedOnes) {
       {"PUT", "/v1/status", "GET, HEAD"},
       {"DELETE", "/v1/modules", "GET, HEAD, POST"},
       {"POST", "/v1/entities/aircraft", "GET, HEAD"},
-      {"OPTIONS", "/v1/entities/aircraft/N1", "GET, HEAD"},
+      {"OPTIONS", "/v1/entities/aircraft/N1", "GET, HEAD, DELETE"},
       {"GET", "/v1/entities/aircraft/N1/ask", "POST"},
       {"HEAD", "/v1/entities/aircraft/N1/tell", "POST"},
       {"get", "/livez", "GET, HEAD"},

@@ -275,6 +275,9 @@ class ScriptedHost : public HostApi {
   void resume_type(std::string type, Callback<void> done) override {
     unpark_entity(std::move(type), "", std::move(done));
   }
+  void erase_entity(std::string type, std::string id, Callback<void> done) override {
+    unpark_entity(std::move(type), std::move(id), std::move(done));
+  }
   void unpark_entity(std::string type, std::string, Callback<void> done) override {
     const auto found = codes.find(type);
     if (found == codes.end()) return done(success());

@@ -164,7 +164,7 @@ class OpenApi(unittest.TestCase):
             if str(status) not in operation["responses"]:
                 continue
             for name in names:
-                by_type = method == "GET" or path.endswith("/unpark") or path.startswith("/v1/types/")
+                by_type = method != "POST" or path.endswith("/unpark") or path.startswith("/v1/types/")
                 if path in OF_COORDINATOR:
                     self.ask_for("/v1/shards/{type}/{shard}/move", "POST", body=json.dumps({"host": name}))
                     yield self.ask_for(path, method)

@@ -1,11 +1,11 @@
-#include "host/control/memory/free_memory.hpp"
+#include "host/process/free_memory.hpp"
 
 #include <malloc.h>
 
 // Only the main executable links mimalloc. Test programs and sanitizer builds use the C library's allocator.
 extern "C" [[gnu::weak]] void mi_collect(bool force) noexcept;
 
-namespace shoal::control {
+namespace shoal::process {
 
 void release_free_memory() {
   if (mi_collect != nullptr) {
@@ -15,4 +15,4 @@ void release_free_memory() {
   }
 }
 
-}  // namespace shoal::control
+}  // namespace shoal::process

@@ -1,0 +1,108 @@
+"""Goal: an erased entity is gone for good, and gives back its memory and its space in the journal. Method: a
+real host erases rows by turns, by Kafka tombstones and by the command, and is killed in between."""
+
+import json
+import os
+import pathlib
+import subprocess
+import sys
+import tempfile
+import unittest
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "kafka"))
+
+import topics  # noqa: E402
+from shoal_host import SHOAL, Host  # noqa: E402
+from waiting import wait_until  # noqa: E402
+
+MODULE = os.environ["SHOAL_TABLE_MODULE"]
+ROWS, VALUE_BYTES = (1_000_000, 50) if os.environ.get("SHOAL_TEST_LONG") else (5_000, 20_000)
+LOAD_BYTES = 400_000  # of the tells of one turn
+# A lane keeps up to 4 MiB of old log for each of the nine shards, in segments of 16 MiB, plus the next one.
+IDLE_JOURNAL_BYTES_MAX = 88 * 1024 * 1024
+
+
+class Erase(unittest.TestCase):
+    def start_host(self, row=None, **more):
+        tables = {
+            "modules": [{"path": MODULE}],
+            "journal": {"lease_ms": 100, "checkpoint_mib": 1, "state_store_cache_mib": 8},
+            "types.row": {"durability": "state", **(row or {})},
+            "types.loader": {"durability": "state", "shards": 1},
+            **more,
+        }
+        return self.enterContext(Host(tables)).start_ready()
+
+    def rows(self, host):
+        code, text = host.get("/v1/entities/row")
+        self.assertEqual(200, code, text)
+        return sorted(json.loads(text)["ids"])
+
+    def load(self, host, value_bytes):
+        step = LOAD_BYTES // (value_bytes + 200)
+        for first in range(0, ROWS, step):
+            body = {"first": first, "count": min(step, ROWS - first), "bytes": value_bytes}
+            connection = host.begin_ask("loader", "l", "load", body)
+            self.assertEqual(204, connection.getresponse().status)
+            connection.close()
+        active = 1 + (ROWS if value_bytes else 0)
+        host.wait(lambda: host.status()["entities"] == active, f"{active} entities are active", 600)
+
+    def resident_bytes(self, host):
+        return host.status()["process"]["resident_memory_bytes"]
+
+    def journal_bytes(self, host):
+        """The size of the journal's segments, except for those that await reuse."""
+        files = (host.folder / "data/journal/data").iterdir()
+        return sum(file.stat().st_size for file in files if file.suffix != ".spare")
+
+    def test_memory_and_journal_space_come_back(self):
+        host = self.start_host({"shards": 8})
+        empty = self.resident_bytes(host)
+        self.load(host, VALUE_BYTES)
+        full, logged = self.resident_bytes(host), self.journal_bytes(host)
+        self.load(host, 0)
+        # The rest is the buffers of the journal and the store, and what the allocator caches.
+        host.wait(lambda: self.resident_bytes(host) < (full + empty) // 2, "the memory is back", 300)
+        self.assertGreater(logged, IDLE_JOURNAL_BYTES_MAX)
+        host.wait(lambda: self.journal_bytes(host) <= IDLE_JOURNAL_BYTES_MAX, "the old log is deleted", 300)
+        self.assertEqual([], self.rows(host))
+        host.kill()
+        self.assertEqual([], self.rows(host.start_ready()))
+        self.assertEqual(0, host.status()["state_store"]["rebuilds_total"])
+
+    def test_the_command_erases_active_and_stored_entities(self):
+        host = self.start_host({"shards": 1, "active_entities_max": 2})
+        names = [f"r{number}" for number in range(8)]
+        for name in names:
+            self.assertEqual(204, host.ask("row", name, "put", {"value": name})[0])
+        host.wait(lambda: host.status()["state_store"]["entities"] >= 6, "rows are in the store")
+        for name in names[1:]:
+            self.assertEqual((0, "erased\n", ""), host.shoal("entity", "erase", "row", name))
+            self.assertNotIn(name, self.rows(host))
+        self.assertEqual(404, host.request("DELETE", "/v1/entities/row/r1")[0])
+        self.assertTrue(json.loads(host.get("/v1/entities/row/r1/history")[1])["records"][-1]["erased"])
+        host.kill()
+        self.assertEqual(["r0"], self.rows(host.start_ready()))
+        host.wait(lambda: host.get("/v1/entities/row/r1")[0] == 404, "the row stays erased")
+
+    def test_tombstones_make_a_topic_a_table(self):
+        file = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) / "bootstrap"
+        words = [SHOAL, "dev", "kafka", "--topic", "rows:2", "--bootstrap-file", str(file)]
+        broker = self.enterContext(subprocess.Popen(words, stdout=subprocess.DEVNULL))
+        self.addCleanup(broker.kill)
+        bootstrap = wait_until(lambda: file.exists() and file.read_text().strip(), "the broker starts")
+        changes = [("a", "1"), ("b", "1"), ("a", None), ("b", None), ("b", "2"), ("c", "1"), ("never", None)]
+        records = [(key.encode(), value and json.dumps({"value": value}).encode()) for key, value in changes]
+        topics.produce(bootstrap, "rows", records)
+        source = {"name": "rows", "topics": ["rows"], "type": "row", "message": "put", "start": "earliest"}
+        host = self.start_host(kafka={"bootstrap_servers": bootstrap}, sources=[source])
+        self.assertEqual(0, host.wait_finished(len(records))["dead_letters_total"])
+        self.assertEqual(["b", "c"], self.rows(host))
+        host.kill()
+        self.assertEqual(["b", "c"], self.rows(host.start_ready()))
+        self.assertEqual({"value": "2"}, json.loads(host.get("/v1/entities/row/b")[1])["state"])
+
+
+if __name__ == "__main__":
+    unittest.main()
