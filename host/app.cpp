@@ -108,6 +108,7 @@ class Host {
   bool awaits_table() const;
   sources::ViewOfSharding view_of_sharding() const;
   void open_types();
+  void release_workers();
   Result<void> start_sharding();
   void end_if_downed() const;
   void poll_parts();
@@ -160,6 +161,7 @@ class Host {
   std::unique_ptr<node::ClusterNode> cluster_;  // null on a standalone host, and before the join
   steady_clock::time_point join_due_{};         // then it joins even if modules are still loading
   node::NodeLoad load_;
+  bool has_released_workers_ = false;
   node::FormerMembers former_members_{config_.node.data_dir};
   std::optional<control::ClusterPeers> peers_;  // empty on a standalone host
   std::optional<control::ModuleLoading> loading_;
@@ -216,6 +218,7 @@ Result<void> Host::start() {
   host_control_ = std::make_unique<control::HostControl>(control::HostControl::Options{
       &config_, &control_, lanes_.get(), &types_, sources_.get(), &*watchdog_, &*shedder_, &*dead_letters_,
       stores_.get(), kafka_logs_.get(), &*loading_, sharding_.get(), &crashes_->board()});
+  lanes_->hold_workers();
   lanes_->start();
   loading_->load_configured(config_.modules);
   join_due_ = steady_clock::now() + join_timeout;
@@ -468,6 +471,16 @@ void Host::open_types() {
   if (sources_) sources_->start();
 }
 
+// Workers first start when the host is up, and has opened the types to which they may send.
+void Host::release_workers() {
+  if (has_released_workers_ || !loading_->opens_types() || (cluster_ && !cluster_->view()->is_up())) return;
+  const bool has_types =
+      loading_->has_loaded() && !loading_->awaits_deployed_file() && (!sources_ || sources_->has_tried());
+  if (!has_types && steady_clock::now() < join_due_) return;
+  has_released_workers_ = true;
+  lanes_->release_workers();
+}
+
 Result<void> Host::start_sharding() {
   host_sharding::ShardingThread::Options options{&config_, cluster_.get(), lanes_.get()};
   options.strategies = &*strategies_;
@@ -584,6 +597,7 @@ int Host::wait(const MoveShards& move_shards) {
     poll_parts();
     joined = join();
     if (!joined) return true;
+    release_workers();
     if (move_shards) move_shards(*lanes_, types_);
     return has_left() || (cluster_ && cluster_->is_told_to_leave());
   };

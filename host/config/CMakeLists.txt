@@ -23,6 +23,7 @@ shoal_library(shoal_config
     timestamp.cpp
     toml_text.cpp
     topic_pattern.cpp
+    type_placement.cpp
     type_settings.cpp
     value.cpp
 )

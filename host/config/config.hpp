@@ -132,7 +132,11 @@ struct EntityType {
   std::string role;
   // The shard count of a type without a source. Otherwise the partition count applies.
   std::optional<std::uint32_t> shards;
-  std::string partitioner = "auto";  // maps an entity id to a shard: auto, murmur2, crc32 or fnv1a
+  // The number of entities that always run. The loader derives `shards` and `partitioner` from it.
+  std::optional<std::uint32_t> workers{};
+  bool local = false;                // every host runs all shards of the type for itself
+  std::string id_separator{};        // only the part of an id before it determines the shard; empty for none
+  std::string partitioner = "auto";  // maps an id to a shard: auto, murmur2, crc32, fnv1a, number or worker
   std::string durability = "none";   // none, state or events
   // Whether to refuse or accept an existing journal that was written for different source topics.
   std::string renamed_topics = "refuse";

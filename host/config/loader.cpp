@@ -15,6 +15,7 @@
 #include "host/config/secrets.hpp"
 #include "host/config/suggestion.hpp"
 #include "host/config/toml_text.hpp"
+#include "host/config/type_placement.hpp"
 
 namespace shoal::config {
 namespace {
@@ -326,7 +327,10 @@ Result<Loaded> load_text(std::string_view text, const LoadOptions& options) {
   for (const std::string& assignment : options.sets) overlay_set(root, assignment, reader.problems);
   reader.read_root(std::get<Table>(root.data));
   reader.loaded.config.node.is_name_configured = !reader.uses_host_name;
-  if (reader.problems.empty()) check_consistency(reader.loaded.config, reader.places, reader.problems);
+  if (reader.problems.empty()) {
+    resolve_placement(reader.loaded.config, reader.problems);
+    check_consistency(reader.loaded.config, reader.places, reader.problems);
+  }
   if (!reader.problems.empty()) return all_problems(std::move(reader.problems));
   return std::move(reader.loaded);
 }

@@ -82,6 +82,11 @@ std::string_view topic_or_pattern_problem(std::string_view text) {
   return is_topic_pattern(text) ? topic_pattern_problem(text) : topic_problem(text);
 }
 
+std::string_view id_separator_problem(std::string_view text) {
+  const bool printable = std::ranges::all_of(text, [](char c) { return c >= ' ' && c < 0x7f; });
+  return text.size() > 16 || !printable ? "must be at most 16 printable ASCII characters" : "";
+}
+
 std::string_view entity_id_problem(std::string_view text) {
   return text.empty() || text.size() > 1'024 ? "must be an entity id of 1 to 1024 bytes" : "";
 }

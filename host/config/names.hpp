@@ -24,6 +24,7 @@ std::string_view duration_or_never_problem(std::string_view text);
 
 // Accepts 1 to 1024 bytes.
 std::string_view entity_id_problem(std::string_view text);
+std::string_view id_separator_problem(std::string_view text);
 
 // Applies Kafka's rule: 1 to 249 characters from `[A-Za-z0-9._-]`, but not `.` and not `..`.
 std::string_view topic_problem(std::string_view text);

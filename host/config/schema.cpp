@@ -131,7 +131,7 @@ constexpr std::array<std::string_view, 2> unstable_answers = {"down-all", "wait"
 constexpr std::array<std::string_view, 2> lost_records_answers = {"hold", "continue"};
 constexpr std::array<std::string_view, 2> misplaced_records_answers = {"hold", "refuse"};
 constexpr std::array<std::string_view, 2> crashing_records_answers = {"retry", "refuse"};
-constexpr std::array<std::string_view, 4> partitioners = {"auto", "murmur2", "crc32", "fnv1a"};
+constexpr std::array<std::string_view, 5> partitioners = {"auto", "murmur2", "crc32", "fnv1a", "number"};
 constexpr std::array<std::string_view, 2> renamed_topics_answers = {"refuse", "accept"};
 
 constexpr std::array<std::string_view, 2> journal_logs = {"file", "kafka"};
@@ -488,13 +488,29 @@ constexpr std::array all_keys = {
         .unit = "shards",
         .store = to_type<&EntityType::shards>,
         .doc = "The number of shards of a type without a source. It cannot change for a durable type."},
+    type_integer<&EntityType::workers>(
+        "workers", "", 1, 16'384, "workers",
+        "The number of entities that always run, each in its own shard. 1 makes a cluster singleton."),
+    Key{.section = "types",
+        .name = "local",
+        .kind = Kind::boolean,
+        .literal = "false",
+        .store = to_type<&EntityType::local>,
+        .doc = "Whether each host runs the type for itself, so that its messages never leave the host."},
     Key{.section = "types",
         .name = "partitioner",
         .literal = "\"auto\"",
         .choices = partitioners,
         .store = to_type<&EntityType::partitioner>,
+        .doc = "The function that maps an entity id to a shard. It must match the producers of the type's "
+               "topics."},
+    Key{.section = "types",
+        .name = "id_separator",
+        .literal = "\"\"",
+        .problem = id_separator_problem,
+        .store = to_type<&EntityType::id_separator>,
         .doc =
-            "The hash that maps an entity id to a shard. It must match the producers of the type's topics."},
+            "Only the part of an id before the first separator determines its shard; empty: the whole id."},
     Key{.section = "types",
         .name = "durability",
         .literal = "\"none\"",

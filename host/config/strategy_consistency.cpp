@@ -59,12 +59,15 @@ std::string anchor_problem(const Config& config, const EntityType& type, const E
   if (const std::string cycle = cycle_of(config, type.name); !cycle.empty()) {
     return fmt::format("that forms a cycle ({}): give one of these types another strategy", cycle);
   }
+  if (anchor.local)
+    return fmt::format("{} is a local type, whose shards are on every host: remove the key", anchor.name);
   const bool counts_own = !has_source(config, type.name) && !has_source(config, anchor.name);
   if (counts_own && type.shards && anchor.shards && *type.shards != *anchor.shards) {
     return fmt::format("{} has {} shards and {} has {}: give both the same number", type.name, *type.shards,
                        anchor.name, *anchor.shards);
   }
-  if (type.partitioner != "auto" && anchor.partitioner != "auto" && type.partitioner != anchor.partitioner) {
+  const auto fits_any = [](const EntityType& one) { return one.partitioner == "auto" || one.workers; };
+  if (!fits_any(type) && !fits_any(anchor) && type.partitioner != anchor.partitioner) {
     return fmt::format("{} has the partitioner {} and {} has {}: give both the same one", type.name,
                        type.partitioner, anchor.name, anchor.partitioner);
   }

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "shoal/detail/partitioners.hpp"
+
 namespace shoal::config {
 
 namespace {
@@ -22,6 +24,10 @@ bool has_source(const Config& config, std::string_view type) {
 
 std::uint32_t shards_without_source(const Config& config, std::string_view type) {
   return settings_of(config, type).shards.value_or(shards_default);
+}
+
+std::string shard_function_of(const Config& config, std::string_view type, std::string_view partitioner) {
+  return detail::ShardFunction{partitioner, settings_of(config, type).id_separator}.text();
 }
 
 std::string durability_of(const Config& config, std::string_view type) {

@@ -17,6 +17,8 @@ bool has_source(const Config& config, std::string_view type);
 // The shard count of a type that no source feeds.
 std::uint32_t shards_without_source(const Config& config, std::string_view type);
 
+// Combines the name of the type's partitioner with its `id_separator` (see detail::ShardFunction).
+std::string shard_function_of(const Config& config, std::string_view type, std::string_view partitioner);
 // The value of types.NAME.durability.
 std::string durability_of(const Config& config, std::string_view type);
 bool has_durable_types(const Config& config);

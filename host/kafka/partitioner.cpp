@@ -5,6 +5,8 @@
 #include <algorithm>
 
 #include "shoal/base/assert.hpp"
+#include "shoal/base/bytes.hpp"
+#include "shoal/detail/partitioners.hpp"
 
 namespace shoal::kafka {
 
@@ -19,6 +21,13 @@ std::uint32_t call(shoal_bytes key, std::uint32_t partition_count) {
   return static_cast<std::uint32_t>(
       function(nullptr, key.data, key.size, static_cast<std::int32_t>(partition_count), nullptr, nullptr));
 }
+
+std::uint32_t number_partition_of(shoal_bytes key, std::uint32_t partition_count) {
+  return detail::decimal_remainder(to_view(key), partition_count).value_or(0);
+}
+
+constexpr std::array<Partitioner, 2> numeric_partitioners{
+    {{detail::number_partitioner, number_partition_of}, {detail::worker_partitioner, number_partition_of}}};
 
 }  // namespace
 
@@ -35,6 +44,9 @@ std::uint32_t fnv1a_partition_of(shoal_bytes key, std::uint32_t partition_count)
 }
 
 const Partitioner* find_partitioner(std::string_view name) {
+  for (const Partitioner& numeric : numeric_partitioners) {
+    if (numeric.name == name) return &numeric;
+  }
   const auto found = std::ranges::find(partitioners, name, &Partitioner::name);
   return found == partitioners.end() ? nullptr : &*found;
 }

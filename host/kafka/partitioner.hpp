@@ -28,10 +28,11 @@ struct Partitioner {
   std::uint32_t (*partition_of)(shoal_bytes key, std::uint32_t partition_count);
 };
 
-// All partitioners, in order of preference.
+// The partitioners that can be detected from a topic's keys, in order of preference.
 inline constexpr std::array<Partitioner, 3> partitioners{
     {{"murmur2", partition_of}, {"crc32", crc32_partition_of}, {"fnv1a", fnv1a_partition_of}}};
 
+// Also finds `number` and `worker`, which map a decimal number to its remainder, and any other key to 0.
 // Returns null for an unknown name, which a cluster member with a later Shoal version may use.
 const Partitioner* find_partitioner(std::string_view name);
 // Requires: the name is known.

@@ -88,6 +88,7 @@ shoal_library(shoal_lanes
     entities/unrecovered_entities.cpp
     entities/waiting_turns.cpp
     entities/wakeups.cpp
+    entities/worker.cpp
     eviction/eviction.cpp
     eviction/frequency_sketch.cpp
     eviction/lru_eviction.cpp
@@ -125,6 +126,7 @@ shoal_library(shoal_lanes
     turns/dead_letter_record.cpp
     turns/durable_turn.cpp
     turns/retained.cpp
+    turns/id_format.cpp
     turns/message_effects.cpp
     turns/placement.cpp
     turns/turn.cpp

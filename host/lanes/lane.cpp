@@ -36,6 +36,7 @@ Lane::Lane(Options options) : ctx_(std::move(options)) {}
 Lane::~Lane() { SHOAL_ASSERT(!thread_.joinable()); }
 
 void Lane::connect(const std::vector<Lane*>& lanes) {
+  lanes_ = lanes;
   std::vector<Inbox*> inboxes;
   inboxes.reserve(lanes.size());
   for (Lane* lane : lanes) inboxes.push_back(&lane->ctx_.inbox);
@@ -77,7 +78,9 @@ double Lane::cpu_seconds() const {
 
 bool Lane::run_once() {
   if (was_idle_) sleep();
-  if (is_drained()) {
+  if (step() == LaneStep::runs && is_drained()) begin_end();
+  if (step() != LaneStep::runs) {
+    if (awaits_other_lanes()) return true;
     end();
     enter(LaneStep::ended);
     return false;
@@ -99,6 +102,7 @@ bool Lane::work() {
   outflow_.release();
   worked |= closing_.run();
   if (outflow_.waits_for_producer()) return worked;
+  if (ctx_.shared_state.are_workers_due) due_.start_workers();
   worked |= ready_.run_timers();
   worked |= crashes_.run();
   worked |= ready_.run_ready();
@@ -136,6 +140,7 @@ void Lane::tick() {
     spdlog::warn("lane {}: {} more entities did not stop in time", ctx_.options.index.value, more);
   ctx_.shards.apply_limits();
   due_.run_reminders();
+  due_.start_workers();
   due_.start_remembered();
   tells_.send_again();
   messages_.replies().tick();
@@ -216,7 +221,7 @@ void Lane::open_type(TypePlan plan) {
   LaneType& type = ctx_.shards.add_type(std::move(plan));
   blocking_.open_port(type);
   make_known(type.catalogue_entry());
-  if (ctx_.options.hosts != nullptr) return;
+  if (ctx_.options.hosts != nullptr && !type.plan.policy.is_local) return;
   for (std::uint32_t shard = 0; shard < type.shards.size(); ++shard) {
     if (type.plan.placement->lane_of(ShardId{shard}) == ctx_.options.index)
       open_shard(type.name->number, ShardId{shard});
@@ -230,6 +235,7 @@ void Lane::open_shard(TypeNumber type, ShardId shard, const std::optional<journa
   if (of.plan.policy.durability != Durability::none) return durable_.add(of, shard, decision, state_version);
   Shard& added = ctx_.shards.add(type, shard, nullptr, ctx_.steady_ns());
   if (decision) added.set_decision(stamp_of(decision->number));
+  ctx_.shared_state.are_workers_due = true;
   messages_.take_up_waiting(added);
   ctx_.report({ShardEvent::Kind::opened, type, shard});
 }
@@ -343,7 +349,8 @@ bool Lane::is_drained() {
          (remote_ == nullptr || remote_->is_drained());
 }
 
-void Lane::end() {
+// Ends everything up to the entities of local types, which the other entities may still rely on.
+void Lane::begin_end() {
   durable_.stop_opening();
   enter(LaneStep::commits);
   sources_.commit_last();
@@ -360,7 +367,29 @@ void Lane::end() {
   ctx_.shards.for_each([this](Shard& shard) {
     // Entities of a shard whose log is still being read have no last turns.
     if (!shard.is_open()) durable_.throw_away(shard);
-    shard.stop_all(ctx_.turn, SHOAL_STOP_REASON_SHUTDOWN);
+    if (!shard.is_local()) shard.stop_all(ctx_.turn, SHOAL_STOP_REASON_SHUTDOWN);
+  });
+  stop_blocking();
+  enter(LaneStep::other_lanes);
+}
+
+// A lane with shards of a local type waits until the other shards of all lanes have stopped.
+bool Lane::awaits_other_lanes() {
+  bool has_local_shards = false;
+  ctx_.shards.for_each([&](const Shard& shard) { has_local_shards = has_local_shards || shard.is_local(); });
+  const auto has_stopped = [](const Lane* lane) { return lane->step() >= LaneStep::other_lanes; };
+  if (!has_local_shards || std::ranges::all_of(lanes_, has_stopped)) return false;
+  was_idle_ = false;
+  turn_away();
+  wait(blocked_interval, WakeFor::no_messages);
+  return true;
+}
+
+void Lane::end() {
+  enter(LaneStep::local_turns);
+  ctx_.begin_turns(ctx_.steady_ns());
+  ctx_.shards.for_each([this](Shard& shard) {
+    if (shard.is_local()) shard.stop_all(ctx_.turn, SHOAL_STOP_REASON_SHUTDOWN);
   });
   stop_blocking();
 
@@ -425,6 +454,10 @@ std::string_view text_of(LaneStep step) {
       return "its final offset commits";
     case LaneStep::last_turns:
       return "the last turns of its entities";
+    case LaneStep::other_lanes:
+      return "the last turns on the other lanes";
+    case LaneStep::local_turns:
+      return "the last turns of its entities of local types";
     case LaneStep::outputs:
       return "its shards' logs to close and their outputs to be sent";
     case LaneStep::handles:

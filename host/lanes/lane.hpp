@@ -31,7 +31,16 @@ namespace shoal::lanes {
 
 // The phases of a lane. `runs` is normal operation. The others are the steps of a shutdown, in order, and
 // each of them may take a while.
-enum class LaneStep : std::uint8_t { runs, commits, last_turns, outputs, handles, ended };
+enum class LaneStep : std::uint8_t {
+  runs,
+  commits,
+  last_turns,
+  other_lanes,
+  local_turns,
+  outputs,
+  handles,
+  ended
+};
 
 // Describes what a lane that is shutting down waits for in that step.
 std::string_view text_of(LaneStep step);
@@ -102,9 +111,12 @@ class Lane {
   // --- Commands, which other threads submit as tasks [lane]
   // Sets how long the lane polls for work before it sleeps.
   void set_spin(std::chrono::microseconds spin) { spin_ = spin; }
+  // See LaneGroup::hold_workers.
+  void hold_workers() { due_.hold_workers(); }
+  void release_workers() { due_.release_workers(); }
   // Lets the lane's entities send messages to the type.
   void make_known(const Catalogue::Entry& type);
-  // Makes a type known and, without a cluster, creates this lane's shards of the type.
+  // Makes a type known. Without a cluster, or if the type is local, also creates this lane's shards of it.
   // Requires: the type was not opened before.
   void open_type(TypePlan plan);
   // Sets which module versions run the type's entities. Progress is published under `number`.
@@ -161,6 +173,8 @@ class Lane {
   bool is_drained();
   bool awaits_replies();
   void end_asks();
+  void begin_end();
+  bool awaits_other_lanes();
   void end();
   void stop_blocking();
   void turn_away();
@@ -182,6 +196,7 @@ class Lane {
   DurableShards durable_{ctx_, outflow_, sources_, records_, messages_};
   ClosingShards closing_{ctx_, outflow_, sources_, records_, messages_.replies(), durable_};
 
+  std::vector<Lane*> lanes_;  // all lanes of the host
   std::chrono::microseconds spin_ = ctx_.options.spin;
   bool was_idle_ = false;
   Clock::time_point tick_due_{};

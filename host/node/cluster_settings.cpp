@@ -13,12 +13,18 @@ cluster::Settings cluster_settings(const config::Config& config,
   cluster::Settings settings;
   for (const modules::ModuleInfo& module : modules) {
     for (const std::string& type : module.types) {
+      const config::EntityType& of_type = settings_of(config, type);
+      settings.emplace_back("types." + type + ".local", of_type.local ? "true" : "false");
+      if (of_type.local) continue;
+      settings.emplace_back("types." + type + ".workers",
+                            of_type.workers ? std::to_string(*of_type.workers) : "not set");
+      settings.emplace_back("types." + type + ".id_separator", of_type.id_separator);
       // The shard count of a type with a source is compared only if it is configured, because partition
       // counts are unknown until a broker responds, and members may have different sources.
-      if (!has_source(config, type) || settings_of(config, type).shards)
+      if (!has_source(config, type) || of_type.shards)
         settings.emplace_back("types." + type + ".shards",
                               std::to_string(shards_without_source(config, type)));
-      settings.emplace_back("types." + type + ".partitioner", settings_of(config, type).partitioner);
+      settings.emplace_back("types." + type + ".partitioner", of_type.partitioner);
       settings.emplace_back("types." + type + ".durability", durability_of(config, type));
       settings.emplace_back(fmt::format("the module ABI of type {}", type),
                             modules::describe_abi(module.abi));

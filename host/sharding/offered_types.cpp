@@ -17,7 +17,7 @@ bool OfferedTypes::offer(const lanes::LaneGroup& lanes, sharding::Sharding& shar
     const sharding::TypeNumber number = to_sharding(type->number);
     if (types_.emplace(number, type).first->second != type) continue;
     const auto rollout = type->rollout->current();
-    if (rollout->newest() == nullptr || lanes.is_withdrawn(*type)) continue;
+    if (type->is_local || rollout->newest() == nullptr || lanes.is_withdrawn(*type)) continue;
     wanted.push_back(
         {number, spec_of(*type), role_of_ ? role_of_(type->name) : "", rollout->state_version_max()});
     followed[number] = deployment_of(*rollout);

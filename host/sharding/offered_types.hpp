@@ -25,10 +25,10 @@ class OfferedTypes {
 
   explicit OfferedTypes(RoleOf role_of) : role_of_(std::move(role_of)) {}
 
-  // Offers each type that is open on the lanes (worker threads), unless the host has withdrawn the type
-  // (stopped running it). Entity states are saved in versioned formats, and each offer states the newest
-  // format version that this host's module can read. Returns true if the lanes have opened a type since the
-  // last call.
+  // Offers each type that is open on the lanes (worker threads), unless it is local, or the host has
+  // withdrawn it (stopped running it). Entity states are saved in versioned formats, and each offer states
+  // the newest format version that this host's module can read. Returns true if the lanes have opened a type
+  // since the last call.
   //
   // This function also records, in `sharding.region()`, which deployment (numbered rollout of a module) this
   // host runs for each type. While the cluster has a later deployment, no shard of that type opens here.

@@ -192,6 +192,10 @@ void ShardReconciler::publish_homes() {
     for (const sharding::Home& home : type.homes)
       of_type.push_back(home_for_lanes(home, sharding_.member_list()));
   }
+  for (const auto& type : options_.lanes->types()) {
+    if (type->is_local)
+      homes->types[type->number].assign(type->shard_count, {options_.self.value, 0, true, {}});
+  }
   options_.lanes->follow(std::move(homes));
 }
 

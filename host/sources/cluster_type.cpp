@@ -5,6 +5,7 @@
 
 #include "host/config/type_settings.hpp"
 #include "host/kafka/partitioner.hpp"
+#include "shoal/detail/partitioners.hpp"
 
 namespace shoal::sources {
 
@@ -20,15 +21,17 @@ AgreedSpec agreed_spec(const config::Config& config, const ViewOfSharding& shard
                        const std::string& type) {
   const config::EntityType& settings = settings_of(config, type);
   AgreedSpec spec{settings.shards, settings.partitioner == "auto" ? "" : settings.partitioner};
-  if (!sharding) return spec;
+  if (!sharding || settings.local) return spec;
   const auto view = sharding();
   const sharding::HomeTable::Type* known = find_in_table(*view, type);
   if (known == nullptr) return spec;
   if (!spec.shard_count) spec.shard_count = known->spec.shards;
   // A later version may use a partitioner that this one does not know. This host runs no shards of such a
-  // type.
-  const bool has_partitioner = kafka::find_partitioner(known->spec.partitioner) != nullptr;
-  if (spec.partitioner.empty() && has_partitioner) spec.partitioner = known->spec.partitioner;
+  // type. Neither does it run workers that it has not configured, because it would not start them.
+  const std::string_view partitioner = detail::ShardFunction::parse(known->spec.partitioner).partitioner;
+  const bool adopts =
+      kafka::find_partitioner(partitioner) != nullptr && partitioner != detail::worker_partitioner;
+  if (spec.partitioner.empty() && adopts) spec.partitioner = partitioner;
   return spec;
 }
 

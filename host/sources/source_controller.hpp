@@ -226,6 +226,8 @@ class SourceController {
   void give_to_lanes(const Source& source, const std::vector<lanes::PartitionPlan>& partitions);
   // source_types.cpp
   Result<std::optional<std::uint32_t>> fixed_shard_count(const std::string& type);
+  std::string why_not_for_workers(const Source& source, const std::string& topic,
+                                  std::uint32_t partition_count) const;
   Result<std::uint32_t> shards_for(const Source& source, const PartitionCounts& counts);
   Result<std::shared_ptr<const lanes::OpenType>> require_type(const Source& source,
                                                               std::uint32_t shard_count);
@@ -236,7 +238,7 @@ class SourceController {
   std::string awaited_type(const Source& source) const;
   void start_reading(Source& source);
   // source_watch.cpp
-  static std::string why_hold(const Source& source, const Result<PartitionCounts>& found_count);
+  std::string why_hold(const Source& source, const Result<PartitionCounts>& counts_now) const;
   void watch(Source& source);
   void check_progress(const Source& source) const;
   bool check_topics(Source& source);

@@ -28,9 +28,11 @@ std::string partitions_of(const std::string& topic, std::uint32_t count) {
 }  // namespace
 
 // Whether a topic with `partition_count` partitions can feed `shard_count` shards. A durable type, and any
-// type in a cluster, keeps its shard count when partitions are added to its topics.
+// type in a cluster, keeps its shard count when partitions are added to its topics. Workers need one
+// partition each.
 bool SourceController::takes(const config::Source& source, std::uint32_t partition_count,
                              std::uint32_t shard_count) const {
+  if (settings_of(*options_.config, source.type).workers) return partition_count == shard_count;
   const bool keeps_shards = is_in_cluster() || durability_of(*options_.config, source.type) != "none";
   return partition_count == shard_count || (keeps_shards && partition_count > shard_count);
 }

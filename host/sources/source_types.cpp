@@ -7,6 +7,7 @@
 #include "host/kafka/newest_keys.hpp"
 #include "host/sources/source_controller.hpp"
 #include "host/sources/source_message.hpp"
+#include "shoal/detail/partitioners.hpp"
 
 namespace shoal::sources {
 
@@ -79,6 +80,8 @@ Result<std::vector<kafka::Partitioner>> SourceController::choose_partitioners(co
   // Another member may have registered the type in the meantime.
   if (const AgreedSpec now = agreed_spec(*options_.config, options_.sharding, type); !now.partitioner.empty())
     return std::vector{kafka::partitioner_of(now.partitioner)};
+  const detail::ShardFunction function{{}, settings_of(*options_.config, type).id_separator};
+  for (kafka::PlacedKey& placed : keys) placed.key.resize(function.key_of(placed.key).size());
   auto fitting = kafka::fitting_partitioners(keys);
   if (fitting.empty() && source.config->misplaced_records == "refuse")
     fitting = {kafka::closest_partitioner(keys)};
@@ -165,18 +168,22 @@ Result<std::shared_ptr<const lanes::OpenType>> SourceController::require_type(co
   if (shard_count == 1) ways.resize(1);
   SHOAL_TRY(type, require_generation(name));
   SHOAL_TRYV(options_.lanes->admit_type(*type, shard_count));
+  const detail::ShardFunction function{fitting.front().name,
+                                       settings_of(*options_.config, name).id_separator};
   // With the mutex held, `type_loaded` either changes the rollout before this, or finds the type open.
   const std::lock_guard lock(mutex_);
   auto rollout = unopened_.extract(name);
   if (rollout.empty()) return type_not_loaded(name);
-  return opened_[name] = options_.lanes->open_type(std::move(rollout.mapped()),
-                                                   std::make_shared<lanes::Placement>(shard_count, ways),
-                                                   std::string(fitting.front().name));
+  return opened_[name] = options_.lanes->open_type(
+             std::move(rollout.mapped()),
+             std::make_shared<lanes::Placement>(shard_count, ways, lanes::IdFormat(function)),
+             function.text());
 }
 
 // Returns the shard count if it is already fixed by this host, the cluster or the journal. Returns nullopt if
 // the topics determine it.
 Result<std::optional<std::uint32_t>> SourceController::fixed_shard_count(const std::string& type) {
+  if (const auto workers = settings_of(*options_.config, type).workers) return workers;
   if (const auto opened = opened_.find(type); opened != opened_.end())
     return std::optional(opened->second->shard_count);
   if (is_in_cluster()) {
@@ -191,6 +198,18 @@ Result<std::optional<std::uint32_t>> SourceController::fixed_shard_count(const s
   return found_count.error();
 }
 
+// Returns an empty string unless the source feeds workers, and the topic does not have one partition for
+// each.
+std::string SourceController::why_not_for_workers(const Source& source, const std::string& topic,
+                                                  std::uint32_t partition_count) const {
+  const auto workers = settings_of(*options_.config, source.config->type).workers;
+  if (!workers || partition_count == *workers) return "";
+  return fmt::format(
+      "topic {0} has {1} partitions, but types.{2}.workers is {3}: use a topic with {3} partitions, or "
+      "change that key",
+      topic, partition_count, source.config->type, *workers);
+}
+
 // A topic may have more partitions than a durable type has shards, if partitions were added after the type
 // was created.
 Result<std::uint32_t> SourceController::shards_for(const Source& source, const PartitionCounts& counts) {
@@ -199,6 +218,8 @@ Result<std::uint32_t> SourceController::shards_for(const Source& source, const P
   SHOAL_TRY(fixed, fixed_shard_count(type));
   const std::uint32_t shard_count = fixed.value_or(counts.at(first));
   for (const auto& [topic, count] : counts) {
+    if (std::string why = why_not_for_workers(source, topic, count); !why.empty())
+      return error(ErrorCode::refused, std::move(why));
     if (fixed ? takes(*source.config, count, shard_count) : count == shard_count) continue;
     const std::string has = fmt::format("topic {} has {} partitions, but ", topic, count);
     const std::string others = fmt::format(" has {}", shard_count);

@@ -64,9 +64,11 @@ void SourceController::check_outputs() {
 }
 
 // Returns why the source must be paused, or an empty string if none of its topics has lost partitions.
-std::string SourceController::why_hold(const Source& source, const Result<PartitionCounts>& counts_now) {
+std::string SourceController::why_hold(const Source& source,
+                                       const Result<PartitionCounts>& counts_now) const {
   if (!counts_now) return counts_now.error().message;
   for (const auto& [topic, count] : counts_now.value()) {
+    if (std::string why = why_not_for_workers(source, topic, count); !why.empty()) return why;
     const auto known = source.counts.find(topic);
     if (known == source.counts.end() || count >= known->second) continue;
     return fmt::format(

@@ -72,6 +72,7 @@ shoal_kafka_test(security TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_s
 shoal_kafka_test(silent_broker TIMEOUT 900 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_silent_broker.py)
 shoal_kafka_test(source_topics TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_source_topics.py)
 shoal_kafka_test(topic_faults TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_topic_faults.py)
+shoal_kafka_test(workers TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_workers.py)
 # The same program as against the mock cluster: among others the storm of held and re-assigned partitions.
 shoal_kafka_test(storm TIMEOUT 300
                  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/with_broker.py $<TARGET_FILE:mock_host_kafka_any>)

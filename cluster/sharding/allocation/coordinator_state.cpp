@@ -6,12 +6,20 @@
 #include <set>
 
 #include "cluster/sharding/allocation/least_shards.hpp"
+#include "shoal/detail/partitioners.hpp"
 
 namespace shoal::sharding {
 
 namespace {
 
 constexpr std::size_t listed_max = 20;
+
+// Separators may differ, so that "acme/1" can be co-located with "acme". Workers fit any partitioner.
+bool places_alike(const TypeSpec& one, const TypeSpec& other) {
+  const std::string_view first = detail::ShardFunction::parse(one.partitioner).partitioner;
+  const std::string_view second = detail::ShardFunction::parse(other.partitioner).partitioner;
+  return first == second || first == detail::worker_partitioner || second == detail::worker_partitioner;
+}
 
 std::optional<TypeNumber> number_in(const HomeTable& table, std::string_view name) {
   for (const auto& [number, type] : table.types()) {
@@ -105,7 +113,7 @@ Result<TypeNumber> CoordinatorState::anchor_for(TypeNumber type, const Choice& c
         "type {} cannot be co-located with {}: it has {} shards, not {}; give both the same shard count",
         own.name, other.name, own.shards, other.shards);
   }
-  if (own.partitioner != other.partitioner) {
+  if (!places_alike(own, other)) {
     return error(
         ErrorCode::invalid_argument,
         "type {} cannot be co-located with {}: its partitioner is {}, not {}; give both the same partitioner",

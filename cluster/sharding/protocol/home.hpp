@@ -47,7 +47,7 @@ struct TypeSpec {
   std::string name;
   std::uint32_t shards = 0;
   Durability durability = Durability::none;
-  std::string partitioner;
+  std::string partitioner;  // the text of a detail::ShardFunction
 
   bool has_log() const { return durability != Durability::none; }
   friend bool operator==(const TypeSpec&, const TypeSpec&) = default;

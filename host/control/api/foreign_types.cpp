@@ -8,7 +8,6 @@
 #include <utility>
 #include <vector>
 
-#include "host/kafka/partitioner.hpp"
 #include "host/management/api/types.hpp"
 #include "host/sharding/conversion.hpp"
 
@@ -33,15 +32,12 @@ Result<lanes::Catalogue::Entry> entry_of(const sharding::TypeSpec& spec,
   if (!answer) return answer.error();
   if (answer.value().status != 200) return error(ErrorCode::unavailable, answer.value().body);
   SHOAL_TRY(read, management::read_messages(answer.value().body));
-  const kafka::Partitioner* way = kafka::find_partitioner(spec.partitioner);
-  if (way == nullptr)
-    return error(ErrorCode::refused, "this host does not know partitioner {}", spec.partitioner);
+  SHOAL_TRY(placement, lanes::Placement::of(spec.shards, spec.partitioner));
   std::vector<modules::MessageType> messages;
   messages.reserve(read.size());
   for (const management::MessageInfo& one : read) messages.push_back({one.name, one.codec, one.flags});
   return lanes::Catalogue::Entry{std::make_shared<const modules::KnownType>(spec.name, messages),
-                                 std::make_shared<lanes::Placement>(spec.shards, way->partition_of),
-                                 spec.has_log()};
+                                 std::move(placement), spec.has_log()};
 }
 
 }  // namespace

@@ -29,11 +29,13 @@ using management::Severity;
 
 static_assert(management::body_bytes_max == lanes::body_bytes_max, "the lanes get what management takes");
 
-Result<void> check_entity_id(const std::string& id) {
+Result<void> check_entity_id(const std::string& id, const std::string& type,
+                             const lanes::Placement& placement) {
   if (id.empty() || id.size() > SHOAL_ENTITY_ID_BYTES_MAX) {
     return error(ErrorCode::invalid_argument, "an entity id must have 1 to 1024 bytes, but this one has {}",
                  id.size());
   }
+  if (!placement.accepts(id)) return placement.refusal(type);
   return success();
 }
 
@@ -157,7 +159,7 @@ Check HostControl::check_sharding() const {
   if (!options_.loading->opens_types())
     return check.add(Severity::starting, "this host is waiting for the table of homes");
   for (const auto& type : options_.types->all()) {
-    if (view->table->find(sharding::TypeNumber{type->number.value}) == nullptr)
+    if (!type->is_local && view->table->find(sharding::TypeNumber{type->number.value}) == nullptr)
       return check.add(Severity::starting, fmt::format("type {} has no homes yet", type->name));
   }
   if (const std::size_t coming = awaits_shards ? view->coming() : 0; coming > 0)
@@ -222,7 +224,7 @@ Result<std::shared_ptr<const lanes::OpenType>> HostControl::find_type(const std:
 
 Result<HostControl::Addressed> HostControl::address(const std::string& type, const std::string& id) const {
   SHOAL_TRY(open, find_type(type));
-  SHOAL_TRYV(check_entity_id(id));
+  SHOAL_TRYV(check_entity_id(id, type, *open->placement));
   const ShardId shard = open->placement->home(to_bytes(id));
   return Addressed{std::move(open), shard};
 }
@@ -236,7 +238,7 @@ Result<HostControl::TypedMessage> HostControl::make_message(const management::En
                           : error(ErrorCode::unavailable, learns + ": try again");
   }
   SHOAL_TRYV(shards_.check_runs(message.type));
-  SHOAL_TRYV(check_entity_id(message.id));
+  SHOAL_TRYV(check_entity_id(message.id, message.type, *entry->placement));
   const modules::KnownType& type = *entry->type;
   const modules::MessageType* known = type.find_message(message.message);
   if (known == nullptr) {

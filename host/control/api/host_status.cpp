@@ -21,6 +21,20 @@ management::HealthIssue parked_warning(const management::TypeStatus& type) {
                       type.parked, type.parked == 1 ? "entity" : "entities")};
 }
 
+// Names one of the type's failing workers, if there are any.
+std::optional<management::HealthIssue> worker_warning(const lanes::OpenType& type) {
+  for (const auto& counters : type.counters) {
+    const std::string failure = counters->worker_failure.text();
+    if (failure.empty()) continue;
+    const std::uint64_t failing = type.sum(&lanes::TypeCounters::failing_workers);
+    return management::HealthIssue{
+        "failing_workers",
+        fmt::format("type {}: {}{}: see 'shoal dead-letters'", type.name, failure,
+                    failing > 1 ? fmt::format(", and {} more workers have failed", failing - 1) : "")};
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 management::Status HostControl::status() {
@@ -58,6 +72,7 @@ management::Status HostControl::status() {
     one.blocking = blocking_status(*type);
     status.entities += one.entities;
     if (one.parked > 0) status.warnings.push_back(parked_warning(one));
+    if (auto warning = worker_warning(*type)) status.warnings.push_back(std::move(*warning));
     status.types.push_back(std::move(one));
   }
   if (options_.sources != nullptr) status.sources = options_.sources->status();

@@ -2,13 +2,14 @@
 
 #include <algorithm>
 #include <array>
+#include <iterator>
 #include <map>
 #include <tuple>
 #include <utility>
 
 #include "host/config/type_settings.hpp"
 #include "host/control/api/lane_gathering.hpp"
-#include "host/kafka/partitioner.hpp"
+#include "host/lanes/turns/id_format.hpp"
 #include "host/process/clock.hpp"
 #include "host/sharding/request_queue.hpp"
 #include "host/sources/cluster_type.hpp"
@@ -50,18 +51,22 @@ auto failures_from_zero(const ShardingView& view) {
 }
 
 Result<std::uint32_t> shard_with(const sharding::TypeSpec& type, const std::string& id) {
-  const kafka::Partitioner* way = kafka::find_partitioner(type.partitioner);
-  if (way != nullptr) return way->partition_of(to_bytes(id), type.shards);
+  const lanes::IdFormat ids(detail::ShardFunction::parse(type.partitioner));
+  if (!ids.accepts(id, type.shards)) return ids.refusal(type.name, type.shards);
+  if (const auto shard = detail::shard_of(id, type.shards, type.partitioner)) return *shard;
   return error(ErrorCode::unavailable, "this host does not know partitioner {} of type {}: ask another host",
                type.partitioner, type.name);
 }
 
-// In a cluster, the phases come from the sharding view, and the lanes supply only the entity counts.
-std::vector<ShardHere> with_phases(const ShardingView& view, const std::string& type,
-                                   const std::vector<ShardHere>& on_lanes) {
+// In a cluster, the phases come from the sharding view, and the lanes supply only the entity counts. The view
+// does not have the shards of local types.
+std::vector<ShardHere> with_phases(const ShardingView& view, const config::Config& config,
+                                   const std::string& type, const std::vector<ShardHere>& on_lanes) {
   std::map<std::pair<std::string, std::uint32_t>, std::uint64_t> entities;
   for (const ShardHere& shard : on_lanes) entities[{shard.type, shard.shard}] = shard.entities;
   std::vector<ShardHere> all;
+  std::ranges::copy_if(on_lanes, std::back_inserter(all),
+                       [&config](const ShardHere& shard) { return settings_of(config, shard.type).local; });
   for (const auto& [key, shard] : view.shards) {
     const sharding::HomeTable::Type* of = view.table->find(key.type);
     if (of == nullptr || (!type.empty() && of->spec.name != type)) continue;
@@ -90,6 +95,10 @@ bool ShardDirectory::is_withdrawn(const std::string& type) const {
   return open != nullptr && options_.lanes->is_withdrawn(*open);
 }
 
+bool ShardDirectory::is_local(const std::string& type) const {
+  return settings_of(*options_.config, type).local;
+}
+
 // Clients retry after 503 and give up after 404, so a restart or a rollback must not look like an unknown
 // type.
 Error ShardDirectory::runs_nowhere(const std::string& type, std::string reason) const {
@@ -115,6 +124,10 @@ Error ShardDirectory::why_not_open(const std::string& type) const {
 
 Error ShardDirectory::why_not_in_table(const std::string& type) const {
   if (options_.types->find(type) == nullptr || is_withdrawn(type)) return why_not_open(type);
+  if (is_local(type)) {
+    return error(ErrorCode::not_found,
+                 "type {} is local, so its shards are not allocated: every host runs all of them", type);
+  }
   return error(ErrorCode::unavailable, "the shards of type {} have not been allocated yet: see /healthz",
                type);
 }
@@ -122,6 +135,12 @@ Error ShardDirectory::why_not_in_table(const std::string& type) const {
 // For each shard that no member can run, the coordinator records the reason in `Home::text`.
 Result<void> ShardDirectory::check_runs(const std::string& type) const {
   const auto now = view();
+  if (now && is_local(type) && settings_of(*options_.config, type).workers) {
+    const ShardingView::Member* self = now->find(now->self);
+    if (self == nullptr || self->state == cluster::MemberState::joining)
+      return error(ErrorCode::unavailable, "the workers of type {} start when this host is up: see /healthz",
+                   type);
+  }
   const sharding::HomeTable::Type* of = now ? sources::find_in_table(*now, type) : nullptr;
   if (of == nullptr && is_withdrawn(type)) return why_not_open(type);
   const auto is_hopeless = [](const sharding::Home& home) {
@@ -141,7 +160,7 @@ std::vector<std::shared_ptr<const lanes::OpenType>> ShardDirectory::open_types(
 }
 
 std::uint32_t ShardDirectory::open_here(const lanes::OpenType& type) const {
-  if (!options_.config->cluster.is_on()) return type.shard_count;
+  if (!options_.config->cluster.is_on() || type.is_local) return type.shard_count;
   const auto now = view();
   if (!now) return 0;
   return static_cast<std::uint32_t>(std::ranges::count_if(now->shards, [&](const auto& shard) {
@@ -227,12 +246,13 @@ void ShardDirectory::shards_here(const std::string& type, management::Callback<s
     }
     return found;
   };
-  gather_from_lanes<ShardHere>(*options_.lanes, read,
-                               [now = view(), type, done = std::move(done)](std::vector<ShardHere> all) {
-                                 if (now) all = with_phases(*now, type, all);
-                                 sort_shards(all);
-                                 done(std::move(all));
-                               });
+  gather_from_lanes<ShardHere>(
+      *options_.lanes, read,
+      [now = view(), config = options_.config, type, done = std::move(done)](std::vector<ShardHere> all) {
+        if (now) all = with_phases(*now, *config, type, all);
+        sort_shards(all);
+        done(std::move(all));
+      });
 }
 
 Result<std::vector<management::MessageInfo>> ShardDirectory::messages(const std::string& type) {
@@ -261,7 +281,7 @@ Result<std::vector<management::MemberName>> ShardDirectory::members() {
 Result<std::optional<management::MemberName>> ShardDirectory::other_home(const std::string& type,
                                                                          const std::string& id) {
   using Other = std::optional<management::MemberName>;
-  if (!options_.config->cluster.is_on()) return Other();
+  if (!options_.config->cluster.is_on() || is_local(type)) return Other();
   const auto now = view();
   const sharding::HomeTable::Type* of = now ? sources::find_in_table(*now, type) : nullptr;
   if (of == nullptr) return why_not_in_table(type);

@@ -70,6 +70,7 @@ class ShardDirectory : public management::ShardsApi, public management::Coordina
   // An empty `type` selects all types.
   std::vector<std::shared_ptr<const lanes::OpenType>> open_types(const std::string& type) const;
   bool is_withdrawn(const std::string& type) const;
+  bool is_local(const std::string& type) const;
   Error runs_nowhere(const std::string& type, std::string reason) const;
   Error why_not_in_table(const std::string& type) const;
 

@@ -119,6 +119,7 @@ void TypeRollouts::poll() {
     if (!type.open && type.wanted.old_type && opens_types_ && !has_source(*options_.config, name))
       open(name, type, issues);
   }
+  if (std::exchange(holds_workers_, false)) options_.lanes->release_workers();
   const std::lock_guard lock(mutex_);
   issues_ = std::move(issues);
 }
@@ -137,10 +138,11 @@ void TypeRollouts::open(const std::string& name, Type& type, management::Check& 
   issues.add(management::Severity::unready, type.refusal);
   if (!type.refusal.empty()) return;
   const std::string agreed = sources::agreed_spec(*options_.config, options_.sharding, name).partitioner;
-  const kafka::Partitioner& way =
-      agreed.empty() ? kafka::partitioners.front() : kafka::partitioner_of(agreed);
-  const auto placement = std::make_shared<lanes::Placement>(shard_count_of(loaded), way.partition_of);
-  type.open = options_.lanes->open_type(type.wanted, placement, std::string(way.name));
+  const std::string function = shard_function_of(
+      *options_.config, name, agreed.empty() ? kafka::partitioners.front().name : std::string_view(agreed));
+  if (!std::exchange(holds_workers_, true)) options_.lanes->hold_workers();
+  type.open = options_.lanes->open_type(
+      type.wanted, lanes::Placement::of(shard_count_of(loaded), function).value(), function);
   options_.types->add(type.open);
 }
 
@@ -193,7 +195,10 @@ void TypeRollouts::add_open_type(const Type& type, deployment::Progress& progres
     return;
   }
   shown.switching_shards = lanes.switching_shards;
-  for (const ShardId shard : lanes.finished_shards) shown.finished_shards.push_back(shard.value);
+  // A finished shard of a local type says nothing about the other hosts' shard with the same number.
+  for (const ShardId shard : lanes.finished_shards) {
+    if (!type.open->is_local) shown.finished_shards.push_back(shard.value);
+  }
   progress.stuck_count += lanes.stuck_count;
   for (const lanes::RolloutProgress::Stuck& stuck : lanes.stuck) {
     if (progress.stuck.size() < ModuleOverview::stuck_listed_max)

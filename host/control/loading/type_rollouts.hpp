@@ -81,6 +81,7 @@ class TypeRollouts {
   Options options_;
   std::map<std::string, Type> types_;
   std::set<std::string> admitted_;  // the types that the journal has accepted
+  bool holds_workers_ = false;      // `poll` is opening types
   std::atomic<bool> opens_types_{false};
   mutable std::mutex mutex_;
   management::Check issues_;

@@ -58,10 +58,12 @@ struct LastTurn {
 
 // A turn that moves the entity to the generation (loaded module version) that its id is assigned to.
 struct SwitchTurn {};
+// A turn that only constructs a worker.
+struct StartTurn {};
 
 // An entity of a blocking type runs its turns in a thread pool. An OwnTurn is such a turn that waits for a
 // thread, and that has a cause other than a queued message. A `Retained` here is the reply to an ask.
-using OwnTurn = std::variant<TimerQueue::Due, Retained, OnDescribed, LastTurn, SwitchTurn>;
+using OwnTurn = std::variant<TimerQueue::Due, Retained, OnDescribed, LastTurn, SwitchTurn, StartTurn>;
 
 struct Attachment {
   EntityMode mode = EntityMode::running;

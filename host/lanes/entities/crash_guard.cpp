@@ -79,8 +79,8 @@ DeadLetterReason CrashGuard::screen(Turn& turn) {
   return DeadLetterReason::parked;
 }
 
-bool CrashGuard::has_crashed(const shoal_record& record) const {
-  const std::string_view id = to_view(record.key).substr(0, crash_entity_bytes_max);
+bool CrashGuard::has_crashed(std::string_view entity_id, const shoal_record& record) const {
+  const std::string_view id = entity_id.substr(0, crash_entity_bytes_max);
   return std::ranges::any_of(
       refused_, [&](const Crash& crash) { return crash.entity == id && crash.turn == identify(record); });
 }

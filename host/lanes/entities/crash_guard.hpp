@@ -72,7 +72,8 @@ class CrashGuard {
   bool screens() const { return screens_; }
   // Returns why the turn must not run, or `none`. A crashed Kafka record passes, because its source decides.
   DeadLetterReason screen(Turn& turn);
-  bool has_crashed(const shoal_record& record) const;
+  // `entity_id` identifies the entity that handles the record.
+  bool has_crashed(std::string_view entity_id, const shoal_record& record) const;
   // Empty if the entity is not parked here.
   std::string_view why_parked(std::string_view id) const;
   bool is_parked(std::string_view id) const { return screens_ && !why_parked(id).empty(); }

@@ -23,7 +23,7 @@ DeadLetterReason EntityLife::check_new(Turn& turn, std::string_view id) const {
   }
   if (!context_.placement->admits(to_bytes(id), context_.id)) [[unlikely]] {
     turn.set_error(context_.why_elsewhere(id));
-    return DeadLetterReason::misaligned_key;
+    return context_.placement->accepts(id) ? DeadLetterReason::misaligned_key : DeadLetterReason::key_missing;
   }
   if (context_.guard().is_parked(id)) [[unlikely]] {
     turn.set_error(context_.guard().why_parked(id));
@@ -190,8 +190,10 @@ void EntityLife::reload_later(Turn& turn, Entity& entity) {
 }
 
 void EntityLife::settle_failure(const Turn& turn, Entity& entity) {
-  const auto answer = context_.memory->failed(entity.id(), turn.error(), turn.steady_now_ns() / ns_per_ms,
-                                              turn.abi()->random);
+  const std::int64_t now_ms = turn.steady_now_ns() / ns_per_ms;
+  const auto answer = context_.memory->failed(entity.id(), turn.error(), now_ms, turn.abi()->random);
+  if (Worker* worker = context_.worker(); worker != nullptr && answer.what != OnFailure::park)
+    return back_off(entity, worker->failed(turn.error(), now_ms, turn.abi()->random));
   if (answer.what == OnFailure::restart) return back_off(entity, answer.restart_ms);
   end(entity);
 }
@@ -249,6 +251,8 @@ void EntityLife::end_with_last_turn(Turn& turn, Entity& entity, shoal_stop_reaso
   last_turn(turn, entity, reason);
   if (context_.policy.remembers() && reason == SHOAL_STOP_REASON_STOPPED && context_.is_open())
     context_.journal->entity_stopped(turn, entity.id());
+  if (Worker* worker = context_.worker())
+    return back_off(entity, worker->stopped(turn.steady_now_ns() / ns_per_ms, turn.abi()->random));
   end(entity);
 }
 

@@ -14,6 +14,7 @@ class ConstructorTurn {
       : turn_(options_of(beside)) {
     turn_.begin_batch(beside.abi()->now_ns, beside.steady_now_ns());
     turn_.begin({.phase = SHOAL_PHASE_CONSTRUCT, .shard = context.id, .entity_id = id});
+    turn_.set_shard_count(context.placement->shard_count());
     if (context.journal) durable_.begin(context.journal->reminders());
     turn_.send_to(context.shared_state->outputs, context.journal ? &durable_ : nullptr);
   }

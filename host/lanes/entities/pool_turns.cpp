@@ -50,6 +50,7 @@ TurnResult PoolTurns::start_one(Turn& turn, Entity& entity, OwnTurn own) {
   Attachment& attachment = *entities_.attachment_of(entity);
   if (const auto* due = std::get_if<TimerQueue::Due>(&own))
     return own_turns_.fire(turn, entity, attachment, *due);
+  if (std::holds_alternative<StartTurn>(own)) return start_worker(turn, entity);
   if (auto* reply = std::get_if<Retained>(&own)) {
     start(turn, context_.ref_of(entity), *reply);
     attachment.was_own = true;
@@ -72,6 +73,22 @@ TurnResult PoolTurns::start_one(Turn& turn, Entity& entity, OwnTurn own) {
     context_.begin(turn, context_.start_of(SHOAL_PHASE_STOP, entity));  // in which it may do nothing
     life_.lend_to_pool(turn, entity, std::move(next));
   }
+  return {};
+}
+
+// A message may have constructed the worker meanwhile.
+TurnResult PoolTurns::start_worker(Turn& turn, Entity& unplaced) {
+  if (entities_.is_made(unplaced)) return {};
+  Entity& entity = life_.place(turn, unplaced);
+  context_.begin(turn, context_.start_of(SHOAL_PHASE_RECEIVE, entity));
+  if (const auto reason = life_.check_new(turn, entity.id()); reason != DeadLetterReason::none)
+    return {reason};
+  std::unique_ptr<BlockingTurn> next = context_.blocking->make();
+  next->constructs = true;
+  next->call = [](const modules::EntityType&, void*, const shoal_turn*) {
+    return shoal_status{SHOAL_STATUS_OK};
+  };
+  life_.lend_to_pool(turn, entity, std::move(next));
   return {};
 }
 

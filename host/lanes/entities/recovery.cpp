@@ -107,8 +107,8 @@ void Recovery::check_placement(std::string_view id) {
   if (context_.is_open() || !misplaced_.empty() || context_.placement->admits(to_bytes(id), context_.id))
     return;
   misplaced_ = fmt::format(
-      "this shard holds the state of entity {}, but {}: set types.{}.partitioner to the partitioner that "
-      "placed it, or start with an empty journal, and restart the host",
+      "this shard holds the state of entity {}, but {}: set types.{}.partitioner, id_separator and workers "
+      "to the values that placed it, or start with an empty journal, and restart the host",
       id, context_.why_elsewhere(id), context_.type->name);
 }
 

@@ -102,11 +102,11 @@ template <class Body, class MakeRetained>
       return DeadLetterReason::refused_by_admit;
     }
   }
-  if (record.key.size == 0) {
+  if (record.key.size == 0 && worker() == nullptr) {
     turn.set_error(is_null(record.key) ? "the key is null" : "the key is empty");
     return DeadLetterReason::key_missing;
   }
-  if (record.key.size > SHOAL_ENTITY_ID_BYTES_MAX) {
+  if (record.key.size > SHOAL_ENTITY_ID_BYTES_MAX && worker() == nullptr) {
     turn.set_error(fmt::format("the key has {} bytes, but an entity id has at most 1024", record.key.size));
     return DeadLetterReason::key_too_long;
   }
@@ -121,7 +121,7 @@ template <class Body, class MakeRetained>
 
 TurnResult Shard::run(Turn& turn, const shoal_record& record, const modules::MessageType& message,
                       std::uint64_t hash, Entity* guess, std::uint64_t tag) {
-  const std::string_view id = to_view(record.key);
+  const std::string_view id = id_of(record);
   const WatchedTurn watch = context_.watched(id);
   context_.begin(
       turn,
@@ -143,7 +143,7 @@ TurnResult Shard::refuse(Turn& turn, const shoal_record& record, std::uint64_t t
                          std::string_view why) const {
   context_.begin(turn, {.phase = SHOAL_PHASE_RECEIVE,
                         .shard = context_.id,
-                        .entity_id = to_view(record.key),
+                        .entity_id = id_of(record),
                         .record = &record,
                         .tag = tag});
   turn.set_error(why);

@@ -57,6 +57,11 @@ class Shard {
   // Whether the shard runs no turns, because it has no log and the lease has expired (see TurnLease).
   bool is_suspended() const { return context_.is_suspended(); }
   bool is_closing() const { return entities_.is_closing(); }
+  // Null unless the type has workers.
+  Worker* worker() const { return context_.worker(); }
+  bool is_local() const { return context_.policy.is_local; }
+  // Returns the id of the entity that handles the Kafka record.
+  std::string_view id_of(const shoal_record& record) const { return context_.id_of(record); }
   // Whether the shard may run a message that was routed by this decision (a numbered assignment of the shard
   // to a host by the cluster's coordinator). Only decisions from the shard's current period on this host
   // qualify. A non-durable shard may get newer decisions while it stays on the host.
@@ -126,7 +131,7 @@ class Shard {
     }
   }
 
-  // Runs a Kafka record as a message of the kind `message`. `hash` is the hash_of the record's key, and
+  // Runs a Kafka record as a message of the kind `message`. `hash` is the hash_of the entity's id, and
   // `guess` is null or the result of `prefetch_entity`. The turn's output records get `tag`, which comes back
   // in their delivery reports. If the record becomes a dead letter, `turn.error()` has the details.
   TurnResult run(Turn& turn, const shoal_record& record, const modules::MessageType& message,

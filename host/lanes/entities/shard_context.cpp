@@ -11,8 +11,9 @@
 namespace shoal::lanes {
 
 ShardContext::ShardContext(ShardOptions options, Shard* shard)
-    : ShardOptions(std::move(options)), shard_(shard) {
+    : ShardOptions(std::move(options)), shard_count_(placement->shard_count()), shard_(shard) {
   SHOAL_ASSERT(shared_state != nullptr && memory != nullptr);
+  if (policy.has_workers) worker_ = std::make_unique<Worker>(id, policy.failure);
   if (!journal) volatile_ = std::make_unique<VolatileLedgers>(*this, shared_state->tell_times);
   if (journal) journal->set_module_version(generations().old_type().module_version);
 }
@@ -28,8 +29,9 @@ void ShardContext::direct_outputs(Turn& turn) const {
 }
 
 std::string ShardContext::why_elsewhere(std::string_view entity_id) const {
+  if (!placement->accepts(entity_id)) return placement->refusal(type->name).message;
   const std::string others =
-      kafka::partitioners_with(to_bytes(entity_id), id.value, placement->shard_count());
+      kafka::partitioners_with(placement->key_of(to_bytes(entity_id)), id.value, placement->shard_count());
   return fmt::format("the key belongs to partition {} of {}{}", placement->home(to_bytes(entity_id)).value,
                      placement->shard_count(),
                      others.empty() ? "" : fmt::format(" (by {} it would belong to this one)", others));

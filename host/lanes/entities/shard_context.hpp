@@ -17,6 +17,7 @@
 #include "host/lanes/entities/entity_table.hpp"
 #include "host/lanes/entities/shard_shared_state.hpp"
 #include "host/lanes/entities/type_policy.hpp"
+#include "host/lanes/entities/worker.hpp"
 #include "host/lanes/turns/catalogue.hpp"
 #include "host/lanes/turns/turn.hpp"
 #include "shoal/base/ids.hpp"
@@ -79,8 +80,17 @@ class ShardContext : public ShardOptions {
   bool blocks() const { return blocking != nullptr; }
   // Whether entities may run turns: the shard has recovered from its log, or has no log.
   bool is_open() const { return journal == nullptr || journal->is_open(); }
-  // Whether the shard runs no turns, because it has no log and the lease has expired (see TurnLease).
-  bool is_suspended() const { return shared_state->is_lease_expired && journal == nullptr; }
+  // Whether the shard runs no turns, because it has no log and the lease has expired (see TurnLease). A local
+  // type needs no lease.
+  bool is_suspended() const {
+    return shared_state->is_lease_expired && journal == nullptr && !policy.is_local;
+  }
+  // Null unless the type has workers.
+  Worker* worker() const { return worker_.get(); }
+  // Returns the id of the entity that handles the Kafka record.
+  std::string_view id_of(const shoal_record& record) const {
+    return worker_ == nullptr ? to_view(record.key) : worker_->id();
+  }
   // Whether the shard has so many unacknowledged tells that it runs no timer, reminder or new message.
   bool is_blocked() const { return journal != nullptr && journal->tells().windows().is_blocked(); }
   ShardTells& tells() const { return journal ? journal->tells() : volatile_->tells; }
@@ -100,6 +110,7 @@ class ShardContext : public ShardOptions {
   // Every call into a behaviour starts here.
   [[gnu::always_inline]] void begin(Turn& turn, const TurnStart& start) const {
     turn.begin(start);
+    turn.set_shard_count(shard_count_);
     turn.entity().type = &generations().old_type();  // a placeholder until the entity is known
     if (journal || turn.durable() != nullptr) [[unlikely]]
       direct_outputs(turn);
@@ -142,6 +153,8 @@ class ShardContext : public ShardOptions {
   Error not_active() const;
 
  private:
+  std::uint32_t shard_count_;
+  std::unique_ptr<Worker> worker_;
   Shard* shard_;
   std::unique_ptr<VolatileLedgers> volatile_;  // null if the shard has a journal
   mutable CrashGuard guard_{type_number, id, policy.parked};

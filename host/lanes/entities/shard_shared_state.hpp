@@ -31,6 +31,8 @@ struct ShardSharedState {
   ShardLists lists;
   TellTimes tell_times;
   bool is_congested = false;  // messages for another lane or host are backing up
+  // The lane looks for workers to start without waiting for its next tick, for example as a shard has opened.
+  bool are_workers_due = false;
 
   // While this is true, non-durable shards are suspended (see TurnLease). The two queues hold what has become
   // due or ready in those shards meanwhile.

@@ -33,6 +33,10 @@ using EntityIds = std::set<std::string, std::less<>>;
 // The policy is read-only after the type is opened.
 struct TypePolicy {
   Durability durability = Durability::none;
+  // Each shard has one entity, which always runs (see Worker).
+  bool has_workers = false;
+  // All shards are on this host, and the cluster does not know of them. The type is not durable.
+  bool is_local = false;
   // For a durable type with "remember entities", this is how many entities the host starts per second after a
   // restart. If it is 0, entities are started only by their next message.
   std::uint32_t remembered_starts_a_second = 0;

@@ -114,14 +114,28 @@ std::uint32_t Wakeups::start_remembered(Turn& turn, std::uint32_t count,
 TurnResult Wakeups::start_one_remembered(Turn& turn, std::string_view id) {
   const std::uint64_t hash = hash_of(id);
   if (entities_.find(id, hash) != nullptr || !context_.journal->remembered().has(id, hash)) return {};
+  return start(turn, id, hash);
+}
+
+bool Wakeups::lacks_worker() const {
+  const Worker& worker = *context_.worker();
+  return !worker.is_retired() && entities_.find(worker.id(), worker.hash()) == nullptr;
+}
+
+// Requires: the entity is not in the table.
+TurnResult Wakeups::start(Turn& turn, std::string_view id, std::uint64_t hash) {
   const WatchedTurn watch = context_.watched(id);
   context_.begin(turn, {.phase = SHOAL_PHASE_RECEIVE, .shard = context_.id, .entity_id = id});
   if (life_.check_new(turn, id) != DeadLetterReason::none) return {};  // parked until it is unparked
-  if (snapshots_.is_in_store(nullptr, id, hash)) {
+  if (context_.journal && snapshots_.is_in_store(nullptr, id, hash)) {
     snapshots_.await_state(nullptr, id, hash);  // it starts when its state has arrived
     return {};
   }
-  return make_active(turn, entities_.insert(id, hash));
+  Entity& entity = entities_.insert(id, hash);
+  if (!context_.blocks()) return make_active(turn, entity);
+  entities_.attach(entity).mode = EntityMode::backing_off;
+  waiting_.add_own(entity, StartTurn{});
+  return {};
 }
 
 void Wakeups::states_fetched(Turn& turn, const journal::StatesRead& outcome) {
@@ -155,8 +169,10 @@ TurnResult Wakeups::make_active(Turn& turn, Entity& unplaced) {
   Entity& entity = life_.place(turn, unplaced);
   context_.prepare(turn, entity, entities_.attachment_of(entity));
   if (!life_.construct(turn, entity)) return {DeadLetterReason::construct_failed};
-  if (!life_.load_state(turn, entity)) return {};
-  context_.journal->enter(turn, ShardEntities::slot(entity));
+  if (context_.journal) {
+    if (!life_.load_state(turn, entity)) return {};
+    context_.journal->enter(turn, ShardEntities::slot(entity));
+  }
   if (entities_.attachment_of(entity) != nullptr) waiting_.make_ready(entity);
   return life_.own_ended(turn, entity, SHOAL_STATUS_OK);
 }

@@ -1,7 +1,7 @@
 #pragma once
-// Wakeups activates durable entities without a new message. That happens when a reminder (a durable timer) is
-// due, when the entity is remembered (as in Akka's "remember entities"), or when the entity's state has
-// arrived from the state store.
+// Wakeups activates entities without a new message. That happens when a reminder (a durable timer) is due,
+// when the entity is a worker or is remembered (as in Akka's "remember entities"), or when the entity's state
+// has arrived from the state store.
 //
 // An instance is owned by the shard and used only on the shard's lane (worker thread). It is used only while
 // the shard is open.
@@ -47,6 +47,14 @@ class Wakeups {
   std::uint32_t start_remembered(Turn& turn, std::uint32_t count, const std::function<bool()>& may_go_on,
                                  const std::function<void(const TurnResult&)>& settle);
 
+  // Whether the shard's worker is absent: it neither runs nor waits for its state or the end of its back-off.
+  // Requires: the type has workers.
+  bool lacks_worker() const;
+  // Starts the worker, unless it is parked. Requires: `lacks_worker()`.
+  TurnResult start_worker(Turn& turn) {
+    return start(turn, context_.worker()->id(), context_.worker()->hash());
+  }
+
   // Resumes the entities that were waiting for these states from the store.
   void states_fetched(Turn& turn, const journal::StatesRead& outcome);
 
@@ -54,6 +62,7 @@ class Wakeups {
   TurnResult remind(Turn& turn, Entity* entity, const Reminders::Due& due, std::uint64_t hash);
   shoal_status call_reminder(Turn& turn, Entity& entity, const Reminders::Due& due) const;
   TurnResult start_one_remembered(Turn& turn, std::string_view id);
+  TurnResult start(Turn& turn, std::string_view id, std::uint64_t hash);
   void returned(Turn& turn, Entity& entity, journal::SharedState state);
   TurnResult make_active(Turn& turn, Entity& unplaced);
 

@@ -90,7 +90,7 @@ void LaneGroup::close_shard(const OpenType& type, ShardId shard, std::chrono::mi
   const LaneIndex index = type.placement->lane_of(shard);
   choice_.release(*type.placement, shard);
   // The log of a durable shard knows where its partitions have ended.
-  const bool hands_over = is_in_cluster() && type.durability == Durability::none;
+  const bool hands_over = is_allocated(type) && type.durability == Durability::none;
   lane(index).put([this, key, limit, hands_over, done = std::move(done)](Lane& self) {
     self.close_shard(key.first, key.second, limit, [this, key, hands_over, done](ClosedShard closed) {
       std::string handover;
@@ -116,7 +116,7 @@ bool LaneGroup::open_shard(const OpenType& type, ShardId shard, const ShardOpeni
                    opening.decision ? std::optional(stamp_of(opening.decision->number)) : std::nullopt);
   lane(index).put([type = type.number, shard, decision = opening.decision, version = opening.state_version](
                       Lane& self) { self.open_shard(type, shard, decision, version); });
-  if (is_in_cluster()) away.mapped().sources = shard_sources_.arrive(type.number, shard, opening.handover);
+  if (is_allocated(type)) away.mapped().sources = shard_sources_.arrive(type.number, shard, opening.handover);
   for (SourcePlan& plan : away.mapped().sources) put_source(index, std::move(plan));
   for (Task& task : away.mapped().tasks) lane(index).put(std::move(task));
   return true;
@@ -127,7 +127,7 @@ void LaneGroup::withdraw_type(const OpenType& type) {
     const std::lock_guard lock(mutex_);
     if (!withdrawn_.insert(type.number).second) return;
   }
-  for (std::uint32_t shard = 0; shard < type.shard_count && !is_in_cluster(); ++shard)
+  for (std::uint32_t shard = 0; shard < type.shard_count && !is_allocated(type); ++shard)
     close_shard(type, ShardId{shard}, withdrawal_close_limit, [](const std::string&) {});
   notify_of_type();
 }
@@ -152,7 +152,7 @@ void LaneGroup::restore_type(const OpenType& type) {
     const std::lock_guard lock(mutex_);
     if (withdrawn_.erase(type.number) == 0) return;
   }
-  for (std::uint32_t shard = 0; shard < type.shard_count && !is_in_cluster(); ++shard)
+  for (std::uint32_t shard = 0; shard < type.shard_count && !is_allocated(type); ++shard)
     open_shard(type, ShardId{shard});
   notify_of_type();
 }
@@ -232,9 +232,10 @@ std::shared_ptr<const OpenType> LaneGroup::open_type(modules::Rollout rollout,
                                                      std::string partitioner) {
   const std::shared_ptr<const modules::EntityType> type = rollout.old_type;
   const TypePolicy policy = policy_of_(*type);
-  for (std::uint32_t shard = 0; shard < placement->shard_count() && !is_in_cluster(); ++shard)
-    choice_.take(*placement, ShardId{shard});
   auto opened = std::make_shared<OpenType>();
+  opened->is_local = policy.is_local;
+  for (std::uint32_t shard = 0; shard < placement->shard_count() && !is_allocated(*opened); ++shard)
+    choice_.take(*placement, ShardId{shard});
   opened->number = type->number;
   opened->shard_count = placement->shard_count();
   opened->placement = placement;
@@ -261,7 +262,7 @@ std::shared_ptr<const OpenType> LaneGroup::open_type(modules::Rollout rollout,
   if (receiver_) receiver_->make_known(opened->known());
 
   std::unique_lock lock(mutex_);
-  for (std::uint32_t shard = 0; shard < opened->shard_count && is_in_cluster(); ++shard)
+  for (std::uint32_t shard = 0; shard < opened->shard_count && is_allocated(*opened); ++shard)
     away_[ShardKey(opened->number, ShardId{shard})].has_closed = true;
   types_.push_back(opened);
   lock.unlock();
@@ -288,6 +289,14 @@ void LaneGroup::roll_out(const OpenType& type, modules::Rollout rollout) {
   notify_of_type();
 }
 
+void LaneGroup::hold_workers() {
+  for (const auto& lane : lanes_) lane->put([](Lane& self) { self.hold_workers(); });
+}
+
+void LaneGroup::release_workers() {
+  for (const auto& lane : lanes_) lane->put([](Lane& self) { self.release_workers(); });
+}
+
 std::vector<std::shared_ptr<const OpenType>> LaneGroup::types() const {
   const std::lock_guard lock(mutex_);
   return types_;
@@ -309,7 +318,7 @@ void LaneGroup::follow(const std::shared_ptr<const Homes>& homes) {
   for (const auto& type : types()) {
     const auto found = homes->types.find(type->number);
     // A type that has opened just now may differ from the cluster's. The next homes leave it out.
-    if (found == homes->types.end() || found->second.size() != type->shard_count) continue;
+    if (type->is_local || found == homes->types.end() || found->second.size() != type->shard_count) continue;
     for (std::uint32_t shard = 0; shard < type->shard_count; ++shard) {
       const ShardHome& home = found->second[shard];
       choice_.follow(

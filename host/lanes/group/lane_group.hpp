@@ -71,7 +71,7 @@ class LaneGroup {
   Result<void> admit_type(const modules::EntityType& type, std::uint32_t shard_count) const;
   // Opens an entity type with the module versions in `rollout`, and returns the type's entry. Each shard is
   // assigned to a lane, which creates the shard. In a cluster, each shard waits for `open_shard` instead, and
-  // `partitioner` names the placement's only partitioner.
+  // `partitioner` is the placement's detail::ShardFunction. A local type opens as it does without a cluster.
   // Requires: `admit_type` has succeeded, and no two callers open the same type.
   std::shared_ptr<const OpenType> open_type(modules::Rollout rollout,
                                             const std::shared_ptr<Placement>& placement,
@@ -83,6 +83,11 @@ class LaneGroup {
   // Otherwise, either it keeps a generation of the previous rollout, or all shards of the type have closed.
   // [control]
   void roll_out(const OpenType& type, modules::Rollout rollout);
+  // No worker starts without a message until each `hold_workers` has been followed by a `release_workers`.
+  // The host holds workers while it opens types, because their first turns may send to any of them. [control]
+  void hold_workers();
+  void release_workers();
+
   // `types` returns all types that were opened. The callback `opened` is called, on the thread that made the
   // change, after a type was opened, rolled out, withdrawn or restored.
   std::vector<std::shared_ptr<const OpenType>> types() const;
@@ -160,6 +165,8 @@ class LaneGroup {
     std::vector<Task> tasks;
   };
 
+  // Whether the cluster's coordinator decides where the type's shards are.
+  bool is_allocated(const OpenType& type) const { return is_in_cluster() && !type.is_local; }
   void notify_of_type();
   void put_source(LaneIndex lane, SourcePlan plan);
 

@@ -30,8 +30,9 @@ struct OpenType {
   TypeNumber number;
   std::uint32_t shard_count = 0;
   std::shared_ptr<Placement> placement;  // maps ids to shards
-  std::string partitioner;               // the partitioner's name; always set in a cluster
+  std::string partitioner;               // the text of a detail::ShardFunction; always set in a cluster
   Durability durability = Durability::none;
+  bool is_local = false;  // all shards are on this host, and the cluster does not know of them
   // Which module versions run the type's entities, and how far a switch between versions has progressed.
   std::shared_ptr<TypeRollout> rollout;
   std::vector<std::shared_ptr<TypeCounters>> counters;     // one for each lane (worker thread)

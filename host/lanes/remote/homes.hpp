@@ -51,7 +51,7 @@ struct Homes {
   };
 
   // The homes of each type, indexed by shard. A type is omitted if its local shard count or partitioner
-  // differs from the cluster's.
+  // differs from the cluster's. The shards of a local type are settled on this host, by decision 0.
   std::map<TypeNumber, std::vector<ShardHome>> types;
   std::vector<Member> members;  // all other members that are not removed
   // False if this host is on the side of a network partition that will be downed. Shards whose homes are

@@ -26,6 +26,7 @@ void ClosingShards::close(Shard& shard, std::chrono::milliseconds limit, OnShard
   // All of the shard's senders wait while it moves, so the rest of a batch is left to the next home.
   records_.abandon(shard);
   if (shard.is_durable()) durable_.begin_close(shard);
+  if (Worker* worker = shard.worker()) worker->retire();
   const Clock::time_point now = ctx_.options.clock.now();
   closing_.push_back(
       {&shard, CloseStep::finish, now + limit, now + last_replies_timeout, 0, 0, std::move(done), {}});

@@ -1,6 +1,8 @@
 #include "host/lanes/run/due_turns.hpp"
 
 #include <algorithm>
+#include <string>
+#include <utility>
 
 namespace shoal::lanes {
 
@@ -55,14 +57,41 @@ void DueTurns::start_remembered(const LaneType& type) {
   });
 }
 
+void DueTurns::start_workers() {
+  ctx_.shared_state.are_workers_due = false;
+  if (worker_holds_ > 0 || ctx_.is_draining()) return;
+  for (const LaneType& type : ctx_.shards.types()) {
+    if (!type.plan.policy.has_workers) continue;
+    const Outflow::Turns turns(outflow_);
+    type.for_each_shard([this](Shard& shard) {
+      if (!takes_turns(shard) || !shard.wakeups().lacks_worker() || !outflow_.prepare_own_turn()) return;
+      const MeasuredTurn measured = ctx_.measured(shard);
+      outflow_.messages().settle_own(shard, shard.wakeups().start_worker(ctx_.turn));
+    });
+  }
+}
+
 void DueTurns::passivate_idle() {
   const Outflow::Turns turns(outflow_);
   ctx_.shards.for_each([this](Shard& shard) { shard.passivation().passivate_idle(ctx_.turn); });
   ctx_.shards.shedding().step(ctx_.turn, ctx_.options.clock);
 }
 
+void DueTurns::show_workers(const LaneType& type) const {
+  const std::int64_t now_ms = ctx_.steady_ns() / ns_per_ms;
+  std::uint64_t failing = 0;
+  std::string first;
+  type.for_each_shard([&](const Shard& shard) {
+    std::string text = shard.worker()->failure_text(now_ms);
+    if (!text.empty() && failing++ == 0) first = std::move(text);
+  });
+  type.plan.counters->worker_failure.show(std::move(first));
+  type.plan.counters->failing_workers.store(failing, std::memory_order_relaxed);
+}
+
 void DueTurns::show() const {
   for (const LaneType& type : ctx_.shards.types()) {
+    if (type.plan.counters != nullptr && type.plan.policy.has_workers) show_workers(type);
     if (type.plan.counters == nullptr || type.plan.policy.durability == Durability::none) continue;
     std::uint64_t reminders = 0;
     std::uint64_t remembered = 0;

@@ -1,7 +1,7 @@
 #pragma once
 // DueTurns runs the entity work that is triggered by a lane's periodic tick: reminders (durable timers),
-// starts of remembered entities, and the passivation of idle entities. Each call does a bounded amount of
-// work, and divides the work among the shards so that no shard starves.
+// starts of workers and remembered entities, and the passivation of idle entities. Each call does a bounded
+// amount of work, and divides the work among the shards so that no shard starves.
 //
 // One lane (worker thread) owns and uses the object.
 
@@ -20,20 +20,30 @@ class DueTurns {
   // Starts as many remembered entities as their types' rate limits allow in one tick. An entity that receives
   // a message is started without waiting for this call.
   void start_remembered();
+  // Starts the worker of each open shard that lacks it, unless workers are held.
+  void start_workers();
+  // No worker starts without a message until each `hold_workers` has been followed by a `release_workers`.
+  void hold_workers() { ++worker_holds_; }
+  void release_workers() {
+    --worker_holds_;
+    ctx_.shared_state.are_workers_due = true;
+  }
   // Passivates entities that have been idle for too long, or were chosen under memory pressure.
   void passivate_idle();
-  // Updates the published counts of reminders and of remembered entities.
+  // Updates the published counts of reminders and of remembered entities, and the failures of workers.
   void show() const;
 
  private:
   void start_remembered(const LaneType& type);
   bool takes_turns(const Shard& shard) const {
-    return shard.is_open() && !shard.is_blocked() && !shard.is_paused() &&
-           !ctx_.shards.durable(shard).is_closing;
+    return shard.is_open() && !shard.is_blocked() && !shard.is_paused() && !shard.is_suspended() &&
+           !(shard.is_durable() && ctx_.shards.durable(shard).is_closing);
   }
+  void show_workers(const LaneType& type) const;
 
   LaneContext& ctx_;
   Outflow& outflow_;
+  std::uint32_t worker_holds_ = 0;
   std::map<TypeNumber, std::uint64_t>
       start_credits_;  // this lane's remaining start budget for each type, in fractions of a start
 };

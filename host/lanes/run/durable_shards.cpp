@@ -259,6 +259,7 @@ void DurableShards::open(Shard& shard) {
   ctx_.shards.durable(shard).claims_failed = 0;
   ctx_.shards.durable(shard).is_damaged = false;
   shard.wakeups().find_remembered(ctx_.turn);
+  ctx_.shared_state.are_workers_due = true;
   for (const auto& [id, letter] : shard.journal()->emits().retained_letters())
     outflow_.messages().dead_letters().show(entry_of(letter.record));
   show_closed(shard, -1);

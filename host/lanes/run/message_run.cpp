@@ -290,19 +290,21 @@ void MessageRun::run_flush(const Envelope& flush) {
 // A message that its shard does not take now waits, in order, if the shard may yet open. In a cluster it also
 // waits while the shard closes, and for a table that is as new as its sender's.
 void MessageRun::run_unopened(const Shard* shard, const Envelope& message) {
-  if (remote_ != nullptr) {
-    if (!message.sender().somebody()) return route(message);
+  if (remote_ != nullptr && !message.sender().somebody()) return route(message);
+  const LaneType* type = ctx_.shards.find(message.type());
+  const bool can_move = remote_ != nullptr && (type == nullptr || !type->plan.policy.is_local);
+  if (can_move) {
     if (shard == nullptr || !shard->serves(message.decision()))
       return remote_->is_outdated(message) ? remote_->give_back(message, message.decision()) : wait(message);
   } else if (shard == nullptr) {
-    const bool has_type = ctx_.shards.find(message.type()) != nullptr;
-    return sender_.refuse(message, DeadLetterReason::no_shard,
-                          has_type ? "the entity's shard is not open on this host" : "the type is not open");
+    return sender_.refuse(
+        message, DeadLetterReason::no_shard,
+        type != nullptr ? "the entity's shard is not open on this host" : "the type is not open");
   }
   if (shard->is_suspended() && !shard->is_closing()) return wait(message);
   const ShardTable::Durable* durable = shard->is_durable() ? &ctx_.shards.durable(*shard) : nullptr;
   const bool closes = durable == nullptr || durable->is_closing || durable->is_taken;
-  if (closes && remote_ == nullptr) return sender_.refuse(message, DeadLetterReason::no_shard, why_closing);
+  if (closes && !can_move) return sender_.refuse(message, DeadLetterReason::no_shard, why_closing);
   if (!closes && shard->journal()->is_given_up())
     return sender_.refuse(message, DeadLetterReason::shard_lost, ShardJournal::why_given_up);
   wait(message);

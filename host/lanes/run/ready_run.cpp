@@ -48,6 +48,8 @@ bool ReadyRun::run_timers() {
       continue;
     }
     Shard& shard = ctx_.shards.at(owner);
+    // A worker that keeps itself busy would never let the lane drain.
+    if (shard.worker() != nullptr && ctx_.is_draining()) continue;
     if (shard.is_suspended()) {
       ctx_.shared_state.suspended_timers.push_back(*due);
       continue;

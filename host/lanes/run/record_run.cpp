@@ -61,6 +61,10 @@ void RecordRun::begin_batch(SourceReader& reader, const SourceReader::Batch& bat
   running_ = Running{
       &reader, batch.partition,  batch.records,
       0,       ctx_.steady_ns(), batch.partition->shard->guard().screens() && reader.plan().refuses_crashing};
+  if (const Worker* worker = batch.partition->shard->worker()) {
+    std::fill_n(hashes_.begin(), batch.records.size(), worker->hash());
+    return;
+  }
   for (std::size_t i = 0; i < batch.records.size(); ++i) hashes_[i] = hash_of(to_view(batch.records[i].key));
   batch.partition->shard->sample_keys(batch.records);
 }
@@ -109,7 +113,8 @@ bool RecordRun::run_batch() {
   }
   const std::uint64_t tag = tag_of(partition.origin, partition.ledger.next_ticket().value);
   TurnResult result;
-  if (running_->has_crashing && partition.shard->guard().has_crashed(record)) [[unlikely]] {
+  if (running_->has_crashing && partition.shard->guard().has_crashed(partition.shard->id_of(record), record))
+      [[unlikely]] {
     result = heading.shard->refuse(ctx_.turn, record, tag, DeadLetterReason::crashed, why_crashed);
   } else {
     result = heading.shard->run(ctx_.turn, record, *running_->message, heading.hash, heading.entity, tag);
@@ -175,9 +180,10 @@ std::uint32_t RecordRun::add_dead_letter(SourceReader& reader, LanePartition& pa
   const modules::KnownType& type = partition.shard->generations().known();
   if (const auto framing = framing_error(record.value); framing && reason == DeadLetterReason::undecodable)
     ctx_.turn.set_error(*framing);
-  outflow_.messages().dead_letters().add_record(record, {reader.plan().name, partition.plan.topic},
-                                                {type.name, type.message(reader.plan().message).name}, reason,
-                                                ctx_.turn.error());
+  outflow_.messages().dead_letters().add_record(
+      record, {reader.plan().name, partition.plan.topic},
+      {type.name, type.message(reader.plan().message).name, partition.shard->id_of(record)}, reason,
+      ctx_.turn.error());
   ShardJournal* journal = partition.shard->journal();
   if (journal != nullptr && journal->dead_letters().add(ctx_.turn, record, reason)) return 0;
   const auto output = output_of_letter(partition.plan, record);

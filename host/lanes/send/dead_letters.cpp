@@ -42,7 +42,7 @@ void DeadLetters::add_record(const shoal_record& record, const Origin& origin, c
     DeadLetterEntry entry;
     entry.kind = DeadLetterKind::record;
     entry.type = meant.type;
-    entry.id = to_view(record.key).substr(0, SHOAL_ENTITY_ID_BYTES_MAX);
+    entry.id = meant.id.substr(0, SHOAL_ENTITY_ID_BYTES_MAX);
     entry.message = meant.message;
     entry.body_bytes = record.value.size;
     entry.position = {std::string(origin.topic), record.partition, record.offset};

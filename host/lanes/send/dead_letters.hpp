@@ -45,6 +45,7 @@ class DeadLetters {
   struct Meant {
     std::string_view type;
     std::string_view message;
+    std::string_view id{};  // only for a Kafka record
   };
   struct Origin {
     std::string_view source;

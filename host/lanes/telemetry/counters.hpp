@@ -94,6 +94,9 @@ struct TypeCounters {
   std::atomic<std::uint64_t> reminders{0};      // pending reminders, as of the last tick
   std::atomic<std::uint64_t> reminders_run{0};  // reminders that have run successfully
   std::atomic<std::uint64_t> shards_closed{0};  // durable shards that do not own their logs
+  // The number of workers that have failed recently, and a description of one of them, as of the last tick.
+  std::atomic<std::uint64_t> failing_workers{0};
+  ShownText worker_failure;
 };
 
 // What a durable shard has been waiting for without any progress, and for how many ticks.

@@ -36,6 +36,12 @@ Receipt receipt_of(std::uint32_t flags) {
   }
 }
 
+[[gnu::noinline]] shoal_status refuse_id(Turn& turn, const Catalogue::Entry& entry) {
+  const Error refusal = entry.placement->refusal(entry.type->name);
+  turn.explain_refusal(refusal.message);
+  return refusal.code == ErrorCode::not_found ? SHOAL_STATUS_NOT_FOUND : SHOAL_STATUS_INVALID_ARGUMENT;
+}
+
 // Both return their parts directly. For a variable, GCC first zeroes all bytes with `rep stos`, which is
 // slow.
 EnvelopeParts parts_of(const ReplyAddress& address, const shoal_reply& reply) {
@@ -156,6 +162,8 @@ shoal_status MessageEffects::address(const shoal_turn* abi, const shoal_message*
   if (entry == nullptr) return SHOAL_STATUS_NOT_FOUND;
   const modules::MessageType* known = entry->type->find_message(to_view(message->message));
   if (known == nullptr) return SHOAL_STATUS_NOT_FOUND;
+  if (!entry->placement->accepts(to_view(message->id))) [[unlikely]]
+    return refuse_id(turn, *entry);
   // Nothing between the two entities could change the codec.
   if (known->codec != message->codec && !is_null(message->body)) return SHOAL_STATUS_INVALID_ARGUMENT;
   EnvelopeParts parts =

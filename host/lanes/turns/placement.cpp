@@ -1,15 +1,25 @@
 #include "host/lanes/turns/placement.hpp"
 
 #include <algorithm>
+#include <utility>
 
+#include "host/kafka/partitioner.hpp"
 #include "shoal/base/assert.hpp"
 
 namespace shoal::lanes {
 
-Placement::Placement(std::uint32_t shard_count, std::span<const PartitionOf> ways)
-    : shard_count_(shard_count), stays_(shard_count), left_((1U << ways.size()) - 1) {
+Placement::Placement(std::uint32_t shard_count, std::span<const PartitionOf> ways, IdFormat ids)
+    : shard_count_(shard_count), ids_(std::move(ids)), stays_(shard_count), left_((1U << ways.size()) - 1) {
   SHOAL_ASSERT(shard_count > 0 && !ways.empty() && ways.size() <= ways_max);
   std::ranges::copy(ways, ways_.begin());
+}
+
+Result<std::shared_ptr<Placement>> Placement::of(std::uint32_t shard_count, std::string_view shard_function) {
+  const auto function = detail::ShardFunction::parse(shard_function);
+  const kafka::Partitioner* way = kafka::find_partitioner(function.partitioner);
+  if (way == nullptr)
+    return error(ErrorCode::unavailable, "this host does not know partitioner {}", shard_function);
+  return std::make_shared<Placement>(shard_count, std::span(&way->partition_of, 1), IdFormat(function));
 }
 
 LaneIndex Placement::look_up_lane(ShardId shard, DecisionStamp decision) {

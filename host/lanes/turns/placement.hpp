@@ -19,12 +19,16 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <mutex>
 #include <span>
+#include <string_view>
 #include <vector>
 
 #include "host/lanes/messages/envelope.hpp"
+#include "host/lanes/turns/id_format.hpp"
 #include "shoal/abi/base.h"
+#include "shoal/base/bytes.hpp"
 #include "shoal/base/ids.hpp"
 
 namespace shoal::lanes {
@@ -40,8 +44,11 @@ class Placement {
   static constexpr std::size_t former_lanes_max = 16;
 
   // Requires: `ways` has between one and `ways_max` partitioners, the preferred one first.
-  Placement(std::uint32_t shard_count, std::span<const PartitionOf> ways);
+  Placement(std::uint32_t shard_count, std::span<const PartitionOf> ways, IdFormat ids = {});
   Placement(std::uint32_t shard_count, PartitionOf only) : Placement(shard_count, std::span(&only, 1)) {}
+  // Creates the placement for the text of a detail::ShardFunction. Fails with `unavailable` if its
+  // partitioner is unknown, which a cluster member with a later Shoal version may use.
+  static Result<std::shared_ptr<Placement>> of(std::uint32_t shard_count, std::string_view shard_function);
 
   std::uint32_t shard_count() const { return shard_count_; }
   // Returns the shard that consumes a partition, which is the shard with the same number. Partitions that
@@ -73,6 +80,12 @@ class Placement {
   // Whether only one partitioner is left.
   bool is_settled() const { return is_one_way(left_.load(std::memory_order_relaxed)); }
 
+  // Whether an entity of the type can have this id. The shard of any other id is meaningless.
+  bool accepts(std::string_view id) const { return ids_.accepts(id, shard_count_); }
+  // The error for an id that is not accepted.
+  Error refusal(std::string_view type) const { return ids_.refusal(type, shard_count_); }
+  // Returns the part of the id that determines its shard.
+  shoal_bytes key_of(shoal_bytes id) const { return to_bytes(ids_.key_of(to_view(id))); }
   // Returns the shard in which the id would be placed now.
   ShardId home(shoal_bytes id) const { return home(left_.load(std::memory_order_relaxed), id); }
   // Places the id permanently, and returns its shard.
@@ -85,6 +98,7 @@ class Placement {
   }
   // Whether the id may belong to that shard. If so, the id is placed in that shard permanently.
   bool admits(shoal_bytes id, ShardId shard) {
+    if (!accepts(to_view(id))) return false;
     const std::uint32_t left = left_.load(std::memory_order_relaxed);
     return is_one_way(left) ? home(left, id) == shard : settle(id, shard);
   }
@@ -113,11 +127,12 @@ class Placement {
   // instruction.
   static bool is_one_way(std::uint32_t left) { return (left & (left - 1)) == 0; }
   ShardId home(std::uint32_t left, shoal_bytes id) const {
-    return ShardId{ways_[static_cast<std::size_t>(std::countr_zero(left))](id, shard_count_)};
+    return ShardId{ways_[static_cast<std::size_t>(std::countr_zero(left))](key_of(id), shard_count_)};
   }
   bool settle(shoal_bytes id, ShardId shard);
 
   const std::uint32_t shard_count_;
+  const IdFormat ids_;
   std::vector<std::atomic<std::uint64_t>> stays_;  // a packed Stay for each shard
   std::array<PartitionOf, ways_max> ways_{};
   std::atomic<std::uint32_t> left_;  // one bit per remaining partitioner; never 0

@@ -106,6 +106,8 @@ class Turn {
   void apply(Turn& done);
   // Sets the tag for the records that are emitted from now on.
   void set_tag(std::uint64_t tag) { tag_ = tag; }
+  // Sets the shard count of the entity's type.
+  void set_shard_count(std::uint32_t count) { abi_.shard_count = count; }
   // Sets the buffers for the turn's outputs and for its log data. `durable` is null for a non-durable entity.
   // Both buffers must outlive the turn.
   void send_to(Outputs& outputs, DurableTurn* durable) {
@@ -149,6 +151,11 @@ class Turn {
 
   // Sets the error text when the host itself, rather than the module, refuses a Kafka record.
   void set_error(std::string_view text) { error_ = text; }
+  // Says why an effect was refused. If the module then reports an error, the text is appended to it.
+  void explain_refusal(std::string_view text) {
+    error_ = text;
+    has_explanation_ = true;
+  }
 
   const shoal_turn* abi() const { return &abi_; }
   const Options& options() const { return options_; }
@@ -251,6 +258,7 @@ class Turn {
   bool dead_lettered_ = false;
   bool sent_dead_letter_ = false;
   bool holds_record_ = false;
+  bool has_explanation_ = false;  // `error_` is from `explain_refusal`
   bool has_plain_tells_ = false;
 };
 
@@ -265,6 +273,7 @@ inline void Turn::reset() {
   dead_lettered_ = false;
   sent_dead_letter_ = false;
   holds_record_ = false;
+  has_explanation_ = false;
 }
 
 inline void Turn::begin(const TurnStart& start) {

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <span>
+#include <string>
+#include <utility>
 
 #include "host/lanes/messages/hosts.hpp"
 #include "shoal/base/bytes.hpp"
@@ -37,8 +39,10 @@ shoal_bytes traceparent_of(const shoal_turn* turn, std::string_view of_message) 
 struct TurnEffects {
   static Turn& of(const shoal_turn* turn) { return *static_cast<Turn*>(turn->state); }
 
-  static void set_error(const shoal_turn* turn, shoal_bytes text) {
-    of(turn).error_ = to_view(text).substr(0, error_bytes_max);
+  static void set_error(const shoal_turn* abi, shoal_bytes text) {
+    Turn& turn = of(abi);
+    const std::string explanation = std::exchange(turn.has_explanation_, false) ? ": " + turn.error_ : "";
+    turn.error_.assign(to_view(text).substr(0, error_bytes_max)).append(explanation);
   }
 
   static shoal_status traceparent(const shoal_turn* turn, shoal_bytes* value) {

@@ -215,7 +215,8 @@ inline void describe(Fields& fields, Status& status) {
   fields.add("healthy", status.healthy, "Whether all checks pass, as in /healthz.").gauge("shoal_healthy");
   fields.add("reasons", status.reasons, "The name and the message of each failed check.");
   fields.add("warnings", status.warnings,
-             "Problems that fail no check. The code parked_entities reports a type with parked entities.");
+             "Problems that fail no check. The code parked_entities reports a type with parked entities, "
+             "and failing_workers a type whose workers have failed recently.");
   fields.add("node", status.node, "The name of the host (node.name).");
   fields.add("version", status.version, "The version of Shoal.");
   fields.add("entities", status.entities, "Entities active in memory.");

@@ -104,12 +104,15 @@ class Allocation {
   const std::vector<Shard>& shards() const { return shards_; }
 
   // The shard that contains the entity with this id, according to the type's partitioner. Throws
-  // std::runtime_error if the host is too old to know that partitioner or this function.
+  // std::runtime_error if the type cannot have this id, or if the host is too old to know that partitioner or
+  // this function.
   Shard shard_of(std::string_view entity_id) const {
     std::uint32_t number = 0;
     if (abi_.size < offsetof(shoal_allocation, shard_of) + sizeof(abi_.shard_of) ||
         abi_.shard_of(abi_.state, detail::to_abi(entity_id), &number) != SHOAL_STATUS_OK) {
-      throw std::runtime_error("shard_of: this host does not support the call or the type's partitioner");
+      throw std::runtime_error(
+          "shard_of: the type cannot have this id, or this host does not support the call or the type's "
+          "partitioner");
     }
     return shards_[number];
   }

@@ -40,9 +40,11 @@ struct AllocationView {
   };
 
   std::string type;
-  std::vector<Member> members;          // never empty; oldest first
-  std::vector<Shard> shards;            // indexed by shard number
-  std::string partitioner = "murmur2";  // maps entity ids to shards: murmur2, crc32 or fnv1a
+  std::vector<Member> members;  // never empty; oldest first
+  std::vector<Shard> shards;    // indexed by shard number
+  // Maps entity ids to shards: murmur2, crc32, fnv1a, number or worker. A colon and the type's `id_separator`
+  // may follow.
+  std::string partitioner = "murmur2";
   friend bool operator==(const AllocationView&, const AllocationView&) = default;
 };
 

@@ -42,9 +42,17 @@ class Context {
   Context(const Context&) = delete;
   Context& operator=(const Context&) = delete;
 
-  // The entity's id. In the turn of a Kafka record, this is the record's key.
+  // The entity's id. In the turn of a Kafka record, this is the record's key, unless the entity is a worker.
   std::string_view id() const { return detail::to_view(turn_.entity_id); }
+  // The number of the entity's shard, from 0 to `shards()` - 1. For a worker, this is also its id.
   std::uint32_t shard() const { return turn_.shard; }
+  // The number of shards of the entity's type, which for workers is the number of workers. Throws EffectError
+  // with Status::unsupported if the host is too old to provide it.
+  std::uint32_t shards() const {
+    if (turn_.size < offsetof(shoal_turn, shard_count) + sizeof(turn_.shard_count))
+      throw EffectError(Status::unsupported, "shards()", "upgrade the host");
+    return turn_.shard_count;
+  }
 
   // The wall-clock time, which is constant during a turn.
   std::chrono::sys_time<std::chrono::nanoseconds> now() const {

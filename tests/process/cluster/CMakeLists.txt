@@ -39,3 +39,8 @@ set_tests_properties(process_topics PROPERTIES
   LABELS process TIMEOUT ${timeout}
   ENVIRONMENT "SHOAL_BINARY=$<TARGET_FILE:shoal>;SHOAL_TOPIC_MODULE=$<TARGET_FILE:topic>;\
 SHOAL_DURABLE_MODULE=$<TARGET_FILE:test_module_durable>")
+
+add_test(NAME process_workers COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_workers.py)
+set_tests_properties(process_workers PROPERTIES
+  LABELS process TIMEOUT ${timeout}
+  ENVIRONMENT "SHOAL_BINARY=$<TARGET_FILE:shoal>;SHOAL_TICKER_MODULE=$<TARGET_FILE:test_module_ticker>")

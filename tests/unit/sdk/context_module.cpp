@@ -76,6 +76,7 @@ struct Probe {
     if (message.what == "fail oddly") throw 5;
     if (message.what == "fail for memory") throw std::bad_alloc();
     if (message.what == "say who") ctx.reply(Note{std::string(ctx.id())});
+    if (message.what == "say where") ctx.reply(std::vector{ctx.shard(), ctx.shards()});
     if (message.what == "look around") read_context(ctx);
     if (message.what == "answer") answer(ctx, message.word);
     if (message.what == "emit") emit(ctx, message.word);

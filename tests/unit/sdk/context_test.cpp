@@ -242,6 +242,16 @@ TEST_F(Context, TakesTombstonesOfRecords) {
   EXPECT_EQ(seen(), R"(["tombstone","seen"])");
 }
 
+TEST_F(Context, KnowsWhichWorkerItIs) {
+  EXPECT_EQ(ask("say where").reply->body, "[0,1]");
+  shoal::testkit::Kit workers("probe", {.workers = 4});
+  EXPECT_TRUE(workers.start("3").ok());
+  EXPECT_TRUE(workers.active("3"));
+  EXPECT_EQ(workers.ask("3", "do", text("say where", "")).reply->body, "[3,4]");
+  EXPECT_EQ(workers.record("do", {.value = text("seen", ""), .partition = 2}).entity_id, "2");
+  EXPECT_THROW(workers.start("4"), shoal::testkit::Misuse);
+}
+
 TEST_F(Context, TakesAQuestionWithoutABody) {
   EXPECT_EQ(kit_.ask("one", "empty").reply->body, R"({"text":"empty"})");
   EXPECT_EQ(kit_.ask("one", "empty", "").reply->body, R"({"text":"empty"})");

@@ -194,6 +194,10 @@ typedef struct shoal_turn {
   const shoal_record* record; /* the Kafka record that triggered this turn, or NULL */
   uint32_t shard;
   uint32_t expects_reply; /* 1 if the message is an ask */
+  /* The number of shards of the entity's type. An older host's struct ends before this field: check `size`.
+   */
+  uint32_t shard_count;
+  uint32_t reserved;
 } shoal_turn;
 
 enum {

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
 
 namespace shoal::detail {
@@ -45,13 +46,61 @@ inline std::uint32_t fnv1a_magnitude(std::string_view key) {
   return (hash >> 31) != 0 ? 0U - hash : hash;
 }
 
-// Returns std::nullopt for an unknown partitioner.
+// The remainder of a decimal number of any length, or std::nullopt if `digits` is not one.
+// Requires: `divisor` > 0.
+inline std::optional<std::uint32_t> decimal_remainder(std::string_view digits, std::uint32_t divisor) {
+  if (digits.empty()) return std::nullopt;
+  std::uint64_t remainder = 0;
+  for (const char digit : digits) {
+    if (digit < '0' || digit > '9') return std::nullopt;
+    remainder = (remainder * 10 + static_cast<std::uint64_t>(digit - '0')) % divisor;
+  }
+  return static_cast<std::uint32_t>(remainder);
+}
+
+// The number of the worker with this id, or std::nullopt if there is none. An id has no leading zeros.
+// Requires: `worker_count` > 0.
+inline std::optional<std::uint32_t> worker_number(std::string_view id, std::uint32_t worker_count) {
+  const auto number = decimal_remainder(id, worker_count);
+  return number && id == std::to_string(*number) ? number : std::nullopt;
+}
+
+inline constexpr std::string_view number_partitioner = "number";
+// The partitioner of a type with workers. It is implied by the key `workers`, and cannot be configured.
+inline constexpr std::string_view worker_partitioner = "worker";
+
+// How a type maps ids to shards. Hosts exchange it as the text PARTITIONER or PARTITIONER:SEPARATOR, so that
+// a host that predates separators sees an unknown partitioner, and never misroutes a message.
+struct ShardFunction {
+  static ShardFunction parse(std::string_view text) {
+    const std::size_t colon = text.find(':');
+    return {text.substr(0, colon), colon == std::string_view::npos ? "" : text.substr(colon + 1)};
+  }
+  std::string text() const {
+    std::string made(partitioner);
+    if (!separator.empty()) made.append(":").append(separator);
+    return made;
+  }
+  // The part of the id that determines its shard.
+  std::string_view key_of(std::string_view id) const {
+    return separator.empty() ? id : id.substr(0, id.find(separator));
+  }
+
+  std::string_view partitioner;
+  std::string_view separator;  // empty if the whole id counts
+};
+
+// Returns std::nullopt for an unknown partitioner, or an id that the partitioner rejects.
 // Requires: `shard_count` > 0.
 inline std::optional<std::uint32_t> shard_of(std::string_view id, std::uint32_t shard_count,
-                                             std::string_view partitioner) {
-  if (partitioner == "murmur2") return (murmur2(id) & 0x7fffffffU) % shard_count;
-  if (partitioner == "crc32") return crc32_ieee(id) % shard_count;
-  if (partitioner == "fnv1a") return fnv1a_magnitude(id) % shard_count;
+                                             std::string_view shard_function) {
+  const ShardFunction function = ShardFunction::parse(shard_function);
+  const std::string_view key = function.key_of(id);
+  if (function.partitioner == "murmur2") return (murmur2(key) & 0x7fffffffU) % shard_count;
+  if (function.partitioner == "crc32") return crc32_ieee(key) % shard_count;
+  if (function.partitioner == "fnv1a") return fnv1a_magnitude(key) % shard_count;
+  if (function.partitioner == number_partitioner) return decimal_remainder(key, shard_count);
+  if (function.partitioner == worker_partitioner) return worker_number(key, shard_count);
   return std::nullopt;
 }
 

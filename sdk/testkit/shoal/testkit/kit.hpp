@@ -37,9 +37,11 @@ struct KitOptions {
   Timestamp now{std::chrono::seconds{1'700'000'000}};  // 2023-11-14T22:13:20Z
   std::uint64_t seed = 1;                              // seeds ctx.random()
   const shoal_module* module = nullptr;                // default: the module linked into this program
+  // The value of `types.NAME.workers`. By default, the type has no workers, and one shard.
+  std::optional<std::uint32_t> workers = {};
 };
 
-// A Kafka record. Its key is the entity id.
+// A Kafka record. Its key is the entity id; if the type has workers, its partition is.
 struct RecordInput {
   std::optional<std::string> key = {};
   std::optional<std::string> value = {};
@@ -76,6 +78,11 @@ class Kit {
 
   // Shuts the module down. Aborts the program if the module leaked memory from the host's allocator.
   ~Kit();
+
+  // Activates an entity without a message, as a host starts a worker, and returns its constructor's turn. The
+  // kit never starts or restarts a worker by itself.
+  // Requires: the entity is not active.
+  Turn start(std::string_view id);
 
   // Delivers the named message as a record, a tell or an ask, activating the entity if necessary.
   Turn record(std::string_view message, RecordInput input);
@@ -159,6 +166,9 @@ class Kit {
 
   Turn deliver(const std::string& id, const Delivery& delivery);
   Turn receive(const std::string& id, const Delivery& delivery);
+  std::string id_of(const RecordInput& input) const {
+    return workers_ ? std::to_string(input.partition) : input.key.value_or("");
+  }
   std::optional<Turn> refusal_of(const RecordInput& input, const Delivery& delivery);
   Turn run(Incarnation& entity, TurnStart start, const Call& call, const Delivery* delivery);
   std::optional<Turn> activate(const std::string& id, const Delivery* delivery);
@@ -181,6 +191,7 @@ class Kit {
   std::shared_ptr<SharedHost> shared_;
   TableView type_config_;
   std::optional<std::vector<std::string>> sinks_;
+  std::optional<std::uint32_t> workers_;
   const shoal_entity_type* type_;
   void* type_instance_ = nullptr;
   std::int64_t now_ns_;

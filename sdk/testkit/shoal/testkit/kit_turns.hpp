@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cstdint>
 
+#include "shoal/detail/partitioners.hpp"
 #include "shoal/detail/schema_framing.hpp"
 #include "shoal/testkit/kit.hpp"
 
@@ -18,10 +19,12 @@ inline Kit::Kit(std::shared_ptr<SharedHost> shared, std::string_view type, const
     : shared_(std::move(shared)),
       type_config_(options.config),
       sinks_(options.sinks),
+      workers_(options.workers),
       type_(&shared_->module.type(type)),
       type_instance_(shared_->module.instance()),
       now_ns_(options.now.time_since_epoch().count() * 1'000'000),
       random_state_(options.seed) {
+  require(workers_ != 0U, "a type needs at least one worker");
   if (type_->configure != nullptr) {
     StringWriter error(4096);
     const shoal_status status =
@@ -53,7 +56,14 @@ inline std::uint64_t Kit::next_random() {
 }
 
 inline TurnStart Kit::start_of(shoal_phase phase, const std::string& id) {
-  return {phase, id, now_ns_, next_random(), std::nullopt, std::nullopt};
+  TurnStart made{phase, id, now_ns_, next_random(), std::nullopt, std::nullopt};
+  if (!workers_) return made;
+  const auto number = detail::worker_number(id, *workers_);
+  require(number.has_value(), "type '" + std::string(type_->name) + "' has no worker '" + id +
+                                  "'; its ids are 0 to " + std::to_string(*workers_ - 1));
+  made.shard = *number;
+  made.shard_count = *workers_;
+  return made;
 }
 
 inline TurnEnvironment Kit::environment_of(Incarnation* entity) {
@@ -314,6 +324,14 @@ inline Turn Kit::last_turn(const std::string& id, StopReason reason) {
   return turn;
 }
 
+inline Turn Kit::start(std::string_view id) {
+  require(!active(id), "start: entity '" + std::string(id) + "' is already active");
+  Turn constructed;
+  constructed.phase = SHOAL_PHASE_CONSTRUCT;
+  constructed.entity_id = id;
+  return activate(constructed.entity_id, nullptr).value_or(constructed);
+}
+
 inline Turn Kit::tell(std::string_view id, std::string_view message, Body body) {
   require(!id.empty() && id.size() <= SHOAL_ENTITY_ID_BYTES_MAX, "an entity id must be 1 to 1024 bytes long");
   Delivery delivery;
@@ -335,7 +353,7 @@ inline Turn Kit::ask(std::string_view id, std::string_view message, Body body) {
 // Applies the module's `admit` hook and then the host's own rules. Returns a turn if the record is rejected.
 inline std::optional<Turn> Kit::refusal_of(const RecordInput& input, const Delivery& delivery) {
   Turn refused;
-  refused.entity_id = input.key.value_or("");
+  refused.entity_id = id_of(input);
   refused.status = Status::dead_letter;
   if (type_->admit != nullptr) {
     TurnEnvironment none;
@@ -349,7 +367,7 @@ inline std::optional<Turn> Kit::refusal_of(const RecordInput& input, const Deliv
     if (status != SHOAL_STATUS_OK) return refused;
     refused.status = Status::dead_letter;
   }
-  const std::size_t id_bytes = input.key.value_or("").size();
+  const std::size_t id_bytes = refused.entity_id.size();
   const bool accepts_null =
       (type_->messages[delivery.message_index].flags & SHOAL_MESSAGE_TYPE_ACCEPTS_NULL) != 0;
   if (id_bytes == 0) {
@@ -378,7 +396,7 @@ inline Turn Kit::record(std::string_view message, RecordInput input) {
   delivery.timestamp_ms = input.timestamp.value_or(now()).time_since_epoch().count();
   delivery.headers = input.headers;
   if (auto refused = refusal_of(input, delivery)) return *refused;
-  return deliver(*input.key, delivery);
+  return deliver(id_of(input), delivery);
 }
 
 inline std::optional<ReplyData> Kit::reply_to(const Turn& ask) const {

@@ -35,6 +35,8 @@ struct PipelineOptions {
   Timestamp now = KitOptions{}.now;
   std::uint64_t seed = 1;
   const shoal_module* module = nullptr;
+  // The number of workers, by type name. `kit(type).start(id)` starts a worker.
+  std::map<std::string, std::uint32_t> workers = {};
 };
 
 // Everything that one call of a Pipeline caused.
@@ -63,9 +65,11 @@ class Pipeline {
   explicit Pipeline(const PipelineOptions& options = {})
       : shared_(std::make_shared<SharedHost>(options.module, options.module_config)) {
     for (const auto& [type, config] : options.configs) shared_->module.type(type);
+    for (const auto& [type, count] : options.workers) shared_->module.type(type);
     for (const shoal_entity_type& type : shared_->module.types()) {
       KitOptions own{.sinks = options.sinks, .now = options.now, .seed = options.seed + kits_.size()};
       if (options.configs.contains(type.name)) own.config = options.configs.at(type.name);
+      if (options.workers.contains(type.name)) own.workers = options.workers.at(type.name);
       kits_.emplace(type.name, std::unique_ptr<Kit>(new Kit(shared_, type.name, own)));
     }
     require(!kits_.empty(), "the module has no entity types");

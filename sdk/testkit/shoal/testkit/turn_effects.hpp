@@ -361,6 +361,8 @@ inline TurnRecorder::TurnRecorder(TurnStart start, const TurnEnvironment& enviro
   abi_.now_ns = start.now_ns;
   abi_.random = start.random;
   abi_.expects_reply = start.ask_number ? 1 : 0;
+  abi_.shard = start.shard;
+  abi_.shard_count = start.shard_count;
 }
 
 }  // namespace shoal::testkit

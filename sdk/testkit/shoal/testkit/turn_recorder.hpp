@@ -55,6 +55,8 @@ struct TurnStart {
   std::uint64_t random = 0;
   std::optional<std::string> traceparent;
   std::optional<std::uint64_t> ask_number;
+  std::uint32_t shard = 0;
+  std::uint32_t shard_count = 1;
 };
 
 // The callbacks through which a turn reaches its Kit.

@@ -13,6 +13,7 @@ shoal_test(test_unit_host_config LABEL unit
     strategy_consistency_test.cpp
     suggestion_test.cpp
     toml_text_test.cpp
+    type_placement_test.cpp
   LINKS shoal_config
 )
 target_compile_definitions(test_unit_host_config PRIVATE

@@ -87,11 +87,14 @@ TEST(Reference, WithItsExamplesHasEveryKeyWithItsDefault) {
 TEST(Reference, WithItsExamplesLoads) {
   const auto file =
       std::filesystem::path{testing::TempDir()} / ("shoal_reference_" + std::to_string(::getpid()) + ".toml");
-  std::ofstream(file) << with_examples(reference_text());
   LoadOptions options = options_for(file);
   options.sets = {"kafka.bootstrap_servers=127.0.0.1:9092"};
-  const auto loaded = load(options);
-  EXPECT_TRUE(loaded) << loaded.error().message;
+  // These two groups of examples exclude each other.
+  for (const char* omitted : {"\nworkers = .*", "\n(shards|active_entities_max) = .*"}) {
+    std::ofstream(file) << std::regex_replace(with_examples(reference_text()), std::regex(omitted), "");
+    const auto loaded = load(options);
+    EXPECT_TRUE(loaded) << loaded.error().message;
+  }
   std::filesystem::remove(file);
 }
 

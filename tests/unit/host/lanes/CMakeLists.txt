@@ -48,6 +48,7 @@ shoal_test(unit_host_lanes LABEL unit PARTS 24
     entities/unrecovered_entities_test.cpp
     entities/waiting_turns_test.cpp
     entities/wakeups_test.cpp
+    entities/worker_test.cpp
     eviction/eviction_test.cpp
     eviction/frequency_sketch_test.cpp
     eviction/idle_census_test.cpp
@@ -119,6 +120,7 @@ shoal_test(unit_host_lanes LABEL unit PARTS 24
     stored_test.cpp
     tell_test.cpp
     waiting_test.cpp
+    workers_test.cpp
     entities/shedding_test.cpp
     messages/inbox_test.cpp
     telemetry/dead_letter_log_test.cpp
@@ -127,7 +129,7 @@ shoal_test(unit_host_lanes LABEL unit PARTS 24
 # Entities whose turns may block; what they have in common with others is tested by the same sources.
 shoal_test(unit_host_lanes_blocking LABEL unit
            THREADED blocking_test.cpp close_shard_test.cpp entity_life_test.cpp messages_test.cpp
-                    receipt_test.cpp
+                    receipt_test.cpp workers_test.cpp
            LINKS shoal_lanes shoal_module_fixtures)
 target_compile_definitions(unit_host_lanes_blocking PRIVATE SCRIPT_TYPE="blocking")
 shoal_test(unit_host_lanes_replacement LABEL unit THREADED replacement_test.cpp

@@ -48,7 +48,7 @@ TEST_F(DeadLettersTest, ARecordIsKnownByItsPlace) {
   record.value = to_bytes(std::string_view("secret"));
   record.partition = 3;
   record.offset = 17;
-  letters_.add_record(record, {"flights", "flights-2013"}, {"aircraft", "flight"},
+  letters_.add_record(record, {"flights", "flights-2013"}, {"aircraft", "flight", to_view(record.key)},
                       DeadLetterReason::undecodable, "field 'dep': expected a number");
   const DeadLetterEntry entry = last();
   EXPECT_EQ(entry.kind, DeadLetterKind::record);
