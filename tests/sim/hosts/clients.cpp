@@ -251,6 +251,7 @@ void Clients::check_pipelines(std::size_t node) {
 
 void Clients::check_in_quiet() {
   if (!wait_until_it_lasts([this] { return hosts_.disorder_of_shards(); })) return;
+  if (hosts_.plan().has_workers) hosts_.check_workers();
   const std::size_t node = hosts_.serving().front();
   if (hosts_.pipelines() != nullptr) return check_pipelines(node);
   // A late "close" may follow an "open".

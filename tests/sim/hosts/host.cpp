@@ -20,6 +20,7 @@ struct LoadedModules {
   LoadedModules() {
     SHOAL_ASSERT(registry.load(tests::test_module("diary"), {}, {}).has_value());
     SHOAL_ASSERT(registry.load(tests::test_module("script"), {}, {}).has_value());
+    SHOAL_ASSERT(registry.load(tests::test_module("ticker"), {}, {}).has_value());
   }
   tests::TestDirectory directory;
   modules::Registry registry{modules::Registry::Options{
@@ -34,7 +35,12 @@ const modules::Registry& loaded_modules() {
 lanes::TypePolicy policy_of(const modules::EntityType& type) {
   lanes::TypePolicy policy;
   policy.requests.window_ms = pipelines::unlimited_ms;
-  if (type.find_message(modules::message_number("bye")) != nullptr) {
+  if (const WorkerType* workers = find_worker_type(type.name)) {
+    policy.has_workers = true;
+    policy.durability = workers->durability;
+    policy.is_local = workers->is_local;
+    policy.failure.backoff_max_ms = policy.failure.backoff_min_ms;
+  } else if (type.find_message(modules::message_number("bye")) != nullptr) {
     policy.stop_message = modules::message_number("bye");
     policy.stop_timeout = milliseconds(200);
   } else if (type.name != type_names[0]) {
@@ -50,6 +56,9 @@ Replacements::Types types_of(const Plan& plan) {
   Replacements::Types types;
   for (std::size_t type = 0; type < plan.type_count(); ++type)
     types.push_back(loaded.find_type(type_names[type]));
+  for (const WorkerType& type : worker_types) {
+    if (plan.has_workers) types.push_back(loaded_modules().find_type(type.name));
+  }
   return types;
 }
 
@@ -69,12 +78,13 @@ class Host::Sink final : public kafka::RecordSender {
     if (around.plan.trace != nullptr)
       around.trace(host_.node_, std::string(to_view(key)) + " emits " + record.value.substr(0, 2'000));
     around.world.trace(std::hash<std::string>{}(record.value));
+    reports.push_back({tag, true, false, static_cast<std::uint32_t>(key.size + value.size), ""});
+    if (around.workers.emitted(host_.uid_, to_view(key), record)) return {};
     if (around.pipelines != nullptr) {
       around.pipelines->oracle().sunk(record);
     } else {
       around.oracle.emitted(host_.uid_, to_view(key), record);
     }
-    reports.push_back({tag, true, false, static_cast<std::uint32_t>(key.size + value.size), ""});
     return {};
   }
 
@@ -99,6 +109,8 @@ Host::Host(SharedState& around, std::size_t node)
   });
   make_reconciler();
   for (std::uint32_t type = 0; type < around.plan.type_count(); ++type) open_type(type);
+  for (std::size_t type = 0; around.plan.has_workers && type < worker_types.size(); ++type)
+    open_worker_type(around.plan.type_count() + type);
 }
 
 Host::~Host() {
@@ -192,6 +204,14 @@ void Host::open_type(std::uint32_t type) {
   group_->open_source(*types_.back(), source);
 }
 
+void Host::open_worker_type(std::size_t type) {
+  const Replacements* replacements = around_.replacements;
+  const std::string partitioner(detail::worker_partitioner);
+  types_.push_back(group_->open_type(replacements != nullptr ? replacements->rollout_of(type)
+                                                             : modules::Rollout{types_of(around_.plan)[type]},
+                                     lanes::Placement::of(worker_count, partitioner).value(), partitioner));
+}
+
 void Host::on_lane_event(std::uint32_t lane, const lanes::ShardEvent& event) {
   const lanes::Shard& shard = *group_->lane(LaneIndex{lane}).find_shard(event.type, event.shard);
   const std::string name = shard.type().name + "/" + std::to_string(event.shard.value);
@@ -200,6 +220,10 @@ void Host::on_lane_event(std::uint32_t lane, const lanes::ShardEvent& event) {
     std::uint32_t& last_lane = last_lanes_.try_emplace({event.type, event.shard}, lane).first->second;
     if (std::exchange(last_lane, lane) != lane) ++around_.lane_changes;
     if (!shard.is_open()) around_.oracle.breach(name + " is reported open before its log is read");
+    const bool has_moved =
+        !around_.opened_shards.emplace(event.type, event.shard).second && !shard.is_local();
+    if (around_.plan.bug == HostsBug::worker_not_restarted && has_moved && shard.worker() != nullptr)
+      shard.worker()->retire();
   } else if (event.kind == lanes::ShardEvent::Kind::taken) {
     around_.trace(node_, "has lost " + name);
   }
@@ -265,7 +289,7 @@ void Host::stall(Part part, std::int64_t length_ms) {
 
 void Host::burden_first_lane() {
   for (std::size_t type = 0; type < types_.size(); ++type) {
-    for (std::uint32_t shard = 0; shard < shard_count; ++shard) {
+    for (std::uint32_t shard = 0; shard < types_[type]->shard_count; ++shard) {
       if (has_on_lane(0, type, shard)) (*types_[type]->loads)[shard].work_ns += 10'000 * lanes::ns_per_ms;
     }
   }

@@ -10,6 +10,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <utility>
@@ -19,13 +20,14 @@
 #include "host/sharding/shard_reconciler.hpp"
 #include "tests/sim/hosts/host_logs.hpp"
 #include "tests/sim/hosts/watched_topics.hpp"
+#include "tests/sim/hosts/worker_oracle.hpp"
 #include "tests/sim/pipelines/pipelines.hpp"
 #include "tests/sim/pipelines/replacements.hpp"
 #include "tests/sim/world.hpp"
 
 namespace shoal::sim::hosts {
 
-// The types of a run, as their modules give them.
+// The types of a run, as their modules give them. The types with workers come last.
 Replacements::Types types_of(const Plan& plan);
 
 // What the hosts of a run share. It outlives them.
@@ -41,6 +43,8 @@ struct SharedState {
   pipelines::Pipelines* pipelines = nullptr;  // where the plan has them
   bool was_blocked = false;                   // a shard, by its unacknowledged tells
   Replacements* replacements = nullptr;       // where the plan has them
+  WorkerOracle workers{oracle};
+  std::set<lanes::ShardKey> opened_shards{};  // on any host
 
   void trace(std::size_t node, const std::string& what) const;
 };
@@ -101,6 +105,7 @@ class Host {
   std::unique_ptr<lanes::Lane> make_lane(std::uint32_t index, const std::shared_ptr<lanes::Hosts>& hosts);
   void make_reconciler();
   void open_type(std::uint32_t type);
+  void open_worker_type(std::size_t type);
   void on_lane_event(std::uint32_t lane, const lanes::ShardEvent& event);
   void on_lane_event(const lanes::Issue& issue);
   void step_reconciler(std::span<const cluster::MemberEvent> events);

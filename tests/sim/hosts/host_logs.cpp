@@ -6,15 +6,26 @@
 #include "host/sharding/coordinator_log.hpp"
 #include "journal/kafka/kafka_log.hpp"
 #include "shoal/base/assert.hpp"
+#include "tests/sim/hosts/worker_oracle.hpp"
 #include "tests/sim/pipelines/pipelines.hpp"
 
 namespace shoal::sim::hosts {
 
+namespace {
+
+constexpr std::uint32_t first_worker_partition = 2 * shard_count + 1;
+constexpr std::uint32_t worker_partitions = worker_types.size() * worker_count;
+
+}  // namespace
+
 SharedJournal::SharedJournal(const Plan& plan)
     : kind(plan.log),
-      record_bytes(plan.workload == Workload::floods ? pipelines::flood_record_bytes : 64 * 1024) {
+      record_bytes(plan.workload == Workload::floods ? pipelines::flood_record_bytes : 64 * 1024),
+      partition_count(first_worker_partition + (plan.has_workers ? worker_partitions : 0)) {
   kafka.first_partitions = {
       {type_names[1], 0}, {type_names[2], shard_count}, {host_sharding::coordinator_type, 2 * shard_count}};
+  for (std::uint32_t type = 0; type < worker_types.size(); ++type)
+    kafka.first_partitions[worker_types[type].name] = first_worker_partition + type * worker_count;
 }
 
 void SharedJournal::land_a_stray(Chance& chance) {
@@ -68,7 +79,7 @@ bool HostLogs::work(std::size_t log) {
   }
   constexpr std::array failures = {Landing::written_and_failed, Landing::failed, Landing::failed_and_stray};
   bool has_landed = false;
-  for (std::uint32_t partition = 0; partition < SharedJournal::partition_count; ++partition) {
+  for (std::uint32_t partition = 0; partition < journal_.partition_count; ++partition) {
     const Landing landing = fails_ ? failures[chance_.below(failures.size())] : Landing::acknowledged;
     if (!clients_[log]->land(partition, landing)) continue;
     has_landed = true;

@@ -14,8 +14,6 @@
 namespace shoal::sim::hosts {
 
 struct SharedJournal {
-  static constexpr std::uint32_t partition_count = 2 * shard_count + 1;
-
   explicit SharedJournal(const Plan& plan);
   // A message whose writer has given it up, or has died, lands now or never.
   void land_a_stray(Chance& chance);
@@ -23,6 +21,7 @@ struct SharedJournal {
   LogKind kind;
   std::size_t record_bytes;
   MemoryDisk disk;
+  std::uint32_t partition_count;
   MemoryKafka kafka{partition_count};
   std::uint32_t process_count = 0;
 };

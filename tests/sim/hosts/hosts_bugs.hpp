@@ -1,5 +1,5 @@
 #pragma once
-// Mistakes planted around the production objects, which have no switch for any of them. All but the last
+// Mistakes planted around the production objects, which have no switch for any of them. Most of them
 // spoil the entries that one lane sends to another host.
 
 #include <array>
@@ -19,6 +19,7 @@ enum class HostsBug : std::uint8_t {
   refused_tells_given_up,   // a reliable tell says that all before it are acknowledged
   acknowledged_when_sent,   // the tell of a record without a log is acknowledged as soon as it has left
   doubt_called_refusal,     // a client is told that a request in doubt has not run
+  worker_not_restarted,     // a shard starts its worker only at its first home
 };
 
 inline constexpr std::array all_hosts_bugs = {HostsBug::flush_overtakes,        HostsBug::flush_ack_overtakes,
@@ -37,7 +38,8 @@ inline const char* name_of(HostsBug bug) {
                                 "acknowledgement_dropped",
                                 "refused_tells_given_up",
                                 "acknowledged_when_sent",
-                                "doubt_called_refusal"};
+                                "doubt_called_refusal",
+                                "worker_not_restarted"};
   return names[static_cast<std::size_t>(bug)];
 }
 

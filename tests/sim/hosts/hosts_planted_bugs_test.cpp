@@ -42,6 +42,10 @@ void expect_caught(HostsBug bug, const Scenario& scenario, std::string_view guar
   FAIL() << name_of(bug) << " was not caught";
 }
 
+TEST(BugInWorkers, AWorkerThatIsNotStartedAfterAMoveIsCaught) {
+  expect_caught(HostsBug::worker_not_restarted, worker_runs().front(), "workers");
+}
+
 TEST(BugInHostPipelines, TellsGivenUpAreCaught) {
   expect_caught(HostsBug::refused_tells_given_up, pipeline_stories()[1], "back-pressure");
 }

@@ -54,6 +54,7 @@ INSTANTIATE_TEST_SUITE_P(Random, HostsTest, testing::ValuesIn(random_runs()), na
 INSTANTIATE_TEST_SUITE_P(Story, HostsTest, testing::ValuesIn(stories()), name_of_test);
 INSTANTIATE_TEST_SUITE_P(Pipelines, HostsTest, testing::ValuesIn(pipeline_runs()), name_of_test);
 INSTANTIATE_TEST_SUITE_P(Replacements, HostsTest, testing::ValuesIn(replacement_runs()), name_of_test);
+INSTANTIATE_TEST_SUITE_P(Workers, HostsTest, testing::ValuesIn(worker_runs()), name_of_test);
 INSTANTIATE_TEST_SUITE_P(PipelineStory, HostsTest, testing::ValuesIn(pipeline_stories()), name_of_test);
 
 // In this one a host gets shards after its farewell.

@@ -207,6 +207,21 @@ bool HostsWorld::is_replacement_finished() const {
     }
     if (replacements_->is_replaced(type) && finished.size() < shard_count) return false;
   }
+  return !plan_.has_workers || have_workers_switched();
+}
+
+// Each host has to finish its own shards of a local type.
+bool HostsWorld::have_workers_switched() const {
+  for (std::size_t type = 0; type < worker_types.size(); ++type) {
+    std::set<ShardId> finished;
+    for (const auto& host : hosts_) {
+      if (!host) continue;
+      const std::vector<ShardId> own = host->progress_of(plan_.type_count() + type).finished_shards;
+      if (worker_types[type].is_local && own.size() < worker_count) return false;
+      finished.insert(own.begin(), own.end());
+    }
+    if (finished.size() < worker_count) return false;
+  }
   return true;
 }
 
@@ -344,6 +359,26 @@ std::string HostsWorld::disorder_of_messages() {
     }
   }
   return topics_.disorder(plan_.type_count());
+}
+
+// A rebalance may still be pending, so the window is repeated until no shard has moved during it.
+void HostsWorld::check_workers() {
+  for (std::uint64_t before = changes_ - 1; std::exchange(before, changes_) != changes_;) {
+    around_.workers.begin_window();
+    run_for(WorkerOracle::window_ms);
+  }
+  const std::vector<std::size_t> nodes = serving();
+  for (const WorkerType& type : worker_types) {
+    for (std::uint32_t number = 0; number < worker_count; ++number) {
+      const std::string worker = type.name + ("/" + std::to_string(number));
+      std::set<Uid> homes;
+      for (const std::size_t node : nodes) {
+        if (type.is_local || home_of(worker, nodes.front()) == node) homes.insert(hosts_[node]->uid());
+      }
+      if (homes.empty()) oracle_.breach("workers: " + worker + " has no home");
+      around_.workers.check_window(worker, homes);
+    }
+  }
 }
 
 std::uint64_t HostsWorld::dead_letters() const {

@@ -60,6 +60,8 @@ class HostsWorld final : private Program {
   std::string disorder_of_shards();
   // Empty where every buffer is, and every record has been taken in.
   std::string disorder_of_messages();
+  // Lets time pass, and checks that each worker runs exactly once. Requires: there is no disorder of shards.
+  void check_workers();
   // Of tells and asks, on all hosts that have ever run.
   std::uint64_t dead_letters() const;
 
@@ -74,6 +76,7 @@ class HostsWorld final : private Program {
   void check_doubts(const Host& host);
   void step_replacements();
   bool is_replacement_finished() const;
+  bool have_workers_switched() const;
   void remove(std::size_t node);
   std::optional<std::size_t> node_of(Uid uid) const;
 

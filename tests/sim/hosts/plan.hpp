@@ -40,6 +40,7 @@ struct Plan {
   LogKind log = LogKind::file;
   Workload workload = Workload::messages;
   bool replaces_module = false;
+  bool has_workers = false;  // the hosts also run the `worker_types`; requires a journal
   std::size_t link_bytes_max = 8 * 1024 * 1024;
   std::int64_t handover_ms = handover_timeout_ms;
   HostsBug bug = HostsBug::none;

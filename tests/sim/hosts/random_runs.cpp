@@ -195,6 +195,24 @@ const std::vector<Scenario>& replacement_runs() {
   return all;
 }
 
+const std::vector<Scenario>& worker_runs() {
+  static const std::vector<Scenario> all = {
+      {.name = "workers_with_joins_and_leaves",
+       .play = run_gently,
+       .seeds = 6,
+       .nodes = 0,
+       .has_workers = true},
+      {.name = "workers_with_faults", .play = run_with_faults, .seeds = 16, .nodes = 0, .has_workers = true},
+      {.name = "workers_with_replacements",
+       .play = run_with_faults,
+       .seeds = 8,
+       .nodes = 0,
+       .replaces_module = true,
+       .has_workers = true},
+  };
+  return all;
+}
+
 const std::vector<Scenario>& pipeline_runs() {
   static const std::vector<Scenario> all = {
       {"pipelines_with_joins_and_leaves", run_gently, 12, 0, true, Workload::pipelines},

@@ -16,6 +16,7 @@ Outcome run(const Scenario& scenario, std::uint64_t seed, HostsBug bug, std::ost
     plan.lanes = {1, 2, 2 + seed / 2 % 2, 2, 1};  // so that each host gets a shard of each type
   plan.workload = scenario.workload;
   plan.replaces_module = scenario.replaces_module;
+  plan.has_workers = scenario.has_workers;
   plan.handover_ms = scenario.handover_ms;
   plan.bug = bug;
   plan.trace = trace;

@@ -19,6 +19,7 @@ struct Scenario {
   Workload workload = Workload::messages;
   bool replaces_module = false;
   std::int64_t handover_ms = handover_timeout_ms;
+  bool has_workers = false;
 };
 
 const std::vector<Scenario>& random_runs();
@@ -26,6 +27,7 @@ const std::vector<Scenario>& stories();
 const std::vector<Scenario>& pipeline_runs();  // random ones
 const std::vector<Scenario>& pipeline_stories();
 const std::vector<Scenario>& replacement_runs();  // random ones
+const std::vector<Scenario>& worker_runs();       // random ones
 
 struct Outcome {
   std::vector<std::string> breaches;
