@@ -36,6 +36,7 @@ target_link_libraries(bench_swap PRIVATE mimalloc shoal_lanes shoal_state_store 
 shoal_add_module(swap_bench SOURCES swap_module.cpp LINKS shoal::json)
 shoal_add_module(local_bench SOURCES local_module.c)
 target_include_directories(local_bench PRIVATE ${PROJECT_SOURCE_DIR})
+shoal_add_module(worker_bench SOURCES worker_module.cpp LINKS shoal::json)
 
 shoal_add_module(evenly_bench SOURCES ${PROJECT_SOURCE_DIR}/sdk/template/evenly.cpp)
 add_executable(bench_plan plan_rows.cpp)

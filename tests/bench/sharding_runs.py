@@ -136,20 +136,23 @@ def durable_host(build, targets):
 
 
 @contextlib.contextmanager
-def durable_cluster(build, targets, modules=(), shard_count=TARGET_SHARDS, bootstrap=None):
+def durable_cluster(build, targets, modules=(), shard_count=TARGET_SHARDS, bootstrap=None, workers=None):
     """Three of four hosts run, with two lanes each and one journal; each target has a count of 1. The journal
-    is in Kafka if `bootstrap` names a broker."""
+    is in Kafka if `bootstrap` names a broker. `workers` is the number of durable workers, by type."""
     with tempfile.TemporaryDirectory(prefix="shoal-journal-", dir=build) as journal:
         tables = durable_tables(build, journal)
         tables["modules"] += [{"path": str(path)} for path in modules]
         tables["types.target"]["shards"] = shard_count
+        workers = workers or {}
+        for name, count in workers.items():
+            tables[f"types.{name}"] = {"workers": count, "durability": "state"}
         if bootstrap:
             tables["kafka"] = {"bootstrap_servers": bootstrap}
             tables["journal"] = {"log": "kafka", "kafka_topic_prefix": f"{pathlib.Path(journal).name}-"}
         settings = {**DEFAULTS, "members_min": 3}
         cluster = Cluster("abcd", seeds=3, cluster=settings, tables=tables, lanes=2, **replacement.NODE)
         with contextlib.closing(cluster):
-            shards = SharedShards(cluster, DRIVER_SHARDS + shard_count)
+            shards = SharedShards(cluster, DRIVER_SHARDS + shard_count + sum(workers.values()))
             cluster.start(shards.running)
             for host in shards.running:  # a broker can take minutes to create thousands of partitions
                 host.wait(lambda host=host: host.get("/healthz")[0] == 200, "it is healthy", 600, every=0.2)
