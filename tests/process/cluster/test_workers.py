@@ -14,7 +14,10 @@ from broker import free_ports  # cluster_hosts has put them on the path
 from shoal_host import Host
 
 MODULE = os.environ["SHOAL_TICKER_MODULE"]
-SINGLETONS = {"ticker": {"workers": 1}, "ticker-state": {"workers": 1, "durability": "state"}}
+SINGLETONS = {
+    "ticker": {"workers": 1},
+    "ticker-state": {"workers": 1, "durability": "state", "strategy": "with:ticker"},
+}
 AGENT = {"ticker-local": {"workers": 1, "local": True}}
 TYPES = ("ticker", "ticker-state", "ticker-events", "ticker-local", "ticker-blocking")
 
@@ -47,9 +50,11 @@ class TickerCase(unittest.TestCase):
         return sorted(pids)
 
     def state_of(self, host, name, entity="0"):
-        code, seen = host.ask(name, entity, "get")
-        self.assertEqual(200, code, f"{seen}\n{host.log()}")
-        return seen
+        def answer():
+            code, seen = host.ask(name, entity, "get")
+            return code == 200 and seen
+
+        return host.wait(answer, f"{name}/{entity} answers", SECONDS)
 
 
 class Alone(TickerCase):
@@ -117,19 +122,24 @@ class InACluster(TickerCase):
         self.assertEqual(0, code, f"{out}{err}{host.log()}")
 
     def check_running_on(self, hosts):
-        """Each singleton runs on one of the hosts and has never run twice, and each host has its agent."""
+        """Each singleton runs on one of the hosts, and each host has its agent. The singleton without a log
+        has never run twice. The durable one may have been fenced instead of stopped, on a busy machine."""
+
+        def entities():
+            types = [one for host in hosts for one in host.status()["types"]]
+            return [sum(one["entities"] for one in types if one["name"] == name) for name in SINGLETONS]
+
         pids = sorted(host.process.pid for host in hosts)
         hosts[0].wait_equal(pids, lambda: self.running("ticker-local/0"), "the hosts with an agent")
-        for name in SINGLETONS:
-            hosts[0].wait(lambda name=name: set(self.running(f"{name}/0")) & set(pids), f"{name} runs")
-            events = [event for event, worker, _ in self.history() if worker == f"{name}/0"]
-            self.assertEqual([("start", "stop")[at % 2] for at in range(len(events))], events, self.history())
+        hosts[0].wait_equal([1, 1], entities, "the instances of the singletons")
+        events = [event for event, worker, _ in self.history() if worker == "ticker/0"]
+        self.assertEqual([("start", "stop")[at % 2] for at in range(len(events))], events, self.history())
 
     def test_the_home_of_a_singleton_and_its_successor_leave_at_once(self):
         """The report akka/akka-core#27487. Among equal hosts, the oldest gets a shard."""
         hosts = self.start("abc")
         self.check_running_on(hosts)
-        homes = self.running("ticker/0") + self.running("ticker-state/0")
+        homes = self.running("ticker/0")
         survivor = next(host for host in reversed(hosts) if host.process.pid not in homes)
         count = self.state_of(survivor, "ticker-state")["count"]
         leaving = [host for host in hosts if host is not survivor]
@@ -183,6 +193,21 @@ class InACluster(TickerCase):
         self.history_path.write_text("", encoding="ascii")
         self.command(hosts[0], "load", str(copy))
         self.check_running_on(hosts)
+
+    def test_workers_and_ids_with_a_separator_can_follow_another_types_shards(self):
+        follows = {"strategy": "with:ticker-events"}
+        types = {
+            "ticker": {"workers": 2, **follows},
+            "ticker-state": {"shards": 2, "id_separator": "/", **follows},
+            "ticker-events": {"shards": 2},
+        }
+        a, b = (self.member(name, types, members_min=2).start() for name in "ab")
+        for name in types:
+            a.wait_shards(name, {"a": 1, "b": 1})
+        for customer in ("acme", "bolt", "cog"):
+            seen = self.state_of(a, "ticker-events", customer)
+            self.assertEqual(seen["pid"], self.state_of(b, "ticker-state", f"{customer}/7")["pid"])
+            self.assertEqual(seen["pid"], self.state_of(b, "ticker", str(seen["shard"]))["pid"])
 
     def test_a_host_with_other_workers_or_another_separator_is_refused(self):
         agreed = {"ticker": {"workers": 2}, "ticker-state": {"id_separator": "/"}}

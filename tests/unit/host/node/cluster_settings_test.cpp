@@ -14,12 +14,16 @@ TEST(ClusterSettings, NameEachTypeWithItsShards) {
   counter.shards = 8;
   counter.partitioner = "crc32";
   config.types.push_back(counter);
+  config::EntityType agent;
+  agent.name = "agent";
+  agent.local = true;
+  config.types.push_back(agent);
   config::Source flights;
   flights.type = "aircraft";
   flights.topics = {"late", "early"};
   config.sources.push_back(flights);
   modules::ModuleInfo module;
-  module.types = {"counter", "aircraft", "other"};
+  module.types = {"counter", "aircraft", "other", "agent"};
   const cluster::Settings settings = cluster_settings(config, {module});
   const auto value_of = [&](const std::string& name) {
     for (const auto& [each, value] : settings) {
@@ -27,12 +31,14 @@ TEST(ClusterSettings, NameEachTypeWithItsShards) {
     }
     return std::string("nothing");
   };
-  EXPECT_EQ(settings.size(), 11U);
+  EXPECT_EQ(settings.size(), 21U);
   EXPECT_EQ(value_of("types.counter.partitioner"), "crc32");
   EXPECT_EQ(value_of("types.other.partitioner"), "auto");
   EXPECT_EQ(value_of("types.counter.shards"), "8");
   EXPECT_EQ(value_of("types.other.shards"), "64");
   EXPECT_EQ(value_of("types.aircraft.shards"), "nothing") << "a member may have other topics";
+  EXPECT_EQ(value_of("types.agent.local"), "true");
+  EXPECT_EQ(value_of("types.agent.shards"), "nothing") << "each host chooses its own";
   EXPECT_EQ(value_of("types.counter.durability"), "none");
   EXPECT_NE(value_of("the module ABI of type counter"), "nothing");
 }
