@@ -75,13 +75,16 @@ Result<ClusterNodeOptions> options_of(const config::Config& config, cluster::Set
   options.roles = from.roles;
   if (needs_journal(config)) options.roles.emplace_back(journal_role);
   // A coordinator without a log and one with a log cannot take over from each other.
-  settings.emplace_back("whether any types.NAME.durability is set", has_durable_types(config) ? "yes" : "no");
+  constexpr const char* durability_setting = "whether any types.NAME.durability is set";
+  settings.emplace_back(durability_setting, has_durable_types(config) ? "yes" : "no");
   if (!from.key_file.empty()) {
     auto own = transport::read_key_pair(from.key_file);
     if (!own) return error(ErrorCode::bad_config, "cluster.key_file: {}", own.error().message);
     options.security = transport::Security{std::move(own).value(), from.allow_list};
   }
   options.membership = membership_of(from, std::move(settings));
+  options.membership.advice[durability_setting] =
+      "to add the first durable type or remove the last one, stop all hosts first";
   options.membership.has_unique_name = config.node.is_name_configured;
   std::tie(options.membership.downing, options.strategy) = downing_of(options.membership.downing_settings);
   if (needs_journal(config)) {

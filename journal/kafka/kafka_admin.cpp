@@ -378,6 +378,12 @@ Result<KafkaJournalTopic> KafkaAdmin::prepare(const TopicRequest& request, milli
       found = made;
     }
   }
+  if (found.partitions != request.shards && is_internal_type(request.type)) {
+    return error(ErrorCode::refused,
+                 "the journal topic {} has {} partitions, but needs {}: stop all hosts of this journal, and "
+                 "delete only this topic, which holds no entities",
+                 topic, found.partitions, request.shards);
+  }
   if (found.partitions != request.shards) {
     return error(ErrorCode::refused,
                  "the journal topic {0} has {1} partitions, but type {2} has {3} shards: set "

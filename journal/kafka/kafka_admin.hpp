@@ -45,6 +45,9 @@ struct KafkaJournalTopic {
 // another journal id or none yet.
 enum class KafkaTopicState : std::uint8_t { intact, gone, recreated };
 
+// Whether the topic holds a log of the host itself, such as the coordinator's, rather than entities.
+inline bool is_internal_type(std::string_view type) { return type.starts_with('_'); }
+
 class KafkaAdmin {
  public:
   // Does not wait for a broker. Fails with bad_config if librdkafka rejects a setting.

@@ -66,6 +66,7 @@ Result<KafkaHandle> make_kafka_producer(const KafkaClientOptions& options) {
               options.producer,
               {{"enable.idempotence", "true"},
                {"acks", "all"},
+               {"allow.auto.create.topics", "false"},
                {"message.timeout.ms", std::to_string(options.message_timeout_ms)},
                {"message.max.bytes", "1114112"},  // the record limit plus a header
                {"queue.buffering.max.messages", "100000"},

@@ -177,9 +177,11 @@ void KafkaTopicMonitor::check(const Topic& topic) {
   if (topic_state.value() == KafkaTopicState::intact) return check_settings(topic);
   set_issue(topic,
             fmt::format("the journal topic {}{} was {}, and its contents are lost: stop all hosts of this "
-                        "journal, delete the topic if it exists, and restart them with an empty journal",
+                        "journal, delete this topic if it exists, and restart them. {}",
                         options_.client.topic_prefix, topic.request.type,
-                        topic_state.value() == KafkaTopicState::gone ? "deleted" : "recreated"));
+                        topic_state.value() == KafkaTopicState::gone ? "deleted" : "recreated",
+                        is_internal_type(topic.request.type) ? "No entity loses its state"
+                                                             : "The type's entities then start empty"));
 }
 
 // After the settings have been corrected, the topic is checked once more, because Kafka may have deleted data
