@@ -33,7 +33,7 @@ bool TypeRollouts::lacks_role(const modules::EntityType& type) const {
 }
 
 bool TypeRollouts::is_admitted_late(const modules::EntityType& type) const {
-  return (options_.config->cluster.is_on() && !opens_types_) || lacks_role(type);
+  return (options_.config->cluster.is_on() && !may_open_) || lacks_role(type);
 }
 
 // The members that run the type may have a source that this host lacks. If this host offered a default spec,
@@ -107,8 +107,9 @@ bool TypeRollouts::has(const std::string& type) const {
 }
 
 void TypeRollouts::open_types() {
-  opens_types_ = true;
+  may_open_ = true;
   poll();
+  opens_types_ = true;
 }
 
 void TypeRollouts::poll() {
@@ -116,7 +117,7 @@ void TypeRollouts::poll() {
   for (auto& [name, type] : types_) {
     if (!type.open) type.open = find_open(name);
     if (!type.is_given) give(type);
-    if (!type.open && type.wanted.old_type && opens_types_ && !has_source(*options_.config, name))
+    if (!type.open && type.wanted.old_type && may_open_ && !has_source(*options_.config, name))
       open(name, type, issues);
   }
   if (std::exchange(holds_workers_, false)) options_.lanes->release_workers();

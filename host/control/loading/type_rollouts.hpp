@@ -82,6 +82,8 @@ class TypeRollouts {
   std::map<std::string, Type> types_;
   std::set<std::string> admitted_;  // the types that the journal has accepted
   bool holds_workers_ = false;      // `poll` is opening types
+  bool may_open_ = false;
+  // Set only after the first types have opened, because other threads then report a missing type as unknown.
   std::atomic<bool> opens_types_{false};
   mutable std::mutex mutex_;
   management::Check issues_;
