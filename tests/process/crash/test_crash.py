@@ -123,7 +123,7 @@ class Crash(unittest.TestCase):
         self.assertEqual(200, self.add(host, "a", "curse", curse)[0])
         host.kill()
         curse.touch()
-        self.assertIn("a state of type fragile, entity a", host.start().last_words(signal.SIGABRT))
+        self.assertIn("an entity: type fragile, entity a", host.start().last_words(signal.SIGABRT))
         host.start().wait(lambda: self.add(host, "b")[0] == 200, "another entity runs")
         self.assertIn("it has crashed a host", str(self.add(host, "a")))
         self.assertIn("parked by the configuration", str(self.add(host, "listed")))
