@@ -217,7 +217,8 @@ Result<void> Host::start() {
   make_loading();
   host_control_ = std::make_unique<control::HostControl>(control::HostControl::Options{
       &config_, &control_, lanes_.get(), &types_, sources_.get(), &*watchdog_, &*shedder_, &*dead_letters_,
-      stores_.get(), kafka_logs_.get(), &*loading_, sharding_.get(), &crashes_->board()});
+      stores_.get(), kafka_logs_.get(), journal_claim_ ? &*journal_claim_ : nullptr, &*loading_,
+      sharding_.get(), &crashes_->board()});
   lanes_->hold_workers();
   lanes_->start();
   loading_->load_configured(config_.modules);

@@ -110,6 +110,14 @@ class Owners(OnBroker, test_owners.Owners):
         self.assertEqual(3, self.look(alone.start_ready(), "register/a", "add")[1]["changes"])
         self.expect_refused([member, self.make_host(policies, name="staging")], "standalone host production")
         self.assertEqual(4, self.look(alone, "register/a", "add")[1]["changes"])
+        self.make_host(policies, name="production").start_ready()  # counts as a restart
+        alone.wait(lambda: "has lost its claim" in alone.get("/livez?verbose")[1], "it is not live")
+
+    def test_a_member_names_the_coordinator_topic_that_keeps_it_from_joining(self):
+        topics.create(self.broker.bootstrap, {self.prefix + "_coordinator": 3})
+        seed = f"127.0.0.1:{free_ports(1)[0]}"
+        member = self.make_host({"register": {"durability": "state"}}, cluster={"bind": seed}).start()
+        member.wait(lambda: "delete only this topic" in member.get("/readyz?verbose")[1], "it is named")
 
     def expect_refused(self, hosts, reason):
         for host in [each.start() for each in hosts]:

@@ -102,13 +102,17 @@ std::vector<Check> HostControl::health() {
     // Shards that are still opening are excluded, because otherwise every handover would make the receiving
     // host unhealthy. The check `sharding` reports overdue shards.
     const std::size_t coming = options_.sharding == nullptr ? 0 : options_.sharding->view()->coming();
+    // A host joins only when it has reached the journal, so until then this check explains why it is not
+    // ready.
+    const Severity in_cluster = cluster_ == nullptr ? Severity::starting : Severity::unhealthy;
     const Severity severity = options_.sharding == nullptr
                                   ? standalone_journal_severity(*options_.lanes, *options_.types)
-                                  : Severity::unhealthy;
+                                  : in_cluster;
     const std::string issue = journal_issue(
         *options_.lanes,
         options_.kafka_logs == nullptr ? std::nullopt : std::optional(options_.kafka_logs->issue()), coming);
-    checks.push_back(Check{"journal"}.add(severity, issue));
+    const std::string loss = options_.journal_claim == nullptr ? "" : options_.journal_claim->loss();
+    checks.push_back(Check{"journal"}.add(Severity::fatal, loss).add(severity, issue));
   }
   if (options_.stores != nullptr)
     checks.push_back(Check{"state_store"}.add(Severity::unready, options_.stores->issue(*options_.lanes)));

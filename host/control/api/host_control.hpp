@@ -24,6 +24,7 @@
 #include "host/control/control_loop.hpp"
 #include "host/control/loading/module_loading.hpp"
 #include "host/control/memory/memory_shedder.hpp"
+#include "host/control/storage/journal_claim.hpp"
 #include "host/control/storage/kafka_shard_logs.hpp"
 #include "host/control/storage/lane_stores.hpp"
 #include "host/lanes/group/lane_group.hpp"
@@ -47,8 +48,9 @@ class HostControl : public management::HostApi {
     const lanes::TurnWatchdog* watchdog = nullptr;
     const MemoryShedder* shedder = nullptr;
     const lanes::DeadLetterLog* dead_letters = nullptr;
-    const LaneStores* stores = nullptr;          // null if states stay in memory
-    const KafkaShardLogs* kafka_logs = nullptr;  // null unless the journal is in Kafka
+    const LaneStores* stores = nullptr;           // null if states stay in memory
+    const KafkaShardLogs* kafka_logs = nullptr;   // null unless the journal is in Kafka
+    const JournalClaim* journal_claim = nullptr;  // null unless a standalone host has `kafka_logs`
     ModuleLoading* loading = nullptr;
     const host_sharding::ShardingThread* sharding = nullptr;  // null on a standalone host
     lanes::CrashBoard* crashes = nullptr;

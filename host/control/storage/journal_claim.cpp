@@ -24,8 +24,12 @@ JournalClaim::JournalClaim(KafkaShardLogs& logs, sharding::StandaloneClaim claim
   thread_ = std::thread([this] {
     pthread_setname_np(pthread_self(), "journal claim");
     Result<void> ended = run();
-    if (!ended && claim_.is_admitted()) return spdlog::error("{}", ended.error().message);
     const std::lock_guard lock(mutex_);
+    if (!ended && claim_.is_admitted()) {
+      loss_ = "this host has lost its claim, and serves no durable shard until it is restarted: " +
+              ended.error().message;
+      return spdlog::error("{}", loss_);
+    }
     verdict_ = std::move(ended);
   });
 }
@@ -39,6 +43,11 @@ JournalClaim::~JournalClaim() {
 Result<void> JournalClaim::check() const {
   const std::lock_guard lock(mutex_);
   return verdict_;
+}
+
+std::string JournalClaim::loss() const {
+  const std::lock_guard lock(mutex_);
+  return loss_;
 }
 
 Result<void> JournalClaim::run() {

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <memory>
 #include <mutex>
+#include <string>
 #include <thread>
 
 #include "cluster/sharding/arbitration/standalone_claim.hpp"
@@ -25,6 +26,8 @@ class JournalClaim {
 
   // Fails with bad_config if this host must exit, because another one is using the journal.
   Result<void> check() const;
+  // Explains that another host has taken the journal over from this one, which is final. Otherwise empty.
+  std::string loss() const;
 
  private:
   Result<void> run();
@@ -33,8 +36,9 @@ class JournalClaim {
   sharding::StandaloneClaim claim_;
   const std::shared_ptr<host_sharding::Alarm> alarm_ = std::make_shared<host_sharding::Alarm>();
   std::atomic<std::int64_t> stop_ms_{sharding::never_ms};
-  mutable std::mutex mutex_;  // guards `verdict_`
+  mutable std::mutex mutex_;  // guards `verdict_` and `loss_`
   Result<void> verdict_ = success();
+  std::string loss_;
   std::thread thread_;  // declared last, because the thread uses all the other fields
 };
 
