@@ -16,6 +16,7 @@
 #include "host/control/api/crash_monitor.hpp"
 #include "host/control/api/crash_notifier.hpp"
 #include "host/control/api/host_control.hpp"
+#include "host/control/api/replica_monitor.hpp"
 #include "host/control/control_loop.hpp"
 #include "host/control/loading/module_loading.hpp"
 #include "host/control/loading/type_policies.hpp"
@@ -36,6 +37,7 @@
 #include "host/modules/registry.hpp"
 #include "host/node/cluster_options.hpp"
 #include "host/node/cluster_settings.hpp"
+#include "host/node/member_view.hpp"
 #include "host/node/node_load.hpp"
 #include "host/node/shared_journal.hpp"
 #include "host/process/clock.hpp"
@@ -141,6 +143,7 @@ class Host {
   std::optional<control::CrashMonitor> crashes_;
   std::optional<deployment::DiskStore> deployments_;
   std::optional<modules::Registry> registry_;
+  control::ReplicaMonitor replicas_{config_, [this] { lanes_->wake(); }};
   lanes::TypeDirectory types_;
   lanes::ActiveLimits limits_;
   std::optional<lanes::DeadLetterLog> dead_letters_;
@@ -218,7 +221,7 @@ Result<void> Host::start() {
   host_control_ = std::make_unique<control::HostControl>(control::HostControl::Options{
       &config_, &control_, lanes_.get(), &types_, sources_.get(), &*watchdog_, &*shedder_, &*dead_letters_,
       stores_.get(), kafka_logs_.get(), journal_claim_ ? &*journal_claim_ : nullptr, &*loading_,
-      sharding_.get(), &crashes_->board()});
+      sharding_.get(), &crashes_->board(), &replicas_});
   lanes_->hold_workers();
   lanes_->start();
   loading_->load_configured(config_.modules);
@@ -273,6 +276,7 @@ Result<void> Host::make_lanes() {
     options.on_issue = [this](lanes::Issue issue) { sources_->report_issue(std::move(issue)); };
     options.dead_letters = &*dead_letters_;
     options.crashes = &crashes_->board();
+    options.replicas = replicas_.board();
     options.dead_letter_routes = output_topics_.routes;
     options.progress_warning = std::chrono::milliseconds(config_.node.progress_warning_ms);
     options.lease = std::chrono::milliseconds(config_.journal.lease_ms);
@@ -306,7 +310,7 @@ Result<void> Host::make_lanes() {
 }
 
 Result<void> Host::open_journal(const std::string& type, std::uint32_t shards) {
-  journal::Writer writer{config_.node.name, {}};
+  journal::Writer writer{config_.node.name, {}, control::shard_function_settings(config_, type)};
   if (sources_) writer.topics = sources_->topics_of(type);
   const journal::OtherTopics answer = control::other_topics(config_, type);
   if (logs_) return logs_->open_type(type, shards, std::move(writer), answer);
@@ -566,11 +570,13 @@ void Host::poll_parts() {
   crashes_->poll(*loading_, steady_clock::now());
   host_control_->poll(steady_clock::now());
   if (cluster_ && !has_durable_types(config_)) former_members_.follow(*cluster_->view());
-  if (cluster_ && load_.is_due(steady_clock::now())) publish_load();
+  if (cluster_) replicas_.follow(cluster_->view());
+  if ((cluster_ || (!sharding_ && replicas_.board() != nullptr)) && load_.is_due(steady_clock::now()))
+    publish_load();
   notifier_.poll(steady_clock::now(), [this] { return management::is_ready(host_control_->health()); });
 }
 
-// Publishes this host's load to the other members.
+// Publishes this host's load to the other members, or on a standalone host to its own replicas.
 void Host::publish_load() {
   node::LoadSample sample;
   sample.at = steady_clock::now();
@@ -582,13 +588,19 @@ void Host::publish_load() {
     const LaneIndex lane{index};
     sample.lanes.push_back({lanes_->lane(lane).cpu_seconds(), watchdog_->state(lane, sample.at).seconds});
   }
-  sample.shards = static_cast<std::uint32_t>(sharding_->view()->count(sharding::Phase::open));
+  if (sharding_) {
+    sample.shards = static_cast<std::uint32_t>(sharding_->view()->count(sharding::Phase::open));
+  } else {
+    for (const auto& type : types_.all()) sample.shards += type->shard_count;
+  }
   if (sources_) {
     for (const management::SourceStatus& source : sources_->status()) {
       sample.lag += static_cast<std::uint64_t>(source.lag.value_or(0));
     }
   }
-  cluster_->publish_metrics(load_.measure(std::move(sample)));
+  const cluster::NodeMetrics metrics = load_.measure(std::move(sample));
+  if (cluster_) return cluster_->publish_metrics(metrics);
+  replicas_.follow_standalone(host_number_, node::view_of(metrics));
 }
 
 int Host::wait(const MoveShards& move_shards) {

@@ -14,10 +14,15 @@ std::string list_of(const std::vector<std::string>& topics) {
   return text + (shown < topics.size() ? " and others" : "");
 }
 
+std::string settings_of(const Writer& writer) {
+  return writer.shard_function.empty() ? "the default mapping of ids to shards" : writer.shard_function;
+}
+
 }  // namespace
 
 std::string text_of(const Writer& writer) {
   std::string text = writer.host;
+  if (!writer.shard_function.empty()) text += "\n=" + writer.shard_function;
   for (const std::string& topic : writer.topics) {
     if (text.size() + 1 + topic.size() > writer_text_bytes_max) break;
     text += '\n' + topic;
@@ -31,15 +36,27 @@ Writer writer_in(std::string_view text) {
   text.remove_prefix(writer.host.size());
   while (!text.empty()) {
     text.remove_prefix(1);
-    writer.topics.emplace_back(text.substr(0, text.find('\n')));
-    text.remove_prefix(writer.topics.back().size());
+    const std::string_view line = text.substr(0, text.find('\n'));
+    text.remove_prefix(line.size());
+    if (line.starts_with('=')) {
+      writer.shard_function = line.substr(1);
+    } else {
+      writer.topics.emplace_back(line);
+    }
   }
   return writer;
 }
 
 Result<void> check_writer(const std::string& type, const Writer& earlier, const Writer& own,
-                          const std::string& place, const std::string& key) {
-  if (earlier.topics.empty() || own.topics.empty()) return success();
+                          OtherTopics answer, const std::string& place, const std::string& key) {
+  if (!earlier.host.empty() && earlier.shard_function != own.shard_function) {
+    return error(
+        ErrorCode::refused,
+        "type {}: its journal, {}, was written with {}, but the type now has {}, so its entities would "
+        "not be found: restore the setting, or use another {}",
+        type, place, settings_of(earlier), settings_of(own), key);
+  }
+  if (answer == OtherTopics::accept || earlier.topics.empty() || own.topics.empty()) return success();
   const auto is_own = [&own](const std::string& topic) { return std::ranges::count(own.topics, topic) > 0; };
   if (std::ranges::any_of(earlier.topics, is_own)) return success();
   return error(ErrorCode::refused,

@@ -16,6 +16,8 @@ namespace shoal::journal {
 struct Writer {
   std::string host;
   std::vector<std::string> topics;  // empty if no topic feeds the type
+  // The settings by which the application maps ids to shards, as one line. Empty if there are none.
+  std::string shard_function{};
 };
 
 // What to do if the stored Writer and this host both have topics, but none in common.
@@ -24,14 +26,16 @@ enum class OtherTopics : std::uint8_t { refuse, accept };
 // If the text would be longer than this, the list of topics is truncated.
 inline constexpr std::size_t writer_text_bytes_max = 4096;
 
-// Writes one name per line, starting with the host's name. An empty writer gives an empty text.
+// Writes one name per line, starting with the host's name. The shard function's line begins with `=`. An
+// empty writer gives an empty text.
 std::string text_of(const Writer& writer);
 // Parses the result of `text_of`.
 Writer writer_in(std::string_view text);
 
-// Fails with `refused` if the topics of `earlier` show that another service has written the journal at
-// `place`. The message names both hosts, and the configuration `key` that selects another location.
+// Fails with `refused` if `earlier` has used another shard function, or if its topics show that another
+// service has written the journal at `place`. The message names the configuration `key` that selects another
+// location.
 Result<void> check_writer(const std::string& type, const Writer& earlier, const Writer& own,
-                          const std::string& place, const std::string& key);
+                          OtherTopics answer, const std::string& place, const std::string& key);
 
 }  // namespace shoal::journal

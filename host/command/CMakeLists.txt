@@ -42,6 +42,7 @@ shoal_library(shoal_command
     output/terminal.cpp
     output/top_view.cpp
     output/watch.cpp
+    replica_commands.cpp
     shard_commands.cpp
     source_watcher.cpp
     status_command.cpp

@@ -13,6 +13,7 @@ shoal_library(shoal_config
     memory_budget.cpp
     names.cpp
     reload.cpp
+    replica_consistency.cpp
     schema.cpp
     secrets.cpp
     settings.cpp

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "host/config/cluster_consistency.hpp"
+#include "host/config/replica_consistency.hpp"
 #include "host/config/source_consistency.hpp"
 #include "host/config/strategy_consistency.hpp"
 
@@ -73,6 +74,7 @@ void check_consistency(const Config& config, const Places& places, std::vector<P
   check_memory(config.node, problems);
   check_cluster(config, problems);
   check_remembered(config, problems);
+  check_replicas(config, problems);
   check_journal(config, problems);
   check_strategies(config, problems);
   if (!config.kafka.bootstrap_servers.empty()) return;

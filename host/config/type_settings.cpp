@@ -9,6 +9,7 @@ namespace shoal::config {
 namespace {
 
 constexpr std::uint32_t shards_default = 64;
+constexpr std::uint32_t replicated_shards_default = 8;  // every reading host polls each shard
 
 }  // namespace
 
@@ -23,7 +24,12 @@ bool has_source(const Config& config, std::string_view type) {
 }
 
 std::uint32_t shards_without_source(const Config& config, std::string_view type) {
-  return settings_of(config, type).shards.value_or(shards_default);
+  const EntityType& settings = settings_of(config, type);
+  return settings.shards.value_or(settings.replicated ? replicated_shards_default : shards_default);
+}
+
+std::size_t replica_bytes_max(const EntityType& type) {
+  return type.replicated ? std::size_t{type.replica_mib} * 1024 * 1024 : 0;
 }
 
 std::string shard_function_of(const Config& config, std::string_view type, std::string_view partitioner) {

@@ -1,6 +1,7 @@
 #pragma once
 // These functions look up the settings of an entity type in the configuration.
 
+#include <cstddef>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -11,6 +12,9 @@ namespace shoal::config {
 
 // Returns the type's settings, or the defaults if the configuration has no table for the type.
 const EntityType& settings_of(const Config& config, std::string_view type);
+
+// The value of types.NAME.replica_mib in bytes, or 0 if the type is not replicated.
+std::size_t replica_bytes_max(const EntityType& type);
 
 // Whether a source (a set of Kafka topics) of this host feeds the type.
 bool has_source(const Config& config, std::string_view type);

@@ -25,6 +25,7 @@ shoal_library(shoal_control
     loading/module_trial.cpp
     api/other_members.cpp
     api/parked_entities.cpp
+    api/replica_monitor.cpp
     api/shard_directory.cpp
     storage/shard_logs.cpp
     start_check.cpp

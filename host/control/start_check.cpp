@@ -81,7 +81,8 @@ void check_type(const config::Config& config, const modules::EntityType& type, p
   std::optional<std::uint32_t> shards;
   if (std::ranges::count(config.sources, type.name, &config::Source::type) == 0)
     shards = shards_without_source(config, type.name);
-  const journal::Writer writer{config.node.name, topics_of(config, type.name)};
+  const journal::Writer writer{config.node.name, topics_of(config, type.name),
+                               shard_function_settings(config, type.name)};
   problems.add(check_journal(process::journal_directory(config), type.name, shards, writer,
                              other_topics(config, type.name)));
 }

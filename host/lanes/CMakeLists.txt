@@ -35,6 +35,8 @@ shoal_library(shoal_lanes
     run/reliable_tells.cpp
     send/remote_router.cpp
     group/remote_receiver.cpp
+    run/replica_homes.cpp
+    run/replica_run.cpp
     run/reply_run.cpp
     run/rollout_run.cpp
     run/shard_waits.cpp
@@ -72,6 +74,7 @@ shoal_library(shoal_lanes
     entities/entity_switch.cpp
     entities/entity_table.cpp
     entities/entity_timers.cpp
+    entities/feed_loader.cpp
     entities/generations.cpp
     entities/inactive_states.cpp
     entities/own_turns.cpp
@@ -120,6 +123,11 @@ shoal_library(shoal_lanes
     remote/members.cpp
     remote/routes.cpp
     remote/wire.cpp
+    replicas/change_feed.cpp
+    replicas/pull_wire.cpp
+    replicas/replica_board.cpp
+    replicas/replica_follower.cpp
+    replicas/replica_table.cpp
     telemetry/dead_letter_log.cpp
     telemetry/shard_work.cpp
     turns/crash_report.cpp
@@ -146,7 +154,7 @@ foreach(source ${sources})
   set(group lane)
   if(SHOAL_SANITIZER)
     set(group all)  # without optimization, much of a unit's time goes to what all three have
-  elseif(source MATCHES "remote|^(durable/|turns/durable_turn|ledgers/(re|source|tell|unlogged))")
+  elseif(source MATCHES "remote|replica|^(durable/|turns/durable_turn|ledgers/(re|source|tell|unlogged))")
     set(group durable)
   elseif(source MATCHES "^(entities/|eviction/|turns/|ledgers/(failure|stored))")
     set(group entities)

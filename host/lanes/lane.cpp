@@ -109,11 +109,14 @@ bool Lane::work() {
   worked |= blocking_.run();
   worked |= messages_.run(rollouts_.has_work() ? batches_while_switching : batches_at_once);
   if (!messages_.slow().is_held()) worked |= records_.run();
+  worked |= messages_.replica_homes().run();
+  worked |= replicas_.run();
   worked |= rollouts_.run(worked ? RolloutRun::LaneLoad::busy : RolloutRun::LaneLoad::idle);
   return worked;
 }
 
 bool Lane::run_tasks() {
+  replicas_.refresh();
   Task task;
   bool ran = false;
   while (ctx_.inbox.take_task(task)) {
@@ -153,11 +156,13 @@ void Lane::tick() {
   messages_.tick();
   rollouts_.tick();
   crashes_.tick();
+  replicas_.tick();
   was_idle_ = false;  // the next round handles what the tick has queued
   due_.show();
   ctx_.shards.show_loads();
   if (remote_ != nullptr) show_shard_waits(ctx_, sources_, outflow_.backlog(), durable_.recovery_steps());
   show_waiting();
+  messages_.replica_homes().tick();  // after the gauges, which would count its answers as a backlog
   if (now >= rotate_due_) {
     ctx_.counters.record_latency.rotate();
     rotate_due_ = now + latency_window;
@@ -188,7 +193,8 @@ void Lane::sleep() {
   }
   const auto now = ctx_.options.clock.now();
   auto due = tick_due_;
-  for (const auto due_ns : {ctx_.shared_state.timers.next_due_ns(), durable_.next_due_ns()}) {
+  for (const auto due_ns :
+       {ctx_.shared_state.timers.next_due_ns(), durable_.next_due_ns(), replicas_.next_due_ns()}) {
     if (due_ns) due = std::min(due, Clock::time_point(std::chrono::nanoseconds(*due_ns)));
   }
   const auto timeout =
@@ -237,12 +243,13 @@ void Lane::open_shard(TypeNumber type, ShardId shard, const std::optional<journa
   if (decision) added.set_decision(stamp_of(decision->number));
   ctx_.shared_state.are_workers_due = true;
   messages_.take_up_waiting(added);
-  ctx_.report({ShardEvent::Kind::opened, type, shard});
+  if (!added.awaits_replicas()) ctx_.report({ShardEvent::Kind::opened, type, shard});
 }
 
 void Lane::close_shard(TypeNumber type, ShardId shard, std::chrono::milliseconds limit, OnShardClosed done) {
   Shard* open = find_shard(type, shard);
   if (open == nullptr) return done({});
+  messages_.replica_homes().release(*open);
   closing_.close(*open, limit,
                  [this, key = ShardKey(type, shard), done = std::move(done)](ClosedShard closed) {
                    messages_.take_up_waiting(key);

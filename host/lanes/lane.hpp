@@ -25,6 +25,7 @@
 #include "host/lanes/run/due_turns.hpp"
 #include "host/lanes/run/inspection.hpp"
 #include "host/lanes/run/ready_run.hpp"
+#include "host/lanes/run/replica_run.hpp"
 #include "host/lanes/run/rollout_run.hpp"
 
 namespace shoal::lanes {
@@ -192,6 +193,7 @@ class Lane {
   CrashRun crashes_{ctx_, outflow_, ready_};
   BlockingRun blocking_{ctx_, outflow_, records_, messages_};
   DueTurns due_{ctx_, outflow_};
+  ReplicaRun replicas_{ctx_, outflow_, sources_, messages_};
   RolloutRun rollouts_{ctx_, outflow_, blocking_};
   DurableShards durable_{ctx_, outflow_, sources_, records_, messages_};
   ClosingShards closing_{ctx_, outflow_, sources_, records_, messages_.replies(), durable_};

@@ -6,8 +6,8 @@ shoal_library(shoal_module_input SOURCES config_view.cpp elf_check.cpp module_fi
 target_link_libraries(shoal_module_input PRIVATE PkgConfig::SODIUM nlohmann_json::nlohmann_json)
 
 shoal_library(shoal_modules
-  SOURCES behaviour.cpp bounded_writer.cpp check.cpp entity_type.cpp event_table.cpp generation.cpp
-          handshake.cpp host_table.cpp known_type.cpp loader.cpp logged_error.cpp noexec.cpp registry.cpp
-          temporary_directory.cpp
+  SOURCES behaviour.cpp bounded_writer.cpp check.cpp decoded_objects.cpp entity_type.cpp event_table.cpp
+          generation.cpp handshake.cpp host_table.cpp known_type.cpp loader.cpp logged_error.cpp noexec.cpp
+          registry.cpp temporary_directory.cpp
   LINKS shoal_module_input)
 target_link_libraries(shoal_modules PRIVATE ${CMAKE_DL_LIBS})

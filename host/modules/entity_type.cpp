@@ -65,6 +65,9 @@ EntityType::EntityType(std::shared_ptr<const Generation> from, const shoal_entit
       module_version(generation ? generation->version() : ""),
       build(generation ? module_version + "+" + generation->sha256().substr(0, build_hash_digits) : "") {}
 
-EntityType::~EntityType() { behaviour.release(); }
+EntityType::~EntityType() {
+  decoded->destroy_all();
+  behaviour.release();
+}
 
 }  // namespace shoal::modules

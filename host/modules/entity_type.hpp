@@ -8,6 +8,7 @@
 #include <string>
 
 #include "host/modules/behaviour.hpp"
+#include "host/modules/decoded_objects.hpp"
 #include "host/modules/event_table.hpp"
 #include "host/modules/generation.hpp"
 #include "host/modules/known_type.hpp"
@@ -34,6 +35,8 @@ struct EntityType : KnownType {
   // "VERSION+HASH", where HASH is a prefix of the module file's hash. In a shard's log, this string
   // identifies the code that persisted an event.
   const std::string build;
+  // The objects that the type's turns have decoded from replicas.
+  const std::shared_ptr<DecodedObjects> decoded = std::make_shared<DecodedObjects>();
 };
 
 }  // namespace shoal::modules

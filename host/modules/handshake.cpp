@@ -180,6 +180,9 @@ Result<void> check_entity_type(const shoal_entity_type& type, std::uint32_t inde
     return bad_table(fmt::format("entity type {}: its name must match [a-z][a-z0-9_-]{{0,63}}", index));
   }
   const std::string of = fmt::format("entity type {}", *name);
+  if (name->starts_with("shoal-"))
+    return bad_table(
+        fmt::format("{}: names that begin with shoal- are reserved for the host: rename it", of));
   if (type.execution > SHOAL_EXECUTION_BLOCKING) {
     return bad_table(fmt::format(
         "{} asks for execution {}: this host knows SHOAL_EXECUTION_LANE and SHOAL_EXECUTION_BLOCKING", of,

@@ -18,8 +18,8 @@ bool OfferedTypes::offer(const lanes::LaneGroup& lanes, sharding::Sharding& shar
     if (types_.emplace(number, type).first->second != type) continue;
     const auto rollout = type->rollout->current();
     if (type->is_local || rollout->newest() == nullptr || lanes.is_withdrawn(*type)) continue;
-    wanted.push_back(
-        {number, spec_of(*type), role_of_ ? role_of_(type->name) : "", rollout->state_version_max()});
+    wanted.push_back({number, spec_of(*type), role_of_ ? role_of_(type->name) : "",
+                      rollout->state_version_max(), lanes.awaits_replicas(*type)});
     followed[number] = deployment_of(*rollout);
   }
   sharding.region().set_followed(std::move(followed));

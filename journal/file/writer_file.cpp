@@ -20,8 +20,8 @@ Writer read_writer(Storage& storage, const std::string& type) {
 
 Result<void> check_file_writer(Storage& storage, const std::string& type, const Writer& own,
                                OtherTopics answer) {
-  if (answer == OtherTopics::accept) return success();
-  return check_writer(type, read_writer(storage, type), own, "in journal.directory", "journal.directory");
+  return check_writer(type, read_writer(storage, type), own, answer, "in journal.directory",
+                      "journal.directory");
 }
 
 Result<void> register_writer(Storage& storage, const std::string& type, const Writer& own, OtherTopics answer,

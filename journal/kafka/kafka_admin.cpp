@@ -402,10 +402,8 @@ Result<KafkaJournalTopic> KafkaAdmin::prepare(const TopicRequest& request, milli
   }
   if (!first)
     return error(ErrorCode::failed, "the journal topic {} does not retain what is written to it", topic);
-  if (request.other_topics == OtherTopics::refuse) {
-    SHOAL_TRYV(check_writer(request.type, first->writer, request.writer, "topic " + topic,
-                            "journal.kafka_topic_prefix"));
-  }
+  SHOAL_TRYV(check_writer(request.type, first->writer, request.writer, request.other_topics, "topic " + topic,
+                          "journal.kafka_topic_prefix"));
   return KafkaJournalTopic{first->head.journal, warnings_of(topic, settings.all, found.replicas)};
 }
 

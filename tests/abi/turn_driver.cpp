@@ -52,6 +52,7 @@ constexpr shoal_effects effects = {
     .passivate = unsupported,
     .stop = unsupported,
     .erase = unsupported,
+    .read = unsupported,
 };
 
 shoal_turn make_turn(shoal_phase phase, std::string_view id, Outcome& outcome) {

@@ -64,6 +64,12 @@ set(crash_sources ledgers/crash.cpp ledgers/crash_list.cpp ledgers/turn_trace.cp
 list(TRANSFORM crash_sources PREPEND ${PROJECT_SOURCE_DIR}/host/lanes/)
 target_sources(fuzz_crashes PRIVATE ${crash_sources})
 target_compile_definitions(fuzz_crashes PRIVATE XXH_INLINE_ALL)
+shoal_fuzz_target(pulls shoal_envelopes)
+set(pull_sources lanes/messages/entity_ref.cpp lanes/replicas/change_feed.cpp lanes/replicas/pull_wire.cpp
+    lanes/replicas/replica_follower.cpp lanes/replicas/replica_table.cpp modules/decoded_objects.cpp)
+list(TRANSFORM pull_sources PREPEND ${PROJECT_SOURCE_DIR}/host/)
+target_sources(fuzz_pulls PRIVATE ${pull_sources})
+target_compile_definitions(fuzz_pulls PRIVATE XXH_INLINE_ALL)
 
 # The proof that a bug is found.
 shoal_fuzz_program(planted_bug planted_bug.cpp)

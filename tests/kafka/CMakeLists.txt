@@ -55,6 +55,7 @@ shoal_kafka_test(durable_kill TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/te
 shoal_kafka_test(entity_life TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_entity_life.py)
 shoal_kafka_test(group_offsets TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_group_offsets.py)
 shoal_kafka_test(hot_loading TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_hot_loading.py)
+shoal_kafka_test(joined_year TIMEOUT 900 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_joined_year.py)
 shoal_kafka_test(journal TIMEOUT 1200 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_journal.py)
 shoal_kafka_test(journal_leader TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_journal_leader.py)
 shoal_kafka_test(journal_positions TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_journal_positions.py)

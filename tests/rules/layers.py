@@ -55,7 +55,8 @@ HOST_LAYERS = {
     ),
 }
 # The same for the subfolders of a folder. A subfolder that is not listed includes no other.
-LANE_CORE = ("remote", "entities", "durable", "eviction", "turns", "ledgers", "telemetry", "messages")
+TURN_PARTS = ("replicas", "ledgers", "telemetry", "messages")
+LANE_CORE = ("remote", "entities", "durable", "eviction", "turns", *TURN_PARTS)
 INNER_LAYERS = {
     "cluster/sharding": ("arbitration", "coordinator", "allocation", "health", "protocol"),
     "cluster/sharding/coordinator": ("allocation", "arbitration", "health", "protocol"),
@@ -72,10 +73,11 @@ INNER_LAYERS = {
     "host/lanes/send": ("context", "intake", *LANE_CORE),
     "host/lanes/context": ("intake", *LANE_CORE),
     "host/lanes/intake": LANE_CORE,
-    "host/lanes/entities": ("durable", "eviction", "turns", "ledgers", "telemetry", "messages"),
-    "host/lanes/durable": ("turns", "ledgers", "telemetry", "messages"),
+    "host/lanes/entities": ("durable", "eviction", "turns", *TURN_PARTS),
+    "host/lanes/durable": ("turns", *TURN_PARTS),
     "host/lanes/remote": ("ledgers", "messages"),
-    "host/lanes/turns": ("ledgers", "telemetry", "messages"),
+    "host/lanes/turns": TURN_PARTS,
+    "host/lanes/replicas": ("messages",),
     "host/lanes/ledgers": ("telemetry", "messages"),
     "host/lanes/telemetry": ("messages",),
     "host/management": ("routes", "http", "api"),

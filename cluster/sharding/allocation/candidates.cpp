@@ -26,6 +26,7 @@ Candidates::Candidates(const CoordinatorState& known, TypeNumber type, const Wha
   remove_unhealthy(Cause::broken_link);
   remove_unhealthy(Cause::stalled);
   remove_unhealthy(Cause::clock_skew);
+  remove_waiting_newcomers();
   for (std::uint32_t count = 0; count < what_if.joining && !members_.empty(); ++count) {
     Member joiner = members_.back();
     joiner.uid = Uid{~std::uint64_t{count}};
@@ -63,6 +64,22 @@ void Candidates::remove_unhealthy(Cause cause) {
     if (std::ranges::any_of(members_, replaces)) unhealthy_.emplace(member.uid, cause);
   }
   std::erase_if(members_, [this](const Member& member) { return unhealthy_.contains(member.uid); });
+}
+
+// A member that already has shards stays a candidate. Otherwise, when all hosts start together, the first one
+// to complete its replicas would take the shards of the others.
+void Candidates::remove_waiting_newcomers() {
+  if (std::ranges::all_of(members_, [this](const Member& member) { return awaits_replicas(member.uid); }))
+    return;
+  const auto& homes = known_.table.find(type_)->homes;
+  std::erase_if(members_, [&](const Member& member) {
+    return awaits_replicas(member.uid) &&
+           std::ranges::none_of(homes, [&](const Home& home) { return home.owner.member == member.uid; });
+  });
+}
+
+bool Candidates::awaits_replicas(Uid member) const {
+  return known_.report_of(member)->find(type_)->awaits_replicas;
 }
 
 std::optional<Cause> Candidates::unhealthy_by(Uid member) const {
@@ -142,7 +159,9 @@ std::string Candidates::why_not(Uid member, std::uint32_t state_version) const {
   if (unhealthy_by(member) == Cause::clock_skew) return "its clock is skewed";
   if (unhealthy_by(member)) return "it has stalled, or is on probation after a stall";
   std::string why = why_barred(member);
-  return why.empty() ? "it cannot write its journal" : why;
+  if (!why.empty()) return why;
+  return awaits_replicas(member) ? "it is waiting for a replica that the type reads"
+                                 : "it cannot write its journal";
 }
 
 std::string Candidates::why_nobody(std::uint32_t state_version) const {

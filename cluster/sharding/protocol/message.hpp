@@ -99,6 +99,7 @@ struct Offer {
   // The role that a host needs for the type's shards; if empty, any member will do.
   std::string role;
   std::uint32_t state_version = 0;  // the newest state format version that the module can read
+  bool awaits_replicas = false;  // the member lacks a replica that the type reads, so its shards would wait
   friend bool operator==(const Offer&, const Offer&) = default;
 };
 

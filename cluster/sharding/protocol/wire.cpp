@@ -205,6 +205,7 @@ void fields(Codec& codec, Field<Codec, Offer>& offer) {
   codec.require(offer.spec.shards > 0, "shards", "are missing");
   codec.text("role", offer.role, name_bytes_max);
   codec.number("state version", offer.state_version);
+  if (codec.has_more()) codec.choice("awaits replicas", offer.awaits_replicas, true);
 }
 
 template <class Codec>

@@ -121,6 +121,7 @@ std::vector<Check> HostControl::health() {
   if (options_.sharding != nullptr) checks.push_back(check_sharding());
   if (const std::string issue = suspension_issue(*options_.crashes, *options_.types); !issue.empty())
     checks.push_back(Check{"types"}.add(Severity::unhealthy, issue));
+  options_.replicas->add_check(checks);
   std::move(of_sources.begin(), of_sources.end(), std::back_inserter(checks));
   if (management::is_ready(checks)) has_been_ready_ = true;
   for (Check& check : checks) {

@@ -21,6 +21,7 @@
 #include "host/control/api/entity_queries.hpp"
 #include "host/control/api/foreign_types.hpp"
 #include "host/control/api/member_differences.hpp"
+#include "host/control/api/replica_monitor.hpp"
 #include "host/control/control_loop.hpp"
 #include "host/control/loading/module_loading.hpp"
 #include "host/control/memory/memory_shedder.hpp"
@@ -54,6 +55,7 @@ class HostControl : public management::HostApi {
     ModuleLoading* loading = nullptr;
     const host_sharding::ShardingThread* sharding = nullptr;  // null on a standalone host
     lanes::CrashBoard* crashes = nullptr;
+    const ReplicaMonitor* replicas = nullptr;
   };
 
   explicit HostControl(Options options) : options_(options) {}

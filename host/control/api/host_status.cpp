@@ -75,6 +75,7 @@ management::Status HostControl::status() {
     if (auto warning = worker_warning(*type)) status.warnings.push_back(std::move(*warning));
     status.types.push_back(std::move(one));
   }
+  options_.replicas->add_status(status);
   if (options_.sources != nullptr) status.sources = options_.sources->status();
   status.sinks = sink_status();
   status.record_latency = latency();

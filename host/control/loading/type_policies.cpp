@@ -40,6 +40,32 @@ Result<void> check_durable(lanes::Durability wanted, const modules::EntityType& 
   return success();
 }
 
+Result<void> read_replication(const config::Config& config, const modules::EntityType& type,
+                              lanes::TypePolicy& policy) {
+  const config::EntityType& from = config::settings_of(config, type.name);
+  if (from.replicated && !type.behaviour.describes()) {
+    return error(ErrorCode::bad_config,
+                 "types.{}.replicated must be false: the type has no `describe` function (in C++, it needs "
+                 "SHOAL_FIELDS)",
+                 type.name);
+  }
+  policy.replica_bytes_max = config::replica_bytes_max(from);
+  for (const config::Source& source : config.sources) {
+    if (source.type == type.name && source.partitions.empty()) ++policy.source_count;
+  }
+  if (from.change_message.empty()) return success();
+  const modules::MessageType* message = type.find_message(from.change_message);
+  if (message == nullptr || message->codec == SHOAL_CODEC_BYTES) {
+    return error(
+        ErrorCode::bad_config,
+        "types.{0}.change_message is '{1}', but the type has no such JSON or MessagePack message (in "
+        "C++: .on<shoal::Change>(\"{1}\", shoal::json))",
+        type.name, from.change_message);
+  }
+  policy.change_message = message->number;
+  return success();
+}
+
 Result<lanes::TypePolicy> read_policy(const config::EntityType& from, const modules::EntityType& type) {
   const std::string prefix = "types." + type.name + ".";
   lanes::TypePolicy policy;
@@ -85,7 +111,7 @@ Result<lanes::TypePolicy> read_policy(const config::EntityType& from, const modu
 
 Result<lanes::TypePolicy> type_policy(const config::Config& config, const modules::EntityType& type) {
   SHOAL_TRY(policy, read_policy(config::settings_of(config, type.name), type));
-
+  SHOAL_TRYV(read_replication(config, type, policy));
   policy.requests.longest_window_ms = config::EntityType().request_window_ms;
   for (const config::EntityType& other : config.types) {
     policy.requests.longest_window_ms =

@@ -27,7 +27,8 @@ Error other_count(const std::filesystem::path& directory, const std::string& typ
   const std::string stored_text = std::to_string(stored);
   return error(ErrorCode::refused,
                "type {} has {} shards in the journal {}, but is now configured with {}, so its entities "
-               "would not be found: set types.{}.shards = {}, or use another journal.directory",
+               "would not be found: set types.{}.shards = {} (or workers, if it has them), or use another "
+               "journal.directory",
                type, stored_text, directory.string(), shards, type, stored_text);
 }
 
@@ -86,6 +87,16 @@ Result<void> ShardLogs::open_type(const std::string& type, std::uint32_t shards,
 journal::OtherTopics other_topics(const config::Config& config, std::string_view type) {
   return settings_of(config, type).renamed_topics == "accept" ? journal::OtherTopics::accept
                                                               : journal::OtherTopics::refuse;
+}
+
+// A hashing partitioner is omitted, because a host may detect it only after it has opened the journal.
+std::string shard_function_settings(const config::Config& config, std::string_view type) {
+  const config::EntityType settings = settings_of(config, type);
+  if (settings.workers) return "workers";
+  std::string text = settings.partitioner == "number" ? "partitioner = \"number\"" : "";
+  if (!settings.id_separator.empty())
+    text += fmt::format("{}id_separator = \"{}\"", text.empty() ? "" : " and ", settings.id_separator);
+  return text;
 }
 
 Result<void> check_journal(const std::filesystem::path& directory, const std::string& type,

@@ -59,6 +59,8 @@ class ShardLogs {
 
 // Returns the value of the setting types.NAME.renamed_topics.
 journal::OtherTopics other_topics(const config::Config& config, std::string_view type);
+// Returns the type's value for `Writer::shard_function`.
+std::string shard_function_settings(const config::Config& config, std::string_view type);
 
 // Checks for the errors of `open_type` without writing. The journal may be missing, or in use by another
 // host. `shards` is empty if the type's Kafka topics determine the shard count.

@@ -69,6 +69,7 @@ struct LaneOptions {
   OnIssue on_issue;
   DeadLetterLog* dead_letters = nullptr;   // may be null
   CrashBoard* crashes = nullptr;           // if null, crashes have no consequences
+  ReplicaBoard* replicas = nullptr;        // null if no type reads a replica
   std::chrono::milliseconds lease{2'000};  // how long a durable shard may reply without writing to its log
   // The minimum growth of a shard's log between two checkpoints (full copies of the shard's state).
   std::size_t checkpoint_bytes = checkpoint_bytes_default;

@@ -35,6 +35,8 @@ LaneType& ShardTable::add_type(TypePlan plan) {
   type.name = std::make_shared<const modules::NamedType>(modules::NamedType{plan.type->name});
   type.memory->generations.follow({std::move(plan.type)});
   type.shards.resize(plan.placement->shard_count());
+  type.memory->awaits_replicas =
+      shared_state_.replicas != nullptr && !are_complete_for(*shared_state_.replicas, type.name->number);
   type.plan = std::move(plan);
   return type;
 }

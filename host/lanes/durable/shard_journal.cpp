@@ -1,9 +1,12 @@
 #include "host/lanes/durable/shard_journal.hpp"
 
+#include <fmt/core.h>
+
 #include <utility>
 
 #include "host/lanes/durable/event_recorder.hpp"
 #include "host/lanes/messages/lane_clock.hpp"
+#include "host/modules/bounded_writer.hpp"
 #include "shoal/base/assert.hpp"
 
 namespace shoal::lanes {
@@ -50,6 +53,8 @@ void ShardJournal::claimed(const journal::Claimed& outcome, std::int64_t now_ns)
   asks_.claimed(outcome.next);
   checkpoint_.claimed(outcome);
   crashes_.claimed(outcome);
+  if (options_.feed_bytes_max > 0)
+    feed_ = std::make_unique<ChangeFeed>(outcome.epoch.value, options_.feed_bytes_max);
 }
 
 void ShardJournal::replay(const journal::RecordHeader& header, const journal::Effects& effects) {
@@ -103,6 +108,7 @@ void ShardJournal::clear_parts() {
   next_.discard();
   recorder_->drop_staged_states();
   checkpoint_.revoke();
+  feed_.reset();
 }
 
 void ShardJournal::close(std::int64_t now_ns) {
@@ -152,6 +158,11 @@ void ShardJournal::reminder_fires(const Reminders::Due& due, std::int64_t now_ms
 shoal_status ShardJournal::turn_ended(Turn& turn, std::string_view id, const void* slot,
                                       DurableState& state) {
   if (options_.turn->has_failed()) return SHOAL_STATUS_FAILED;
+  const bool is_fed = feed_ && !turn.erases();
+  if (is_fed) [[unlikely]] {
+    if (const shoal_status status = describe_for_feed(turn, id, slot); status != SHOAL_STATUS_OK)
+      return status;
+  }
   if (turn.dead_lettered()) [[unlikely]] {
     if (lacks_dead_letter(turn)) dead_letters_.add_to_turn(turn);
     if (tells_.is_finished_by(turn) && !dead_letters_.add_tell_to_turn(turn)) return SHOAL_STATUS_OVERLOADED;
@@ -160,6 +171,8 @@ shoal_status ShardJournal::turn_ended(Turn& turn, std::string_view id, const voi
   const Recorder::Outcome outcome = recorder_->record(turn, id, slot, state);
   if (requests_.has_prepared()) requests_.drop_prepared();
   if (outcome.status != SHOAL_STATUS_OK) return outcome.status;
+  if (is_fed) [[unlikely]]
+    feed_->apply({FeedState::present, id, description_});
   options_.turn->clear();
   if (turn.erases()) [[unlikely]] {
     forget(id);
@@ -185,6 +198,29 @@ shoal_status ShardJournal::turn_ended(Turn& turn, std::string_view id, const voi
   return SHOAL_STATUS_OK;
 }
 
+shoal_status ShardJournal::describe_for_feed(Turn& turn, std::string_view id, const void* slot) {
+  const modules::EntityType& type = *turn.entity().type;
+  const modules::BoundedWriter json(replica_state_bytes_max);
+  const shoal_status status = type.behaviour.describe(slot, json.abi());
+  if (status == SHOAL_STATUS_TOO_LARGE) {
+    turn.set_error(
+        fmt::format("the state of entity {} is too large: as JSON, an entity of the replicated type {} has "
+                    "at most 512 KiB",
+                    id, type.name));
+  } else if (status != SHOAL_STATUS_OK) {
+    turn.set_error(fmt::format("the state of entity {} of type {}: `describe` failed", id, type.name));
+  } else if (!feed_->has_capacity(id, json.text().size())) {
+    turn.set_error(
+        fmt::format("the state of entity {} is too large for its shard, which holds {} of at most {} bytes: "
+                    "erase entities, "
+                    "or raise types.{}.replica_mib",
+                    id, feed_->bytes(), feed_->bytes_max(), type.name));
+    return SHOAL_STATUS_TOO_LARGE;
+  }
+  description_ = json.text();
+  return status;
+}
+
 void ShardJournal::erase(std::string_view id, std::int64_t now_ns) {
   flush();
   next_.set_time(now_ns);
@@ -198,6 +234,7 @@ void ShardJournal::forget(std::string_view id) {
   recorder_->drop_states_of(id);
   reminders_.erase(id);
   remembered_.erased(id);
+  if (feed_) feed_->apply({FeedState::erased, id, {}});
 }
 
 void ShardJournal::end_tell(const TellMark& tell) {

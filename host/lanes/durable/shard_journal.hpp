@@ -31,6 +31,7 @@
 #include "host/lanes/durable/shard_tells.hpp"
 #include "host/lanes/durable/state_recorder.hpp"
 #include "host/lanes/ledgers/reminders.hpp"
+#include "host/lanes/replicas/change_feed.hpp"
 #include "host/lanes/turns/turn.hpp"
 #include "journal/lane_log.hpp"
 
@@ -65,6 +66,7 @@ class ShardJournal {
     // The coordinator's assignment of the shard to this host, which is written in claims. It is nullopt
     // without a cluster.
     std::optional<journal::Decision> decision{};
+    std::size_t feed_bytes_max = 0;  // the shard's share of `replica_mib`; 0 unless the type is replicated
   };
 
   explicit ShardJournal(Options options);
@@ -88,6 +90,8 @@ class ShardJournal {
   Remembered& remembered() { return remembered_.entities(); }
   Reminders& reminders() { return reminders_; }
   CrashLog& crashes() { return crashes_; }
+  // Null unless the type is replicated and the shard has claimed its log.
+  ChangeFeed* feed() const { return feed_.get(); }
 
   // Sets the module version that is written in log records. A log record with events instead names the
   // version that produced the events.
@@ -162,8 +166,8 @@ class ShardJournal {
   // Cancels or reschedules the reminder that triggered the turn. This takes effect only if the turn succeeds.
   void reminder_fires(const Reminders::Due& due, std::int64_t now_ms) const;
   // Appends the effects of a successful turn, or stages (buffers) them for the next log record. Returns
-  // TOO_LARGE if the effects do not fit into a log record, and FAILED if an event could not be applied or the
-  // state could not be saved. In both cases the turn counts as failed.
+  // TOO_LARGE if the effects do not fit into a log record or the state into the replica, and FAILED if an
+  // event could not be applied or the state could not be saved. In both cases the turn counts as failed.
   shoal_status turn_ended(Turn& turn, std::string_view id, const void* slot, DurableState& state);
   // Holds the outputs of a turn that has sent or appended something, until the commit.
   void add_part(const Turn& turn) {
@@ -205,6 +209,7 @@ class ShardJournal {
 
  private:
   void flush();
+  shoal_status describe_for_feed(Turn& turn, std::string_view id, const void* slot);
   void forget(std::string_view id);
   void clear_parts();
   void replay(const journal::EmitId& id, const journal::Emit& emit);
@@ -228,6 +233,8 @@ class ShardJournal {
   DeadLetterEmits dead_letters_;
   Checkpoint checkpoint_;
   CrashLog crashes_{appender_};
+  std::unique_ptr<ChangeFeed> feed_;
+  std::string description_;  // the JSON of the entity whose turn is being recorded
 };
 
 }  // namespace shoal::lanes

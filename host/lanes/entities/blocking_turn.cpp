@@ -86,6 +86,7 @@ void BlockingTurn::run_calls(std::int64_t steady_ns, TurnWatch& watch) {
 
 void BlockingTurn::clear() {
   catalogue.reset();
+  replicas.reset();
   constructs = false;
   call = nullptr;
   rule = {};

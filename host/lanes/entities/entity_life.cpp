@@ -107,6 +107,8 @@ Attachment* EntityLife::prepare_waiting(const EntityRef& ready) {
 void EntityLife::lend_to_pool(Turn& turn, Entity& entity, std::unique_ptr<BlockingTurn> next) const {
   context_.prepare(turn, entity, entities_.attachment_of(entity));
   next->turn.begin_like(turn);
+  next->replicas = context_.shared_state->replicas;
+  next->turn.set_replicas(next->replicas.get());
   next->type = &context_.type_of(entity);
   ++context_.generations().usage(entity.side()).lent;
   next->entity = context_.ref_of(entity);

@@ -16,7 +16,9 @@ constexpr std::size_t write_bytes = 4 * 1024 * 1024;
 
 InactiveStates::InactiveStates(const ShardContext& context)
     : context_(context),
-      stored_(context.shared_state->store == nullptr ? nullptr : &context.shared_state->store_backlog) {}
+      stored_(context.shared_state->store == nullptr || context.policy.is_replicated()
+                  ? nullptr
+                  : &context.shared_state->store_backlog) {}
 
 journal::StoreShard InactiveStates::store_shard() const {
   return {context_.journal->log_shard(), context_.journal->ownership()};

@@ -2,7 +2,7 @@
 // InactiveStates keeps the serialized states of a durable shard's passivated entities, and is the shard's
 // client of the state store (a local RocksDB cache). It decides what to read from the store and what to
 // write. Each write carries a mark, which says how much of the shard's log the store reflects. Without a
-// store, the states stay in memory.
+// store, and for a replicated type, the states stay in memory.
 //
 // An instance is owned by the shard and used only on the shard's lane (worker thread). It deals only with ids
 // and bytes, not with entity objects.

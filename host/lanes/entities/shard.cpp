@@ -293,6 +293,38 @@ std::string_view Shard::id_of(const EntityRef& ref) const {
   return entity == nullptr ? std::string_view() : entity->id();
 }
 
+bool Shard::load_feed(const Turn& turn) {
+  return feed_loader_.load_some([&](const journal::ReadState& state) { return describe(turn, state); });
+}
+
+// An entity that is in the pool or is being reloaded is described at the end of its next turn.
+bool Shard::refresh_feed(const Turn& turn) {
+  return feed_loader_.refresh_some([&](std::string_view id) -> std::optional<Result<std::string>> {
+    if (const Entity* entity = entities_.find(id, hash_of(id))) {
+      const Attachment* attachment = entities_.attachment_of(*entity);
+      if (attachment != nullptr && attachment->in_pool) return std::nullopt;
+      if (entities_.is_active(*entity)) return describe(id);
+      if (attachment != nullptr && holds_what_waits(attachment->mode)) return std::nullopt;
+    }
+    const journal::SharedState state = states_.ledger().find(id);
+    return state == nullptr ? std::nullopt : std::optional(describe(turn, *state));
+  });
+}
+
+std::optional<EntityRef> Shard::find_notifiable(std::string_view id) const {
+  const Entity* entity = entities_.find(id, hash_of(id));
+  if (entity == nullptr) return std::nullopt;
+  const Attachment* attachment = entities_.attachment_of(*entity);
+  const auto is_change = [](const Retained& queued) {
+    return queued.is_message() && queued.envelope().from_host();
+  };
+  if (attachment != nullptr &&
+      (!has_object(attachment->mode) || holds_what_waits(attachment->mode) ||
+       std::any_of(attachment->waiting.rbegin(), attachment->waiting.rend(), is_change)))
+    return std::nullopt;
+  return context_.ref_of(*entity);
+}
+
 void Shard::write_states() {
   if (!states_.is_store_open()) return;
   states_.write();
@@ -346,6 +378,7 @@ void Shard::throw_away(const DropWaiting& drop) {
   reloads_.clear();
   states_.clear();
   unrecovered_.clear();
+  feed_loader_.clear();
   rollout_.restart();
   guard().set_traced(false);
   deferred().queue.clear();

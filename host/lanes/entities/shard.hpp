@@ -19,6 +19,7 @@
 
 #include "host/lanes/entities/entity_checkpoint.hpp"
 #include "host/lanes/entities/entity_life.hpp"
+#include "host/lanes/entities/feed_loader.hpp"
 #include "host/lanes/entities/own_turns.hpp"
 #include "host/lanes/entities/passivation.hpp"
 #include "host/lanes/entities/pool_turns.hpp"
@@ -27,6 +28,7 @@
 #include "host/lanes/entities/shard_rollout.hpp"
 #include "host/lanes/entities/shard_stop.hpp"
 #include "host/lanes/entities/wakeups.hpp"
+#include "host/lanes/replicas/change_watch.hpp"
 #include "host/lanes/telemetry/shard_work.hpp"
 #include "host/lanes/turns/turn_result.hpp"
 
@@ -54,7 +56,9 @@ class Shard {
   bool is_durable() const { return journal() != nullptr; }
   // Whether entities may run turns: the shard has recovered from its log, or has no log.
   bool is_open() const { return context_.is_open(); }
-  // Whether the shard runs no turns, because it has no log and the lease has expired (see TurnLease).
+  // Whether the shard's type reads a replica that is not complete yet. Such a shard does not claim its log.
+  bool awaits_replicas() const { return context_.memory->awaits_replicas; }
+  // See ShardContext::is_suspended.
   bool is_suspended() const { return context_.is_suspended(); }
   bool is_closing() const { return entities_.is_closing(); }
   // Null unless the type has workers.
@@ -180,6 +184,14 @@ class Shard {
   // Called after a second generation was added to `generations`.
   void add_generation() { entities_.add_side(generations()); }
 
+  // --- Replicas (see ../replicas/README.md)
+  // See FeedLoader.
+  bool load_feed(const Turn& turn);
+  bool refresh_feed(const Turn& turn);
+  ChangeWatch& change_watch() { return change_watch_; }
+  // Returns the entity if it is running, and no change message is queued for it.
+  std::optional<EntityRef> find_notifiable(std::string_view id) const;
+
   // --- The state store (the local RocksDB cache of passivated states)
   // Writes the committed states to the store. A reload of failed entities may be waiting for this write.
   void write_states();
@@ -273,6 +285,8 @@ class Shard {
   PoolTurns pool_turns_{context_, entities_, activity_, waiting_, switches_, life_, own_turns_, stop_};
   ShardRollout rollout_{{context_, entities_, waiting_, unrecovered_, states_, reloads_, switches_, life_,
                          recovery_, checkpoint_}};
+  FeedLoader feed_loader_{context_, states_};
+  ChangeWatch change_watch_;
 };
 
 }  // namespace shoal::lanes

@@ -80,10 +80,11 @@ class ShardContext : public ShardOptions {
   bool blocks() const { return blocking != nullptr; }
   // Whether entities may run turns: the shard has recovered from its log, or has no log.
   bool is_open() const { return journal == nullptr || journal->is_open(); }
-  // Whether the shard runs no turns, because it has no log and the lease has expired (see TurnLease). A local
-  // type needs no lease.
+  // Whether a shard without a log runs no turns, because a replica is not complete yet, or because the lease
+  // has expired (see TurnLease). A local type needs no lease.
   bool is_suspended() const {
-    return shared_state->is_lease_expired && journal == nullptr && !policy.is_local;
+    return ((shared_state->is_lease_expired && !policy.is_local) || memory->awaits_replicas) &&
+           journal == nullptr;
   }
   // Null unless the type has workers.
   Worker* worker() const { return worker_.get(); }

@@ -5,13 +5,14 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
-
+#include <memory>
 #include <set>
 
 #include "host/lanes/entities/shard_lists.hpp"
 #include "host/lanes/ledgers/tell_windows.hpp"
 #include "host/lanes/ledgers/timer_queue.hpp"
 #include "host/lanes/messages/outputs.hpp"
+#include "host/lanes/replicas/replica_board.hpp"
 #include "host/lanes/telemetry/log_bound.hpp"
 #include "host/lanes/telemetry/turn_watch.hpp"
 #include "host/lanes/turns/crash_board.hpp"
@@ -48,9 +49,11 @@ struct ShardSharedState {
   bool is_store_stuck = false;          // a write to the state store has failed, and is being retried
   // Lets other threads see which entity's handler the lane is running.
   TurnWatch turn_watch;
-  LogBound stop_timeout_lines;          // limits the log lines about entities that did not stop in time
-  LogBound trace_lines;                 // limits the log lines about shards whose turns are traced
-  const CrashBoard* crashes = nullptr;  // may be null
+  LogBound stop_timeout_lines;               // limits the log lines about entities that did not stop in time
+  LogBound trace_lines;                      // limits the log lines about shards whose turns are traced
+  LogBound feed_lines;                       // limits the log lines about states that cannot be replicated
+  const CrashBoard* crashes = nullptr;       // may be null
+  std::shared_ptr<const Replicas> replicas;  // what turns read; null if no type reads a replica
 };
 
 }  // namespace shoal::lanes

@@ -4,6 +4,7 @@
 
 #include <atomic>
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -54,6 +55,13 @@ struct TypePolicy {
   FailurePolicy failure;
   std::shared_ptr<const EntityIds> parked{};  // the entities that the configuration parks; null if none
   RequestWindow::Options requests;
+  // For a replicated type, the limit for the ids and JSON of all its entities. Otherwise 0.
+  std::size_t replica_bytes_max = 0;
+  bool is_replicated() const { return replica_bytes_max > 0; }
+  // How many sources feed every shard of a replicated type.
+  std::uint32_t source_count = 0;
+  // The message with which a worker is notified of changes in the replicas that it reads.
+  std::optional<MessageNumber> change_message{};
   // These two settings apply only to a blocking type, which runs in its own thread pool.
   std::uint32_t blocking_threads = 16;
   // Warn about a handler that runs longer; 0 disables the warning.
@@ -116,6 +124,7 @@ class TypeMemory {
 
   Generations generations;
   FailureBudget failures;
+  bool awaits_replicas = false;  // the type reads a replica that is not complete yet, so it runs no turns
 
  private:
   static void show(std::atomic<std::uint64_t>& counter, std::uint64_t number) {

@@ -77,6 +77,10 @@ void LaneGroup::join() {
   for (const auto& lane : lanes_) lane->join();
 }
 
+void LaneGroup::wake() {
+  for (const auto& lane : lanes_) lane->put(std::span<const kafka::DeliveryReport>{});
+}
+
 Result<void> LaneGroup::admit_type(const modules::EntityType& type, std::uint32_t shard_count) const {
   if (!admit_durable_ || policy_of_(type).durability == Durability::none) return success();
   return admit_durable_(type.name, shard_count);
@@ -287,6 +291,11 @@ void LaneGroup::roll_out(const OpenType& type, modules::Rollout rollout) {
   type.rollout->set(std::make_shared<const modules::Rollout>(std::move(rollout)), std::move(known));
   if (receiver_) receiver_->make_known(type.known());
   notify_of_type();
+}
+
+bool LaneGroup::awaits_replicas(const OpenType& type) const {
+  const ReplicaBoard* board = lanes_.front()->options().replicas;
+  return board != nullptr && !are_complete_for(*board->snapshot(), type.number);
 }
 
 void LaneGroup::hold_workers() {

@@ -55,6 +55,8 @@ class LaneGroup {
   // Describes the lanes that have not ended, and what each is waiting for.
   std::string unended() const;
   void join();  // [control]
+  // Makes every lane start a round.
+  void wake();
 
   std::uint32_t count() const { return static_cast<std::uint32_t>(lanes_.size()); }
   Lane& lane(LaneIndex index) { return *lanes_[index.value]; }
@@ -109,6 +111,8 @@ class LaneGroup {
   // Requires: `drain` was not called. [control]
   void withdraw_type(const OpenType& type);
   bool is_withdrawn(const OpenType& type) const;
+  // Whether a replica that the type reads is not complete yet.
+  bool awaits_replicas(const OpenType& type) const;
   // Whether the type is withdrawn, and all of its local shards have closed.
   bool has_closed(const OpenType& type) const;
   // Undoes `withdraw_type`. Requires: the type has a generation; if the type is withdrawn, `has_closed` is

@@ -348,6 +348,7 @@ void SourceReader::tick(Clock::time_point now) {
     if (!partition->is_assigned()) continue;
     if (const auto end = consumer_->high_watermark(partition->slot)) {
       partition->plan.counters->high_watermark.store(*end, std::memory_order_relaxed);
+      if (!partition->first_end) partition->first_end = Offset{*end};
     }
   }
 }

@@ -166,6 +166,7 @@ struct LanePartition {
   bool is_leaving = false;     // the partition is about to be released, and is no longer read
   // The partition's end offset, if no record lies between `position` and the end.
   std::optional<Offset> end;
+  std::optional<Offset> first_end;  // the first high watermark that this lane has seen
   std::uint32_t source_number = 0;  // the number by which a durable shard's log identifies the topic
   Offset replayed_up_to{0};         // a durable shard's log may already cover records below this offset
   std::optional<RecordMark> proof;  // the record that has yet to be verified in the topic

@@ -14,6 +14,9 @@ namespace shoal::lanes {
 using journal::TypeNumber;
 using modules::MessageNumber;
 
+// The message that fetches the changes of a replicated shard. No module can declare this name.
+inline constexpr MessageNumber pull_message = modules::message_number("_pull");
+
 // Hashes an entity id for the lane's tables.
 std::uint64_t hash_of(std::string_view id);
 

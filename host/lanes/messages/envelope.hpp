@@ -151,7 +151,7 @@ struct EnvelopeParts {
   std::int64_t deadline_ns = 0;           // an ask's deadline, on the steady clock
   shoal_status status = SHOAL_STATUS_OK;  // set only in a reply
   shoal_codec codec = SHOAL_CODEC_BYTES;  // the body's encoding
-  bool from_host = false;                 // the reply is an error from the host, not from the entity
+  bool from_host = false;                 // the host has made this error reply or change message
   const TellMark* tell = nullptr;         // set for a reliable tell or an acknowledgement
   std::string_view sender_id{};           // the id of the entity that sent a reliable tell
   const AskId* ask_id = nullptr;          // set for an ask that can be retried; never together with `tell`

@@ -93,13 +93,14 @@ bool ClosingShards::do_step(Closing& closing) {
       if (!shard.is_durable()) return true;
       if (!durable_.close_log(shard, ctx_.steady_ns()) || ctx_.held.has_part_of(*shard.journal()))
         return false;
-      if (ctx_.store != nullptr) shard.states().close_store();
+      if (shard.states().ledger().has_store()) shard.states().close_store();
       return true;
     case CloseStep::store:
       while (!shard.drop_some()) {
         if (!has_time()) return false;
       }
-      return !shard.is_durable() || ctx_.store == nullptr || ctx_.shards.durable(shard).is_store_closed;
+      return !shard.is_durable() || !shard.states().ledger().has_store() ||
+             ctx_.shards.durable(shard).is_store_closed;
     case CloseStep::asks:
       return forget_asks(closing);
     case CloseStep::gone:

@@ -54,11 +54,13 @@ void DurableShards::add(const LaneType& type, ShardId shard, const std::optional
   options.requests = plan.policy.requests;
   options.dead_letter_routes = &ctx_.options.dead_letter_routes;
   options.ownership = ++shards_added_ << 32U;
+  options.feed_bytes_max = plan.policy.replica_bytes_max / plan.placement->shard_count();
   Shard& added = ctx_.shards.add(type.name->number, shard, std::make_unique<ShardJournal>(std::move(options)),
                                  ctx_.steady_ns());
   if (decision) added.set_decision(stamp_of(decision->number));
   ctx_.shards.durable(added).state_version = state_version;
   show_closed(added, 1);
+  if (added.awaits_replicas()) return ctx_.shared_state.lists.add(ShardList::to_claim, added);
   claim(added);
 }
 
@@ -84,7 +86,7 @@ bool DurableShards::poll() {
   const std::int64_t now_ns = ctx_.steady_ns();
   ctx_.begin_turns(now_ns);
   std::erase_if(ctx_.shared_state.lists[ShardList::to_claim], [this, now_ns](Shard* shard) {
-    const bool is_due = ctx_.shards.durable(*shard).claim_at_ns <= now_ns;
+    const bool is_due = ctx_.shards.durable(*shard).claim_at_ns <= now_ns && !shard->awaits_replicas();
     if (is_due) claim(*shard);
     return is_due;
   });
@@ -196,7 +198,7 @@ bool DurableShards::replay_records(Shard& shard, std::string_view& bytes) {
 // Discards the shard's chunks that have not been replayed.
 void DurableShards::drop_reads(journal::LogShard shard) {
   ctx_.log_reads.drop(shard);
-  std::erase_if(awaiting_lease_, [shard](const auto& one) { return one.second == shard; });
+  std::erase_if(opening_, [shard](const auto& one) { return one.second == shard; });
   std::erase_if(unreplayed_, [this, shard](const Unreplayed& one) {
     if (one.chunk.shard != shard) return false;
     if (!one.is_end) ctx_.log->give_back(one.chunk);
@@ -216,21 +218,26 @@ void DurableShards::fetch_or_open(Shard& shard) {
   ++recovery_steps_;
   const auto records_max = 1 + static_cast<std::size_t>(ctx_.options.replay_slice / deferred_record_time);
   if (shard.recovery().fetch_deferred(records_max)) return;
+  const std::int64_t now_ns = ctx_.steady_ns();
+  if (shard.journal()->feed() != nullptr && !shard.load_feed(ctx_.turn)) {
+    opening_.emplace(now_ns, shard.journal()->log_shard());
+    return;
+  }
   // A lane releases its outputs in order, so a turn that had to wait for the previous owner's lease would
   // delay the shards that were already running. Without a coordinator, all shards open together.
   const LogOwnership& ownership = shard.journal()->log_ownership();
-  if (shard.decision() == DecisionStamp{} || ownership.may_reply(ctx_.steady_ns())) return open(shard);
-  awaiting_lease_.emplace(ownership.answers_from_ns(), shard.journal()->log_shard());
+  if (shard.decision() == DecisionStamp{} || ownership.may_reply(now_ns)) return open(shard);
+  opening_.emplace(ownership.answers_from_ns(), shard.journal()->log_shard());
 }
 
-// Opens shards whose previous lease has expired, until the slice is over. Returns false if none is due.
+// Continues with the shards that have read their logs, until the slice is over. Returns false if none is due.
 bool DurableShards::open_due(std::int64_t now_ns) {
-  if (awaiting_lease_.empty()) return false;
+  if (opening_.empty()) return false;
   ++recovery_steps_;  // waiting for a lease is not a stall
-  const auto is_due = [&] { return !awaiting_lease_.empty() && awaiting_lease_.begin()->first <= now_ns; };
+  const auto is_due = [&] { return !opening_.empty() && opening_.begin()->first <= now_ns; };
   if (!is_due()) return false;
   do {
-    fetch_or_open(ctx_.shards.at(awaiting_lease_.extract(awaiting_lease_.begin()).value().second));
+    fetch_or_open(ctx_.shards.at(opening_.extract(opening_.begin()).value().second));
   } while (is_due() && ctx_.steady_ns() < replay_until_ns_);
   return true;
 }

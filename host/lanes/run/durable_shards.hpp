@@ -39,7 +39,7 @@ class DurableShards final : private journal::LogListener, private journal::Store
   std::int64_t polled_ns() const { return polled_ns_; }
   // When the next recovered shard may open, because its previous owner's lease expires.
   std::optional<std::int64_t> next_due_ns() const {
-    return awaiting_lease_.empty() ? std::nullopt : std::optional(awaiting_lease_.begin()->first);
+    return opening_.empty() ? std::nullopt : std::optional(opening_.begin()->first);
   }
   // A number that grows while any shard's recovery makes progress.
   std::uint64_t recovery_steps() const {
@@ -113,7 +113,9 @@ class DurableShards final : private journal::LogListener, private journal::Store
   MessageRun& messages_;
   journal::RecordDecoder decoder_;
   std::deque<Unreplayed> unreplayed_;  // bounded, because the log limits its outstanding chunks
-  std::set<std::pair<std::int64_t, journal::LogShard>> awaiting_lease_;  // ordered by the lease's end
+  // Shards that have read their logs, and are loading their feeds or waiting for the previous owner's lease.
+  // They are ordered by the time of their next step.
+  std::set<std::pair<std::int64_t, journal::LogShard>> opening_;
   std::int64_t replay_until_ns_ = 0;
   std::uint64_t shards_added_ = 0;
   std::uint64_t recovery_steps_ = 0;

@@ -179,6 +179,8 @@ void MessageRun::run_batch() {
 [[gnu::always_inline]] inline void MessageRun::run_turn(Envelope& message, const Heading& heading) {
   if (message.has_tell_mark()) [[unlikely]]
     return tells_.run(*heading.shard, message, heading.entity);
+  if (message.message() == pull_message) [[unlikely]]
+    return replica_homes_.add(*heading.shard, message);
   if (ShardJournal* journal = heading.shard->journal(); journal != nullptr && journal->defers_messages())
       [[unlikely]] {
     journal->begin_deferring();

@@ -16,6 +16,7 @@
 
 #include "host/lanes/run/lookahead.hpp"
 #include "host/lanes/run/reliable_tells.hpp"
+#include "host/lanes/run/replica_homes.hpp"
 #include "host/lanes/run/reply_run.hpp"
 #include "host/lanes/run/slow_queue.hpp"
 #include "host/lanes/send/outflow.hpp"
@@ -46,6 +47,7 @@ class MessageRun {
   // was handled or stays queued.
   void settle(const Retained& message, const TurnResult& result);
   ReplyRun& replies() { return replies_; }
+  ReplicaHomes& replica_homes() { return replica_homes_; }
 
   // Schedules the messages that have waited for the shard, ahead of newer messages. If the shard does not
   // accept them, the messages are returned to their senders, are refused, or keep waiting.
@@ -101,6 +103,7 @@ class MessageRun {
   RemoteRouter* const remote_ = sender_.remote();
   ReliableTells& tells_;
   ReplyRun replies_{ctx_, outflow_};
+  ReplicaHomes replica_homes_{ctx_, outflow_};
   std::function<void()> run_tasks_;
   std::unique_ptr<MessageBatch> message_batch_;  // the batch that is being run
   std::size_t batch_at_ = 0;                     // the offset of that batch's next envelope

@@ -9,7 +9,7 @@ namespace shoal::lanes {
 
 ReplyAddress AskTable::open(Ask&& ask) {
   SHOAL_ASSERT(size() < asks_max);
-  if (ask.on_reply) ++external_;
+  if (ask.on_reply && !ask.is_background) ++external_;
   std::uint32_t slot = 0;
   if (!free_.empty()) {
     slot = free_.back();
@@ -54,7 +54,7 @@ std::optional<Ask> AskTable::close(const ReplyAddress& address) {
   if (ask == nullptr) return std::nullopt;
   slots_[address.slot].number = 0;
   free_.push_back(address.slot);
-  if (ask->on_reply) --external_;
+  if (ask->on_reply && !ask->is_background) --external_;
 
   window_.close(ask->share);
   if (ask->retry) copied_bytes_ -= ask->retry->message.bytes();

@@ -57,7 +57,8 @@ struct Ask {
   std::uint64_t ownership = 0;        // for a durable asker, its shard's LogOwnership::number
   std::unique_ptr<AskRetry> retry{};  // null if the ask is sent only once
 
-  AskWindow::Share share{};  // the part of the AskWindow that an entity's ask occupies
+  AskWindow::Share share{};    // the part of the AskWindow that an entity's ask occupies
+  bool is_background = false;  // the host asks for itself, and does not wait for the reply when it shuts down
 };
 
 class AskTable {

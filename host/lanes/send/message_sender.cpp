@@ -93,6 +93,14 @@ ReplyAddress MessageSender::open_ask(OnReply on_reply, std::int64_t deadline_ns)
   return address;
 }
 
+ReplyAddress MessageSender::open_background_ask(OnReply on_reply, std::int64_t deadline_ns) {
+  Ask ask{{}, 0, {}, std::move(on_reply), {}};
+  ask.is_background = true;
+  const ReplyAddress address = open(std::move(ask), deadline_ns);
+  share_ask_capacity();
+  return address;
+}
+
 ReplyAddress MessageSender::open_ask(const AskStart& start, std::int64_t deadline_ns) {
   const Shard& shard = ctx_.shards.at(start.asker);
   if (!shard.is_durable()) shard.ask_opened();
@@ -139,7 +147,8 @@ void MessageSender::share_ask_capacity() {
 }
 
 void MessageSender::refuse(const Envelope& message, DeadLetterReason reason, std::string_view text) {
-  if (message.has_tell_mark()) return;
+  // A worker's next incarnation gets all change messages again.
+  if (message.has_tell_mark() || message.from_host()) return;
   // A new coordinator without a log begins with a table that has no homes.
   const auto has_moved = [&] {
     return remote_->is_outdated(message) ||
@@ -169,6 +178,12 @@ void MessageSender::turn_away(EnvelopeBuffer& envelopes) {
 
 void MessageSender::drop(OutgoingMessages& outgoing, const Envelope& message, DeadLetterReason reason,
                          std::string_view text) {
+  // A pull is repeated, so it is no dead letter. After its deadline, nobody waits for it.
+  if (message.message() == pull_message) {
+    if (message.reply_to().somebody() && ctx_.steady_ns() < message.deadline_ns())
+      add_host_reply(outgoing, message.reply_to(), SHOAL_STATUS_UNAVAILABLE, text);
+    return;
+  }
   DeadLetters::Meant meant;
   if (const Catalogue::Entry* known = ctx_.catalogue.find(message.type())) {
     meant.type = known->type->name;

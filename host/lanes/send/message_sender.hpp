@@ -58,6 +58,8 @@ class MessageSender {
 
   // Registers an external caller's ask, and returns its reply address. Requires: ask_capacity() > 0.
   ReplyAddress open_ask(OnReply on_reply, std::int64_t deadline_ns);
+  // Like the function above, for an ask that must not delay a shutdown.
+  ReplyAddress open_background_ask(OnReply on_reply, std::int64_t deadline_ns);
   // Registers an entity's ask. Requires: the entity's shard is on this lane, and the AskTable has capacity.
   ReplyAddress open_ask(const AskStart& start, std::int64_t deadline_ns);
   // Assigns the ask's AskId, unless a durable asker has already done so, and keeps a copy of the ask for

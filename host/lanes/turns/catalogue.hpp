@@ -22,7 +22,8 @@ class Catalogue {
     // Whether the type has this message with this codec, or had the message in an earlier module version.
     bool takes(MessageNumber message, shoal_codec codec) const {
       const modules::MessageType* found = type->find_message(message);
-      return found != nullptr ? found->codec == codec : type->find_any_message(message) != nullptr;
+      if (found != nullptr) return found->codec == codec;
+      return message == pull_message || type->find_any_message(message) != nullptr;
     }
 
     std::shared_ptr<const modules::KnownType> type;

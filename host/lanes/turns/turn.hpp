@@ -18,6 +18,7 @@
 #include "host/lanes/messages/hosts.hpp"
 #include "host/lanes/messages/outgoing_messages.hpp"
 #include "host/lanes/messages/outputs.hpp"
+#include "host/lanes/replicas/replica_board.hpp"
 #include "host/lanes/turns/ask_reply.hpp"
 #include "host/lanes/turns/catalogue.hpp"
 #include "host/lanes/turns/durable_turn.hpp"
@@ -79,8 +80,9 @@ class Turn {
     const Catalogue* catalogue = nullptr;
     std::size_t record_bytes_max = 0;  // the size of the largest Kafka record that a sink accepts
     std::uint64_t random_seed = 0;
-    std::uint64_t host_number = 0;  // identifies this run of the host
-    const Hosts* hosts = nullptr;   // resolves other hosts' reply tokens; null without a cluster
+    std::uint64_t host_number = 0;       // identifies this run of the host
+    const Hosts* hosts = nullptr;        // resolves other hosts' reply tokens; null without a cluster
+    const Replicas* replicas = nullptr;  // null if no type reads a replica
   };
 
   // Everything that the options point to must outlive this object.
@@ -127,6 +129,8 @@ class Turn {
   bool erases() const { return changed_ && changes_.erase; }
   // Sets the entity types that turns may send to. The catalogue must outlive the turn.
   void set_catalogue(const Catalogue& catalogue) { options_.catalogue = &catalogue; }
+  // Sets the replicas that turns may read. They must outlive the turn.
+  void set_replicas(const Replicas* replicas) { options_.replicas = replicas; }
 
   // Enters another phase of the same turn. One turn may construct the entity before it handles the message,
   // or stop the entity afterwards.

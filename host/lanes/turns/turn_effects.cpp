@@ -206,6 +206,33 @@ struct TurnEffects {
     of(turn).change().erase = true;
     return SHOAL_STATUS_OK;
   }
+
+  static const Replica* find_replica(const Turn& turn, std::string_view type) {
+    if (turn.options_.replicas == nullptr) return nullptr;
+    for (const Replica& replica : *turn.options_.replicas) {
+      if (replica.type == type && replica.is_read_by(turn.entity_.type->number)) return &replica;
+    }
+    return nullptr;
+  }
+
+  static shoal_status read(const shoal_turn* abi, shoal_bytes type, shoal_bytes id,
+                           const shoal_decoder* decoder, void* context, const void** object) {
+    if (!legal(abi, SHOAL_EFFECT_READ)) return SHOAL_STATUS_WRONG_PHASE;
+    if (decoder->size < sizeof(shoal_decoder)) return SHOAL_STATUS_INVALID_ARGUMENT;
+    const Replica* replica = find_replica(of(abi), to_view(type));
+    if (replica == nullptr) return SHOAL_STATUS_NOT_FOUND;
+    const ReplicaEntry* entry = replica->table.find(to_view(id));
+    const auto& registry = of(abi).entity_.type->decoded;
+    *object = entry == nullptr ? nullptr : entry->objects.find(*registry, *decoder);
+    if (entry == nullptr || *object != nullptr) [[likely]]
+      return SHOAL_STATUS_OK;
+    void* made = nullptr;
+    const shoal_status status = decoder->make(context, to_bytes(std::string_view(entry->json)), &made);
+    if (status != SHOAL_STATUS_OK) return status;
+    entry->objects.add(registry, *decoder, made);
+    *object = made;
+    return SHOAL_STATUS_OK;
+  }
 };
 
 const shoal_effects& turn_effects() {
@@ -233,6 +260,7 @@ const shoal_effects& turn_effects() {
       TurnEffects::passivate,
       TurnEffects::stop,
       TurnEffects::erase,
+      TurnEffects::read,
   };
   return effects;
 }

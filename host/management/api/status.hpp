@@ -17,6 +17,7 @@
 #include "host/management/api/health_issue.hpp"
 #include "host/management/api/kafka_status.hpp"
 #include "host/management/api/lane_status.hpp"
+#include "host/management/api/replicas.hpp"
 
 namespace shoal::management {
 
@@ -194,6 +195,7 @@ struct Status {
   std::vector<SourceStatus> sources;
   std::vector<SinkStatus> sinks;
   std::vector<TypeStatus> types;
+  std::vector<ReplicaStatus> replicas;
   std::vector<LaneStatus> lanes;
   std::map<std::string, std::uint64_t> message_dead_letters;
   std::map<std::string, std::uint64_t> record_dead_letters;
@@ -216,7 +218,8 @@ inline void describe(Fields& fields, Status& status) {
   fields.add("reasons", status.reasons, "The name and the message of each failed check.");
   fields.add("warnings", status.warnings,
              "Problems that fail no check. The code parked_entities reports a type with parked entities, "
-             "and failing_workers a type whose workers have failed recently.");
+             "failing_workers a type whose workers have failed recently, and replica_stale a replica that "
+             "has not been updated for 10 s.");
   fields.add("node", status.node, "The name of the host (node.name).");
   fields.add("version", status.version, "The version of Shoal.");
   fields.add("entities", status.entities, "Entities active in memory.");
@@ -225,6 +228,7 @@ inline void describe(Fields& fields, Status& status) {
   fields.add("sources", status.sources, "The Kafka sources.");
   fields.add("sinks", status.sinks, "The Kafka sinks.");
   fields.add("types", status.types, "The entity types that are loaded on this host.");
+  fields.add("replicas", status.replicas, "The replicas that the types of this host read.");
   fields.add("lanes", status.lanes, "The lanes.");
   fields
       .add("message_dead_letters", status.message_dead_letters,

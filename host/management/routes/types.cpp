@@ -1,4 +1,4 @@
-// The handlers for entity types.
+// The handlers for entity types and their replicas.
 
 #include "host/management/api/types.hpp"
 
@@ -15,6 +15,14 @@ void add_type_routes(Router& router, HostApi& host) {
                                              const Responder<TypeSettings>& respond) {
     const auto convert = [type = request.type](TypeChange applied) { return TypeSettings{{type, applied}}; };
     host.change_type(request.type, request.change, respond.with<TypeChange>(convert));
+  });
+  router.add(endpoints::list_replicas, [&host](const ListQuery& query) -> Result<ReplicaList> {
+    const Status status = host.status();
+    for (const ReplicaStatus& replica : status.replicas) {
+      if (replica.type == query.type) return ReplicaList{query.type, {{replica, status.node}}};
+    }
+    return error(ErrorCode::not_found, "no type reads a replica of {}: add it to types.NAME.reads",
+                 query.type);
   });
   router.add(endpoints::resume_type, [&host](const TypePath& path, const Responder<Nothing>& respond) {
     host.resume_type(path.type, respond.with<void>([] { return Nothing{}; }));

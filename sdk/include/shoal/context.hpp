@@ -16,6 +16,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <exception>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -32,6 +33,12 @@
 #include "shoal/record.hpp"
 
 namespace shoal {
+
+namespace detail {
+// Defined in shoal/json.hpp.
+template <class T>
+struct ReplicaDecoder;
+}  // namespace detail
 
 class Context {
  public:
@@ -88,6 +95,19 @@ class Context {
   template <class Shared>
   Shared& shared() const {
     return type_.shared.as<Shared>("shared<T>(): SHOAL_MODULE does not declare shoal::shared<T>()");
+  }
+
+  // Returns an entity of a replicated type from this host's memory, or null if there is no such entity. `T`
+  // is a struct with SHOAL_FIELDS that names the fields that it needs. It is decoded once per change, and is
+  // then shared between threads. The pointer is valid until the turn ends. The state is committed, but may be
+  // out of date. Throws EffectError if the type is not in `types.NAME.reads`, and DecodeError if the entity
+  // does not match `T`.
+  template <class T>
+  const T* read(std::string_view type, std::string_view id) const {
+    static_assert(
+        requires { sizeof(detail::ReplicaDecoder<T>); },
+        "ctx.read decodes JSON: include shoal/json.hpp, and link shoal::json");
+    return static_cast<const T*>(read_replica(type, id, detail::ReplicaDecoder<T>::abi));
   }
 
   // True if the sender is waiting for a `reply`.
@@ -285,8 +305,7 @@ class Context {
   // those of this turn. The turn's replies, messages and records are still sent, and `on_stop` is not called.
   // The next message creates a new entity. Throws EffectError if the type is not durable.
   void erase() {
-    if (turn_.effects->size < offsetof(shoal_effects, erase) + sizeof(shoal_effects::erase))
-      throw EffectError(Status::unsupported, "erase", "this host is older than the module: upgrade the host");
+    require_effect(offsetof(shoal_effects, erase), "erase");
     require_durability(turn_.effects->erase(&turn_), "erase", id(), R"("state" or "events")");
   }
 
@@ -294,6 +313,28 @@ class Context {
   friend struct MessageOfTurn;
 
   const Codec& codec_or_default(const Codec* codec) const { return codec != nullptr ? *codec : *type_.codec; }
+
+  // An older host's table of effects ends before `offset`.
+  void require_effect(std::size_t offset, const char* name) const {
+    if (turn_.effects->size <= offset)
+      throw EffectError(Status::unsupported, name, "this host is older than the module: upgrade the host");
+  }
+
+  const void* read_replica(std::string_view type, std::string_view id, const shoal_decoder& decoder) const {
+    require_effect(offsetof(shoal_effects, read), "read");
+    std::exception_ptr failure;
+    const void* object = nullptr;
+    const shoal_status status =
+        turn_.effects->read(&turn_, detail::to_abi(type), detail::to_abi(id), &decoder, &failure, &object);
+    if (status == SHOAL_STATUS_OK) [[likely]]
+      return object;
+    if (failure) std::rethrow_exception(failure);
+    const std::string name(type);
+    throw EffectError(Status{status}, "read '" + name + "'",
+                      status == SHOAL_STATUS_NOT_FOUND ? "add \"" + name + "\" to types." + type_.name +
+                                                             ".reads in the host's configuration"
+                                                       : "");
+  }
 
   template <class T>
   shoal_bytes body(const T& value, const Codec& codec) {

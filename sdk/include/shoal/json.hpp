@@ -8,9 +8,13 @@
 // Encoding writes an empty std::optional as null, and integral numbers without a fraction (1400, never
 // 1400.0). It rejects invalid UTF-8, NaN and infinity.
 
+#include <exception>
+#include <memory>
 #include <string_view>
 
+#include "shoal/abi/entity.h"
 #include "shoal/codec.hpp"
+#include "shoal/detail/abi_bytes.hpp"
 #include "shoal/detail/json_writer.hpp"
 #include "shoal/detail/standard_library.hpp"
 
@@ -34,4 +38,26 @@ inline void encode_json(const ValueView& value, Buffer& out) { write_json(value,
 inline constexpr Codec json{SHOAL_CODEC_JSON, "json", &detail::encode_json,
                             &detail::decode_json<detail::StandardLibrary>};
 
+namespace detail {
+
+// The decoder for Context::read, whose context is the std::exception_ptr that receives a failure.
+template <class T>
+struct ReplicaDecoder {
+  static shoal_status make(void* context, shoal_bytes text, void** object) noexcept {
+    try {
+      auto value = std::make_unique<T>();
+      decode_into(json, to_view(text), *value);
+      *object = value.release();
+      return SHOAL_STATUS_OK;
+    } catch (...) {
+      *static_cast<std::exception_ptr*>(context) = std::current_exception();
+      return SHOAL_STATUS_UNDECODABLE;
+    }
+  }
+  static void destroy(void* object) noexcept { std::default_delete<T>()(static_cast<T*>(object)); }
+
+  static constexpr shoal_decoder abi{sizeof(shoal_decoder), 0, &make, &destroy};
+};
+
+}  // namespace detail
 }  // namespace shoal

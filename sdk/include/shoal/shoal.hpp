@@ -12,3 +12,4 @@
 #include "shoal/module.hpp"
 #include "shoal/offsets.hpp"
 #include "shoal/record.hpp"
+#include "shoal/replicas.hpp"

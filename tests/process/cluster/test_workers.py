@@ -88,6 +88,16 @@ class Alone(TickerCase):
 
             host.wait(is_named, f"the status says {words}", SECONDS)
 
+    def test_a_journal_is_not_opened_with_another_separator(self):
+        durable = {"durability": "state", "shards": 4}
+        first = self.start({"ticker-state": durable})
+        self.state_of(first, "ticker-state", "a/1")
+        self.assertEqual(0, first.stop())
+        second = self.enterContext(Host(self.tables({"ticker-state": {**durable, "id_separator": "/"}})))
+        second.start().says('but the type now has id_separator = "/"')
+        second.close()
+        self.state_of(self.start({"ticker-state": durable}), "ticker-state", "a/1")
+
     def test_ids_select_their_shards_or_are_refused(self):
         numbered = {"shards": 10, "partitioner": "number", "id_separator": "/"}
         hashed = {"id_separator": "/"}

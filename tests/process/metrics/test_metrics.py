@@ -67,6 +67,7 @@ class Metrics(unittest.TestCase):
             "node.lanes": 2,
             "kafka.bootstrap_servers": bootstrap,
             "types.aircraft.durability": "none",  # members of a cluster have no other
+            "types.aircraft.reads": json.dumps(["shoal-member"]),
             "modules.0.path": MODULE,
             "modules.1.path": BLOCKING_MODULE,
         }

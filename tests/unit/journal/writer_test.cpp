@@ -19,15 +19,17 @@ const Writer orders{"a", {"orders", "returns"}};
 const Writer payments{"b", {"payments"}};
 
 std::string refusal(const Writer& earlier, const Writer& own) {
-  const auto checked = check_writer("tally", earlier, own, "topic t", "journal.kafka_topic_prefix");
+  const auto checked =
+      check_writer("tally", earlier, own, OtherTopics::refuse, "topic t", "journal.kafka_topic_prefix");
   return checked ? "" : checked.error().message;
 }
 
 TEST(WriterTest, GoesThereAndBack) {
-  for (const Writer& writer : {orders, payments, Writer{"c", {}}, Writer{}}) {
+  for (const Writer& writer : {orders, payments, Writer{"c", {}}, Writer{"d", {"t"}, "workers"}, Writer{}}) {
     const Writer found = writer_in(text_of(writer));
     EXPECT_EQ(found.host, writer.host);
     EXPECT_EQ(found.topics, writer.topics);
+    EXPECT_EQ(found.shard_function, writer.shard_function);
   }
 }
 
@@ -46,6 +48,15 @@ TEST(WriterTest, OnlyAHostThatIsFedFromOtherTopicsAloneIsRefused) {
               AllOf(HasSubstr("topic t, belongs to host a, which feeds the type from topics orders, returns"),
                     HasSubstr("host b feeds it from topic payments"), HasSubstr("journal.kafka_topic_prefix"),
                     HasSubstr("types.tally.renamed_topics")));
+}
+
+TEST(WriterTest, AnotherShardFunctionIsRefusedEvenIfOtherTopicsAreAccepted) {
+  const Writer workers{"a", {}, "workers"};
+  EXPECT_EQ(refusal({}, workers), "");
+  EXPECT_EQ(refusal(workers, workers), "");
+  EXPECT_THAT(refusal(workers, orders),
+              HasSubstr("was written with workers, but the type now has the default"));
+  EXPECT_FALSE(check_writer("tally", orders, workers, OtherTopics::accept, "topic t", "key"));
 }
 
 TEST(WriterTest, TheFileLogKeepsWhoOpenedTheTypeLast) {

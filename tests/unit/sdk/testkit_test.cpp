@@ -169,6 +169,8 @@ std::vector<shoal_status> call_every_effect(const shoal_turn* turn) {
   const shoal_continuation continuation{1, 0, bytes("")};
   const shoal_timer timer{sizeof(timer), 0, bytes("t"), 1, 0, continuation};
   const shoal_reminder reminder{sizeof(reminder), 0, bytes("r"), 1, 0, continuation};
+  const shoal_decoder decoder{sizeof(decoder), 0, nullptr, nullptr};
+  const void* object = nullptr;
   return {effects.reply(turn, &reply),
           effects.reply_token(turn, &token),
           effects.reply_to(turn, &token, &reply),
@@ -187,7 +189,8 @@ std::vector<shoal_status> call_every_effect(const shoal_turn* turn) {
           effects.cancel_reminder(turn, bytes("r")),
           effects.passivate(turn),
           effects.stop(turn),
-          effects.erase(turn)};
+          effects.erase(turn),
+          effects.read(turn, bytes("model"), bytes("a"), &decoder, nullptr, &object)};
 }
 
 std::vector<shoal_status> statuses;

@@ -126,6 +126,18 @@ typedef struct shoal_reminder {
   shoal_continuation continuation;
 } shoal_reminder;
 
+/* Converts the JSON of a replicated entity into an object of the module. The host caches the object, and
+ * shares it between turns on all threads, so it must not be modified. The struct must have static storage
+ * duration, because its address identifies the object's type. */
+typedef struct shoal_decoder {
+  uint32_t size; /* sizeof(shoal_decoder) */
+  uint32_t reserved;
+  /* Runs inside `read`, with that call's `context`. On success it must set `*object` to a non-NULL value. */
+  shoal_status (*make)(void* context, shoal_bytes json, void** object);
+  /* Called before the type's `release`, when no turn can use the object anymore. [any-thread] */
+  void (*destroy)(void* object);
+} shoal_decoder;
+
 struct shoal_turn;
 
 /* The effects that a turn can request. Every call copies its arguments. The host buffers effects, releases
@@ -180,6 +192,11 @@ typedef struct shoal_effects {
   /* Ends a durable entity after this turn, without `on_stop`, and deletes its state and reminders. The next
    * message creates a new entity. Returns UNSUPPORTED if the type is not durable. */
   shoal_status (*erase)(const struct shoal_turn* turn);
+  /* Gets an entity of a replicated type from this host's memory. Sets `*object` to the decoded object, which
+   * is valid until the turn ends, or to NULL if there is no such entity. Returns NOT_FOUND if the type is not
+   * in `types.NAME.reads`, and the decoder's status if that fails. */
+  shoal_status (*read)(const struct shoal_turn* turn, shoal_bytes type, shoal_bytes id,
+                       const shoal_decoder* decoder, void* context, const void** object);
 } shoal_effects;
 
 /* One call into a behaviour. */

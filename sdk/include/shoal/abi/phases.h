@@ -32,7 +32,8 @@ enum {
   SHOAL_EFFECT_PASSIVATE = 16,
   SHOAL_EFFECT_STOP = 17,
   SHOAL_EFFECT_ERASE = 18,
-  SHOAL_EFFECT_COUNT = 19
+  SHOAL_EFFECT_READ = 19,
+  SHOAL_EFFECT_COUNT = 20
 };
 
 #define SHOAL_PHASE_BIT(phase) (UINT32_C(1) << (phase))
@@ -69,6 +70,8 @@ static inline uint32_t shoal_effect_phases(shoal_effect effect) {
     case SHOAL_EFFECT_STOP:
     case SHOAL_EFFECT_ERASE:
       return SHOAL_PHASES_TURN;
+    case SHOAL_EFFECT_READ:
+      return SHOAL_PHASES_TURN | SHOAL_PHASE_BIT(SHOAL_PHASE_CONSTRUCT) | SHOAL_PHASE_BIT(SHOAL_PHASE_STOP);
     default:
       return 0;
   }

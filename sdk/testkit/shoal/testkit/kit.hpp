@@ -65,6 +65,7 @@ struct SharedHost {
   TableView config;
   ModuleUnderTest module;
   std::uint64_t last_ask_number = 0;
+  Replicas replicas;
   std::map<std::uint64_t, std::optional<ReplyData>> replies;  // by ask number; empty while the ask is pending
 };
 
@@ -134,6 +135,11 @@ class Kit {
   void append_event(std::string_view id, Event event) {
     events_[std::string(id)].push_back(std::move(event));
   }
+
+  // The replicas that `ctx.read` sees, as JSON by type and id: `kit.replicas()["model"]["fraud"] = "{}"`. A
+  // type that is missing here is treated like one that is not in `types.NAME.reads`. All kits of a Pipeline
+  // share them.
+  Replicas& replicas() { return shared_->replicas; }
 
   std::vector<LogLine> log() const { return shared_->host.lines(); }
   std::int64_t metric(std::string_view name) const { return shared_->host.metric(name); }

@@ -69,6 +69,7 @@ inline TurnStart Kit::start_of(shoal_phase phase, const std::string& id) {
 inline TurnEnvironment Kit::environment_of(Incarnation* entity) {
   TurnEnvironment environment;
   environment.type = type_;
+  environment.replicas = &shared_->replicas;
   environment.has_sink = [this](std::string_view sink) {
     return !sinks_ || std::find(sinks_->begin(), sinks_->end(), sink) != sinks_->end();
   };

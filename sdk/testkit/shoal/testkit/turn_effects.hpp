@@ -320,6 +320,27 @@ struct TurnEffects {
     return SHOAL_STATUS_OK;
   }
 
+  // Each call decodes again, and the object is destroyed with the turn, so a sanitizer detects a stored
+  // pointer.
+  static shoal_status read(const shoal_turn* turn, shoal_bytes type, shoal_bytes id,
+                           const shoal_decoder* decoder, void* context, const void** object) {
+    if (const auto status = start(turn, SHOAL_EFFECT_READ); status != SHOAL_STATUS_OK) return status;
+    if (!sized(turn, decoder, "shoal_decoder")) return SHOAL_STATUS_INVALID_ARGUMENT;
+    TurnRecorder& recorder = of(turn);
+    const Replicas* replicas = recorder.environment_.replicas;
+    if (replicas == nullptr || !replicas->contains(copy(type))) return SHOAL_STATUS_NOT_FOUND;
+    const auto& entities = replicas->at(copy(type));
+    const auto entity = entities.find(copy(id));
+    void* made = nullptr;
+    if (entity != entities.end()) {
+      const shoal_status status = decoder->make(context, detail::to_abi(entity->second), &made);
+      if (status != SHOAL_STATUS_OK) return status;
+      recorder.decoded_.emplace_back(made, decoder->destroy);
+    }
+    *object = made;
+    return SHOAL_STATUS_OK;
+  }
+
   static const shoal_effects* table() {
     static constexpr shoal_effects effects{sizeof(shoal_effects),
                                            0,
@@ -343,7 +364,8 @@ struct TurnEffects {
                                            &cancel_reminder,
                                            &passivate,
                                            &stop,
-                                           &erase};
+                                           &erase,
+                                           &read};
     return &effects;
   }
 };

@@ -59,6 +59,9 @@ struct TurnStart {
   std::uint32_t shard_count = 1;
 };
 
+// The JSON of replicated entities, by type and id.
+using Replicas = std::map<std::string, std::map<std::string, std::string>>;
+
 // The callbacks through which a turn reaches its Kit.
 struct TurnEnvironment {
   std::function<bool(std::string_view sink)> has_sink;
@@ -67,6 +70,7 @@ struct TurnEnvironment {
   std::function<std::uint64_t()> next_ask_number;
   std::function<void(const std::string& rule)> misused;  // reports an ABI violation, possibly after the turn
   const shoal_entity_type* type = nullptr;
+  const Replicas* replicas = nullptr;
 };
 
 class TurnRecorder {
@@ -93,6 +97,7 @@ class TurnRecorder {
   void end(shoal_status status) {
     ended_ = true;
     loans_.clear();
+    decoded_.clear();
     abi_.record = nullptr;
     require(status <= SHOAL_STATUS_KEY_REUSED,
             "the module returned the unknown status " + std::to_string(status));
@@ -109,6 +114,7 @@ class TurnRecorder {
   shoal_turn abi_{};
   std::optional<std::string> traceparent_;
   std::vector<std::unique_ptr<std::uint8_t[]>> loans_;
+  std::vector<std::unique_ptr<void, void (*)(void*)>> decoded_;
   bool forwarded_ = false;
   bool ended_ = false;
 };

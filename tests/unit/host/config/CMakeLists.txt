@@ -7,6 +7,7 @@ shoal_test(test_unit_host_config LABEL unit
     loader_test.cpp
     reference_test.cpp
     reload_test.cpp
+    replica_consistency_test.cpp
     secrets_test.cpp
     source_consistency_test.cpp
     source_values_test.cpp

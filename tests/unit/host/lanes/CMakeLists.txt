@@ -94,6 +94,8 @@ shoal_test(unit_host_lanes LABEL unit PARTS 24
     intake/source_reader_test.cpp
     send/store_backlog_test.cpp
     remote/wire_test.cpp
+    replicas/replica_follower_test.cpp
+    replicas/replica_table_test.cpp
     telemetry/latency_histogram_test.cpp
     telemetry/latency_window_test.cpp
     telemetry/log_bound_test.cpp
@@ -117,6 +119,7 @@ shoal_test(unit_host_lanes LABEL unit PARTS 24
     remember_test.cpp
     reminder_test.cpp
     send/remote_router_test.cpp
+    replicas_test.cpp
     stored_test.cpp
     tell_test.cpp
     waiting_test.cpp
@@ -125,7 +128,7 @@ shoal_test(unit_host_lanes LABEL unit PARTS 24
     messages/inbox_test.cpp
     telemetry/dead_letter_log_test.cpp
     telemetry/turn_watch_test.cpp
-  LINKS shoal_lanes shoal_module_fixtures rapidcheck)
+  LINKS shoal_lanes shoal_module_fixtures shoal::json rapidcheck)
 # Entities whose turns may block; what they have in common with others is tested by the same sources.
 shoal_test(unit_host_lanes_blocking LABEL unit
            THREADED blocking_test.cpp close_shard_test.cpp entity_life_test.cpp messages_test.cpp

@@ -21,6 +21,7 @@ Status full_status() {
   status.ready = true;
   status.version = "0.1.0";
   status.deployments = {{"aircraft", 7, 2, 5, 3}};
+  status.replicas = {{"carrier", true, 16, 640, 0.5}};
   SourceStatus source;
   source.name = "flights";
   source.type = "aircraft";

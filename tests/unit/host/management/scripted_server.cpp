@@ -56,6 +56,7 @@ Status a_status(std::uint64_t polls) {
   status.node = "host-1";
   status.version = "0.1.0";
   status.reasons = {"source flights: no broker answers"};
+  status.replicas = {{"aircraft", true, 2, 40, 0.5, ""}};
   SourceStatus source;
   source.name = "flights";
   source.type = "aircraft";
@@ -161,6 +162,8 @@ class ScriptedCoordinator : public FakeCoordinator {
 // Alone. The table of all types is unavailable at every second poll.
 class ScriptedShards : public ShardsApi {
  public:
+  explicit ScriptedShards(ScriptedCluster& cluster) : cluster_(cluster) {}
+
   Result<ShardTable> table(const std::string& type) override {
     const MemberName home{0, "m", "10.0.0.1:25520"};
     const ShardTable shown{home,
@@ -176,7 +179,10 @@ class ScriptedShards : public ShardsApi {
   Result<std::vector<MessageInfo>> messages(const std::string& type) override {
     return answer_to(type, std::vector<MessageInfo>{{"flight", SHOAL_CODEC_JSON, 1}});
   }
-  Result<std::vector<MemberName>> members() override { return std::vector<MemberName>(); }
+  Result<std::vector<MemberName>> members() override {
+    if (cluster_.refusal) return *std::exchange(cluster_.refusal, std::nullopt);
+    return std::vector<MemberName>();
+  }
   Result<std::optional<MemberName>> other_home(const std::string&, const std::string&) override {
     return std::optional<MemberName>();
   }
@@ -187,6 +193,7 @@ class ScriptedShards : public ShardsApi {
   CoordinatorApi* coordinator() override { return &coordinator_; }
 
  private:
+  ScriptedCluster& cluster_;
   ScriptedCoordinator coordinator_;
   std::uint64_t polls_ = 0;
 };
@@ -286,7 +293,7 @@ class ScriptedHost : public HostApi {
 
  private:
   ScriptedCluster cluster_;
-  ScriptedShards shards_;
+  ScriptedShards shards_{cluster_};
   bool is_ready_ = false;
   std::uint64_t polls_ = 0;
 };

@@ -35,6 +35,7 @@ Status status_with_every_member() {
   Status status;
   status.ready = status.healthy = true;
   status.warnings = {{"parked_entities", "3 are parked"}};
+  status.replicas = {{"carrier", true, 16, 640, 0.5}};
   status.node = "host-1";
   status.version = "0.1.0";
   status.entities = 12;
@@ -62,6 +63,8 @@ TEST(StatusJson, HasEveryMember) {
   const Status status = status_with_every_member();
   EXPECT_EQ(Json::parse(status_json(status)), Json::parse(R"({
     "warnings": [{"code": "parked_entities", "message": "3 are parked"}],
+    "replicas": [{"type": "carrier", "complete": true, "entities": 16, "bytes": 640, "age_seconds": 0.5,
+                  "obstacle": null}],
     "ready": true, "healthy": true, "reasons": [], "node": "host-1", "version": "0.1.0", "entities": 12,
     "record_latency": {"p50_us": 12.5, "p99_us": 99.0},
     "sources": [{"name": "flights", "type": "aircraft", "topics": ["flights"], "state": "running",

@@ -207,6 +207,9 @@ class OpenApi(unittest.TestCase):
                 for how in ("go-alone", "go-later"):
                     self.ask_for("/cluster/members", "POST", name=how)
                     exchanges.append(self.ask_for(path, method))
+            if path == "/v1/replicas/{type}":
+                self.ask_for("/cluster/members", "POST", name="go-later")
+                exchanges.append(self.ask_for(path, method))
             if "{type}" in path:
                 exchanges.append(self.ask_for(path, method, entity_type="No-Type"))
             for exchange in exchanges:

@@ -188,6 +188,8 @@ TEST_F(EntityTableTest, NamesAreChecked) {
     types_[1].name = name;
     EXPECT_THAT(refusal(), HasSubstr("entity type 1: its name must match"));
   }
+  types_[1].name = "shoal-member";
+  EXPECT_THAT(refusal(), HasSubstr("names that begin with shoal- are reserved"));
 }
 
 TEST_F(EntityTableTest, SlotIsChecked) {

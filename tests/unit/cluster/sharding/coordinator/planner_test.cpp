@@ -87,6 +87,17 @@ TEST_F(PlannerTest, ShardsOfAHostThatLeavesWaitForNeither) {
   EXPECT_EQ(shards_at(1), 40);
 }
 
+TEST_F(PlannerTest, AMemberThatAwaitsAReplicaGetsNoShardsButKeepsThoseThatItHas) {
+  for (const std::uint64_t uid : {1U, 2U}) join(uid, cars_spec(4));
+  reports_[Uid{1}].offers.front().awaits_replicas = true;
+  review();
+  for (std::uint32_t shard = 0; shard < 4; ++shard) EXPECT_EQ(home_of(shard).owner.member, Uid{2});
+  comply(2);
+  reports_[Uid{1}].offers.front().awaits_replicas = false;
+  reports_[Uid{2}].offers.front().awaits_replicas = true;
+  EXPECT_EQ(Candidates(known_, cars, {}).members().size(), 2U);
+}
+
 TEST_F(PlannerTest, AMemberWithABrokenJournalKeepsItsShardsOnlyWhileNoSoundOneCanRunThem) {
   join(1, cars_spec(4));
   review();

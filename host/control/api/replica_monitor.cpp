@@ -1,0 +1,131 @@
+#include "host/control/api/replica_monitor.hpp"
+
+#include <fmt/core.h>
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "host/config/type_settings.hpp"
+#include "shoal/detail/json_writer.hpp"
+#include "shoal/replicas.hpp"
+
+namespace shoal::control {
+
+namespace {
+
+constexpr double stale_after_seconds = 10;
+
+lanes::Replicas replicas_of(const config::Config& config) {
+  lanes::Replicas replicas;
+  for (const config::EntityType& reader : config.types) {
+    if (!may_be_home(config, reader)) continue;
+    for (const std::string& type : reader.reads) {
+      auto replica = std::ranges::find(replicas, type, &lanes::Replica::type);
+      if (replica == replicas.end())
+        replica = replicas.insert(replica, {type, {}, replica_bytes_max(settings_of(config, type))});
+      replica->readers.push_back(modules::NamedType{reader.name}.number);
+    }
+  }
+  return replicas;
+}
+
+template <class Value>
+std::string replica_json(const Value& value) {
+  Buffer text;
+  detail::write_json(detail::ValueView::of(value), text, detail::Unwritable::replace);
+  return std::string(text.view());
+}
+
+std::string load_json(const management::MemberLoad& load) {
+  return replica_json(
+      MemberLoad{load.cpu_percent, load.lanes_percent, load.resident_memory_bytes, load.shards, load.lag});
+}
+
+std::string after_colon(const std::string& text) { return text.empty() ? "" : ": " + text; }
+
+}  // namespace
+
+ReplicaMonitor::ReplicaMonitor(const config::Config& config, std::function<void()> wake_lanes)
+    : config_(config), board_(replicas_of(config), std::move(wake_lanes)) {}
+
+void ReplicaMonitor::follow(const std::shared_ptr<const management::ClusterView>& view) {
+  if (std::exchange(view_, view) == view || view->members.empty() || board() == nullptr) return;
+  Documents members;
+  Documents loads;
+  for (const management::ClusterMember& one : view->members) {
+    // A downed incarnation shares its address with its successor until it is removed.
+    if (one.status == "Down" && members.contains(one.address)) continue;
+    members[one.address] = replica_json(Member{one.name, one.address, one.uid, one.status, one.roles,
+                                               one.is_reachable, one.uid == view->self.uid,
+                                               one.address == view->leader, one.address == view->oldest});
+    if (one.load) loads[one.address] = load_json(*one.load);
+  }
+  publish(member_type, members);
+  publish(load_type, loads);
+}
+
+void ReplicaMonitor::follow_standalone(std::uint64_t uid, const management::MemberLoad& load) {
+  const std::string& name = config_.node.name;
+  publish(member_type,
+          {{name, replica_json(Member{name, "", uid, "Up", config_.cluster.roles, true, true, true, true})}});
+  publish(load_type, {{name, load_json(load)}});
+}
+
+void ReplicaMonitor::publish(std::string_view type, const Documents& entities) {
+  const auto replicas = board_.snapshot();
+  const auto replica = std::ranges::find(*replicas, type, &lanes::Replica::type);
+  if (replica == replicas->end()) return;
+  std::vector<lanes::ReplicaTable::Update> updates;
+  replica->table.for_each([&](const lanes::SharedEntry& entry) {
+    if (!entities.contains(entry->id)) updates.push_back({entry, true});
+  });
+  for (const auto& [id, json] : entities)
+    updates.push_back({std::make_shared<const lanes::ReplicaEntry>(id, json, ShardId{})});
+  board_.publish(static_cast<std::size_t>(replica - replicas->begin()),
+                 replica->table.with(std::move(updates)));
+}
+
+std::vector<management::ReplicaStatus> ReplicaMonitor::statuses() const {
+  std::vector<management::ReplicaStatus> all;
+  const auto replicas = board_.snapshot();
+  for (const lanes::Replica& replica : *replicas) {
+    lanes::ReplicaProgress progress = board_.progress(all.size());
+    management::ReplicaStatus& status = all.emplace_back(management::ReplicaStatus{
+        replica.type, replica.is_complete, replica.table.size(), replica.table.bytes()});
+    status.obstacle = std::move(progress.obstacle);
+    if (replica.is_complete) status.age_seconds = 0;
+    if (!progress.answered_ns) continue;
+    const std::chrono::steady_clock::time_point answered{std::chrono::nanoseconds(*progress.answered_ns)};
+    status.age_seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - answered).count();
+  }
+  return all;
+}
+
+void ReplicaMonitor::add_check(std::vector<management::Check>& checks) const {
+  management::Check check{"replicas"};
+  for (const management::ReplicaStatus& replica : statuses()) {
+    if (replica.is_complete) continue;
+    std::vector<std::string_view> readers;
+    for (const config::EntityType& type : config_.types) {
+      if (std::ranges::count(type.reads, replica.type) > 0) readers.push_back(type.name);
+    }
+    check.add(management::Severity::starting,
+              fmt::format("the shards of {} are waiting for the replica of {}{}", fmt::join(readers, ", "),
+                          replica.type, after_colon(replica.obstacle)));
+  }
+  if (!check.ok) checks.push_back(std::move(check));
+}
+
+void ReplicaMonitor::add_status(management::Status& status) const {
+  status.replicas = statuses();
+  for (const management::ReplicaStatus& replica : status.replicas) {
+    if (replica.age_seconds.value_or(0) < stale_after_seconds) continue;
+    status.warnings.push_back(
+        {"replica_stale", fmt::format("the replica of {} is {:.0f} s old, and its readers continue with it{}",
+                                      replica.type, *replica.age_seconds, after_colon(replica.obstacle))});
+  }
+}
+
+}  // namespace shoal::control

@@ -1,0 +1,45 @@
+#pragma once
+// ReplicaHomes answers the pulls for the replicated shards of one lane (worker thread). A pull without news
+// waits for a change, as a long poll does. Only that lane, which owns the object, uses it.
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <vector>
+
+#include "host/lanes/replicas/pull_wire.hpp"
+#include "host/lanes/send/outflow.hpp"
+
+namespace shoal::lanes {
+
+inline constexpr std::int64_t pull_wait_ns = 1'000 * ns_per_ms;
+
+class ReplicaHomes {
+ public:
+  ReplicaHomes(LaneContext& ctx, Outflow& outflow) : ctx_(ctx), outflow_(outflow) {}
+
+  // Accepts a pull. Requires: the shard takes messages.
+  void add(const Shard& shard, const Envelope& pull);
+  // Answers the pulls that have news. Returns false if there was nothing to do.
+  bool run() { return !waiting_.empty() && answer_news(); }
+  // Ends the pulls that have waited long enough, or whose shard has stopped.
+  void tick();
+  // Ends the pulls of a shard that is about to close, so that their hosts turn to its next home.
+  void release(const Shard& shard);
+
+ private:
+  struct Waiting {
+    Pull pull;
+    ReplyAddress asker;
+    std::int64_t until_ns;
+  };
+
+  bool answer_news();
+  void end(const Waiting& waiting, const Shard* shard) const;
+
+  LaneContext& ctx_;
+  Outflow& outflow_;
+  std::map<ShardKey, std::vector<Waiting>> waiting_;
+};
+
+}  // namespace shoal::lanes

@@ -1,0 +1,29 @@
+// A pull and its answer: whatever is accepted survives being encoded again, and neither harms its receiver.
+#include "host/lanes/replicas/change_feed.hpp"
+#include "host/lanes/replicas/replica_follower.hpp"
+#include "target.hpp"
+
+namespace shoal::fuzz {
+
+void run(std::string_view input) {
+  lanes::ChangeFeed feed(1, 1'024);
+  if (const auto answer = lanes::decode_pull_answer(input)) {
+    require(lanes::encode_pull_answer(*answer) == input, "an answer has one form");
+    for (const lanes::FeedChange& change : answer->changes) feed.apply(change);
+  }
+  feed.expire(0);
+  if (const auto pull = lanes::decode_pull(input)) {
+    require(lanes::encode_pull(*pull) == input, "a pull has one form");
+    feed.answer(pull->cursor);
+  }
+  lanes::ReplicaFollower follower(1, 1'024);
+  for (int round = 0; round < 2; ++round) follower.on_answer(ShardId{0}, input, round);
+  std::size_t count = 0;
+  follower.table().for_each([&](const lanes::SharedEntry& entry) {
+    require(follower.table().find(entry->id) == entry.get(), "an entry is found");
+    ++count;
+  });
+  require(count == follower.table().size(), "the size is right");
+}
+
+}  // namespace shoal::fuzz
