@@ -1,5 +1,7 @@
 add_subdirectory(aircraft)
 target_link_libraries(aircraft PRIVATE shoal_options)
+add_subdirectory(connected-car)
+target_link_libraries(connected-car PRIVATE shoal_options)
 add_subdirectory(least-load)
 target_link_libraries(least-load PRIVATE shoal_options)
 add_subdirectory(order-lookup)

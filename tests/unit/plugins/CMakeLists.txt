@@ -1,4 +1,5 @@
 add_subdirectory(aircraft)
+add_subdirectory(connected-car)
 add_subdirectory(least-load)
 add_subdirectory(order-lookup)
 add_subdirectory(topic)
