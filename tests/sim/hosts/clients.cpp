@@ -1,6 +1,7 @@
 #include "tests/sim/hosts/clients.hpp"
 
 #include <array>
+#include <iterator>
 #include <utility>
 
 namespace shoal::sim::hosts {
@@ -163,11 +164,40 @@ void Clients::send_pipeline(std::size_t node) {
   if (chance_.once_in(4)) hosts_.pipelines()->send_request(hosts_.gateway(node));
 }
 
+// An erasure is requested only after the creation is acknowledged, so it is final.
+void Clients::create_or_erase_board(std::size_t node) {
+  using Life = ReplicaOracle::Life;
+  auto& boards = hosts_.replicas().transients();
+  auto board = std::next(boards.begin(), static_cast<std::ptrdiff_t>(chance_.below(boards.size() + 1)));
+  const bool erases =
+      board != boards.end() && (board->second == Life::created || board->second == Life::erasing);
+  if (!erases) {
+    const std::string id =
+        "t" + std::to_string(boards.size()) + "-" + std::to_string(chance_.below(shard_count));
+    board = boards.emplace(id, Life::creating).first;
+  }
+  if (erases) board->second = Life::erasing;
+  hosts_.trace(node, (erases ? "erases board/" : "creates board/") + board->first);
+  hosts_.host(node)->put("board/" + board->first, erases ? "erase" : "note 1", long_timeout_ms,
+                         [board, erases](const Result<lanes::Reply>& reply) {
+                           if (reply) board->second = erases ? Life::erased : Life::created;
+                         });
+}
+
+std::string Clients::disorder_of_replicas() {
+  for (const std::size_t node : hosts_.serving()) {
+    if (std::string found = hosts_.replicas().disorder(hosts_.host(node)->uid()); !found.empty())
+      return found;
+  }
+  return "";
+}
+
 void Clients::send_something() {
   const std::vector<std::size_t> nodes = hosts_.serving();
   if (nodes.empty()) return;
   const std::size_t node = nodes[chance_.below(nodes.size())];
   if (hosts_.pipelines() != nullptr) return send_pipeline(node);
+  if (hosts_.plan().has_replicas && chance_.once_in(10)) return create_or_erase_board(node);
   const std::string entity = draw_entity(chance_.once_in(2) ? 0 : 1 + chance_.below(2));
   const std::string gated = gated_entity(chance_.below(shard_count));
   constexpr std::array endings = {";stop", ";passivate", ";slow;passivate"};
@@ -268,6 +298,7 @@ void Clients::check_in_quiet() {
     read(node, type_names[1 + at / shard_count] + ("/a" + std::to_string(at % shard_count)));
   const auto unseen = [&] { return seen_.size() == durable_count ? "" : "an entity does not answer"; };
   if (!wait_until(2'000, unseen) || !wait_until(2'000, [&] { return disorder_of_asks(); })) return;
+  if (hosts_.plan().has_replicas && !wait_until(5'000, [&] { return disorder_of_replicas(); })) return;
   const std::uint64_t before = std::exchange(dead_letters_, hosts_.dead_letters());
   oracle_.check(seen_, dead_letters_ - before);
 }

@@ -15,12 +15,14 @@ using std::chrono::milliseconds;
 
 // A lane that sleeps has found nothing to do in its round before.
 constexpr std::uint32_t idle_rounds_to_sleep = 2;
+constexpr std::size_t replica_bytes_max = 1024 * 1024;
 
 struct LoadedModules {
   LoadedModules() {
     SHOAL_ASSERT(registry.load(tests::test_module("diary"), {}, {}).has_value());
     SHOAL_ASSERT(registry.load(tests::test_module("script"), {}, {}).has_value());
     SHOAL_ASSERT(registry.load(tests::test_module("ticker"), {}, {}).has_value());
+    SHOAL_ASSERT(registry.load(tests::test_module("mirror"), {}, {}).has_value());
   }
   tests::TestDirectory directory;
   modules::Registry registry{modules::Registry::Options{
@@ -32,8 +34,13 @@ const modules::Registry& loaded_modules() {
   return modules.registry;
 }
 
-lanes::TypePolicy policy_of(const modules::EntityType& type) {
+lanes::TypePolicy policy_of(const Plan& plan, const modules::EntityType& type) {
   lanes::TypePolicy policy;
+  if (plan.has_replicas && type.name == type_names[2]) {
+    policy.replica_bytes_max = replica_bytes_max;
+    policy.source_count = 1;
+  }
+  if (type.name == mirror_type.name) policy.change_message = modules::message_number("changed");
   policy.requests.window_ms = pipelines::unlimited_ms;
   if (const WorkerType* workers = find_worker_type(type.name)) {
     policy.has_workers = true;
@@ -56,9 +63,7 @@ Replacements::Types types_of(const Plan& plan) {
   Replacements::Types types;
   for (std::size_t type = 0; type < plan.type_count(); ++type)
     types.push_back(loaded.find_type(type_names[type]));
-  for (const WorkerType& type : worker_types) {
-    if (plan.has_workers) types.push_back(loaded_modules().find_type(type.name));
-  }
+  for (const WorkerType& type : worker_types_of(plan)) types.push_back(loaded_modules().find_type(type.name));
   return types;
 }
 
@@ -80,6 +85,7 @@ class Host::Sink final : public kafka::RecordSender {
     around.world.trace(std::hash<std::string>{}(record.value));
     reports.push_back({tag, true, false, static_cast<std::uint32_t>(key.size + value.size), ""});
     if (around.workers.emitted(host_.uid_, to_view(key), record)) return {};
+    if (around.replicas.emitted(host_.uid_, to_view(key), record)) return {};
     if (around.pipelines != nullptr) {
       around.pipelines->oracle().sunk(record);
     } else {
@@ -101,15 +107,16 @@ Host::Host(SharedState& around, std::size_t node)
       logs_(around.journal, around.chance),
       lanes_(around.plan.lanes.empty() ? 1 + around.chance.below(3) : around.plan.lanes[node]) {
   const auto hosts = std::make_shared<lanes::Hosts>(uid_.value);
+  if (around.plan.has_replicas) make_replicas();
   std::vector<std::unique_ptr<lanes::Lane>> made;
   for (std::uint32_t index = 0; index < lanes_.size(); ++index) made.push_back(make_lane(index, hosts));
-  group_.emplace(std::move(made), policy_of, limits_);
+  group_.emplace(std::move(made), std::bind_front(policy_of, around.plan), limits_);
   group_->on_source_failed([this](const lanes::SourcePlan& plan, const Error& why) {
     around_.oracle.breach("source " + plan.name + ": " + why.message);
   });
   make_reconciler();
   for (std::uint32_t type = 0; type < around.plan.type_count(); ++type) open_type(type);
-  for (std::size_t type = 0; around.plan.has_workers && type < worker_types.size(); ++type)
+  for (std::size_t type = 0; type < worker_types_of(around.plan).size(); ++type)
     open_worker_type(around.plan.type_count() + type);
 }
 
@@ -160,11 +167,21 @@ std::unique_ptr<lanes::Lane> Host::make_lane(std::uint32_t index,
     ++lane.idle_rounds;
   };
   options.hosts = hosts;
+  options.replicas = replicas_ ? &*replicas_ : nullptr;
   options.on_shard = [this, index](const lanes::ShardEvent& event) { on_lane_event(index, event); };
   options.handover_timeout = milliseconds(around_.plan.handover_ms);
   auto lane = std::make_unique<lanes::Lane>(std::move(options));
   if (auto log = logs_.open()) lane->use_log(std::move(log));
   return lane;
+}
+
+void Host::make_replicas() {
+  lanes::Replica replica{type_names[2], {}, replica_bytes_max};
+  for (const char* reader : {type_names[0], type_names[1], mirror_type.name})
+    replica.readers.push_back(modules::NamedType{reader}.number);
+  replica.is_complete = around_.plan.bug == HostsBug::turn_before_replica;
+  replicas_.emplace(lanes::Replicas{replica}, [this] { wake_lanes(); });
+  around_.replicas.host_started(uid_);
 }
 
 void Host::make_reconciler() {
@@ -431,6 +448,14 @@ std::string Host::stalled_tells() const {
 bool Host::retains() const {
   return std::ranges::any_of(
       types_, [](const auto& type) { return type->sum(&lanes::TypeCounters::retained_bytes) > 0; });
+}
+
+const lanes::ChangeFeed* Host::find_feed(ShardId id) const {
+  for (std::uint32_t lane = 0; lane < lanes_.size(); ++lane) {
+    const lanes::Shard* shard = group_->lane(LaneIndex{lane}).find_shard(types_[2]->number, id);
+    if (shard != nullptr && shard->is_open()) return shard->journal()->feed();
+  }
+  return nullptr;
 }
 
 bool Host::has(std::size_t type, std::uint32_t shard) const {

@@ -17,8 +17,10 @@
 #include <vector>
 
 #include "host/lanes/group/lane_group.hpp"
+#include "host/lanes/replicas/replica_board.hpp"
 #include "host/sharding/shard_reconciler.hpp"
 #include "tests/sim/hosts/host_logs.hpp"
+#include "tests/sim/hosts/replica_oracle.hpp"
 #include "tests/sim/hosts/watched_topics.hpp"
 #include "tests/sim/hosts/worker_oracle.hpp"
 #include "tests/sim/pipelines/pipelines.hpp"
@@ -44,6 +46,7 @@ struct SharedState {
   bool was_blocked = false;                   // a shard, by its unacknowledged tells
   Replacements* replacements = nullptr;       // where the plan has them
   WorkerOracle workers{oracle};
+  ReplicaOracle replicas{oracle};
   std::set<lanes::ShardKey> opened_shards{};  // on any host
 
   void trace(std::size_t node, const std::string& what) const;
@@ -89,6 +92,8 @@ class Host {
   std::string stalled_tells() const;
   // Messages wait in or for its entities.
   bool retains() const;
+  // Returns the feed of that shard of the replicated type, or null if the shard is not open here.
+  const lanes::ChangeFeed* find_feed(ShardId id) const;
   // The shard is on a lane, in whatever phase.
   bool has(std::size_t type, std::uint32_t shard) const;
   bool has_on_lane(std::uint32_t lane, std::size_t type, std::uint32_t shard) const;
@@ -104,6 +109,7 @@ class Host {
 
   std::unique_ptr<lanes::Lane> make_lane(std::uint32_t index, const std::shared_ptr<lanes::Hosts>& hosts);
   void make_reconciler();
+  void make_replicas();
   void open_type(std::uint32_t type);
   void open_worker_type(std::size_t type);
   void on_lane_event(std::uint32_t lane, const lanes::ShardEvent& event);
@@ -123,6 +129,7 @@ class Host {
   HostLogs logs_;
   lanes::ActiveLimits limits_;
   std::vector<LaneState> lanes_;
+  std::optional<lanes::ReplicaBoard> replicas_;
   std::optional<lanes::LaneGroup> group_;
   std::optional<host_sharding::ShardReconciler> reconciler_;
   std::vector<std::shared_ptr<const lanes::OpenType>> types_;

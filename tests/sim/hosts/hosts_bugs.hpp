@@ -20,6 +20,9 @@ enum class HostsBug : std::uint8_t {
   acknowledged_when_sent,   // the tell of a record without a log is acknowledged as soon as it has left
   doubt_called_refusal,     // a client is told that a request in doubt has not run
   worker_not_restarted,     // a shard starts its worker only at its first home
+  pull_answered_early,      // the answer to a pull includes changes that are not committed
+  erasure_missed,           // an answer omits the erasures, as if their tombstones had expired
+  turn_before_replica,      // a host treats its empty replica as complete
 };
 
 inline constexpr std::array all_hosts_bugs = {HostsBug::flush_overtakes,        HostsBug::flush_ack_overtakes,
@@ -39,7 +42,10 @@ inline const char* name_of(HostsBug bug) {
                                 "refused_tells_given_up",
                                 "acknowledged_when_sent",
                                 "doubt_called_refusal",
-                                "worker_not_restarted"};
+                                "worker_not_restarted",
+                                "pull_answered_early",
+                                "erasure_missed",
+                                "turn_before_replica"};
   return names[static_cast<std::size_t>(bug)];
 }
 

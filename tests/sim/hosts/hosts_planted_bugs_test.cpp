@@ -46,6 +46,18 @@ TEST(BugInWorkers, AWorkerThatIsNotStartedAfterAMoveIsCaught) {
   expect_caught(HostsBug::worker_not_restarted, worker_runs().front(), "workers");
 }
 
+TEST(BugInReplicas, APullThatIsAnsweredBeforeItsCommitIsCaught) {
+  expect_caught(HostsBug::pull_answered_early, replica_stories().front(), "monotonic replicas");
+}
+
+TEST(BugInReplicas, AMissedErasureIsCaught) {
+  expect_caught(HostsBug::erasure_missed, replica_runs().front(), "converging replicas");
+}
+
+TEST(BugInReplicas, ATurnBeforeTheReplicaIsCompleteIsCaught) {
+  expect_caught(HostsBug::turn_before_replica, replica_runs().front(), "complete replicas");
+}
+
 TEST(BugInHostPipelines, TellsGivenUpAreCaught) {
   expect_caught(HostsBug::refused_tells_given_up, pipeline_stories()[1], "back-pressure");
 }

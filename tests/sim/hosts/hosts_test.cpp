@@ -55,6 +55,8 @@ INSTANTIATE_TEST_SUITE_P(Story, HostsTest, testing::ValuesIn(stories()), name_of
 INSTANTIATE_TEST_SUITE_P(Pipelines, HostsTest, testing::ValuesIn(pipeline_runs()), name_of_test);
 INSTANTIATE_TEST_SUITE_P(Replacements, HostsTest, testing::ValuesIn(replacement_runs()), name_of_test);
 INSTANTIATE_TEST_SUITE_P(Workers, HostsTest, testing::ValuesIn(worker_runs()), name_of_test);
+INSTANTIATE_TEST_SUITE_P(Replicas, HostsTest, testing::ValuesIn(replica_runs()), name_of_test);
+INSTANTIATE_TEST_SUITE_P(ReplicaStory, HostsTest, testing::ValuesIn(replica_stories()), name_of_test);
 INSTANTIATE_TEST_SUITE_P(PipelineStory, HostsTest, testing::ValuesIn(pipeline_stories()), name_of_test);
 
 // In this one a host gets shards after its farewell.

@@ -127,17 +127,34 @@ void HostsWorld::deliver(std::size_t node, Uid from, const std::string& section)
                         hosts_[node]->put(entry.entity, entry.body, 0, {});
     if (is_put) return;
   }
-  hosts_[node]->receive_user(from, section);
+  const bool spoils = plan_.bug == HostsBug::pull_answered_early || plan_.bug == HostsBug::erasure_missed;
+  hosts_[node]->receive_user(from, spoils ? with_spoiled_pull_answer(section, from, node) : section);
+}
+
+std::string HostsWorld::with_spoiled_pull_answer(const std::string& section, Uid from,
+                                                 std::size_t node) const {
+  const Entry entry = entries_of(section).front();
+  auto answer = entry.is(lanes::EnvelopeKind::reply) ? lanes::decode_pull_answer(entry.body) : std::nullopt;
+  if (!answer || answer->changes.empty()) return section;
+  if (plan_.bug == HostsBug::erasure_missed) {
+    std::erase_if(answer->changes,
+                  [](const auto& change) { return change.state == lanes::FeedState::erased; });
+  } else if (const auto home = node_of(from)) {
+    if (const lanes::ChangeFeed* feed =
+            hosts_[*home]->find_feed(ShardId{shard_of(answer->changes.front().id)}))
+      answer = feed->answer({});
+  }
+  return with_body(entry, lanes::encode_pull_answer(*answer), hosts_[node]->uid());
 }
 
 void HostsWorld::step(std::size_t node, std::span<const cluster::MemberEvent> events) {
   Host& host = *hosts_[node];
   for (const cluster::MemberEvent& event : events) {
     if (plan_.trace == nullptr) break;
-    using Kind = cluster::MemberEvent::Kind;
-    const char* how = event.kind == Kind::unreachable ? "unreachable" : "reachable";
-    trace(node,
-          "sees " + event.profile->name + " " + (event.kind == Kind::state ? name_of(event.state) : how));
+    using EventKind = cluster::MemberEvent::Kind;
+    const char* how = event.kind == EventKind::unreachable ? "unreachable" : "reachable";
+    trace(node, "sees " + event.profile->name + " " +
+                    (event.kind == EventKind::state ? name_of(event.state) : how));
   }
   for (const auto& [from, incoming] : ways_[host.uid()]) {
     while (const auto section = incoming->take()) deliver(node, from, *section);
@@ -207,17 +224,18 @@ bool HostsWorld::is_replacement_finished() const {
     }
     if (replacements_->is_replaced(type) && finished.size() < shard_count) return false;
   }
-  return !plan_.has_workers || have_workers_switched();
+  return have_workers_switched();
 }
 
 // Each host has to finish its own shards of a local type.
 bool HostsWorld::have_workers_switched() const {
-  for (std::size_t type = 0; type < worker_types.size(); ++type) {
+  const std::vector<WorkerType> types = worker_types_of(plan_);
+  for (std::size_t type = 0; type < types.size(); ++type) {
     std::set<ShardId> finished;
     for (const auto& host : hosts_) {
       if (!host) continue;
       const std::vector<ShardId> own = host->progress_of(plan_.type_count() + type).finished_shards;
-      if (worker_types[type].is_local && own.size() < worker_count) return false;
+      if (types[type].is_local && own.size() < worker_count) return false;
       finished.insert(own.begin(), own.end());
     }
     if (finished.size() < worker_count) return false;

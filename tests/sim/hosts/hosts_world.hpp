@@ -27,6 +27,7 @@ class HostsWorld final : private Program {
   Chance& chance() { return chance_; }
   MessageOracle& oracle() { return oracle_; }
   WatchedTopics& topics() { return topics_; }
+  ReplicaOracle& replicas() { return around_.replicas; }
   // Null where the plan has none.
   pipelines::Pipelines* pipelines() { return around_.pipelines; }
   // Requires: a host runs there.
@@ -73,6 +74,7 @@ class HostsWorld final : private Program {
 
   std::shared_ptr<Way> way(Uid from, Uid to);
   void deliver(std::size_t node, Uid from, const std::string& section);
+  std::string with_spoiled_pull_answer(const std::string& section, Uid from, std::size_t node) const;
   void check_doubts(const Host& host);
   void step_replacements();
   bool is_replacement_finished() const;

@@ -40,7 +40,8 @@ struct Plan {
   LogKind log = LogKind::file;
   Workload workload = Workload::messages;
   bool replaces_module = false;
-  bool has_workers = false;  // the hosts also run the `worker_types`; requires a journal
+  bool has_workers = false;   // the hosts also run the `worker_types`; requires a journal
+  bool has_replicas = false;  // "board" is replicated, and the other types read it; requires workers
   std::size_t link_bytes_max = 8 * 1024 * 1024;
   std::int64_t handover_ms = handover_timeout_ms;
   HostsBug bug = HostsBug::none;

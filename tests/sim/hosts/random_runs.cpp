@@ -213,6 +213,20 @@ const std::vector<Scenario>& worker_runs() {
   return all;
 }
 
+const std::vector<Scenario>& replica_runs() {
+  static const std::vector<Scenario> all = [] {
+    std::vector<Scenario> runs = worker_runs();
+    constexpr std::array names = {"replicas_with_joins_and_leaves", "replicas_with_faults",
+                                  "replicas_with_replacements"};
+    for (std::size_t index = 0; index < runs.size(); ++index) {
+      runs[index].name = names.at(index);
+      runs[index].has_replicas = true;
+    }
+    return runs;
+  }();
+  return all;
+}
+
 const std::vector<Scenario>& pipeline_runs() {
   static const std::vector<Scenario> all = {
       {"pipelines_with_joins_and_leaves", run_gently, 12, 0, true, Workload::pipelines},

@@ -17,6 +17,7 @@ Outcome run(const Scenario& scenario, std::uint64_t seed, HostsBug bug, std::ost
   plan.workload = scenario.workload;
   plan.replaces_module = scenario.replaces_module;
   plan.has_workers = scenario.has_workers;
+  plan.has_replicas = scenario.has_replicas;
   plan.handover_ms = scenario.handover_ms;
   plan.bug = bug;
   plan.trace = trace;

@@ -20,6 +20,7 @@ struct Scenario {
   bool replaces_module = false;
   std::int64_t handover_ms = handover_timeout_ms;
   bool has_workers = false;
+  bool has_replicas = false;
 };
 
 const std::vector<Scenario>& random_runs();
@@ -28,6 +29,8 @@ const std::vector<Scenario>& pipeline_runs();  // random ones
 const std::vector<Scenario>& pipeline_stories();
 const std::vector<Scenario>& replacement_runs();  // random ones
 const std::vector<Scenario>& worker_runs();       // random ones
+const std::vector<Scenario>& replica_runs();      // random ones
+const std::vector<Scenario>& replica_stories();
 
 struct Outcome {
   std::vector<std::string> breaches;

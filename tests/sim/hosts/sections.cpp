@@ -74,8 +74,11 @@ std::string text_of_section(std::string_view section) {
   return text;
 }
 
-std::string readdressed(const Entry& reply, cluster::Uid to) {
+std::string readdressed(const Entry& reply, cluster::Uid to) { return with_body(reply, reply.body, to); }
+
+std::string with_body(const Entry& reply, std::string_view body, cluster::Uid to) {
   lanes::EnvelopeParts parts = only_entry(reply.section).parts;
+  parts.body = to_bytes(body);
   parts.reply_to.host = lanes::this_host;
   return section_of(parts, reply, to);
 }

@@ -30,6 +30,8 @@ std::vector<Entry> entries_of(std::string_view section);
 std::string text_of_section(std::string_view section);
 // The same reply, for an ask of another host.
 std::string readdressed(const Entry& reply, cluster::Uid to);
+// The same reply, with another body. `to` is the host that has asked.
+std::string with_body(const Entry& reply, std::string_view body, cluster::Uid to);
 // Requires for both: it is a reliable tell.
 std::string with_earlier_tells_given_up(const Entry& tell);
 std::string acknowledgement_of(const Entry& tell);

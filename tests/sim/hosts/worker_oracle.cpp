@@ -11,7 +11,15 @@ constexpr std::string_view tick_prefix = "worker ";
 
 }  // namespace
 
+std::vector<WorkerType> worker_types_of(const Plan& plan) {
+  std::vector<WorkerType> types;
+  if (plan.has_workers) types.assign(worker_types.begin(), worker_types.end());
+  if (plan.has_replicas) types.push_back(mirror_type);
+  return types;
+}
+
 const WorkerType* find_worker_type(std::string_view name) {
+  if (name == mirror_type.name) return &mirror_type;
   const auto found = std::ranges::find(worker_types, name, &WorkerType::name);
   return found == worker_types.end() ? nullptr : &*found;
 }

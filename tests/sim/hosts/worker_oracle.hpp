@@ -11,9 +11,11 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "host/lanes/entities/type_policy.hpp"
 #include "tests/sim/hosts/message_oracle.hpp"
+#include "tests/sim/hosts/plan.hpp"
 
 namespace shoal::sim::hosts {
 
@@ -26,7 +28,11 @@ inline constexpr std::array<WorkerType, 4> worker_types = {{{"ticker-local", lan
                                                             {"ticker"},
                                                             {"ticker-state", lanes::Durability::state},
                                                             {"ticker-events", lanes::Durability::events}}};
-inline constexpr std::uint32_t worker_count = 2;  // of each type
+inline constexpr std::uint32_t worker_count = 2;                                      // of each type
+inline constexpr WorkerType mirror_type = {"mirror", lanes::Durability::none, true};  // see ReplicaOracle
+
+// Returns the types with workers that the hosts of a run have.
+std::vector<WorkerType> worker_types_of(const Plan& plan);
 
 // Returns null if the type has no workers.
 const WorkerType* find_worker_type(std::string_view name);
