@@ -19,6 +19,7 @@ import cluster_rows  # noqa: E402  (needs the path above)
 import journal_rows  # noqa: E402
 import kafka_rows  # noqa: E402
 import local_rows  # noqa: E402
+import replica_rows  # noqa: E402
 import requirements  # noqa: E402
 import sharding_rows  # noqa: E402
 import strategy_rows  # noqa: E402
@@ -29,6 +30,7 @@ GROUPS = {
     "journal": journal_rows.measure,
     "kafka": kafka_rows.measure,
     "local": local_rows.measure,
+    "replicas": replica_rows.measure,
     "sharding": sharding_rows.measure,
     "strategies": strategy_rows.measure,
     "swap": swap_rows.measure,
@@ -36,6 +38,7 @@ GROUPS = {
 # The rows that can run alone.
 SINGLE_ROWS = {
     "kafka": kafka_rows.ROWS,
+    "replicas": replica_rows.ROWS,
     "sharding": sharding_rows.ROWS,
     "strategies": strategy_rows.ROWS,
     "swap": swap_rows.ROWS,
