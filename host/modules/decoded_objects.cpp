@@ -36,8 +36,9 @@ void DecodedObjects::destroy_all() {
 }
 
 DecodedCache::~DecodedCache() {
-  for (DecodedObject* at = first_.load(); at != nullptr;) {
-    const std::unique_ptr<DecodedObject> decoded(std::exchange(at, at->next_in_cache));
+  if (first_.registry != nullptr) first_.registry->destroy(first_);
+  for (DecodedObject* at = first_.next_in_cache.load(); at != nullptr;) {
+    const std::unique_ptr<DecodedObject> decoded(std::exchange(at, at->next_in_cache.load()));
     decoded->registry->destroy(*decoded);
   }
 }
@@ -54,14 +55,16 @@ void DecodedCache::add(const std::shared_ptr<DecodedObjects>& registry, const sh
 
 // The list never shrinks, since readers take no lock. Reusing the elements of unloaded generations bounds it.
 DecodedObject& DecodedCache::claim() {
-  for (DecodedObject* at = first_.load(); at != nullptr; at = at->next_in_cache) {
+  for (DecodedObject* at = &first_; at != nullptr; at = at->next_in_cache.load()) {
     const void* unowned = nullptr;
     if (at->owner.compare_exchange_strong(unowned, this)) return *at;
   }
   DecodedObject* added = std::make_unique<DecodedObject>().release();
   added->owner.store(this);
-  added->next_in_cache = first_.load();
-  while (!first_.compare_exchange_weak(added->next_in_cache, added)) continue;
+  DecodedObject* next = first_.next_in_cache.load();
+  do {
+    added->next_in_cache.store(next);
+  } while (!first_.next_in_cache.compare_exchange_weak(next, added));
   return *added;
 }
 

@@ -22,7 +22,7 @@ struct DecodedObject {
   std::atomic<const void*> owner{nullptr};
   const shoal_decoder* decoder = nullptr;
   void* object = nullptr;
-  DecodedObject* next_in_cache = nullptr;
+  std::atomic<DecodedObject*> next_in_cache{nullptr};
   std::shared_ptr<DecodedObjects> registry;
   DecodedObject* next_added = nullptr;
   std::size_t index = 0;  // in the registry
@@ -56,8 +56,8 @@ class DecodedCache {
 
   // Returns null if the decoder has not been applied yet.
   const void* find(const DecodedObjects& registry, const shoal_decoder& decoder) const {
-    for (const DecodedObject* at = first_.load(std::memory_order_acquire); at != nullptr;
-         at = at->next_in_cache) {
+    for (const DecodedObject* at = &first_; at != nullptr;
+         at = at->next_in_cache.load(std::memory_order_acquire)) {
       if (at->owner.load(std::memory_order_acquire) == &registry && at->decoder == &decoder)
         return at->object;
     }
@@ -69,7 +69,7 @@ class DecodedCache {
  private:
   DecodedObject& claim();
 
-  std::atomic<DecodedObject*> first_{nullptr};
+  DecodedObject first_;  // most entries have one reader, which thus saves a cache miss
 };
 
 }  // namespace shoal::modules

@@ -24,8 +24,8 @@ struct ReplicaEntry {
   ReplicaEntry(std::string_view entity, std::string_view state, ShardId home)
       : id(entity), json(state), shard(home) {}
 
-  mutable modules::DecodedCache objects;
   const std::string id;
+  mutable modules::DecodedCache objects;  // next to the id, because a read touches both
   const std::string json;
   const ShardId shard;
 };
@@ -69,7 +69,7 @@ class ReplicaTable {
  private:
   static constexpr unsigned digit_bits = 5;
   static constexpr unsigned depth_max = 64 / digit_bits;
-  static constexpr std::size_t leaf_cells_max = 8;  // unless their hashes collide
+  static constexpr std::size_t leaf_cells_max = 32;  // unless their hashes collide
 
   struct Cell {
     std::uint64_t hash;
