@@ -8,6 +8,7 @@ import subprocess
 import sys
 import tempfile
 import unittest
+import unittest.mock
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "kafka"))
 
@@ -57,12 +58,14 @@ class Erase(unittest.TestCase):
         return sum(file.stat().st_size for file in files if file.suffix != ".spare")
 
     def test_memory_and_journal_space_come_back(self):
+        # Otherwise the allocator retains a part of the freed memory, whose size depends on fragmentation.
+        self.enterContext(unittest.mock.patch.dict(os.environ, MIMALLOC_DECOMMIT_DELAY="0"))
         host = self.start_host({"shards": 8})
         empty = self.resident_bytes(host)
         self.load(host, VALUE_BYTES)
         full, logged = self.resident_bytes(host), self.journal_bytes(host)
         self.load(host, 0)
-        # The rest is the buffers of the journal and the store, and what the allocator caches.
+        # The rest is the buffers of the journal and the store.
         host.wait(lambda: self.resident_bytes(host) < (full + empty) // 2, "the memory is back", 300)
         self.assertGreater(logged, IDLE_JOURNAL_BYTES_MAX)
         host.wait(lambda: self.journal_bytes(host) <= IDLE_JOURNAL_BYTES_MAX, "the old log is deleted", 300)

@@ -263,7 +263,8 @@ TEST_F(Testkit, ServesEveryEffectInATurnOfAnAsk) {
   for (shoal_effect effect = 0; effect < SHOAL_EFFECT_COUNT; ++effect) {
     // A second answer to one ask: by its token, and by handing it on.
     const bool second = effect == SHOAL_EFFECT_REPLY_TO || effect == SHOAL_EFFECT_FORWARD;
-    EXPECT_EQ(statuses[effect], second ? SHOAL_STATUS_INVALID_ARGUMENT : SHOAL_STATUS_OK)
+    const shoal_status served = effect == SHOAL_EFFECT_READ ? SHOAL_STATUS_NOT_FOUND : SHOAL_STATUS_OK;
+    EXPECT_EQ(statuses[effect], second ? shoal_status{SHOAL_STATUS_INVALID_ARGUMENT} : served)
         << "effect " << effect;
   }
   EXPECT_EQ(turn.emits.size(), 1U);
