@@ -234,6 +234,7 @@ void Host::on_lane_event(std::uint32_t lane, const lanes::ShardEvent& event) {
   const std::string name = shard.type().name + "/" + std::to_string(event.shard.value);
   if (event.kind == lanes::ShardEvent::Kind::opened) {
     around_.trace(node_, "has opened " + name + " on lane " + std::to_string(lane));
+    around_.oracle.opened(uid_, name);
     std::uint32_t& last_lane = last_lanes_.try_emplace({event.type, event.shard}, lane).first->second;
     if (std::exchange(last_lane, lane) != lane) ++around_.lane_changes;
     if (!shard.is_open()) around_.oracle.breach(name + " is reported open before its log is read");

@@ -111,6 +111,13 @@ TEST(HostsWorld, RetriesAnAskWhoseTokenWasTakenByALostTurn) {
   }
 }
 
+// In this one a sender's shard returns to another lane of its former home, which still buffers its older
+// tells.
+TEST(HostsWorld, TreatsAShardThatHasReturnedAsANewSender) {
+  const Outcome outcome = run(worker_runs()[2], 17, HostsBug::none);
+  EXPECT_TRUE(outcome.breaches.empty()) << outcome.breaches.front();
+}
+
 TEST(HostsWorld, ReplaysToTheBit) {
   for (std::uint64_t seed = 1; seed <= (is_sanitized ? 1 : 2); ++seed) {
     const std::uint64_t hash = run(random_runs().back(), seed, HostsBug::none).hash;

@@ -47,13 +47,24 @@ void MessageOracle::arrived(const Hop& hop, std::string_view bytes) {
   }
 }
 
+void MessageOracle::opened(Uid host, const std::string& shard) {
+  Home& home = homes_[shard];
+  if (std::exchange(home.host, host) != host) ++home.moves;
+}
+
+void MessageOracle::note_turn(Uid host, Sent& sent) {
+  const std::string& entity = sent.letter.entity;
+  sent.host = host;
+  sent.moves = homes_[entity.substr(0, entity.find('/') + 1) + entity.back()].moves;
+}
+
 void MessageOracle::emitted(Uid host, std::string_view id, const SunkRecord& record) {
   const std::string_view value = record.value;
   if (!record.id.empty()) {
     durable_.sunk(record);
     if (!breaches().empty()) return;
     Sent& sent = sent_.at(numbers_of(value.substr(value.find(' ') + 1)).back());
-    if (sent.host == Uid{}) sent.host = host;
+    if (sent.host == Uid{}) note_turn(host, sent);
     return;
   }
   const std::string entity = "script/" + std::string(id);
@@ -75,7 +86,7 @@ void MessageOracle::ran_without_log(Uid host, const std::string& entity, std::ui
   if (sent.letter.entity != entity)
     return breach(name_of_message(number, sent.letter) + " runs in " + entity);
   if (sent.host == Uid{}) {
-    sent.host = host;
+    note_turn(host, sent);
     return turns_[entity].push_back(number);
   }
   if ((is_gentle_ && !may_repeat_) || sent.letter.kind != Kind::record)
@@ -121,14 +132,14 @@ void MessageOracle::check_order(const std::string& entity, const Numbers& turns)
   std::map<Stream, std::pair<std::size_t, std::uint64_t>> last;
   for (const std::uint64_t number : turns) {
     const Letter& letter = sent_.at(number).letter;
-    Stream stream{letter.client, "", false};
+    Stream stream{letter.client, "", false, 0};
     std::pair<std::size_t, std::uint64_t> rank{0, number};
     if (letter.carrier != 0) {
       const Sent& carrier = sent_.at(letter.carrier);
       if (carrier.place == 0)
         return breach(name_of_message(number, letter) + " has left a turn that does not count");
       stream = {is_reliable(letter) ? Uid{} : sending_host(sent_.at(number)), carrier.letter.entity,
-                is_reliable(letter)};
+                is_reliable(letter), is_reliable(letter) ? 0 : carrier.moves};
       rank.first = carrier.place;
     }
     // Newer messages may overtake an ask that is retried after a fault.

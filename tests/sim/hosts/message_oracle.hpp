@@ -42,6 +42,8 @@ class MessageOracle {
   };
   void arrived(const Hop& hop, std::string_view bytes);
   void emitted(Uid host, std::string_view id, const SunkRecord& record);
+  // `shard` is TYPE/NUMBER.
+  void opened(Uid host, const std::string& shard);
   bool has_run(std::uint64_t number) const { return sent_.at(number).host != Uid{}; }
   // Of the first turn that has emitted the number.
   Uid host_of(std::uint64_t number) const { return sent_.at(number).host; }
@@ -72,13 +74,20 @@ class MessageOracle {
     Uid first_left{};  // the host from which it has first gone to another one
     std::set<Uid> holders{};
     std::size_t place = 0;      // among the turns of its entity, from 1
+    std::uint32_t moves = 0;    // of its entity's shard, before it has run
     bool is_forgotten = false;  // by its sender
     bool is_forgotten_by_holder = false;
     bool is_settled = false;  // it has been checked for loss
   };
-  // The messages of one stream keep their order: a host, and an entity that sends.
-  using Stream = std::tuple<Uid, std::string, bool>;
+  // The messages of one stream keep their order: a host, and an entity that sends. An entity that
+  // has returned to a host starts a new stream, so the moves of its shard count, too.
+  using Stream = std::tuple<Uid, std::string, bool, std::uint32_t>;
+  struct Home {
+    Uid host{};
+    std::uint32_t moves = 0;
+  };
 
+  void note_turn(Uid host, Sent& sent);
   void ran_without_log(Uid host, const std::string& entity, std::uint64_t number);
   bool is_reliable(const Letter& letter) const;
   Uid sending_host(const Sent& sent) const;
@@ -89,6 +98,7 @@ class MessageOracle {
   LaneOracle durable_;
   std::map<std::uint64_t, Sent> sent_;
   std::map<std::string, Numbers> turns_;  // by entity
+  std::map<std::string, Home> homes_;     // by shard
   std::set<std::uint64_t> replied_;       // asks of entities
   std::set<Uid> ended_;
   std::uint64_t lost_ = 0;
