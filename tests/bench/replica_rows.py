@@ -9,7 +9,6 @@ import time
 import kafka_rows
 import sharding_rows
 import worker_rows
-from kafka_runs import Runs
 from rows import row
 
 COMMAND = "./dev bench replicas"
@@ -75,11 +74,7 @@ class Replicas(sharding_rows.Sharding):
         return [row("replica_read", "ns", runs, COMMAND, more_is_better=False)]
 
     def kafka_join(self):
-        records = kafka_rows.Sizes(self.long).counted
-        with kafka_rows.start_broker(self.build) as broker:
-            runs = Runs(self.build, broker.bootstrap)
-            runs.fill("counted", records, kafka_rows.KEYS)
-            runs.raw_count("counted", records, records // 4)  # brings the log into the page cache
+        with self.counted_topic() as (runs, records):
 
             def run(_):
                 tables = {**runs.tables("joined", "counted"), **self.tables()}

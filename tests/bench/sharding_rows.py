@@ -88,12 +88,18 @@ class Sharding:
         runs = self.beside_zeromq("asks_remote", figure, "raw_round_trips", OUTSTANDING)
         return [row("asks_remote", "asks/s", runs, COMMAND)]
 
-    def kafka_three_hosts(self):
+    @contextlib.contextmanager
+    def counted_topic(self):
+        """Yields the Runs of a broker that has the topic `counted`, and the number of its records."""
         records = kafka_rows.Sizes(self.long).counted
         with kafka_rows.start_broker(self.build) as broker:
             runs = Runs(self.build, broker.bootstrap)
             runs.fill("counted", records, kafka_rows.KEYS)
             runs.raw_count("counted", records, records // 4)  # brings the log into the page cache
+            yield runs, records
+
+    def kafka_three_hosts(self):
+        with self.counted_topic() as (runs, records):
 
             def run(_):
                 three = runs.rate(self.hosts.three(runs.tables("counted", "counted")), records, records // 4)

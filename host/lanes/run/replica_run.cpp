@@ -132,7 +132,7 @@ void ReplicaRun::on_pulled(Followed& followed, ShardId shard, Result<Reply> repl
 
 // At most one change message is queued for a worker.
 bool ReplicaRun::notify(Shard& shard, MessageNumber message) {
-  const std::string id = std::to_string(shard.id().value);
+  const std::string_view id = shard.worker()->id();
   std::size_t count = 0;
   for (; count < changes_at_once && (count == 0 || !ctx_.slice.ends_with_turn()); ++count) {
     if (!shard.takes_messages() || shard.guard().is_gated() || shard.is_blocked()) break;
@@ -149,7 +149,7 @@ bool ReplicaRun::notify(Shard& shard, MessageNumber message) {
                                      .shard = shard.id(),
                                      .message = message,
                                      .id = id,
-                                     .hash = hash_of(id),
+                                     .hash = shard.worker()->hash(),
                                      .body = to_bytes(std::string_view(body)),
                                      .codec = codec,
                                      .from_host = true});

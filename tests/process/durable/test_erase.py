@@ -1,4 +1,4 @@
-"""Goal: an erased entity is gone for good, and gives back its memory and its space in the journal. Method: a
+"""Goal: an erased entity is deleted permanently, and its memory and journal space are reclaimed. Method: a
 real host erases rows by turns, by Kafka tombstones and by the command, and is killed in between."""
 
 import json

@@ -37,7 +37,7 @@ bool WorkerOracle::emitted(Uid host, std::string_view key, const SunkRecord& rec
   if (find_worker_type(worker.substr(0, worker.find('/')))->durability == lanes::Durability::none)
     return true;
   if (emit_ids_[worker].try_emplace(std::stoull(record.value), record.id).first->second != record.id)
-    oracle_.breach("workers: " + worker + " has counted " + record.value + " twice");
+    oracle_.breach("workers: " + worker + " has emitted " + record.value + " under two ids");
   return true;
 }
 

@@ -39,7 +39,8 @@ class ReplicasTest : public testing::Test {
     policy.blocking_threads = 2;
     if (type.name == "model" || type.name == "reader") policy.durability = Durability::state;
     if (type.name == "model") policy.replica_bytes_max = 1024 * 1024;
-    if (type.name == "watcher") policy.change_message = modules::message_number("changed");
+    policy.has_workers = type.name == "watcher";
+    if (policy.has_workers) policy.change_message = modules::message_number("changed");
     return policy;
   }
   static Replicas replicas() {
