@@ -374,9 +374,9 @@ void Host::make_shedder() {
 
 Result<void> Host::make_sources() {
   SHOAL_TRY(topics, kafka::TopicClient::create(config_.kafka, "shoal-" + config_.node.name + "-topics"));
-  sources::SourceController::JournalShards journal_shards;
+  sources::JournalShards journal_shards;
   if (logs_) journal_shards = [this](const std::string& type) { return logs_->shard_count(type); };
-  sources_ = std::make_unique<sources::SourceController>(sources::SourceController::Options{
+  sources_ = std::make_unique<sources::SourceController>(sources::SourceContext{
       &config_, &budget_, lanes_.get(), &types_, std::move(topics), output_topics_, producer_.get(),
       std::move(journal_shards), process::random_number(), view_of_sharding()});
   return success();

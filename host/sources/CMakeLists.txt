@@ -2,16 +2,21 @@ shoal_library(shoal_sources
   SOURCES
     cluster_type.cpp
     commit_note.cpp
+    fed_types.cpp
     group_watch.cpp
     log_identity.cpp
     module_offsets.cpp
     offset_verdict.cpp
     output_topics.cpp
+    output_watch.cpp
+    shard_counts.cpp
+    source.cpp
     source_controller.cpp
     source_message.cpp
+    source_opener.cpp
     source_progress.cpp
-    source_starts.cpp
-    source_topics.cpp
-    source_types.cpp
-    source_watch.cpp
+    source_report.cpp
+    start_offsets.cpp
+    topic_finder.cpp
+    topic_watch.cpp
   LINKS shoal_kafka shoal_lanes shoal_process)

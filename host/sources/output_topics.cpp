@@ -6,7 +6,6 @@
 #include "host/config/names.hpp"
 #include "host/lanes/lane.hpp"
 #include "host/process/problems.hpp"
-#include "host/sources/source_controller.hpp"
 #include "journal/ids.hpp"
 
 namespace shoal::sources {
@@ -75,6 +74,12 @@ void add_routes(const config::Config& config, OutputTopics& wanted, process::Pro
 }
 
 }  // namespace
+
+std::optional<std::string> dead_letter_topic(const config::Source& source, const std::string& topic) {
+  if (!source.dead_letter_topic) return topic + ".dead-letters";
+  if (source.dead_letter_topic->empty()) return std::nullopt;
+  return source.dead_letter_topic;
+}
 
 Result<OutputTopics> output_topics(const config::Config& config) {
   OutputTopics wanted;

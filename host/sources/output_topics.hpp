@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -22,6 +23,10 @@ struct OutputTopics {
   // Selects the dead-letter topic for a failed message, by the entity types of its receiver and sender.
   lanes::DeadLetterRoutes routes;
 };
+
+// Returns the source's dead-letter topic for Kafka records from `topic`, or nullopt if such dead letters are
+// only counted and logged.
+std::optional<std::string> dead_letter_topic(const config::Source& source, const std::string& topic);
 
 // The error is bad_config, with one line per problem: an invalid topic name, a source that would read a
 // type's dead letters, or too many topics.

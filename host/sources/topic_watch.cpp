@@ -1,19 +1,17 @@
-// The part of SourceController that monitors running sources. It detects changed partition counts, recreated
-// or truncated topics, offsets that are out of range, and unacknowledged output.
+#include "host/sources/topic_watch.hpp"
+
 #include <fmt/core.h>
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
+#include <utility>
 
-#include "host/config/type_settings.hpp"
 #include "host/sources/offset_verdict.hpp"
-#include "host/sources/source_controller.hpp"
+#include "host/sources/partition_name.hpp"
 
 namespace shoal::sources {
 
 namespace {
-
-constexpr std::uint32_t lazy_topic_partitions = 1;  // dead letters are rare
 
 bool is_read_of(const lanes::PartitionPlan& plan, const std::string& topic) {
   return plan.topic == topic && plan.is_read_here();
@@ -21,54 +19,11 @@ bool is_read_of(const lanes::PartitionPlan& plan, const std::string& topic) {
 
 }  // namespace
 
-OutputTotals SourceController::totals_of(std::size_t output) const {
-  OutputTotals totals;
-  for (std::uint32_t lane = 0; lane < options_.lanes->count(); ++lane) {
-    const auto& counters = options_.lanes->lane(LaneIndex{lane}).counters().outputs[output];
-    // Completions are read before starts, so that the difference is never negative.
-    totals.acknowledged += counters.acknowledged.load(std::memory_order_acquire);
-    totals.failed += counters.failed.load(std::memory_order_acquire);
-    totals.emitted += counters.emitted.load(std::memory_order_acquire);
-  }
-  return totals;
-}
-
-void SourceController::check_outputs() {
-  const auto now = ProgressWatch::Clock::now();
-  const std::string unreached = options_.producer->connection_failure();
-  const auto create = [this](const std::string& topic) {
-    return options_.topics->create_topic(topic, lazy_topic_partitions, request_timeout);
-  };
-  std::string reason;
-  for (std::size_t i = 0; i < output_watches_.size() && !is_stopping(); ++i) {
-    const OutputTotals totals = totals_of(i);
-    const std::uint64_t reported = totals.acknowledged + totals.failed;
-    ProgressWatch& watch = output_watches_[i];
-    watch.update(totals.emitted - reported, reported, now);
-    const auto lazy = lazy_topics_.find(i);
-    const std::string missing = lazy == lazy_topics_.end() ? "" : lazy->second.poll(totals, create);
-    if (!missing.empty()) {
-      reason += (reason.empty() ? "" : "; ") + missing;
-      continue;
-    }
-    if (watch.stuck() == 0) continue;
-    reason += fmt::format(
-        "{}{}: none of {} records in flight has been acknowledged for {} s; {}check that its partitions have "
-        "leaders and at least min.insync.replicas in-sync replicas",
-        reason.empty() ? "topic " : "; topic ", options_.outputs.topics[i], watch.stuck(),
-        watch.quiet().count(), unreached.empty() ? "" : unreached + "; ");
-  }
-  const std::lock_guard lock(mutex_);
-  if (outputs_reason_.empty() && !reason.empty()) spdlog::warn("{}", reason);
-  outputs_reason_ = std::move(reason);
-}
-
 // Returns why the source must be paused, or an empty string if none of its topics has lost partitions.
-std::string SourceController::why_hold(const Source& source,
-                                       const Result<PartitionCounts>& counts_now) const {
+std::string TopicWatch::why_hold(const Source& source, const Result<PartitionCounts>& counts_now) const {
   if (!counts_now) return counts_now.error().message;
   for (const auto& [topic, count] : counts_now.value()) {
-    if (std::string why = why_not_for_workers(source, topic, count); !why.empty()) return why;
+    if (std::string why = shards_.why_not_for_workers(source, topic, count); !why.empty()) return why;
     const auto known = source.counts.find(topic);
     if (known == source.counts.end() || count >= known->second) continue;
     return fmt::format(
@@ -79,53 +34,33 @@ std::string SourceController::why_hold(const Source& source,
   return "";
 }
 
-std::int64_t SourceController::silence_ms() const {
-  std::chrono::milliseconds longest{0};
-  for (const auto& source : sources_) longest = std::max(longest, source->progress->silence());
-  return longest.count();
-}
-
-void SourceController::check_progress(const Source& source) const {
-  if (options_.lanes->is_withdrawn(*source.type)) return source.progress->stop_probing();
-  if (is_in_cluster()) source.progress->probe(*options_.topics, source.partitions);
-  if (!source.progress->check(*options_.topics, source.partitions, Clock::now())) return;
-  for (std::uint32_t index = 0; index < options_.lanes->count(); ++index) {
-    options_.lanes->lane(LaneIndex{index}).put([number = source.index](lanes::Lane& lane) {
-      lane.with_source(number, [](lanes::SourceReader& reader) { reader.commit_again(); });
-    });
-  }
-}
-
-void SourceController::watch(Source& source) {
-  make_addressable(source.type, std::chrono::milliseconds(0));
+std::optional<PartitionCounts> TopicWatch::watch(Source& source) {
   {
-    const std::lock_guard lock(mutex_);
+    const std::lock_guard lock(source.mutex);
     for (const lanes::Issue& question : source.questions) {
       if (question.kind == lanes::Issue::Kind::topic_gone) source.gone.insert(question.topic);
     }
   }
-  const auto counts_now = partition_counts(source);
+  const auto counts_now = finder_.partition_counts(source);
   if (!counts_now && counts_now.error().code != ErrorCode::not_found &&
       counts_now.error().code != ErrorCode::refused)
-    return;
+    return std::nullopt;
   const std::string reason = why_hold(source, counts_now);
   const bool fits = reason.empty();
-  if (source.needs_restart || (fits && !check_topics(source))) return;
+  if (source.needs_restart || (fits && !check_topics(source))) return std::nullopt;
   if (fits) answer_questions(source);
-  if (source.needs_restart) return;
-  if (fits && source.state == State::running) {
-    read_added_partitions(source, counts_now.value());
-    return refresh_topics(source);
-  }
-  if (fits == (source.state == State::running)) return;
-  if (!fits) options_.lanes->hold_source(source.index);
-  if (fits && source.awaited_type.empty()) options_.lanes->resume_source(source.index);
-  set_state(source, fits ? State::running : State::held, reason);
+  if (source.needs_restart) return std::nullopt;
+  if (fits && source.state == Source::State::running) return counts_now.value();
+  if (fits == (source.state == Source::State::running)) return std::nullopt;
+  if (!fits) ctx_.lanes->hold_source(source.index);
+  if (fits && source.awaited_type.empty()) ctx_.lanes->resume_source(source.index);
+  source.set_state(fits ? Source::State::running : Source::State::held, reason);
+  return std::nullopt;
 }
 
 // Returns true if no topic has been recreated or truncated since it was read. Returns false if one has, or if
 // the brokers do not respond.
-bool SourceController::check_topics(Source& source) {
+bool TopicWatch::check_topics(Source& source) {
   for (const std::string& topic : source.topics) {
     switch (is_same(source, topic)) {
       case Same::yes:
@@ -145,7 +80,7 @@ bool SourceController::check_topics(Source& source) {
 // Determines from the partitions' logs whether the topic was recreated. If the topic was temporarily missing
 // and the logs are inconclusive, it is treated as recreated, unless nothing was read from it or it has only
 // older records. In those cases it has at most been truncated.
-SourceController::Same SourceController::is_same(Source& source, const std::string& topic) {
+TopicWatch::Same TopicWatch::is_same(Source& source, const std::string& topic) {
   // A log can be compared only if its identity was known before this request, because the new answers
   // describe the topic as it is now.
   std::vector<bool> comparable;
@@ -157,7 +92,7 @@ SourceController::Same SourceController::is_same(Source& source, const std::stri
   for (std::size_t i = 0; i < source.partitions.size(); ++i) {
     const lanes::PartitionPlan& plan = source.partitions[i];
     if (!is_read_of(plan, topic) || (comparable[i] && (*found)[i].answer == LogAnswer::same)) continue;
-    const auto marks = options_.topics->watermarks(topic, plan.partition, request_timeout);
+    const auto marks = ctx_.topics->watermarks(topic, plan.partition, request_timeout);
     if (!marks) return Same::unanswered;
     const Offset next{plan.counters->position.load(std::memory_order_relaxed)};
     if (next <= marks.value().low) continue;  // nothing was read from this partition
@@ -168,8 +103,9 @@ SourceController::Same SourceController::is_same(Source& source, const std::stri
 
 // Sends each partition's `LogIdentity` query to the brokers. Returns the findings by partition, or nullopt if
 // the brokers do not respond.
-std::optional<std::vector<SourceController::LogFinding>> SourceController::ask(
-    const Source& source, const std::string& topic, std::vector<LogIdentity>& logs) const {
+std::optional<std::vector<TopicWatch::LogFinding>> TopicWatch::ask(const Source& source,
+                                                                   const std::string& topic,
+                                                                   std::vector<LogIdentity>& logs) const {
   std::vector<kafka::PartitionTime> times;
   std::vector<std::size_t> asked;
   for (std::size_t i = 0; i < source.partitions.size(); ++i) {
@@ -183,7 +119,7 @@ std::optional<std::vector<SourceController::LogFinding>> SourceController::ask(
     times.push_back({plan.partition, *time});
     asked.push_back(i);
   }
-  const auto answers = options_.topics->first_since(topic, times, request_timeout);
+  const auto answers = ctx_.topics->first_since(topic, times, request_timeout);
   if (!answers) return std::nullopt;
   std::vector<LogFinding> found(source.partitions.size());
   for (std::size_t i = 0; i < asked.size(); ++i) {
@@ -195,7 +131,7 @@ std::optional<std::vector<SourceController::LogFinding>> SourceController::ask(
 
 // Returns true if the topic still contains the records that had been read at the previous check. The query is
 // then updated, so that the next check covers the records read since.
-bool SourceController::check_not_truncated(Source& source, const std::string& topic) {
+bool TopicWatch::check_not_truncated(Source& source, const std::string& topic) {
   const auto found = ask(source, topic, source.ends);
   if (!found) return false;
   std::map<std::size_t, Offset> lost;
@@ -217,11 +153,11 @@ bool SourceController::check_not_truncated(Source& source, const std::string& to
 }
 
 // If the brokers do not report the new topic's start offsets, nothing changes and the check is retried.
-void SourceController::hold_recreated_topic(Source& source, const std::string& topic) {
+void TopicWatch::hold_recreated_topic(Source& source, const std::string& topic) {
   std::map<std::size_t, Offset> lows;
   for (std::size_t i = 0; i < source.partitions.size(); ++i) {
     if (!is_read_of(source.partitions[i], topic)) continue;
-    const auto marks = options_.topics->watermarks(topic, source.partitions[i].partition, request_timeout);
+    const auto marks = ctx_.topics->watermarks(topic, source.partitions[i].partition, request_timeout);
     if (!marks) return;
     lows[i] = marks.value().low;
   }
@@ -237,18 +173,18 @@ void SourceController::hold_recreated_topic(Source& source, const std::string& t
 // Handles a topic in which some partitions were truncated below the consumed position, and may already have
 // new records at those offsets. `lost` has the first such offset of each partition. If the brokers do not
 // report the end offsets of the other partitions, nothing changes and the check is retried.
-void SourceController::hold_truncated_topic(Source& source, const std::string& topic,
-                                            std::map<std::size_t, Offset> lost) {
+void TopicWatch::hold_truncated_topic(Source& source, const std::string& topic,
+                                      std::map<std::size_t, Offset> lost) {
   for (std::size_t i = 0; i < source.partitions.size(); ++i) {
     const lanes::PartitionPlan& plan = source.partitions[i];
     if (!is_read_of(plan, topic) || lost.contains(i)) continue;
-    const auto marks = options_.topics->watermarks(topic, plan.partition, request_timeout);
+    const auto marks = ctx_.topics->watermarks(topic, plan.partition, request_timeout);
     if (!marks) return;
     if (marks.value().high < Offset{plan.counters->position}) lost[i] = marks.value().high;
   }
   if (lost.empty()) return;
   const auto& [first, end] = *lost.begin();
-  const bool is_durable = durability_of(*options_.config, source.config->type) != "none";
+  const bool is_durable = ctx_.is_durable(source.config->type);
   hold_until_restart(
       source, topic, lost,
       fmt::format("{}{} lost records that were already read, from offset {} on: a broker crashed, or an "
@@ -263,53 +199,52 @@ void SourceController::hold_truncated_topic(Source& source, const std::string& t
 
 // `starts` has the offset at which the group resumes, by partition. In-flight offsets, offset tracking and
 // entities all refer to the old contents of the topic, and only a restart resets them together.
-void SourceController::hold_until_restart(Source& source, const std::string& topic,
-                                          const std::map<std::size_t, Offset>& starts, std::string reason) {
+void TopicWatch::hold_until_restart(Source& source, const std::string& topic,
+                                    const std::map<std::size_t, Offset>& starts, std::string reason) {
   source.needs_restart = true;
   {
     // The partitions' issues are dropped, because their advice would distract from the restart that fixes all
     // of them.
-    const std::lock_guard lock(mutex_);
+    const std::lock_guard lock(source.mutex);
     std::erase_if(source.issues, [&topic](const auto& one) { return one.first.starts_with(topic + "/"); });
     source.questions.clear();
   }
-  options_.lanes->hold_source(source.index);
+  ctx_.lanes->hold_source(source.index);
   for (const auto& [index, start] : starts) {
     const lanes::PartitionPlan& plan = source.partitions[index];
-    send_to_reader(source, plan,
-                   [topic, partition = plan.partition, at = start](lanes::SourceReader& reader) {
-                     reader.reset_topic(topic, partition, at);
-                   });
+    source.send_to_reader(plan, [topic, partition = plan.partition, at = start](lanes::SourceReader& reader) {
+      reader.reset_topic(topic, partition, at);
+    });
   }
-  set_state(source, State::held, std::move(reason));
+  source.set_state(Source::State::held, std::move(reason));
 }
 
-void SourceController::answer_questions(Source& source) {
+void TopicWatch::answer_questions(Source& source) {
   std::vector<lanes::Issue> questions;
   {
-    const std::lock_guard lock(mutex_);
+    const std::lock_guard lock(source.mutex);
     questions.swap(source.questions);
   }
   for (lanes::Issue& question : questions) {
     if (answer(source, question)) continue;
-    const std::lock_guard lock(mutex_);
+    const std::lock_guard lock(source.mutex);
     source.questions.push_back(std::move(question));
   }
 }
 
 // Whether any record of the topic has been consumed since the host started.
-bool SourceController::was_read(const Source& source, const std::string& topic) {
+bool TopicWatch::was_read(const Source& source, const std::string& topic) {
   return std::any_of(source.partitions.begin(), source.partitions.end(), [&topic](const auto& plan) {
     return plan.topic == topic && plan.counters->in.load(std::memory_order_relaxed) > 0;
   });
 }
 
 // Returns false if Kafka does not provide the information needed for an answer.
-bool SourceController::answer(Source& source, const lanes::Issue& question) {
+bool TopicWatch::answer(Source& source, const lanes::Issue& question) {
   const std::string name = name_of(question.topic, question.partition);
   OffsetVerdict verdict{OffsetVerdict::Kind::resume, question.next, 0, {}};
   if (question.kind == lanes::Issue::Kind::offset_gone) {
-    const auto marks = options_.topics->watermarks(question.topic, question.partition, request_timeout);
+    const auto marks = ctx_.topics->watermarks(question.topic, question.partition, request_timeout);
     if (!marks) return false;
     if (question.next > marks.value().high && was_read(source, question.topic)) {
       // The partition ends before the consumed position, so the topic is treated as if it had been missing.
@@ -320,13 +255,13 @@ bool SourceController::answer(Source& source, const lanes::Issue& question) {
                        : hold_truncated_topic(source, question.topic, {});
       return source.needs_restart;
     }
-    const bool is_durable = durability_of(*options_.config, source.config->type) != "none";
+    const bool is_durable = ctx_.is_durable(source.config->type);
     verdict = judge_offset(question.next, marks.value(), *source.config, is_durable);
     if (!verdict.reason.empty())
       spdlog::error("source {}: {}: {}", source.config->name, name, verdict.reason);
   }
   {
-    const std::lock_guard lock(mutex_);
+    const std::lock_guard lock(source.mutex);
     const auto reported = source.issues.find(name);
     if (reported == source.issues.end() || reported->second != question.reason)
       return true;  // a more serious issue has replaced this one
@@ -336,19 +271,10 @@ bool SourceController::answer(Source& source, const lanes::Issue& question) {
   }
   for (const lanes::PartitionPlan& plan : source.partitions) {
     if (plan.topic != question.topic || plan.partition != question.partition) continue;
-    send_to_reader(source, plan,
-                   [topic = plan.topic, partition = plan.partition,
-                    at = verdict.at](lanes::SourceReader& reader) { reader.go_on(topic, partition, at); });
+    source.send_to_reader(plan, [topic = plan.topic, partition = plan.partition, at = verdict.at](
+                                    lanes::SourceReader& reader) { reader.go_on(topic, partition, at); });
   }
   return true;
-}
-
-void SourceController::send_to_reader(const Source& source, const lanes::PartitionPlan& partition,
-                                      std::function<void(lanes::SourceReader&)> act) const {
-  const ShardId shard = source.type->placement->shard_of(partition.partition);
-  options_.lanes->submit(
-      *source.type, shard,
-      [number = source.index, act = std::move(act)](lanes::Lane& lane) { lane.with_source(number, act); });
 }
 
 }  // namespace shoal::sources

@@ -1,13 +1,12 @@
-// The part of SourceController that determines the start offsets of partitions, from the committed offsets,
-// the configuration or a module.
+#include "host/sources/start_offsets.hpp"
+
 #include <fmt/core.h>
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
 #include <utility>
 
-#include "host/config/type_settings.hpp"
-#include "host/sources/source_controller.hpp"
+#include "host/sources/partition_name.hpp"
 
 namespace shoal::sources {
 
@@ -46,11 +45,9 @@ ModuleOffsets::Starts configured_starts(const config::Source& source,
   return own;
 }
 
-}  // namespace
-
 // Returns the partitions within `ranges` that the source is configured to read.
-Result<std::vector<kafka::TopicPartition>> SourceController::chosen(
-    const config::Source& source, const std::vector<PartitionRange>& ranges) {
+Result<std::vector<kafka::TopicPartition>> chosen(const config::Source& source,
+                                                  const std::vector<PartitionRange>& ranges) {
   std::vector<kafka::TopicPartition> partitions;
   for (const auto& [topic, first, end] : ranges) {
     for (const std::uint32_t partition : source.partitions) {
@@ -68,21 +65,23 @@ Result<std::vector<kafka::TopicPartition>> SourceController::chosen(
   return partitions;
 }
 
+}  // namespace
+
 // Start offsets from the configuration or from a module take precedence over offsets from Kafka.
-Result<ModuleOffsets::Starts> SourceController::own_starts(
-    const config::Source& source, const std::vector<kafka::TopicPartition>& partitions) {
+Result<ModuleOffsets::Starts> StartOffsets::own_starts(const config::Source& source,
+                                                       const std::vector<kafka::TopicPartition>& partitions) {
   if (source.offsets != config::OffsetStorage::module) return configured_starts(source, partitions);
   return module_offsets_.starts({source.offsets_module, source.name, partitions});
 }
 
-Result<std::vector<SourceController::Beginning>> SourceController::beginnings(
+Result<std::vector<StartOffsets::Beginning>> StartOffsets::beginnings(
     const config::Source& source, std::vector<kafka::TopicPartition> partitions,
     const ModuleOffsets::Starts& own, config::Start start) const {
   kafka::StartQuestion question{std::nullopt, std::move(partitions), start, source.start_time_ms};
   if (source.offsets == config::OffsetStorage::group) question.group = source.group;
-  SHOAL_TRY(starts, options_.topics->start_offsets(
+  SHOAL_TRY(starts, ctx_.topics->start_offsets(
                         question, start == config::Start::time ? times_timeout : request_timeout));
-  const bool is_durable = durability_of(*options_.config, source.type) != "none";
+  const bool is_durable = ctx_.is_durable(source.type);
   const bool asks_journal = is_durable && start == config::Start::committed && source.lost_journal == "hold";
   std::vector<Beginning> all;
   for (std::size_t i = 0; i < starts.size(); ++i) {
@@ -92,19 +91,19 @@ Result<std::vector<SourceController::Beginning>> SourceController::beginnings(
     if (asks_journal && !own[i] && *committed > Offset{0}) one.lost_reason = lost_reason(source, *committed);
     // Another member may have read up to the committed offset and then died. For a durable type, the shard's
     // log has the position instead.
-    if (is_in_cluster() && !is_durable) one.start = *committed;
+    if (ctx_.is_in_cluster() && !is_durable) one.start = *committed;
   }
   return all;
 }
 
 // In a cluster, these start offsets are not used for reading, because each partition requests its offset
 // again when its shard arrives. Only `lost_reason` matters: it keeps a shard with an empty log closed.
-Result<std::vector<lanes::PartitionPlan>> SourceController::plan_partitions(
+Result<std::vector<lanes::PartitionPlan>> StartOffsets::plan_partitions(
     const Source& source, const std::vector<PartitionRange>& ranges, config::Start start) {
   const config::Source& config = *source.config;
   SHOAL_TRY(partitions, chosen(config, ranges));
-  SHOAL_TRY(own, is_in_cluster() ? Result<ModuleOffsets::Starts>(configured_starts(config, partitions))
-                                 : own_starts(config, partitions));
+  SHOAL_TRY(own, ctx_.is_in_cluster() ? Result<ModuleOffsets::Starts>(configured_starts(config, partitions))
+                                      : own_starts(config, partitions));
   SHOAL_TRY(starts, beginnings(config, partitions, own, start));
   std::vector<lanes::PartitionPlan> plans;
   for (std::size_t i = 0; i < starts.size(); ++i) {
@@ -113,11 +112,11 @@ Result<std::vector<lanes::PartitionPlan>> SourceController::plan_partitions(
     lanes::PartitionPlan plan{topic, partition, starts[i].start, std::nullopt,
                               std::make_shared<lanes::PartitionCounters>()};
     plan.is_named = std::ranges::count(config.topics, topic) > 0;
-    if (letters) plan.dead_letters = options_.outputs.dead_letters.at(*letters);
+    if (letters) plan.dead_letters = ctx_.outputs.dead_letters.at(*letters);
     plan.lost_reason = starts[i].lost_reason;
     plan.counters->committed = starts[i].committed.value_or(Offset{lanes::unknown_offset}).value;
     plan.counters->position = plan.counters->next_commit = plan.start.value;
-    if (is_in_cluster()) plan.counters->forget_offsets();
+    if (ctx_.is_in_cluster()) plan.counters->forget_offsets();
     plans.push_back(std::move(plan));
   }
   return plans;
@@ -125,8 +124,7 @@ Result<std::vector<lanes::PartitionPlan>> SourceController::plan_partitions(
 
 // A topic or partition that was added after the source started is read from the beginning even with `latest`,
 // because all its records are newer than the source's start.
-config::Start SourceController::start_of(const Source& source, const std::string& topic,
-                                         Partition partition) {
+config::Start StartOffsets::start_of(const Source& source, const std::string& topic, Partition partition) {
   const auto first = source.first_counts.find(topic);
   const bool is_new =
       first == source.first_counts.end() || static_cast<std::uint32_t>(partition.value) >= first->second;
@@ -136,9 +134,9 @@ config::Start SourceController::start_of(const Source& source, const std::string
 
 // Finds start offsets for the partitions that have arrived with their shards and have none yet. Partitions
 // with the same start policy share one request.
-void SourceController::give_starts(Source& source) {
+void StartOffsets::give_starts(Source& source, std::uint64_t random) {
   if (!source.starting.is_due(Clock::now())) return;
-  std::unique_lock lock(mutex_);
+  std::unique_lock lock(source.mutex);
   if (source.searched.empty()) {
     for (const auto& [name, one] : source.awaiting_start) {
       const lanes::Issue& first = source.searched.empty() ? one : source.searched.front();
@@ -151,7 +149,7 @@ void SourceController::give_starts(Source& source) {
   const auto found = search_starts(source);
   lock.lock();
   if (!found) {
-    source.starting.failed(Clock::now(), random_());
+    source.starting.failed(Clock::now(), random);
     source.start_lookup_error = found.error().message;
     // If a module has not answered yet, the same request is repeated later.
     if (found.error().code == ErrorCode::unavailable) return;
@@ -168,7 +166,7 @@ void SourceController::give_starts(Source& source) {
   }
 }
 
-Result<void> SourceController::search_starts(const Source& source) {
+Result<void> StartOffsets::search_starts(const Source& source) {
   std::vector<kafka::TopicPartition> partitions;
   partitions.reserve(source.searched.size());
   for (const lanes::Issue& one : source.searched) partitions.push_back({one.topic, one.partition});
@@ -176,43 +174,29 @@ Result<void> SourceController::search_starts(const Source& source) {
   SHOAL_TRY(own, own_starts(*source.config, partitions));
   SHOAL_TRY(starts, beginnings(*source.config, partitions, own, start));
   for (std::size_t i = 0; i < starts.size(); ++i) {
-    options_.lanes->give_start(
-        *source.type, partitions[i].partition,
-        {source.index, source.searched[i].stay, starts[i].start, starts[i].lost_reason});
+    ctx_.lanes->give_start(*source.type, partitions[i].partition,
+                           {source.index, source.searched[i].stay, starts[i].start, starts[i].lost_reason});
   }
   return success();
 }
 
-// Called when a partition has moved to another host together with its shard. [lane]
-void SourceController::forget(Source& source, const lanes::Issue& left) {
-  const config::Source& config = *source.config;
-  if (config.offsets == config::OffsetStorage::module && left.next >= Offset{0})
-    module_offsets_.release({config.offsets_module, config.name, {{left.topic, left.partition}}},
-                            {left.next});
-  source.progress->report(left, Clock::now());
-  const std::string name = name_of(left.topic, left.partition);
-  const std::lock_guard lock(mutex_);
-  source.issues.erase(name);
-  source.awaiting_start.erase(name);
-  std::erase_if(source.questions, [&left](const lanes::Issue& one) {
-    return one.topic == left.topic && one.partition == left.partition;
-  });
-}
-
-void SourceController::release_offsets() {
-  for (const auto& source : sources_) release_offsets(*source);
-}
-
-void SourceController::release_offsets(const Source& source) {
+void StartOffsets::release(const Source& source) {
   if (source.config->offsets != config::OffsetStorage::module) return;
   ModuleOffsets::Question question{source.config->offsets_module, source.config->name, {}};
   std::vector<Offset> next;
+  const std::lock_guard lock(source.mutex);
   for (const lanes::PartitionPlan& plan : source.partitions) {
     if (!plan.is_read_here()) continue;
     question.partitions.push_back({plan.topic, plan.partition});
     next.emplace_back(plan.counters->next_commit.load(std::memory_order_relaxed));
   }
   if (!next.empty()) module_offsets_.release(question, next);
+}
+
+void StartOffsets::release(const Source& source, const lanes::Issue& left) {
+  const config::Source& config = *source.config;
+  if (config.offsets != config::OffsetStorage::module || left.next < Offset{0}) return;
+  module_offsets_.release({config.offsets_module, config.name, {{left.topic, left.partition}}}, {left.next});
 }
 
 }  // namespace shoal::sources

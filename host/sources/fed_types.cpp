@@ -1,0 +1,174 @@
+#include "host/sources/fed_types.hpp"
+
+#include <fmt/core.h>
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+
+#include "host/kafka/newest_keys.hpp"
+#include "host/sources/source_message.hpp"
+#include "shoal/detail/partitioners.hpp"
+
+namespace shoal::sources {
+
+namespace {
+
+constexpr std::chrono::milliseconds logs_interval{5};
+
+std::string names_of(const std::vector<kafka::Partitioner>& partitioners) {
+  std::string names;
+  for (const kafka::Partitioner& one : partitioners)
+    names.append(names.empty() ? "" : " or ").append(one.name);
+  return names;
+}
+
+}  // namespace
+
+std::shared_ptr<const lanes::OpenType> FedTypes::type_loaded(const std::string& name,
+                                                             modules::Rollout rollout) {
+  std::unique_lock lock(mutex_);
+  module_of_type_.erase(name);
+  if (rollout.newest() != nullptr) module_of_type_.emplace(name, rollout.newest()->module_id);
+  if (!has_source(*ctx_.config, name)) return nullptr;
+  if (const auto opened = opened_.find(name); opened != opened_.end()) return opened->second;
+  unopened_.erase(name);
+  if (rollout.newest() != nullptr) unopened_.emplace(name, std::move(rollout));
+  lock.unlock();
+  wakeup_.wake();
+  return nullptr;
+}
+
+// Returns the type's newest generation, or null if the type is not loaded or has been withdrawn.
+// Requires: the mutex is locked.
+std::shared_ptr<const modules::EntityType> FedTypes::generation_of(const std::string& type) const {
+  const auto newest = [](const modules::Rollout& rollout) {
+    return rollout.new_type ? rollout.new_type : rollout.old_type;
+  };
+  if (const auto unopened = unopened_.find(type); unopened != unopened_.end())
+    return newest(unopened->second);
+  const auto opened = opened_.find(type);
+  if (opened == opened_.end() || ctx_.lanes->is_withdrawn(*opened->second)) return nullptr;
+  return newest(*opened->second->rollout->current());
+}
+
+Result<std::shared_ptr<const modules::EntityType>> FedTypes::require_generation(
+    const std::string& type) const {
+  const std::lock_guard lock(mutex_);
+  if (auto generation = generation_of(type)) return generation;
+  return type_not_loaded(type);
+}
+
+std::shared_ptr<const lanes::OpenType> FedTypes::find_open(const std::string& type) const {
+  const std::lock_guard lock(mutex_);
+  const auto opened = opened_.find(type);
+  return opened == opened_.end() ? nullptr : opened->second;
+}
+
+// Returns the partitioners that match the keys in the topics of all the type's sources, with the preferred
+// one first.
+Result<std::vector<kafka::Partitioner>> FedTypes::choose_partitioners(const Source& source) {
+  const std::string& type = source.config->type;
+  const std::string agreed = agreed_spec(*ctx_.config, ctx_.sharding, type).partitioner;
+  if (!agreed.empty()) return std::vector{kafka::partitioner_of(agreed)};
+  std::map<std::string, std::uint32_t> topics;
+  for (const auto& other : sources_) {
+    if (other->config->type != type) continue;
+    for (const std::string& topic : other->topics) {
+      const auto found_count = ctx_.topics->partition_count(topic, request_timeout);
+      if (found_count) topics[topic] = found_count.value();
+      if (!found_count && other.get() == &source) return found_count.error();
+    }
+  }
+  const std::string client_id = "shoal-" + ctx_.config->node.name + "-keys";
+  SHOAL_TRY(keys, kafka::newest_keys(ctx_.config->kafka, client_id, topics, request_timeout));
+  // Another member may have registered the type in the meantime.
+  if (const AgreedSpec now = agreed_spec(*ctx_.config, ctx_.sharding, type); !now.partitioner.empty())
+    return std::vector{kafka::partitioner_of(now.partitioner)};
+  const detail::ShardFunction function{{}, settings_of(*ctx_.config, type).id_separator};
+  for (kafka::PlacedKey& placed : keys) placed.key.resize(function.key_of(placed.key).size());
+  auto fitting = kafka::fitting_partitioners(keys);
+  if (fitting.empty() && source.config->misplaced_records == "refuse")
+    fitting = {kafka::closest_partitioner(keys)};
+  if (fitting.empty()) {
+    return error(ErrorCode::refused,
+                 "the keys of topic {} match no known partitioner ({}): make all its producers use the same "
+                 "one, or set types.{}.partitioner",
+                 source.topics.front(), kafka::describe_fits(keys), type);
+  }
+  if (ctx_.is_in_cluster() && fitting.size() > 1) {
+    fitting.resize(1);
+    spdlog::info(
+        "type {}: too few keys to detect the producers' partitioner, so the cluster uses {}; if they use "
+        "another one, set types.{}.partitioner",
+        type, fitting.front().name, type);
+  } else if (!keys.empty()) {
+    spdlog::info("type {}: detected the partitioner {} ({})", type, names_of(fitting),
+                 kafka::describe_fits(keys));
+  }
+  return fitting;
+}
+
+bool FedTypes::is_placement_known(const lanes::OpenType& type) const {
+  return type.placement->is_settled() || !ctx_.is_durable(type.name) ||
+         (!ctx_.lanes->is_opening() && type.sum(&lanes::TypeCounters::shards_closed) == 0);
+}
+
+// If several partitioners match the keys, the stored entities of a durable type determine the right one. The
+// type therefore must not receive messages until all its shards have opened their logs. If that takes longer
+// than `timeout`, the caller retries. In a cluster, the partitioner is fixed from the start.
+void FedTypes::make_addressable(const std::shared_ptr<const lanes::OpenType>& type,
+                                std::chrono::milliseconds timeout) {
+  if (ctx_.types->find(type->name) != nullptr) return;
+  const auto until = Clock::now() + timeout;
+  while (!is_placement_known(*type)) {
+    if (Clock::now() >= until || wakeup_.stops_within(logs_interval)) return;
+  }
+  ctx_.types->add(type);
+}
+
+// Another module's type is skipped once its source is refused, so that one bad topic does not stop all
+// modules.
+std::string FedTypes::awaited_type(const Source& source) const {
+  const auto is_expected = [this](const std::string& type) {
+    return std::ranges::any_of(
+        sources_, [&type](const auto& other) { return other->config->type == type && !other->is_refused; });
+  };
+  std::unique_lock lock(mutex_);
+  std::map<std::string, std::string> module_of_type = module_of_type_;
+  lock.unlock();
+  const std::string own_module = module_of_type[source.config->type];
+  for (const auto& [type, module] : module_of_type) {
+    if (type == source.config->type || ctx_.types->known(type)) continue;
+    if (module == own_module || is_expected(type)) return type;
+  }
+  if (!ctx_.is_in_cluster()) return "";
+  const auto view = ctx_.sharding();
+  for (const auto& [number, type] : view->table->types()) {
+    const bool runs = std::ranges::any_of(type.homes, [](const auto& home) { return home.owner.exists(); });
+    if (runs && !ctx_.types->known(type.spec.name)) return type.spec.name;
+  }
+  return "";
+}
+
+Result<std::shared_ptr<const lanes::OpenType>> FedTypes::require_type(const Source& source,
+                                                                      std::uint32_t shard_count) {
+  const std::string& name = source.config->type;
+  if (auto opened = find_open(name)) return opened;
+  SHOAL_TRY(fitting, choose_partitioners(source));
+  std::vector<lanes::PartitionOf> ways;
+  for (const kafka::Partitioner& one : fitting) ways.push_back(one.partition_of);
+  if (shard_count == 1) ways.resize(1);
+  SHOAL_TRY(type, require_generation(name));
+  SHOAL_TRYV(ctx_.lanes->admit_type(*type, shard_count));
+  const detail::ShardFunction function{fitting.front().name, settings_of(*ctx_.config, name).id_separator};
+  // With the mutex held, `type_loaded` either changes the rollout before this, or finds the type open.
+  const std::lock_guard lock(mutex_);
+  auto rollout = unopened_.extract(name);
+  if (rollout.empty()) return type_not_loaded(name);
+  return opened_[name] = ctx_.lanes->open_type(
+             std::move(rollout.mapped()),
+             std::make_shared<lanes::Placement>(shard_count, ways, lanes::IdFormat(function)),
+             function.text());
+}
+
+}  // namespace shoal::sources

@@ -1,0 +1,112 @@
+#include "host/sources/output_watch.hpp"
+
+#include <fmt/core.h>
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace shoal::sources {
+
+namespace {
+
+constexpr std::uint32_t lazy_topic_partitions = 1;  // dead letters are rare
+// How long produced records may remain unacknowledged. This is longer than a typical leader change or broker
+// restart.
+constexpr std::chrono::milliseconds output_timeout{10'000};
+
+}  // namespace
+
+OutputWatch::OutputWatch(const SourceContext& ctx, const Wakeup& wakeup)
+    : ctx_(ctx),
+      wakeup_(wakeup),
+      watches_(ctx.outputs.topics.size(),
+               ProgressWatch(std::min(output_timeout,
+                                      std::chrono::milliseconds(ctx.config->node.progress_warning_ms)))) {
+  for (std::size_t i = ctx.outputs.first_lazy; i < ctx.outputs.topics.size(); ++i)
+    lazy_topics_.emplace(i, ctx.outputs.topics[i]);
+}
+
+Result<void> OutputWatch::require_outputs(const Source& source, std::uint32_t partition_count) const {
+  for (const std::string& topic : source.topics) {
+    const auto letters = dead_letter_topic(*source.config, topic);
+    if (!letters) continue;
+    const auto found_count = ctx_.topics->partition_count(*letters, request_timeout);
+    if (found_count) continue;
+    if (found_count.error().code != ErrorCode::not_found) return found_count.error();
+    if (const auto created = ctx_.topics->create_topic(*letters, partition_count, request_timeout);
+        !created) {
+      return error(ErrorCode::refused,
+                   "dead-letter topic {} does not exist and could not be created ({}): create it, or set "
+                   "dead_letter_topic = \"\" to only count and log dead letters",
+                   *letters, created.error().message);
+    }
+    spdlog::info("source {}: dead-letter topic {} was created with {} partitions", source.config->name,
+                 *letters, partition_count);
+  }
+  return require_sinks();
+}
+
+Result<void> OutputWatch::require_sinks() const {
+  for (const config::Sink& sink : ctx_.config->sinks) {
+    const auto found_count = ctx_.topics->partition_count(sink.topic, request_timeout);
+    if (found_count) continue;
+    return error(found_count.error().code, "sink {}: {}", sink.name, found_count.error().message);
+  }
+  return success();
+}
+
+OutputTotals OutputWatch::totals_of(std::size_t output) const {
+  OutputTotals totals;
+  for (std::uint32_t lane = 0; lane < ctx_.lanes->count(); ++lane) {
+    const auto& counters = ctx_.lanes->lane(LaneIndex{lane}).counters().outputs[output];
+    // Completions are read before starts, so that the difference is never negative.
+    totals.acknowledged += counters.acknowledged.load(std::memory_order_acquire);
+    totals.failed += counters.failed.load(std::memory_order_acquire);
+    totals.emitted += counters.emitted.load(std::memory_order_acquire);
+  }
+  return totals;
+}
+
+void OutputWatch::poll() {
+  const auto now = ProgressWatch::Clock::now();
+  const std::string unreached = ctx_.producer->connection_failure();
+  const auto create = [this](const std::string& topic) {
+    return ctx_.topics->create_topic(topic, lazy_topic_partitions, request_timeout);
+  };
+  std::string reason;
+  for (std::size_t i = 0; i < watches_.size() && !wakeup_.is_stopping(); ++i) {
+    const OutputTotals totals = totals_of(i);
+    const std::uint64_t reported = totals.acknowledged + totals.failed;
+    ProgressWatch& watch = watches_[i];
+    watch.update(totals.emitted - reported, reported, now);
+    const auto lazy = lazy_topics_.find(i);
+    const std::string missing = lazy == lazy_topics_.end() ? "" : lazy->second.poll(totals, create);
+    if (!missing.empty()) {
+      reason += (reason.empty() ? "" : "; ") + missing;
+      continue;
+    }
+    if (watch.stuck() == 0) continue;
+    reason += fmt::format(
+        "{}{}: none of {} records in flight has been acknowledged for {} s; {}check that its partitions have "
+        "leaders and at least min.insync.replicas in-sync replicas",
+        reason.empty() ? "topic " : "; topic ", ctx_.outputs.topics[i], watch.stuck(), watch.quiet().count(),
+        unreached.empty() ? "" : unreached + "; ");
+  }
+  const std::lock_guard lock(mutex_);
+  if (reason_.empty() && !reason.empty()) spdlog::warn("{}", reason);
+  reason_ = std::move(reason);
+}
+
+management::Check OutputWatch::check() const {
+  using management::Severity;
+  management::Check outputs{"outputs"};
+  const auto fatal = ctx_.producer->fatal_error();
+  const std::lock_guard lock(mutex_);
+  outputs.add(fatal ? Severity::fatal : Severity::unhealthy, fatal ? fatal->message : reason_);
+  for (std::uint32_t lane = 0; lane < ctx_.lanes->count(); ++lane)
+    outputs.add(Severity::unhealthy, ctx_.lanes->lane(LaneIndex{lane}).counters().retained_letters.text());
+  return outputs;
+}
+
+}  // namespace shoal::sources

@@ -1,0 +1,45 @@
+#pragma once
+// OutputWatch checks the topics that the host writes to: that they exist, and that Kafka acknowledges the
+// records sent to them. It creates dead-letter topics. Functions without a thread tag are [sources].
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <mutex>
+#include <string>
+#include <vector>
+
+#include "host/management/api/host_api.hpp"
+#include "host/sources/lazy_topic.hpp"
+#include "host/sources/progress_watch.hpp"
+#include "host/sources/source.hpp"
+#include "host/sources/wakeup.hpp"
+
+namespace shoal::sources {
+
+class OutputWatch {
+ public:
+  OutputWatch(const SourceContext& ctx, const Wakeup& wakeup);
+
+  // Checks every topic to which the source's records may produce output, because a record could not complete
+  // if one of them were missing. A missing dead-letter topic is created with `partition_count` partitions.
+  Result<void> require_outputs(const Source& source, std::uint32_t partition_count) const;
+  Result<void> require_sinks() const;
+
+  // Checks for records that remain unacknowledged.
+  void poll();
+  // The health check "outputs", as of the last `poll`. [any-thread]
+  management::Check check() const;
+
+ private:
+  OutputTotals totals_of(std::size_t output) const;
+
+  const SourceContext& ctx_;
+  const Wakeup& wakeup_;
+  std::vector<ProgressWatch> watches_;            // one for each output topic
+  std::map<std::size_t, LazyTopic> lazy_topics_;  // keyed by the index of the output topic
+  mutable std::mutex mutex_;                      // guards `reason_`
+  std::string reason_;
+};
+
+}  // namespace shoal::sources

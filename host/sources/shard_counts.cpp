@@ -1,0 +1,81 @@
+#include "host/sources/shard_counts.hpp"
+
+#include <fmt/core.h>
+
+#include <utility>
+
+namespace shoal::sources {
+
+Result<std::optional<std::uint32_t>> ShardCounts::fixed_shard_count(const std::string& type) const {
+  if (const auto workers = settings_of(*ctx_.config, type).workers) return workers;
+  if (const auto opened = types_.find_open(type)) return std::optional(opened->shard_count);
+  if (ctx_.is_in_cluster()) {
+    if (const auto agreed = agreed_spec(*ctx_.config, ctx_.sharding, type).shard_count) return agreed;
+  }
+  if (!ctx_.is_durable(type)) return std::optional<std::uint32_t>();
+  if (ctx_.journal_shards) return ctx_.journal_shards(type);
+  const auto found_count =
+      ctx_.topics->partition_count(ctx_.config->journal.kafka_topic_prefix + type, request_timeout);
+  if (found_count) return std::optional(found_count.value());
+  if (found_count.error().code == ErrorCode::not_found) return std::optional<std::uint32_t>();
+  return found_count.error();
+}
+
+// A durable type, and any type in a cluster, keeps its shard count when partitions are added to its topics.
+// Workers need one partition each.
+bool ShardCounts::takes(const config::Source& source, std::uint32_t partition_count,
+                        std::uint32_t shard_count) const {
+  if (settings_of(*ctx_.config, source.type).workers) return partition_count == shard_count;
+  const bool keeps_shards = ctx_.is_in_cluster() || ctx_.is_durable(source.type);
+  return partition_count == shard_count || (keeps_shards && partition_count > shard_count);
+}
+
+std::string ShardCounts::why_not_for_workers(const Source& source, const std::string& topic,
+                                             std::uint32_t partition_count) const {
+  const auto workers = settings_of(*ctx_.config, source.config->type).workers;
+  if (!workers || partition_count == *workers) return "";
+  return fmt::format(
+      "topic {0} has {1} partitions, but types.{2}.workers is {3}: use a topic with {3} partitions, or "
+      "change that key",
+      topic, partition_count, source.config->type, *workers);
+}
+
+// A topic may have more partitions than a durable type has shards, if partitions were added after the type
+// was created.
+Result<std::uint32_t> ShardCounts::shards_for(const Source& source, const PartitionCounts& counts) const {
+  const std::string& type = source.config->type;
+  const std::string& first = source.topics.front();
+  SHOAL_TRY(fixed, fixed_shard_count(type));
+  const std::uint32_t shard_count = fixed.value_or(counts.at(first));
+  for (const auto& [topic, count] : counts) {
+    if (std::string why = why_not_for_workers(source, topic, count); !why.empty())
+      return error(ErrorCode::refused, std::move(why));
+    if (fixed ? takes(*source.config, count, shard_count) : count == shard_count) continue;
+    const std::string has = fmt::format("topic {} has {} partitions, but ", topic, count);
+    const std::string others = fmt::format(" has {}", shard_count);
+    if (!fixed) {
+      return error(ErrorCode::refused,
+                   "{}topic {}{}: all topics of a source must have the same number of partitions", has, first,
+                   others);
+    }
+    std::string text = fmt::format(
+        "{}type {}{} shards: recreate the topic with that many partitions, or feed it into another type", has,
+        type, others);
+    if (ctx_.is_in_cluster() && !ctx_.is_durable(type)) {
+      text += fmt::format(
+          ", or configure source {} on all members: the type adopts the topic's partition count once no "
+          "member runs it with a different one",
+          source.config->name);
+    }
+    return error(ErrorCode::refused, text);
+  }
+  const std::optional<std::uint32_t> configured = settings_of(*ctx_.config, type).shards;
+  if (configured && *configured != shard_count) {
+    return error(ErrorCode::bad_config,
+                 "types.{}.shards is {}, but the type's topics or its journal have {}: remove the key", type,
+                 *configured, shard_count);
+  }
+  return shard_count;
+}
+
+}  // namespace shoal::sources

@@ -1,0 +1,81 @@
+#include "host/sources/source.hpp"
+
+#include <fmt/core.h>
+#include <spdlog/spdlog.h>
+
+#include <utility>
+
+#include "host/sources/partition_name.hpp"
+#include "host/sources/source_message.hpp"
+
+namespace shoal::sources {
+
+namespace {
+
+std::string text_of_offset_storage(const config::Source& source) {
+  switch (source.offsets) {
+    case config::OffsetStorage::none:
+      return " without committing offsets";
+    case config::OffsetStorage::module:
+      return fmt::format(", and module {} stores the offsets", source.offsets_module);
+    case config::OffsetStorage::group:
+      break;
+  }
+  return fmt::format(" as group {}", source.group);
+}
+
+}  // namespace
+
+Source::Source(const SourceContext& context, lanes::SourceIndex number, std::uint64_t run)
+    : ctx(context),
+      config(&ctx.config->sources[number.value]),
+      index(number),
+      reason(type_not_loaded(config->type).message) {
+  const auto is_member = [this](std::uint64_t other) {
+    return ctx.is_in_cluster() && ctx.sharding()->find(cluster::Uid{other}) != nullptr;
+  };
+  progress = std::make_unique<SourceProgress>(SourceProgress::Options{
+      config, ctx.config->kafka.bootstrap_servers, ctx.is_durable(config->type), run,
+      std::chrono::milliseconds(ctx.config->node.progress_warning_ms), request_timeout, is_member});
+  for (const std::string& topic : config->topics) {
+    if (config::is_topic_pattern(topic)) {
+      patterns.emplace_back(topic);
+    } else {
+      topics.push_back(topic);
+    }
+  }
+}
+
+void Source::set_state(State new_state, std::string new_reason) {
+  const std::lock_guard lock(mutex);
+  if (state == new_state && reason == new_reason) return;
+  state = new_state;
+  reason = std::move(new_reason);
+  if (state == State::running) {
+    spdlog::info("source {}: {} {} partitions{}", config->name,
+                 ctx.is_in_cluster() ? "the cluster reads" : "reads", partitions.size(),
+                 text_of_offset_storage(*config));
+  } else {
+    spdlog::warn("source {}: {}", config->name, reason);
+  }
+}
+
+void Source::forget(const lanes::Issue& left) {
+  progress->report(left, Clock::now());
+  const std::string name = name_of(left.topic, left.partition);
+  const std::lock_guard lock(mutex);
+  issues.erase(name);
+  awaiting_start.erase(name);
+  std::erase_if(questions, [&left](const lanes::Issue& one) {
+    return one.topic == left.topic && one.partition == left.partition;
+  });
+}
+
+void Source::send_to_reader(const lanes::PartitionPlan& partition,
+                            std::function<void(lanes::SourceReader&)> act) const {
+  ctx.lanes->submit(
+      *type, type->placement->shard_of(partition.partition),
+      [number = index, act = std::move(act)](lanes::Lane& lane) { lane.with_source(number, act); });
+}
+
+}  // namespace shoal::sources

@@ -1,0 +1,98 @@
+#pragma once
+// Source is the state of one configured source, which the classes of this folder share. A source is in one of
+// these states, and has a reason text that advises the operator:
+//
+//   waiting (for its module, a broker, its topics, its sinks' and dead-letter topics) → running ⇄ held
+//
+// A source is held (suspended) if its topic is deleted or recreated. The tag [sources] means the
+// SourceController's thread.
+
+#include <atomic>
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "host/config/topic_pattern.hpp"
+#include "host/lanes/intake/source_reader.hpp"
+#include "host/sources/log_identity.hpp"
+#include "host/sources/retry.hpp"
+#include "host/sources/source_context.hpp"
+#include "host/sources/source_progress.hpp"
+
+namespace shoal::sources {
+
+using Clock = std::chrono::steady_clock;
+using PartitionCounts = std::map<std::string, std::uint32_t>;  // keyed by topic
+
+// The partitions [first, end) of a topic.
+struct PartitionRange {
+  std::string topic;
+  std::uint32_t first = 0;
+  std::uint32_t end = 0;
+};
+
+struct Source {
+  enum class State { waiting, running, held };
+
+  // `run` is this host's CommitNote::run.
+  Source(const SourceContext& context, lanes::SourceIndex number, std::uint64_t run);
+
+  // Logs the state if it or its reason has changed. [sources]
+  void set_state(State new_state, std::string new_reason);
+  // Drops the issues of a partition that has left this host. [lane]
+  void forget(const lanes::Issue& left);
+  // Runs `act` on the lane that reads the partition. Requires: the source is open. [sources]
+  void send_to_reader(const lanes::PartitionPlan& partition,
+                      std::function<void(lanes::SourceReader&)> act) const;
+
+  const SourceContext& ctx;
+  const config::Source* config = nullptr;
+  lanes::SourceIndex index;
+  std::vector<config::TopicPattern> patterns;
+  mutable std::mutex mutex;
+  // The [sources] thread writes this group of members, and any thread may read them, under the mutex.
+  State state = State::waiting;
+  std::string reason;
+  std::unique_ptr<SourceProgress> progress;
+  std::map<std::string, std::string> issues;  // keyed by "topic/partition"
+  // Issues that the [sources] thread has yet to resolve.
+  std::vector<lanes::Issue> questions;
+  std::vector<std::string> topics;  // the topics that are consumed
+  // For each matching topic that is not consumed, the reason.
+  std::map<std::string, std::string> refused;
+  std::vector<lanes::PartitionPlan> partitions;  // the partitions that this or another host consumes
+  // Partitions that have no start offset yet, keyed by name.
+  std::map<std::string, lanes::Issue> awaiting_start;
+  std::string start_lookup_error;  // the error of the last lookup of start offsets
+  // Consuming starts once entities can send messages to this type.
+  std::string awaited_type;
+  std::atomic<bool> is_misconfigured{false};  // like `is_refused`, but not for a type that is still loading
+  // Only the [sources] thread uses the remaining members.
+  Retry opening{{500, 5'000}};
+  Retry starting{{500, 5'000}};
+  bool is_refused = false;             // the source failed to open, and not because Kafka was unavailable
+  std::vector<lanes::Issue> searched;  // the partitions whose start offsets are being looked up
+  std::shared_ptr<const lanes::OpenType> type;
+  PartitionCounts counts;        // the current partition count of each consumed topic
+  PartitionCounts first_counts;  // the partition counts at the time when the source was opened
+  lanes::MessageNumber message;
+  Clock::time_point refresh_due;  // when the topic patterns will be matched again
+  std::vector<LogIdentity> logs;  // one for each entry of `partitions`, to detect a recreated topic
+  // One for each entry of `partitions`, to detect that Kafka has truncated the partition and so lost
+  // records that this host had already consumed at the last check.
+  std::vector<LogIdentity> ends;
+  std::set<std::string> gone;  // topics that were missing at the last check
+  // True if a topic was recreated or truncated, so the source is held until a restart.
+  bool needs_restart = false;
+};
+
+// In the order of the configuration. The list does not change once the controller is constructed.
+using Sources = std::vector<std::unique_ptr<Source>>;
+
+}  // namespace shoal::sources

@@ -1,0 +1,122 @@
+#include "host/sources/source_report.hpp"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+
+#include "host/sources/source_message.hpp"
+
+namespace shoal::sources {
+
+namespace {
+
+std::optional<std::int64_t> known(const std::atomic<std::int64_t>& offset) {
+  const std::int64_t value = offset.load(std::memory_order_relaxed);
+  if (value == lanes::unknown_offset) return std::nullopt;
+  return value;
+}
+
+void append_issue(std::string& reason, const std::string& partition, const std::string& issue) {
+  if (!reason.empty()) reason += "; ";
+  reason.append(partition).append(": ").append(issue);
+}
+
+management::PartitionStatus status_of(const lanes::PartitionPlan& plan) {
+  const lanes::PartitionCounters& counters = *plan.counters;
+  management::PartitionStatus status;
+  status.topic = plan.topic;
+  status.partition = plan.partition.value;
+  status.committed = known(counters.committed);
+  status.position = known(counters.position);
+  status.high_watermark = known(counters.high_watermark);
+  const auto next_commit = known(counters.next_commit);
+  // The high watermark may be slightly older than the commit position, so the lag is clamped at 0.
+  if (status.high_watermark && next_commit) {
+    status.lag = std::max<std::int64_t>(*status.high_watermark - *next_commit, 0);
+  }
+  return status;
+}
+
+}  // namespace
+
+// Returns an empty string if a member runs the source's type, or if the host is standalone.
+std::string SourceReport::why_no_member_reads(const Source& source) const {
+  if (!ctx_.is_in_cluster()) return "";
+  const std::string& type = source.config->type;
+  if (const auto why = why_no_homes(*ctx_.sharding(), type)) return *why;
+  if (types_.is_loaded(type)) return fmt::format("type {} has no homes yet", type);
+  return no_member_can_run(*ctx_.config, type);
+}
+
+// Explains why the source is not being read, is read only in part, or makes no progress.
+std::string SourceReport::whole_reason(const Source& source) const {
+  if (!types_.is_loaded(source.config->type))
+    return ctx_.is_in_cluster() ? why_no_member_reads(source) : type_not_loaded(source.config->type).message;
+  std::string whole = source.state == Source::State::running ? why_no_member_reads(source) : source.reason;
+  if (whole.empty() && !source.awaited_type.empty()) {
+    whole = fmt::format(
+        "waiting for type {} to open, because this source's entities may send messages to it: check that "
+        "type's source and shards",
+        source.awaited_type);
+  }
+  if (const std::size_t count = source.awaiting_start.size(); count > 0) {
+    const std::string more = count == 1 ? "" : fmt::format(" and {} more", count - 1);
+    append_issue(whole, source.awaiting_start.begin()->first + more,
+                 fmt::format("the start offset is not known yet{}",
+                             source.start_lookup_error.empty() ? "" : ": " + source.start_lookup_error));
+  }
+  for (const auto& [partition, issue] : source.issues) append_issue(whole, partition, issue);
+  for (const auto& [topic, why] : source.refused) whole += (whole.empty() ? "" : "; ") + why;
+  if (const std::string why = source.progress->reason(); !why.empty())
+    whole += (whole.empty() ? "" : "; ") + why;
+  return whole;
+}
+
+// A member that lacks the source's type reads none of the source's partitions.
+std::string SourceReport::state_of(const Source& source) const {
+  if (types_.is_loaded(source.config->type) ? source.state == Source::State::waiting : !ctx_.is_in_cluster())
+    return "waiting";
+  if (!source.awaited_type.empty()) return "waiting";
+  const bool is_held =
+      source.state == Source::State::held || !source.issues.empty() || !why_no_member_reads(source).empty();
+  return is_held ? "held" : "running";
+}
+
+management::Check SourceReport::check(const Source& source) const {
+  using management::Severity;
+  const std::lock_guard lock(source.mutex);
+  const bool is_starting = source.state == Source::State::waiting && !source.is_misconfigured &&
+                           (!ctx_.is_in_cluster() || types_.is_loaded(source.config->type));
+  return management::Check{"source-" + source.config->name}.add(
+      is_starting ? Severity::starting : Severity::unhealthy, whole_reason(source));
+}
+
+management::SourceStatus SourceReport::status(const Source& source) const {
+  const std::lock_guard lock(source.mutex);
+  management::SourceStatus status;
+  status.name = source.config->name;
+  status.type = source.config->type;
+  status.topics = source.topics.empty() ? source.config->topics : source.topics;
+  status.state = state_of(source);
+  status.reason = whole_reason(source);
+  status.warnings = source.progress->warnings();
+  std::int64_t lag = 0;
+  bool lag_known = !source.partitions.empty();
+  for (const lanes::PartitionPlan& plan : source.partitions) {
+    // The completion counters are read before `in`, so that the totals never show more records completed
+    // than received.
+    status.done_total += plan.counters->done.load(std::memory_order_acquire);
+    status.dead_letters_total += plan.counters->dead_letters.load(std::memory_order_acquire);
+    status.lost_total += plan.counters->lost.load(std::memory_order_acquire);
+    status.in_total += plan.counters->in.load(std::memory_order_acquire);
+    if (plan.counters->reading == lanes::Reading::elsewhere) continue;
+    status.partitions.push_back(status_of(plan));
+    lag_known = lag_known && status.partitions.back().lag.has_value();
+    lag += status.partitions.back().lag.value_or(0);
+  }
+  status.in_flight = status.in_total - status.done_total - status.dead_letters_total;
+  if (lag_known) status.lag = lag;
+  return status;
+}
+
+}  // namespace shoal::sources
