@@ -11,10 +11,11 @@ shoal_library(shoal_journal
   LINKS Threads::Threads)
 
 # The Kafka log's side to Kafka. What includes its headers needs none of librdkafka's, but for fetch_queue,
-# kafka_handles and kafka_connections.
+# kafka_config, kafka_connections, kafka_handles and kafka_requests.
 shoal_library(shoal_journal_kafka
   SOURCES kafka/fetch_queue.cpp kafka/first_messages.cpp kafka/kafka_admin.cpp kafka/kafka_client.cpp
-          kafka/kafka_connections.cpp kafka/kafka_handles.cpp kafka/kafka_topic_monitor.cpp
+          kafka/kafka_config.cpp kafka/kafka_connections.cpp kafka/kafka_handles.cpp kafka/kafka_requests.cpp
+          kafka/kafka_topic_monitor.cpp
   LINKS shoal_journal)
 target_link_libraries(shoal_journal_kafka PRIVATE PkgConfig::RDKAFKA)
 

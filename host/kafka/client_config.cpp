@@ -11,6 +11,7 @@
 #include <string_view>
 
 #include "host/kafka/handle_config.hpp"
+#include "journal/kafka/kafka_config.hpp"
 
 namespace shoal::kafka {
 
@@ -155,7 +156,7 @@ Result<void> check_client_keys(const std::map<std::string, std::string>& client)
   std::string problems;
   for (const auto& [key, value] : client) {
     auto checked = check_one(key, value);
-    if (checked) checked = set_key(conf.get(), key, value);
+    if (checked) checked = journal::set_kafka_key(conf.get(), key, value);
     if (!checked) problems += (problems.empty() ? "" : "\n") + checked.error().message;
   }
   if (problems.empty()) return success();

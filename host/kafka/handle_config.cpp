@@ -6,26 +6,17 @@
 
 #include "host/kafka/client_config.hpp"
 #include "host/kafka/log_bridge.hpp"
-#include "journal/kafka/connection_defaults.hpp"
+#include "journal/kafka/kafka_config.hpp"
 #include "shoal/base/assert.hpp"
 
 namespace shoal::kafka {
 
 namespace {
 
-constexpr std::size_t error_text_size = 512;
-
-bool holds_secret(std::string_view key) {
-  for (std::string_view part : {"password", "secret", "pem", "sasl.oauthbearer", "sasl.username"}) {
-    if (key.find(part) != std::string_view::npos) return true;
-  }
-  return false;
-}
-
-bool applies_to(KeyScope scope, ClientKind kind) {
-  if (scope == KeyScope::consumer) return kind == ClientKind::consumer;
-  if (scope == KeyScope::producer) return kind == ClientKind::producer;
-  return true;
+journal::KafkaKeys keys_of(std::span<const Setting> settings) {
+  journal::KafkaKeys keys;
+  for (const Setting& setting : settings) keys.emplace_back(setting.key, setting.value);
+  return keys;
 }
 
 std::string trimmed(const std::string& text) {
@@ -64,47 +55,20 @@ KeyScope KeyScopes::scope_of(const std::string& key) const {
   return found == scopes_.end() ? KeyScope::unknown : found->second;
 }
 
-Result<void> set_key(rd_kafka_conf_t* conf, const std::string& key, const std::string& value) {
-  char text[error_text_size] = "";
-  if (rd_kafka_conf_set(conf, key.c_str(), value.c_str(), text, sizeof(text)) == RD_KAFKA_CONF_OK)
-    return success();
-  return error(ErrorCode::bad_config, "kafka.client: key \"{}\": {}; see librdkafka's CONFIGURATION.md", key,
-               holds_secret(key) ? std::string("librdkafka refuses its value") : std::string(text));
-}
-
 Result<ConfHandle> make_conf(ClientKind kind, const config::Kafka& kafka, std::span<const Setting> defaults,
                              std::span<const Setting> fixed) {
   SHOAL_TRYV(check_client_keys(kafka.client));
-  ConfHandle conf(rd_kafka_conf_new());
-  for (const auto& [key, value] : journal::kafka_connection_defaults) {
-    SHOAL_TRYV(set_key(conf.get(), key, value));
-  }
-  for (const Setting& setting : defaults) {
-    SHOAL_TRYV(set_key(conf.get(), setting.key, setting.value));
-  }
-  const KeyScopes scopes;
-  for (const auto& [key, value] : kafka.client) {
-    if (!applies_to(scopes.scope_of(key), kind)) continue;
-    SHOAL_TRYV(set_key(conf.get(), key, value));
-  }
-  for (const Setting& setting : fixed) {
-    SHOAL_TRYV(set_key(conf.get(), setting.key, setting.value));
-  }
-  SHOAL_TRYV(set_key(conf.get(), "bootstrap.servers", kafka.bootstrap_servers));
+  const KeysByKind keys = keys_by_kind(kafka.client);
+  const journal::KafkaKeys& configured = kind == ClientKind::consumer ? keys.consumer : keys.producer;
+  SHOAL_TRY(conf, journal::make_kafka_conf(kafka.bootstrap_servers,
+                                           {keys_of(defaults), configured, keys_of(fixed)}));
   rd_kafka_conf_set_log_cb(conf.get(), log_line);
   return conf;
 }
 
 Result<ClientHandle> make_client(ClientKind kind, ConfHandle conf) {
-  char text[error_text_size] = "";
   const auto type = kind == ClientKind::consumer ? RD_KAFKA_CONSUMER : RD_KAFKA_PRODUCER;
-  ClientHandle client(rd_kafka_new(type, conf.get(), text, sizeof(text)));
-  if (!client) {
-    return error(ErrorCode::bad_config,
-                 "kafka: librdkafka refuses the configuration: {}; correct [kafka.client]", text);
-  }
-  static_cast<void>(conf.release());  // the client owns it from here
-  return client;
+  return journal::make_kafka_client(type, std::move(conf));
 }
 
 }  // namespace shoal::kafka

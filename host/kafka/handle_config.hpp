@@ -32,9 +32,6 @@ Result<ConfHandle> make_conf(ClientKind kind, const config::Kafka& kafka, std::s
 // combination of properties.
 Result<ClientHandle> make_client(ClientKind kind, ConfHandle conf);
 
-// Sets one property. The error is bad_config with librdkafka's message, but never contains a secret's value.
-Result<void> set_key(rd_kafka_conf_t* conf, const std::string& key, const std::string& value);
-
 // The keys and scopes that the linked librdkafka documents.
 class KeyScopes {
  public:

@@ -25,7 +25,5 @@ using EventHandle = journal::KafkaEventHandle;
 using ErrorHandle = std::unique_ptr<rd_kafka_error_t, HandleDeleter<rd_kafka_error_destroy>>;
 using PartitionListHandle = journal::KafkaListHandle;
 using MetadataHandle = journal::KafkaMetadataHandle;
-using AdminOptionsHandle = journal::KafkaAdminOptionsHandle;
-using NewTopicHandle = journal::KafkaNewTopicHandle;
 
 }  // namespace shoal::kafka

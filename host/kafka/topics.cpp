@@ -11,19 +11,15 @@
 #include "host/kafka/handles.hpp"
 #include "host/kafka/topic_name.hpp"
 #include "journal/kafka/kafka_connections.hpp"
-#include "shoal/base/assert.hpp"
+#include "journal/kafka/kafka_requests.hpp"
 
 namespace shoal::kafka {
 
 namespace {
 
-using Clock = std::chrono::steady_clock;
+using Deadline = journal::KafkaDeadline;
+using journal::MetadataScope;
 using std::chrono::milliseconds;
-
-constexpr std::size_t error_text_bytes = 512;
-
-// The retry interval while a topic's leaders are being elected.
-constexpr milliseconds ask_again_after{100};
 
 // The timeout of the first attempt to fetch a group's offsets.
 constexpr milliseconds first_handle_timeout{300};
@@ -32,19 +28,6 @@ constexpr const char* no_coordinator =
     "the group coordinator did not respond in time; check that at least offsets.topic.replication.factor "
     "brokers are running";
 
-class Deadline {
- public:
-  explicit Deadline(milliseconds timeout) : end_(Clock::now() + timeout) {}
-  int left_ms() const {
-    const auto left = std::chrono::duration_cast<milliseconds>(end_ - Clock::now()).count();
-    return static_cast<int>(std::max<std::int64_t>(left, 0));
-  }
-  bool passed() const { return left_ms() == 0; }
-
- private:
-  Clock::time_point end_;
-};
-
 Error topic_error(rd_kafka_resp_err_t code, const std::string& topic, std::string_view detail = {}) {
   return broker_error(code, fmt::format("topic {}", topic), detail);
 }
@@ -52,16 +35,6 @@ Error topic_error(rd_kafka_resp_err_t code, const std::string& topic, std::strin
 Error no_bounds(const std::string& topic) {
   return topic_error(RD_KAFKA_RESP_ERR_LEADER_NOT_AVAILABLE, topic,
                      "the broker did not return the start or end offset");
-}
-
-AdminOptionsHandle admin_options(rd_kafka_t* client, rd_kafka_admin_op_t operation,
-                                 const Deadline& deadline) {
-  AdminOptionsHandle options(rd_kafka_AdminOptions_new(client, operation));
-  char text[error_text_bytes] = "";
-  // Requires: at least 1 ms, otherwise librdkafka's default applies.
-  rd_kafka_AdminOptions_set_request_timeout(options.get(), std::max(deadline.left_ms(), 1), text,
-                                            sizeof(text));
-  return options;
 }
 
 std::vector<Setting> topic_defaults(const std::string& client_id) { return {{"client.id", client_id}}; }
@@ -88,15 +61,13 @@ struct TopicClient::State {
   std::set<std::string> seen;  // topics that exist, as far as this client knows
   mutable journal::KafkaConnections connections;
   ClientHandle client;
-  QueueHandle answers;
 
   explicit State(const config::Kafka& from) : kafka(from), connections(from.bootstrap_servers) {}
 
   Error failure(rd_kafka_resp_err_t code, const std::string& what, std::string_view detail = {}) const;
-  void answered(const rd_kafka_metadata_t& metadata) const;
+  void answered(std::string_view broker) const;
   Result<std::uint32_t> count(const std::string& topic, const Deadline& deadline);
   Result<void> wait_until_seen(const std::string& topic, const Deadline& deadline);
-  void wait_before_asking_again(const Deadline& deadline) const;
   bool has_controller(const Deadline& deadline) const;
   Result<void> create_on_first_use(const std::string& topic, const Deadline& deadline);
   Result<std::vector<GroupOffset>> committed(const std::string& group,
@@ -112,7 +83,6 @@ struct TopicClient::State {
                                              std::span<const TopicPartition> partitions,
                                              const Deadline& deadline) const;
   Result<Watermarks> marks(const std::string& topic, Partition partition, const Deadline& deadline) const;
-  Result<EventHandle> answer(const Deadline& deadline, const std::string& what) const;
 };
 
 TopicClient::TopicClient(std::unique_ptr<State> state) : state_(std::move(state)) {}
@@ -128,42 +98,23 @@ Result<std::unique_ptr<TopicClient>> TopicClient::create(const config::Kafka& ka
   state->connections.listen(conf.get());
   SHOAL_TRY(client, make_client(ClientKind::consumer, std::move(conf)));
   state->client = std::move(client);
-  state->answers.reset(rd_kafka_queue_new(state->client.get()));
   return std::unique_ptr<TopicClient>(new TopicClient(std::move(state)));
 }
 
-// An unknown topic is looked up in the metadata of all topics, because a request for that topic alone makes
-// the mock cluster and brokers before 0.11 create it. A known topic is requested alone, so that the cost does
-// not grow with the cluster.
+// A known topic is requested alone, so that the cost does not grow with the cluster.
 Result<std::uint32_t> TopicClient::State::count(const std::string& topic, const Deadline& deadline) {
-  for (;;) {
-    TopicHandle alone;
-    if (seen.contains(topic)) alone.reset(rd_kafka_topic_new(client.get(), topic.c_str(), nullptr));
-    const rd_kafka_metadata_t* found = nullptr;
-    const auto code =
-        rd_kafka_metadata(client.get(), alone ? 0 : 1, alone.get(), &found, std::max(deadline.left_ms(), 1));
-    if (code != RD_KAFKA_RESP_ERR_NO_ERROR) return failure(code, fmt::format("topic {}", topic));
-    const MetadataHandle metadata(found);
-    answered(*metadata);
-    const std::span topics(metadata->topics, static_cast<std::size_t>(metadata->topic_cnt));
-    const auto entry =
-        std::find_if(topics.begin(), topics.end(),
-                     [&topic](const rd_kafka_metadata_topic_t& one) { return one.topic == topic; });
-    if (entry == topics.end() || entry->err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART) {
-      seen.erase(topic);
-      return topic_error(RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART, topic,
-                         "it does not exist, or this client is not authorized to see it, which takes the ACL "
-                         "operation Read for a source and Write for an output");
-    }
-    if (entry->err == RD_KAFKA_RESP_ERR_NO_ERROR && entry->partition_cnt > 0) {
-      seen.insert(topic);
-      return static_cast<std::uint32_t>(entry->partition_cnt);
-    }
-    if (entry->err != RD_KAFKA_RESP_ERR_LEADER_NOT_AVAILABLE || deadline.passed()) {
-      return topic_error(entry->err, topic);
-    }
-    wait_before_asking_again(deadline);
+  const auto scope = seen.contains(topic) ? MetadataScope::one_topic : MetadataScope::all_topics;
+  const auto found = journal::find_topic(client.get(), scope, topic, deadline);
+  if (!found) return failure(found.error().code, fmt::format("topic {}", topic));
+  answered(found.value().broker);
+  if (found.value().partitions == 0) {
+    seen.erase(topic);
+    return topic_error(RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART, topic,
+                       "it does not exist, or this client is not authorized to see it, which takes the ACL "
+                       "operation Read for a source and Write for an output");
   }
+  seen.insert(topic);
+  return found.value().partitions;
 }
 
 // Builds the error of a request, including the connection errors that librdkafka has reported meanwhile.
@@ -173,16 +124,9 @@ Error TopicClient::State::failure(rd_kafka_resp_err_t code, const std::string& w
   return request_error(code, what, detail, connections);
 }
 
-void TopicClient::State::answered(const rd_kafka_metadata_t& metadata) const {
+void TopicClient::State::answered(std::string_view broker) const {
   static_cast<void>(rd_kafka_poll(client.get(), 0));
-  connections.answered(metadata.orig_broker_name);
-}
-
-// Waits by polling a queue to which nothing is ever written.
-void TopicClient::State::wait_before_asking_again(const Deadline& deadline) const {
-  const QueueHandle silent(rd_kafka_queue_new(client.get()));
-  const EventHandle none(rd_kafka_queue_poll(
-      silent.get(), std::min(deadline.left_ms(), static_cast<int>(ask_again_after.count()))));
+  connections.answered(broker);
 }
 
 Result<std::uint32_t> TopicClient::partition_count(const std::string& topic, milliseconds timeout) {
@@ -190,20 +134,11 @@ Result<std::uint32_t> TopicClient::partition_count(const std::string& topic, mil
   return state_->count(topic, Deadline(timeout));
 }
 
-Result<EventHandle> TopicClient::State::answer(const Deadline& deadline, const std::string& what) const {
-  EventHandle event(rd_kafka_queue_poll(answers.get(), deadline.left_ms() + 1'000));
-  if (!event) return failure(RD_KAFKA_RESP_ERR__TIMED_OUT, what);
-  if (const auto code = rd_kafka_event_error(event.get()); code != RD_KAFKA_RESP_ERR_NO_ERROR) {
-    return failure(code, what, rd_kafka_event_error_string(event.get()));
-  }
-  return event;
-}
-
 // The controller creates topics. The mock cluster reports a controller that is not one of its brokers, and
 // librdkafka would wait for it until the deadline.
 bool TopicClient::State::has_controller(const Deadline& deadline) const {
   const rd_kafka_metadata_t* found = nullptr;
-  const auto code = rd_kafka_metadata(client.get(), 0, nullptr, &found, std::max(deadline.left_ms(), 1));
+  const auto code = rd_kafka_metadata(client.get(), 0, nullptr, &found, deadline.left_ms());
   if (code != RD_KAFKA_RESP_ERR_NO_ERROR) return false;
   const MetadataHandle metadata(found);
   const std::int32_t controller = rd_kafka_controllerid(client.get(), deadline.left_ms());
@@ -217,12 +152,8 @@ bool TopicClient::State::has_controller(const Deadline& deadline) const {
 Result<void> TopicClient::State::create_on_first_use(const std::string& topic, const Deadline& deadline) {
   SHOAL_TRY(conf, make_conf(ClientKind::producer, kafka, topic_defaults(client_id), {}));
   SHOAL_TRY(producer, make_client(ClientKind::producer, std::move(conf)));
-  const TopicHandle handle(rd_kafka_topic_new(producer.get(), topic.c_str(), nullptr));
-  const rd_kafka_metadata_t* found = nullptr;
-  const auto code =
-      rd_kafka_metadata(producer.get(), 0, handle.get(), &found, std::max(deadline.left_ms(), 1));
-  if (code != RD_KAFKA_RESP_ERR_NO_ERROR) return topic_error(code, topic);
-  const MetadataHandle metadata(found);
+  const auto metadata = journal::fetch_metadata(producer.get(), MetadataScope::one_topic, topic, deadline);
+  if (!metadata) return topic_error(metadata.error().code, topic);
   return wait_until_seen(topic, deadline);
 }
 
@@ -232,7 +163,7 @@ Result<void> TopicClient::State::wait_until_seen(const std::string& topic, const
     const auto exists = count(topic, deadline);
     if (exists) return success();
     if (exists.error().code != ErrorCode::not_found || deadline.passed()) return exists.error();
-    wait_before_asking_again(deadline);
+    journal::back_off(client.get(), deadline);
   }
 }
 
@@ -244,26 +175,12 @@ Result<void> TopicClient::create_topic(const std::string& topic, std::uint32_t p
   if (existing) return success();
   if (existing.error().code != ErrorCode::not_found) return existing.error();
   if (!state_->has_controller(deadline)) return state_->create_on_first_use(topic, deadline);
-  char text[error_text_bytes] = "";
-  rd_kafka_NewTopic_t* made =
-      rd_kafka_NewTopic_new(topic.c_str(), static_cast<int>(partition_count), -1, text, sizeof(text));
-  if (made == nullptr) return error(ErrorCode::invalid_argument, "topic {}: {}", topic, text);
-  const NewTopicHandle wanted(made);
-  const auto options = admin_options(state_->client.get(), RD_KAFKA_ADMIN_OP_CREATETOPICS, deadline);
-  rd_kafka_CreateTopics(state_->client.get(), &made, 1, options.get(), state_->answers.get());
-  SHOAL_TRY(event, state_->answer(deadline, fmt::format("topic {} cannot be created", topic)));
-  std::size_t count = 0;
-  const auto* result = rd_kafka_event_CreateTopics_result(event.get());
-  SHOAL_ASSERT(result != nullptr);
-  const auto* const* topics = rd_kafka_CreateTopics_result_topics(result, &count);
-  for (std::size_t i = 0; i < count; ++i) {
-    const auto code = rd_kafka_topic_result_error(topics[i]);
-    if (code == RD_KAFKA_RESP_ERR_NO_ERROR || code == RD_KAFKA_RESP_ERR_TOPIC_ALREADY_EXISTS) continue;
-    const char* reason = rd_kafka_topic_result_error_string(topics[i]);
-    return broker_error(code, fmt::format("topic {} cannot be created", topic),
-                        reason == nullptr ? "" : reason, "Create");
-  }
-  return state_->wait_until_seen(topic, deadline);
+  const auto created = journal::create_topic(state_->client.get(), {topic, partition_count}, deadline);
+  if (created) return state_->wait_until_seen(topic, deadline);
+  const auto& [code, detail] = created.error();
+  const std::string what = fmt::format("topic {} cannot be created", topic);
+  return journal::is_without_answer(code) ? state_->failure(code, what)
+                                          : broker_error(code, what, detail, "Create");
 }
 
 // A handle that finds no group coordinator retries only after a second. If no group has ever committed, the
@@ -336,7 +253,7 @@ Result<std::vector<std::optional<Offset>>> TopicClient::State::listed(
   if (partitions.empty()) return offsets;
   const PartitionListHandle asked = list_of(partitions);
   for (std::size_t i = 0; i < partitions.size(); ++i) asked->elems[i].offset = times_ms[i];
-  const auto code = rd_kafka_offsets_for_times(client.get(), asked.get(), std::max(deadline.left_ms(), 1));
+  const auto code = rd_kafka_offsets_for_times(client.get(), asked.get(), deadline.left_ms());
   if (code != RD_KAFKA_RESP_ERR_NO_ERROR) {
     return failure(code, fmt::format("topic {}: listing its offsets", partitions.front().topic));
   }
@@ -447,13 +364,10 @@ Result<std::vector<std::optional<Offset>>> TopicClient::ends(std::span<const Top
 }
 
 Result<void> TopicClient::check_leader(const std::string& topic, Partition partition, milliseconds timeout) {
-  const TopicHandle alone(rd_kafka_topic_new(state_->client.get(), topic.c_str(), nullptr));
-  const rd_kafka_metadata_t* found = nullptr;
-  const auto code =
-      rd_kafka_metadata(state_->client.get(), 0, alone.get(), &found, static_cast<int>(timeout.count()));
-  if (code != RD_KAFKA_RESP_ERR_NO_ERROR) return state_->failure(code, fmt::format("topic {}", topic));
-  const MetadataHandle metadata(found);
-  for (const auto& one : std::span(metadata->topics, static_cast<std::size_t>(metadata->topic_cnt))) {
+  const auto metadata =
+      journal::fetch_metadata(state_->client.get(), MetadataScope::one_topic, topic, Deadline(timeout));
+  if (!metadata) return state_->failure(metadata.error().code, fmt::format("topic {}", topic));
+  for (const auto& one : journal::topics_of(*metadata.value())) {
     for (const auto& part : std::span(one.partitions, static_cast<std::size_t>(one.partition_cnt))) {
       if (part.id != partition.value || part.leader >= 0) continue;
       return topic_error(RD_KAFKA_RESP_ERR_LEADER_NOT_AVAILABLE,
@@ -465,14 +379,12 @@ Result<void> TopicClient::check_leader(const std::string& topic, Partition parti
 }
 
 Result<std::map<std::string, std::uint32_t>> TopicClient::topics(milliseconds timeout) {
-  const rd_kafka_metadata_t* found = nullptr;
-  const auto code =
-      rd_kafka_metadata(state_->client.get(), 1, nullptr, &found, static_cast<int>(timeout.count()));
-  if (code != RD_KAFKA_RESP_ERR_NO_ERROR) return state_->failure(code, "listing the topics");
-  const MetadataHandle metadata(found);
-  state_->answered(*metadata);
+  const auto metadata =
+      journal::fetch_metadata(state_->client.get(), MetadataScope::all_topics, {}, Deadline(timeout));
+  if (!metadata) return state_->failure(metadata.error().code, "listing the topics");
+  state_->answered(metadata.value()->orig_broker_name);
   std::map<std::string, std::uint32_t> counts;
-  for (const auto& topic : std::span(metadata->topics, static_cast<std::size_t>(metadata->topic_cnt))) {
+  for (const auto& topic : journal::topics_of(*metadata.value())) {
     if (topic.err != RD_KAFKA_RESP_ERR_NO_ERROR || topic.partition_cnt <= 0) continue;
     counts.emplace(topic.topic, static_cast<std::uint32_t>(topic.partition_cnt));
     state_->seen.insert(topic.topic);

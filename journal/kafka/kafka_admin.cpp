@@ -3,7 +3,6 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <array>
 #include <cstring>
 #include <random>
 #include <span>
@@ -14,32 +13,17 @@
 #include "journal/kafka/kafka_connections.hpp"
 #include "journal/kafka/kafka_handles.hpp"
 #include "journal/kafka/kafka_message.hpp"
+#include "journal/kafka/kafka_requests.hpp"
 #include "journal/kafka/missing_acl.hpp"
 
 namespace shoal::journal {
 namespace {
 
-using AdminClock = std::chrono::steady_clock;
 using std::chrono::milliseconds;
 
-constexpr milliseconds admin_ask_again{100};
 constexpr std::size_t partitions_at_once = 32;  // fetched concurrently
 // The time that librdkafka needs for an offset request is quadratic in the number of its partitions.
 constexpr int ends_at_once = 256;
-
-class AdminDeadline {
- public:
-  explicit AdminDeadline(milliseconds timeout) : end_(AdminClock::now() + timeout) {}
-  // Returns at least 1, because 0 and negative timeouts have special meanings in librdkafka.
-  int left_ms() const {
-    const auto left = std::chrono::duration_cast<milliseconds>(end_ - AdminClock::now()).count();
-    return static_cast<int>(std::max<std::int64_t>(left, 1));
-  }
-  bool has_passed() const { return AdminClock::now() >= end_; }
-
- private:
-  AdminClock::time_point end_;
-};
 
 // These errors occur during a leader election, or before all brokers know of the topic.
 bool has_no_leader_yet(rd_kafka_resp_err_t code) {
@@ -75,37 +59,32 @@ JournalId random_journal() {
 }  // namespace
 
 struct KafkaAdmin::State {
-  struct Found {
-    std::uint32_t partitions = 0;  // 0: there is no such topic
-    std::uint32_t replicas = 0;
-  };
   struct Described {
     KafkaTopicSettings all;
     KafkaTopicSettings own;  // the topic-level overrides
   };
 
-  Result<Found> find(const std::string& topic, const AdminDeadline& deadline) const;
+  Result<FoundTopic> find(const std::string& topic, const KafkaDeadline& deadline) const;
   Result<void> make(const std::string& topic, const TopicRequest& request,
-                    const AdminDeadline& deadline) const;
-  Result<Described> settings(const std::string& topic, const AdminDeadline& deadline) const;
+                    const KafkaDeadline& deadline) const;
+  Result<Described> settings(const std::string& topic, const KafkaDeadline& deadline) const;
   Result<void> set(const std::string& topic, const KafkaTopicSettings& all,
-                   const AdminDeadline& deadline) const;
+                   const KafkaDeadline& deadline) const;
   Result<KafkaEventHandle> answer(rd_kafka_queue_t* answers, const std::string& what,
-                                  const AdminDeadline& deadline) const;
+                                  const KafkaDeadline& deadline) const;
   Error failure(rd_kafka_resp_err_t code, const std::string& what, const char* detail = nullptr,
                 std::string_view operation = "Read") const;
   // Returns the start or end offsets of `count` partitions from `first` on. `which` is
   // RD_KAFKA_OFFSET_BEGINNING or RD_KAFKA_OFFSET_END.
   Result<std::vector<std::int64_t>> ends_of(const std::string& topic, std::int32_t first, std::uint32_t count,
-                                            std::int64_t which, const AdminDeadline& deadline) const;
+                                            std::int64_t which, const KafkaDeadline& deadline) const;
   Result<FirstMessages::Found> first_messages(const std::string& topic, const FirstMessages::Starts& starts,
-                                              const AdminDeadline& deadline) const;
+                                              const KafkaDeadline& deadline) const;
   Result<std::optional<FirstMessage>> first_message(const std::string& topic, std::int32_t partition,
-                                                    const AdminDeadline& deadline) const;
+                                                    const KafkaDeadline& deadline) const;
   Result<void> check_offsets(const std::string& topic, std::uint32_t partitions, milliseconds timeout) const;
   Result<void> write_identity(const std::string& topic, const TopicRequest& request,
-                              const AdminDeadline& deadline) const;
-  void wait() const;
+                              const KafkaDeadline& deadline) const;
 
   explicit State(KafkaClientOptions from)
       : options(std::move(from)), connections(options.bootstrap_servers) {}
@@ -145,82 +124,41 @@ Error KafkaAdmin::State::failure(rd_kafka_resp_err_t code, const std::string& wh
   return error(ErrorCode::unreachable, "the journal {}: {}", what, connections.no_answer());
 }
 
-// Waits by polling a queue to which nothing is ever written.
-void KafkaAdmin::State::wait() const {
-  const KafkaQueueHandle silent(rd_kafka_queue_new(consumer.get()));
-  const KafkaEventHandle none(rd_kafka_queue_poll(silent.get(), static_cast<int>(admin_ask_again.count())));
+Result<FoundTopic> KafkaAdmin::State::find(const std::string& topic, const KafkaDeadline& deadline) const {
+  auto found = find_topic(consumer.get(), MetadataScope::all_topics, topic, deadline);
+  if (!found) return failure(found.error().code, "topic " + topic);
+  connections.answered(found.value().broker);
+  return std::move(found).value();
 }
 
-// Requests the metadata of all topics, because a request for this topic alone could auto-create it.
-Result<KafkaAdmin::State::Found> KafkaAdmin::State::find(const std::string& topic,
-                                                         const AdminDeadline& deadline) const {
-  for (;;) {
-    const rd_kafka_metadata_t* answer = nullptr;
-    const auto code = rd_kafka_metadata(consumer.get(), 1, nullptr, &answer, deadline.left_ms());
-    if (code != RD_KAFKA_RESP_ERR_NO_ERROR) return failure(code, "topic " + topic);
-    const KafkaMetadataHandle metadata(answer);
-    connections.answered(metadata->orig_broker_name);
-    const std::span all(metadata->topics, static_cast<std::size_t>(metadata->topic_cnt));
-    const auto at = std::find_if(all.begin(), all.end(), [&](const auto& one) { return one.topic == topic; });
-    if (at == all.end() || at->err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART) return Found{};
-    if (at->err == RD_KAFKA_RESP_ERR_NO_ERROR && at->partition_cnt > 0) {
-      return Found{static_cast<std::uint32_t>(at->partition_cnt),
-                   static_cast<std::uint32_t>(at->partitions[0].replica_cnt)};
-    }
-    if (at->err != RD_KAFKA_RESP_ERR_LEADER_NOT_AVAILABLE || deadline.has_passed()) {
-      return failure(at->err, "topic " + topic);
-    }
-    wait();
-  }
-}
-
-// Each request has its own queue, so that a late response is not mistaken for that of another request.
 Result<KafkaEventHandle> KafkaAdmin::State::answer(rd_kafka_queue_t* answers, const std::string& what,
-                                                   const AdminDeadline& deadline) const {
-  KafkaEventHandle event(rd_kafka_queue_poll(answers, deadline.left_ms()));
-  if (!event) return failure(RD_KAFKA_RESP_ERR__TIMED_OUT, what);
-  const auto code = rd_kafka_event_error(event.get());
-  if (code != RD_KAFKA_RESP_ERR_NO_ERROR) {
-    return failure(code, what, rd_kafka_event_error_string(event.get()));
-  }
-  return event;
+                                                   const KafkaDeadline& deadline) const {
+  auto event = await_admin_result(answers, deadline);
+  if (!event) return failure(event.error().code, what, event.error().detail.c_str());
+  return std::move(event).value();
 }
 
 Result<void> KafkaAdmin::State::make(const std::string& topic, const TopicRequest& request,
-                                     const AdminDeadline& deadline) const {
-  std::array<char, 512> text{};
-  const int replicas = request.replication_factor == 0 ? -1 : static_cast<int>(request.replication_factor);
-  const KafkaNewTopicHandle made(rd_kafka_NewTopic_new(topic.c_str(), static_cast<int>(request.shards),
-                                                       replicas, text.data(), text.size()));
-  if (!made) return error(ErrorCode::refused, "the journal topic {}: {}", topic, text.data());
-  for (const auto& [name, value] : journal_topic_settings()) {
-    rd_kafka_NewTopic_set_config(made.get(), name.c_str(), value.c_str());
-  }
-  if (replicas >= 3) rd_kafka_NewTopic_set_config(made.get(), "min.insync.replicas", "2");
-  rd_kafka_NewTopic_t* all[] = {made.get()};
-  const KafkaQueueHandle answers(rd_kafka_queue_new(producer.get()));
-  rd_kafka_CreateTopics(producer.get(), all, 1, nullptr, answers.get());
-  SHOAL_TRY(event, answer(answers.get(), "topic " + topic, deadline));
-  std::size_t count = 0;
-  const auto* result = rd_kafka_event_CreateTopics_result(event.get());
-  const auto* topics = rd_kafka_CreateTopics_result_topics(result, &count);
-  for (std::size_t i = 0; i < count; ++i) {
-    const auto code = rd_kafka_topic_result_error(topics[i]);
-    if (code == RD_KAFKA_RESP_ERR_NO_ERROR || code == RD_KAFKA_RESP_ERR_TOPIC_ALREADY_EXISTS) continue;
-    Error refusal = failure(code, fmt::format("topic {} cannot be created", topic),
-                            rd_kafka_topic_result_error_string(topics[i]), "Create");
-    if (refusal.code != ErrorCode::refused) return refusal;
-    refusal.message += fmt::format(", or have the topic created with {} partitions", request.shards);
-    for (const auto& [name, value] : journal_topic_settings())
-      refusal.message += fmt::format(", {}={}", name, value);
-    refusal.message += "; either way, the host needs Read, Write, Delete and DescribeConfigs on it";
-    return refusal;
-  }
-  return success();
+                                     const KafkaDeadline& deadline) const {
+  NewKafkaTopic wanted{topic, request.shards, request.replication_factor};
+  for (const auto& [name, value] : journal_topic_settings()) wanted.settings.emplace_back(name, value);
+  if (wanted.replicas >= 3) wanted.settings.emplace_back("min.insync.replicas", "2");
+  const auto created = create_topic(producer.get(), wanted, deadline);
+  if (created) return success();
+  const auto& [code, detail] = created.error();
+  if (code == RD_KAFKA_RESP_ERR__INVALID_ARG)
+    return error(ErrorCode::refused, "the journal topic {}: {}", topic, detail);
+  Error refusal = failure(code, fmt::format("topic {} cannot be created", topic), detail.c_str(), "Create");
+  if (refusal.code != ErrorCode::refused) return refusal;
+  refusal.message += fmt::format(", or have the topic created with {} partitions", request.shards);
+  for (const auto& [name, value] : journal_topic_settings())
+    refusal.message += fmt::format(", {}={}", name, value);
+  refusal.message += "; either way, the host needs Read, Write, Delete and DescribeConfigs on it";
+  return refusal;
 }
 
 Result<KafkaAdmin::State::Described> KafkaAdmin::State::settings(const std::string& topic,
-                                                                 const AdminDeadline& deadline) const {
+                                                                 const KafkaDeadline& deadline) const {
   const KafkaResourceHandle resource(rd_kafka_ConfigResource_new(RD_KAFKA_RESOURCE_TOPIC, topic.c_str()));
   rd_kafka_ConfigResource_t* all[] = {resource.get()};
   const KafkaQueueHandle answers(rd_kafka_queue_new(producer.get()));
@@ -251,7 +189,7 @@ Result<KafkaAdmin::State::Described> KafkaAdmin::State::settings(const std::stri
 
 // Kafka resets every setting of the topic that is not in `all` to its default.
 Result<void> KafkaAdmin::State::set(const std::string& topic, const KafkaTopicSettings& all,
-                                    const AdminDeadline& deadline) const {
+                                    const KafkaDeadline& deadline) const {
   const KafkaResourceHandle resource(rd_kafka_ConfigResource_new(RD_KAFKA_RESOURCE_TOPIC, topic.c_str()));
   for (const auto& [name, value] : all) {
     rd_kafka_ConfigResource_set_config(resource.get(), name.c_str(), value.c_str());
@@ -278,7 +216,7 @@ Result<void> KafkaAdmin::State::set(const std::string& topic, const KafkaTopicSe
 // failed.
 Result<std::vector<std::int64_t>> KafkaAdmin::State::ends_of(const std::string& topic, std::int32_t first,
                                                              std::uint32_t count, std::int64_t which,
-                                                             const AdminDeadline& deadline) const {
+                                                             const KafkaDeadline& deadline) const {
   for (;;) {
     const KafkaListHandle asked(rd_kafka_topic_partition_list_new(static_cast<int>(count)));
     for (std::int32_t i = 0; std::cmp_less(i, count); ++i)
@@ -290,19 +228,19 @@ Result<std::vector<std::int64_t>> KafkaAdmin::State::ends_of(const std::string& 
       ends[static_cast<std::size_t>(each.partition - first)] = each.offset;
     }
     if (code == RD_KAFKA_RESP_ERR_NO_ERROR) return ends;
-    if (!has_no_leader_yet(code) || deadline.has_passed()) return failure(code, "topic " + topic);
-    wait();
+    if (!has_no_leader_yet(code) || deadline.passed()) return failure(code, "topic " + topic);
+    back_off(consumer.get(), deadline);
   }
 }
 
 Result<FirstMessages::Found> KafkaAdmin::State::first_messages(const std::string& topic,
                                                                const FirstMessages::Starts& starts,
-                                                               const AdminDeadline& deadline) const {
+                                                               const KafkaDeadline& deadline) const {
   FirstMessages reader(consumer.get(), topic, starts);
   while (!reader.is_done()) {
     SHOAL_TRY(code, reader.read(deadline.left_ms()));
     if (code != RD_KAFKA_RESP_ERR_NO_ERROR) return failure(code, "topic " + topic);
-    if (!reader.is_done() && deadline.has_passed())
+    if (!reader.is_done() && deadline.passed())
       return failure(RD_KAFKA_RESP_ERR__TIMED_OUT, "topic " + topic);
   }
   return reader.found();
@@ -312,7 +250,7 @@ Result<FirstMessages::Found> KafkaAdmin::State::first_messages(const std::string
 // because the client would otherwise use a cached start offset that may have been deleted since.
 Result<std::optional<FirstMessage>> KafkaAdmin::State::first_message(const std::string& topic,
                                                                      std::int32_t partition,
-                                                                     const AdminDeadline& deadline) const {
+                                                                     const KafkaDeadline& deadline) const {
   SHOAL_TRY(begins, ends_of(topic, partition, 1, RD_KAFKA_OFFSET_BEGINNING, deadline));
   SHOAL_TRY(found, first_messages(topic, {{partition, begins.front()}}, deadline));
   return found.empty() ? std::optional<FirstMessage>() : std::optional(found.begin()->second);
@@ -323,14 +261,14 @@ Result<std::optional<FirstMessage>> KafkaAdmin::State::first_message(const std::
 // partitions gets the full timeout.
 Result<void> KafkaAdmin::State::check_offsets(const std::string& topic, std::uint32_t partitions,
                                               milliseconds timeout) const {
-  const AdminDeadline deadline(timeout);
+  const KafkaDeadline deadline(timeout);
   SHOAL_TRY(begins, ends_of(topic, 0, partitions, RD_KAFKA_OFFSET_BEGINNING, deadline));
   SHOAL_TRY(ends, ends_of(topic, 0, partitions, RD_KAFKA_OFFSET_END, deadline));
   FirstMessages::Starts group;
   for (std::uint32_t i = 0; i < partitions; ++i) {
     if (begins[i] == 0 && ends[i] > 0) group[static_cast<std::int32_t>(i)] = 0;
     if (group.size() < partitions_at_once && i + 1 < partitions) continue;
-    SHOAL_TRY(found, first_messages(topic, std::exchange(group, {}), AdminDeadline(timeout)));
+    SHOAL_TRY(found, first_messages(topic, std::exchange(group, {}), KafkaDeadline(timeout)));
     for (const auto& [partition, first] : found) {
       if (fits_offset(first.head, first.offset)) continue;
       return error(ErrorCode::refused, "the journal topic {} partition {}: {}", topic, partition,
@@ -341,7 +279,7 @@ Result<void> KafkaAdmin::State::check_offsets(const std::string& topic, std::uin
 }
 
 Result<void> KafkaAdmin::State::write_identity(const std::string& topic, const TopicRequest& request,
-                                               const AdminDeadline& deadline) const {
+                                               const KafkaDeadline& deadline) const {
   KafkaHead head;
   head.kind = KafkaMessageKind::identity;
   head.journal = random_journal();
@@ -355,7 +293,7 @@ Result<void> KafkaAdmin::State::write_identity(const std::string& topic, const T
                        key.size(), nullptr) != 0) {
     return failure(rd_kafka_last_error(), "topic " + topic, nullptr, "Write");
   }
-  while (!deadline.has_passed()) {
+  while (!deadline.passed()) {
     const KafkaEventHandle event(rd_kafka_queue_poll(reports.get(), deadline.left_ms()));
     if (event) connections.take(event.get());
     if (!event || rd_kafka_event_type(event.get()) != RD_KAFKA_EVENT_DR) continue;
@@ -367,13 +305,13 @@ Result<void> KafkaAdmin::State::write_identity(const std::string& topic, const T
 }
 
 Result<KafkaJournalTopic> KafkaAdmin::prepare(const TopicRequest& request, milliseconds timeout) {
-  AdminDeadline deadline(timeout);
+  KafkaDeadline deadline(timeout);
   const std::string topic = state_->options.topic_prefix + request.type;
   SHOAL_TRY(found, state_->find(topic, deadline));
   if (found.partitions == 0) {
     SHOAL_TRYV(state_->make(topic, request, deadline));
-    while (found.partitions == 0 && !deadline.has_passed()) {
-      state_->wait();
+    while (found.partitions == 0 && !deadline.passed()) {
+      back_off(state_->consumer.get(), deadline);
       SHOAL_TRY(made, state_->find(topic, deadline));
       found = made;
     }
@@ -393,7 +331,7 @@ Result<KafkaJournalTopic> KafkaAdmin::prepare(const TopicRequest& request, milli
   SHOAL_TRY(settings, state_->settings(topic, deadline));
   SHOAL_TRYV(check_topic_settings(topic, settings.all));
   SHOAL_TRYV(state_->check_offsets(topic, request.shards, timeout));
-  deadline = AdminDeadline(timeout);
+  deadline = KafkaDeadline(timeout);
   SHOAL_TRY(first, state_->first_message(topic, 0, deadline));
   if (!first) {
     SHOAL_TRYV(state_->write_identity(topic, request, deadline));
@@ -409,7 +347,7 @@ Result<KafkaJournalTopic> KafkaAdmin::prepare(const TopicRequest& request, milli
 
 Result<KafkaTopicState> KafkaAdmin::check(const std::string& type, const JournalId& journal,
                                           milliseconds timeout) {
-  const AdminDeadline deadline(timeout);
+  const KafkaDeadline deadline(timeout);
   const std::string topic = state_->options.topic_prefix + type;
   SHOAL_TRY(found, state_->find(topic, deadline));
   if (found.partitions == 0) return KafkaTopicState::gone;
@@ -425,7 +363,7 @@ Result<KafkaTopicState> KafkaAdmin::check(const std::string& type, const Journal
 }
 
 Result<std::string> KafkaAdmin::set_back(const std::string& type, milliseconds timeout) {
-  const AdminDeadline deadline(timeout);
+  const KafkaDeadline deadline(timeout);
   const std::string topic = state_->options.topic_prefix + type;
   SHOAL_TRY(settings, state_->settings(topic, deadline));
   const KafkaTopicSettings wrong = to_set_back(settings.all);
@@ -444,7 +382,7 @@ Result<std::string> KafkaAdmin::set_back(const std::string& type, milliseconds t
 
 Result<std::vector<ShardId>> KafkaAdmin::cut_shards(const std::string& type, std::uint32_t shards,
                                                     milliseconds timeout) {
-  const AdminDeadline deadline(timeout);
+  const KafkaDeadline deadline(timeout);
   const std::string topic = state_->options.topic_prefix + type;
   std::vector<ShardId> cut;
   for (std::uint32_t shard = 0; shard < shards; ++shard) {
@@ -469,7 +407,7 @@ Result<KafkaEnds> KafkaAdmin::ends(const std::map<std::string, std::uint32_t>& s
           RD_KAFKA_OFFSET_END;
     }
   }
-  const AdminDeadline deadline(timeout);
+  const KafkaDeadline deadline(timeout);
   for (const KafkaListHandle& asked : requests) {
     const auto code = rd_kafka_offsets_for_times(state_->consumer.get(), asked.get(), deadline.left_ms());
     if (code != RD_KAFKA_RESP_ERR_NO_ERROR) return state_->failure(code, "topics");

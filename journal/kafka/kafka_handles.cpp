@@ -2,58 +2,25 @@
 
 #include <fmt/core.h>
 
-#include <array>
-
-#include "journal/kafka/connection_defaults.hpp"
 #include "journal/kafka/fetch_queue.hpp"
+#include "journal/kafka/kafka_config.hpp"
 
 namespace shoal::journal {
 namespace {
 
-constexpr int syslog_error = 3;
-constexpr int syslog_warning = 4;
-constexpr int syslog_info = 6;
-
 void log_of_kafka(const rd_kafka_t* client, int level, const char* facility, const char* text) {
   const auto* options = static_cast<const KafkaClientOptions*>(rd_kafka_opaque(client));
-  const KafkaLogLevel severity = level <= syslog_error     ? KafkaLogLevel::error
-                                 : level <= syslog_warning ? KafkaLogLevel::warning
-                                 : level <= syslog_info    ? KafkaLogLevel::info
-                                                           : KafkaLogLevel::debug;
-  options->log(severity, fmt::format("journal: kafka {}: {}", facility, text));
+  options->log(kafka_log_level(level), fmt::format("journal: kafka {}: {}", facility, text));
 }
 
-using Keys = std::vector<std::pair<const char*, std::string>>;
-
-Result<void> set(rd_kafka_conf_t* conf, const std::string& key, const std::string& value) {
-  std::array<char, 512> text{};
-  if (rd_kafka_conf_set(conf, key.c_str(), value.c_str(), text.data(), text.size()) == RD_KAFKA_CONF_OK)
-    return success();
-  // librdkafka's error text is omitted, because it may contain the value, which may be a secret.
-  return error(ErrorCode::bad_config,
-               "journal: librdkafka rejects the key \"{}\" or its value: correct [kafka.client]", key);
-}
-
-Result<KafkaHandle> make(rd_kafka_type_t type, const KafkaClientOptions& options, const Keys& defaults,
-                         const KafkaKeys& given, const Keys& fixed) {
-  KafkaConfHandle conf(rd_kafka_conf_new());
-  for (const auto& [key, value] : kafka_connection_defaults) SHOAL_TRYV(set(conf.get(), key, value));
-  for (const auto& [key, value] : defaults) SHOAL_TRYV(set(conf.get(), key, value));
-  for (const auto& [key, value] : given) SHOAL_TRYV(set(conf.get(), key, value));
-  for (const auto& [key, value] : fixed) SHOAL_TRYV(set(conf.get(), key, value));
-  SHOAL_TRYV(set(conf.get(), "bootstrap.servers", options.bootstrap_servers));
+Result<KafkaHandle> make(rd_kafka_type_t type, const KafkaClientOptions& options, const KafkaKeys& defaults,
+                         const KafkaKeys& configured, const KafkaKeys& fixed) {
+  SHOAL_TRY(conf, make_kafka_conf(options.bootstrap_servers, {defaults, configured, fixed}));
   rd_kafka_conf_set_opaque(conf.get(), const_cast<KafkaClientOptions*>(&options));
   rd_kafka_conf_set_log_cb(conf.get(), log_of_kafka);
   const int of_producer = RD_KAFKA_EVENT_DR | RD_KAFKA_EVENT_STATS;
   rd_kafka_conf_set_events(conf.get(), RD_KAFKA_EVENT_ERROR | (type == RD_KAFKA_PRODUCER ? of_producer : 0));
-  std::array<char, 512> text{};
-  KafkaHandle client(rd_kafka_new(type, conf.get(), text.data(), text.size()));
-  if (!client) {
-    return error(ErrorCode::bad_config,
-                 "journal: librdkafka rejects the configuration: {}; correct [kafka.client]", text.data());
-  }
-  static_cast<void>(conf.release());  // the client owns it from here
-  return client;
+  return make_kafka_client(type, std::move(conf));
 }
 
 }  // namespace
@@ -74,7 +41,8 @@ Result<KafkaHandle> make_kafka_producer(const KafkaClientOptions& options) {
 }
 
 Result<KafkaHandle> make_kafka_consumer(const KafkaClientOptions& options) {
-  Keys fixed = fetch_queue_settings(options.fetch_queue_bytes, FetchedRecords::journal);
+  const auto queue = fetch_queue_settings(options.fetch_queue_bytes, FetchedRecords::journal);
+  KafkaKeys fixed(queue.begin(), queue.end());
   fixed.insert(fixed.end(), {{"fetch.wait.max.ms", "10"},  // the delay in detecting the end of a partition
                              {"enable.auto.commit", "false"},
                              {"enable.partition.eof", "true"},

@@ -4,6 +4,7 @@
 
 #include <librdkafka/rdkafka.h>
 
+#include <array>
 #include <memory>
 #include <string>
 #include <utility>
@@ -46,6 +47,9 @@ using KafkaAdminOptionsHandle =
     std::unique_ptr<rd_kafka_AdminOptions_t, KafkaHandleDeleter<rd_kafka_AdminOptions_destroy>>;
 using KafkaMetadataHandle =
     std::unique_ptr<const rd_kafka_metadata_t, KafkaHandleDeleter<rd_kafka_metadata_destroy>>;
+
+// A buffer for the functions of librdkafka that explain a failure.
+using KafkaErrorText = std::array<char, 512>;
 
 // Both functions fail with bad_config if librdkafka rejects a key or a value. `options` must outlive the
 // handle, which logs through `options.log`.

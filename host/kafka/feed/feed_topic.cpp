@@ -1,18 +1,16 @@
 #include "host/kafka/feed/feed_topic.hpp"
 
 #include <fmt/core.h>
-#include <span>
 #include <string_view>
 #include <vector>
 
 #include "host/kafka/broker_error.hpp"
 #include "host/kafka/handle_config.hpp"
 #include "host/kafka/handles.hpp"
+#include "journal/kafka/kafka_requests.hpp"
 
 namespace shoal::kafka {
 namespace {
-
-constexpr int all_topics = 1;
 
 Error no_such_topic(const config::Kafka& kafka, const std::string& topic) {
   return error(ErrorCode::not_found,
@@ -38,22 +36,11 @@ Result<void> check_feed_topic(const config::Kafka& kafka, const std::string& top
   const std::vector<Setting> fixed;
   SHOAL_TRY(conf, make_conf(ClientKind::consumer, kafka, defaults, fixed));
   SHOAL_TRY(client, make_client(ClientKind::consumer, std::move(conf)));
-  const rd_kafka_metadata_t* answer = nullptr;
-  const auto code =
-      rd_kafka_metadata(client.get(), all_topics, nullptr, &answer, static_cast<int>(timeout.count()));
-  if (code != RD_KAFKA_RESP_ERR_NO_ERROR) {
-    return no_answer(kafka, code);
-  }
-  const MetadataHandle metadata{answer};
-  for (const auto& listed : std::span{metadata->topics, static_cast<std::size_t>(metadata->topic_cnt)}) {
-    if (listed.topic == topic && listed.err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART) {
-      break;
-    }
-    if (listed.topic == topic) {
-      return success();
-    }
-  }
-  return no_such_topic(kafka, topic);
+  const auto found = journal::find_topic(client.get(), journal::MetadataScope::all_topics, topic,
+                                         journal::KafkaDeadline(timeout));
+  if (!found) return no_answer(kafka, found.error().code);
+  if (found.value().partitions == 0) return no_such_topic(kafka, topic);
+  return success();
 }
 
 }  // namespace shoal::kafka
