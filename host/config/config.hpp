@@ -158,6 +158,7 @@ struct EntityType {
   std::uint32_t replica_mib = 64;
   std::vector<std::string> reads{};  // the replicated types that this type's turns may read
   std::string change_message{};      // notifies workers of changes in those types; empty for none
+  std::string publish{};             // the sink for the events or states of a durable type; empty for none
   // How long, and with how much memory per host, requests are deduplicated by idempotency key or request id.
   std::uint32_t request_window_ms = 60'000;
   std::uint32_t request_window_mib = 256;

@@ -47,6 +47,26 @@ void check_remembered(const Config& config, std::vector<Problem>& problems) {
   }
 }
 
+void check_published(const Config& config, const EntityType& type, std::vector<Problem>& problems) {
+  if (type.publish.empty()) return;
+  const auto report = [&](const std::string& text) {
+    problems.push_back({Origin{}, fmt::format("types.{}.publish {}", type.name, text)});
+  };
+  if (type.durability == "none")
+    report(fmt::format("requires a journal: set types.{}.durability to \"state\" or \"events\"", type.name));
+  const auto sink = std::ranges::find(config.sinks, type.publish, &Sink::name);
+  if (sink == config.sinks.end())
+    return report(
+        fmt::format("names no sink: add a [[sinks]] table with name = \"{}\" and a topic", type.publish));
+  for (const Source& source : config.sources) {
+    if (source.type != type.name || std::ranges::count(source.topics, sink->topic) == 0) continue;
+    report(
+        fmt::format("would feed the type its own changes, because source '{}' reads topic {}: give sink '{}' "
+                    "another topic",
+                    source.name, sink->topic, sink->name));
+  }
+}
+
 void check_journal(const Config& config, std::vector<Problem>& problems) {
   if (config.journal.log == "kafka" && config.kafka.bootstrap_servers.empty()) {
     problems.push_back(
@@ -75,6 +95,7 @@ void check_consistency(const Config& config, const Places& places, std::vector<P
   check_cluster(config, problems);
   check_remembered(config, problems);
   check_replicas(config, problems);
+  for (const EntityType& type : config.types) check_published(config, type, problems);
   check_journal(config, problems);
   check_strategies(config, problems);
   if (!config.kafka.bootstrap_servers.empty()) return;

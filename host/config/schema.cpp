@@ -603,6 +603,11 @@ constexpr std::array all_keys = {
         .literal = "\"\"",
         .store = to_type<&EntityType::change_message>,
         .doc = "The message that notifies a worker of changes in the types that it reads; empty: none."},
+    Key{.section = "types",
+        .name = "publish",
+        .literal = "\"\"",
+        .store = to_type<&EntityType::publish>,
+        .doc = "The sink to which a durable type emits every event, or every changed state; empty: none."},
     type_integer<&EntityType::request_window_ms>(
         "request_window_ms", "60_000", 1, day_ms, "ms",
         "How long requests are deduplicated by idempotency key or request id."),

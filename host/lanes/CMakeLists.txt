@@ -57,6 +57,7 @@ shoal_library(shoal_lanes
     durable/open_asks.cpp
     durable/pending_emits.cpp
     durable/positions.cpp
+    durable/publisher.cpp
     durable/remembered_log.cpp
     durable/shard_journal.cpp
     durable/shard_requests.cpp

@@ -73,6 +73,7 @@ Result<lanes::TypePolicy> read_policy(const config::EntityType& from, const modu
   SHOAL_TRYV(check_durable(policy.durability, type));
   policy.has_workers = from.workers.has_value();
   policy.is_local = from.local;
+  policy.publish = from.publish;
   if (from.remember_entities) policy.remembered_starts_a_second = from.remembered_start_rate;
   if (from.passivate_after != "never") {
     SHOAL_TRY(idle, config::read_duration(from.passivate_after));

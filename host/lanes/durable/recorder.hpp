@@ -23,6 +23,9 @@ struct DurableState {
   std::uint64_t staged = 0;
   // True if the entity is already registered for automatic restart (Akka's "remember entities").
   bool is_remembered = false;
+
+  // StateRecorder only: whether a state with this `state_hash` has to be saved
+  bool differs_from(std::uint64_t hash) const { return revision == 0 || hash != saved_hash; }
 };
 
 class Recorder {

@@ -163,6 +163,9 @@ shoal_status ShardJournal::turn_ended(Turn& turn, std::string_view id, const voi
     if (const shoal_status status = describe_for_feed(turn, id, slot); status != SHOAL_STATUS_OK)
       return status;
   }
+  if (publisher_) [[unlikely]] {
+    if (const shoal_status status = publish(turn, slot, state); status != SHOAL_STATUS_OK) return status;
+  }
   if (turn.dead_lettered()) [[unlikely]] {
     if (lacks_dead_letter(turn)) dead_letters_.add_to_turn(turn);
     if (tells_.is_finished_by(turn) && !dead_letters_.add_tell_to_turn(turn)) return SHOAL_STATUS_OVERLOADED;
@@ -198,6 +201,12 @@ shoal_status ShardJournal::turn_ended(Turn& turn, std::string_view id, const voi
   return SHOAL_STATUS_OK;
 }
 
+shoal_status ShardJournal::publish(Turn& turn, const void* slot, const DurableState& state) {
+  if (turn.erases()) return publisher_->publish_erasure(turn);
+  return options_.takes_events ? publisher_->publish_events(turn, state)
+                               : publisher_->publish_state(turn, slot, state);
+}
+
 shoal_status ShardJournal::describe_for_feed(Turn& turn, std::string_view id, const void* slot) {
   const modules::EntityType& type = *turn.entity().type;
   const modules::BoundedWriter json(replica_state_bytes_max);
@@ -221,12 +230,23 @@ shoal_status ShardJournal::describe_for_feed(Turn& turn, std::string_view id, co
   return status;
 }
 
-void ShardJournal::erase(std::string_view id, std::int64_t now_ns) {
+Result<void> ShardJournal::erase(Turn& turn, std::string_view id, std::int64_t now_ns) {
   flush();
+  if (publisher_) {
+    turn.begin_batch(now_ns, turn.steady_now_ns());
+    turn.begin({.shard = options_.shard, .entity_id = id});
+    turn.set_tag(begin(turn));
+    if (publisher_->publish_erasure(turn) != SHOAL_STATUS_OK)
+      return error(ErrorCode::overloaded, turn.error());
+    next_.add_emits(turn);
+    add_part(turn);
+    turn.sent_is_recorded();
+  }
   next_.set_time(now_ns);
   next_.add_erasure(id);
   forget(id);
   flush();
+  return success();
 }
 
 // Called when the entity's erasure is staged or appended.

@@ -25,6 +25,7 @@
 #include "host/lanes/durable/open_asks.hpp"
 #include "host/lanes/durable/pending_emits.hpp"
 #include "host/lanes/durable/positions.hpp"
+#include "host/lanes/durable/publisher.hpp"
 #include "host/lanes/durable/recorder.hpp"
 #include "host/lanes/durable/remembered_log.hpp"
 #include "host/lanes/durable/shard_requests.hpp"
@@ -49,6 +50,7 @@ class ShardJournal {
     ShardId shard;
     bool takes_events = false;  // true for durability `events`, false for durability `state`
     bool remembers = false;     // the type uses "remember entities"
+    std::string publish{};      // the sink for the type's changes; empty for none
     journal::LaneLog* log = nullptr;
     HeldOutputs* held = nullptr;
     DurableTurn* turn = nullptr;
@@ -182,8 +184,9 @@ class ShardJournal {
   void entity_stopped(const Turn& turn, std::string_view id) {
     if (remembered_.stopped(id)) add_part(turn);
   }
-  // Appends the erasure of an entity that no turn has asked for. Requires: `is_open()`.
-  void erase(std::string_view id, std::int64_t now_ns);
+  // Appends the erasure of an entity that no turn has asked for. Fails with overloaded if the erasure cannot
+  // be published. Requires: `is_open()`.
+  Result<void> erase(Turn& turn, std::string_view id, std::int64_t now_ns);
   // Logs that the received tell has been handled, unless a turn's log record already says so.
   void end_tell(const TellMark& tell);
   // Logs the end of an ask whose `on_reply` did not succeed.
@@ -209,6 +212,7 @@ class ShardJournal {
 
  private:
   void flush();
+  shoal_status publish(Turn& turn, const void* slot, const DurableState& state);
   shoal_status describe_for_feed(Turn& turn, std::string_view id, const void* slot);
   void forget(std::string_view id);
   void clear_parts();
@@ -234,6 +238,8 @@ class ShardJournal {
   Checkpoint checkpoint_;
   CrashLog crashes_{appender_};
   std::unique_ptr<ChangeFeed> feed_;
+  std::unique_ptr<Publisher> publisher_ =
+      options_.publish.empty() ? nullptr : std::make_unique<Publisher>(options_.publish);
   std::string description_;  // the JSON of the entity whose turn is being recorded
 };
 

@@ -69,7 +69,7 @@ Recorder::Outcome StateRecorder::record(Turn& turn, std::string_view id, const v
   }
   const std::size_t size = bytes_.size() - at;
   const std::uint64_t hash = state_hash({reinterpret_cast<const char*>(bytes_.data()) + at, size}, version);
-  const bool changed = !erases && (state.revision == 0 || hash != state.saved_hash);
+  const bool changed = !erases && state.differs_from(hash);
   if (!changed) bytes_.resize(at);
   if (!changed && !next_.is_needed_by(turn)) {
     next_.skip_turn(turn);

@@ -336,20 +336,20 @@ void Shard::states_fetched(Turn& turn, const journal::StatesRead& outcome) {
   recovery_.states_fetched(turn, outcome);
 }
 
-bool Shard::erase(std::string_view id, std::int64_t now_ns) {
+Result<void> Shard::erase(Turn& turn, std::string_view id, std::int64_t now_ns) {
   const std::uint64_t hash = hash_of(id);
   const journal::SharedState state = states_.ledger().find(id);
   const bool exists = entities_.find(id, hash) != nullptr || (state != nullptr && state->revision > 0) ||
                       states_.ledger().is_in_store(id, hash) || unrecovered_.find(id) != nullptr ||
                       context_.memory->failures.is_parked(id) || guard().parked().contains(id) ||
                       journal()->reminders().count_of(id) > 0 || journal()->remembered().has(id, hash);
-  if (!exists) return false;
+  if (!exists) return error(ErrorCode::not_found, "no entity of type {} has this id", type().name);
   // Until the next checkpoint, each recovery would fail on the entity's old records again.
   if (unrecovered_.find(id) != nullptr) journal()->checkpoint().request();
-  journal()->erase(id, now_ns);
+  SHOAL_TRYV(journal()->erase(turn, id, now_ns));
   const WatchedState watch = context_.watched_state(id);
   life_.erased(id);
-  return true;
+  return success();
 }
 
 bool Shard::stop_some(Turn& turn, const std::function<bool()>& may_go_on) {

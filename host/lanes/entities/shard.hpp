@@ -199,9 +199,10 @@ class Shard {
   void states_fetched(Turn& turn, const journal::StatesRead& outcome);
 
   // --- Erasing
-  // Erases an entity without a turn, and without loading its state. Returns false if the shard has nothing of
-  // the entity. `now_ns` is the Unix time. Requires: the shard is durable, and takes messages.
-  bool erase(std::string_view id, std::int64_t now_ns);
+  // Erases an entity without a turn, and without loading its state. Fails with not_found if the shard has
+  // nothing of the entity, or like ShardJournal::erase. `now_ns` is the Unix time. Requires: the shard is
+  // durable, and takes messages.
+  Result<void> erase(Turn& turn, std::string_view id, std::int64_t now_ns);
   // Frees the slots of erased entities, and returns true, if there are many. Call it between batches.
   bool free_erased() { return entities_.free_erased(); }
 

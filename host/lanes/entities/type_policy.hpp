@@ -62,6 +62,8 @@ struct TypePolicy {
   std::uint32_t source_count = 0;
   // The message with which a worker is notified of changes in the replicas that it reads.
   std::optional<MessageNumber> change_message{};
+  // The sink to which a durable type emits its events or states; empty for none.
+  std::string publish{};
   // These two settings apply only to a blocking type, which runs in its own thread pool.
   std::uint32_t blocking_threads = 16;
   // Warn about a handler that runs longer; 0 disables the warning.

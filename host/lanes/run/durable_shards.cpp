@@ -43,6 +43,7 @@ void DurableShards::add(const LaneType& type, ShardId shard, const std::optional
   options.shard = shard;
   options.decision = decision;
   options.remembers = plan.policy.remembers();
+  options.publish = plan.policy.publish;
   options.takes_events = plan.policy.durability == Durability::events;
   options.log = ctx_.log.get();
   options.held = &ctx_.held;

@@ -5,6 +5,7 @@ shoal_test(test_unit_host_config LABEL unit
     duration_test.cpp
     explain_test.cpp
     loader_test.cpp
+    publish_test.cpp
     reference_test.cpp
     reload_test.cpp
     replica_consistency_test.cpp

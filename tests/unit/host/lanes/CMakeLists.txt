@@ -109,6 +109,7 @@ shoal_test(unit_host_lanes LABEL unit PARTS 24
     durable_test.cpp
     entity_life_test.cpp
     erase_test.cpp
+    publish_test.cpp
     event_names_test.cpp
     lane_checkpoints_test.cpp
     lane_refused_test.cpp

@@ -69,6 +69,10 @@ class AlertSink final : public kafka::RecordSender {
     if (now == Mood::takes || now == Mood::never_reports) {
       const std::lock_guard lock(mutex_);
       taken_.push_back(std::string(to_view(headers.back().value)) + " " + std::string(to_view(value)));
+      std::string& record = records_.emplace_back(to_view(key));
+      for (const shoal_header& header : headers.first(headers.size() - 1))
+        record.append(" ").append(to_view(header.name)).append("=").append(to_view(header.value));
+      record.append(" ").append(is_null(value) ? "null" : to_view(value));
       if (now == Mood::takes) on_report({tag, true, false, 0, ""});
     } else {
       on_report(
@@ -82,10 +86,16 @@ class AlertSink final : public kafka::RecordSender {
     const std::lock_guard lock(mutex_);
     return taken_;
   }
+  // Keys, all headers but the id, and values.
+  std::vector<std::string> records() const {
+    const std::lock_guard lock(mutex_);
+    return records_;
+  }
 
  private:
   mutable std::mutex mutex_;
   std::vector<std::string> taken_;
+  std::vector<std::string> records_;
 };
 
 // Of a lane's log, which calls `wake`.
@@ -100,6 +110,7 @@ struct HostOptions {
   std::chrono::milliseconds lease{200};
   AlertSink* alerts = nullptr;  // null: no such sink is configured
   LaneClock clock{};
+  std::size_t record_bytes_max = Lane::Options().record_bytes_max;
 };
 
 inline TypePolicy policy_of(Durability durability) {
@@ -123,6 +134,7 @@ class Host {
       };
     }
     options.lease = host.lease;
+    options.record_bytes_max = host.record_bytes_max;
     options.clock = host.clock;
     options.checkpoint_bytes = host.checkpoint_bytes;
     lane_ = std::make_unique<Lane>(std::move(options));
@@ -209,11 +221,6 @@ class Host {
     });
     return promise->get_future();
   }
-  std::string query(const std::string& id) { return ask(id, "look", "{}"); }
-
-  void await_tick() { lanes::await_tick(*lane_); }
-  const TypeCounters& counters() const { return *counters_; }
-  const LaneCounters& lane_counters() const { return lane_->counters(); }
   // What `query(lane)` says on the lane.
   template <class Check>
   auto on_lane(Check query) {
@@ -221,6 +228,23 @@ class Host {
     lane_->put([&](Lane& lane) { promise.set_value(query(lane)); });
     return promise.get_future().get();
   }
+  // Returns "erased", or the error.
+  std::string erase(const std::string& id) {
+    std::promise<std::string> outcome;
+    on_lane([&](Lane& lane) {
+      const ShardId shard{partition_of(to_bytes(std::string_view(id)), shards_)};
+      lane.erase_entity(type(), shard, id, [&outcome](const Result<void>& erased) {
+        outcome.set_value(erased ? "erased" : erased.error().message);
+      });
+      return true;
+    });
+    return outcome.get_future().get();
+  }
+  std::string query(const std::string& id) { return ask(id, "look", "{}"); }
+
+  void await_tick() { lanes::await_tick(*lane_); }
+  const TypeCounters& counters() const { return *counters_; }
+  const LaneCounters& lane_counters() const { return lane_->counters(); }
 
  private:
   std::shared_ptr<const modules::EntityType> type_;

@@ -8,17 +8,6 @@ namespace {
 
 class EraseTest : public DurableTest {
  protected:
-  // Returns "erased", or the error.
-  static std::string erase(Host& host, const std::string& id) {
-    std::promise<std::string> outcome;
-    host.on_lane([&](Lane& lane) {
-      lane.erase_entity(host.type(), shard_of(id).shard, id, [&outcome](const Result<void>& erased) {
-        outcome.set_value(erased ? "erased" : erased.error().message);
-      });
-      return true;
-    });
-    return outcome.get_future().get();
-  }
   template <class Query>
   static auto on_shard(Host& host, Query query) {
     return host.on_lane([&](Lane& lane) { return query(*lane.find_shard(host.type(), ShardId{0})); });
@@ -107,8 +96,8 @@ TEST_P(EraseTest, TheCommandErasesActiveInactiveAndParkedEntities) {
     EXPECT_NE(host->query("c0").find("parked"), std::string::npos);
     compact(*host);
     for (const char* id : {"a0", "b0", "c0"}) {
-      EXPECT_EQ(erase(*host, id), "erased");
-      EXPECT_TRUE(erase(*host, id).starts_with("no entity")) << id;
+      EXPECT_EQ(host->erase(id), "erased");
+      EXPECT_TRUE(host->erase(id).starts_with("no entity")) << id;
     }
     EXPECT_EQ(host->add("c0", 2), sum(2, 1));
   }
@@ -124,7 +113,7 @@ TEST_P(EraseTest, AReloadInProgressDoesNotRestoreAnErasedEntity) {
   journal_.holds_reads = true;
   host->add_then("a0", 1, "fail");
   auto queued = host->start_ask("a0", "add", R"({"by":2})");
-  EXPECT_EQ(erase(*host, "a0"), "erased");
+  EXPECT_EQ(host->erase("a0"), "erased");
   EXPECT_EQ(text_of(queued), sum(2, 1));
   journal_.let_read();
   compact(*host);
@@ -143,7 +132,7 @@ TEST_P(EraseTest, ErasingAnEntityWithoutARecoverableStateLetsCheckpointsResume) 
   journal_.forget_snapshots(shard_of("a0"));
   const auto host = start_with([&](HostOptions& options) { options.states = &second; });
   EXPECT_EQ(host->query("a0").find("could not be recovered") != std::string::npos, GetParam().takes_events);
-  EXPECT_EQ(erase(*host, "a0"), "erased");
+  EXPECT_EQ(host->erase("a0"), "erased");
   compact(*host);
   EXPECT_EQ(host->query("a0"), sum(0, 0));
 }
@@ -176,7 +165,7 @@ TEST_P(EraseTest, AnErasedEntityIsNoLongerRemembered) {
     const auto host = start_with(remembering);
     for (const char* id : {"a0", "b0", "c0"}) host->add(id, 1);
     host->add_then("a0", 0, "erase");
-    erase(*host, "b0");
+    host->erase("b0");
     EXPECT_EQ(on_shard(*host, remembered), 1U);
   }
   const auto host = start_with(remembering);
@@ -190,7 +179,7 @@ TEST_P(EraseTest, ANonDurableTypeCannotErase) {
     options.policy.durability = Durability::none;
   });
   EXPECT_NE(host->add_then("a0", 1, "erase").find("types.register.durability"), std::string::npos);
-  EXPECT_NE(erase(*host, "a0").find("types.register.durability"), std::string::npos);
+  EXPECT_NE(host->erase("a0").find("types.register.durability"), std::string::npos);
 }
 
 INSTANTIATE_TEST_SUITE_P(Each, EraseTest,
