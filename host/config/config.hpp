@@ -134,6 +134,9 @@ struct EntityType {
   std::optional<std::uint32_t> shards;
   // The number of entities that always run. The loader derives `shards` and `partitioner` from it.
   std::optional<std::uint32_t> workers{};
+  // `workers` is "partitions": there is one worker per partition of the type's topics.
+  bool is_flow = false;
+  bool has_workers() const { return workers || is_flow; }
   bool local = false;                // every host runs all shards of the type for itself
   std::string id_separator{};        // only the part of an id before it determines the shard; empty for none
   std::string partitioner = "auto";  // maps an id to a shard: auto, murmur2, crc32, fnv1a, number or worker

@@ -58,12 +58,15 @@ std::string range_of(const Key& key) {
   return fmt::format("{} to {}{}", key.min, key.max, key.unit.empty() ? "" : " " + std::string{key.unit});
 }
 
-std::string text_or_choices(const Key& key) {
-  if (key.choices.empty()) return "a string";
+std::string quoted_choices(const Key& key) {
   std::string listed;
   for (const std::string_view choice : key.choices)
     listed.append(listed.empty() ? "\"" : ", \"").append(choice).append("\"");
-  return fmt::format("one of {}", listed);
+  return listed;
+}
+
+std::string text_or_choices(const Key& key) {
+  return key.choices.empty() ? "a string" : "one of " + quoted_choices(key);
 }
 
 // NAME and 0 stand for the name or the number of an element.
@@ -85,7 +88,8 @@ std::string describe_values(const Key& key) {
     case Kind::text:
       return text_or_choices(key);
     case Kind::integer:
-      return fmt::format("an integer, {}", range_of(key));
+      return fmt::format("an integer, {}{}", range_of(key),
+                         key.choices.empty() ? "" : ", or " + quoted_choices(key));
     case Kind::boolean:
       return "true or false";
     case Kind::text_list:

@@ -63,6 +63,15 @@ Result<std::uint64_t> read_integer(const Key& key, const Value& value) {
   return static_cast<std::uint64_t>(*number);
 }
 
+Result<Parsed> read_word(const Key& key, const std::string& word) {
+  std::string allowed = "an integer";
+  for (const std::string_view choice : key.choices) {
+    if (choice == word) return Parsed{word};
+    allowed += fmt::format(" or \"{}\"", choice);
+  }
+  return wrong(fmt::format("must be {}, not '{}'", allowed, word));
+}
+
 Result<std::filesystem::path> read_path(const Value& value, const std::filesystem::path& base) {
   SHOAL_TRY(text, read_text(value));
   if (text.empty()) return wrong("must not be an empty path");
@@ -146,6 +155,8 @@ Result<Parsed> read_by_kind(const Key& key, const Value& value, const std::files
       return Parsed{std::move(text)};
     }
     case Kind::integer: {
+      if (const auto* word = std::get_if<std::string>(&value.data); word != nullptr && !key.choices.empty())
+        return read_word(key, *word);
       SHOAL_TRY(number, read_integer(key, value));
       return Parsed{number};
     }

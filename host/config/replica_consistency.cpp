@@ -31,11 +31,11 @@ void check_replicas(const Config& config, std::vector<Problem>& problems) {
           "from the list",
           type.name, read));
     }
-    if (!type.change_message.empty() && (!type.workers || type.reads.empty()))
+    if (!type.change_message.empty() && (!type.has_workers() || type.reads.empty()))
       report(
           fmt::format("types.{0}.change_message is sent to workers that read replicas: set types.{0}.{1}, or "
                       "remove the key",
-                      type.name, type.workers ? "reads" : "workers"));
+                      type.name, type.has_workers() ? "reads" : "workers"));
   }
 }
 

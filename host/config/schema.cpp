@@ -65,6 +65,11 @@ void store_start_offsets(const Target& target, Parsed&& value) {
   }
 }
 
+void store_workers(const Target& target, Parsed&& value) {
+  target.type->is_flow = std::holds_alternative<std::string>(value);
+  if (!target.type->is_flow) put(target.type->workers, std::move(value));
+}
+
 void store_role_members(const Target& target, Parsed&& value) {
   for (const std::string& text : std::get<std::vector<std::string>>(value)) {
     target.config->cluster.role_members_min.push_back(*read_role_members(text));
@@ -137,6 +142,7 @@ constexpr std::array<std::string_view, 2> renamed_topics_answers = {"refuse", "a
 constexpr std::array<std::string_view, 2> journal_logs = {"file", "kafka"};
 constexpr std::array<std::string_view, 2> state_stores = {"rocksdb", "memory"};
 constexpr std::array<std::string_view, 3> durabilities = {"none", "state", "events"};
+constexpr std::array<std::string_view, 1> worker_counts = {"partitions"};
 
 constexpr std::array<Section, 10> all_sections = {{
     {"node", SectionKind::table, "this host"},
@@ -488,9 +494,16 @@ constexpr std::array all_keys = {
         .unit = "shards",
         .store = to_type<&EntityType::shards>,
         .doc = "The number of shards of a type without a source. It cannot change for a durable type."},
-    type_integer<&EntityType::workers>(
-        "workers", "", 1, 16'384, "workers",
-        "The number of entities that always run, each in its own shard. 1 makes a cluster singleton."),
+    Key{.section = "types",
+        .name = "workers",
+        .kind = Kind::integer,
+        .default_rule = Default::absent,
+        .min = 1,
+        .max = 16'384,
+        .unit = "workers",
+        .choices = worker_counts,
+        .store = store_workers,
+        .doc = "The number of entities that always run, each in its own shard. 1 makes a cluster singleton."},
     Key{.section = "types",
         .name = "local",
         .kind = Kind::boolean,

@@ -73,11 +73,12 @@ struct Key {
   std::string_view name;
   Kind kind = Kind::text;
   Default default_rule = Default::literal;
-  std::string_view literal = {};                   // the default value, as TOML
-  std::uint64_t min = 0;                           // the lower limit, only for integers and lists of integers
-  std::uint64_t max = 0;                           // the upper limit; at most 2^32 - 1 for a list
-  std::string_view unit = {};                      // an integer's unit, such as "ms" or "records"
-  std::span<const std::string_view> choices = {};  // if empty, any string is allowed
+  std::string_view literal = {};  // the default value, as TOML
+  std::uint64_t min = 0;          // the lower limit, only for integers and lists of integers
+  std::uint64_t max = 0;          // the upper limit; at most 2^32 - 1 for a list
+  std::string_view unit = {};     // an integer's unit, such as "ms" or "records"
+  // The allowed strings; if empty, any string is allowed. For an integer, the words that may replace it.
+  std::span<const std::string_view> choices = {};
   // Validates a string, or each element of a list of strings. Returns the error text, or an empty string.
   std::string_view (*problem)(std::string_view text) = nullptr;
   void (*store)(const Target&, Parsed&&) = nullptr;  // if null, the value is only validated

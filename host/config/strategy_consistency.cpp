@@ -66,7 +66,7 @@ std::string anchor_problem(const Config& config, const EntityType& type, const E
     return fmt::format("{} has {} shards and {} has {}: give both the same number", type.name, *type.shards,
                        anchor.name, *anchor.shards);
   }
-  const auto fits_any = [](const EntityType& one) { return one.partitioner == "auto" || one.workers; };
+  const auto fits_any = [](const EntityType& one) { return one.partitioner == "auto" || one.has_workers(); };
   if (!fits_any(type) && !fits_any(anchor) && type.partitioner != anchor.partitioner) {
     return fmt::format("{} has the partitioner {} and {} has {}: give both the same one", type.name,
                        type.partitioner, anchor.name, anchor.partitioner);

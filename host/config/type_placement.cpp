@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 
+#include "host/config/type_settings.hpp"
 #include "shoal/detail/partitioners.hpp"
 
 namespace shoal::config {
@@ -38,6 +39,15 @@ void check_workers(const EntityType& type, std::vector<Problem>& problems) {
   excluded.check(type.remember_entities, "remember_entities", "a worker always starts with its shard");
 }
 
+// A member that cannot run the type's shards learns their number from the cluster.
+void check_flow(const Config& config, const EntityType& type, std::vector<Problem>& problems) {
+  if (has_source(config, type.name) || !may_be_home(config, type)) return;
+  problems.push_back(
+      {Origin{}, fmt::format("types.{0}.workers is \"partitions\", but no source feeds the type: add "
+                             "[[sources]] with type = \"{0}\", or set a number of workers",
+                             type.name)});
+}
+
 void check_local(const Config& config, const EntityType& type, std::vector<Problem>& problems) {
   const ExcludedKeys excluded{type, "local", problems};
   excluded.check(type.durability != "none", "durability", "a local type has no journal");
@@ -59,7 +69,8 @@ void check_local(const Config& config, const EntityType& type, std::vector<Probl
 void resolve_placement(Config& config, std::vector<Problem>& problems) {
   for (EntityType& type : config.types) {
     if (type.local) check_local(config, type, problems);
-    if (!type.workers) continue;
+    if (!type.has_workers()) continue;
+    if (type.is_flow) check_flow(config, type, problems);
     check_workers(type, problems);
     type.shards = type.workers;
     type.partitioner = detail::worker_partitioner;

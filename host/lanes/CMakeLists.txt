@@ -78,6 +78,7 @@ shoal_library(shoal_lanes
     entities/feed_loader.cpp
     entities/generations.cpp
     entities/inactive_states.cpp
+    entities/ordered_asks.cpp
     entities/own_turns.cpp
     entities/passivation.cpp
     entities/pool_turns.cpp
@@ -138,6 +139,7 @@ shoal_library(shoal_lanes
     turns/id_format.cpp
     turns/message_effects.cpp
     turns/placement.cpp
+    turns/stored_record.cpp
     turns/turn.cpp
     turns/turn_effects.cpp
     turns/turn_identity.cpp

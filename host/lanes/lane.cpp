@@ -108,6 +108,7 @@ bool Lane::work() {
   worked |= ready_.run_ready();
   worked |= blocking_.run();
   worked |= messages_.run(rollouts_.has_work() ? batches_while_switching : batches_at_once);
+  worked |= messages_.replies().run_ordered();
   if (!messages_.slow().is_held()) worked |= records_.run();
   worked |= messages_.replica_homes().run();
   worked |= replicas_.run();
@@ -420,6 +421,7 @@ void Lane::end_asks() {
     if (shard.is_suspended()) return;
     for (std::uint32_t i = 0; i < cut_offs_max && messages_.replies().cut_off(shard); ++i) stop_blocking();
   });
+  ctx_.shards.for_each([this](const Shard& shard) { messages_.replies().abandon_ordered(shard); });
   for (const Ask& ask : outflow_.messages().asks().close_all()) {
     if (ask.on_reply) {
       ask.on_reply(error(ErrorCode::unreachable, "the host is shutting down: the ask may have run"));

@@ -16,12 +16,13 @@ cluster::Settings cluster_settings(const config::Config& config,
       const config::EntityType& of_type = settings_of(config, type);
       settings.emplace_back("types." + type + ".local", of_type.local ? "true" : "false");
       if (of_type.local) continue;
+      const char* const no_number = of_type.is_flow ? "partitions" : "not set";
       settings.emplace_back("types." + type + ".workers",
-                            of_type.workers ? std::to_string(*of_type.workers) : "not set");
+                            of_type.workers ? std::to_string(*of_type.workers) : no_number);
       settings.emplace_back("types." + type + ".id_separator", of_type.id_separator);
       // The shard count of a type with a source is compared only if it is configured, because partition
       // counts are unknown until a broker responds, and members may have different sources.
-      if (!has_source(config, type) || of_type.shards)
+      if ((!has_source(config, type) && !of_type.is_flow) || of_type.shards)
         settings.emplace_back("types." + type + ".shards",
                               std::to_string(shards_without_source(config, type)));
       settings.emplace_back("types." + type + ".partitioner", of_type.partitioner);

@@ -53,6 +53,7 @@ constexpr shoal_effects effects = {
     .stop = unsupported,
     .erase = unsupported,
     .read = unsupported,
+    .ordered_ask = unsupported,
 };
 
 shoal_turn make_turn(shoal_phase phase, std::string_view id, Outcome& outcome) {

@@ -92,7 +92,7 @@ journal::OtherTopics other_topics(const config::Config& config, std::string_view
 // A hashing partitioner is omitted, because a host may detect it only after it has opened the journal.
 std::string shard_function_settings(const config::Config& config, std::string_view type) {
   const config::EntityType settings = settings_of(config, type);
-  if (settings.workers) return "workers";
+  if (settings.has_workers()) return "workers";
   std::string text = settings.partitioner == "number" ? "partitioner = \"number\"" : "";
   if (!settings.id_separator.empty())
     text += fmt::format("{}id_separator = \"{}\"", text.empty() ? "" : " and ", settings.id_separator);

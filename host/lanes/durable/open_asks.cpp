@@ -8,6 +8,7 @@
 
 #include "host/lanes/messages/lane_clock.hpp"
 #include "host/lanes/messages/stored_message.hpp"
+#include "host/lanes/turns/stored_record.hpp"
 
 namespace shoal::lanes {
 namespace {
@@ -23,6 +24,9 @@ OpenAsks::Recovered read_open_ask(std::string_view content) {
   if (fields.at_end()) return ask;
   ask.id.slot = fields.number_of<std::uint32_t>();
   ask.message = take_stored_ask(fields);
+  if (fields.at_end()) return ask;
+  ask.parallelism = fields.number_of<std::uint32_t>();
+  ask.record = fields.text();
   return ask;
 }
 
@@ -52,7 +56,9 @@ std::uint64_t OpenAsks::add(const Turn& turn, Envelope& ask, const AskStart& sta
   Open& open = open_.try_emplace(open_.end(), number)->second;
   open.deadline_ns = ask.deadline_ns();
   open.timeout_ms = (open.deadline_ns - turn.steady_now_ns()) / ns_per_ms;
-  open.content.reserve(ask.size() + start.payload.size());
+  const shoal_record* kept = start.parallelism == 0 ? nullptr : turn.abi()->record;
+  const std::size_t record_bytes = kept == nullptr ? 0 : stored_record_bytes(*kept);
+  open.content.reserve(ask.size() + start.payload.size() + record_bytes);
   FieldAppender fields(open.content);
   journal::put_text(fields, start.asker_id);
   fields.put(start.continuation_id);
@@ -68,6 +74,15 @@ std::uint64_t OpenAsks::add(const Turn& turn, Envelope& ask, const AskStart& sta
     put_stored_ask(fields, ask.parts());
   } else {
     ++unrepeatable_;
+  }
+  if (start.parallelism != 0) {
+    if (!ask.has_ask_id()) {
+      fields.put(0);
+      put_stored_ask(fields, {});  // it has no receiver, and so is never sent
+    }
+    fields.put(start.parallelism);
+    fields.put(record_bytes);
+    if (kept != nullptr) put_stored_record(open.content, *kept);
   }
   bytes_ += open.content.size();
   staged_.push_back({number, open.timeout_ms, open.content});
@@ -144,6 +159,12 @@ void OpenAsks::recovered() {
   }
 }
 
+void OpenAsks::place_recovered(const std::function<AskPlace(const Recovered&)>& place) {
+  for (auto& [number, open] : open_) {
+    if (const Recovered ask = read_open_ask(open.content); ask.parallelism != 0) open.place = place(ask);
+  }
+}
+
 std::optional<OpenAsks::Recovered> OpenAsks::take_recovered(std::int64_t now_ns) {
   if (recovered_.empty()) return std::nullopt;
   const std::uint64_t number = recovered_.back();
@@ -152,6 +173,7 @@ std::optional<OpenAsks::Recovered> OpenAsks::take_recovered(std::int64_t now_ns)
   open.deadline_ns = now_ns + open.timeout_ms * ns_per_ms;
   Recovered ask = read_open_ask(open.content);
   ask.number = number;
+  ask.place = open.place;
   ask.deadline_ns = open.deadline_ns;
   if (ask.message)
     ask.id = {session_of(ask.message->type, ask.message->shard), number, open.slot, true, true};

@@ -9,6 +9,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <span>
@@ -36,6 +37,9 @@ class OpenAsks {
     std::string_view payload;
     std::optional<EnvelopeParts> message;  // nullopt if the ask must not be sent again
     AskId id;
+    std::uint32_t parallelism = 0;  // 0 unless the ask is ordered
+    std::string_view record;        // the Kafka record that an ordered ask keeps (see StoredRecord), or empty
+    AskPlace place{};
   };
 
   // Called when this host has taken over the log; `next` is the sequence number of the next log record. Makes
@@ -68,6 +72,8 @@ class OpenAsks {
   void replay(std::span<const journal::OpenAsk> asks);
   // Called when the whole log has been read. The caller then fetches the open asks with `take_recovered`.
   void recovered();
+  // Calls `place` for each ordered ask from the log, oldest first, and stores the result with the ask.
+  void place_recovered(const std::function<AskPlace(const Recovered&)>& place);
   // Returns the oldest ask from the log that has not been returned yet. The ask's timeout resumes at
   // `now_ns`.
   std::optional<Recovered> take_recovered(std::int64_t now_ns);
@@ -92,6 +98,7 @@ class OpenAsks {
     std::int64_t deadline_ns = 0;  // 0 until `take_recovered` has returned a recovered ask
     Slots* slots = nullptr;        // null if the ask has no AskId, and so cannot be retried
     std::uint32_t slot = 0;
+    AskPlace place{};  // set only for a recovered ask
   };
 
   std::uint64_t add(const Turn& turn, Envelope& ask, const AskStart& start);

@@ -42,8 +42,10 @@ class Recorder {
   virtual Outcome record(Turn& turn, std::string_view id, const void* slot, DurableState& state) = 0;
   // Appends one log record with all staged states and effects, even if nothing is staged.
   virtual void append_staged() = 0;
-  // Returns the entity's last staged state, if any. The result points into a buffer that is valid until the
-  // next turn.
+  // Offers an entity's state that is in the log, which `staged_state` may then return.
+  virtual void keep_state(const journal::StoredState&) {}
+  // Returns the entity's last recorded state, if the recorder still has it. The result points into a buffer
+  // that is valid until the next turn.
   virtual std::optional<journal::StoredState> staged_state(const DurableState& state) const = 0;
   // Drops the states that are staged for an entity that has been erased.
   virtual void drop_states_of(std::string_view id) = 0;

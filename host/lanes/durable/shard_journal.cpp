@@ -17,7 +17,7 @@ constexpr std::size_t staged_share = 8;  // 1/8 of a record may be staged when a
 
 std::unique_ptr<Recorder> make_recorder(const ShardJournal::Options& options, NextRecord& next) {
   if (options.takes_events) return std::make_unique<EventRecorder>(next);
-  return std::make_unique<StateRecorder>(next);
+  return std::make_unique<StateRecorder>(next, options.keeps);
 }
 
 }  // namespace
@@ -138,7 +138,11 @@ std::uint64_t ShardJournal::begin(Turn& turn) {
   if (next_.bytes() > next_.bytes_max() / staged_share) flush();
   turn.send_to(options_.held->open().outputs, options_.turn);
   options_.turn->begin(reminders_);
-  options_.turn->set_record(turn.abi()->record);
+  if (turn.ask_reply() == nullptr) [[likely]] {
+    options_.turn->set_record(turn.abi()->record);
+  } else if (turn.abi()->record != nullptr) {
+    options_.turn->set_kept_record();
+  }
   options_.turn->send_tells_to(tells_.windows());
   if (holds() && turn.abi()->record == nullptr && turn.abi()->phase != SHOAL_PHASE_REPLY &&
       !tells_.is_finished_by(turn)) [[unlikely]]

@@ -69,6 +69,7 @@ class ShardJournal {
     // without a cluster.
     std::optional<journal::Decision> decision{};
     std::size_t feed_bytes_max = 0;  // the shard's share of `replica_mib`; 0 unless the type is replicated
+    StateRecorder::Keeps keeps = StateRecorder::Keeps::staged_states;
   };
 
   explicit ShardJournal(Options options);
@@ -175,8 +176,10 @@ class ShardJournal {
   void add_part(const Turn& turn) {
     options_.held->add_part(*this, ownership(), turn.sends() ? turn.sending_from() : turn.mark_now());
   }
-  // Returns the entity's staged state, if any, to which the entity reverts after a failed turn. The result is
-  // valid until the next turn.
+  // Called when an entity has loaded a state that is in the log.
+  void state_loaded(const journal::StoredState& state) { recorder_->keep_state(state); }
+  // Returns the state to which the entity reverts after a failed turn, if the recorder still has it. The
+  // result is valid until the next turn.
   std::optional<journal::StoredState> staged_state(const DurableState& state) const {
     return recorder_->staged_state(state);
   }

@@ -115,13 +115,24 @@ void StateRecorder::append_staged() {
     }
     views_.push_back({staged.id, staged.revision, staged.version, bytes.substr(staged.at, staged.size)});
   }
+  if (!views_.empty()) keep_state(views_.back());
   next_.append(journal::States{views_, next_.effects()});
   staged_from_ += staged_.size();
   drop_staged_states();
 }
 
+void StateRecorder::keep_state(const journal::StoredState& state) {
+  if (keeps_ != Keeps::last_state) return;
+  last_state_ = state.bytes;
+  last_version_ = state.version;
+}
+
 std::optional<journal::StoredState> StateRecorder::staged_state(const DurableState& state) const {
-  if (!is_staged(state)) return std::nullopt;
+  if (!is_staged(state)) {
+    if (!last_version_ || state.revision == 0 || state_hash(last_state_, *last_version_) != state.saved_hash)
+      return std::nullopt;
+    return journal::StoredState{{}, state.revision, *last_version_, last_state_};
+  }
   const StagedState& staged = staged_[state.staged - staged_from_ - 1];
   return journal::StoredState{staged.id,
                               staged.revision,

@@ -23,11 +23,18 @@ std::uint64_t state_hash(std::string_view state, std::uint32_t version);
 
 class StateRecorder final : public Recorder {
  public:
+  // Which states `staged_state` can return. Any other state has to be read from the log after a failed turn.
+  enum class Keeps : std::uint8_t {
+    staged_states,
+    last_state,  // also the state that was appended or loaded last; for a shard with a single entity
+  };
+
   // `next` must outlive this object.
-  explicit StateRecorder(NextRecord& next) : next_(next) {}
+  explicit StateRecorder(NextRecord& next, Keeps keeps = Keeps::staged_states) : next_(next), keeps_(keeps) {}
 
   Outcome record(Turn& turn, std::string_view id, const void* slot, DurableState& state) override;
   void append_staged() override;
+  void keep_state(const journal::StoredState& state) override;
   std::optional<journal::StoredState> staged_state(const DurableState& state) const override;
   void drop_states_of(std::string_view id) override;
   void drop_staged_states() override;
@@ -46,7 +53,10 @@ class StateRecorder final : public Recorder {
   void stage(std::string_view id, DurableState& state, std::size_t size, std::uint32_t version);
 
   NextRecord& next_;
-  std::uint64_t staged_from_ = 0;  // how many states were staged for earlier log records
+  const Keeps keeps_;
+  std::string last_state_;
+  std::optional<std::uint32_t> last_version_;  // nullopt until `last_state_` is set
+  std::uint64_t staged_from_ = 0;              // how many states were staged for earlier log records
   std::vector<StagedState> staged_;
   // For each erased entity, the size of `staged_` at its erasure. Its states below that index are not
   // written.

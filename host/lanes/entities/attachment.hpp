@@ -83,6 +83,7 @@ struct Attachment {
   bool is_switching = false;      // a SwitchTurn is queued or running
   // the reload is an attempt to recover a parked (suspended) entity, and was not caused by a failed turn
   bool is_retried = false;
+  bool holds_records = false;  // its ordered asks were at their limit when the mailbox was last examined
   // The shard has deferred the queued messages, so the limit per entity does not apply until they have run.
   bool has_deferred = false;
   std::uint32_t stuck_in = 0;  // the `Generations::attempt` in which the entity's SwitchTurn failed
@@ -91,11 +92,18 @@ struct Attachment {
   // The entity's mailbox. A Retained is an owning copy of a Kafka record, message or reply.
   std::list<Retained> waiting;
   std::size_t retained_bytes = 0;  // the total size of `stash` and `waiting`
+  // The Kafka records that have reached the front of the mailbox while the entity's ordered asks were at
+  // their limit. They are older than the records in `waiting`, and newer than those in `stash`.
+  std::list<Retained> held;
+
+  // The queue whose first element runs next.
+  std::list<Retained>& next_queue() { return holds_records || held.empty() ? waiting : held; }
+  bool has_queued() const { return !waiting.empty() || !held.empty(); }
 
   // Whether the attachment holds nothing. This is meaningful only for a running entity of a non-blocking
   // type.
   bool is_bare() const {
-    return timers.empty() && receive_timeout.count() == 0 && stash.empty() && waiting.empty() &&
+    return timers.empty() && receive_timeout.count() == 0 && stash.empty() && !has_queued() &&
            returned == nullptr;
   }
 };

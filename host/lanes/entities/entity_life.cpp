@@ -65,7 +65,7 @@ bool EntityLife::constructed(Turn& turn, Entity& entity, shoal_status status) {
     return true;
   }
   turn.roll_back();
-  settle_failure(turn, entity);
+  settle_failure(turn, entity, Failure::constructor);
   return false;
 }
 
@@ -84,8 +84,9 @@ Attachment* EntityLife::prepare_waiting(const EntityRef& ready) {
   Attachment* attachment = entity == nullptr ? nullptr : entities_.attachment_of(*entity);
   if (attachment == nullptr || holds_what_waits(attachment->mode) || attachment->in_pool) return nullptr;
   if (attachment->mode == EntityMode::backing_off && attachment->mode_due != TimerId{}) return nullptr;
-  if (attachment->waiting.empty()) {
+  if (!waiting_.has_next(*entity, *attachment)) {
     if (attachment->mode == EntityMode::replaying) attachment->mode = EntityMode::running;
+    if (!attachment->held.empty()) return nullptr;  // the end of an ordered ask makes the entity ready
     if (attachment->mode == EntityMode::backing_off) {
       remember_again(*entity);
       end(*entity);
@@ -155,6 +156,13 @@ void EntityLife::apply_own(Turn& turn, Entity& entity) {
   apply(turn, entity, []() -> Retained { SHOAL_ASSERT(false); });
 }
 
+// The turn's asks are still in its output buffer, even if they are in the log already.
+void EntityLife::order_asks(const Turn& turn) const {
+  turn.outgoing().place_asks_since(turn.sending_from().outgoing, [&](const AskStart& ask) {
+    return context_.ordered_asks().add(ask.asker_id, ask.parallelism, turn.abi()->record);
+  });
+}
+
 // --- Failures
 
 // An undecodable body never reached the behaviour, so the entity is unchanged. A new one is removed again.
@@ -191,9 +199,13 @@ void EntityLife::reload_later(Turn& turn, Entity& entity) {
   reloads_.add(entity.id());
 }
 
-void EntityLife::settle_failure(const Turn& turn, Entity& entity) {
+// A flow does not pause for a bad record. But if its constructor fails, it must, or all of its records would
+// become dead letters.
+void EntityLife::settle_failure(const Turn& turn, Entity& entity, Failure failure) {
   const std::int64_t now_ms = turn.steady_now_ns() / ns_per_ms;
   const auto answer = context_.memory->failed(entity.id(), turn.error(), now_ms, turn.abi()->random);
+  if (context_.policy.is_flow && failure == Failure::turn && answer.what == OnFailure::stop)
+    return end(entity);
   if (Worker* worker = context_.worker(); worker != nullptr && answer.what != OnFailure::park)
     return back_off(entity, worker->failed(turn.error(), now_ms, turn.abi()->random));
   if (answer.what == OnFailure::restart) return back_off(entity, answer.restart_ms);
@@ -312,7 +324,7 @@ void EntityLife::cancel_own_turns(Attachment& attachment) const {
 void EntityLife::end(Entity& entity) {
   Attachment* attachment = entities_.attachment_of(entity);
   if (attachment != nullptr) waiting_.drop_own(*attachment);
-  if (attachment == nullptr || (attachment->stash.empty() && attachment->waiting.empty())) {
+  if (attachment == nullptr || (attachment->stash.empty() && !attachment->has_queued())) {
     erase(entity);
     return;
   }

@@ -93,8 +93,9 @@ class EntityLife {
   void apply_own(Turn& turn, Entity& entity);
 
   // --- Failures
+  enum class Failure : std::uint8_t { turn, constructor };
   // Applies the type's failure policy. Requires: there is no object in the slot.
-  void settle_failure(const Turn& turn, Entity& entity);
+  void settle_failure(const Turn& turn, Entity& entity, Failure failure = Failure::turn);
   // Destroys the object, and parks the entity until a module is loaded that can read the entity's state.
   void not_recovered(Turn& turn, Entity& entity, std::string_view what);
 
@@ -130,6 +131,7 @@ class EntityLife {
  private:
   template <class MakeRetained>
   bool apply(Turn& turn, Entity& entity, MakeRetained&& make_retained);
+  void order_asks(const Turn& turn) const;
   shoal_status record(Turn& turn, Entity& entity) const;
   TurnResult failed(Turn& turn, Entity& entity, shoal_status status, bool is_new);
   void reload_later(Turn& turn, Entity& entity);
@@ -166,6 +168,7 @@ template <class MakeRetained>
 bool EntityLife::apply(Turn& turn, Entity& entity, MakeRetained&& make_retained) {
   EntityChanges& changes = turn.changes();
   bool retained = false;
+  if (changes.ordered_asks > 0) order_asks(turn);
   if (!changes.replies.empty() && !context_.journal) context_.requests().keep_deferred_replies(turn);
   if (!changes.timers.empty() || changes.receive_timeout || changes.stash || changes.unstash) {
     Attachment& attachment = entities_.attach(entity);

@@ -55,6 +55,7 @@ std::optional<std::uint32_t> EntitySnapshots::load(Entity& entity) {
       ShardEntities::slot(entity), stored->version, to_bytes(std::string_view(stored->bytes)));
   if (status != SHOAL_STATUS_OK) return stored->version;
   ShardEntities::durable(entity) = {stored->revision, state_hash(stored->bytes, stored->version), 0};
+  context_.journal->state_loaded(stored->view());
   states_.ledger().activated(entity.id());
   return std::nullopt;
 }

@@ -58,6 +58,8 @@ Entity& EntitySwitch::finish_switch(Turn& constructed, Entity& entity) {
   --context_.generations().usage(entity.side()).entities;
   Entity& moved = entities_.move(entity);
   ++context_.generations().usage(moved.side()).entities;
+  // The state that the journal keeps for a flow may be of no use to the other generation.
+  if (context_.policy.is_flow && context_.journal) ShardEntities::durable(moved).saved_hash = 0;
   if (constructed.changed()) timers_.merge(constructed, moved, entities_.attach(moved));
   return moved;
 }

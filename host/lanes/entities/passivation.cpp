@@ -44,9 +44,9 @@ bool Passivation::passivate(Turn& turn, Entity& entity) {
     return true;
   }
   const Attachment* attachment = entities_.attachment_of(entity);
-  const bool is_busy = attachment != nullptr && (attachment->mode != EntityMode::running ||
-                                                 attachment->in_pool || !attachment->own.empty() ||
-                                                 !attachment->waiting.empty() || !attachment->stash.empty());
+  const bool is_busy = attachment != nullptr &&
+                       (attachment->mode != EntityMode::running || attachment->in_pool ||
+                        !attachment->own.empty() || attachment->has_queued() || !attachment->stash.empty());
   if (is_busy || context_.is_paused()) {
     activity_.touch(turn, entity);
     return false;

@@ -232,8 +232,8 @@ void PoolTurns::go_on(const EntityRef& ended) {
   if (entities_.is_closing() && stop_.stop_on_thread(*entity)) return;
   if (attachment.mode == EntityMode::replaying && attachment.waiting.empty())
     attachment.mode = EntityMode::running;
-  const bool has_next =
-      attachment.stop_message_due || !attachment.own.empty() || may_take_message(attachment);
+  const bool has_next = attachment.stop_message_due || !attachment.own.empty() ||
+                        may_take_message(attachment) || !attachment.held.empty();
   const bool is_empty = !has_object(attachment.mode) && attachment.mode_due == TimerId{};
   if (has_next || is_empty) waiting_.make_ready(*entity);
 }

@@ -14,6 +14,8 @@ namespace shoal::lanes {
 namespace {
 
 constexpr std::size_t reason_bytes_max = 1024;
+// A worker without open asks consumes at least this many records, since they may not lead to asks.
+constexpr std::size_t idle_worker_records_min = 32;
 
 std::optional<MessageNumber> number_of(const MessageBody& body) { return body.message; }
 std::optional<MessageNumber> number_of(const AskReply&) { return std::nullopt; }
@@ -132,9 +134,9 @@ TurnResult Shard::run(Turn& turn, const shoal_record& record, const modules::Mes
   const auto make_retained = [&] { return Retained(record, message.number, tag); };
   if (guard().is_gated()) [[unlikely]]
     return defer_message(turn, entity, make_retained());
-  if (is_suspended() && !blocks()) [[unlikely]]
-    return keep_suspended(turn, id, make_retained());
-  if (entity != nullptr && waiting_.has_to_wait(entities_.attachment_of(*entity))) [[unlikely]]
+  if ((is_suspended() || ordered_asks().is_full(id)) && !blocks()) [[unlikely]]
+    return enqueue(turn, id, make_retained());
+  if (entity != nullptr && waiting_.has_to_wait_as_record(entities_.attachment_of(*entity))) [[unlikely]]
     return waiting_.add(turn, *entity, make_retained());
   return receive(turn, entity, id, hash, context_.body_of(record, message), make_retained);
 }
@@ -201,7 +203,7 @@ TurnResult Shard::run(Turn& turn, const AskReply& reply) {
       return defer_message(turn, entity, make_retained());
   }
   if (is_suspended() && !blocks()) [[unlikely]]
-    return keep_suspended(turn, reply.asker_id, make_retained());
+    return enqueue(turn, reply.asker_id, make_retained());
   if (entity != nullptr && !entities_.is_active(*entity)) [[unlikely]]
     return waiting_.add(turn, *entity, make_retained());
   if (entity != nullptr && blocks()) {
@@ -210,6 +212,30 @@ TurnResult Shard::run(Turn& turn, const AskReply& reply) {
     return {DeadLetterReason::none, true};
   }
   return receive(turn, entity, reply.asker_id, hash, reply, make_retained);
+}
+
+void Shard::end_ordered_ask(const AskReply& reply) {
+  const Entity* asker = entities_.find(reply.asker_id, hash_of(reply.asker_id));
+  const Attachment* attachment = asker == nullptr ? nullptr : entities_.attachment_of(*asker);
+  if (attachment != nullptr && !attachment->held.empty()) waiting_.make_ready(*asker);
+  const bool was_listed = ordered_asks().has_ready();
+  ordered_asks().end(reply.place);
+  if (!was_listed && ordered_asks().has_ready()) context_.enlist(ShardList::replying);
+}
+
+void Shard::recover_ordered_asks() const {
+  journal()->asks().place_recovered([this](const OpenAsks::Recovered& ask) {
+    return ordered_asks().add(ask.asker_id, ask.parallelism, ask.record);
+  });
+}
+
+std::size_t Shard::worker_capacity() const {
+  const Entity* entity = entities_.find(worker()->id(), worker()->hash());
+  const Attachment* attachment = entity == nullptr ? nullptr : entities_.attachment_of(*entity);
+  const std::size_t open = ordered_asks().size();
+  const std::size_t parallelism = ordered_asks().parallelism();
+  if (open >= parallelism || (attachment != nullptr && !attachment->held.empty())) return 0;
+  return open == 0 ? std::max(parallelism, idle_worker_records_min) : parallelism - open;
 }
 
 TurnResult Shard::run_retained(Turn& turn, const EntityRef& ready, const Retained& retained) {
@@ -227,7 +253,7 @@ TurnResult Shard::run_retained(Turn& turn, const EntityRef& ready, const Retaine
 }
 
 // Queues a record or reply at its entity, as a blocking type always does.
-TurnResult Shard::keep_suspended(Turn& turn, std::string_view id, Retained retained) {
+TurnResult Shard::enqueue(Turn& turn, std::string_view id, Retained retained) {
   const std::uint64_t hash = hash_of(id);
   Entity* entity = entities_.find(id, hash);
   if (entity == nullptr) {
@@ -235,14 +261,14 @@ TurnResult Shard::keep_suspended(Turn& turn, std::string_view id, Retained retai
     entity = &entities_.insert(id, hash);
     entities_.attach(*entity).mode = EntityMode::backing_off;
   }
-  if (entities_.attach(*entity).waiting.empty()) waiting_.make_ready(*entity);
+  if (!entities_.attach(*entity).has_queued()) waiting_.make_ready(*entity);
   return waiting_.add(turn, *entity, std::move(retained));
 }
 
 std::optional<std::uint64_t> Shard::find_backlog(const EntityRef& ready) const {
   const Entity* entity = entities_.at(ready);
   const Attachment* attachment = entity == nullptr ? nullptr : entities_.attachment_of(*entity);
-  if (attachment == nullptr || attachment->waiting.empty()) return std::nullopt;
+  if (attachment == nullptr || !attachment->has_queued()) return std::nullopt;
   return entity->hash();
 }
 
@@ -276,8 +302,8 @@ void Shard::recover_unparked() {
 }
 
 const Retained* Shard::next_waiting(const EntityRef& ready) {
-  const Attachment* attachment = life_.prepare_waiting(ready);
-  return attachment == nullptr ? nullptr : &attachment->waiting.front();
+  Attachment* attachment = life_.prepare_waiting(ready);
+  return attachment == nullptr ? nullptr : &attachment->next_queue().front();
 }
 
 Retained Shard::take_deferred(const EntityRef& ready) {
@@ -374,6 +400,7 @@ bool Shard::drop_some() {
 
 void Shard::throw_away(const DropWaiting& drop) {
   stop_.discard_all(drop);
+  ordered_asks().clear();
   recovery_.clear();
   reloads_.clear();
   states_.clear();
@@ -413,13 +440,14 @@ void Shard::describe(std::string_view id, OnDescribed done) {
 
 // An object's heap memory is assumed to be about the size of its serialized state.
 std::uint64_t Shard::memory_bytes() const {
-  if (!is_durable()) return entities_.bytes();
+  if (!is_durable()) return entities_.bytes() + ordered_asks().bytes();
   const StoredStates& states = states_.ledger();
   const std::uint64_t with_state =
       std::max<std::uint64_t>(entities_.size() + states.size(), states.in_store_min());
   const std::uint64_t state_bytes = with_state == 0 ? 0 : journal()->checkpoint().bytes() / with_state;
   return entities_.bytes() + entities_.size() * state_bytes + states.bytes() +
-         journal()->reminders().bytes() + journal()->remembered().bytes() + requests().window().bytes();
+         journal()->reminders().bytes() + journal()->remembered().bytes() + requests().window().bytes() +
+         ordered_asks().bytes();
 }
 
 void Shard::list(std::size_t limit, std::vector<std::string>& ids) const {

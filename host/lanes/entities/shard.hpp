@@ -84,7 +84,15 @@ class Shard {
     const ShardSharedState& lane = *context_.shared_state;
     return tells().windows().holds() || (sends_plain_tells_ && lane.is_congested) ||
            (lane.is_ask_window_full && lane.asking_types.contains(type_number())) ||
-           (is_durable() && journal()->asks().holds());
+           (is_durable() && journal()->asks().holds()) || ordered_asks().bytes() >= shard_ordered_bytes_max ||
+           record_capacity() == 0;
+  }
+  // The memory of the shard's unacknowledged tells and of its ordered asks.
+  std::size_t outstanding_bytes() const { return tells().windows().bytes() + ordered_asks().bytes(); }
+  // How many Kafka records the shard should consume now. A worker's ordered asks limit that number, so that
+  // its backlog stays in Kafka. Any records beyond it would be copied into the worker's mailbox.
+  std::size_t record_capacity() const {
+    return ordered_asks().parallelism() == 0 || worker() == nullptr ? SIZE_MAX : worker_capacity();
   }
   // Whether the shard has so many unacknowledged tells that it runs no timer, reminder or new message.
   bool is_blocked() const { return context_.is_blocked(); }
@@ -115,6 +123,7 @@ class Shard {
   ShardRollout& rollout() { return rollout_; }
   ShardTells& tells() const { return context_.tells(); }
   ShardRequests& requests() const { return context_.requests(); }
+  OrderedAsks& ordered_asks() const { return context_.ordered_asks(); }
 
   // --- Kafka records and messages
   // These three functions prefetch what a message for that hash will touch: the entity table, then the
@@ -148,6 +157,11 @@ class Shard {
   // Runs the asker's `on_reply`, and first activates the asker if necessary. The reply overtakes the asker's
   // queued messages.
   TurnResult run(Turn& turn, const AskReply& reply);
+  // Called when the `on_reply` of an ordered ask has ended. Schedules what has waited for it: the asker's
+  // next reply, and its Kafka records. `reply` is invalid afterwards.
+  void end_ordered_ask(const AskReply& reply);
+  // Restores the order of the asks in the log. Call it when the log has been read, before any turn.
+  void recover_ordered_asks() const;
 
   // Dequeues the next message of a ready entity. Returns nullopt if there is no message, or if the message
   // may not run yet.
@@ -254,7 +268,8 @@ class Shard {
   TurnResult defer_message(Turn& turn, Entity* entity, Retained retained);
   TurnResult run_request(Turn& turn, const Envelope& message, const MessageBody& body, Entity* guess);
   TurnResult receive_or_keep(Turn& turn, const Envelope& message, const MessageBody& body, Entity* guess);
-  TurnResult keep_suspended(Turn& turn, std::string_view id, Retained retained);
+  TurnResult enqueue(Turn& turn, std::string_view id, Retained retained);
+  std::size_t worker_capacity() const;
   template <class Body, class MakeRetained>
   TurnResult receive(Turn& turn, Entity* entity, std::string_view id, std::uint64_t hash, const Body& body,
                      MakeRetained&& make_retained);

@@ -15,6 +15,7 @@
 #include "host/lanes/entities/blocking_port.hpp"
 #include "host/lanes/entities/crash_guard.hpp"
 #include "host/lanes/entities/entity_table.hpp"
+#include "host/lanes/entities/ordered_asks.hpp"
 #include "host/lanes/entities/shard_shared_state.hpp"
 #include "host/lanes/entities/type_policy.hpp"
 #include "host/lanes/entities/worker.hpp"
@@ -98,6 +99,7 @@ class ShardContext : public ShardOptions {
   ShardRequests& requests() const { return journal ? journal->requests() : volatile_->requests; }
   // Requires: the shard has no log.
   std::size_t& open_asks() const { return volatile_->open_asks; }
+  OrderedAsks& ordered_asks() const { return ordered_asks_; }
   // Adds the shard to one of the lane's work lists.
   void enlist(ShardList list) const { shared_state->lists[list].push_back(shard_); }
   CrashGuard& guard() const { return guard_; }
@@ -141,6 +143,7 @@ class ShardContext : public ShardOptions {
     return {.phase = SHOAL_PHASE_REPLY,
             .shard = id,
             .entity_id = reply.asker_id,
+            .record = reply.record,
             .tag = journal ? 0 : reply.cause,
             .reply = &reply};
   }
@@ -160,6 +163,7 @@ class ShardContext : public ShardOptions {
   std::unique_ptr<VolatileLedgers> volatile_;  // null if the shard has a journal
   mutable CrashGuard guard_{type_number, id, policy.parked};
   mutable DeferredTurns deferred_;
+  mutable OrderedAsks ordered_asks_{shared_state->ordered_ask_bytes};
 };
 
 [[gnu::always_inline]] inline void ShardContext::prepare(Turn& turn, const Entity& entity,

@@ -23,6 +23,7 @@ enum class ShardList : std::uint8_t {
   acknowledging,  // the shard has received tells since the last commit, and must acknowledge them
   leaving,        // the shard wants to release its log, but cannot yet
   deferring,      // the shard has deferred turns (see CrashGuard)
+  replying,       // the shard has replies to ordered asks that are next in their order
   to_claim,       // the shard will try again to take ownership of its log
 };
 

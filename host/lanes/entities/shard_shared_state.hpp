@@ -44,6 +44,7 @@ struct ShardSharedState {
   // True while the lane has so many unanswered asks that the `asking_types` pause consuming Kafka records.
   bool is_ask_window_full = false;
   std::set<TypeNumber> asking_types;    // the types whose entities have made asks on this lane
+  std::size_t ordered_ask_bytes = 0;    // the sum of OrderedAsks::bytes over the shards
   journal::LaneStore* store = nullptr;  // null if passivated states stay in memory
   std::size_t store_backlog = 0;        // the bytes of states that are not in the state store yet
   bool is_store_stuck = false;          // a write to the state store has failed, and is being retried

@@ -36,6 +36,8 @@ struct TypePolicy {
   Durability durability = Durability::none;
   // Each shard has one entity, which always runs (see Worker).
   bool has_workers = false;
+  // There is one worker per partition. After a failed turn, it continues without a back-off.
+  bool is_flow = false;
   // All shards are on this host, and the cluster does not know of them. The type is not durable.
   bool is_local = false;
   // For a durable type with "remember entities", this is how many entities the host starts per second after a

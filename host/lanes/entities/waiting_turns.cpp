@@ -26,7 +26,7 @@ TurnResult WaitingTurns::add(Turn& turn, Entity& entity, Retained retained) cons
   const auto bytes = attachment.has_deferred ? std::nullopt : std::optional(attachment.retained_bytes);
   if (!has_capacity(turn, retained, bytes)) return {DeadLetterReason::overloaded};
   push(attachment, std::move(retained));
-  if (context_.blocks() && attachment.waiting.size() == 1) make_ready(entity);
+  if ((context_.blocks() || !attachment.held.empty()) && attachment.waiting.size() == 1) make_ready(entity);
   return {DeadLetterReason::none, true};
 }
 
@@ -57,17 +57,36 @@ TurnResult WaitingTurns::defer(Turn& turn, Entity* entity, std::string_view id, 
   return {DeadLetterReason::none, true};
 }
 
+// Held records do not count against the entity's limit, or they would cause its messages to be refused.
+bool WaitingTurns::has_next(const Entity& entity, Attachment& attachment) const {
+  std::list<Retained>& waiting = attachment.waiting;
+  attachment.holds_records = context_.ordered_asks().is_full(entity.id());
+  while (attachment.holds_records && !waiting.empty() && waiting.front().record() != nullptr) {
+    attachment.retained_bytes -= waiting.front().bytes();
+    attachment.held.splice(attachment.held.end(), waiting, waiting.begin());
+  }
+  return !attachment.next_queue().empty();
+}
+
+// Called before something is put at the front of the queue that is older than the held records.
+void WaitingTurns::requeue_held(Attachment& attachment) {
+  for (const Retained& retained : attachment.held) attachment.retained_bytes += retained.bytes();
+  attachment.waiting.splice(attachment.waiting.begin(), attachment.held);
+}
+
 Retained WaitingTurns::take(Attachment& attachment) const {
-  Retained retained = std::move(attachment.waiting.front());
-  attachment.waiting.pop_front();
+  std::list<Retained>& queue = attachment.next_queue();
+  Retained retained = std::move(queue.front());
+  queue.pop_front();
   if (attachment.waiting.empty()) attachment.has_deferred = false;
-  attachment.retained_bytes -= retained.bytes();
+  if (&queue == &attachment.waiting) attachment.retained_bytes -= retained.bytes();
   context_.memory->retained_gone(retained);
   if (context_.blocks()) context_.blocking->waits_no_more(retained.bytes());
   return retained;
 }
 
 void WaitingTurns::put_back(Attachment& attachment, Retained retained) const {
+  requeue_held(attachment);
   push(attachment, std::move(retained));
   attachment.waiting.splice(attachment.waiting.begin(), attachment.waiting,
                             std::prev(attachment.waiting.end()));
@@ -83,11 +102,13 @@ void WaitingTurns::unstash(const Entity& entity, Attachment& attachment) const {
   if (context_.blocks()) {
     for (const Retained& retained : attachment.stash) context_.blocking->waits(retained.bytes());
   }
+  if (!attachment.stash.empty()) requeue_held(attachment);
   attachment.waiting.splice(attachment.waiting.begin(), attachment.stash);
-  if (!attachment.waiting.empty()) make_ready(entity);
+  if (attachment.has_queued()) make_ready(entity);
 }
 
 void WaitingTurns::drop(Attachment& attachment, const DropWaiting& dropped) const {
+  requeue_held(attachment);
   if (context_.blocks()) {
     for (const Retained& retained : attachment.waiting) context_.blocking->waits_no_more(retained.bytes());
   }

@@ -33,13 +33,19 @@ class WaitingTurns {
     return attachment != nullptr &&
            (context_.blocks() || attachment->mode != EntityMode::running || !attachment->waiting.empty());
   }
+  bool has_to_wait_as_record(const Attachment* attachment) const {
+    return attachment != nullptr && (has_to_wait(attachment) || !attachment->held.empty());
+  }
   // Appends the message to the entity's queue. Requires: the entity has an attachment.
   TurnResult add(Turn& turn, Entity& entity, Retained retained) const;
   // Queues the first message of a blocking entity, which has no object until a pool thread constructs it.
   TurnResult add_first(Turn& turn, std::string_view id, std::uint64_t hash, Retained retained);
   // Queues a message of a gated shard (see CrashGuard). `entity` may be null.
   TurnResult defer(Turn& turn, Entity* entity, std::string_view id, Retained retained);
-  // Dequeues the oldest message. Requires: the queue is not empty.
+  // While the entity's ordered asks are at their limit, this sets aside the Kafka records at the front of its
+  // queue, so that messages and replies can pass them. Returns whether anything can run now.
+  bool has_next(const Entity& entity, Attachment& attachment) const;
+  // Dequeues the oldest message that can run. Requires: there is one.
   Retained take(Attachment& attachment) const;
   // Undoes `take`.
   void put_back(Attachment& attachment, Retained retained) const;
@@ -60,6 +66,7 @@ class WaitingTurns {
  private:
   bool has_capacity(Turn& turn, const Retained& retained, std::optional<std::size_t> entity_bytes) const;
   void push(Attachment& attachment, Retained retained) const;
+  static void requeue_held(Attachment& attachment);
 
   const ShardContext& context_;
   ShardEntities& entities_;

@@ -86,7 +86,7 @@ std::optional<SourceReader::Batch> SourceReader::take() {
 
 std::optional<SourceReader::Batch> SourceReader::take_from(LanePartition& partition) {
   if (pause_reason(partition) != PauseReason::none) return std::nullopt;
-  std::span<shoal_record> taken(records_.data(), consumer_->take(partition.slot, records_));
+  std::span<shoal_record> taken(records_.data(), consumer_->take(partition.slot, buffer_for(partition)));
   if (partition.proof && !taken.empty()) [[unlikely]] {
     taken = after_proof(partition, taken);
     if (taken.empty()) consumer_->release();
@@ -107,7 +107,7 @@ PauseReason SourceReader::pause_reason(const LanePartition& partition) const {
   if (!partition.shard->takes_records()) return PauseReason::journal;
   if (!partition.is_assigned() || partition.shard->is_suspended()) return PauseReason::held;
   if (partition.shard->waits_for_receivers() ||
-      partition.shard->tells().windows().bytes() >= plan_.waiting_bytes_max)
+      partition.shard->outstanding_bytes() >= plan_.waiting_bytes_max)
     return PauseReason::receivers;
   if (partition.ledger.window() >= plan_.in_flight_records_max) return PauseReason::unfinished;
   if (partition.retained_memory() >= plan_.waiting_bytes_max) return PauseReason::retained;

@@ -8,6 +8,7 @@
 // reached its limit of in-flight records, is simply not read, so no record is lost. An offset commit covers
 // only the contiguous prefix of finished records.
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <functional>
@@ -277,6 +278,9 @@ class SourceReader {
   std::uint64_t unfinished() const;
 
  private:
+  std::span<shoal_record> buffer_for(const LanePartition& partition) {
+    return std::span(records_).first(std::min(records_.size(), partition.shard->record_capacity()));
+  }
   void report(LanePartition& partition, Issue::Kind kind, std::string reason);
   void tell(const LanePartition& partition, Issue::Kind kind, std::string reason) const;
   void begin_again(LanePartition& partition);

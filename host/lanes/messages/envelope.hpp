@@ -120,6 +120,9 @@ struct AskId {
   bool is_logged = false;  // the ask is in its asker's log, and may be repeated after any downtime
 };
 
+// Identifies an ordered ask in its asker's shard (see OrderedAsks). The value is 0 for any other ask.
+using AskPlace = StrongId<struct AskPlaceTag, std::uint32_t>;
+
 // The confirmation that the sender of a tell waits for. A tell with a receipt travels as an ask that the host
 // answers.
 enum class Receipt : std::uint8_t {

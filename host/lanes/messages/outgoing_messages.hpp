@@ -29,6 +29,8 @@ struct AskStart {
   // For a durable asker, this is the ask's number in the asker's log. Otherwise it is the tag of the Kafka
   // record whose offset commit waits for the reply, or 0.
   std::uint64_t cause = 0;
+  std::uint32_t parallelism = 0;  // 0 unless the ask is ordered
+  AskPlace place{};               // set by `place_asks_since`
 };
 
 class OutgoingMessages {
@@ -79,6 +81,13 @@ class OutgoingMessages {
     for (StoredAsk& ask : std::span(asks_).subspan(mark.asks))
       ask.cause = visit(envelopes_.at(ask.envelope_at), start_of(ask));
   }
+  // Calls `place(const AskStart&)` for each ordered ask since the mark, and stores the returned AskPlace.
+  template <class Place>
+  void place_asks_since(const Mark& mark, Place&& place) {
+    for (StoredAsk& ask : std::span(asks_).subspan(mark.asks)) {
+      if (ask.parallelism != 0) ask.place = place(start_of(ask));
+    }
+  }
   std::size_t asks_since(const Mark& mark) const { return asks_.size() - mark.asks; }
 
   // Copies an envelope from another buffer. Requires: if it is an ask, the caller has reserved capacity for
@@ -119,6 +128,8 @@ class OutgoingMessages {
     std::size_t payload_size;
     std::size_t asker_id_size;  // the id follows the payload
     std::uint64_t cause;
+    std::uint32_t parallelism;
+    AskPlace place;
   };
 
   AskStart start_of(const StoredAsk& ask) const {
@@ -127,7 +138,9 @@ class OutgoingMessages {
             ask.continuation_id,
             {payload, ask.payload_size},
             {payload + ask.payload_size, ask.asker_id_size},
-            ask.cause};
+            ask.cause,
+            ask.parallelism,
+            ask.place};
   }
   void store(std::size_t envelope_at, const AskStart& start);
 

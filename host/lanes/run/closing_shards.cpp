@@ -102,7 +102,9 @@ bool ClosingShards::do_step(Closing& closing) {
       return !shard.is_durable() || !shard.states().ledger().has_store() ||
              ctx_.shards.durable(shard).is_store_closed;
     case CloseStep::asks:
-      return forget_asks(closing);
+      if (!forget_asks(closing)) return false;
+      replies_.abandon_ordered(shard);
+      return true;
     case CloseStep::gone:
       break;
   }

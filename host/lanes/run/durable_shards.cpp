@@ -56,6 +56,7 @@ void DurableShards::add(const LaneType& type, ShardId shard, const std::optional
   options.dead_letter_routes = &ctx_.options.dead_letter_routes;
   options.ownership = ++shards_added_ << 32U;
   options.feed_bytes_max = plan.policy.replica_bytes_max / plan.placement->shard_count();
+  if (plan.policy.is_flow) options.keeps = StateRecorder::Keeps::last_state;
   Shard& added = ctx_.shards.add(type.name->number, shard, std::make_unique<ShardJournal>(std::move(options)),
                                  ctx_.steady_ns());
   if (decision) added.set_decision(stamp_of(decision->number));
@@ -261,6 +262,7 @@ void DurableShards::open(Shard& shard) {
     return revoke(shard, After::nothing);
   }
   shard.journal()->recovered();
+  shard.recover_ordered_asks();
   open_crash_log(ctx_, shard);
   if (shard.journal()->log_ownership().has_uncommitted()) has_crash_notes_ = true;
   warn_of_newer_states(shard);

@@ -8,6 +8,7 @@
 #include "host/lanes/ledgers/backoff.hpp"
 #include "host/lanes/send/record_holds.hpp"
 #include "host/lanes/turns/dead_letter_record.hpp"
+#include "host/lanes/turns/stored_record.hpp"
 #include "shoal/base/bytes.hpp"
 
 namespace shoal::lanes {
@@ -124,13 +125,49 @@ void ReplyRun::deliver(const Ask& ask, const shoal_reply& reply) {
   Shard& shard = ctx_.shards.at(ask.asker);
   if (shard.is_durable() && (!shard.takes_messages() || shard.journal()->ownership() != ask.ownership))
     return;
+  const AskReply to_asker{
+      reply, {ask.continuation_id, 0, to_bytes(ask.payload)}, ask.asker_id, ask.cause, ask.place};
+  if (ask.place != AskPlace{} && !shard.ordered_asks().is_first(ask.place))
+    return shard.ordered_asks().keep(to_asker);
+  run_turn(shard, to_asker);
+}
+
+void ReplyRun::run_turn(Shard& shard, AskReply reply) {
   const MeasuredTurn measured = ctx_.measured(shard);
-  const AskReply to_asker{reply, {ask.continuation_id, 0, to_bytes(ask.payload)}, ask.asker_id, ask.cause};
-  settle(shard, to_asker, shard.run(ctx_.turn, to_asker));
+  std::optional<StoredRecord> record;
+  if (reply.place != AskPlace{})
+    reply.record = record.emplace(shard.ordered_asks().record_of(reply.place)).get();
+  settle(shard, reply, shard.run(ctx_.turn, reply));
+}
+
+// A shard is listed whenever it has a ready reply. It may be listed twice, or after it has lost its log.
+bool ReplyRun::run_ordered() {
+  std::vector<Shard*>& shards = ctx_.shared_state.lists[ShardList::replying];
+  if (shards.empty() || !outflow_.capacity().for_message()) return false;
+  const Outflow::Turns turns(outflow_);
+  ctx_.slice.begin();
+  while (!shards.empty() && !outflow_.must_release() && !ctx_.slice.is_over()) {
+    Shard& shard = *shards.back();
+    shards.pop_back();
+    OrderedAsks& ordered = shard.ordered_asks();
+    if (!ordered.has_ready() || (shard.is_durable() && !shard.takes_messages())) continue;
+    const AskReply reply = ordered.take_ready();
+    if (ordered.has_ready()) shards.push_back(&shard);
+    run_turn(shard, reply);
+    ctx_.slice.count_turn();
+  }
+  // The next slice begins with another shard.
+  if (!shards.empty()) std::rotate(shards.begin(), shards.end() - 1, shards.end());
+  return true;
 }
 
 void ReplyRun::settle(Shard& shard, const AskReply& reply, const TurnResult& result) {
   if (result.retained || (shard.is_durable() && result.reason == DeadLetterReason::no_shard)) return;
+  end_ask(shard, reply, result);
+  if (reply.place != AskPlace{}) shard.end_ordered_ask(reply);
+}
+
+void ReplyRun::end_ask(Shard& shard, const AskReply& reply, const TurnResult& result) {
   Turn& turn = ctx_.turn;
   const bool has_failed = result.reason != DeadLetterReason::none;
   if (has_failed)
@@ -172,7 +209,8 @@ void ReplyRun::recover(Shard& shard) {
     if (!ask) break;
     const EntityRef asker{shard.type_number(), shard.id()};
     const ReplyAddress address = sender_.open_ask(
-        {asker, ask->continuation_id, ask->payload, ask->asker_id, ask->number}, ask->deadline_ns);
+        {asker, ask->continuation_id, ask->payload, ask->asker_id, ask->number, ask->parallelism, ask->place},
+        ask->deadline_ns);
     if (!ask->message || ask->asked_ms < retained_from_ms) {
       add_host_reply(ctx_.outgoing(), address, SHOAL_STATUS_IN_DOUBT,
                      "the asker's shard was closed before the reply came: the ask may have run");
@@ -218,7 +256,19 @@ bool ReplyRun::cut_off(const Shard& shard) {
     end_by_host(ask, SHOAL_STATUS_IN_DOUBT,
                 "the asker's shard was closed before the reply came: the ask may have run");
   }
+  while (shard.ordered_asks().has_ready()) {
+    if (outflow_.must_release()) outflow_.release();
+    run_turn(*ctx_.shards.find(shard.type_number(), shard.id()), shard.ordered_asks().take_ready());
+  }
   return !asks.empty();
+}
+
+void ReplyRun::abandon_ordered(const Shard& shard) {
+  if (shard.is_durable()) return;
+  shard.ordered_asks().for_each_kept([&](const AskReply& reply) {
+    sender_.dead_letters().add_failed_reply(shard.type().name, reply, DeadLetterReason::no_shard,
+                                            why_closing);
+  });
 }
 
 void ReplyRun::abandon(const Shard& shard, const Ask& ask) {

@@ -32,6 +32,9 @@ class ReplyRun {
   void expire(std::uint32_t slot, TimerId deadline);
   // Called when the asker's `on_reply` has ended, or the reply has been queued at the asker.
   void settle(Shard& shard, const AskReply& reply, const TurnResult& result);
+  // Runs the replies to ordered asks that have waited for earlier ones. Returns false if there are none, or
+  // if back-pressure forbids running them.
+  bool run_ordered();
   // Registers the open asks that shards have recovered from their logs, and sends the retries that are due.
   void tick();
   // Fails the open asks of a non-durable shard with IN_DOUBT, which means that the ask may or may not have
@@ -40,6 +43,8 @@ class ReplyRun {
   // Reports an ask of a non-durable entity as a dead letter, because the ask ended too late for `on_reply` to
   // run.
   void abandon(const Shard& shard, const Ask& ask);
+  // Does the same for the replies that still wait for their order when a non-durable shard stops.
+  void abandon_ordered(const Shard& shard);
 
  private:
   struct Scheduled {
@@ -52,6 +57,8 @@ class ReplyRun {
   void schedule(AskRetry& retry, const ReplyAddress& address, std::int64_t due_ns);
   void end_by_host(const Ask& ask, shoal_status status, std::string_view text);
   void deliver(const Ask& ask, const shoal_reply& reply);
+  void run_turn(Shard& shard, AskReply reply);
+  void end_ask(Shard& shard, const AskReply& reply, const TurnResult& result);
   void recover(Shard& shard);
   bool resend(const Scheduled& scheduled);
 

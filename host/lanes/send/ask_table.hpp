@@ -59,6 +59,7 @@ struct Ask {
 
   AskWindow::Share share{};    // the part of the AskWindow that an entity's ask occupies
   bool is_background = false;  // the host asks for itself, and does not wait for the reply when it shuts down
+  AskPlace place{};
 };
 
 class AskTable {

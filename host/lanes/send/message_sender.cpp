@@ -74,7 +74,7 @@ void MessageSender::send(OutgoingMessages& outgoing) {
 }
 
 std::size_t MessageSender::ask_capacity() const {
-  const std::size_t capacity = asks_.capacity();
+  const std::size_t capacity = table_capacity();
   const std::size_t claimed = unopened_asks();
   return capacity > claimed ? capacity - claimed : 0;
 }
@@ -84,7 +84,8 @@ std::size_t MessageSender::ask_capacity() const {
 bool MessageSender::admit_records() {
   const std::size_t unopened = unopened_asks() - ctx_.outgoing().lent_asks();
   ctx_.shared_state.is_ask_window_full = asks_.window().is_full(unopened);
-  return !asks_.is_half_full() && unopened < asks_.window().size();
+  return !asks_.is_half_full() && ctx_.shared_state.ordered_ask_bytes < lane_ordered_bytes_max / 2 &&
+         unopened < asks_.window().size();
 }
 
 ReplyAddress MessageSender::open_ask(OnReply on_reply, std::int64_t deadline_ns) {
@@ -117,7 +118,9 @@ ReplyAddress MessageSender::open_ask(const AskStart& start, std::int64_t deadlin
                start.cause,
                ownership,
                {},
-               asks_.window().open(ctx_.turn.steady_now_ns(), deadline_ns)},
+               asks_.window().open(ctx_.turn.steady_now_ns(), deadline_ns),
+               false,
+               start.place},
               deadline_ns);
 }
 
@@ -139,7 +142,7 @@ ReplyAddress MessageSender::open(Ask&& ask, std::int64_t deadline_ns) {
 }
 
 void MessageSender::share_ask_capacity() {
-  if (ctx_.log == nullptr) return ctx_.outgoing().set_ask_capacity(asks_.capacity());
+  if (ctx_.log == nullptr) return ctx_.outgoing().set_ask_capacity(table_capacity());
   const std::size_t share = ask_capacity() / 2;
   OutgoingMessages& held = ctx_.held.open().outputs.outgoing;
   ctx_.outgoing().set_ask_capacity(ctx_.outgoing().claimed_asks() + share);

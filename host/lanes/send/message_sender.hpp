@@ -102,6 +102,10 @@ class MessageSender {
  private:
   ReplyAddress open(Ask&& ask, std::int64_t deadline_ns);
 
+  // The replies that wait for their order have left the table, but still take memory.
+  std::size_t table_capacity() const {
+    return ctx_.shared_state.ordered_ask_bytes < lane_ordered_bytes_max ? asks_.capacity() : 0;
+  }
   std::size_t unopened_asks() const { return ctx_.outgoing().claimed_asks() + ctx_.held.claimed_asks(); }
   std::optional<DeadLetterEntry::Sender> sender_of(const Envelope& message);
 

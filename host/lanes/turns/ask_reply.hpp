@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <string_view>
 
+#include "host/lanes/messages/envelope.hpp"
 #include "shoal/abi/entity.h"
 
 namespace shoal::lanes {
@@ -17,6 +18,8 @@ struct AskReply {
   // For a durable asker, the ask's number in the shard's log. Otherwise it identifies the Kafka record whose
   // offset commit waits for this reply, or is 0.
   std::uint64_t cause = 0;  // see AskStart::cause
+  AskPlace place{};
+  const shoal_record* record = nullptr;  // the Kafka record that an ordered ask has kept, if any
 };
 
 }  // namespace shoal::lanes

@@ -42,19 +42,8 @@ std::optional<OutputIndex> output_of_letter(const PartitionPlan& plan, const sho
 }
 
 DeadLetterRecord::DeadLetterRecord(const shoal_record& record, const Cause& cause)
-    : key_(record.key),
-      value_(record.value),
-      numbers_{std::to_string(record.partition), std::to_string(record.offset),
-               std::to_string(record.timestamp_ms)} {
-  for_each_header(record, [this](const shoal_header& header) {
-    headers_.push_back(header);
-    return true;
-  });
-  add_cause(cause);
-  add_header("shoal-source-topic", cause.origin);
-  add_header("shoal-source-partition", numbers_[0]);
-  add_header("shoal-source-offset", numbers_[1]);
-  add_header("shoal-source-timestamp", numbers_[2]);
+    : key_(record.key), value_(record.value) {
+  add_record(record, cause.origin, cause);
   add_entity_type(cause);
 }
 
@@ -69,14 +58,33 @@ DeadLetterRecord::DeadLetterRecord(const Envelope& tell, const Cause& cause)
 }
 
 DeadLetterRecord::DeadLetterRecord(const AskReply& reply, const Cause& cause)
-    : key_(to_bytes(reply.asker_id)),
-      value_(reply.continuation.payload),
-      numbers_{std::to_string(reply.continuation.id), std::to_string(reply.reply.status), ""} {
-  add_cause(cause);
-  add_header("shoal-continuation-id", numbers_[0]);
-  add_header("shoal-reply-status", numbers_[1]);
+    : key_(reply.record == nullptr ? to_bytes(reply.asker_id) : reply.record->key),
+      value_(reply.record == nullptr ? reply.continuation.payload : reply.record->value) {
+  if (reply.record == nullptr) {
+    add_cause(cause);
+  } else {
+    add_record(*reply.record, to_view(reply.record->topic), cause);
+  }
+  add_number("shoal-continuation-id", reply.continuation.id);
+  add_number("shoal-reply-status", reply.reply.status);
   if (reply.reply.body.size <= reply_header_bytes_max) add_header("shoal-reply", to_view(reply.reply.body));
   add_entity_type(cause);
+}
+
+void DeadLetterRecord::add_record(const shoal_record& record, std::string_view topic, const Cause& cause) {
+  for_each_header(record, [this](const shoal_header& header) {
+    headers_.push_back(header);
+    return true;
+  });
+  add_cause(cause);
+  add_header("shoal-source-topic", topic);
+  add_number("shoal-source-partition", record.partition);
+  add_number("shoal-source-offset", record.offset);
+  add_number("shoal-source-timestamp", record.timestamp_ms);
+}
+
+void DeadLetterRecord::add_number(std::string_view name, std::int64_t number) {
+  add_header(name, numbers_.emplace_back(std::to_string(number)));
 }
 
 void DeadLetterRecord::add_cause(const Cause& cause) {
@@ -91,8 +99,7 @@ void DeadLetterRecord::add_entity_type(const Cause& cause) {
 }
 
 void DeadLetterRecord::drop_value() {
-  numbers_[2] = std::to_string(std::exchange(value_, null_bytes).size);
-  add_header("shoal-omitted-bytes", numbers_[2]);
+  add_number("shoal-omitted-bytes", static_cast<std::int64_t>(std::exchange(value_, null_bytes).size));
 }
 
 void DeadLetterRecord::add_header(std::string_view name, std::string_view value) {

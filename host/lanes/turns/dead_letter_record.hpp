@@ -4,8 +4,8 @@
 // Headers state where the content came from and why it failed. The timestamp is the current time, because
 // with the original timestamp, Kafka's retention might delete the record at once.
 
-#include <array>
 #include <cstdint>
+#include <deque>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -42,6 +42,7 @@ class DeadLetterRecord {
   // The arguments must outlive this object.
   DeadLetterRecord(const shoal_record& record, const Cause& cause);
   DeadLetterRecord(const Envelope& tell, const Cause& cause);
+  // If the ask has kept a Kafka record, the letter is a copy of that record, as if its own turn had failed.
   DeadLetterRecord(const AskReply& reply, const Cause& cause);
   DeadLetterRecord(const DeadLetterRecord&) = delete;
   DeadLetterRecord& operator=(const DeadLetterRecord&) = delete;
@@ -57,12 +58,14 @@ class DeadLetterRecord {
   OutboxRecord to(OutputIndex output, std::uint64_t tag) const;
 
  private:
+  void add_record(const shoal_record& record, std::string_view topic, const Cause& cause);
   void add_cause(const Cause& cause);
+  void add_number(std::string_view name, std::int64_t number);
   void add_entity_type(const Cause& cause);
 
   shoal_bytes key_;
   shoal_bytes value_;
-  std::array<std::string, 3> numbers_;  // the texts of numeric headers
+  std::deque<std::string> numbers_;  // the texts of numeric headers
   std::string module_;
   std::vector<shoal_header> headers_;
 };

@@ -70,7 +70,8 @@ shoal_status DurableTurn::cancel_reminder(std::string_view entity, std::string_v
 
 shoal_status DurableTurn::add_tell(std::size_t bytes) {
   if (bytes > tell_bytes_each_max) return SHOAL_STATUS_TOO_LARGE;
-  if (record_ == nullptr && windows_->bytes() + message_bytes_ + bytes > tell_overdraft_bytes_max)
+  if (record_ == nullptr && !has_kept_record_ &&
+      windows_->bytes() + message_bytes_ + bytes > tell_overdraft_bytes_max)
     return SHOAL_STATUS_OVERLOADED;
   ++tells_;
   message_bytes_ += bytes;

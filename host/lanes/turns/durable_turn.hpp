@@ -44,6 +44,7 @@ class DurableTurn {
     has_failed_ = false;
     may_emit_ = true;
     record_ = nullptr;
+    has_kept_record_ = false;
     clear();
   }
   // Makes the turn's emits fail. Called when the shard is keeping too many outputs that Kafka has rejected.
@@ -68,6 +69,9 @@ class DurableTurn {
   // Sets the Kafka record that caused the turn, if the log has to mark that record as processed.
   void set_record(const shoal_record* record) { record_ = record; }
   const shoal_record* record() const { return record_; }
+  // Notes that the turn is the `on_reply` of an ordered ask that has kept a Kafka record. The log has marked
+  // that record as processed together with the ask.
+  void set_kept_record() { has_kept_record_ = true; }
 
   // Sets the parts of the turn's emit ids: the log's name, the sequence number of the log record that will
   // hold the emits, and the number of emits that this log record already has. `log` must outlive the turn.
@@ -94,7 +98,7 @@ class DurableTurn {
   void send_tells_to(const TellWindows& windows) { windows_ = &windows; }
   // Accounts for a tell of that size. Returns TOO_LARGE if the tell exceeds the size limit, and OVERLOADED if
   // the shard has reached its hard limit of unacknowledged tells. The hard limit does not apply to a Kafka
-  // record's turn, because a batch of records is bounded anyway.
+  // record's turn or to the replies to its ordered asks, because the shard has stopped consuming by then.
   shoal_status add_tell(std::size_t bytes);
   // Notes that the turn needs a log record for an ask or a request's outcome, which takes at most `bytes`.
   void require_record(std::size_t bytes) {
@@ -168,6 +172,7 @@ class DurableTurn {
   bool has_failed_ = false;
   bool may_emit_ = true;
   bool needs_record_ = false;
+  bool has_kept_record_ = false;
   const shoal_record* record_ = nullptr;
   SourceMark source_;
   std::uint32_t emits_before_ = 0;

@@ -1,7 +1,7 @@
 #pragma once
 // EntityChanges holds the changes that a turn (one run of an entity's handler) requests for its own entity:
-// timers, receive timeout, stash, stop and erasure. The changes are buffered until the turn has succeeded.
-// The strings' memory is reused.
+// timers, receive timeout, ordered asks, stash, stop and erasure. The changes are buffered until the turn has
+// succeeded. The strings' memory is reused.
 
 #include <chrono>
 #include <cstdint>
@@ -34,6 +34,7 @@ struct EntityChanges {
   std::vector<TimerChange> timers;  // in the order of the requests
   std::vector<DeferredReply> replies;
   std::optional<std::chrono::milliseconds> receive_timeout;
+  std::uint32_t ordered_asks = 0;  // how many of the turn's asks have a parallelism
   bool stash = false;
   bool unstash = false;
   bool erase = false;  // takes precedence over `stop_reason`
@@ -43,6 +44,7 @@ struct EntityChanges {
     timers.clear();
     replies.clear();
     receive_timeout.reset();
+    ordered_asks = 0;
     stash = false;
     unstash = false;
     erase = false;

@@ -5,6 +5,7 @@
 #include "host/lanes/ledgers/request_window.hpp"
 #include "host/lanes/messages/entity_ref.hpp"
 #include "host/lanes/messages/lane_clock.hpp"
+#include "host/lanes/turns/stored_record.hpp"
 #include "host/lanes/turns/turn_effects.hpp"
 #include "shoal/base/bytes.hpp"
 
@@ -16,6 +17,8 @@ constexpr std::uint32_t ask_timeout_ms_max = 86'400'000;
 constexpr std::size_t traceparent_bytes_max = 255;
 constexpr std::size_t tell_bytes_beside = 40;  // the overhead of a tell in a log record
 constexpr std::size_t ask_bytes_beside = 64;   // likewise
+// The limit for the copies of its Kafka record that one turn's ordered asks keep.
+constexpr std::size_t kept_record_bytes_max = 16 * 1024 * 1024;
 
 shoal_status check(const shoal_reply* reply) {
   if (reply->size != sizeof(shoal_reply) || reply->status > SHOAL_STATUS_KEY_REUSED ||
@@ -210,23 +213,42 @@ shoal_status MessageEffects::send_reliably(Turn& turn, EnvelopeParts parts) {
 }
 
 shoal_status MessageEffects::send_ask(Turn& turn, const EnvelopeParts& parts,
-                                      const shoal_continuation& continuation) {
+                                      const shoal_continuation& continuation, std::uint32_t parallelism) {
   const bool is_durable = turn.durable_ != nullptr;
-  const AskStart start{turn.entity_.ref, continuation.id, to_view(continuation.payload),
-                       to_view(turn.abi_.entity_id), is_durable ? 0 : turn.tag_};
+  const shoal_record* kept = parallelism == 0 ? nullptr : turn.abi_.record;
+  const std::size_t record_bytes = kept == nullptr ? 0 : stored_record_bytes(*kept);
+  if (record_bytes * turn.changes_.ordered_asks > kept_record_bytes_max) return SHOAL_STATUS_TOO_LARGE;
+  const AskStart start{turn.entity_.ref,
+                       continuation.id,
+                       to_view(continuation.payload),
+                       to_view(turn.abi_.entity_id),
+                       is_durable ? 0 : turn.tag_,
+                       parallelism};
   turn.begin_sending();
   if (!turn.options_.outgoing->add_ask(parts, start)) return SHOAL_STATUS_OVERLOADED;
+  if (parallelism != 0) ++turn.change().ordered_asks;
   if (start.cause != 0) turn.holds_record_ = true;
   if (!is_durable) return SHOAL_STATUS_OK;
   // The log has the message only if it may be sent again.
   const std::size_t message_bytes = parts.ask_id == nullptr ? 0 : Envelope::size_of(parts);
-  turn.durable_->require_record(message_bytes + start.payload.size() + start.asker_id.size() +
+  turn.durable_->require_record(message_bytes + record_bytes + start.payload.size() + start.asker_id.size() +
                                 ask_bytes_beside);
   return SHOAL_STATUS_OK;
 }
 
 shoal_status MessageEffects::ask(const shoal_turn* abi, const shoal_message* message,
                                  const shoal_continuation* continuation) {
+  return start_ask(abi, message, continuation, 0);
+}
+
+shoal_status MessageEffects::ordered_ask(const shoal_turn* abi, const shoal_message* message,
+                                         const shoal_continuation* continuation, std::uint32_t parallelism) {
+  if (parallelism < 1 || parallelism > SHOAL_PARALLELISM_MAX) return SHOAL_STATUS_INVALID_ARGUMENT;
+  return start_ask(abi, message, continuation, parallelism);
+}
+
+shoal_status MessageEffects::start_ask(const shoal_turn* abi, const shoal_message* message,
+                                       const shoal_continuation* continuation, std::uint32_t parallelism) {
   if (!legal(abi, SHOAL_EFFECT_ASK)) return SHOAL_STATUS_WRONG_PHASE;
   Turn& turn = of(abi);
   if (message->timeout_ms < 1 || message->timeout_ms > ask_timeout_ms_max ||
@@ -246,7 +268,7 @@ shoal_status MessageEffects::ask(const shoal_turn* abi, const shoal_message* mes
     static constexpr AskId unassigned;
     if (may_be_retried(parts) && (turn.durable_ != nullptr || turn.options_.hosts != nullptr))
       parts.ask_id = &unassigned;
-    return send_ask(turn, parts, *continuation);
+    return send_ask(turn, parts, *continuation, parallelism);
   });
 }
 

@@ -27,6 +27,10 @@ Retained::Retained(const AskReply& reply)
   reply_->view.continuation.payload = keep(reply.continuation.payload, reply_->payload);
   reply_->asker_id = reply.asker_id;
   reply_->view.asker_id = reply_->asker_id;
+  if (reply.record == nullptr) return;
+  reply_->record = std::make_unique<Retained>(*reply.record, MessageNumber{}, 0);
+  reply_->view.record = reply_->record->record();
+  bytes_ += reply_->record->bytes();
 }
 
 Retained::Retained(const shoal_record& record, MessageNumber message, std::uint64_t tag)

@@ -55,6 +55,7 @@ class Retained {
     std::string body;
     std::string payload;
     std::string asker_id;
+    std::unique_ptr<Retained> record;
   };
 
   static shoal_status header_of(const shoal_record* record, std::uint32_t index, shoal_header* header);

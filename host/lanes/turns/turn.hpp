@@ -51,7 +51,7 @@ struct TurnStart {
   shoal_phase phase = SHOAL_PHASE_RECEIVE;
   ShardId shard;
   std::string_view entity_id;
-  const shoal_record* record = nullptr;  // set if a Kafka record caused the turn
+  const shoal_record* record = nullptr;  // the Kafka record that caused the turn, or its ordered ask
   const Envelope* message = nullptr;     // set if a tell or an ask caused the turn
   // A correlation id that is attached to the emitted Kafka records and comes back in their delivery reports.
   // It identifies the consumed record or the log record that is waiting for these deliveries.

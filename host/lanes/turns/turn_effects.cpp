@@ -261,6 +261,7 @@ const shoal_effects& turn_effects() {
       TurnEffects::stop,
       TurnEffects::erase,
       TurnEffects::read,
+      MessageEffects::ordered_ask,
   };
   return effects;
 }

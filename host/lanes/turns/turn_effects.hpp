@@ -34,6 +34,8 @@ struct MessageEffects {
   static shoal_status tell(const shoal_turn* turn, const shoal_message* message);
   static shoal_status ask(const shoal_turn* turn, const shoal_message* message,
                           const shoal_continuation* continuation);
+  static shoal_status ordered_ask(const shoal_turn* turn, const shoal_message* message,
+                                  const shoal_continuation* continuation, std::uint32_t parallelism);
   static shoal_status forward(const shoal_turn* turn, const shoal_message* message);
   static void send_reply(Turn& turn, const shoal_reply& reply);
   // Sends `parts` as an ask that inherits the reply address, deadline and ask id of the ask that caused the
@@ -63,8 +65,11 @@ struct MessageEffects {
                               const Use& use);
   static bool is_reliable(const Turn& turn, const EnvelopeParts& parts);
   static shoal_status send(Turn& turn, const EnvelopeParts& parts);
-  static shoal_status send_ask(Turn& turn, const EnvelopeParts& parts,
-                               const shoal_continuation& continuation);
+  // `parallelism` is 0 unless the ask is ordered.
+  static shoal_status start_ask(const shoal_turn* turn, const shoal_message* message,
+                                const shoal_continuation* continuation, std::uint32_t parallelism);
+  static shoal_status send_ask(Turn& turn, const EnvelopeParts& parts, const shoal_continuation& continuation,
+                               std::uint32_t parallelism);
   static shoal_status send_reliably(Turn& turn, EnvelopeParts parts);
 };
 

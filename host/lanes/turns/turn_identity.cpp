@@ -47,11 +47,15 @@ TurnIdentity identify(const shoal_record& record) {
 }
 
 TurnIdentity identify(const Turn& turn) {
-  if (turn.abi()->record != nullptr) return identify(*turn.abi()->record);
   if (turn.message() != nullptr) return identify_message(*turn.message());
   const AskReply* reply = turn.ask_reply();
-  if (reply == nullptr) return {};
+  const shoal_record* record = turn.abi()->record;
+  if (reply == nullptr) return record == nullptr ? TurnIdentity{} : identify(*record);
   if (turn.durable() != nullptr) return identify_logged_reply(*reply);
+  if (record != nullptr) {
+    return identity_from(CrashCause::unnumbered, hash_of(to_view(reply->continuation.payload)),
+                         hash_of(to_view(record->topic)), record->partition, record->offset);
+  }
   return identity_from(CrashCause::unnumbered, hash_of(to_view(reply->continuation.payload)),
                        hash_of(to_view(reply->reply.body)));
 }

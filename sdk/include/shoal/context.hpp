@@ -67,7 +67,8 @@ class Context {
   }
   Random& random() { return random_; }
 
-  // The Kafka record that triggered this turn, if any.
+  // The Kafka record that triggered this turn, if any. In the `on_reply` of an ordered ask, this is the
+  // record of the turn that asked.
   std::optional<Record> record() const {
     if (turn_.record == nullptr) return std::nullopt;
     return Record(*turn_.record);
@@ -190,6 +191,10 @@ class Context {
   // Sends a request. The reply arrives in a later turn, as a call to `on_reply` with the continuation `then`;
   // other messages may be handled in between. Every ask results in exactly one `on_reply`, which activates
   // the entity if necessary. A durable entity's ask survives a crash or a shard move.
+  //
+  // With `options.parallelism`, the ask is ordered, like Akka Streams' `mapAsync`. The entity's ordered asks
+  // get their `on_reply` in the order in which they were made, and `record()` is then this turn's record.
+  // While that many are outstanding, the entity's next Kafka records wait; messages and timers still run.
   template <class T, class Payload = NoPayload>
   void ask(const Address& to, std::string_view message, const T& value, const AskOptions& options = {},
            const Then<Payload>& then = {}) {
@@ -198,7 +203,12 @@ class Context {
     abi.timeout_ms = in_uint32(options.timeout, "ask: the timeout");
     Buffer payload;
     const shoal_continuation continuation = continuation_of(then, payload);
-    require(turn_.effects->ask(&turn_, &abi, &continuation), "ask", message);
+    if (options.parallelism == 0)
+      return require(turn_.effects->ask(&turn_, &abi, &continuation), "ask", message);
+    require_effect(offsetof(shoal_effects, ordered_ask), "ask with a parallelism");
+    if (options.parallelism > SHOAL_PARALLELISM_MAX)
+      throw EffectError(Status::invalid_argument, "ask", "the parallelism must be at most 16384");
+    require(turn_.effects->ordered_ask(&turn_, &abi, &continuation, options.parallelism), "ask", message);
   }
 
   // Forwards this turn's message unchanged. The receiver replies to the original sender.

@@ -88,7 +88,9 @@ struct ReceiptOptions {
 
 struct AskOptions {
   Milliseconds timeout = std::chrono::seconds{5};  // from 1 ms to 24 h
-  std::string_view request_id = {};                // at most 64 bytes; the receiver deduplicates by it
+  // From 1 to 16,384, this makes the ask ordered (see Context::ask). With 0, replies run as they arrive.
+  std::uint32_t parallelism = 0;
+  std::string_view request_id = {};  // at most 64 bytes; the receiver deduplicates by it
   Activation activation = Activation::start;
   const Codec* codec = nullptr;  // default: the type's codec
 };

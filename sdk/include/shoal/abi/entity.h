@@ -17,6 +17,7 @@ extern "C" {
 
 #define SHOAL_ENTITY_ID_BYTES_MAX 1024u
 #define SHOAL_REPLY_TOKEN_BYTES_MAX 64u
+#define SHOAL_PARALLELISM_MAX 16384u
 
 /* The life-cycle phase of a call. abi/phases.h defines which effects each phase allows. */
 typedef uint32_t shoal_phase;
@@ -197,6 +198,12 @@ typedef struct shoal_effects {
    * in `types.NAME.reads`, and the decoder's status if that fails. */
   shoal_status (*read)(const struct shoal_turn* turn, shoal_bytes type, shoal_bytes id,
                        const shoal_decoder* decoder, void* context, const void** object);
+  /* Like `ask`, but the entity's ordered asks get their `on_reply` in the order in which they were made, with
+   * this turn's Kafka record in `shoal_turn.record`. While `parallelism` (1..SHOAL_PARALLELISM_MAX) of them
+   * are outstanding, the entity's next records wait. Each ask keeps a copy of the record; returns TOO_LARGE
+   * if a turn's copies exceed 16 MiB. */
+  shoal_status (*ordered_ask)(const struct shoal_turn* turn, const shoal_message* message,
+                              const shoal_continuation* continuation, uint32_t parallelism);
 } shoal_effects;
 
 /* One call into a behaviour. */
@@ -208,7 +215,7 @@ typedef struct shoal_turn {
   shoal_bytes entity_id;      /* 1..1024 bytes */
   int64_t now_ns;             /* wall-clock time since the Unix epoch; constant during the turn */
   uint64_t random;            /* a random seed; constant during the turn */
-  const shoal_record* record; /* the Kafka record that triggered this turn, or NULL */
+  const shoal_record* record; /* the Kafka record that triggered this turn or its ordered ask, or NULL */
   uint32_t shard;
   uint32_t expects_reply; /* 1 if the message is an ask */
   /* The number of shards of the entity's type. An older host's struct ends before this field: check `size`.

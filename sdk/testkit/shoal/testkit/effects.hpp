@@ -52,6 +52,7 @@ struct Ask : Message {
   Milliseconds timeout{};
   ContinuationData continuation;
   Receipt receipt = Receipt::none;
+  std::uint32_t parallelism = 0;  // 0 unless the ask is ordered
 };
 
 struct ReplyData {
@@ -93,12 +94,17 @@ struct Turn {
   std::vector<Ask> asks;
   std::vector<Message> forwards;
   std::vector<Event> events;
+  // The behaviour has not been called yet, because of the entity's ordered asks: this is a reply that has
+  // come early, or a record beyond their parallelism. Its turn will be in `caused` of an earlier ask's reply.
+  bool waits = false;
   bool stashed = false;
   bool unstashed = false;
   bool took_reply_token = false;
   bool erased = false;                // the entity ended with this turn, and its state and reminders are gone
   std::optional<StopReason> stopped;  // set if the entity left memory after this turn
-  std::vector<Turn> caused;           // the turns that followed immediately: unstashed messages, or `on_stop`
+  // The turns that followed immediately: unstashed messages, `on_stop`, or replies and records that have
+  // waited.
+  std::vector<Turn> caused;
 
   bool ok() const { return status == Status::ok; }
 };

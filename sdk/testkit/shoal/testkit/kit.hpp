@@ -93,7 +93,8 @@ class Kit {
   // The reply to an earlier Kit::ask, even if a later turn sent it; std::nullopt while it is pending.
   std::optional<ReplyData> reply_to(const Turn& ask) const;
 
-  // Completes an ask that an entity under test sent, and returns its `on_reply` turn.
+  // Completes an ask that an entity under test sent, and returns its `on_reply` turn. For an ordered ask, see
+  // Turn::waits.
   Turn answer(const Ask& ask, std::string_view body, const Codec& codec);
   Turn refuse(const Ask& ask, Status status, std::string_view reason);
 
@@ -157,6 +158,18 @@ class Kit {
     std::string name;
     std::uint64_t ask_number = 0;
   };
+  struct OrderedAsk {
+    Ask ask;
+    std::optional<Delivery> record;
+    std::optional<ReplyData> reply;
+  };
+  // An entity's ordered asks, and the records that wait for them. Both outlive its incarnations.
+  struct AskQueue {
+    bool is_full() const { return !asks.empty() && asks.size() >= asks.back().ask.parallelism; }
+
+    std::deque<OrderedAsk> asks;
+    std::deque<Delivery> records;
+  };
   // Calls one of the type's ABI functions.
   using Call = std::function<shoal_status(void* slot, TurnRecorder& recorder)>;
 
@@ -191,6 +204,9 @@ class Kit {
   TurnStart start_of(shoal_phase phase, const std::string& id);
   Turn resume(const Ask& ask, const ReplyData& reply);
   Turn run_reply(const Ask& ask, const ReplyData& reply);
+  Turn reply_turn(const Ask& ask, const ReplyData& reply, const Delivery* record);
+  std::optional<Turn> run_ordered(const std::string& id);
+  static Turn waiting_turn(shoal_phase phase, const std::string& id);
   std::optional<Due> next_due() const;
   Turn fire(const Due& due);
 
@@ -204,6 +220,7 @@ class Kit {
   std::uint64_t random_state_;
   std::int64_t next_offset_ = 0;
   std::map<std::uint64_t, std::pair<Ask, std::int64_t>> asking_;  // pending outgoing asks and their deadlines
+  std::map<std::string, AskQueue> ask_queues_;
   std::map<std::string, std::unique_ptr<Incarnation>> entities_;
   std::map<std::string, std::vector<Event>> events_;
   std::map<std::pair<std::string, std::string>, Alarm> reminders_;  // keyed by entity id and name

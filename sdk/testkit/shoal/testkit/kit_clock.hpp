@@ -95,7 +95,41 @@ inline Turn Kit::resume(const Ask& ask, const ReplyData& reply) {
   return run_reply(ask, reply);
 }
 
+inline Turn Kit::waiting_turn(shoal_phase phase, const std::string& id) {
+  Turn turn;
+  turn.phase = phase;
+  turn.entity_id = id;
+  turn.waits = true;
+  return turn;
+}
+
 inline Turn Kit::run_reply(const Ask& ask, const ReplyData& reply) {
+  if (ask.parallelism == 0) return reply_turn(ask, reply, nullptr);
+  std::deque<OrderedAsk>& asks = ask_queues_.at(ask.asker).asks;
+  for (OrderedAsk& ordered : asks) {
+    if (ordered.ask.number == ask.number) ordered.reply = reply;
+  }
+  if (!asks.front().reply) return waiting_turn(SHOAL_PHASE_REPLY, ask.asker);
+  Turn first = *run_ordered(ask.asker);
+  while (auto next = run_ordered(ask.asker)) first.caused.push_back(std::move(*next));
+  return first;
+}
+
+// Runs the entity's next reply in order, or else its next record. Returns std::nullopt if both have to wait.
+inline std::optional<Turn> Kit::run_ordered(const std::string& id) {
+  AskQueue& queue = ask_queues_.at(id);
+  if (!queue.asks.empty() && queue.asks.front().reply) {
+    const OrderedAsk next = std::move(queue.asks.front());
+    queue.asks.pop_front();
+    return reply_turn(next.ask, *next.reply, next.record ? &*next.record : nullptr);
+  }
+  if (queue.is_full() || queue.records.empty()) return std::nullopt;
+  const Delivery record = std::move(queue.records.front());
+  queue.records.pop_front();
+  return deliver(id, record);
+}
+
+inline Turn Kit::reply_turn(const Ask& ask, const ReplyData& reply, const Delivery* record) {
   if (auto failed = activate(ask.asker, nullptr)) return *failed;
   Incarnation& entity = in_memory(ask.asker);
   entity.last_message_ms = now_ms();
@@ -105,7 +139,7 @@ inline Turn Kit::run_reply(const Ask& ask, const ReplyData& reply) {
     const shoal_continuation continuation{ask.continuation.id, 0, recorder.lend(ask.continuation.payload)};
     return type_->on_reply(type_instance_, slot, recorder.abi(), &abi, &continuation);
   };
-  Turn turn = run(entity, start_of(SHOAL_PHASE_REPLY, ask.asker), call, nullptr);
+  Turn turn = run(entity, start_of(SHOAL_PHASE_REPLY, ask.asker), call, record);
   after(turn);
   return turn;
 }

@@ -173,6 +173,10 @@ inline void Kit::commit(TurnRecorder& recorder, Incarnation& entity, const Deliv
   }
   for (const Ask& ask : turn.asks) {
     asking_.emplace(ask.number, std::pair(ask, now_ms() + ask.timeout.count()));
+    if (ask.parallelism == 0) continue;
+    const bool has_record = delivery != nullptr && delivery->from_record;
+    ask_queues_[turn.entity_id].asks.push_back(
+        {ask, has_record ? std::optional(*delivery) : std::nullopt, std::nullopt});
   }
   for (const Event& event : turn.events) events_[turn.entity_id].push_back(event);
   turn.unstashed = pending_effects.unstash;
@@ -248,7 +252,9 @@ inline void Kit::discard(const std::string& id) {
   if (found == entities_.end()) return;
   type_->destroy(type_instance_, found->second->slot.memory());
   entities_.erase(found);
-  std::erase_if(asking_, [&](const auto& asking) { return asking.second.first.asker == id; });
+  std::erase_if(asking_, [&](const auto& asking) {
+    return asking.second.first.asker == id && asking.second.first.parallelism == 0;
+  });
 }
 
 inline Turn Kit::deliver(const std::string& id, const Delivery& delivery) {
@@ -397,7 +403,12 @@ inline Turn Kit::record(std::string_view message, RecordInput input) {
   delivery.timestamp_ms = input.timestamp.value_or(now()).time_since_epoch().count();
   delivery.headers = input.headers;
   if (auto refused = refusal_of(input, delivery)) return *refused;
-  return deliver(id_of(input), delivery);
+  const std::string id = id_of(input);
+  const auto queue = ask_queues_.find(id);
+  if (queue == ask_queues_.end() || (!queue->second.is_full() && queue->second.records.empty()))
+    return deliver(id, delivery);
+  queue->second.records.push_back(std::move(delivery));
+  return waiting_turn(SHOAL_PHASE_RECEIVE, id);
 }
 
 inline std::optional<ReplyData> Kit::reply_to(const Turn& ask) const {

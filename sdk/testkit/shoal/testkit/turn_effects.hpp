@@ -201,6 +201,14 @@ struct TurnEffects {
     return SHOAL_STATUS_OK;
   }
 
+  static shoal_status ordered_ask(const shoal_turn* turn, const shoal_message* message,
+                                  const shoal_continuation* continuation, std::uint32_t parallelism) {
+    if (parallelism < 1 || parallelism > SHOAL_PARALLELISM_MAX) return SHOAL_STATUS_INVALID_ARGUMENT;
+    const shoal_status status = ask(turn, message, continuation);
+    if (status == SHOAL_STATUS_OK) of(turn).turn.asks.back().parallelism = parallelism;
+    return status;
+  }
+
   static shoal_status forward(const shoal_turn* turn, const shoal_message* message) {
     if (const auto status = start(turn, SHOAL_EFFECT_FORWARD); status != SHOAL_STATUS_OK) return status;
     if (const auto status = checked(turn, message); status != SHOAL_STATUS_OK) return status;
@@ -365,7 +373,8 @@ struct TurnEffects {
                                            &passivate,
                                            &stop,
                                            &erase,
-                                           &read};
+                                           &read,
+                                           &ordered_ask};
     return &effects;
   }
 };
