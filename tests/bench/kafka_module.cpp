@@ -1,6 +1,7 @@
 // The module of the Kafka rows. `counted` counts its records and bytes: it costs one call through the ABI.
 // `copied` emits each record as it came. `timed` takes the time since a record was sent. `rekeyed`
 // tells each record to a `counted` of another id. `enriched` asks a `table` entity, and emits in `on_reply`.
+// The flow `copying` emits each record as it came, and the flow `asking` does so after an ordered ask.
 
 #include <chrono>
 #include <cstdint>
@@ -61,6 +62,21 @@ struct Enriched {
   }
 };
 
+struct Copying {
+  void on(shoal::Context& ctx, const shoal::Raw& record) const {
+    ctx.emit("copies", ctx.record()->key(), record);
+  }
+};
+
+struct Asking {
+  void on(shoal::Context& ctx, const shoal::Raw&) const {
+    ctx.ask({"table", *ctx.record()->key()}, "get", shoal::Raw{""}, {.parallelism = 256});
+  }
+  void on_reply(shoal::Context& ctx, const shoal::Reply& reply) const {
+    if (reply.ok()) ctx.emit("copies", ctx.record()->key(), shoal::Raw{reply.body()});
+  }
+};
+
 // Of all entities.
 struct Shared {
   explicit Shared(const shoal::Config&) {}
@@ -96,6 +112,8 @@ SHOAL_MODULE("kafka_bench", "1.0.0", shoal::shared<Shared>(),
              shoal::entity<Rekeyed>("rekeyed").state(shoal::msgpack).on<shoal::Raw>("record", shoal::raw),
              shoal::entity<Table>("table").state(shoal::msgpack).on<shoal::Raw>("get", shoal::raw),
              shoal::entity<Enriched>("enriched").state(shoal::msgpack).on<shoal::Raw>("record", shoal::raw),
+             shoal::entity<Copying>("copying").on<shoal::Raw>("record", shoal::raw),
+             shoal::entity<Asking>("asking").on<shoal::Raw>("record", shoal::raw),
              shoal::entity<Timed>("timed")
                  .on<shoal::Raw>("record", shoal::raw)
                  .on<Reset>("reset", shoal::json)

@@ -3,6 +3,7 @@ set(python /usr/bin/python3 -B)
 
 shoal_add_module(echo SOURCES echo_module.c)
 target_include_directories(echo PRIVATE ${PROJECT_SOURCE_DIR})
+shoal_add_module(flows SOURCES flows_module.cpp LINKS shoal::json)
 shoal_add_module(overload SOURCES overload_module.cpp LINKS shoal::json)
 shoal_add_module(logbook SOURCES logbook_module.cpp LINKS shoal::json)
 target_compile_options(logbook PRIVATE $<$<CONFIG:Release>:-O2>)  # it decodes whole years
@@ -24,7 +25,7 @@ set(environment SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_AIRCRAFT_MODULE=$<TARGET
     SHOAL_DURABLE_MODULE=$<TARGET_FILE:test_module_durable> SHOAL_LOGBOOK_MODULE=$<TARGET_FILE:logbook>
     SHOAL_SCRIPT_MODULE=$<TARGET_FILE:test_module_script> SHOAL_MOVING_HOST=$<TARGET_FILE:moving_host>
     SHOAL_OFFSET_STORE_MODULE=$<TARGET_FILE:test_module_offset_store>
-    SHOAL_BANK_MODULE=$<TARGET_FILE:test_module_bank>
+    SHOAL_BANK_MODULE=$<TARGET_FILE:test_module_bank> SHOAL_FLOWS_MODULE=$<TARGET_FILE:flows>
     SHOAL_TEST_MODULES=$<TARGET_FILE_DIR:test_module_placing>
     SHOAL_EXAMPLE_MODULES=$<TARGET_FILE_DIR:word-count>
     SHOAL_LATER_AIRCRAFT_MODULES=$<TARGET_FILE_DIR:aircraft_picky>
@@ -53,6 +54,7 @@ shoal_kafka_test(cluster_year TIMEOUT 1800 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/t
 shoal_kafka_test(dead_letters TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_dead_letters.py)
 shoal_kafka_test(durable_kill TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_durable_kill.py)
 shoal_kafka_test(entity_life TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_entity_life.py)
+shoal_kafka_test(flows TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_flows.py)
 shoal_kafka_test(group_offsets TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_group_offsets.py)
 shoal_kafka_test(hot_loading TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_hot_loading.py)
 shoal_kafka_test(joined_year TIMEOUT 900 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_joined_year.py)

@@ -27,7 +27,7 @@ ORDERS = 20_000
 
 
 def lines(count):
-    return [(b"%d" % (number % 100), b"the " * WORDS_OF_LINE) for number in range(count)]
+    return [(None, b"the " * WORDS_OF_LINE, number % 4) for number in range(count)]
 
 
 def orders(count):
@@ -183,11 +183,11 @@ class Pipelines(HostCase):
         tables = self.example("word-count")
         del tables["sinks"]  # so that the word's emit fails
         host = self.host(tables).start_ready()
-        self.produce(self.topic("lines"), [(b"hamlet", b"be")])
+        self.produce(self.topic("lines"), [(None, b"be", 2)])
         (letter,) = self.wait_records(host, self.topic("lines.dead-letters"), 1)
         self.assertEqual((b"be", b'{"count":1}'), (letter.key, letter.value))
         names = ("entity-type", "message", "sender-type", "sender-id")
-        self.assertEqual([b"word", b"add", b"line", b"hamlet"], [letter.headers[f"shoal-{n}"] for n in names])
+        self.assertEqual([b"word", b"add", b"line", b"2"], [letter.headers[f"shoal-{n}"] for n in names])
         self.assertIn(b"counts", letter.headers["shoal-error"])
 
     def test_the_dead_letter_topic_of_a_type_is_created_with_its_first_letter(self):

@@ -64,6 +64,8 @@ DeadLetterRecord::DeadLetterRecord(const AskReply& reply, const Cause& cause)
     add_cause(cause);
   } else {
     add_record(*reply.record, to_view(reply.record->topic), cause);
+    if (reply.continuation.payload.size > 0)
+      add_header("shoal-continuation", to_view(reply.continuation.payload));
   }
   add_number("shoal-continuation-id", reply.continuation.id);
   add_number("shoal-reply-status", reply.reply.status);

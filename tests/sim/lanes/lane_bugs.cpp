@@ -21,6 +21,7 @@ const char* name_of(LaneBug bug) {
                                 "forgets_open_asks",
                                 "forgets_outcomes",
                                 "forgets_letter_bodies",
+                                "forgets_ask_order",
                                 "ends_before_checkpoint",
                                 "keeps_erased_states",
                                 "trusts_old_store"};

@@ -24,6 +24,7 @@ enum class LaneBug : std::uint8_t {
   forgets_open_asks,        // the asks in a log are not read
   forgets_outcomes,         // the outcomes of requests in a log are not read
   forgets_letter_bodies,    // a dead letter that is read from a log has no body
+  forgets_ask_order,        // an ordered ask that is read from a log becomes an ordinary one
   ends_before_checkpoint,   // a generation ends when no entity is on it any more
   keeps_erased_states,      // the state store ignores tombstones
   trusts_old_store,         // a state store that is older than the log is not emptied

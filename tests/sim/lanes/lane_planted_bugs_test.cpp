@@ -114,5 +114,9 @@ TEST(BugInLanePipelines, LettersWithoutBodiesAreCaught) {
   expect_caught_in_pipelines(LaneBug::forgets_letter_bodies, "dead letters");
 }
 
+TEST(BugInLanePipelines, AForgottenOrderOfAsksIsCaught) {
+  expect_caught_in_pipelines(LaneBug::forgets_ask_order, "ask order");
+}
+
 }  // namespace
 }  // namespace shoal::sim

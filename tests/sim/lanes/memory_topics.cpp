@@ -40,6 +40,7 @@ SunkRecord sunk_record_of(shoal_bytes key, shoal_bytes value, std::span<const sh
     if (name == "shoal-entity-type") record.entity = text + "/" + std::string(to_view(key));
     if (name == "shoal-sender-type") record.sender.insert(0, text + "/");
     if (name == "shoal-sender-id") record.sender += text;
+    if (name == "shoal-continuation") record.value = text;  // in place of the record that the ask has kept
   }
   return record;
 }

@@ -4,6 +4,7 @@
 #include <variant>
 
 #include "host/lanes/ledgers/source_positions.hpp"
+#include "host/lanes/messages/stored_message.hpp"
 #include "shoal/base/assert.hpp"
 #include "shoal/base/bytes.hpp"
 #include "tests/sim/lanes/lane_plan.hpp"
@@ -34,6 +35,18 @@ const Effects* effects_of(const RecordBody& body) {
   if (const auto* turn = std::get_if<TurnRecord>(&body)) return &turn->effects;
   if (const auto* states = std::get_if<States>(&body)) return &states->effects;
   return nullptr;
+}
+
+// Returns the content of an open ask without the fields that only an ordered ask has.
+std::string_view without_order(std::string_view content) {
+  FieldReader fields(content);
+  fields.text();
+  fields.number();
+  fields.text();
+  fields.number();
+  fields.number();
+  lanes::take_stored_ask(fields);
+  return content.substr(0, content.size() - fields.rest().size());
 }
 
 // For people.
@@ -247,6 +260,13 @@ std::string SpoiledLog::spoiled(std::string_view bytes) {
 void SpoiledLog::spoil(Effects& effects) {
   if (options_.bug == LaneBug::forgets_emits) effects.emits = {};
   if (options_.bug == LaneBug::forgets_open_asks) effects.asks = {};
+  if (options_.bug == LaneBug::forgets_ask_order) {
+    asks_.assign(effects.asks.begin(), effects.asks.end());
+    for (OpenAsk& ask : asks_) {
+      if (ask.number != 0) ask.content = without_order(ask.content);
+    }
+    effects.asks = asks_;
+  }
   if (options_.bug == LaneBug::forgets_outcomes) effects.answers = {};
   if (options_.bug == LaneBug::forgets_letter_bodies) {
     emits_.assign(effects.emits.begin(), effects.emits.end());

@@ -90,6 +90,7 @@ class SpoiledLog final : public journal::LaneLog, private journal::LogListener {
   journal::RecordDecoder decoder_;
   std::vector<journal::SourcePosition> positions_;
   std::vector<journal::Emit> emits_;
+  std::vector<journal::OpenAsk> asks_;
   std::vector<journal::SourceProgress> progress_;
   std::uint32_t lease_ms_ = 0;  // the host's own
   bool is_dead_ = false;

@@ -89,11 +89,13 @@ void PipelineMaker::add_ask(StepNumber asker, int stages_left) {
   Step& step = oracle_.step(asker);
   const StepNumber ask = draw({draw_entity(), Cause::ask, asker}, stages_left);
   draw_timeout(ask);
-  const StepNumber reply =
-      draw({.entity = step.entity, .cause = Cause::reply, .parent = asker, .ask = ask}, stages_left);
+  const auto parallelism = static_cast<std::uint32_t>(ask % 5 < 3 ? 1 + ask % 5 : 0);
+  const StepNumber reply = draw(
+      {.entity = step.entity, .cause = Cause::reply, .parent = asker, .ask = ask, .parallelism = parallelism},
+      stages_left);
   const Step& asked = oracle_.step(ask);
   step.body += " ask " + asked.entity + " " + std::to_string(asked.timeout_ms) + " (" + asked.body + ") (" +
-               oracle_.step(reply).body + ")";
+               oracle_.step(reply).body + ") " + std::to_string(parallelism);
 }
 
 // A reply by a token can be lost without notice, unless the ask is retried.

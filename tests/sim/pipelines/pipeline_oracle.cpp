@@ -19,6 +19,7 @@ constexpr const char* one_reply = "one reply";
 constexpr const char* one_effect = "one effect";
 constexpr const char* honest_status = "honest status";
 constexpr const char* dead_letters = "dead letters";
+constexpr const char* ask_order = "ask order";
 
 // Takes the next number off `text`, with all that stands before it. 0 where there is none.
 std::uint64_t take_number(std::string_view& text) {
@@ -131,6 +132,8 @@ void PipelineOracle::take_letter(const SunkRecord& letter) {
   const StepNumber number = value.starts_with("{\"token") ? 0 : take_number(value);
   if (number == 0) return options_.breach(dead_letters + (": one has no step: " + *letter.reason));
   const Step& step = at(number).step;
+  if (*letter.reason == "wrong record")
+    return breach(ask_order, number, "does not have the record of its ask");
   if (step.cause == Cause::reply && !step.is_durable() && *letter.reason == lanes::why_closing) {
     ++at(number).too_late;
     return;
@@ -302,13 +305,37 @@ void PipelineOracle::check_history(const std::string& entity, std::string_view h
     options_.breach(one_effect + (": " + entity) + " has emitted for a turn that it has lost");
 }
 
+// A failed `on_reply` is not in the history, so its ask does not count against the parallelism here.
+void PipelineOracle::check_ask_order(std::string_view history) const {
+  std::deque<StepNumber> open;
+  std::uint32_t parallelism = 0;
+  while (const StepNumber number = take_number(history)) {
+    const Step& step = at(number).step;
+    if (step.cause == Cause::record && !open.empty() && open.size() >= parallelism)
+      return breach(ask_order, number, "runs while " + std::to_string(open.size()) + " asks are open");
+    if (step.parallelism != 0) {
+      if (open.empty() || open.front() != number) return breach(ask_order, number, "runs out of order");
+      open.pop_front();
+    }
+    for (const StepNumber child : step.children) {
+      const Step& reply = at(child).step;
+      if (reply.parallelism == 0) continue;
+      parallelism = reply.parallelism;
+      if (reply.ending != Ending::fail) open.push_back(child);
+    }
+  }
+}
+
 void PipelineOracle::check(const std::map<std::string, std::string>& histories) const {
   for (StepNumber number = 1; number <= seen_.size(); ++number) {
     check_repeats(number);
     const Cause cause = at(number).step.cause;
     if (cause == Cause::ask || cause == Cause::request) check_outcomes(number);
   }
-  for (const auto& [entity, history] : histories) check_history(entity, history);
+  for (const auto& [entity, history] : histories) {
+    check_history(entity, history);
+    check_ask_order(history);
+  }
 }
 
 }  // namespace shoal::sim::pipelines

@@ -92,6 +92,7 @@ class PipelineOracle {
   void check_repeats(StepNumber number) const;
   void check_outcomes(StepNumber ask) const;
   void check_history(const std::string& entity, std::string_view history) const;
+  void check_ask_order(std::string_view history) const;
 
   Options options_;
   std::deque<Seen> seen_;

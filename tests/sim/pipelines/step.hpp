@@ -30,6 +30,7 @@ struct Step {
   bool wants_receipt = false;              // of a request: it is a tell
   StepNumber rival = 0;                    // of a request: an earlier one with the same key
   StepNumber ask = 0;                      // of a reply
+  std::uint32_t parallelism = 0;           // of a reply: its ask is ordered, unless this is 0
   std::int64_t timeout_ms = unlimited_ms;  // of an ask or a request
   std::vector<StepNumber> children{};      // a forward is the last
   std::string body{};

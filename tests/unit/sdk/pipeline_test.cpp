@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include <chrono>
+#include <cstddef>
 #include <string>
 #include <vector>
 
@@ -39,6 +40,8 @@ struct Client {
     const Do message{std::string(raw.data.substr(last + 1))};
     if (how == "tell") ctx.tell(to, "do", message);
     if (how == "ask" || how == "leave") ctx.ask(to, "do", message);
+    if (how == "ordered") ctx.ask(to, "do", message, {.parallelism = 2});
+    if (how == "unbounded") ctx.ask(to, "do", message, {.parallelism = 1'000'000});
     if (how == "leave") ctx.passivate();
     if (how == "probe") ctx.ask(to, "do", message, {.activation = shoal::Activation::only_if_active});
     if (how == "processed") ctx.tell(to, "do", message, {}, shoal::ReceiptOptions{});
@@ -49,7 +52,8 @@ struct Client {
   void on_reply(Context& ctx, const shoal::Reply& reply) {
     const bool has_body = reply.ok() && !reply.body().empty();
     const std::string outcome = has_body ? reply.as<Do>().what : std::string(to_string(reply.status()));
-    ctx.emit("out", ctx.id(), shoal::Raw{outcome});
+    const std::string offset = ctx.record() ? std::to_string(ctx.record()->offset()) + " " : "";
+    ctx.emit("out", ctx.id(), shoal::Raw{offset + outcome});
   }
 };
 
@@ -93,6 +97,28 @@ class PipelineTest : public testing::Test {
 
   Pipeline pipeline_;
 };
+
+TEST_F(PipelineTest, OrderedAsksHoldBackLaterRepliesAndRecords) {
+  EXPECT_THAT(outcomes(send("ordered server late")), IsEmpty());
+  EXPECT_TRUE(send("ordered server ping").steps.back().turn.waits);
+  const Trace third = send("ordered server ping");
+  ASSERT_EQ(third.steps.size(), 1U);
+  EXPECT_TRUE(third.steps[0].turn.waits);
+  EXPECT_THAT(outcomes(pipeline_.advance(5s)), ElementsAre("0 the deadline passed", "1 pong", "2 pong"));
+}
+
+TEST(OrderedAsks, OutliveTheirEntityInAKit) {
+  Kit kit("client");
+  const Ask first = kit.record("text", {.key = "c", .value = "ordered server a"}).asks.at(0);
+  const Ask second = kit.record("text", {.key = "c", .value = "ordered server b"}).asks.at(0);
+  EXPECT_EQ(first.parallelism, 2U);
+  kit.stop("c", shoal::StopReason::passivated);
+  EXPECT_TRUE(kit.answer(second, R"({"what":"b"})", shoal::json).waits);
+  const Turn turn = kit.answer(first, R"({"what":"a"})", shoal::json);
+  EXPECT_EQ(turn.emits.at(0).value, "0 a");
+  EXPECT_EQ(turn.caused.at(0).emits.at(0).value, "1 b");
+  EXPECT_THAT(kit.tell("c", "text", "unbounded server a").error, HasSubstr("at most 16384"));
+}
 
 TEST_F(PipelineTest, DeliversTellsAsksAndReplies) {
   const Trace told = send("tell server open");
@@ -210,6 +236,20 @@ TEST(Mistakes, AnUnlistedMemberFailsInTheTestkitAndWarnsInAHost) {
 TEST(Mistakes, ARawTypeThatTellsAStructIsPointedToSends) {
   EXPECT_THAT(Kit("plain", {.module = &careless_module}).tell("a", "text", "").error,
               HasSubstr(".sends(shoal::json)"));
+}
+
+TEST(Mistakes, AnOrderedAskOnAnOlderHostAsksForAnUpgrade) {
+  shoal_effects effects{};
+  effects.size = offsetof(shoal_effects, ordered_ask);
+  shoal_turn turn{};
+  turn.effects = &effects;
+  shoal::detail::TypeInfo type;
+  type.codec = &shoal::json;
+  type.hooks.on_reply = true;
+  EXPECT_THAT(error_of([&] {
+                Context(turn, type).ask({"server", "s"}, "do", Do{}, {.parallelism = 1});
+              }),
+              HasSubstr("upgrade the host"));
 }
 
 TEST(Mistakes, PersistWithoutEventsNamesTheKey) {

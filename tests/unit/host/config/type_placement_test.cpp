@@ -32,6 +32,16 @@ TEST(TypePlacement, WorkersImplyTheShardCountAndThePartitioner) {
   EXPECT_TRUE(settings_of(config, "c").local);
 }
 
+TEST(TypePlacement, AFlowLeavesItsShardCountToItsTopics) {
+  const auto loaded = load_placed_types(
+      "a.workers = 'partitions'\n[[sources]]\nname = 's'\ntopics = ['t']\ntype = 'a'\nmessage = 'm'");
+  ASSERT_TRUE(loaded) << loaded.error().message;
+  const EntityType& flow = settings_of(loaded.value().config, "a");
+  EXPECT_TRUE(flow.is_flow && flow.has_workers());
+  EXPECT_EQ(flow.shards, std::nullopt);
+  EXPECT_EQ(flow.partitioner, "worker");
+}
+
 TEST(TypePlacement, ContradictingKeysAreRefused) {
   const std::pair<std::string, std::string> cases[] = {
       {"a = {workers = 2, shards = 2}",
@@ -43,6 +53,9 @@ TEST(TypePlacement, ContradictingKeysAreRefused) {
       {"a = {workers = 2, on_memory_pressure = 'passivate'}", "types.a.on_memory_pressure conflicts"},
       {"a = {workers = 2, durability = 'state', remember_entities = true}", "remember_entities conflicts"},
       {"a.workers = 0", "types.a.workers"},
+      {"a.workers = 'partition'", "must be an integer or \"partitions\", not 'partition'"},
+      {"a.workers = 'partitions'", "but no source feeds the type: add [[sources]] with type = \"a\""},
+      {"a = {workers = 'partitions', shards = 2}", "types.a.shards conflicts with types.a.workers"},
       {"a.partitioner = 'worker'", "types.a.partitioner"},
       {"a.id_separator = 'seventeen-letters'", "at most 16 printable"},
       {"a = {workers = 2, strategy = 'with:b'}\nb.workers = 3", "a has 2 shards and b has 3"},

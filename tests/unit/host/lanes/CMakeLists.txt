@@ -36,6 +36,7 @@ shoal_test(unit_host_lanes LABEL unit PARTS 24
     entities/entity_table_test.cpp
     entities/entity_timers_test.cpp
     entities/inactive_states_test.cpp
+    entities/ordered_asks_test.cpp
     entities/own_turns_test.cpp
     entities/passivation_test.cpp
     entities/pool_turns_test.cpp
@@ -103,6 +104,7 @@ shoal_test(unit_host_lanes LABEL unit PARTS 24
     turns/dead_letter_record_test.cpp
     turns/durable_turn_test.cpp
     turns/placement_test.cpp
+    turns/stored_record_test.cpp
   THREADED
     close_shard_test.cpp
     durable_checkpoints_test.cpp
