@@ -2,13 +2,14 @@
 find_package(spdlog REQUIRED)
 find_package(nlohmann_json 3.11 REQUIRED)
 
-foreach(folder config process modules strategies kafka lanes management node sharding sources deployment
-               control)
+foreach(folder config process modules strategies kafka lanes transactions management node sharding sources
+               deployment control)
   add_subdirectory(${folder})
 endforeach()
 
 shoal_library(shoal_app SOURCES app.cpp
-              LINKS shoal_control shoal_management shoal_node shoal_sources shoal_strategies)
+              LINKS shoal_control shoal_management shoal_node shoal_sources shoal_strategies
+                    shoal_transactions)
 
 add_subdirectory(command)
 

@@ -54,6 +54,8 @@
 #include "host/sources/output_topics.hpp"
 #include "host/sources/source_controller.hpp"
 #include "host/strategies/strategy_pool.hpp"
+#include "host/transactions/transaction_client.hpp"
+#include "host/transactions/transaction_thread.hpp"
 #include "shoal/base/assert.hpp"
 
 namespace shoal::host {
@@ -96,6 +98,7 @@ class Host {
 
  private:
   Result<void> make_outputs();
+  void make_transactions();
   Result<void> make_lanes();
   Result<void> open_journal(const std::string& type, std::uint32_t shards);
   void make_watchdog();
@@ -161,6 +164,7 @@ class Host {
   std::optional<control::MemoryShedder> shedder_;
   std::unique_ptr<sources::SourceController> sources_;
   std::unique_ptr<kafka::Producer> producer_;
+  std::optional<transactions::TransactionThread> transactions_;  // for types with exactly-once output
   std::unique_ptr<node::ClusterNode> cluster_;  // null on a standalone host, and before the join
   steady_clock::time_point join_due_{};         // then it joins even if modules are still loading
   node::NodeLoad load_;
@@ -205,6 +209,7 @@ Result<void> Host::start() {
     producer_ = std::move(producer);
     SHOAL_TRYV(make_outputs());
   }
+  if (uses_transactions(config_)) make_transactions();
   if (config_.cluster.is_on()) sharding_ = std::make_unique<host_sharding::ShardingThread>();
   if (sharding_) strategies_.emplace(sharding_->waker());
   SHOAL_TRYV(make_lanes());
@@ -243,6 +248,29 @@ Result<void> Host::make_outputs() {
   return success();
 }
 
+void Host::make_transactions() {
+  transactions::TransactionClient::Options client{
+      config_.kafka, "shoal-" + config_.node.name + "-transactions", {}, config_.journal.log == "file"};
+  for (const std::string& topic : output_topics_.topics)
+    client.outputs.push_back({topic, output_topics_.dead_letters.contains(topic)});
+  transactions::TransactionThread::Options options;
+  options.make_client = [client] {
+    return [own = std::make_shared<transactions::TransactionClient>(client)](const auto& request) {
+      return own->execute(request);
+    };
+  };
+  transactions::TransactionProtocol::Options& protocol = options.protocol;
+  protocol.prefix = config_.journal.kafka_topic_prefix;
+  protocol.host = fmt::format("{}-{:016x}", config_.node.name, host_number_);
+  protocol.lane_count = config_.node.lanes;
+  protocol.interval_ns = config_.kafka.transaction_interval_ms * lanes::ns_per_ms;
+  // A lane keeps running turns while one half of its backlog is being committed.
+  protocol.transaction_bytes = std::min(protocol.transaction_bytes, budget_.uncommitted_bytes() / 2);
+  protocol.wake_lane = [this](LaneIndex lane) { lanes_->lane(lane).waker()(); };
+  protocol.warn = [](const std::string& text) { spdlog::warn("{}", text); };
+  transactions_.emplace(std::move(options));
+}
+
 Result<void> Host::make_lanes() {
   dead_letters_.emplace(config_.node.lanes);
   if (needs_journal(config_) && config_.journal.log == "kafka") {
@@ -269,6 +297,8 @@ Result<void> Host::make_lanes() {
     for (const config::Sink& sink : config_.sinks) options.sinks.push_back(sink.name);
     options.outputs = outputs_;
     options.producer = producer_.get();
+    if (transactions_) options.transactions = &*transactions_;
+    options.uncommitted_bytes_max = std::min(options.uncommitted_bytes_max, budget_.uncommitted_bytes());
     options.kafka = config_.kafka;
     options.random_seed = process::random_number();
     options.host_number = host_number_;
@@ -565,6 +595,7 @@ void Host::poll_parts() {
     if (type->watchdog) type->watchdog->check(steady_clock::now(), epoch_ms);
   }
   shedder_->poll(steady_clock::now());
+  if (transactions_) transactions_->check(steady_clock::now());
   if (peers_) peers_->poll();
   loading_->poll(steady_clock::now());
   crashes_->poll(*loading_, steady_clock::now());
@@ -747,6 +778,7 @@ int Host::end_parts(std::chrono::milliseconds timeout) {
   end("the management API", host_control_);
   end("the membership or transport thread", cluster_);
   end("the Kafka producer", producer_);
+  end("the transactional producer", transactions_);
   end("the Kafka client of the sources, or a module that stores offsets,", sources_);
   end("the coordinator's log", sharding_);
   end("a strategy process", strategies_);

@@ -31,6 +31,7 @@ enum class RecordKind : std::uint8_t {
   entity_started = 9,    // the entities are remembered from now on
   entity_stopped = 10,   // the entities are no longer remembered
   crashes = 11,          // turns that have crashed a host, or are suspected of it
+  producer = 12,         // the transactional producer that may send the shard's emits
 };
 
 struct Event {
@@ -200,9 +201,16 @@ struct Crashes {
   std::string_view trace;
 };
 
+// Names the Kafka producer that a new owner must fence before it sends emits exactly once.
+struct Producer {
+  std::string_view transactional_id;
+  // The last record whose emits that producer may have sent; 0 while its host owns the log.
+  Sequence mark_max;
+};
+
 // The order of the alternatives is that of RecordKind.
 using RecordBody = std::variant<TurnRecord, States, Snapshot, CheckpointBegin, CheckpointPart, CheckpointEnd,
-                                Renew, Closed, EntitiesStarted, EntitiesStopped, Crashes>;
+                                Renew, Closed, EntitiesStarted, EntitiesStopped, Crashes, Producer>;
 
 inline RecordKind kind_of(const RecordBody& body) { return static_cast<RecordKind>(body.index() + 1); }
 

@@ -176,6 +176,11 @@ class BodyWriter {
     put(record.trace);
   }
 
+  void put(const Producer& producer) {
+    put(producer.transactional_id);
+    sink_.put(producer.mark_max.value);
+  }
+
   void put(const CheckpointBegin&) {}
   void put(const Closed&) {}
 
@@ -465,6 +470,9 @@ bool RecordDecoder::read_body(std::string_view fields, RecordKind kind, RecordBo
       break;
     case RecordKind::crashes:
       body = Crashes{reader.text(), reader.text()};
+      break;
+    case RecordKind::producer:
+      body = Producer{reader.text(), Sequence(reader.number())};
       break;
   }
   return is_done(reader);

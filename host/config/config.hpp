@@ -48,8 +48,9 @@ struct Log {
 };
 
 struct Kafka {
-  std::string bootstrap_servers;              // empty if the host does not use Kafka
-  std::map<std::string, std::string> client;  // librdkafka's properties
+  std::string bootstrap_servers;                // empty if the host does not use Kafka
+  std::map<std::string, std::string> client;    // librdkafka's properties
+  std::uint32_t transaction_interval_ms = 100;  // for types with exactly-once output
 };
 
 struct Journal {
@@ -143,7 +144,8 @@ struct EntityType {
   std::string durability = "none";   // none, state or events
   // Whether to refuse or accept an existing journal that was written for different source topics.
   std::string renamed_topics = "refuse";
-  bool remember_entities = false;  // restart entities automatically, as in Akka
+  std::string outputs = "at_least_once";  // or exactly_once
+  bool remember_entities = false;         // restart entities automatically, as in Akka
   std::uint32_t remembered_start_rate = 10'000;
   std::string passivate_after = "never";  // "never", or the idle time before passivation
   std::optional<std::uint32_t> active_entities_max;

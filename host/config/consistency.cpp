@@ -67,6 +67,16 @@ void check_published(const Config& config, const EntityType& type, std::vector<P
   }
 }
 
+// Transactions deduplicate only the step from a shard's log to Kafka.
+void check_outputs(const Config& config, std::vector<Problem>& problems) {
+  for (const EntityType& type : config.types) {
+    if (type.outputs != "exactly_once" || type.durability != "none") continue;
+    problems.push_back({Origin{}, fmt::format("types.{0}.outputs = \"exactly_once\" requires a journal: set "
+                                              "types.{0}.durability to \"state\" or \"events\"",
+                                              type.name)});
+  }
+}
+
 void check_journal(const Config& config, std::vector<Problem>& problems) {
   if (config.journal.log == "kafka" && config.kafka.bootstrap_servers.empty()) {
     problems.push_back(
@@ -97,6 +107,7 @@ void check_consistency(const Config& config, const Places& places, std::vector<P
   check_replicas(config, problems);
   for (const EntityType& type : config.types) check_published(config, type, problems);
   check_journal(config, problems);
+  check_outputs(config, problems);
   check_strategies(config, problems);
   if (!config.kafka.bootstrap_servers.empty()) return;
   for (std::size_t i = 0; i < config.sources.size(); ++i) {

@@ -107,7 +107,14 @@ std::size_t MemoryBudget::append_bytes() const { return share(append_percent) / 
 std::size_t MemoryBudget::held_bytes() const { return share(held_percent) / config_.node.lanes; }
 std::size_t MemoryBudget::read_bytes() const { return share(read_percent) / config_.node.lanes; }
 std::size_t MemoryBudget::unwritten_bytes() const { return share(unwritten_percent) / config_.node.lanes; }
-std::size_t MemoryBudget::producer_bytes() const { return share(producer_percent); }
+
+// The ordinary producer leaves half of its share to transactions, if there are any.
+std::size_t MemoryBudget::producer_bytes() const {
+  return share(uses_transactions(config_) ? producer_percent / 2 : producer_percent);
+}
+
+// librdkafka has a second copy of the emits in the open transaction.
+std::size_t MemoryBudget::uncommitted_bytes() const { return producer_bytes() / 2 / config_.node.lanes; }
 
 std::size_t MemoryBudget::store_cache_bytes() const {
   const std::size_t configured = config_.journal.state_store_cache_mib * one_mib;

@@ -33,6 +33,8 @@ class MemoryBudget {
   std::size_t held_bytes() const;
   std::size_t read_bytes() const;
   std::size_t unwritten_bytes() const;
+  // For each lane: the outputs that wait for the commit of a Kafka transaction.
+  std::size_t uncommitted_bytes() const;
   // For the host: the queue of the sinks' producer, and the state store's cache.
   std::size_t producer_bytes() const;
   std::size_t store_cache_bytes() const;

@@ -65,4 +65,13 @@ bool needs_journal(const Config& config) {
   });
 }
 
+bool uses_transactions(const Config& config, const EntityType& type) {
+  return type.outputs == "exactly_once" && may_be_home(config, type) &&
+         !config.kafka.bootstrap_servers.empty();
+}
+
+bool uses_transactions(const Config& config) {
+  return std::ranges::any_of(config.types, [&](const auto& type) { return uses_transactions(config, type); });
+}
+
 }  // namespace shoal::config

@@ -30,6 +30,9 @@ bool has_durable_types(const Config& config);
 bool may_be_home(const Config& config, const EntityType& type);
 // Whether this host may run shards of any durable type.
 bool needs_journal(const Config& config);
+// Whether this host may run shards of the type, and sends their outputs in Kafka transactions.
+bool uses_transactions(const Config& config, const EntityType& type);
+bool uses_transactions(const Config& config);
 
 // Returns the cluster's settings with the defaults that depend on the types resolved.
 Cluster resolved_cluster(const Config& config);

@@ -51,7 +51,7 @@ class DemoFailed(Exception):
 def parse_arguments(arguments):
     parser = argparse.ArgumentParser(prog="./dev demo", description=__doc__.split("\n\n")[0])
     parser.add_argument(
-        "--kafka", metavar="HOST:PORT", help="use your own broker instead of the embedded one"
+        "--kafka", metavar="HOST:PORT", help="use your own broker, with exactly-once output"
     )
     parser.add_argument(
         "--records", type=int, default=JANUARY_RECORDS, help="rows to send (default: January)"
@@ -157,6 +157,8 @@ class Demo:
             "cluster.members_min=3",
             f"node.module_directories={json.dumps([os.path.dirname(self._replacement)])}",
             "sources.0.lost_journal=continue",  # that of the run before went with its directory
+            # The embedded Kafka has no real transactions.
+            f"types.aircraft.outputs={'exactly_once' if self._options.kafka else 'at_least_once'}",
             *self._options.set,
         ]
         command = [self._options.shoal, "run", "--config", self._options.config]

@@ -15,8 +15,10 @@ shoal_library(shoal_kafka
     partitioner_choice.cpp
     prefetch_limiter.cpp
     producer.cpp
+    producing.cpp
     topic_name.cpp
     topics.cpp
+    transactional_producer.cpp
   LINKS shoal_config shoal_journal_kafka Threads::Threads)
 target_link_libraries(shoal_kafka PRIVATE PkgConfig::RDKAFKA spdlog::spdlog)
 

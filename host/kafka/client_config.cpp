@@ -56,7 +56,7 @@ constexpr RefusedKey refused_keys[] = {
      "an out-of-range offset pauses the partition and is reported; set the source's `start` instead"},
     {"enable.partition.eof", "the host configures end-of-partition events itself"},
     {"allow.auto.create.topics", "the host decides which topics it may create"},
-    {"transactional.id", "the producer of a host is idempotent and not transactional"},
+    {"transactional.id", "the host chooses its own ids; set types.NAME.outputs = \"exactly_once\""},
     {"message.timeout.ms", loses_emits},
     {"delivery.timeout.ms", loses_emits},
     {"message.send.max.retries", loses_emits},

@@ -41,6 +41,7 @@ shoal_library(shoal_lanes
     run/rollout_run.cpp
     run/shard_waits.cpp
     run/slow_queue.cpp
+    run/transaction_events.cpp
     context/shard_table.cpp
     intake/source_reader.cpp
     send/store_backlog.cpp
@@ -63,6 +64,7 @@ shoal_library(shoal_lanes
     durable/shard_requests.cpp
     durable/shard_tells.cpp
     durable/state_recorder.cpp
+    durable/transactional_emits.cpp
     entities/blocking_pool.cpp
     entities/blocking_port.cpp
     entities/blocking_turn.cpp

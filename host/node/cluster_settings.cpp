@@ -27,6 +27,7 @@ cluster::Settings cluster_settings(const config::Config& config,
                               std::to_string(shards_without_source(config, type)));
       settings.emplace_back("types." + type + ".partitioner", of_type.partitioner);
       settings.emplace_back("types." + type + ".durability", durability_of(config, type));
+      settings.emplace_back("types." + type + ".outputs", of_type.outputs);
       settings.emplace_back(fmt::format("the module ABI of type {}", type),
                             modules::describe_abi(module.abi));
     }

@@ -14,6 +14,8 @@ inline std::string missing_acl(rd_kafka_resp_err_t code, std::string_view operat
   std::string acl;
   if (code == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED) acl = std::string(operation) + " --topic TOPIC";
   if (code == RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED) acl = "Read --group GROUP";
+  if (code == RD_KAFKA_RESP_ERR_TRANSACTIONAL_ID_AUTHORIZATION_FAILED)
+    acl = "Write --transactional-id PREFIX --resource-pattern-type prefixed";
   if (code == RD_KAFKA_RESP_ERR_CLUSTER_AUTHORIZATION_FAILED)
     acl = operation == "Create" ? "Create --cluster" : "IdempotentWrite --cluster";
   if (acl.empty()) return acl;

@@ -55,6 +55,7 @@ shoal_kafka_test(dead_letters TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/te
 shoal_kafka_test(durable_kill TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_durable_kill.py)
 shoal_kafka_test(entity_life TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_entity_life.py)
 shoal_kafka_test(flows TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_flows.py)
+shoal_kafka_test(exactly_once TIMEOUT 900 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_exactly_once.py)
 shoal_kafka_test(group_offsets TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_group_offsets.py)
 shoal_kafka_test(hot_loading TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_hot_loading.py)
 shoal_kafka_test(joined_year TIMEOUT 900 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_joined_year.py)

@@ -23,7 +23,9 @@ class Request(enum.IntEnum):
     METADATA = 3
     OFFSET_COMMIT = 8
     OFFSET_FETCH = 9
+    FIND_COORDINATOR = 10
     CREATE_TOPICS = 19
+    END_TXN = 26
     DESCRIBE_CONFIGS = 32
 
 

@@ -25,6 +25,7 @@ HOST_LAYERS = {
     "strategies": ("config", "management", "modules", "process"),
     "kafka": ("config", "management", "process"),
     "lanes": ("config", "kafka", "management", "modules", "process"),
+    "transactions": ("config", "kafka", "lanes"),
     "sources": ("config", "kafka", "lanes", "management", "modules", "process", "sharding"),
     "node": ("config", "management", "modules", "process"),
     "sharding": ("config", "lanes", "management", "modules", "node", "process", "strategies"),
@@ -41,6 +42,7 @@ HOST_LAYERS = {
         "sharding",
         "sources",
         "strategies",
+        "transactions",
     ),
     "command": (
         "",

@@ -25,6 +25,7 @@ PURE_FILES = (
     "tests/sim/bugs.*",
     "tests/sim/sessions/session_world.*",
     "host/process/log_line.*",
+    "host/transactions/transaction_protocol.*",
     "host/command/completion.*",
     "host/command/output/json_table.*",
     "host/command/output/top_view.*",

@@ -46,6 +46,8 @@ const char* name_of(journal::RecordKind kind) {
       return "entity_stopped";
     case journal::RecordKind::crashes:
       return "crashes";
+    case journal::RecordKind::producer:
+      return "producer";
   }
   return "unknown";
 }
@@ -197,6 +199,10 @@ struct AddBody {
   void operator()(const journal::Closed&) const {}
   void operator()(const journal::EntitiesStarted& started) const { add_entities(started.entities); }
   void operator()(const journal::EntitiesStopped& stopped) const { add_entities(stopped.entities); }
+  void operator()(const journal::Producer& producer) const {
+    object["transactional_id"] = management::percent_encode(producer.transactional_id);
+    if (producer.mark_max.value != 0) object["mark_max"] = producer.mark_max.value;
+  }
   void operator()(const journal::Crashes& record) const {
     lanes::CrashList crashes;
     crashes.merge_encoded(record.crashes);

@@ -73,6 +73,7 @@ Result<lanes::TypePolicy> read_policy(const config::EntityType& from, const modu
   SHOAL_TRYV(check_durable(policy.durability, type));
   policy.has_workers = from.has_workers();
   policy.is_flow = from.is_flow;
+  policy.is_exactly_once = from.outputs == "exactly_once";
   policy.is_local = from.local;
   policy.publish = from.publish;
   if (from.remember_entities) policy.remembered_starts_a_second = from.remembered_start_rate;

@@ -8,6 +8,7 @@
 #include "host/config/type_settings.hpp"
 #include "host/sharding/coordinator_log.hpp"
 #include "host/sources/output_topics.hpp"
+#include "host/transactions/transaction_protocol.hpp"
 #include "journal/kafka/kafka_admin.hpp"
 
 namespace shoal::control {
@@ -62,6 +63,19 @@ RequiredTopic partitioned_for(const config::Config& config, const std::string& t
   return topic;
 }
 
+void add_transactions(const config::Config& config, KafkaRequirements& all) {
+  if (!uses_transactions(config)) return;
+  const std::string& prefix = config.journal.kafka_topic_prefix;
+  merge_acl(all, {"transactional-id", transactions::transactional_id_prefix(prefix), "prefixed", {"Write"}});
+  merge_acl(all, {"group", transactions::mark_group_prefix(prefix), "prefixed", {"Read"}});
+  for (const config::EntityType& type : config.types) {
+    if (config.journal.log == "kafka" || !uses_transactions(config, type)) continue;
+    all.topics.push_back(
+        partitioned_for(config, type.name, {prefix + type.name, "marks of type " + type.name}));
+    merge_acl(all, {"topic", prefix + type.name, "literal", {"Read"}, {"Create"}});
+  }
+}
+
 }  // namespace
 
 std::vector<RequiredTopic> journal_topics(const config::Config& config) {
@@ -106,6 +120,7 @@ Result<KafkaRequirements> kafka_requirements(const config::Config& config) {
                     {"Read", "Write", "Delete", "DescribeConfigs"},
                     {"Create", "AlterConfigs"}});
   }
+  add_transactions(config, all);
   // The host's producer is idempotent, which Write on any topic also permits.
   const auto writes = [](const RequiredAcl& acl) { return acl.operations.contains("Write"); };
   if (!config.sources.empty() && std::ranges::none_of(all.acls, writes))

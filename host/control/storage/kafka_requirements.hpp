@@ -25,7 +25,7 @@ struct RequiredTopic {
 
 // The values are those of kafka-acls.sh.
 struct RequiredAcl {
-  std::string resource;  // topic, group or cluster
+  std::string resource;  // topic, group, transactional-id or cluster
   std::string name;
   std::string pattern_type = "literal";  // literal or prefixed
   std::set<std::string> operations{};

@@ -18,6 +18,7 @@
 #include "host/lanes/durable/held_outputs.hpp"
 #include "host/lanes/durable/log_reads.hpp"
 #include "host/lanes/durable/origins.hpp"
+#include "host/lanes/durable/transactional_emits.hpp"
 #include "host/lanes/messages/inbox.hpp"
 #include "host/lanes/telemetry/counters.hpp"
 #include "host/lanes/turns/catalogue.hpp"
@@ -81,6 +82,7 @@ struct LaneContext {
   LogReads log_reads;
   // The outputs that must not be sent until the changes that caused them are committed to the log.
   HeldOutputs held;
+  TransactionalEmits::Shared transactions{options.transactions, options.index, &output_names, &counters};
   // Collects what the current turn adds to its shard's log, such as events.
   DurableTurn durable_turn;
   // When the memory of erased entities is returned to the operating system, on the steady clock; 0 if never.

@@ -16,6 +16,7 @@
 #include "host/lanes/intake/source_reader.hpp"
 #include "host/lanes/messages/dead_letter_routes.hpp"
 #include "host/lanes/messages/hosts.hpp"
+#include "host/lanes/messages/transaction_port.hpp"
 #include "host/lanes/telemetry/dead_letter_log.hpp"
 #include "host/lanes/turns/crash_board.hpp"
 
@@ -58,6 +59,9 @@ struct LaneOptions {
   SinkNames sinks;                          // the sink names that modules emit to
   std::vector<Output> outputs;              // sinks, then dead-letter topics
   kafka::RecordSender* producer = nullptr;  // null without Kafka
+  TransactionPort* transactions = nullptr;  // null unless a type has exactly-once output, and Kafka is used
+  // The lane applies back-pressure when this much output waits for the commit of a Kafka transaction.
+  std::size_t uncommitted_bytes_max = 32 * 1024 * 1024;
   config::Kafka kafka;
   MakeReader make_reader;  // if empty, the lane creates a LaneConsumer from `kafka`
   std::size_t record_bytes_max = 1'000'000;

@@ -78,14 +78,16 @@ void Checkpoint::begin() {
   needs_.log.checkpoint_begins();
   begin_ = needs_.log.next();
   needs_.log.append_repeated(journal::CheckpointBegin{});
+  needs_.transactions.append_to_checkpoint();
+  newest_emits_ = needs_.emits.newest();
   if (needs_.remembered != nullptr) needs_.remembered->begin_walk();
   needs_.reminders.begin_walk();
   needs_.requests.window().begin_walk();
 }
 
 bool Checkpoint::try_end() {
-  if (!append_remembered() || !append_reminders() || !append_answers() ||
-      needs_.emits.awaits_reports_before(*begin_))
+  if (!append_remembered() || !append_reminders() || !append_answers()) return false;
+  if (needs_.emits.awaits_reports_before(*begin_) && !needs_.transactions.is_stalled_with(newest_emits_))
     return false;
   append_positions();
   append_emits();
@@ -164,8 +166,8 @@ void Checkpoint::append_positions() const {
   });
 }
 
-// Rejected emits from before the checkpoint, retained dead letters and all unacknowledged tells are
-// rewritten, since their records will be deleted.
+// Rejected or stalled emits from before the checkpoint, retained dead letters and all unacknowledged tells
+// are rewritten, since their records will be deleted.
 void Checkpoint::append_emits() const {
   const RefusedEmits::Emits& all = needs_.emits.refused().all();
   const auto end = all.lower_bound({*begin_, 0});
@@ -174,6 +176,8 @@ void Checkpoint::append_emits() const {
     header_count += refused->second.emit.record.headers.size();
   for (const auto& [id, letter] : needs_.emits.retained_letters())
     header_count += letter.record.headers.size();
+  const auto stalled = needs_.transactions.copy_before(*begin_);
+  for (const auto& [id, emit] : stalled) header_count += emit.record.headers.size();
   std::vector<journal::Header> headers;
   headers.reserve(header_count);  // keeps spans into it valid
   std::vector<journal::PendingEmit> emits;
@@ -181,6 +185,7 @@ void Checkpoint::append_emits() const {
     emits.push_back({refused->first, emit_of(refused->second.emit, headers)});
   for (const auto& [id, letter] : needs_.emits.retained_letters())
     emits.push_back({id, emit_of(letter, headers)});
+  for (const auto& [id, emit] : stalled) emits.push_back({id, emit_of(emit, headers)});
   needs_.tells.windows().for_each([&](const TellWindows::Window& window, std::size_t index) {
     const StoredTell tell = window.queue.at(index);
     emits.push_back({window.queue.emit_id(index), lanes::emit_of(window, tell, headers)});

@@ -17,6 +17,7 @@
 #include "host/lanes/durable/pending_emits.hpp"
 #include "host/lanes/durable/shard_requests.hpp"
 #include "host/lanes/durable/shard_tells.hpp"
+#include "host/lanes/durable/transactional_emits.hpp"
 #include "host/lanes/ledgers/remembered.hpp"
 #include "host/lanes/ledgers/reminders.hpp"
 #include "host/lanes/ledgers/source_positions.hpp"
@@ -34,6 +35,7 @@ class Checkpoint {
     const LogOwnership& ownership;
     SourcePositions& positions;
     const PendingEmits& emits;
+    const TransactionalEmits& transactions;
     ShardTells& tells;
     const OpenAsks& asks;
     ShardRequests& requests;
@@ -93,6 +95,7 @@ class Checkpoint {
   std::size_t interval_bytes_min_;
   std::size_t interval_bytes_;  // the next checkpoint is due when the log has grown by this much
   std::optional<journal::Sequence> begin_;
+  journal::Sequence newest_emits_;  // the last log record with emits before `begin_`
   // The size of the last complete checkpoint, and the sequence number of its last log record.
   std::size_t last_bytes_ = 0;
   std::uint64_t last_end_ = 0;

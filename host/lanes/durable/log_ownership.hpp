@@ -48,7 +48,8 @@ class LogOwnership {
   // Requires: the phase is `claiming`.
   void claimed(const journal::Claimed& outcome, std::int64_t now_ns);
   void replayed(journal::RecordKind kind) {
-    if (kind != journal::RecordKind::closed && kind != journal::RecordKind::crashes) was_empty_ = false;
+    using enum journal::RecordKind;
+    if (kind != closed && kind != crashes && kind != producer) was_empty_ = false;
   }
   // Requires: the phase is `recovering`.
   void recovered();

@@ -34,8 +34,9 @@ bool take_last(std::string_view& text, Number& number) {
   return true;
 }
 
-// Parses the id that the host has added as the last header.
-std::optional<journal::EmitId> id_of(const kafka::RecordCopy& record) {
+}  // namespace
+
+std::optional<journal::EmitId> emit_id_of(const kafka::RecordCopy& record) {
   if (record.headers.empty() || record.headers.back().first != emit_id_header) return std::nullopt;
   const std::optional<std::string>& value = record.headers.back().second;
   if (!value) return std::nullopt;
@@ -45,13 +46,12 @@ std::optional<journal::EmitId> id_of(const kafka::RecordCopy& record) {
   return id;
 }
 
-}  // namespace
-
 void PendingEmits::claimed(const journal::Claimed& outcome) {
   // Half of the journal's id suffices to make this name unique for any consumer.
   log_name_ = journal::hex(std::span(outcome.journal).first(outcome.journal.size() / 2)) + "/" +
               std::string(type_) + "/" + std::to_string(shard_.value);
   ledger_ = OffsetLedger(offset_of(outcome.next));
+  newest_ = {};
 }
 
 void PendingEmits::revoke() {
@@ -82,7 +82,7 @@ void PendingEmits::retain_refused(const kafka::DeliveryReport& report) {
   if ((ticket_low & sent_again) != 0) {
     return refused_.refused_again(lower_bits(ticket_low, emit_ticket_bits), report);
   }
-  const auto id = id_of(*report.record);
+  const auto id = emit_id_of(*report.record);
   SHOAL_ASSERT(id.has_value());
   const auto output = static_cast<OutputIndex>(output_of(report.tag));
   RefusedEmits::Refused emit{{(*outputs_)[output], *report.record}, output, report.reason};
@@ -97,7 +97,7 @@ void PendingEmits::retain_foreign(OutboxRecord record) {
       {std::move(sink), kafka::copy_of(record.key, record.value, record.headers, record.timestamp_ms)},
       std::nullopt,
       no_sink};
-  const auto id = id_of(emit.emit.record);
+  const auto id = emit_id_of(emit.emit.record);
   SHOAL_ASSERT(id.has_value());
   if (emit.emit.sink == dead_letters_prefix) {
     retain_letter(*id, std::move(emit.emit));
@@ -141,7 +141,7 @@ void PendingEmits::replay(const journal::EmitId& id, const journal::Emit& emit) 
     retained.record.headers.emplace_back(
         header.name, header.value ? std::optional<std::string>(*header.value) : std::nullopt);
   }
-  const journal::EmitId own_id = id_of(retained.record).value_or(id);
+  const journal::EmitId own_id = emit_id_of(retained.record).value_or(id);
   if (retained.sink == dead_letters_prefix) return retain_letter(own_id, std::move(retained));
   recovered_.try_emplace(own_id, RefusedEmits::Refused{std::move(retained), std::nullopt, no_sink});
 }
@@ -167,15 +167,13 @@ bool PendingEmits::resend(Outbox& outbox) {
   while (!recovered_.empty()) {
     const auto pending = recovered_.begin();
     auto& [id, emit] = *pending;
-    const auto sink = std::find(outputs_->begin(), outputs_->end(), emit.emit.sink);
-    if (sink == outputs_->end()) {
-      log_refusal(emit);
-      refused_.add(id, std::move(emit));
-      ledger_.acknowledge(next_resent_);
-    } else {
-      emit.output = static_cast<OutputIndex>(sink - outputs_->begin());
-      if (!emit.add_to(outbox, tag_of_emit(origin_, next_resent_.value))) return false;
+    if (!emit.output) {
+      const auto sink = std::find(outputs_->begin(), outputs_->end(), emit.emit.sink);
+      emit.output =
+          sink == outputs_->end() ? foreign_sink : static_cast<OutputIndex>(sink - outputs_->begin());
+      if (emit.output == foreign_sink) emit.emit.record.headers.emplace_back(emit.emit.sink, std::nullopt);
     }
+    if (!emit.add_to(outbox, tag_of_emit(origin_, next_resent_.value))) return false;
     const auto next = std::next(pending);
     if (next == recovered_.end() || next->first.sequence != id.sequence) ++next_resent_.value;
     recovered_.erase(pending);

@@ -21,6 +21,9 @@
 
 namespace shoal::lanes {
 
+// Parses the id that the host has added as the record's last header.
+std::optional<journal::EmitId> emit_id_of(const kafka::RecordCopy& record);
+
 class PendingEmits {
  public:
   // `outputs` has the names of the lane's output topics. `outputs` and `type` must outlive this object.
@@ -42,6 +45,14 @@ class PendingEmits {
   // Called when a log record with `count` emits has been appended.
   void add(journal::Sequence record, std::uint32_t count) {
     ledger_.add(offset_of(record), count, RecordEnd::done);
+    newest_ = record;
+  }
+  // The last log record with emits that was added.
+  journal::Sequence newest() const { return newest_; }
+  // Returns the log record of an unacknowledged emit. `ticket_low` is the ticket part of the emit's tag.
+  journal::Sequence record_of(std::uint64_t ticket_low) const {
+    const Offset offset = ledger_.offset(ledger_.ticket_of(ticket_low, emit_ticket_bits));
+    return journal::Sequence{static_cast<std::uint64_t>(offset.value)};
   }
   // Called when Kafka has acknowledged one emit. `ticket_low` is the ticket part of the report's tag.
   void acknowledged(std::uint64_t ticket_low);
@@ -74,7 +85,8 @@ class PendingEmits {
   void replay(const journal::EmitId& id, const journal::Emit& emit);
   void replay_done(const std::optional<journal::EmitId>& through);
   void recovered();
-  // Adds as many recovered emits to `outbox` as fit, and returns false if some are left.
+  // Adds as many recovered emits to `outbox` as fit, and returns false if some are left. An emit whose
+  // sink is not configured is added for `foreign_sink`.
   // Requires: the lease of the log's previous owner has expired.
   bool resend(Outbox& outbox);
 
@@ -92,8 +104,9 @@ class PendingEmits {
   std::string log_name_;
   std::uint64_t origin_ = 0;
   OffsetLedger ledger_{Offset{1}};  // here an offset is the sequence number of a log record
-  RefusedEmits::Emits recovered_;   // emits from recovery that have not been resent yet
-  Ticket next_resent_;              // the ticket of the first emit in `recovered_`
+  journal::Sequence newest_;
+  RefusedEmits::Emits recovered_;  // emits from recovery that have not been resent yet
+  Ticket next_resent_;             // the ticket of the first emit in `recovered_`
   RefusedEmits refused_;
   std::map<journal::EmitId, RetainedEmit> retained_letters_;
   std::size_t retained_letter_bytes_ = 0;

@@ -28,6 +28,7 @@ ShardJournal::ShardJournal(Options options)
       appender_(options_.log, {options_.type->number, options_.shard}, ownership_),
       positions_(ownership_),
       emits_(options_.type->name, options_.shard, options_.outputs),
+      transactions_(appender_, emits_, options_.transactions),
       tells_({options_.type->name, options_.type->number, options_.shard, options_.tell_times},
              positions_.logged()),
       requests_(options_.requests, journal::answer_bytes_max),
@@ -37,8 +38,8 @@ ShardJournal::ShardJournal(Options options)
       recorder_(make_recorder(options_, next_)),
       dead_letters_({options_.type->number, options_.dead_letter_routes, options_.turn, next_, positions_,
                      *recorder_, options_.takes_events, [this](const Turn& turn) { add_part(turn); }}),
-      checkpoint_({appender_, ownership_, positions_.logged(), emits_, tells_, asks_, requests_, reminders_,
-                   options_.remembers ? &remembered_.entities() : nullptr},
+      checkpoint_({appender_, ownership_, positions_.logged(), emits_, transactions_, tells_, asks_,
+                   requests_, reminders_, options_.remembers ? &remembered_.entities() : nullptr},
                   options_.checkpoint_bytes) {}
 
 void ShardJournal::claim() {
@@ -50,6 +51,7 @@ void ShardJournal::claim() {
 void ShardJournal::claimed(const journal::Claimed& outcome, std::int64_t now_ns) {
   ownership_.claimed(outcome, now_ns);
   emits_.claimed(outcome);
+  transactions_.claimed(outcome);
   asks_.claimed(outcome.next);
   checkpoint_.claimed(outcome);
   crashes_.claimed(outcome);
@@ -90,6 +92,7 @@ void ShardJournal::recovered() {
   tells_.windows().recovered();
   asks_.recovered();
   emits_.recovered();
+  transactions_.recovered();
 }
 
 void ShardJournal::revoke() {
@@ -100,6 +103,7 @@ void ShardJournal::revoke() {
 void ShardJournal::clear_parts() {
   positions_.clear();
   emits_.revoke();
+  transactions_.revoke();
   tells_.clear();
   asks_.clear();
   requests_.clear();
@@ -309,6 +313,10 @@ bool ShardJournal::renew(HeldOutputs::Part& part, std::int64_t now_ns) {
 
 void ShardJournal::append_unlogged(std::int64_t now_ns) {
   if (positions_.check_overdue(now_ns)) recorder_->append_staged();
+  // An idle shard must not depend on its mark, which Kafka deletes after some days.
+  const bool is_idle = std::exchange(appended_at_tick_, appended()) == appended();
+  if (is_idle && transactions_.is_on() && !emits_.is_done_noted())
+    appender_.append(journal::Renew{emits_.note_done()});
 }
 
 void ShardJournal::append_progress() {
@@ -321,6 +329,11 @@ void ShardJournal::append_progress() {
 void ShardJournal::append_snapshot(const journal::StoredState& state) {
   flush();
   appender_.append_repeated(journal::Snapshot{state, module_version_});
+}
+
+void ShardJournal::log_producer(std::string transactional_id) {
+  flush();
+  transactions_.log_producer(std::move(transactional_id));
 }
 
 void ShardJournal::flush() {

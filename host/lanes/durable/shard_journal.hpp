@@ -31,6 +31,7 @@
 #include "host/lanes/durable/shard_requests.hpp"
 #include "host/lanes/durable/shard_tells.hpp"
 #include "host/lanes/durable/state_recorder.hpp"
+#include "host/lanes/durable/transactional_emits.hpp"
 #include "host/lanes/ledgers/reminders.hpp"
 #include "host/lanes/replicas/change_feed.hpp"
 #include "host/lanes/turns/turn.hpp"
@@ -48,6 +49,7 @@ class ShardJournal {
   struct Options {
     std::shared_ptr<const modules::NamedType> type;
     ShardId shard;
+    TransactionalEmits::Shared* transactions = nullptr;  // null unless the type has exactly-once output
     bool takes_events = false;  // true for durability `events`, false for durability `state`
     bool remembers = false;     // the type uses "remember entities"
     std::string publish{};      // the sink for the type's changes; empty for none
@@ -84,6 +86,8 @@ class ShardJournal {
   const Positions& positions() const { return positions_; }
   PendingEmits& emits() { return emits_; }
   const PendingEmits& emits() const { return emits_; }
+  TransactionalEmits& transactions() { return transactions_; }
+  const TransactionalEmits& transactions() const { return transactions_; }
   Checkpoint& checkpoint() { return checkpoint_; }
   const Checkpoint& checkpoint() const { return checkpoint_; }
   DeadLetterEmits& dead_letters() { return dead_letters_; }
@@ -115,7 +119,7 @@ class ShardJournal {
   std::uint64_t needed() const { return next_.has_content() ? ownership_.next() : appended(); }
   // Whether Kafka has rejected so many outputs that the shard accepts no Kafka records and no reliable
   // (retransmitted) tells. Turns for other messages then may not emit.
-  bool holds() const { return emits_.refused().is_full(); }
+  bool holds() const { return emits_.refused().is_full() || transactions_.is_full(); }
   // Whether back-pressure makes incoming messages wait, except for reliable tells and replies. Once a message
   // waits, later messages wait behind it until `stop_deferring`.
   bool defers_messages() const { return is_deferring_ || tells_.windows().is_blocked(); }
@@ -140,6 +144,11 @@ class ShardJournal {
   void replay(const journal::CheckpointPart& part);
   // Called when all log records have been read.
   void recovered();
+  // Called when the log records up to and including `through` are committed.
+  void committed(journal::Sequence through) {
+    ownership_.count_through(through);
+    transactions_.log_committed(through);
+  }
 
   // --- Losing the log
   // Called when the log has another owner, or has failed. No more outputs are released, and all components
@@ -207,11 +216,13 @@ class ShardJournal {
   // part is waiting for something other than the lease.
   bool renew(HeldOutputs::Part& part, std::int64_t now_ns);
   // Logs the offsets of Kafka records that changed nothing, if these offsets have waited too long for a log
-  // record. Call it at each tick, when nothing is staged.
+  // record, and likewise which emits are done. Call it at each tick, when nothing is staged.
   void append_unlogged(std::int64_t now_ns);
   // Appends whatever the turns so far have left unlogged, so that the next owner does not repeat them.
   void append_progress();
   void append_snapshot(const journal::StoredState& state);
+  // Appends the id of the transactional producer that is about to send the shard's emits.
+  void log_producer(std::string transactional_id);
 
  private:
   void flush();
@@ -230,6 +241,8 @@ class ShardJournal {
   LogAppender appender_;
   Positions positions_;
   PendingEmits emits_;
+  TransactionalEmits transactions_;
+  std::uint64_t appended_at_tick_ = 0;
   ShardTells tells_;
   OpenAsks asks_;
   ShardRequests requests_;

@@ -42,6 +42,8 @@ void Recovery::replay(Turn& turn, const journal::Record& record, std::string_vie
     journal.replay(*part);
   } else if (const auto* renew = std::get_if<journal::Renew>(&record.body)) {
     journal.emits().replay_done(renew->emits_done);
+  } else if (const auto* producer = std::get_if<journal::Producer>(&record.body)) {
+    journal.transactions().replay(*producer);
   }
 }
 

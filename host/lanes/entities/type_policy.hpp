@@ -34,6 +34,8 @@ using EntityIds = std::set<std::string, std::less<>>;
 // The policy is read-only after the type is opened.
 struct TypePolicy {
   Durability durability = Durability::none;
+  // Emits and dead letters are sent in Kafka transactions. Requires a durable type.
+  bool is_exactly_once = false;
   // Each shard has one entity, which always runs (see Worker).
   bool has_workers = false;
   // There is one worker per partition. After a failed turn, it continues without a back-off.

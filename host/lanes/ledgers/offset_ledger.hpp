@@ -56,6 +56,8 @@ class OffsetLedger {
 
   // Returns the record's outcome. Requires: the record is in flight.
   RecordEnd end(Ticket ticket) const;
+  // Requires: the record is in flight.
+  Offset offset(Ticket ticket) const { return Offset{at(ticket).offset}; }
 
   // One past the highest offset of the contiguous prefix of finished records.
   Offset committable() const { return committable_; }

@@ -54,16 +54,15 @@ bool Outbox::add(const OutboxRecord& record) {
   return true;
 }
 
-OutboxRecord Outbox::record_at(std::size_t at) {
+OutboxRecord Outbox::record_at(std::size_t at, std::vector<shoal_header>& headers) const {
   SHOAL_ASSERT(at < records_.size());
   const Stored& stored = records_[at];
-  front_headers_.clear();
+  headers.clear();
   for (std::size_t i = 0; i < stored.header_count; ++i) {
     const StoredHeader& header = headers_[stored.first_header + i];
-    front_headers_.push_back({view(header.name), view(header.value)});
+    headers.push_back({view(header.name), view(header.value)});
   }
-  return {stored.output,      stored.tag,     view(stored.key),
-          view(stored.value), front_headers_, stored.timestamp_ms};
+  return {stored.output, stored.tag, view(stored.key), view(stored.value), headers, stored.timestamp_ms};
 }
 
 void Outbox::pop() {

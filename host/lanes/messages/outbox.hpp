@@ -68,6 +68,11 @@ class Outbox {
     for (std::size_t at = from.records; at < from.records + count; ++at) visit(record_at(at));
   }
 
+  // Returns the record with this index, whose headers are stored in `headers`. Several threads may read an
+  // outbox that no longer changes.
+  OutboxRecord record_at(std::size_t at, std::vector<shoal_header>& headers) const;
+  OutputIndex output_at(std::size_t at) const { return records_[at].output; }
+
   std::size_t records_since(const Mark& mark) const { return records_.size() - mark.records; }
   std::size_t bytes() const { return bytes_.size(); }
   bool empty() const { return next_ == records_.size(); }
@@ -100,7 +105,7 @@ class Outbox {
     Range value;
   };
 
-  OutboxRecord record_at(std::size_t at);
+  OutboxRecord record_at(std::size_t at) { return record_at(at, front_headers_); }
   Range store(shoal_bytes bytes);
   shoal_bytes view(Range range) const;
 

@@ -8,6 +8,7 @@
 #include "host/lanes/ledgers/backoff.hpp"
 #include "host/lanes/run/crash_run.hpp"
 #include "host/lanes/run/lane_checkpoints.hpp"
+#include "host/lanes/run/transaction_events.hpp"
 #include "host/lanes/turns/dead_letter_record.hpp"
 #include "shoal/base/assert.hpp"
 
@@ -20,6 +21,8 @@ constexpr std::chrono::nanoseconds deferred_record_time{500};
 constexpr std::int64_t replay_slice_ns_max = 3'000'000;
 constexpr Backoff claim_pauses{1'000, 60'000};
 constexpr auto last_count_timeout = std::chrono::seconds(12);
+// At shutdown there may be no next owner to send the last emits, and a first transaction can take seconds.
+constexpr auto last_transaction_timeout = std::chrono::seconds(8);
 
 void warn_of_newer_states(const Shard& shard) {
   const modules::EntityType& type = shard.generations().with_newest_state();
@@ -41,6 +44,8 @@ void DurableShards::add(const LaneType& type, ShardId shard, const std::optional
   ShardJournal::Options options;
   options.type = type.name;
   options.shard = shard;
+  if (plan.policy.is_exactly_once && ctx_.options.transactions != nullptr)
+    options.transactions = &ctx_.transactions;
   options.decision = decision;
   options.remembers = plan.policy.remembers();
   options.publish = plan.policy.publish;
@@ -102,6 +107,7 @@ bool DurableShards::poll() {
   replay();
   if (ctx_.log->poll(*this)) came = true;
   if (ctx_.store != nullptr && ctx_.store->poll(*this)) came = true;
+  if (handle_transaction_events(ctx_)) came = true;
   if (open_due(now_ns)) came = true;
   if (std::exchange(has_crash_notes_, false)) commit_checkpoints(ctx_);
   if (came) outflow_.release();
@@ -263,6 +269,10 @@ void DurableShards::open(Shard& shard) {
   }
   shard.journal()->recovered();
   shard.recover_ordered_asks();
+  if (TransactionalEmits& transactions = shard.journal()->transactions(); transactions.is_on()) {
+    transactions.open(shard.type().name, ctx_.shards.find(shard.type_number())->plan.placement->shard_count(),
+                      shard.journal()->ownership());
+  }
   open_crash_log(ctx_, shard);
   if (shard.journal()->log_ownership().has_uncommitted()) has_crash_notes_ = true;
   warn_of_newer_states(shard);
@@ -282,7 +292,7 @@ void DurableShards::open(Shard& shard) {
 
 void DurableShards::committed(const journal::Committed& outcome) {
   Shard& shard = ctx_.shards.at(outcome.shard);
-  shard.journal()->log_ownership().count_through(outcome.through);
+  shard.journal()->committed(outcome.through);
   report_state_version(shard);
 }
 
@@ -405,6 +415,7 @@ void DurableShards::stop_opening() {
 void DurableShards::begin_close(Shard& shard) {
   if (!shard.is_open()) show_closed(shard, -1);
   ctx_.shards.durable(shard).is_closing = true;
+  shard.journal()->transactions().expedite();
   std::erase(ctx_.shared_state.lists[ShardList::to_claim], &shard);
   messages_.take_up_waiting(shard);
 }
@@ -440,7 +451,7 @@ void DurableShards::shard_closed(journal::LogShard shard) {
 void DurableShards::close_logs(const std::function<void()>& wait) {
   if (ctx_.log == nullptr) return;
   const auto until = ctx_.options.clock.now() + last_count_timeout;
-  const auto reports_until = ctx_.options.clock.now() + last_reports_timeout;
+  const auto began = until - last_count_timeout;
   for (Shard* shard : ctx_.shared_state.lists.take(ShardList::leaving))
     shard->journal()->log_ownership().closed();  // without a `closed` record
   outflow_.batches().submit();
@@ -453,12 +464,19 @@ void DurableShards::close_logs(const std::function<void()>& wait) {
   while (ctx_.options.clock.now() < until && !(ctx_.held.empty() && all_closed())) {
     outflow_.outputs().take_reports();
     bool goes_on = ctx_.log->poll(*this);
+    goes_on |= handle_transaction_events(ctx_);
     outflow_.batches().release_committed();
     if (ctx_.held.empty()) {
-      const bool waits = ctx_.options.clock.now() < reports_until;
+      const auto waited = ctx_.options.clock.now() - began;
       for (const auto& [key, durable] : ctx_.shards.durable()) {
         const Shard* shard = durable.shard;
-        if (!shard->is_open() || (waits && shard->journal()->emits().awaits_reports())) continue;
+        if (!shard->is_open()) continue;
+        TransactionalEmits& transactions = shard->journal()->transactions();
+        transactions.expedite();
+        const bool is_committing = transactions.is_on() && transactions.stall().empty();
+        if (waited < (is_committing ? last_transaction_timeout : last_reports_timeout) &&
+            shard->journal()->emits().awaits_reports())
+          continue;
         shard->journal()->close(ctx_.steady_ns());
         goes_on = true;
       }

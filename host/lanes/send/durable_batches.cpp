@@ -115,7 +115,9 @@ bool DurableBatches::release(Batch& batch) {
     if (RemoteRouter* remote = messages_.remote())
       remote->count_in_doubt(tells, "were handled or sent by a shard that then lost its log");
   }
+  if (ctx_.transactions.backlog_bytes >= ctx_.options.uncommitted_bytes_max) return false;
   if (!outputs_.send(batch.outputs.records)) return false;
+  for (const HeldOutputs::Part& part : batch.parts) part.journal->transactions().submit();
   messages_.send(batch.outputs.outgoing);
   for (const HeldOutputs::Records& records : batch.records) finish(records);
   return true;
@@ -157,9 +159,19 @@ bool DurableBatches::resend() {
     if (!outputs_.send(resent_)) return false;
     std::erase_if(ctx_.shared_state.lists[ShardList::resending], [this](const Shard* shard) {
       ShardJournal& journal = *shard->journal();
-      return !shard->is_open() || (journal.may_reply(now_.steady_ns) && journal.emits().resend(resent_));
+      return !shard->is_open() || (journal.may_reply(now_.steady_ns) && resend(journal));
     });
   } while (!resent_.empty());
+  return true;
+}
+
+// The emits of a log record must be submitted for a transaction together, so none may be left in `resent_`.
+bool DurableBatches::resend(ShardJournal& journal) {
+  if (!journal.transactions().is_on()) return journal.emits().resend(resent_);
+  Outbox recovered(SIZE_MAX);
+  journal.emits().resend(recovered);
+  outputs_.send(recovered);
+  journal.transactions().submit();
   return true;
 }
 

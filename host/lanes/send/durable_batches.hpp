@@ -41,6 +41,7 @@ class DurableBatches {
   void acknowledge_tells();
   void serve_states();
   bool resend();
+  bool resend(ShardJournal& journal);
 
   LaneContext& ctx_;
   OutputSender& outputs_;

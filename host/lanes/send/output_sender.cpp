@@ -27,6 +27,21 @@ void wait_for_sink(const Origin& origin, OutboxRecord record) {
                   to_view(record.take_foreign_sink())));
 }
 
+// Returns false unless the record is an emit of a shard with exactly-once output.
+bool stage_for_transaction(const Origin& origin, const OutboxRecord& record) {
+  if (origin.shard == nullptr || !origin.shard->journal()->transactions().is_on()) return false;
+  origin.shard->journal()->transactions().stage(record);
+  return true;
+}
+
+std::string describe_stall(const Shard& shard) {
+  const ShardJournal& journal = *shard.journal();
+  return fmt::format("the outputs of type {} shard {} wait in its log and are retried automatically{}: {}",
+                     shard.type().name, shard.id().value,
+                     journal.holds() ? ", and the shard reads no records" : "",
+                     journal.transactions().stall());
+}
+
 }  // namespace
 
 OutputSender::OutputSender(LaneContext& ctx) : ctx_(ctx), reports_(reports_at_once) {}
@@ -34,6 +49,10 @@ OutputSender::OutputSender(LaneContext& ctx) : ctx_(ctx), reports_(reports_at_on
 bool OutputSender::send(Outbox& outbox) {
   while (!outbox.empty()) {
     const OutboxRecord record = outbox.front();
+    if (ctx_.options.transactions != nullptr && stage_for_transaction(ctx_.origin_of(record.tag), record)) {
+      outbox.pop();
+      continue;
+    }
     if (record.output == foreign_sink) {
       wait_for_sink(ctx_.origin_of(record.tag), record);
       outbox.pop();
@@ -134,11 +153,12 @@ void OutputSender::retry_refused() {
   for (const auto& [key, durable] : ctx_.shards.durable()) {
     const Shard* shard = durable.shard;
     ShardJournal& journal = *shard->journal();
-    if (!shard->is_open() || journal.emits().refused().all().empty()) continue;
-    if (!ctx_.is_draining()) journal.emits().send_refused(ctx_.outbox(), ctx_.steady_ns());
-    if (journal.emits().refused().stuck() == nullptr) continue;
+    const bool is_stalled = !journal.transactions().stall().empty();
+    if (!shard->is_open() || (!is_stalled && journal.emits().refused().all().empty())) continue;
+    if (!is_stalled && !ctx_.is_draining()) journal.emits().send_refused(ctx_.outbox(), ctx_.steady_ns());
+    if (!is_stalled && journal.emits().refused().stuck() == nullptr) continue;
     if (shown.empty()) {
-      shown = describe_refused(*shard);
+      shown = is_stalled ? describe_stall(*shard) : describe_refused(*shard);
     } else {
       ++others;
     }

@@ -21,7 +21,7 @@ class OutputSender {
   explicit OutputSender(LaneContext& ctx);
 
   // Passes the outbox's records to the producer. Returns true when the outbox is empty, and false while the
-  // producer is full.
+  // producer is full. Exactly-once emits are only staged in their shards' TransactionalEmits.
   bool send(Outbox& outbox);
   // Processes a bounded number of delivery reports from the lane's inbox. Returns false if there was no
   // report.

@@ -31,6 +31,7 @@ FLIGHTS = ROOT / "tests" / "data" / "flights-2013.csv.gz"
 MARK = "SHOAL_DEMO_TEST_MARK"
 JANUARY = 27_004
 TOPICS = ["--topic", "flights:8", "--topic", "alerts:8", "--topic", "flights.dead-letters:8"]
+TOPICS += ["--topic", "shoal-journal-aircraft:8"]  # the mock would create it with too few partitions
 
 
 def flights(records):

@@ -4,8 +4,9 @@ shoal_test(sim_lanes LABEL sim TIMEOUT 300 COMPUTES
                    lane_world.cpp lane_world_erasures.cpp lane_world_pipelines.cpp lane_world_quiet.cpp
                    lane_world_replacements.cpp
                    lane_world_test.cpp machine_states.cpp memory_topics.cpp
+                   memory_transaction_client.cpp memory_transactions.cpp
                    crashes/crash_world.cpp crashes/crash_world_test.cpp
                    moves/moves_test.cpp moves/moves_world.cpp
                    spoiled_log.cpp
            ONCE lane_planted_bugs_test.cpp moves/moves_planted_bugs_test.cpp
-           LINKS shoal_journal_sim shoal_lanes shoal_module_fixtures shoal_pipelines_sim)
+           LINKS shoal_journal_sim shoal_lanes shoal_module_fixtures shoal_pipelines_sim shoal_transactions)

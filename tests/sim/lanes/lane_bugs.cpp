@@ -24,7 +24,12 @@ const char* name_of(LaneBug bug) {
                                 "forgets_ask_order",
                                 "ends_before_checkpoint",
                                 "keeps_erased_states",
-                                "trusts_old_store"};
+                                "trusts_old_store",
+                                "skips_fence",
+                                "reads_mark_before_fence",
+                                "splits_turns",
+                                "forgets_producer_id",
+                                "takes_foreign_marks"};
   return names[static_cast<std::size_t>(bug)];
 }
 

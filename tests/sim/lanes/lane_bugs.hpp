@@ -28,6 +28,11 @@ enum class LaneBug : std::uint8_t {
   ends_before_checkpoint,   // a generation ends when no entity is on it any more
   keeps_erased_states,      // the state store ignores tombstones
   trusts_old_store,         // a state store that is older than the log is not emptied
+  skips_fence,              // the former owner's transactional producer is not fenced
+  reads_mark_before_fence,  // a shard's mark is read while that producer can still commit
+  splits_turns,             // a transaction is committed between two emits of a turn
+  forgets_producer_id,      // a checkpoint loses the transactional id
+  takes_foreign_marks,      // the marks of another journal are used
 };
 
 inline constexpr std::array all_lane_bugs = {

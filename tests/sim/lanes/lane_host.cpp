@@ -160,6 +160,13 @@ void LaneWorld::Host::make_lane() {
   options.sinks = {"out"};
   options.outputs = {{"out", {}}, {"dead-letters", {}}};
   options.producer = &sender_;
+  if (world_.plan_.is_exactly_once) {
+    transactions_.emplace(MemoryTransactionClient::Options{
+        &world_.transactions_, &world_.chance_, std::to_string(number_), world_.plan_.bug,
+        [this](const std::string& what) { world_.trace(number_, what); }});
+    options.transactions = &transactions_->port();
+    options.uncommitted_bytes_max = 4'000;
+  }
   options.make_reader = [this](const lanes::SourcePlan&) -> Result<std::unique_ptr<kafka::PartitionReader>> {
     return std::unique_ptr<kafka::PartitionReader>(
         std::make_unique<MemoryReader>(world_.topics_, world_.chance_));
@@ -199,6 +206,7 @@ void LaneWorld::Host::open_types() {
     plan.rollout = rollouts_.emplace_back(std::make_shared<lanes::TypeRollout>(1));
     const bool is_durable = type < lane_types.size();
     if (is_durable) plan.policy.durability = type == 0 ? lanes::Durability::events : lanes::Durability::state;
+    plan.policy.is_exactly_once = is_durable && world_.plan_.is_exactly_once;
     plan.policy.requests.window_ms = pipelines::unlimited_ms;
     if (const std::int64_t idle_ms = world_.plan_.passivate_after_ms; idle_ms > 0)
       plan.policy.passivate_after = std::chrono::milliseconds(idle_ms);
@@ -298,6 +306,18 @@ bool LaneWorld::Host::has_refused() const {
       [](const lanes::ShardJournal& journal) { return !journal.emits().refused().all().empty(); });
 }
 
+void LaneWorld::Host::run_transactions() {
+  using Faults = MemoryTransactionClient::Faults;
+  if (!has_lane() || (is_lane_paused() && is_log_paused())) return;
+  transactions_->go_on(world_.now_ns_, world_.is_quiet_ ? Faults::off : Faults::on);
+}
+
+bool LaneWorld::Host::awaits_transaction() const {
+  return is_any_journal([](const lanes::ShardJournal& journal) {
+    return journal.transactions().is_on() && journal.emits().awaits_reports();
+  });
+}
+
 void LaneWorld::Host::drain() {
   world_.trace(number_, "drains");
   is_draining_ = true;
@@ -310,6 +330,7 @@ void LaneWorld::Host::kill() {
   is_dead_ = true;
   if (world_.pipelines_) world_.pipelines_->oracle().host_crashed();
   sender_.die();
+  if (transactions_) transactions_->die();
   if (log_ != nullptr) log_->die();
   world_.disk_->kill(number_);
   if (has_log()) log_fiber_.resume();

@@ -23,6 +23,7 @@
 #include "tests/sim/journal/memory_disk.hpp"
 #include "tests/sim/lanes/lane_world.hpp"
 #include "tests/sim/lanes/memory_topics.hpp"
+#include "tests/sim/lanes/memory_transaction_client.hpp"
 #include "tests/sim/lanes/spoiled_log.hpp"
 
 namespace shoal::sim {
@@ -69,6 +70,10 @@ class LaneWorld::Host {
   void erase(std::uint32_t type, const std::string& id, lanes::OnErased done);
   bool put(lanes::Message& message, std::int64_t timeout_ms);
   MemorySender& sender() { return sender_; }
+  // Requires: the run has exactly-once output.
+  void run_transactions();
+  // Whether any shard has emits that are not committed in Kafka.
+  bool awaits_transaction() const;
   // Between entities, that nobody had acknowledged at the lane's last tick.
   bool has_tells() const { return lane_->counters().waiting.tells > 0; }
   // Of any shard, by its unacknowledged tells.
@@ -117,6 +122,7 @@ class LaneWorld::Host {
       away_;  // that close, or have
   std::unique_ptr<journal::Storage> disk_;
   MemorySender sender_;
+  std::optional<MemoryTransactionClient> transactions_;
   std::unique_ptr<SpoiledLog> opened_;
   SpoiledLog* log_ = nullptr;                                  // the lane's
   journal::StoreQueue* store_ = nullptr;                       // the lane's; null: there is none

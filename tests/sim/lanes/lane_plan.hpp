@@ -61,6 +61,7 @@ struct LanePlan {
   std::int64_t passivate_after_ms = 0;  // 0: entities stay in memory
   bool has_store = false;               // states of those that leave it are in a state store
   bool has_erasures = false;            // further entities are erased and created again
+  bool is_exactly_once = false;         // emits and dead letters are sent in transactions
   bool replaces_module = false;
   tests::BuildBug build_bug = tests::BuildBug::none;
   LaneBug bug = LaneBug::none;

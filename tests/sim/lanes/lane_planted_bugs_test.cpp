@@ -70,6 +70,37 @@ void expect_resurrection(LaneBug bug) {
   FAIL() << name_of(bug) << " was not caught";
 }
 
+void expect_caught_in_transactions(LaneBug bug, std::string_view breach) {
+  for (std::uint64_t seed = 1; seed <= lane_seeds_of_a_bug; ++seed) {
+    const LaneRun run = run_lane_transactions(seed, bug);
+    if (run.breaches.empty() || !run.breaches.front().starts_with(breach)) continue;
+    std::cout << "caught by seed " << seed << ": " << run.breaches.front() << "\n";
+    const LaneRun without_bug = run_lane_transactions(seed, LaneBug::none);
+    EXPECT_TRUE(without_bug.breaches.empty()) << "it is not the bug: " << without_bug.breaches.front();
+    return;
+  }
+  FAIL() << name_of(bug) << " was not caught";
+}
+
+TEST(BugInTransactions, AMissingFenceIsCaught) {
+  expect_caught_in_transactions(LaneBug::skips_fence, "repeated");
+}
+
+TEST(BugInTransactions, AMarkThatIsReadBeforeTheFenceIsCaught) {
+  expect_caught_in_transactions(LaneBug::reads_mark_before_fence, "repeated");
+}
+
+TEST(BugInTransactions, ASplitTurnIsCaught) { expect_caught_in_transactions(LaneBug::splits_turns, "split"); }
+
+TEST(BugInTransactions, AnIdThatACheckpointForgetsIsCaught) {
+  expect_caught_in_transactions(LaneBug::forgets_producer_id, "repeated");
+}
+
+// Such a mark is beyond the log's end, so the outputs never leave.
+TEST(BugInTransactions, TheMarkOfAnotherJournalIsCaught) {
+  expect_caught_in_transactions(LaneBug::takes_foreign_marks, "in quiet it does not come to that");
+}
+
 TEST(BugInErasures, AnErasedEntityBackFromTheStateStoreIsCaught) {
   expect_resurrection(LaneBug::keeps_erased_states);
 }

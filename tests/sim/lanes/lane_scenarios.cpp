@@ -203,6 +203,17 @@ LaneRun run_lane_erasures(std::uint64_t seed, LaneBug bug, std::ostream* trace) 
   return run(plan, seed);
 }
 
+LaneRun run_lane_transactions(std::uint64_t seed, LaneBug bug, std::ostream* trace) {
+  LanePlan plan = plan_of(seed, LaneBug::none);
+  plan.is_exactly_once = true;
+  plan.closes_shards = seed % 5 == 1;
+  plan.has_refusals = seed % 7 == 3;
+  plan.has_dead_letters = seed % 7 == 4 && !plan.remakes_topics;
+  plan.bug = bug;
+  plan.trace = trace;
+  return run(plan, seed);
+}
+
 LaneRun run_lane_pipelines(std::uint64_t seed, LaneBug bug, std::ostream* trace) {
   LanePlan plan = plan_of_pipelines(seed, trace);
   plan.bug = bug;

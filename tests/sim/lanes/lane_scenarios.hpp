@@ -24,6 +24,8 @@ LaneRun run_lanes_without_bug(std::uint64_t seed, LaneBug bug);
 LaneRun run_lanes_that_close(std::uint64_t seed, std::ostream* trace = nullptr);
 // Further entities are erased and created again meanwhile.
 LaneRun run_lane_erasures(std::uint64_t seed, LaneBug bug, std::ostream* trace = nullptr);
+// The types have exactly-once output.
+LaneRun run_lane_transactions(std::uint64_t seed, LaneBug bug, std::ostream* trace = nullptr);
 // Clients send pipelines; with `LaneBug::none` unless one is planted.
 LaneRun run_lane_pipelines(std::uint64_t seed, LaneBug bug, std::ostream* trace = nullptr);
 // Some pipelines send more than blocks a shard.

@@ -32,7 +32,7 @@ LaneWorld::LaneWorld(const LanePlan& plan, const LaneTypes& types, Chance& chanc
     if (record.reason) return oracle_.refused(record);
     oracle_.sunk(record);
   };
-  if (plan.has_refusals) oracle_.let_emits_overtake();
+  if (plan.has_refusals && !plan.is_exactly_once) oracle_.let_emits_overtake();
   if (plan.has_pipelines) begin_pipelines();
   if (plan.replaces_module) replacements_.emplace(types, chance, plan.build_bug);
 }
@@ -109,6 +109,7 @@ void LaneWorld::step() {
   pass_time();
   run_somebody();
   if (chance_.once_in(4) && !hosts_.empty()) hosts_[chance_.below(hosts_.size())]->sender().go_on();
+  step_transactions();
   if (pipelines_) {
     step_pipelines();
   } else {
@@ -119,6 +120,14 @@ void LaneWorld::step() {
   if (replacements_) step_replacements();
   meddle();
   remove_ended();
+}
+
+void LaneWorld::step_transactions() {
+  if (!plan_.is_exactly_once) return;
+  transactions_.go_on();
+  for (const auto& host : hosts_) {
+    if (is_quiet_ || chance_.once_in(4)) host->run_transactions();
+  }
 }
 
 void LaneWorld::meddle() {
@@ -212,7 +221,7 @@ std::string LaneWorld::draw_commands(LaneOracle::Note& note, std::uint64_t numbe
   std::string commands = "note " + std::to_string(number);
   if (!plan_.only_tells && chance_.once_in(3)) {
     note.is_emitted = true;
-    commands += ";emit";
+    commands += plan_.is_exactly_once ? ";emit;emit" : ";emit";
   }
   if (plan_.only_tells || chance_.once_in(6)) {
     const auto type = static_cast<std::uint32_t>(chance_.below(lane_types.size()));

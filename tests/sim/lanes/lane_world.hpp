@@ -25,6 +25,7 @@
 #include "tests/sim/lanes/lane_plan.hpp"
 #include "tests/sim/lanes/machine_states.hpp"
 #include "tests/sim/lanes/memory_topics.hpp"
+#include "tests/sim/lanes/memory_transactions.hpp"
 #include "tests/sim/lanes/spoiled_log.hpp"
 #include "tests/sim/pipelines/pipelines.hpp"
 #include "tests/sim/pipelines/replacements.hpp"
@@ -62,6 +63,7 @@ class LaneWorld {
   void run_somebody();
   void resume(Host& host, bool is_lane);
   void meddle();
+  void step_transactions();
   void start_host();
   void remove_ended();
   void kill_all();
@@ -110,6 +112,7 @@ class LaneWorld {
   LaneOracle oracle_;
   ErasureOracle erasures_{oracle_};
   MemoryTopics topics_;
+  MemoryTransactions transactions_{topics_, oracle_, chance_};
   std::optional<pipelines::Pipelines> pipelines_;
   std::optional<Replacements> replacements_;
   VoidRecords void_records_;

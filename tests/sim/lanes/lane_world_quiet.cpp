@@ -34,6 +34,7 @@ bool LaneWorld::run_quietly(const char* what, const std::function<bool()>& is_do
       if (host->has_lane()) resume(*host, true);
       host->sender().go_on();
     }
+    step_transactions();
     remove_ended();
     if (!oracle_.breaches().empty()) return false;
   }
@@ -116,7 +117,7 @@ void LaneWorld::end_in_quiet() {
   const std::int64_t opened_ns = now_ns_;
   const auto is_done = [&] {
     return first.sender().is_idle() && !first.has_tells() && !first.has_refused() &&
-           now_ns_ - opened_ns > settle_ns;
+           !first.awaits_transaction() && now_ns_ - opened_ns > settle_ns;
   };
   if (!run_quietly("acknowledgements", is_done)) return;
   const std::map<std::string, Numbers> last = read_all(first);

@@ -61,6 +61,22 @@ TEST(LaneWorld, ErasedEntitiesStayErased) {
   EXPECT_GT(erased_notes, lane_seeds_of_a_run() / 4);
 }
 
+TEST(LaneWorld, CommitsEachEmitOnceAndInOrder) {
+  if (const auto seed = lane_seed_to_trace()) {
+    const LaneRun run = run_lane_transactions(*seed, LaneBug::none, &std::cout);
+    ASSERT_TRUE(run.breaches.empty()) << run.breaches.front();
+    return;
+  }
+  const std::uint64_t seeds = lane_seeds_of_a_run() / 4;
+  std::uint64_t emits = 0;
+  for (const std::uint64_t seed : seed_batch(seeds)) {
+    const LaneRun run = run_lane_transactions(seed, LaneBug::none);
+    EXPECT_TRUE(run.breaches.empty()) << "seed " << seed << ": " << run.breaches.front();
+    emits += run.emits;
+  }
+  EXPECT_GT(emits, 5 * seeds);
+}
+
 TEST(LaneWorld, KeepsTheGuaranteesOfPipelines) {
   if (const auto seed = lane_seed_to_trace()) {
     const LaneRun run = run_lane_pipelines(*seed, LaneBug::none, &std::cout);

@@ -58,6 +58,7 @@ class SpoiledLog final : public journal::LaneLog, private journal::LogListener {
     journal::Sequence last;                      // that was appended
     std::map<std::uint64_t, std::string> turns;  // appended, and not counted yet
     bool is_recovering = true;
+    journal::RecordKind last_kind{};
   };
 
   void claimed(const journal::Claimed& outcome) override;

@@ -76,6 +76,7 @@ TEST(RecordCodecTest, EachKindComesBack) {
   comes_back(EntitiesStarted{entities});
   comes_back(EntitiesStopped{entities});
   comes_back(Crashes{"crashes", "trace"});
+  comes_back(Producer{"shoal-journal-producer-a-1", Sequence{300}});
 }
 
 TEST(RecordCodecTest, TheFieldsAreThoseThatWereGiven) {

@@ -31,7 +31,7 @@ TEST(ClusterSettings, NameEachTypeWithItsShards) {
     }
     return std::string("nothing");
   };
-  EXPECT_EQ(settings.size(), 21U);
+  EXPECT_EQ(settings.size(), 24U);
   EXPECT_EQ(value_of("types.counter.partitioner"), "crc32");
   EXPECT_EQ(value_of("types.other.partitioner"), "auto");
   EXPECT_EQ(value_of("types.counter.shards"), "8");

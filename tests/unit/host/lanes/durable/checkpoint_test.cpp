@@ -13,8 +13,9 @@ namespace {
 class CheckpointTest : public WithOpenLog {
  protected:
   Remembered remembered_;
-  Checkpoint checkpoint_{{appender_, ownership_, positions_.logged(), emits_, tells_, asks_, requests_,
-                          reminders_, &remembered_},
+  TransactionalEmits transactions_{appender_, emits_, nullptr};
+  Checkpoint checkpoint_{{appender_, ownership_, positions_.logged(), emits_, transactions_, tells_, asks_,
+                          requests_, reminders_, &remembered_},
                          10};
 };
 

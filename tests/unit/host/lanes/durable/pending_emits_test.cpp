@@ -48,7 +48,7 @@ TEST_F(PendingEmitsTest, ARefusedEmitIsSentAgainAfterASecond) {
   EXPECT_EQ(done(), 5U);
 }
 
-TEST_F(PendingEmitsTest, ARecoverySendsWhatIsNotDoneAndRetainsWhatHasNoSink) {
+TEST_F(PendingEmitsTest, ARecoverySendsWhatIsNotDoneAndNamesASinkThatIsMissing) {
   emits_.replay({journal::Sequence{1}, 0}, {"out", {}, "done", {}});
   emits_.replay({journal::Sequence{2}, 0}, {"out", {}, "pending", {}});
   emits_.replay({journal::Sequence{3}, 0}, {"gone", {}, "retained", {}});
@@ -60,7 +60,9 @@ TEST_F(PendingEmitsTest, ARecoverySendsWhatIsNotDoneAndRetainsWhatHasNoSink) {
   EXPECT_EQ(to_view(outbox_.front().value), "pending");
   emits_.acknowledged(ticket_of(outbox_.front().tag));
   EXPECT_EQ(done(), 2U);
-  EXPECT_EQ(emits_.refused().all().size(), 1U);
+  outbox_.pop();
+  ASSERT_EQ(outbox_.front().output, foreign_sink);
+  EXPECT_EQ(to_view(outbox_.front().take_foreign_sink()), "gone");
 }
 
 }  // namespace

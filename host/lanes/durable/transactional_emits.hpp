@@ -1,0 +1,113 @@
+#pragma once
+// TransactionalEmits is a shard's side of exactly-once output (see host/transactions/README.md). It passes
+// the emits of committed log records to the host's transactional producer, keeps them until Kafka has
+// committed them, and maintains the log's `producer` record, which tells the next owner whom to fence.
+//
+// An instance is owned by the shard's journal and used only on the shard's lane (worker thread). For a type
+// with at-least-once output, it only carries an existing `producer` record over into checkpoints.
+
+#include <atomic>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "host/lanes/durable/log_appender.hpp"
+#include "host/lanes/durable/pending_emits.hpp"
+#include "host/lanes/messages/transaction_port.hpp"
+#include "host/lanes/telemetry/counters.hpp"
+
+namespace shoal::lanes {
+
+// A stalled shard with this many uncommitted bytes accepts no input that would emit.
+inline constexpr std::size_t stalled_bytes_max = 1024 * 1024;
+
+class TransactionalEmits {
+ public:
+  // What the shards of a lane share. It must outlive them.
+  struct Shared {
+    TransactionPort* port;
+    LaneIndex lane;
+    const SinkNames* outputs;
+    LaneCounters* counters;
+    // The uncommitted bytes of all shards that are not stalled. They cause back-pressure on the whole lane.
+    std::size_t backlog_bytes = 0;
+  };
+
+  // `shared` is null unless the type has exactly-once output.
+  TransactionalEmits(LogAppender& log, PendingEmits& pending, Shared* shared)
+      : log_(log), pending_(pending), shared_(shared) {}
+
+  bool is_on() const { return shared_ != nullptr; }
+
+  // --- The log
+  void claimed(const journal::Claimed& outcome) { journal_ = outcome.journal; }
+  void replay(const journal::Producer& record);
+  void recovered();
+  // Opens the shard's emit stream. Requires: `is_on()`, and the shard has recovered.
+  void open(std::string type, std::uint32_t shard_count, std::uint64_t ownership);
+  // Closes the stream, and forgets everything.
+  void revoke();
+  // Appends a `producer` record. Requires: nothing is staged for the next log record.
+  void log_producer(std::string transactional_id);
+  void log_committed(journal::Sequence through) {
+    if (awaited_ != journal::Sequence{} && through >= awaited_) [[unlikely]]
+      confirm_producer();
+  }
+  void append_to_checkpoint() const;
+
+  // --- Emits
+  // Adds an emit of a committed log record to the next batch. Requires: the stream is open.
+  void stage(const OutboxRecord& emit);
+  // Passes the staged emits on. Requires: they are all emits of their log records.
+  void submit() {
+    if (staged_) submit_staged();
+  }
+  // Called when the shard is about to close.
+  void expedite();
+  // Acknowledges the emits of the log records up to `mark`.
+  void committed(journal::Sequence mark);
+  void refused(OutputIndex output) const;
+
+  // --- Stalls
+  void set_stall(std::string reason);
+  // Why the shard's emits wait for an operator or for Kafka's recovery; empty if they do not.
+  const std::string& stall() const { return stall_; }
+  bool is_full() const { return bytes_ >= stalled_bytes_max && !stall_.empty(); }
+  // Whether a checkpoint should copy the uncommitted emits instead of waiting for them. `newest` is the last
+  // log record with emits before the checkpoint.
+  bool is_stalled_with(journal::Sequence newest) const { return !stall_.empty() && submitted_ >= newest; }
+  // Copies the uncommitted emits of the log records before `end`.
+  std::map<journal::EmitId, RetainedEmit> copy_before(journal::Sequence end) const;
+
+ private:
+  void confirm_producer();
+  void submit_staged();
+  void set_bytes(std::size_t bytes);
+  void settle(const OutboxRecord& emit, std::atomic<std::uint64_t> OutputCounters::*outcome) const;
+
+  LogAppender& log_;
+  PendingEmits& pending_;
+  Shared* shared_;
+  journal::JournalId journal_{};
+  std::optional<EmitStreamId> stream_;  // set while the stream is open
+  bool is_expedited_ = false;
+
+  // The log's last `producer` record.
+  std::string producer_;
+  journal::Sequence mark_max_{};
+  journal::Sequence awaited_{};  // that record's sequence number, until it is committed
+
+  std::shared_ptr<EmitBatch> staged_;
+  journal::Sequence staged_through_{};
+  journal::Sequence submitted_{};
+  std::vector<std::shared_ptr<const EmitBatch>> batches_;  // submitted, and not fully committed
+  std::size_t first_uncommitted_ = 0;                      // in the first batch
+  std::size_t bytes_ = 0;                                  // of `batches_`
+  std::string stall_;
+};
+
+}  // namespace shoal::lanes

@@ -1,0 +1,39 @@
+#include "host/lanes/run/transaction_events.hpp"
+
+#include <utility>
+#include <vector>
+
+#include "host/lanes/run/lane_checkpoints.hpp"
+
+namespace shoal::lanes {
+
+bool handle_transaction_events(LaneContext& ctx) {
+  if (ctx.options.transactions == nullptr) return false;
+  std::vector<TransactionEvent> events = ctx.options.transactions->take_events(ctx.options.index);
+  bool has_appended = false;
+  for (TransactionEvent& event : events) {
+    const Shard* shard = ctx.shards.find(event.stream.shard);
+    if (shard == nullptr || !shard->is_open() || shard->journal()->ownership() != event.stream.ownership)
+      continue;
+    TransactionalEmits& emits = shard->journal()->transactions();
+    switch (event.kind) {
+      case TransactionEvent::Kind::log_producer:
+        shard->journal()->log_producer(std::move(event.text));
+        has_appended = true;
+        break;
+      case TransactionEvent::Kind::committed:
+        emits.committed(event.mark);
+        break;
+      case TransactionEvent::Kind::stalled:
+        emits.set_stall(std::move(event.text));
+        break;
+      case TransactionEvent::Kind::refused:
+        emits.refused(event.output);
+        break;
+    }
+  }
+  if (has_appended) commit_checkpoints(ctx);
+  return !events.empty();
+}
+
+}  // namespace shoal::lanes

@@ -1,0 +1,77 @@
+#pragma once
+// These are the requests that TransactionProtocol makes of Kafka, and their outcome. TransactionClient
+// executes them with librdkafka, and the simulator on a model of Kafka.
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "host/lanes/messages/transaction_port.hpp"
+
+namespace shoal::transactions {
+
+// Replaces the host's producer with one that has initialized this transactional id.
+struct InitProducer {
+  std::string transactional_id;
+};
+
+// Fences another producer. Success means that its last transaction has ended, and that it can begin no other.
+struct Fence {
+  std::string transactional_id;
+};
+
+// The marks of a type are offsets of a consumer group. Partition n of the topic stands for shard n.
+struct MarkPlace {
+  std::string group;
+  std::string topic;
+  friend bool operator==(const MarkPlace&, const MarkPlace&) = default;
+};
+
+struct ReadMarks {
+  MarkPlace place;
+  std::uint32_t shard_count = 0;  // the partitions that the topic needs
+  std::vector<lanes::EmitStreamId> streams;
+};
+
+struct Transaction {
+  // The emits of a batch with the indexes [first, end).
+  struct Slice {
+    std::shared_ptr<const lanes::EmitBatch> batch;
+    std::size_t first = 0;
+    std::size_t end = 0;
+  };
+  // All emits of one shard's log records from its previous mark up to `mark`.
+  struct Part {
+    lanes::EmitStreamId stream;
+    MarkPlace place;
+    journal::Sequence mark;
+    std::vector<Slice> slices;
+  };
+
+  std::vector<Part> parts;
+  // A probe sends a log record's emits only when those of the previous one are acknowledged, so that a
+  // refusal identifies the log record.
+  bool is_probe = false;
+};
+
+using Request = std::variant<InitProducer, Fence, ReadMarks, Transaction>;
+
+// An emit that Kafka has refused, because of that emit or of another one in the same produce request.
+struct Refusal {
+  lanes::EmitStreamId stream;
+  journal::Sequence sequence;
+  lanes::OutputIndex output = 0;
+};
+
+struct Outcome {
+  // The cause and the next step; empty for success. A failed transaction may still have committed.
+  std::string failure{};
+  std::vector<journal::Sequence> marks{};  // for ReadMarks, one for each stream; 0 if it has no mark
+  std::vector<Refusal> refusals{};         // for a transaction that failed because of its emits
+  bool has_begun = true;                   // false if a transaction failed before anything was sent
+};
+
+}  // namespace shoal::transactions

@@ -1,0 +1,145 @@
+#include "host/transactions/transaction_client.hpp"
+
+#include <chrono>
+#include <map>
+
+#include "shoal/base/bytes.hpp"
+
+namespace shoal::transactions {
+
+namespace {
+
+using kafka::TransactionalProducer;
+
+constexpr std::chrono::milliseconds request_timeout{4'000};
+
+}  // namespace
+
+Outcome TransactionClient::execute(const Request& request) {
+  Outcome outcome;
+  const Result<void> result = std::visit([&](const auto& kind) { return run(kind, outcome); }, request);
+  if (!result) outcome.failure = result.error().message;
+  return outcome;
+}
+
+Result<void> TransactionClient::run(const InitProducer& request, Outcome&) {
+  producer_.reset();
+  SHOAL_TRY(producer, TransactionalProducer::create(
+                          options_.kafka, {request.transactional_id, options_.client_id, options_.outputs}));
+  producer_ = std::move(producer);
+  return success();
+}
+
+Result<void> TransactionClient::run(const Fence& request, Outcome&) const {
+  const auto fencer =
+      TransactionalProducer::create(options_.kafka, {request.transactional_id, options_.client_id});
+  if (fencer) return success();
+  return error(fencer.error().code, "fencing producer {}: {}", request.transactional_id,
+               fencer.error().message);
+}
+
+// Reading also makes the brokers create their offsets topic, without which adding marks to a transaction may
+// never return (librdkafka#5456).
+Result<void> TransactionClient::run(const ReadMarks& request, Outcome& outcome) {
+  if (!topics_) {
+    SHOAL_TRY(topics, kafka::TopicClient::create(options_.kafka, options_.client_id));
+    topics_ = std::move(topics);
+  }
+  SHOAL_TRYV(check_mark_topic(request));
+  std::vector<kafka::TopicPartition> partitions;
+  partitions.reserve(request.streams.size());
+  for (const lanes::EmitStreamId& stream : request.streams)
+    partitions.push_back(
+        {request.place.topic, Partition{static_cast<std::int32_t>(stream.shard.shard.value)}});
+  SHOAL_TRY(offsets, topics_->committed(request.place.group, partitions, request_timeout));
+  for (const kafka::GroupOffset& offset : offsets)
+    outcome.marks.emplace_back(static_cast<std::uint64_t>(offset.next.value_or(Offset{0}).value));
+  return success();
+}
+
+// Kafka refuses offsets for a partition that does not exist.
+Result<void> TransactionClient::check_mark_topic(const ReadMarks& request) {
+  if (!options_.creates_mark_topics) return success();
+  const std::string& topic = request.place.topic;
+  SHOAL_TRYV(topics_->create_topic(topic, request.shard_count, request_timeout));
+  SHOAL_TRY(partitions, topics_->partition_count(topic, request_timeout));
+  if (partitions >= request.shard_count) return success();
+  return error(ErrorCode::refused,
+               "topic {} has {} partitions, but needs one for the mark of each of the {} shards: add "
+               "partitions, or choose another journal.kafka_topic_prefix",
+               topic, partitions, request.shard_count);
+}
+
+Result<void> TransactionClient::run(const Transaction& request, Outcome& outcome) {
+  outcome.has_begun = false;
+  for (const Transaction::Part& part : request.parts) SHOAL_TRYV(check_outputs(part, outcome));
+  outcome.has_begun = true;
+  SHOAL_TRYV(producer_->begin());
+  if (const Result<void> sent = send(request); !sent) {
+    for (const std::uint64_t tag : producer_->refused()) outcome.refusals.push_back(tags_[tag]);
+    return outcome.refusals.empty() ? sent.error()
+                                    : refusal_of(outcome.refusals.front().output, sent.error());
+  }
+  SHOAL_TRYV(add_marks(request));
+  return producer_->commit();
+}
+
+// A record for a missing topic would block the transaction until it times out.
+Result<void> TransactionClient::check_outputs(const Transaction::Part& part, Outcome& outcome) {
+  for (const auto& [batch, first, end] : part.slices) {
+    for (std::size_t at = first; at < end; ++at) {
+      const lanes::OutputIndex output = batch->emits.output_at(at);
+      if (output == lanes::foreign_sink) {
+        outcome.refusals.push_back({part.stream, batch->sequences[at], output});
+        return error(ErrorCode::not_found,
+                     "this host has no sink or dead-letter topic '{}': add it and restart the host",
+                     to_view(batch->emits.record_at(at, headers_).take_foreign_sink()));
+      }
+      const Result<void> checked = producer_->check_topic(output);
+      if (checked) continue;
+      const ErrorCode code = checked.error().code;
+      if (code != ErrorCode::not_found && code != ErrorCode::refused) return checked.error();
+      outcome.refusals.push_back({part.stream, batch->sequences[at], output});
+      return refusal_of(output, checked.error());
+    }
+  }
+  return success();
+}
+
+Result<void> TransactionClient::send(const Transaction& request) {
+  tags_.clear();
+  for (const Transaction::Part& part : request.parts) {
+    journal::Sequence previous;
+    for (const auto& [batch, first, end] : part.slices) {
+      for (std::size_t at = first; at < end; ++at) {
+        const lanes::OutboxRecord emit = batch->emits.record_at(at, headers_);
+        const journal::Sequence sequence = batch->sequences[at];
+        const bool begins_record = std::exchange(previous, sequence) != sequence;
+        if (begins_record && request.is_probe) SHOAL_TRYV(producer_->flush());
+        if (begins_record || tags_.back().output != emit.output)
+          tags_.push_back({part.stream, sequence, emit.output});
+        SHOAL_TRYV(producer_->send(
+            {emit.output, tags_.size() - 1, emit.key, emit.value, emit.headers, emit.timestamp_ms}));
+      }
+    }
+  }
+  return producer_->flush();
+}
+
+Result<void> TransactionClient::add_marks(const Transaction& request) {
+  std::map<std::string, std::vector<TransactionalProducer::Commit>> by_group;
+  for (const Transaction::Part& part : request.parts) {
+    const Partition partition{static_cast<std::int32_t>(part.stream.shard.shard.value)};
+    by_group[part.place.group].push_back(
+        {{part.place.topic, partition}, Offset{static_cast<std::int64_t>(part.mark.value)}});
+  }
+  for (const auto& [group, commits] : by_group) SHOAL_TRYV(producer_->add_offsets(group, commits));
+  return success();
+}
+
+Error TransactionClient::refusal_of(lanes::OutputIndex output, const Error& cause) const {
+  return error(cause.code, "Kafka refuses an output to topic {}: {}", options_.outputs[output].name,
+               cause.message);
+}
+
+}  // namespace shoal::transactions

@@ -1,0 +1,51 @@
+#pragma once
+// TransactionClient executes the requests of TransactionProtocol on a Kafka cluster, and owns the current
+// producer. Calls block, and one thread makes them. The object refers to nothing else in the host, so that
+// its thread can be abandoned.
+
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "host/config/config.hpp"
+#include "host/kafka/topics.hpp"
+#include "host/kafka/transactional_producer.hpp"
+#include "host/transactions/requests.hpp"
+
+namespace shoal::transactions {
+
+class TransactionClient {
+ public:
+  struct Options {
+    config::Kafka kafka;
+    std::string client_id;
+    std::vector<kafka::TransactionalProducer::Topic> outputs;  // by OutputIndex
+    // With the file log, the topics whose partitions stand for the shards must be created here.
+    bool creates_mark_topics = false;
+  };
+
+  explicit TransactionClient(Options options) : options_(std::move(options)) {}
+
+  Outcome execute(const Request& request);
+
+ private:
+  Result<void> run(const InitProducer& request, Outcome& outcome);
+  Result<void> run(const Fence& request, Outcome& outcome) const;
+  Result<void> run(const ReadMarks& request, Outcome& outcome);
+  Result<void> run(const Transaction& request, Outcome& outcome);
+  Result<void> check_mark_topic(const ReadMarks& request);
+  Result<void> check_outputs(const Transaction::Part& part, Outcome& outcome);
+  Result<void> send(const Transaction& request);
+  Result<void> add_marks(const Transaction& request);
+  Error refusal_of(lanes::OutputIndex output, const Error& cause) const;
+
+  const Options options_;
+  std::unique_ptr<kafka::TransactionalProducer> producer_;
+  std::unique_ptr<kafka::TopicClient> topics_;
+  // What each tag of the current transaction stands for. Consecutive emits that do not differ share a tag.
+  std::vector<Refusal> tags_;
+  std::vector<shoal_header> headers_;  // a reused buffer
+};
+
+}  // namespace shoal::transactions

@@ -1,0 +1,347 @@
+#include "host/transactions/transaction_protocol.hpp"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <span>
+
+#include "host/lanes/ledgers/backoff.hpp"
+#include "journal/hex.hpp"
+#include "shoal/base/assert.hpp"
+
+namespace shoal::transactions {
+
+namespace {
+
+using journal::Sequence;
+using Event = lanes::TransactionEvent;
+
+constexpr std::int64_t ns_per_ms = 1'000'000;
+constexpr lanes::Backoff producer_pauses{100, 2'000};
+constexpr lanes::Backoff stream_pauses{1'000, 30'000};
+// A single failure is routine: it happens whenever the next home of one of the shards fences this host.
+constexpr std::uint32_t producer_failures_tolerated = 1;
+constexpr std::size_t fenced_ids_max = 16;
+constexpr std::size_t probe_emits_max = 256;
+
+// Returns the index of the batch's first emit whose log record follows `sequence`.
+std::size_t first_after(const lanes::EmitBatch& batch, Sequence sequence) {
+  return static_cast<std::size_t>(std::ranges::upper_bound(batch.sequences, sequence) -
+                                  batch.sequences.begin());
+}
+
+std::string why_beyond_log(const lanes::EmitStream& stream, const MarkPlace& place, Sequence mark) {
+  return fmt::format(
+      "Kafka has committed its outputs up to log record {}, but this log has sent none beyond {}, so the "
+      "journal was probably restored from a backup; to send all outputs that the log has not noted as done, "
+      "run: kafka-consumer-groups.sh --group {} --topic {}:{} --reset-offsets --to-offset 0 --execute",
+      mark.value, stream.mark_max.value, place.group, place.topic, stream.id.shard.shard.value);
+}
+
+}  // namespace
+
+// --- The lanes' calls
+
+// The group's name contains the journal's id, so that a new journal never sees the marks of an old one.
+void TransactionProtocol::open(lanes::EmitStream stream) {
+  const std::string journal = journal::hex(std::span(stream.journal).first(stream.journal.size() / 2));
+  MarkPlace place{mark_group_prefix(options_.prefix) + journal, options_.prefix + stream.type};
+  const journal::LogShard shard = stream.id.shard;
+  Stream opened{std::move(stream), std::move(place)};
+  opened.had_producer = !opened.spec.unfenced.empty();
+  streams_.insert_or_assign(shard, std::move(opened));
+  has_news_ = true;
+}
+
+void TransactionProtocol::producer_logged(const lanes::EmitStreamId& id,
+                                          const std::string& transactional_id) {
+  if (Stream* stream = find(id)) stream->logged = transactional_id;
+  has_news_ = true;
+}
+
+void TransactionProtocol::submit(const lanes::EmitStreamId& id,
+                                 std::shared_ptr<const lanes::EmitBatch> batch) {
+  Stream* stream = find(id);
+  if (stream == nullptr) return;
+  queued_bytes_ += batch->bytes();
+  if (stream->batches.empty() || queued_bytes_ >= options_.transaction_bytes) has_news_ = true;
+  stream->bytes += batch->bytes();
+  stream->batches.push_back(std::move(batch));
+  // Recovered emits may arrive after the mark has been read.
+  if (stream->mark && stream->batches.back()->sequences.front() <= *stream->mark)
+    advance(*stream, *stream->mark);
+}
+
+void TransactionProtocol::expedite(const lanes::EmitStreamId& id) {
+  if (Stream* stream = find(id)) stream->is_expedited = true;
+  has_news_ = true;
+}
+
+void TransactionProtocol::close(const lanes::EmitStreamId& id) {
+  if (find(id) == nullptr) return;
+  streams_.erase(id.shard);
+  if (retry_.failures > 0) notify_streams();
+}
+
+std::vector<Event> TransactionProtocol::take_events(LaneIndex lane) {
+  return std::exchange(events_[lane.value], {});
+}
+
+TransactionProtocol::Stream* TransactionProtocol::find(const lanes::EmitStreamId& id) {
+  const auto found = streams_.find(id.shard);
+  return found != streams_.end() && found->second.spec.id == id ? &found->second : nullptr;
+}
+
+// --- Requests
+
+std::shared_ptr<const Request> TransactionProtocol::next(std::int64_t now_ns) {
+  SHOAL_ASSERT(running_ == nullptr);
+  has_news_ = false;
+  due_ns_.reset();
+  if (auto request = choose(now_ns)) running_ = std::make_shared<const Request>(std::move(*request));
+  return running_;
+}
+
+bool TransactionProtocol::is_due(std::int64_t at_ns, std::int64_t now_ns) {
+  if (at_ns > now_ns) due_ns_ = std::min(due_ns_.value_or(at_ns), at_ns);
+  return at_ns <= now_ns;
+}
+
+std::optional<Request> TransactionProtocol::choose(std::int64_t now_ns) {
+  if (producer_.empty()) {
+    if (!is_due(retry_.at_ns, now_ns)) return std::nullopt;
+    return InitProducer{
+        fmt::format("{}{}-{}", transactional_id_prefix(options_.prefix), options_.host, ++producers_made_)};
+  }
+  if (auto request = next_recovery(now_ns)) return request;
+  return next_transaction(now_ns);
+}
+
+// Fences come first. The marks of all streams of a type are then read together.
+std::optional<Request> TransactionProtocol::next_recovery(std::int64_t now_ns) {
+  std::optional<ReadMarks> read;
+  for (auto& [shard, stream] : streams_) {
+    if (stream.mark || !is_due(stream.recovery.at_ns, now_ns)) continue;
+    // The current producer has no open transaction between two requests.
+    std::string& unfenced = stream.spec.unfenced;
+    if (unfenced == producer_ || std::ranges::find(fenced_, unfenced) != fenced_.end()) unfenced.clear();
+    if (!unfenced.empty()) return Fence{unfenced};
+    if (!read) read = ReadMarks{stream.place, stream.spec.shard_count, {}};
+    if (read->place == stream.place) read->streams.push_back(stream.spec.id);
+  }
+  if (!read) return std::nullopt;
+  return std::move(*read);
+}
+
+// Probes and shared transactions alternate, so that neither starves the other.
+std::optional<Request> TransactionProtocol::next_transaction(std::int64_t now_ns) {
+  std::vector<Stream*> ready;
+  Stream* suspect = nullptr;
+  std::size_t bytes = 0;
+  bool is_urgent = false;
+  for (auto& [shard, stream] : streams_) {
+    if (!stream.mark || stream.logged != producer_ || stream.batches.empty()) continue;
+    if (stream.is_suspect()) {
+      const lanes::EmitBatch& batch = *stream.batches.front();
+      const bool is_at_refused = batch.sequences[first_after(batch, *stream.mark)] == stream.refused;
+      if (suspect == nullptr && (!is_at_refused || is_due(stream.refusal.at_ns, now_ns))) suspect = &stream;
+      continue;
+    }
+    ready.push_back(&stream);
+    bytes += stream.bytes;
+    is_urgent = is_urgent || stream.is_expedited || bytes >= options_.transaction_bytes;
+  }
+  const bool is_shared_due = !ready.empty() && (is_urgent || is_due(transaction_due_ns_, now_ns));
+  if (suspect == nullptr && !is_shared_due) return std::nullopt;
+  was_probe_ = suspect != nullptr && !(is_shared_due && was_probe_);
+  if (was_probe_) return Transaction{{take_part(*suspect, options_.transaction_bytes)}, true};
+  transaction_due_ns_ = now_ns + options_.interval_ns;
+  queued_bytes_ = 0;
+  // Each stream gets the same fraction of its backlog into the transaction.
+  const std::size_t transactions = std::max<std::size_t>(bytes / options_.transaction_bytes, 1);
+  Transaction transaction;
+  for (Stream* stream : ready) transaction.parts.push_back(take_part(*stream, stream->bytes / transactions));
+  return transaction;
+}
+
+// Takes whole log records, and at least one. A probe ends before the refused log record, or has only that.
+Transaction::Part TransactionProtocol::take_part(Stream& stream, std::size_t bytes_max) {
+  Transaction::Part part{stream.spec.id, stream.place, *stream.mark, {}};
+  std::size_t bytes = 0;
+  std::size_t emits = 0;
+  for (const auto& batch : stream.batches) {
+    const std::vector<Sequence>& sequences = batch->sequences;
+    const std::size_t first = first_after(*batch, part.mark);
+    std::size_t end = first;
+    const std::size_t emit_bytes = batch->bytes() / sequences.size();
+    for (; end < sequences.size(); ++end, ++emits, bytes += emit_bytes) {
+      if (sequences[end] == part.mark) continue;
+      const bool ends_probe =
+          stream.is_suspect() &&
+          (emits >= probe_emits_max || part.mark == stream.refused || sequences[end] == stream.refused);
+      if (emits > 0 && (bytes >= bytes_max || ends_probe)) break;
+      part.mark = sequences[end];
+    }
+    if (end > first) part.slices.push_back({batch, first, end});
+    if (end < sequences.size()) break;
+  }
+  stream.spec.mark_max = std::max(stream.spec.mark_max, part.mark);
+  return part;
+}
+
+// --- Outcomes
+
+void TransactionProtocol::complete(const Outcome& outcome, std::int64_t now_ns) {
+  const std::shared_ptr<const Request> request = std::exchange(running_, nullptr);
+  std::visit([&](const auto& kind) { apply(kind, outcome, now_ns); }, *request);
+  notify_streams();
+}
+
+void TransactionProtocol::abandon(std::string failure, std::int64_t now_ns) {
+  if (std::holds_alternative<Fence>(*running_) || std::holds_alternative<ReadMarks>(*running_))
+    producer_.clear();
+  complete({std::move(failure)}, now_ns);
+}
+
+void TransactionProtocol::apply(const InitProducer& request, const Outcome& outcome, std::int64_t now_ns) {
+  if (!outcome.failure.empty()) return fail_producer(outcome.failure, now_ns);
+  producer_ = request.transactional_id;
+}
+
+void TransactionProtocol::apply(const Fence& request, const Outcome& outcome, std::int64_t now_ns) {
+  if (outcome.failure.empty()) {
+    if (fenced_.size() == fenced_ids_max) fenced_.pop_front();
+    fenced_.push_back(request.transactional_id);
+  }
+  for (auto& [shard, stream] : streams_) {
+    if (stream.spec.unfenced != request.transactional_id) continue;
+    if (outcome.failure.empty()) {
+      stream.spec.unfenced.clear();
+    } else {
+      fail_stream(stream, stream.recovery, outcome.failure, now_ns);
+    }
+  }
+}
+
+void TransactionProtocol::apply(const ReadMarks& request, const Outcome& outcome, std::int64_t now_ns) {
+  for (std::size_t i = 0; i < request.streams.size(); ++i) {
+    Stream* stream = find(request.streams[i]);
+    if (stream == nullptr) continue;
+    if (!outcome.failure.empty()) {
+      fail_stream(*stream, stream->recovery, outcome.failure, now_ns);
+      continue;
+    }
+    const Sequence mark = outcome.marks[i];
+    if (mark > stream->spec.mark_max) {
+      fail_stream(*stream, stream->recovery, why_beyond_log(stream->spec, stream->place, mark), now_ns);
+      continue;
+    }
+    if (std::exchange(stream->had_producer, false) && mark == Sequence{}) {
+      options_.warn(fmt::format(
+          "type {} shard {}: group {} has no mark for it: either it has never committed a transaction, or "
+          "Kafka deleted the mark after offsets.retention.minutes, and its last outputs may be repeated",
+          stream->spec.type, stream->spec.id.shard.shard.value, stream->place.group));
+    }
+    stream->recovery = {};
+    advance(*stream, mark);
+  }
+}
+
+void TransactionProtocol::apply(const Transaction& request, const Outcome& outcome, std::int64_t now_ns) {
+  for (const Transaction::Part& part : request.parts) {
+    Stream* stream = find(part.stream);
+    if (stream == nullptr) continue;
+    if (outcome.failure.empty()) {
+      advance(*stream, part.mark);
+    } else if (outcome.has_begun) {
+      stream->mark.reset();
+      stream->spec.unfenced = producer_;
+      if (outcome.refusals.empty()) stream->refusal = {};  // this failure has another cause
+    }
+  }
+  if (outcome.failure.empty()) {
+    retry_ = {};
+  } else if (outcome.refusals.empty()) {
+    fail_producer(outcome.failure, now_ns);
+  } else {
+    if (outcome.has_begun) producer_.clear();
+    apply_refusals(outcome, now_ns);
+  }
+}
+
+// A broker refuses a whole produce request, so the cause is known only if all its emits share a log record.
+void TransactionProtocol::apply_refusals(const Outcome& outcome, std::int64_t now_ns) {
+  const Refusal& first = outcome.refusals.front();
+  bool is_identified = true;
+  for (const Refusal& refusal : outcome.refusals) {
+    if (refusal.stream != first.stream || refusal.sequence != first.sequence) is_identified = false;
+    if (Stream* stream = find(refusal.stream))
+      stream->suspect_through = std::max(stream->suspect_through, refusal.sequence);
+  }
+  Stream* stream = find(first.stream);
+  if (!is_identified || stream == nullptr) return;
+  stream->refused = first.sequence;
+  fail_stream(*stream, stream->refusal, outcome.failure, now_ns);
+  notify({.kind = Event::Kind::refused, .stream = first.stream, .output = first.output});
+}
+
+void TransactionProtocol::fail_producer(const std::string& reason, std::int64_t now_ns) {
+  if (reason != retry_.reason) options_.warn(fmt::format("replacing the transactional producer: {}", reason));
+  producer_.clear();
+  retry_.reason = reason;
+  if (++retry_.failures <= producer_failures_tolerated) return;
+  retry_.at_ns = now_ns + producer_pauses.pause_ms(retry_.failures - 1, 0) * ns_per_ms;
+}
+
+void TransactionProtocol::fail_stream(const Stream& stream, Retry& retry, const std::string& reason,
+                                      std::int64_t now_ns) const {
+  if (reason != retry.reason) {
+    options_.warn(fmt::format("type {} shard {}: its outputs wait in its log: {}", stream.spec.type,
+                              stream.spec.id.shard.shard.value, reason));
+  }
+  retry.reason = reason;
+  retry.at_ns = now_ns + stream_pauses.pause_ms(++retry.failures, 0) * ns_per_ms;
+}
+
+void TransactionProtocol::advance(Stream& stream, Sequence mark) {
+  // Kafka may have deleted the mark since this host learned of a commit.
+  mark = std::max(mark, stream.committed);
+  stream.mark = stream.committed = mark;
+  while (!stream.batches.empty() && stream.batches.front()->sequences.back() <= mark) {
+    stream.bytes -= stream.batches.front()->bytes();
+    stream.batches.pop_front();
+  }
+  if (stream.refused != Sequence{} && stream.refused <= mark) {
+    stream.refused = {};
+    stream.refusal = {};
+  }
+  notify({.kind = Event::Kind::committed, .stream = stream.spec.id, .mark = mark});
+}
+
+void TransactionProtocol::notify_streams() {
+  // While there are emits to send, only a commit shows that the cause of the producer's failures is gone.
+  const auto can_send = [](const auto& entry) {
+    return !entry.second.batches.empty() && entry.second.issue().empty();
+  };
+  if (!producer_.empty() && std::ranges::none_of(streams_, can_send)) retry_ = {};
+  const bool is_failing = retry_.failures > producer_failures_tolerated;
+  for (auto& [shard, stream] : streams_) {
+    const std::string& stall = is_failing ? retry_.reason : stream.issue();
+    if (stall != stream.stall) {
+      stream.stall = stall;
+      notify({Event::Kind::stalled, stream.spec.id, stall});
+    }
+    if (stream.mark && !producer_.empty() && stream.logging != producer_) {
+      stream.logging = producer_;
+      notify({Event::Kind::log_producer, stream.spec.id, producer_});
+    }
+  }
+}
+
+void TransactionProtocol::notify(Event event) {
+  const LaneIndex lane = event.stream.lane;
+  events_[lane.value].push_back(std::move(event));
+  if (events_[lane.value].size() == 1) options_.wake_lane(lane);
+}
+
+}  // namespace shoal::transactions

@@ -1,0 +1,123 @@
+#pragma once
+// TransactionProtocol decides what a host's transactional producer does next. README.md explains the steps.
+//
+// It is a pure state machine: the lanes feed it through TransactionPort, and a driver takes one request at a
+// time from `next`, executes it, and passes the outcome to `complete`. Times are nanoseconds on a steady
+// clock. The class is not thread-safe.
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "host/lanes/messages/transaction_port.hpp"
+#include "host/transactions/requests.hpp"
+
+namespace shoal::transactions {
+
+// The beginnings of the names in Kafka, for a given `journal.kafka_topic_prefix`.
+inline std::string transactional_id_prefix(const std::string& prefix) { return prefix + "producer-"; }
+inline std::string mark_group_prefix(const std::string& prefix) { return prefix + "marks-"; }
+
+class TransactionProtocol final : public lanes::TransactionPort {
+ public:
+  struct Options {
+    std::string prefix;  // of the topics, groups and transactional ids
+    std::string host;    // must differ for each run of each host
+    std::uint32_t lane_count = 1;
+    std::int64_t interval_ns = 100'000'000;  // from the start of one transaction to that of the next
+    // The approximate limit of a transaction. When this much is queued, the interval does not apply.
+    std::size_t transaction_bytes = 16 * 1024 * 1024;
+    std::function<void(LaneIndex)> wake_lane;  // called when a lane that had no events gets one
+    std::function<void(const std::string&)> warn = [](const std::string&) {};
+  };
+
+  explicit TransactionProtocol(Options options)
+      : options_(std::move(options)), events_(options_.lane_count) {}
+
+  void open(lanes::EmitStream stream) override;
+  void producer_logged(const lanes::EmitStreamId& id, const std::string& transactional_id) override;
+  void submit(const lanes::EmitStreamId& id, std::shared_ptr<const lanes::EmitBatch> batch) override;
+  void expedite(const lanes::EmitStreamId& id) override;
+  void close(const lanes::EmitStreamId& id) override;
+  std::vector<lanes::TransactionEvent> take_events(LaneIndex lane) override;
+
+  // Returns the next request, or null if none is due. Requires: the previous request is complete.
+  std::shared_ptr<const Request> next(std::int64_t now_ns);
+  void complete(const Outcome& outcome, std::int64_t now_ns);
+  // Completes a request that has not returned. The producer is given up, whatever the request was.
+  void abandon(std::string failure, std::int64_t now_ns);
+
+  // After `next` has returned null, it need not be called again before `due_ns`, unless `has_news`.
+  std::optional<std::int64_t> due_ns() const { return due_ns_; }
+  bool has_news() const { return has_news_; }
+
+ private:
+  // Consecutive failures, and the end of the pause after the last one.
+  struct Retry {
+    std::uint32_t failures = 0;
+    std::int64_t at_ns = 0;
+    std::string reason{};
+  };
+  struct Stream {
+    lanes::EmitStream spec;
+    MarkPlace place;
+    std::optional<journal::Sequence> mark{};  // empty until it is read, and while a commit is in doubt
+    journal::Sequence committed{};            // the highest mark that was ever known
+    bool had_producer = false;                // the mark should exist, since a producer had to be fenced
+    std::string logging{};                    // the transactional id that the lane was asked to log
+    std::string logged{};
+    std::deque<std::shared_ptr<const lanes::EmitBatch>> batches{};  // those with emits above the mark
+    std::size_t bytes = 0;
+    bool is_expedited = false;
+    // Up to this log record, the stream has its own transactions, since Kafka may refuse one of its emits.
+    journal::Sequence suspect_through{};
+    journal::Sequence refused{};  // the log record that Kafka has refused
+    Retry refusal{};              // of that log record
+    Retry recovery{};             // of fencing and of reading the mark
+    std::string stall{};          // the reason that the lane knows
+
+    const std::string& issue() const { return recovery.reason.empty() ? refusal.reason : recovery.reason; }
+    bool is_suspect() const { return *mark < suspect_through; }
+  };
+
+  Stream* find(const lanes::EmitStreamId& id);
+  bool is_due(std::int64_t at_ns, std::int64_t now_ns);
+  std::optional<Request> choose(std::int64_t now_ns);
+  std::optional<Request> next_recovery(std::int64_t now_ns);
+  std::optional<Request> next_transaction(std::int64_t now_ns);
+  static Transaction::Part take_part(Stream& stream, std::size_t bytes_max);
+
+  void apply(const InitProducer& request, const Outcome& outcome, std::int64_t now_ns);
+  void apply(const Fence& request, const Outcome& outcome, std::int64_t now_ns);
+  void apply(const ReadMarks& request, const Outcome& outcome, std::int64_t now_ns);
+  void apply(const Transaction& request, const Outcome& outcome, std::int64_t now_ns);
+  void apply_refusals(const Outcome& outcome, std::int64_t now_ns);
+  void fail_producer(const std::string& reason, std::int64_t now_ns);
+  void fail_stream(const Stream& stream, Retry& retry, const std::string& reason, std::int64_t now_ns) const;
+  void advance(Stream& stream, journal::Sequence mark);
+  void notify_streams();
+  void notify(lanes::TransactionEvent event);
+
+  Options options_;
+  std::map<journal::LogShard, Stream> streams_;
+  std::vector<std::vector<lanes::TransactionEvent>> events_;  // by lane; the lanes' back-pressure bounds them
+  std::shared_ptr<const Request> running_;
+  std::string producer_;  // the transactional id; empty if the host has no usable producer
+  std::uint64_t producers_made_ = 0;
+  Retry retry_;                     // of the producer
+  std::deque<std::string> fenced_;  // the most recently fenced ids
+  std::size_t queued_bytes_ = 0;    // submitted since the last transaction began
+  std::int64_t transaction_due_ns_ = 0;
+  bool was_probe_ = false;  // of the last transaction
+  std::optional<std::int64_t> due_ns_;
+  bool has_news_ = false;
+};
+
+}  // namespace shoal::transactions

@@ -1,0 +1,60 @@
+#pragma once
+// TransactionThread runs TransactionProtocol for a host, on a thread that may block in Kafka's calls.
+//
+// The lanes call the protocol under a mutex, once per batch. The mutex is never held during a request. If a
+// request does not return, `check` abandons the thread and starts another, with a new producer. The host owns
+// the object, which must outlive all calls by the lanes.
+
+#include <chrono>
+#include <functional>
+#include <memory>
+#include <string>
+#include <thread>
+#include <vector>
+
+#include "host/transactions/transaction_protocol.hpp"
+
+namespace shoal::transactions {
+
+class TransactionThread final : public lanes::TransactionPort {
+ public:
+  using Clock = std::chrono::steady_clock;
+  // Executes a request. It must own everything that it uses, since it may outlive the host's other parts.
+  using Execute = std::function<Outcome(const Request&)>;
+
+  struct Options {
+    TransactionProtocol::Options protocol;
+    std::function<Execute()> make_client;  // called once for each thread
+    std::chrono::milliseconds request_timeout{15'000};
+    std::chrono::milliseconds stop_timeout{1'000};
+  };
+
+  explicit TransactionThread(Options options);
+  // Waits at most `stop_timeout` for the thread. Afterwards no lane is woken.
+  ~TransactionThread() override;
+  TransactionThread(const TransactionThread&) = delete;
+  TransactionThread& operator=(const TransactionThread&) = delete;
+
+  // Replaces the thread if its request has exceeded `request_timeout`. Call it periodically. [control]
+  void check(Clock::time_point now);
+
+  void open(lanes::EmitStream stream) override;
+  void producer_logged(const lanes::EmitStreamId& stream, const std::string& transactional_id) override;
+  void submit(const lanes::EmitStreamId& stream, std::shared_ptr<const lanes::EmitBatch> batch) override;
+  void expedite(const lanes::EmitStreamId& stream) override;
+  void close(const lanes::EmitStreamId& stream) override;
+  // Takes no lock if there are no events.
+  std::vector<lanes::TransactionEvent> take_events(LaneIndex lane) override;
+
+ private:
+  struct Shared;
+
+  void start();
+  void call(const std::function<void(TransactionProtocol&)>& with_protocol);
+
+  const Options options_;
+  const std::shared_ptr<Shared> shared_;  // with all threads, including the abandoned ones
+  std::thread thread_;
+};
+
+}  // namespace shoal::transactions
