@@ -7,7 +7,7 @@ if(NOT TARGET shoal_sim)
   add_subdirectory(${PROJECT_SOURCE_DIR}/tests/sim ${CMAKE_BINARY_DIR}/tests/sim)
 endif()
 
-foreach(program fill_topic paced_producer raw_consumer raw_latency raw_transform)
+foreach(program fill_topic paced_producer raw_consumer raw_latency raw_transactions raw_transform)
   add_executable(bench_${program} ${program}.cpp)
   target_link_options(bench_${program} PRIVATE "LINKER:--no-as-needed")
   target_link_libraries(bench_${program} PRIVATE mimalloc PkgConfig::RDKAFKA shoal_options)

@@ -25,7 +25,7 @@ def finish(process):
 
 def raw_us(runs, rate, keys):
     command = [str(runs.build / "bench_raw_latency"), runs.bootstrap, TOPIC, str(PARTITIONS)]
-    command += [str(WARM_MS), str(MEASURED_MS)]
+    command += [str(WARM_MS), str(MEASURED_MS), "0.99"]
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as reader:
         assert reader.stdout.readline() == "ready\n"
         sender = producer(runs, rate, keys)

@@ -29,6 +29,17 @@ struct Copied {
   void on(shoal::Context& ctx, const shoal::Raw& record) const { ctx.emit("copies", ctx.id(), record); }
 };
 
+// Like Copied, but with a state, so that it can be durable.
+struct Relayed {
+  std::uint64_t records = 0;
+  SHOAL_FIELDS(Relayed, records)
+
+  void on(shoal::Context& ctx, const shoal::Raw& record) {
+    ++records;
+    ctx.emit("copies", ctx.id(), record);
+  }
+};
+
 // An id whose shard is independent of the sender's.
 std::string other_id(const shoal::Context& ctx) { return std::string(ctx.id()) + '#'; }
 
@@ -109,6 +120,7 @@ struct Timed {
 SHOAL_MODULE("kafka_bench", "1.0.0", shoal::shared<Shared>(),
              shoal::entity<Counted>("counted").state(shoal::msgpack).on<shoal::Raw>("record", shoal::raw),
              shoal::entity<Copied>("copied").on<shoal::Raw>("record", shoal::raw),
+             shoal::entity<Relayed>("relayed").state(shoal::msgpack).on<shoal::Raw>("record", shoal::raw),
              shoal::entity<Rekeyed>("rekeyed").state(shoal::msgpack).on<shoal::Raw>("record", shoal::raw),
              shoal::entity<Table>("table").state(shoal::msgpack).on<shoal::Raw>("get", shoal::raw),
              shoal::entity<Enriched>("enriched").state(shoal::msgpack).on<shoal::Raw>("record", shoal::raw),

@@ -1,6 +1,6 @@
-// raw_latency BOOTSTRAP TOPIC PARTITIONS WARM_MS MEASURED_MS: the floor of kafka_latency_us. One thread takes
-// what paced_producer sends from now on and looks at the time it was sent. Prints "ready" when it reads, then
-// the 99th percentile in microseconds, of what comes after the warming up.
+// raw_latency BOOTSTRAP TOPIC PARTITIONS WARM_MS MEASURED_MS QUANTILE: the floor of kafka_latency_us. One
+// thread takes what paced_producer sends from now on and looks at the time it was sent. Prints "ready" when
+// it reads, then that quantile in microseconds, of what comes after the warming up.
 
 #include <chrono>
 #include <cstdio>
@@ -12,8 +12,8 @@
 
 int main(int argument_count, char** arguments) {
   using Clock = std::chrono::steady_clock;
-  if (argument_count != 6) {
-    std::fprintf(stderr, "usage: raw_latency BOOTSTRAP TOPIC PARTITIONS WARM_MS MEASURED_MS\n");
+  if (argument_count != 7) {
+    std::fprintf(stderr, "usage: raw_latency BOOTSTRAP TOPIC PARTITIONS WARM_MS MEASURED_MS QUANTILE\n");
     return 2;
   }
   const std::chrono::milliseconds warm(std::stoi(arguments[4]));
@@ -39,6 +39,6 @@ int main(int argument_count, char** arguments) {
     if (count == 0) wait.sleep(100);
   }
   if (latencies.total() == 0) shoal::bench::fail("raw_latency: no record came");
-  std::printf("%.1f\n", latencies.us(0.99));
+  std::printf("%.1f\n", latencies.us(std::stod(arguments[6])));
   return 0;
 }
