@@ -144,8 +144,9 @@ struct EntityType {
   std::string durability = "none";   // none, state or events
   // Whether to refuse or accept an existing journal that was written for different source topics.
   std::string renamed_topics = "refuse";
-  std::string outputs = "at_least_once";  // or exactly_once
-  bool remember_entities = false;         // restart entities automatically, as in Akka
+  std::string outputs = "at_least_once";   // or exactly_once
+  std::string source_order = "timestamp";  // or arrival
+  bool remember_entities = false;          // restart entities automatically, as in Akka
   std::uint32_t remembered_start_rate = 10'000;
   std::string passivate_after = "never";  // "never", or the idle time before passivation
   std::optional<std::uint32_t> active_entities_max;

@@ -16,6 +16,7 @@ shoal_library(shoal_kafka
     prefetch_limiter.cpp
     producer.cpp
     producing.cpp
+    read_ahead.cpp
     topic_name.cpp
     topics.cpp
     transactional_producer.cpp

@@ -30,16 +30,21 @@ inline shoal_status read_header(const shoal_record* record, std::uint32_t index,
   return SHOAL_STATUS_OK;
 }
 
+// Returns -1 if the record has no timestamp.
+inline std::int64_t timestamp_of(const rd_kafka_message_t* message) {
+  rd_kafka_timestamp_type_t type = RD_KAFKA_TIMESTAMP_NOT_AVAILABLE;
+  const std::int64_t timestamp_ms = rd_kafka_message_timestamp(message, &type);
+  return type == RD_KAFKA_TIMESTAMP_NOT_AVAILABLE ? -1 : timestamp_ms;
+}
+
 // The record is valid as long as the message and `group` are. `topic_size` is the length of the topic's name.
 inline shoal_record record_of(rd_kafka_message_t* message, std::size_t topic_size, shoal_bytes group) {
-  rd_kafka_timestamp_type_t timestamp_type = RD_KAFKA_TIMESTAMP_NOT_AVAILABLE;
-  const std::int64_t timestamp_ms = rd_kafka_message_timestamp(message, &timestamp_type);
   return {
       sizeof(shoal_record),
       message->partition,
       {reinterpret_cast<const std::uint8_t*>(rd_kafka_topic_name(message->rkt)), topic_size},
       message->offset,
-      timestamp_type == RD_KAFKA_TIMESTAMP_NOT_AVAILABLE ? -1 : timestamp_ms,
+      timestamp_of(message),
       {static_cast<const std::uint8_t*>(message->key), message->key_len},
       {static_cast<const std::uint8_t*>(message->payload), message->len},
       message,

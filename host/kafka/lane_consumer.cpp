@@ -13,7 +13,9 @@
 #include "host/kafka/handle_config.hpp"
 #include "host/kafka/handles.hpp"
 #include "host/kafka/lane_commits.hpp"
+#include "host/kafka/partition_event.hpp"
 #include "host/kafka/prefetch_limiter.hpp"
+#include "host/kafka/read_ahead.hpp"
 #include "journal/kafka/fetch_queue.hpp"
 #include "journal/kafka/kafka_connections.hpp"
 #include "shoal/base/assert.hpp"
@@ -25,25 +27,7 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
-// The number of records that one call discards when a partition is unassigned.
-constexpr std::size_t dropped_at_once = 256;
-
 constexpr Offset any_offset{std::numeric_limits<std::int64_t>::min()};
-
-std::string name_of(const std::string& topic, Partition partition) {
-  return fmt::format("topic {} partition {}", topic, partition.value);
-}
-
-// Stops the queue's wake-ups, and discards its contents.
-void drain(rd_kafka_queue_t* queue) {
-  rd_kafka_queue_io_event_enable(queue, -1, nullptr, 0);
-  rd_kafka_message_t* dropped[dropped_at_once];
-  for (;;) {
-    const auto count = rd_kafka_consume_batch_queue(queue, 0, dropped, dropped_at_once);
-    if (count <= 0) return;
-    for (ssize_t i = 0; i < count; ++i) rd_kafka_message_destroy(dropped[i]);
-  }
-}
 
 }  // namespace
 
@@ -57,6 +41,11 @@ struct LaneConsumer::State {
     // set by a misrouted or corrupt record; cleared on reassignment
     bool halted = false;
     std::optional<journal::FetchWaker> waker;
+    ReadAhead ahead;
+    Offset start;               // `next` when fetching started
+    std::optional<Offset> end;  // the partition's end, as last seen since fetching started
+
+    void drain() { ahead.drain(queue.get()); }
   };
 
   State(const std::string& of_group, std::size_t prefetch_bytes)
@@ -151,12 +140,13 @@ struct LaneConsumer::State {
     free_slot->topic = start.topic;
     free_slot->partition = start.partition;
     free_slot->queue = std::move(queue);
-    free_slot->next = start.offset.value >= 0 ? start.offset : any_offset;
+    free_slot->start = free_slot->next = start.offset.value >= 0 ? start.offset : any_offset;
+    free_slot->end.reset();
     free_slot->use = ++uses;
     free_slot->halted = false;
     free_slot->waker.emplace(client.get());
     const PartitionSlot index{static_cast<std::uint32_t>(free_slot - slots.begin())};
-    limiter.add(index);
+    limiter.add(index, options.joins ? std::optional(start.partition) : std::nullopt);
     return index;
   }
 
@@ -176,7 +166,7 @@ struct LaneConsumer::State {
     rd_kafka_topic_partition_list_t* assigned = nullptr;  // the reply arrives after that operation is queued
     static_cast<void>(rd_kafka_assignment(client.get(), &assigned));
     const PartitionListHandle told(assigned);
-    for (const PartitionSlot index : indices) drain(at(index).queue.get());
+    for (const PartitionSlot index : indices) at(index).drain();
     return success();
   }
 
@@ -192,21 +182,23 @@ struct LaneConsumer::State {
   // record. Assignments fail only after a fatal error of the client.
   void limit_prefetch() {
     const auto decision = limiter.check(Clock::now(), [this](PartitionSlot index) -> std::size_t {
-      return at(index).next == any_offset ? 0 : rd_kafka_queue_length(at(index).queue.get());
+      const Slot& slot = at(index);
+      return slot.next == any_offset ? 0 : rd_kafka_queue_length(slot.queue.get()) + slot.ahead.size();
     });
     if (const auto stopped = stop_fetching(decision.suspend); !stopped)
       handle_failed(RD_KAFKA_RESP_ERR__FATAL, stopped.error().message);
     if (!decision.resume) return;
     Slot& slot = at(*decision.resume);
     const PartitionStart start{slot.topic, slot.partition, slot.next};
-    drain(slot.queue.get());
+    slot.drain();
+    slot.end.reset();
     auto queues = start_fetching({&start, 1});
     if (!queues) return handle_failed(RD_KAFKA_RESP_ERR__FATAL, queues.error().message);
     slot.queue = std::move(queues.value().front());
   }
 
   void vacate(PartitionSlot index) {
-    drain(at(index).queue.get());
+    at(index).drain();
     at(index).queue.reset();
     limiter.remove(index);
     std::erase_if(events, [index](const ConsumerEvent& event) {
@@ -219,26 +211,11 @@ struct LaneConsumer::State {
                        Offset offset) {
     Slot& slot = slots[index.value];
     if (slot.halted) return;
-    const std::string name = name_of(slot.topic, slot.partition);
-    ConsumerEvent event;
+    ConsumerEvent event = partition_event(name_of(slot.topic, slot.partition), code, detail,
+                                          offset.value >= 0 ? offset : slot.next);
     event.slot = index;
-    if (code == RD_KAFKA_RESP_ERR__BAD_MSG) {
-      slot.halted = true;  // librdkafka 2.0 would continue at invalid offsets
-      event.kind = ConsumerEvent::Kind::damaged;
-      event.message = detail;
-    } else if (code == RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET ||
-               code == RD_KAFKA_RESP_ERR_OFFSET_OUT_OF_RANGE) {
-      event.kind = ConsumerEvent::Kind::offset_out_of_range;
-      event.offset = offset.value >= 0 ? offset : slot.next;
-      event.message = fmt::format(
-          "{}: offset {} is out of range (the records expired, or the topic was truncated or recreated); the "
-          "partition is paused",
-          name, event.offset.value);
-    } else {
-      event.kind = error_code_of(code) == ErrorCode::not_found ? ConsumerEvent::Kind::topic_gone
-                                                               : ConsumerEvent::Kind::partition_failed;
-      event.message = broker_error(code, name, detail).message;
-    }
+    // librdkafka 2.0 would continue at invalid offsets.
+    slot.halted = event.kind == ConsumerEvent::Kind::damaged;
     events.push_back(std::move(event));
     wake();  // take() may have found it after the lane's poll()
   }
@@ -251,6 +228,7 @@ struct LaneConsumer::State {
   // Reports the end of the log only if it lies beyond the last record. Otherwise the records already imply
   // it.
   void end_reached(PartitionSlot index, Offset end) {
+    slots[index.value].end = end;
     if (end <= slots[index.value].next) return;
     ConsumerEvent event;
     event.kind = ConsumerEvent::Kind::end_reached;
@@ -410,11 +388,10 @@ std::size_t LaneConsumer::take(PartitionSlot index, std::span<shoal_record> reco
     const std::size_t before = taken.size();
     taken.resize(before + records.size());
     state_->taking = index;
-    const auto count =
-        rd_kafka_consume_batch_queue(slot.queue.get(), 0, taken.data() + before, records.size());
+    const std::size_t count = slot.ahead.consume(slot.queue.get(), std::span(taken).subspan(before));
     state_->taking.reset();
     std::size_t retained = before;
-    for (std::size_t i = before; count > 0 && i < before + static_cast<std::size_t>(count); ++i) {
+    for (std::size_t i = before; i < before + count; ++i) {
       rd_kafka_message_t* message = taken[i];
       if (message->err != RD_KAFKA_RESP_ERR_NO_ERROR || message->offset < slot.next.value) {
         if (message->err != RD_KAFKA_RESP_ERR_NO_ERROR) state_->partition_error(index, *message);
@@ -429,11 +406,34 @@ std::size_t LaneConsumer::take(PartitionSlot index, std::span<shoal_record> reco
       taken[retained++] = message;
     }
     taken.resize(retained);
-    if (count <= 0) break;
+    if (count == 0) break;
   }
   state_->limiter.taken(index, records.first(filled));
   return filled;
 }
+
+Preview LaneConsumer::peek(PartitionSlot index) {
+  State::Slot& slot = state_->at(index);
+  std::span<const std::int64_t> timestamps_ms;
+  if (!slot.halted && !is_suspended(index)) {
+    state_->taking = index;
+    timestamps_ms = slot.ahead.peek(slot.queue.get(), slot.next, [this, index](const auto& error) {
+      state_->partition_error(index, error);
+    });
+    state_->taking.reset();
+  }
+  if (timestamps_ms.empty()) state_->limiter.taken(index, {});
+  if (slot.halted || is_suspended(index)) return {};
+  if (!timestamps_ms.empty()) return {timestamps_ms};
+  // librdkafka reports the end only after another fetch, which waits at the broker. The high watermark is
+  // known sooner, but before the first record it may date from an earlier assignment.
+  const auto is_at_end = [&slot] { return slot.end && *slot.end >= slot.next; };
+  if (!is_at_end() && slot.next > slot.start && high_watermark(index) == slot.next.value)
+    slot.end = slot.next;
+  return {.is_at_end = is_at_end()};
+}
+
+bool LaneConsumer::is_suspended(PartitionSlot index) const { return state_->limiter.is_suspended(index); }
 
 void LaneConsumer::release() { state_->release(); }
 

@@ -39,6 +39,7 @@ class LaneConsumer final : public PartitionReader {
     // The memory for the prefetched records of all partitions, including librdkafka's overhead.
     std::size_t prefetch_bytes_max = SIZE_MAX;
     std::size_t partition_count = 1;  // how many partitions are expected to share that memory
+    bool joins = false;  // partitions with the same number are consumed together, in timestamp order
   };
 
   // Does not wait for a broker. Fails with bad_config if a property of `[kafka.client]` is rejected.
@@ -51,6 +52,8 @@ class LaneConsumer final : public PartitionReader {
   Result<std::vector<PartitionSlot>> assign(std::span<const PartitionStart> starts) override;
   Result<void> unassign(std::span<const PartitionSlot> slots) override;
   std::size_t take(PartitionSlot slot, std::span<shoal_record> records) override;
+  Preview peek(PartitionSlot slot) override;
+  bool is_suspended(PartitionSlot slot) const override;
   void release() override;
   bool limit_prefetch() override;
   CommitStart commit(std::span<const CommitPosition> positions) override;

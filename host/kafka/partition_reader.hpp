@@ -66,6 +66,15 @@ struct ConsumerEvent {
   std::string message;
 };
 
+// What `take` would return next from a partition.
+struct Preview {
+  // The timestamps of the next records, or -1 for a record that has none. More records may follow.
+  std::span<const std::int64_t> timestamps_ms{};
+  // True if there are no records because the partition had no lag at the last fetch. Records of open
+  // transactions are not lag.
+  bool is_at_end = false;
+};
+
 // The owning lane makes all calls. Records do not own their bytes, and are valid from `take` until the next
 // `release`. [lane]
 class PartitionReader {
@@ -85,6 +94,13 @@ class PartitionReader {
   // of 0 means that the partition's queue is empty. Errors of the partition become events of the next poll().
   // Several calls of `take` may precede one release().
   virtual std::size_t take(PartitionSlot slot, std::span<shoal_record> records) = 0;
+
+  // Looks at the partition's next records without consuming them. The result is valid, and `take` is sure to
+  // return these records, until the next other call for this slot or of `limit_prefetch`. Only joins call it.
+  virtual Preview peek(PartitionSlot) { return {}; }
+  // Whether the partition waits for memory. `take` and `peek` then return nothing, and ask for its
+  // resumption.
+  virtual bool is_suspended(PartitionSlot) const { return false; }
 
   // Frees all records taken since the last release().
   virtual void release() = 0;

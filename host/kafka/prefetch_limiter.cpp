@@ -17,9 +17,9 @@ constexpr std::chrono::milliseconds rotation_time{2'000};
 
 }  // namespace
 
-void PrefetchLimiter::add(PartitionSlot slot) {
+void PrefetchLimiter::add(PartitionSlot slot, std::optional<Partition> join) {
   if (slot.value >= queues_.size()) queues_.resize(std::size_t{slot.value} + 1);
-  queues_[slot.value] = {.read_at = taken_bytes_};
+  queues_[slot.value] = {.read_at = taken_bytes_, .join = join};
   order_.push_back(slot);
 }
 
@@ -63,7 +63,8 @@ PrefetchLimiter::Decision PrefetchLimiter::check(TimePoint now, const QueueLengt
   for (const PartitionSlot slot : order_) {
     const Queue& queue = queues_[slot.value];
     // The last large queue stays, so that a batch that exceeds the whole budget is still consumed.
-    const bool is_excess = total_bytes > bytes_max_ && large_count > 1 && is_large(slot);
+    const bool is_excess = total_bytes > bytes_max_ && large_count > 1 && is_large(slot) &&
+                           (!queue.join || queue.join != resumed_join_);
     // A queued record keeps its whole response in memory, including the records of other partitions.
     const bool pins_responses = taken_bytes_ - queue.read_at > bytes_max_;
     if (!is_excess && !pins_responses) continue;
@@ -76,6 +77,7 @@ PrefetchLimiter::Decision PrefetchLimiter::check(TimePoint now, const QueueLengt
   if (decision.resume) {
     toggle(*decision.resume);
     resumed_at_ = now;
+    resumed_join_ = queues_[decision.resume->value].join;
   }
   return decision;
 }

@@ -33,7 +33,9 @@ class PrefetchLimiter {
 
   explicit PrefetchLimiter(std::size_t bytes_max) : bytes_max_(bytes_max) {}
 
-  void add(PartitionSlot slot);
+  // Partitions with the same `join` make progress only together. So resuming one of them never suspends
+  // another.
+  void add(PartitionSlot slot, std::optional<Partition> join = {});
   void remove(PartitionSlot slot);
   bool is_suspended(PartitionSlot slot) const { return queues_[slot.value].is_suspended; }
   // Whether the lane has asked for the records of a partition that is suspended.
@@ -52,6 +54,7 @@ class PrefetchLimiter {
     std::size_t record_bytes = 0;  // the mean size of the records that were taken last
     std::size_t bytes = 0;         // the estimated memory at the last check
     std::uint64_t read_at = 0;     // `taken_bytes_` when the queue was last read or empty
+    std::optional<Partition> join{};
   };
 
   std::size_t measure(const QueueLength& length_of);
@@ -66,6 +69,7 @@ class PrefetchLimiter {
   std::int64_t wanted_count_ = 0;
   TimePoint checked_at_{};
   TimePoint resumed_at_{};
+  std::optional<Partition> resumed_join_;
 };
 
 }  // namespace shoal::kafka

@@ -43,7 +43,9 @@ shoal_library(shoal_lanes
     run/slow_queue.cpp
     run/transaction_events.cpp
     context/shard_table.cpp
+    intake/shard_joins.cpp
     intake/source_reader.cpp
+    intake/timestamp_merge.cpp
     send/store_backlog.cpp
     group/turn_watchdog.cpp
     context/type_rollout.cpp

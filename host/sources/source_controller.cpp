@@ -108,7 +108,7 @@ void SourceController::loop() {
       step(*source);
       if (source->state != Source::State::waiting) check_progress(*source);
     }
-    for (const auto& source : sources_) opener_.start_reading(*source);
+    opener_.start_reading(sources_);
     has_tried_ = true;
     has_changed = wakeup_.wait_until(next_check(Clock::now()));
   }

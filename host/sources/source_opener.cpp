@@ -4,6 +4,7 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
+#include <map>
 
 #include "host/sources/source_message.hpp"
 
@@ -69,13 +70,27 @@ Result<void> SourceOpener::open(Source& source) {
 }
 
 // A source is paused until the types that it may address are open, because a turn that sends to an unopened
-// type fails.
-void SourceOpener::start_reading(Source& source) {
-  if (source.awaited_type.empty()) return;
-  std::string awaited = parts_.types.awaited_type(source);
-  if (awaited.empty() && source.state == Source::State::running) ctx_.lanes->resume_source(source.index);
-  const std::lock_guard lock(source.mutex);
-  source.awaited_type = std::move(awaited);
+// type fails. The sources of a join start together, because it does not wait for a source that is held.
+void SourceOpener::start_reading(const Sources& sources) {
+  std::map<std::string, std::string> awaited_by_type;
+  std::vector<lanes::SourceIndex> ready;
+  for (const auto& source : sources) {
+    if (source->awaited_type.empty()) continue;
+    const std::string& type = source->config->type;
+    const auto is_opening = [&type](const auto& other) {
+      return other->config->type == type && other->state == Source::State::waiting && !other->is_refused;
+    };
+    const auto [awaited, is_first] = awaited_by_type.try_emplace(type);
+    if (is_first) {
+      const bool joins = settings_of(*ctx_.config, type).source_order == "timestamp";
+      awaited->second =
+          joins && std::ranges::any_of(sources, is_opening) ? type : parts_.types.awaited_type(*source);
+    }
+    if (awaited->second.empty() && source->state == Source::State::running) ready.push_back(source->index);
+    const std::lock_guard lock(source->mutex);
+    source->awaited_type = awaited->second;
+  }
+  if (!ready.empty()) ctx_.lanes->resume_sources(ready);
 }
 
 void SourceOpener::read_new_partitions(Source& source, const PartitionCounts& counts) {

@@ -34,8 +34,9 @@ class SourceOpener {
 
   // Tries to open a waiting source, if an attempt is due. `random` is the jitter for the next attempt.
   void try_to_open(Source& source, std::uint64_t random);
-  // Lets an open source read, once the types that its entities may address are open.
-  void start_reading(Source& source);
+  // Lets the open sources of each type read, once the types that its entities may address are open, and all
+  // of its sources are either open or refused.
+  void start_reading(const Sources& sources);
   // Reads the partitions that `counts` has beyond `source.counts`, and the new topics that match a pattern.
   void read_new_partitions(Source& source, const PartitionCounts& counts);
 

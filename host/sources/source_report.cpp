@@ -53,6 +53,8 @@ std::string SourceReport::whole_reason(const Source& source) const {
   if (!types_.is_loaded(source.config->type))
     return ctx_.is_in_cluster() ? why_no_member_reads(source) : type_not_loaded(source.config->type).message;
   std::string whole = source.state == Source::State::running ? why_no_member_reads(source) : source.reason;
+  if (whole.empty() && source.awaited_type == source.config->type)
+    whole = fmt::format("waiting for all sources of type {} to open", source.awaited_type);
   if (whole.empty() && !source.awaited_type.empty()) {
     whole = fmt::format(
         "waiting for type {} to open, because this source's entities may send messages to it: check that "

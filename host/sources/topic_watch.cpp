@@ -53,7 +53,7 @@ std::optional<PartitionCounts> TopicWatch::watch(Source& source) {
   if (fits && source.state == Source::State::running) return counts_now.value();
   if (fits == (source.state == Source::State::running)) return std::nullopt;
   if (!fits) ctx_.lanes->hold_source(source.index);
-  if (fits && source.awaited_type.empty()) ctx_.lanes->resume_source(source.index);
+  if (fits && source.awaited_type.empty()) ctx_.lanes->resume_sources({source.index});
   source.set_state(fits ? Source::State::running : Source::State::held, reason);
   return std::nullopt;
 }

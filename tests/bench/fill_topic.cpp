@@ -1,7 +1,9 @@
-// fill_topic BOOTSTRAP TOPIC RECORDS KEYS: fills a topic with records of 100 bytes, key included, by the
-// partitioner every producer of a sharded topic uses. The first KEYS records have every key once, the others
-// any of them: no reader can profit from an order that comes again.
+// fill_topic BOOTSTRAP TOPIC RECORDS KEYS [FIRST_MS]: fills a topic with records of 100 bytes, key included,
+// by the partitioner every producer of a sharded topic uses. The first KEYS records have every key once, the
+// others any of them: no reader can profit from an order that comes again. With FIRST_MS, the timestamps
+// begin there and ascend by 1 ms.
 
+#include <cstdint>
 #include <cstdio>
 #include <string>
 
@@ -26,24 +28,25 @@ std::uint64_t scattered(std::uint64_t number) {
 }  // namespace
 
 int main(int argument_count, char** arguments) {
-  if (argument_count != 5) {
-    std::fprintf(stderr, "usage: fill_topic BOOTSTRAP TOPIC RECORDS KEYS\n");
+  if (argument_count != 5 && argument_count != 6) {
+    std::fprintf(stderr, "usage: fill_topic BOOTSTRAP TOPIC RECORDS KEYS [FIRST_MS]\n");
     return 2;
   }
   const std::size_t records = std::stoull(arguments[3]);
   const std::size_t keys = std::stoull(arguments[4]);
+  const std::int64_t first_ms = argument_count == 6 ? std::stoll(arguments[5]) : 0;
   const auto producer = shoal::bench::make_producer(
       arguments[1], {{"linger.ms", "20"}, {"queue.buffering.max.messages", "1000000"}}, on_delivery);
   rd_kafka_topic_t* topic = rd_kafka_topic_new(producer.get(), arguments[2], nullptr);
   const std::string value(record_bytes, 'v');
   for (std::size_t i = 0; i < records; ++i) {
     const std::string key = "key-" + std::to_string(i < keys ? i : scattered(i) % keys);
-    while (rd_kafka_produce(topic, RD_KAFKA_PARTITION_UA, RD_KAFKA_MSG_F_COPY,
-                            const_cast<char*>(value.data()), record_bytes - key.size(), key.data(),
-                            key.size(), nullptr) != 0) {
-      if (rd_kafka_last_error() != RD_KAFKA_RESP_ERR__QUEUE_FULL) {
-        shoal::bench::fail(rd_kafka_err2str(rd_kafka_last_error()));
-      }
+    const std::int64_t time_ms = first_ms == 0 ? 0 : first_ms + static_cast<std::int64_t>(i);  // 0 means now
+    while (const auto refusal = rd_kafka_producev(
+               producer.get(), RD_KAFKA_VTYPE_RKT, topic, RD_KAFKA_VTYPE_MSGFLAGS, RD_KAFKA_MSG_F_COPY,
+               RD_KAFKA_VTYPE_KEY, key.data(), key.size(), RD_KAFKA_VTYPE_VALUE, value.data(),
+               record_bytes - key.size(), RD_KAFKA_VTYPE_TIMESTAMP, time_ms, RD_KAFKA_VTYPE_END)) {
+      if (refusal != RD_KAFKA_RESP_ERR__QUEUE_FULL) shoal::bench::fail(rd_kafka_err2str(refusal));
       rd_kafka_poll(producer.get(), 100);
     }
     if (i % 1000 == 0) rd_kafka_poll(producer.get(), 0);

@@ -4,6 +4,7 @@ set(python /usr/bin/python3 -B)
 shoal_add_module(echo SOURCES echo_module.c)
 target_include_directories(echo PRIVATE ${PROJECT_SOURCE_DIR})
 shoal_add_module(flows SOURCES flows_module.cpp LINKS shoal::json)
+shoal_add_module(clicks SOURCES clicks_module.cpp LINKS shoal::json)
 shoal_add_module(overload SOURCES overload_module.cpp LINKS shoal::json)
 shoal_add_module(logbook SOURCES logbook_module.cpp LINKS shoal::json)
 target_compile_options(logbook PRIVATE $<$<CONFIG:Release>:-O2>)  # it decodes whole years
@@ -26,6 +27,7 @@ set(environment SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_AIRCRAFT_MODULE=$<TARGET
     SHOAL_SCRIPT_MODULE=$<TARGET_FILE:test_module_script> SHOAL_MOVING_HOST=$<TARGET_FILE:moving_host>
     SHOAL_OFFSET_STORE_MODULE=$<TARGET_FILE:test_module_offset_store>
     SHOAL_BANK_MODULE=$<TARGET_FILE:test_module_bank> SHOAL_FLOWS_MODULE=$<TARGET_FILE:flows>
+    SHOAL_CLICKS_MODULE=$<TARGET_FILE:clicks>
     SHOAL_TEST_MODULES=$<TARGET_FILE_DIR:test_module_placing>
     SHOAL_EXAMPLE_MODULES=$<TARGET_FILE_DIR:word-count>
     SHOAL_LATER_AIRCRAFT_MODULES=$<TARGET_FILE_DIR:aircraft_picky>
@@ -59,6 +61,7 @@ shoal_kafka_test(exactly_once TIMEOUT 900 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/te
 shoal_kafka_test(group_offsets TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_group_offsets.py)
 shoal_kafka_test(hot_loading TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_hot_loading.py)
 shoal_kafka_test(joined_year TIMEOUT 900 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_joined_year.py)
+shoal_kafka_test(joins TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_joins.py)
 shoal_kafka_test(journal TIMEOUT 1200 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_journal.py)
 shoal_kafka_test(journal_leader TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_journal_leader.py)
 shoal_kafka_test(journal_positions TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_journal_positions.py)

@@ -8,7 +8,7 @@ from confluent_kafka.admin import AdminClient, ConfigResource, NewPartitions, Ne
 
 from waiting import wait_until
 
-Record = collections.namedtuple("Record", "partition offset key value headers")
+Record = collections.namedtuple("Record", "partition offset key value headers timestamp_ms", defaults=[None])
 
 
 def admin(bootstrap):
@@ -168,9 +168,9 @@ def read(bootstrap, topic, start=None):
             for message in one.consume(10_000, timeout=0.05):
                 if message.error() is None:
                     headers = dict(message.headers() or [])
-                    found.append(
-                        Record(message.partition(), message.offset(), message.key(), message.value(), headers)
-                    )
+                    place = message.partition(), message.offset()
+                    content = message.key(), message.value(), headers
+                    found.append(Record(*place, *content, message.timestamp()[1]))
                 elif message.error().code() == KafkaError._PARTITION_EOF:
                     open_partitions.discard(message.partition())
                 else:

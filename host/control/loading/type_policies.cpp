@@ -76,6 +76,7 @@ Result<lanes::TypePolicy> read_policy(const config::EntityType& from, const modu
   policy.is_exactly_once = from.outputs == "exactly_once";
   policy.is_local = from.local;
   policy.publish = from.publish;
+  policy.joins_by_timestamp = from.source_order == "timestamp";
   if (from.remember_entities) policy.remembered_starts_a_second = from.remembered_start_rate;
   if (from.passivate_after != "never") {
     SHOAL_TRY(idle, config::read_duration(from.passivate_after));

@@ -23,7 +23,9 @@ OpenAsks::Recovered read_open_ask(std::string_view content) {
   ask.asked_ms = fields.signed_number();
   if (fields.at_end()) return ask;
   ask.id.slot = fields.number_of<std::uint32_t>();
-  ask.message = take_stored_ask(fields);
+  const std::optional<EnvelopeParts> message = take_stored_ask(fields);
+  if (message) ask.event_time_ms = message->event_time_ms;
+  if (message && !message->id.empty()) ask.message = message;
   if (fields.at_end()) return ask;
   ask.parallelism = fields.number_of<std::uint32_t>();
   ask.record = fields.text();
@@ -74,12 +76,13 @@ std::uint64_t OpenAsks::add(const Turn& turn, Envelope& ask, const AskStart& sta
     put_stored_ask(fields, ask.parts());
   } else {
     ++unrepeatable_;
+    if (start.parallelism != 0 || ask.event_time_ms() >= 0) {
+      fields.put(0);
+      put_stored_ask(fields,
+                     {.event_time_ms = ask.event_time_ms()});  // it has no receiver, and is never sent
+    }
   }
   if (start.parallelism != 0) {
-    if (!ask.has_ask_id()) {
-      fields.put(0);
-      put_stored_ask(fields, {});  // it has no receiver, and so is never sent
-    }
     fields.put(start.parallelism);
     fields.put(record_bytes);
     if (kept != nullptr) put_stored_record(open.content, *kept);

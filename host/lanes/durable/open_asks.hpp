@@ -40,6 +40,7 @@ class OpenAsks {
     std::uint32_t parallelism = 0;  // 0 unless the ask is ordered
     std::string_view record;        // the Kafka record that an ordered ask keeps (see StoredRecord), or empty
     AskPlace place{};
+    std::int64_t event_time_ms = no_event_time;
   };
 
   // Called when this host has taken over the log; `next` is the sequence number of the next log record. Makes

@@ -1,5 +1,6 @@
 #include "host/lanes/durable/positions.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace shoal::lanes {
@@ -28,6 +29,17 @@ void Positions::begin_run(const journal::SourcePosition& position) {
   sum_up_record();
   staged_bytes_ += position_bytes_max;
   staged_.push_back(position);
+}
+
+// A join alternates between topics. Moving the topic's last run to the end lets that run grow, so that the
+// log record does not need a run for each Kafka record.
+void Positions::return_to_run(std::uint32_t source) {
+  sum_up_record();
+  const auto recent = std::span(staged_).last(std::min(staged_.size(), recent_runs));
+  const auto run = std::find_if(recent.rbegin(), recent.rend(), [source](const journal::SourcePosition& one) {
+    return one.source == source;
+  });
+  if (run != recent.rend()) std::rotate(recent.rbegin(), run, run + 1);
 }
 
 void Positions::add_unlogged(const DurableTurn::SourceMark& source, const shoal_record& record) {

@@ -52,6 +52,8 @@ class Positions {
   }
   // Requires: `record` stays valid until `sum_up_record` is called or the next Kafka record is staged.
   void stage(const DurableTurn::SourceMark& source, const shoal_record& record) {
+    if (!staged_.empty() && staged_.back().source != source.source) [[unlikely]]
+      return_to_run(source.source);
     stage(position_of(source, record));
     unsummed_ = &record;
   }
@@ -95,6 +97,7 @@ class Positions {
 
  private:
   static constexpr std::size_t unlogged_share = 16;  // unlogged positions may fill 1/16 of a log record
+  static constexpr std::size_t recent_runs = 16;     // how far `return_to_run` searches
 
   // The offsets are deliberately compared between `source` and `partition`. Otherwise g++ loads these two
   // fields as one word, and that load stalls on the two preceding stores.
@@ -108,6 +111,7 @@ class Positions {
     return {source.source, record.partition, record.offset, source.finished_below.value, record.timestamp_ms};
   }
   void begin_run(const journal::SourcePosition& position);
+  void return_to_run(std::uint32_t source);
 
   const LogOwnership& ownership_;
   SourcePositions logged_;

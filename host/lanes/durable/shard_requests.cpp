@@ -42,7 +42,8 @@ void forward_again(Turn& turn, std::string_view forward) {
   journal::FieldReader fields(forward);
   const std::uint64_t flags = fields.number();
   std::optional<EnvelopeParts> ask = take_stored_ask(fields);
-  const Catalogue::Entry* target = ask ? turn.options().catalogue->find(ask->type) : nullptr;
+  const Catalogue::Entry* target =
+      ask && !ask->id.empty() ? turn.options().catalogue->find(ask->type) : nullptr;
   if (target == nullptr || ask->shard.value >= target->placement->shard_count())
     return reply_in_doubt(turn, "the request was forwarded and may have run; it cannot be forwarded again");
   ask->is_to_durable = (flags & forward_to_durable) != 0;

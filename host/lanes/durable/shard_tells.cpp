@@ -44,6 +44,7 @@ std::uint32_t ShardTells::collect(Turn& turn) {
     tell.traceparent = envelope.traceparent();
     tell.request_id = envelope.request_id();
     tell.sender_id = envelope.sender_id();
+    tell.event_time_ms = envelope.event_time_ms();
     if (is_volatile) tell.cause = turn.tag();
     TellWindows::Window& window =
         windows_.add(entry.type->name, envelope.shard(), tell, began, turn.steady_now_ns());
@@ -69,6 +70,7 @@ journal::Emit emit_of(const TellWindows::Window& window, const StoredTell& tell,
   emit.sink = window.sink;
   emit.key = tell.id;
   emit.value = tell.body;
+  emit.timestamp_ms = tell.event_time_ms;
   emit.headers = std::span(headers).subspan(first);
   return emit;
 }

@@ -42,6 +42,8 @@ struct TypePolicy {
   bool is_flow = false;
   // All shards are on this host, and the cluster does not know of them. The type is not durable.
   bool is_local = false;
+  // A shard that several partitions feed runs their records in timestamp order (see ShardJoins).
+  bool joins_by_timestamp = false;
   // For a durable type with "remember entities", this is how many entities the host starts per second after a
   // restart. If it is 0, entities are started only by their next message.
   std::uint32_t remembered_starts_a_second = 0;

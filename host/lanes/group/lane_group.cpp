@@ -121,7 +121,7 @@ bool LaneGroup::open_shard(const OpenType& type, ShardId shard, const ShardOpeni
   lane(index).put([type = type.number, shard, decision = opening.decision, version = opening.state_version](
                       Lane& self) { self.open_shard(type, shard, decision, version); });
   if (is_allocated(type)) away.mapped().sources = shard_sources_.arrive(type.number, shard, opening.handover);
-  for (SourcePlan& plan : away.mapped().sources) put_source(index, std::move(plan));
+  put_sources(index, std::move(away.mapped().sources));
   for (Task& task : away.mapped().tasks) lane(index).put(std::move(task));
   return true;
 }
@@ -181,10 +181,14 @@ void LaneGroup::give_start(const OpenType& type, Partition partition, FoundStart
 }
 
 // Requires: mutex_ is held, so that a lane gets its commands in the order in which they were decided.
-void LaneGroup::put_source(LaneIndex index, SourcePlan plan) {
-  plan.is_held = held_sources_.contains(plan.source);
-  lane(index).put([this, plan = std::move(plan)](Lane& self) {
-    if (const auto opened = self.open_source(plan); !opened) source_failed_(plan, opened.error());
+// The plans are opened by one task, so that a join never runs without some of its partitions.
+void LaneGroup::put_sources(LaneIndex index, std::vector<SourcePlan> plans) {
+  if (plans.empty()) return;
+  for (SourcePlan& plan : plans) plan.is_held = held_sources_.contains(plan.source);
+  lane(index).put([this, plans = std::move(plans)](Lane& self) {
+    for (const SourcePlan& plan : plans) {
+      if (const auto opened = self.open_source(plan); !opened) source_failed_(plan, opened.error());
+    }
   });
 }
 
@@ -200,7 +204,7 @@ void LaneGroup::open_source(const OpenType& type, const SourcePlan& plan) {
       SourcePlan own = empty;
       own.partitions.push_back(partition);
       own = shard_sources_.add(type.number, shard, std::move(own));
-      if (away == away_.end()) put_source(type.placement->lane_of(shard), std::move(own));
+      if (away == away_.end()) put_sources(type.placement->lane_of(shard), {std::move(own)});
       continue;
     }
     SourcePlan& taker = away == away_.end() ? of_lanes[type.placement->lane_of(shard).value]
@@ -208,7 +212,7 @@ void LaneGroup::open_source(const OpenType& type, const SourcePlan& plan) {
     taker.partitions.push_back(partition);
   }
   for (std::uint32_t index = 0; index < count(); ++index) {
-    if (!of_lanes[index].partitions.empty()) put_source(LaneIndex{index}, std::move(of_lanes[index]));
+    if (!of_lanes[index].partitions.empty()) put_sources(LaneIndex{index}, {std::move(of_lanes[index])});
   }
 }
 
@@ -219,11 +223,14 @@ void LaneGroup::hold_source(SourceIndex source) {
     lane->put([source](Lane& self) { self.with_source(source, &SourceReader::hold); });
 }
 
-void LaneGroup::resume_source(SourceIndex source) {
+void LaneGroup::resume_sources(const std::vector<SourceIndex>& sources) {
   const std::lock_guard lock(mutex_);
-  held_sources_.erase(source);
-  for (const auto& lane : lanes_)
-    lane->put([source](Lane& self) { self.with_source(source, &SourceReader::resume); });
+  for (const SourceIndex source : sources) held_sources_.erase(source);
+  for (const auto& lane : lanes_) {
+    lane->put([sources](Lane& self) {
+      for (const SourceIndex source : sources) self.with_source(source, &SourceReader::resume);
+    });
+  }
 }
 
 void LaneGroup::make_known(const Catalogue::Entry& type) {

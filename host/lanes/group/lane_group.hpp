@@ -147,9 +147,10 @@ class LaneGroup {
   // Submits a task to the lane of a shard. If the shard is closing or closed, the task waits until the shard
   // has reopened with its sources. In a cluster, such a task is dropped instead. [any-thread]
   void submit(const OpenType& type, ShardId shard, Task task);
-  // The following two functions pause and resume a source on all lanes. [any-thread]
+  // The following two functions hold and resume sources on all lanes. A join does not wait for a held source,
+  // so the sources of one type must start with one call. [any-thread]
   void hold_source(SourceIndex source);
-  void resume_source(SourceIndex source);
+  void resume_sources(const std::vector<SourceIndex>& sources);
   // `failed` is called on a lane that can't read its partitions. Requires: no source is open.
   using OnSourceFailed = std::function<void(const SourcePlan& plan, const Error& why)>;
   void on_source_failed(OnSourceFailed failed) { source_failed_ = std::move(failed); }
@@ -172,7 +173,7 @@ class LaneGroup {
   // Whether the cluster's coordinator decides where the type's shards are.
   bool is_allocated(const OpenType& type) const { return is_in_cluster() && !type.is_local; }
   void notify_of_type();
-  void put_source(LaneIndex lane, SourcePlan plan);
+  void put_sources(LaneIndex lane, std::vector<SourcePlan> plans);
 
   std::vector<std::unique_ptr<Lane>> lanes_;
   PolicyOf policy_of_;

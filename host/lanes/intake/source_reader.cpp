@@ -3,7 +3,7 @@
 #include <fmt/core.h>
 #include <spdlog/spdlog.h>
 
-#include <string_view>
+#include <algorithm>
 #include <utility>
 
 #include "shoal/base/assert.hpp"
@@ -21,14 +21,6 @@ std::string name_of(const PartitionPlan& plan) {
 }
 
 }  // namespace
-
-void LanePartition::forget_unfinished(Offset at) {
-  ledger = OffsetLedger(at);
-  retained_records = 0;
-  awaited_messages = 0;
-  retained_bytes = 0;
-  plan.counters->in = plan.counters->done + plan.counters->dead_letters;
-}
 
 SourceReader::SourceReader(SourcePlan plan, std::unique_ptr<kafka::PartitionReader> consumer,
                            OnIssue on_issue, const LaneClock& clock)
@@ -79,14 +71,17 @@ std::optional<SourceReader::Batch> SourceReader::take() {
   for (std::size_t tried = 0; tried < partitions_.size(); ++tried) {
     LanePartition& partition = *partitions_[next_partition_];
     next_partition_ = next_partition_ + 1 == partitions_.size() ? 0 : next_partition_ + 1;
+    if (partition.is_joined) continue;
     if (const auto batch = take_from(partition)) return batch;
   }
   return std::nullopt;
 }
 
-std::optional<SourceReader::Batch> SourceReader::take_from(LanePartition& partition) {
+std::optional<SourceReader::Batch> SourceReader::take_from(LanePartition& partition,
+                                                           std::size_t records_max) {
   if (pause_reason(partition) != PauseReason::none) return std::nullopt;
-  std::span<shoal_record> taken(records_.data(), consumer_->take(partition.slot, buffer_for(partition)));
+  std::span<shoal_record> taken(records_.data(), std::min(records_max, partition.shard->record_capacity()));
+  taken = taken.first(consumer_->take(partition.slot, taken));
   if (partition.proof && !taken.empty()) [[unlikely]] {
     taken = after_proof(partition, taken);
     if (taken.empty()) consumer_->release();
@@ -99,6 +94,16 @@ std::optional<SourceReader::Batch> SourceReader::take_from(LanePartition& partit
   partition.plan.counters->position.store(partition.position.value, std::memory_order_relaxed);
   partition.plan.counters->last_timestamp.store(taken.back().timestamp_ms, std::memory_order_relaxed);
   return Batch{&partition, taken};
+}
+
+kafka::Preview SourceReader::peek(LanePartition& partition) {
+  kafka::Preview next = consumer_->peek(partition.slot);
+  while (partition.proof && !next.timestamps_ms.empty()) {
+    take_from(partition, 1);  // it only verifies the topic
+    next = partition.failed ? kafka::Preview{} : consumer_->peek(partition.slot);
+  }
+  partition.was_empty |= next.timestamps_ms.empty();
+  return next;
 }
 
 PauseReason SourceReader::pause_reason(const LanePartition& partition) const {
@@ -116,33 +121,20 @@ PauseReason SourceReader::pause_reason(const LanePartition& partition) const {
 
 // Returns the records to run. There are none if they only verify the topic, or show that it is another one.
 std::span<shoal_record> SourceReader::after_proof(LanePartition& partition, std::span<shoal_record> taken) {
-  if (partition.proof_step == ProofStep::successor) {
-    // Retention deletes from the front: if an earlier record exists, the known one was never in this topic.
-    if (taken.front().offset < partition.proof->offset.value) {
-      fail(partition,
-           fmt::format("the record at offset {}, which the journal has processed, is missing, while the one "
-                       "at offset {} exists: the topic was recreated or truncated; {}",
-                       partition.proof->offset.value, taken.front().offset, other_topic_step));
-      return {};
-    }
-    partition.proof_step = ProofStep::again;
-    reassign(partition);
+  const RecordMark known = *partition.proof;
+  const shoal_record& first = taken.front();
+  if (std::string why = why_other_topic(known, partition.proof_step, first); !why.empty()) {
+    fail(partition, std::move(why));
     return {};
   }
-  const RecordMark known = *std::exchange(partition.proof, std::nullopt);
-  const shoal_record& first = taken.front();
-  const RecordMark found{Offset{first.offset}, first.timestamp_ms, record_crc(first)};
-  const bool is_there = found.offset == known.offset;
-  if (is_there && found != known) {
-    fail(partition,
-         fmt::format("the record at offset {} differs from the one that the journal has processed (expected "
-                     "timestamp {}, found {}): the topic was recreated or overwritten; {}",
-                     known.offset.value, known.timestamp_ms, found.timestamp_ms, other_topic_step));
-  } else if (is_there && known.offset.value + 1 == partition.position.value) {
-    return taken.subspan(1);
+  if (partition.proof_step == ProofStep::successor) {
+    partition.proof_step = ProofStep::again;
   } else {
-    reassign(partition);  // at its position, which differs from the proof's
+    partition.proof.reset();
+    if (first.offset == known.offset.value && first.offset + 1 == partition.position.value)
+      return taken.subspan(1);
   }
+  reassign(partition);  // at the proof's offset, or at its position, which differs from that
   return {};
 }
 
@@ -344,7 +336,10 @@ void SourceReader::tick(Clock::time_point now) {
       // A partition that is leaving may have consumed records that get no turn here.
       if (!partition->failed && !partition->is_leaving) skip(*partition, end);
     }
-    partition->plan.counters->pause_reason.store(pause_reason(*partition), std::memory_order_relaxed);
+    const PauseReason reason = pause_reason(*partition);
+    partition->plan.counters->pause_reason.store(
+        reason == PauseReason::none && partition->yields ? PauseReason::join : reason,
+        std::memory_order_relaxed);
     if (!partition->is_assigned()) continue;
     if (const auto end = consumer_->high_watermark(partition->slot)) {
       partition->plan.counters->high_watermark.store(*end, std::memory_order_relaxed);

@@ -8,7 +8,6 @@
 // reached its limit of in-flight records, is simply not read, so no record is lost. An offset commit covers
 // only the contiguous prefix of finished records.
 
-#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <functional>
@@ -20,6 +19,7 @@
 
 #include "host/kafka/partition_reader.hpp"
 #include "host/lanes/entities/shard.hpp"
+#include "host/lanes/intake/topic_proof.hpp"
 #include "host/lanes/ledgers/offset_ledger.hpp"
 #include "host/lanes/ledgers/source_positions.hpp"
 #include "host/lanes/messages/lane_clock.hpp"
@@ -102,11 +102,6 @@ struct FoundStart {
   std::string lost_reason = {};  // see PartitionPlan::lost_reason
 };
 
-// Advice for the operator if the topic is not the same topic that the journal knows.
-inline constexpr std::string_view other_topic_step =
-    "restore the old topic, or read the new one under another name, or start with an empty journal.directory "
-    "and start = \"earliest\"; then restart the host";
-
 // Advice for the operator if Kafka returns a corrupt record.
 inline constexpr std::string_view damaged_step =
     "make another replica the partition's leader, or delete the records up to the end of that batch "
@@ -117,17 +112,6 @@ using OnIssue = std::function<void(Issue)>;
 
 // A partition is paused while more than this many bytes of its records are queued at their entities.
 inline constexpr std::size_t partition_retained_bytes_max = 16 * 1024 * 1024;
-
-// Before a durable shard resumes, the reader verifies that the topic is still the one that the shard's log
-// was written from, by re-reading the last record that the log knows. These are the steps of that check. If
-// the record is missing, it may simply have expired. That is accepted only if a later record (its successor)
-// exists and a second read still does not find the record. The second read is needed because a recreated
-// topic may have grown past the record's offset since the first read.
-enum class ProofStep : std::uint8_t {
-  record,     // read from the last known record on
-  successor,  // that record is missing, so read from where the shard continues, without running anything
-  again,      // the successor exists, so read from the last known record on once more
-};
 
 // The state of a partition that the lane consumes.
 struct LanePartition {
@@ -144,7 +128,12 @@ struct LanePartition {
         confirmed(plan.start) {}
 
   // Abandons the records in flight, and restarts the ledger at `at`.
-  void forget_unfinished(Offset at);
+  void forget_unfinished(Offset at) {
+    ledger = OffsetLedger(at);
+    retained_records = awaited_messages = retained_bytes = 0;
+    has_stashed = false;
+    plan.counters->in = plan.counters->done + plan.counters->dead_letters;
+  }
   bool is_assigned() const { return slot != no_slot; }
   // The approximate memory of the records that are queued at their entities.
   std::size_t retained_memory() const {
@@ -187,6 +176,9 @@ struct LanePartition {
   bool was_empty = false;      // the consumer has had no record for the lane at some time since the last tick
   Offset ticked_position{-1};  // `position` at the last tick
   std::uint32_t starved_ticks = 0;  // see `show_shard_waits`
+  bool is_joined = false;           // the partition is read through ShardJoins
+  bool yields = false;              // its records wait for another partition of the join
+  bool has_stashed = false;         // some of `retained_records` may be stashed
 };
 
 class SourceReader {
@@ -210,11 +202,16 @@ class SourceReader {
   const SourcePlan& plan() const { return plan_; }
   std::vector<std::unique_ptr<LanePartition>>& partitions() { return partitions_; }
 
-  // Returns the next batch, round-robin, or nullopt if no partition has both records and capacity.
+  // Returns the next batch, round-robin, or nullopt if no partition has both records and capacity. It
+  // skips the partitions of joins.
   // Requires: the previous batch was released.
   std::optional<Batch> take();
   // Returns the next batch of this partition. Requires: the previous batch was released.
-  std::optional<Batch> take_from(LanePartition& partition);
+  std::optional<Batch> take_from(LanePartition& partition, std::size_t records_max = batch_records_max);
+  // See PartitionReader::peek. Requires: no batch is out, and the partition has no pause reason.
+  kafka::Preview peek(LanePartition& partition);
+  bool is_suspended(const LanePartition& partition) const { return consumer_->is_suspended(partition.slot); }
+  PauseReason pause_reason(const LanePartition& partition) const;
   void release() {
     batch_is_out_ = false;
     consumer_->release();
@@ -225,6 +222,7 @@ class SourceReader {
   // The following two functions pause and resume consumption. Records in flight still finish.
   void hold() { held_ = true; }
   void resume() { held_ = false; }
+  bool is_held() const { return held_; }
 
   // Counts finished records of `partition`.
   void finished(LanePartition& partition, RecordEnd end, std::uint64_t records = 1);
@@ -278,14 +276,10 @@ class SourceReader {
   std::uint64_t unfinished() const;
 
  private:
-  std::span<shoal_record> buffer_for(const LanePartition& partition) {
-    return std::span(records_).first(std::min(records_.size(), partition.shard->record_capacity()));
-  }
   void report(LanePartition& partition, Issue::Kind kind, std::string reason);
   void tell(const LanePartition& partition, Issue::Kind kind, std::string reason) const;
   void begin_again(LanePartition& partition);
   void skip(LanePartition& partition, Offset to);
-  PauseReason pause_reason(const LanePartition& partition) const;
   // Returns the partitions whose `known` offset is behind their committable offset.
   std::vector<kafka::CommitPosition> behind(Offset LanePartition::*known) const;
   std::optional<Offset> reached(const LanePartition& partition) const;

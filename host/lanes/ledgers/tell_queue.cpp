@@ -19,6 +19,7 @@ void TellQueue::push(const StoredTell& tell) {
                     tell.place.size(),
                     tell.sender_id.size(),
                     tell.cause,
+                    tell.event_time_ms,
                     tell.body.has_value(),
                     {}});
   for (const std::string_view part :
@@ -69,6 +70,7 @@ StoredTell TellQueue::at(std::size_t index) const {
   tell.place = take(entry.place_size);
   tell.sender_id = take(entry.sender_id_size);
   tell.cause = entry.cause;
+  tell.event_time_ms = entry.event_time_ms;
   return tell;
 }
 

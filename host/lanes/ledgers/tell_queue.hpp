@@ -27,6 +27,7 @@ struct StoredTell {
   std::string_view sender_id{};
   // Set only by a sender without a log. Identifies the Kafka record whose offset commit waits for this tell.
   std::uint64_t cause = 0;
+  std::int64_t event_time_ms = -1;
 };
 
 class TellQueue {
@@ -56,6 +57,7 @@ class TellQueue {
     std::size_t place_size;
     std::size_t sender_id_size;
     std::uint64_t cause;
+    std::int64_t event_time_ms;
     bool has_body;
     journal::EmitId id;
   };

@@ -206,6 +206,7 @@ bool TellWindows::replay(const journal::EmitId& id, const journal::Emit& emit) {
   tell.id = *emit.key;
   if (emit.value) tell.body = *emit.value;
   tell.emit_id = id;
+  tell.event_time_ms = emit.timestamp_ms;
   ReplayedWindow& window = replayed_[{number_of_sink(emit.sink.substr(tell_sink.size())), place->shard}];
   window.sink = emit.sink;
   window.began_ms = place->began_ms;
@@ -225,9 +226,9 @@ void TellWindows::recovered() {
     if (!replayed.tells.empty()) window.first = replayed.tells.begin()->first;
     for (const auto& [number, tell] : replayed.tells) {
       SHOAL_ASSERT(number == window.next());  // a log has all of them after its last checkpoint
-      window.queue.push({tell.id, tell.message,
-                         tell.body ? std::optional<std::string_view>(*tell.body) : std::nullopt,
-                         tell.traceparent, tell.request_id, tell.place, tell.sender_id});
+      window.queue.push(
+          {tell.id, tell.message, tell.body ? std::optional<std::string_view>(*tell.body) : std::nullopt,
+           tell.traceparent, tell.request_id, tell.place, tell.sender_id, 0, tell.event_time_ms});
       window.queue.set_emit_id(window.queue.size() - 1, tell.emit_id);
     }
     size_ += window.queue.size();

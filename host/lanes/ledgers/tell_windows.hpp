@@ -173,6 +173,7 @@ class TellWindows {
     std::optional<std::string> body;
     std::string traceparent, request_id, place, sender_id;
     journal::EmitId emit_id;
+    std::int64_t event_time_ms = no_event_time;
   };
   struct ReplayedWindow {
     std::string sink;

@@ -17,6 +17,7 @@ static_assert(std::is_trivially_copyable_v<AskId> && sizeof(AskId) % alignof(Env
 std::size_t Envelope::size_of(const EnvelopeParts& parts) {
   std::size_t bytes = sizeof(Envelope) + parts.id.size() + parts.body.size + parts.traceparent.size() +
                       parts.request_id.size();
+  if (parts.event_time_ms >= 0) bytes += sizeof parts.event_time_ms;
   if (parts.tell != nullptr) bytes += parts.sender_id.size() + sizeof(TellMark);
   if (parts.ask_id != nullptr) bytes += sizeof(AskId);
   return (bytes + 7) & ~std::size_t{7};
@@ -35,7 +36,8 @@ void Envelope::set_tell_mark(TellMark mark) {
 }
 
 std::string_view Envelope::sender_id() const {
-  return {request_id().data() + request_id_size_, tell_mark().sender_id_size};
+  const std::size_t time_bytes = has_event_time_ != 0 ? sizeof(std::int64_t) : 0;
+  return {request_id().data() + request_id_size_ + time_bytes, tell_mark().sender_id_size};
 }
 
 AskId Envelope::ask_id() const {
@@ -68,7 +70,8 @@ EnvelopeParts Envelope::parts() const {
           .deadline_ns = deadline_ns_,
           .status = status(),
           .codec = codec_,
-          .from_host = from_host()};
+          .from_host = from_host(),
+          .event_time_ms = event_time_ms()};
 }
 
 Envelope& Envelope::pack(void* memory, const EnvelopeParts& parts) {
@@ -105,6 +108,10 @@ Envelope& Envelope::pack(void* memory, const EnvelopeParts& parts) {
   append(parts.body.data, parts.body.size);
   append(parts.traceparent.data(), parts.traceparent.size());
   append(parts.request_id.data(), parts.request_id.size());
+  if (parts.event_time_ms >= 0) {
+    envelope->has_event_time_ = 1;
+    append(&parts.event_time_ms, sizeof parts.event_time_ms);
+  }
   if (parts.tell != nullptr) {
     SHOAL_ASSERT(parts.ask_id == nullptr && parts.sender_id.size() <= SHOAL_ENTITY_ID_BYTES_MAX);
     append(parts.sender_id.data(), parts.sender_id.size());

@@ -1,13 +1,14 @@
 #pragma once
 // An Envelope is the in-memory form of a message or a reply inside a message batch. It is a fixed-size header
-// followed by the entity id, the body, the traceparent and the request id. Envelopes travel between lanes
-// (worker threads), and in a cluster they are re-encoded for other hosts.
+// followed by the entity id, the body, the traceparent, the request id and the event time. Envelopes travel
+// between lanes (worker threads), and in a cluster they are re-encoded for other hosts.
 //
 // This form never leaves the process, so its layout is not a stable format. Envelopes are 8-byte aligned.
 // String views into an envelope are valid as long as the buffer that contains the envelope.
 
 #include <bit>
 #include <cstdint>
+#include <cstring>
 #include <memory>
 #include <string_view>
 #include <utility>
@@ -19,6 +20,10 @@ namespace shoal::lanes {
 
 inline constexpr std::size_t body_bytes_max = 1024 * 1024;  // the limit for a message or a reply
 inline constexpr std::size_t request_key_bytes_max = 255;   // the limit for a caller's idempotency key
+
+// An event time is the timestamp of the Kafka record that has led to a message, in ms since the Unix epoch.
+// Any negative value means that there is none.
+inline constexpr std::int64_t no_event_time = -1;
 
 // A short number that identifies a host within this process (see hosts.hpp).
 using HostIndex = std::uint16_t;
@@ -158,6 +163,7 @@ struct EnvelopeParts {
   const TellMark* tell = nullptr;         // set for a reliable tell or an acknowledgement
   std::string_view sender_id{};           // the id of the entity that sent a reliable tell
   const AskId* ask_id = nullptr;          // set for an ask that can be retried; never together with `tell`
+  std::int64_t event_time_ms = no_event_time;
 };
 
 // Whether the host may retry the ask. Only a durable receiver's log can deduplicate an ask across a failover,
@@ -228,7 +234,7 @@ class Envelope {
   MessageNumber message() const { return MessageNumber{message_or_status_}; }
   shoal_status status() const { return message_or_status_; }
   shoal_codec codec() const { return codec_; }
-  void set_codec(shoal_codec codec) { codec_ = codec & 127U; }
+  void set_codec(shoal_codec codec) { codec_ = codec & 63U; }
   std::uint64_t hash() const { return hash_; }
   std::int64_t deadline_ns() const { return deadline_ns_; }
   void move_deadline(std::int64_t by_ns) { deadline_ns_ += by_ns; }
@@ -254,6 +260,11 @@ class Envelope {
   bool has_request_id() const { return request_id_size_ != 0; }
   std::string_view request_id() const {
     return {bytes() + id_size_ + body_bytes() + traceparent_size_, request_id_size_};
+  }
+  std::int64_t event_time_ms() const {
+    std::int64_t time_ms = no_event_time;
+    if (has_event_time_ != 0) std::memcpy(&time_ms, request_id().data() + request_id_size_, sizeof time_ms);
+    return time_ms;
   }
 
  private:
@@ -283,7 +294,8 @@ class Envelope {
   ReplyAddress reply_to_;
   LaneAddress sender_;
   std::int64_t deadline_ns_ = 0;
-  std::uint8_t codec_ : 7 = 0;
+  std::uint8_t codec_ : 6 = 0;
+  std::uint8_t has_event_time_ : 1 = 0;
   std::uint8_t inherits_key_ : 1 = 0;
   std::uint8_t hops_ = 0;
   std::uint8_t traceparent_size_ = 0;

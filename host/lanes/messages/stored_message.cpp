@@ -11,6 +11,7 @@ constexpr std::uint32_t stored_only_if_active = 1;
 constexpr std::uint32_t stored_external = 2;
 constexpr std::uint32_t stored_null_body = 4;
 constexpr std::uint32_t stored_inherits_key = 8;
+constexpr std::uint32_t stored_event_time = 16;
 
 }  // namespace
 
@@ -19,12 +20,14 @@ void put_stored_ask(FieldAppender& fields, const EnvelopeParts& ask) {
   fields.put(ask.shard.value);
   fields.put(ask.message.value);
   fields.put((ask.only_if_active ? stored_only_if_active : 0) | (ask.is_external ? stored_external : 0) |
-             (is_null(ask.body) ? stored_null_body : 0) | (ask.inherits_key ? stored_inherits_key : 0));
+             (is_null(ask.body) ? stored_null_body : 0) | (ask.inherits_key ? stored_inherits_key : 0) |
+             (ask.event_time_ms >= 0 ? stored_event_time : 0));
   fields.put(static_cast<std::uint8_t>(ask.receipt));
   fields.put(ask.codec);
   fields.put(ask.hops);
   for (const std::string_view text : {ask.id, to_view(ask.body), ask.traceparent, ask.request_id})
     journal::put_text(fields, text);
+  if (ask.event_time_ms >= 0) journal::put_signed(fields, ask.event_time_ms);
 }
 
 std::optional<EnvelopeParts> take_stored_ask(journal::FieldReader& fields) {
@@ -44,7 +47,8 @@ std::optional<EnvelopeParts> take_stored_ask(journal::FieldReader& fields) {
   ask.body = (flags & stored_null_body) != 0 ? null_bytes : to_bytes(body);
   ask.traceparent = fields.text();
   ask.request_id = fields.text();
-  if (!fields.ok() || ask.id.empty() || !is_within_bounds(ask)) return std::nullopt;
+  if ((flags & stored_event_time) != 0) ask.event_time_ms = fields.signed_number();
+  if (!fields.ok() || !is_within_bounds(ask)) return std::nullopt;
   ask.hash = hash_of(ask.id);
   return ask;
 }

@@ -36,6 +36,7 @@ constexpr std::uint32_t external_bit = 256;
 constexpr std::uint32_t deferred_bit = 512;
 constexpr std::uint32_t inherits_key_bit = 1024;
 constexpr std::uint32_t hops_unit = 2048;  // eight bits
+constexpr std::uint32_t event_time_bit = hops_unit << 8;
 
 // 0 means no deadline. A deadline in the past is encoded as no time left.
 std::uint64_t time_field(std::int64_t deadline_ns, std::int64_t now_ns) {
@@ -141,13 +142,14 @@ void SectionWriter::add(const Envelope& envelope) {
   journal::store(first + sizeof(std::uint32_t), envelope.message().value);
   journal::FieldWriter fields(first + entry_names_bytes);
   const ReplyAddress& address = envelope.reply_to();
+  const std::int64_t event_time_ms = envelope.event_time_ms();
   fields.put((envelope.only_if_active() ? only_if_active_bit : 0) |
              (envelope.from_host() ? from_host_bit : 0) | (address.somebody() ? address_bit : 0) |
              (envelope.has_tell_mark() ? tell_mark_bit : 0) | (is_null(envelope.body()) ? null_body_bit : 0) |
              static_cast<std::uint32_t>(envelope.receipt()) * receipt_unit |
              (envelope.has_ask_id() ? ask_id_bit : 0) | (envelope.is_external() ? external_bit : 0) |
              (envelope.is_deferred() ? deferred_bit : 0) | (envelope.inherits_key() ? inherits_key_bit : 0) |
-             envelope.hops() * hops_unit);
+             envelope.hops() * hops_unit | (event_time_ms >= 0 ? event_time_bit : 0));
   fields.put(envelope.shard().value);
   fields.put(envelope.decision());
   fields.put(envelope.codec());
@@ -168,6 +170,7 @@ void SectionWriter::add(const Envelope& envelope) {
     journal::put_text(fields, envelope.sender_id());
   }
   if (envelope.has_ask_id()) put_ask_id(fields, envelope.ask_id());
+  if (event_time_ms >= 0) journal::put_signed(fields, event_time_ms);
   end_entry(fields.end());
 }
 
@@ -264,6 +267,7 @@ Result<bool> SectionReader::next(SectionEntry& entry) {
     entry.ask_id = take_ask_id(fields);
     parts.ask_id = &entry.ask_id;
   }
+  if ((flags & event_time_bit) != 0) parts.event_time_ms = fields.signed_number();
   if (!fields.ok() || !is_within_bounds(parts) || !has_what_its_kind_needs(parts)) return false;
   if (asker != 0) parts.reply_to.host = hosts_->add(asker);
   if (!parts.id.empty()) parts.hash = hash_of(parts.id);

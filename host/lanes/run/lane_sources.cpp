@@ -27,8 +27,23 @@ Result<void> LaneSources::open(SourcePlan plan) {
   }
   for (std::size_t i = before; i < reader->partitions().size(); ++i) {
     align(*reader, *reader->partitions()[i]);
+    regroup(*reader->partitions()[i]->shard);
   }
   return success();
+}
+
+bool LaneSources::joins_by_timestamp(TypeNumber type) const {
+  return ctx_.shards.find(type)->plan.policy.joins_by_timestamp;
+}
+
+// Called when the shard's partitions have changed.
+void LaneSources::regroup(const Shard& shard) {
+  if (!joins_by_timestamp(shard.type_number())) return;
+  std::vector<JoinInput> inputs;
+  for_each_partition(shard, [&inputs](SourceReader& reader, LanePartition& partition) {
+    inputs.push_back({&reader, &partition});
+  });
+  joins_.set(shard, std::move(inputs));
 }
 
 SourceReader* LaneSources::find(SourceIndex source) const {
@@ -56,6 +71,7 @@ Result<std::unique_ptr<kafka::PartitionReader>> LaneSources::make_consumer(const
   options.connections = plan.connections;
   options.prefetch_bytes_max = plan.prefetch_bytes_max;
   options.partition_count = plan.partitions_per_lane;
+  options.joins = joins_by_timestamp(plan.type);
   SHOAL_TRY(consumer, kafka::LaneConsumer::create(ctx_.options.kafka, plan.group, options));
   return std::unique_ptr<kafka::PartitionReader>(std::move(consumer));
 }
@@ -160,6 +176,7 @@ std::vector<SourcePlan> LaneSources::give_back(const Shard& shard) {
     ctx_.origins.forget(partition.origin);
     plans.back().partitions.push_back(reader.leave(partition));
   });
+  regroup(shard);
   return plans;
 }
 

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "host/lanes/context/lane_context.hpp"
+#include "host/lanes/intake/shard_joins.hpp"
 #include "host/lanes/intake/source_reader.hpp"
 
 namespace shoal::lanes {
@@ -25,6 +26,7 @@ class LaneSources {
   // Requires: the partitions' shards are on this lane.
   Result<void> open(SourcePlan plan);
   const Readers& readers() const { return readers_; }
+  ShardJoins& joins() { return joins_; }
   // Returns null if this lane does not consume the source.
   SourceReader* find(SourceIndex source) const;
   // `visit` may release the partition.
@@ -59,7 +61,10 @@ class LaneSources {
   // Makes the final offset commit of each source, and waits for the result.
   void commit_last() const;
   // Closes the Kafka consumers.
-  void clear() { readers_.clear(); }
+  void clear() {
+    joins_ = {};
+    readers_.clear();
+  }
   // Keeps the consumers within their memory. Returns true if it must be called again soon.
   bool limit_prefetch() const;
 
@@ -67,9 +72,12 @@ class LaneSources {
   Result<std::unique_ptr<kafka::PartitionReader>> make_consumer(const SourcePlan& plan);
   Result<SourceReader*> reader_of(SourcePlan plan);
   void align(SourceReader& reader, LanePartition& partition);
+  bool joins_by_timestamp(TypeNumber type) const;
+  void regroup(const Shard& shard);
 
   LaneContext& ctx_;
   Readers readers_;
+  ShardJoins joins_;
 };
 
 // The timeout of the final offset commit. It is longer than a Kafka group coordinator's failover, and shorter

@@ -34,9 +34,7 @@ bool RecordRun::run() {
   LanePartition& partition = *running_->partition;
   ctx_.begin_slice(ctx_.steady_ns());
   while (run_batch() && outflow_.capacity().for_record() && nobody_waits() && !ctx_.slice.is_over()) {
-    const auto batch = reader.take_from(partition);
-    if (!batch) break;
-    begin_batch(reader, *batch);
+    if (!take_more(reader, partition)) break;
   }
   outflow_.release();
   if (is_measured) partition.shard->work().add(ctx_.steady_ns() - began_ns);
@@ -46,15 +44,55 @@ bool RecordRun::run() {
 bool RecordRun::take_batch() {
   if (ctx_.is_draining() || !outflow_.messages().admit_records()) return false;
   const LaneSources::Readers& readers = sources_.readers();
-  for (std::size_t tried = 0; tried < readers.size(); ++tried) {
-    SourceReader& reader = *readers[next_reader_];
-    next_reader_ = next_reader_ + 1 == readers.size() ? 0 : next_reader_ + 1;
-    if (const auto batch = reader.take()) {
-      begin_batch(reader, *batch);
-      return true;
+  // The joins take their turn like one more reader.
+  const std::size_t count = readers.size() + (sources_.joins().empty() ? 0 : 1);
+  for (std::size_t tried = 0; tried < count; ++tried) {
+    const std::size_t index = next_reader_ < count ? next_reader_ : 0;
+    next_reader_ = index + 1;
+    if (index == readers.size()) {
+      if (const auto batch = sources_.joins().take()) begin_batch(*batch);
+    } else if (const auto batch = readers[index]->take()) {
+      begin_batch(*readers[index], *batch);
     }
+    if (running_) return true;
   }
   return false;
+}
+
+// Takes another batch from the partition, or from the join that it belongs to.
+bool RecordRun::take_more(SourceReader& reader, LanePartition& partition) {
+  if (partition.is_joined) {
+    if (const auto batch = sources_.joins().take_from(*partition.shard)) begin_batch(*batch);
+  } else if (const auto batch = reader.take_from(partition)) {
+    begin_batch(reader, *batch);
+  }
+  return running_.has_value();
+}
+
+void RecordRun::begin_batch(const ShardJoins::Batch& batch) {
+  const JoinInput& first = batch.inputs[batch.order.front()];
+  begin_batch(*first.reader, {first.partition, batch.records});
+  running_->joined = batch;
+}
+
+// Switches to the partition of a joined batch's record. Returns false if that record has been given back.
+bool RecordRun::select_input(std::size_t index) {
+  const std::uint32_t number = running_->joined.order[index];
+  const JoinInput& input = running_->joined.inputs[number];
+  if (input.partition != running_->partition) {
+    running_->reader = input.reader;
+    running_->partition = input.partition;
+    running_->message = joined_messages_[number];
+    running_->has_crashing =
+        input.partition->shard->guard().screens() && input.reader->plan().refuses_crashing;
+    set_source(*input.partition);
+  }
+  return running_->records[index].offset < input.partition->position.value;
+}
+
+void RecordRun::end_batch() {
+  running_->is_joined() ? sources_.joins().release() : running_->reader->release();
+  running_.reset();
 }
 
 void RecordRun::begin_batch(SourceReader& reader, const SourceReader::Batch& batch) {
@@ -76,7 +114,11 @@ bool RecordRun::run_batch() {
   set_source(partition);
   Lookahead lookahead;
   // The module may be replaced while a batch pauses.
-  running_->message = &partition.shard->generations().known().message(running_->reader->plan().message);
+  const modules::KnownType& type = partition.shard->generations().known();
+  running_->message = &type.message(running_->reader->plan().message);
+  joined_messages_.clear();
+  for (const JoinInput& input : running_->joined.inputs)
+    joined_messages_.push_back(&type.message(input.reader->plan().message));
   std::size_t ahead = running_->next;
   const auto look_ahead = [&] {
     const bool is_there = ahead < running_->records.size();
@@ -89,7 +131,10 @@ bool RecordRun::run_batch() {
       outflow_.release();
       if (!outflow_.capacity().for_record()) return false;
     }
-    run_record(partition, running_->records[running_->next++], look_ahead());
+    const std::size_t index = running_->next++;
+    const Heading heading = look_ahead();
+    if (running_->is_joined() && !select_input(index)) continue;
+    run_record(*running_->partition, running_->records[index], heading);
     if (ctx_.slice.ends_with_turn()) break;
   }
   note_plain_tells(*partition.shard);
@@ -98,8 +143,7 @@ bool RecordRun::run_batch() {
   const auto latency_ns = static_cast<std::uint64_t>(ctx_.steady_ns() - running_->taken_ns);
   ctx_.counters.record_latency.add(latency_ns, running_->records.size());
   ctx_.counters.record_latency_total.add(latency_ns, running_->records.size());
-  running_->reader->release();
-  running_.reset();
+  end_batch();
   return true;
 }
 
@@ -129,6 +173,7 @@ bool RecordRun::run_batch() {
   } else if (result.retained) [[unlikely]] {
     ++outputs;
     ++partition.retained_records;
+    partition.has_stashed |= ctx_.turn.stashes();
     partition.retained_bytes += record.key.size + record.value.size;
   }
   const Ticket ticket = partition.ledger.add(Offset{record.offset}, outputs, end);
@@ -150,8 +195,13 @@ bool RecordRun::nobody_waits() const {
 
 // Stops the partition before the record, as if it and the following ones had not been consumed.
 void RecordRun::stop_before(const shoal_record& record) {
-  const std::size_t untaken = running_->records.size() - running_->next + 1;
-  running_->next = running_->records.size();
+  std::size_t untaken = running_->records.size() - running_->next + 1;
+  if (running_->is_joined()) {
+    const auto rest = running_->joined.order.last(untaken);
+    untaken = static_cast<std::size_t>(std::ranges::count(rest, rest.front()));
+  } else {
+    running_->next = running_->records.size();
+  }
   running_->reader->give_back(*running_->partition, Offset{record.offset}, untaken);
   const Shard& shard = *running_->partition->shard;
   const std::string& type = shard.type().name;
@@ -203,9 +253,7 @@ std::uint32_t RecordRun::add_dead_letter(SourceReader& reader, LanePartition& pa
 }
 
 void RecordRun::abandon(const Shard& shard) {
-  if (paused() != &shard) return;
-  running_->reader->release();
-  running_.reset();
+  if (paused() == &shard) end_batch();
 }
 
 void RecordRun::run_retained(Shard& shard, const EntityRef& ready, const Retained& retained) {
@@ -233,8 +281,11 @@ void RecordRun::finish_retained(Shard& shard, const Retained& retained, const Tu
     partition->shard->journal()->positions().sum_up_record();
     ctx_.held.add_record(partition->origin, ticket);
   }
-  if (result.retained) return;
-  --partition->retained_records;
+  if (result.retained) {
+    partition->has_stashed |= ctx_.turn.stashes();
+    return;
+  }
+  if (--partition->retained_records == 0) partition->has_stashed = false;
   partition->retained_bytes -= retained.record()->key.size + retained.record()->value.size;
   if (partition->ledger.acknowledge(ticket)) reader->finished(*partition, end);
 }

@@ -1,7 +1,7 @@
 #pragma once
 // RecordRun delivers consumed Kafka records to entities. It takes a batch of records from one partition, runs
 // the entities' handlers, sends their outputs, and updates the partition's OffsetLedger. SourceReader::tick
-// then commits the offsets.
+// then commits the offsets. The batch of a join has the records of all its partitions, in timestamp order.
 //
 // One lane (worker thread) owns and uses the object.
 
@@ -19,7 +19,7 @@ namespace shoal::lanes {
 
 class RecordRun {
  public:
-  RecordRun(LaneContext& ctx, Outflow& outflow, const LaneSources& sources)
+  RecordRun(LaneContext& ctx, Outflow& outflow, LaneSources& sources)
       : ctx_(ctx), outflow_(outflow), sources_(sources), hashes_(SourceReader::batch_records_max) {}
 
   // Runs the next batch, or the rest of a paused batch. Returns false if there is no batch, or if
@@ -51,10 +51,18 @@ class RecordRun {
     bool has_crashing;  // the batch may have a record that is refused because it has crashed a host
     // The message type of the batch's records. The pointer is invalid while the batch is paused.
     const modules::MessageType* message = nullptr;
+    // In the batch of a join, `reader`, `partition`, `has_crashing` and `message` follow the current record.
+    ShardJoins::Batch joined{};
+
+    bool is_joined() const { return !joined.inputs.empty(); }
   };
 
   bool take_batch();
   void begin_batch(SourceReader& reader, const SourceReader::Batch& batch);
+  void begin_batch(const ShardJoins::Batch& batch);
+  bool take_more(SourceReader& reader, LanePartition& partition);
+  bool select_input(std::size_t index);
+  void end_batch();
   void set_source(const LanePartition& partition);
   bool run_batch();
   bool nobody_waits() const;
@@ -68,10 +76,11 @@ class RecordRun {
 
   LaneContext& ctx_;
   Outflow& outflow_;
-  const LaneSources& sources_;
+  LaneSources& sources_;
   std::size_t next_reader_ = 0;
   std::optional<Running> running_;
-  std::vector<std::uint64_t> hashes_;  // the hashes of the batch's keys
+  std::vector<std::uint64_t> hashes_;                         // the hashes of the batch's keys
+  std::vector<const modules::MessageType*> joined_messages_;  // by input; invalid while the batch is paused
 };
 
 }  // namespace shoal::lanes

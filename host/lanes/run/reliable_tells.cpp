@@ -163,6 +163,7 @@ bool ReliableTells::send(const Shard& shard, TellWindows::Window& window, const 
   parts.request_id = tell.request_id;
   parts.tell = &mark;
   parts.sender_id = tell.sender_id;
+  parts.event_time_ms = tell.event_time_ms;
   if (!ctx_.outgoing().add(parts)) return false;
   count(ctx_.counters.tells_resent);
   return true;

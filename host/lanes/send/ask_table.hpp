@@ -60,6 +60,7 @@ struct Ask {
   AskWindow::Share share{};    // the part of the AskWindow that an entity's ask occupies
   bool is_background = false;  // the host asks for itself, and does not wait for the reply when it shuts down
   AskPlace place{};
+  std::int64_t event_time_ms = no_event_time;  // that of the turn that asked
 };
 
 class AskTable {

@@ -55,7 +55,7 @@ void MessageSender::connect(std::vector<Inbox*> inboxes) {
 
 void MessageSender::send(OutgoingMessages& outgoing) {
   const auto open_it = [this](const AskStart& start, Envelope& ask) {
-    ask.set_reply_to(open_ask(start, ask.deadline_ns()));
+    ask.set_reply_to(open_ask(start, ask.deadline_ns(), ask.event_time_ms()));
     if (ask.has_ask_id()) keep_for_retry(ask);
   };
   router_->deliver(outgoing, open_it);
@@ -102,7 +102,8 @@ ReplyAddress MessageSender::open_background_ask(OnReply on_reply, std::int64_t d
   return address;
 }
 
-ReplyAddress MessageSender::open_ask(const AskStart& start, std::int64_t deadline_ns) {
+ReplyAddress MessageSender::open_ask(const AskStart& start, std::int64_t deadline_ns,
+                                     std::int64_t event_time_ms) {
   const Shard& shard = ctx_.shards.at(start.asker);
   if (!shard.is_durable()) shard.ask_opened();
 
@@ -120,7 +121,8 @@ ReplyAddress MessageSender::open_ask(const AskStart& start, std::int64_t deadlin
                {},
                asks_.window().open(ctx_.turn.steady_now_ns(), deadline_ns),
                false,
-               start.place},
+               start.place,
+               event_time_ms},
               deadline_ns);
 }
 

@@ -36,6 +36,7 @@ enum class PauseReason : std::uint8_t {
   unfinished,  // the limit of in-flight records is reached
   retained,    // too many bytes of the partition's records are queued at their entities
   receivers,   // too many tells or asks of the partition's shard are outstanding
+  join,        // another partition of the shard has older records, or may have some
 };
 
 // Whether this host consumes a partition. A host without a cluster consumes all partitions.

@@ -19,6 +19,7 @@ struct AskReply {
   // offset commit waits for this reply, or is 0.
   std::uint64_t cause = 0;  // see AskStart::cause
   AskPlace place{};
+  std::int64_t event_time_ms = -1;       // that of the turn that asked
   const shoal_record* record = nullptr;  // the Kafka record that an ordered ask has kept, if any
 };
 

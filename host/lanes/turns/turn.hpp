@@ -285,6 +285,10 @@ inline void Turn::begin(const TurnStart& start) {
   abi_.entity_id = to_bytes(start.entity_id);
   abi_.random = next_random();
   abi_.record = start.record;
+  abi_.event_time_ms = no_event_time;
+  if (start.reply != nullptr) abi_.event_time_ms = start.reply->event_time_ms;
+  if (start.message != nullptr) abi_.event_time_ms = start.message->event_time_ms();
+  if (start.record != nullptr) abi_.event_time_ms = start.record->timestamp_ms;
   abi_.shard = start.shard.value;
   abi_.expects_reply = start.message != nullptr && start.message->asker().somebody() ? 1 : 0;
   message_ = start.message;

@@ -88,6 +88,7 @@ struct TurnEffects {
     Turn& turn = of(abi);
     if (emit->header_count > headers_max) return SHOAL_STATUS_TOO_LARGE;
     OutboxRecord record{0, 0, emit->key, emit->value, headers_of(abi, *emit), emit->timestamp_ms};
+    if (record.timestamp_ms < 0 && abi->event_time_ms >= 0) record.timestamp_ms = abi->event_time_ms;
     if (!fits(record, turn.options_.record_bytes_max)) return SHOAL_STATUS_TOO_LARGE;
     const std::string_view name = to_view(emit->sink);
     const SinkNames& sinks = *turn.options_.sinks;

@@ -65,6 +65,16 @@ class Context {
   std::chrono::sys_time<std::chrono::nanoseconds> now() const {
     return std::chrono::sys_time<std::chrono::nanoseconds>{std::chrono::nanoseconds{turn_.now_ns}};
   }
+  // The timestamp of the Kafka record that has led to this turn. Tells, asks and emits pass it on, and
+  // `on_reply` has that of the turn that asked. It is the present time if there is no such record, as for a
+  // timer or an HTTP request, or if the record has no timestamp. An older host does not pass it on.
+  Timestamp event_time() const {
+    const bool is_provided = turn_.size >= offsetof(shoal_turn, event_time_ms) + sizeof(turn_.event_time_ms);
+    const std::int64_t of_record_ms = turn_.record == nullptr ? -1 : turn_.record->timestamp_ms;
+    const std::int64_t time_ms = is_provided ? turn_.event_time_ms : of_record_ms;
+    if (time_ms < 0) return std::chrono::floor<std::chrono::milliseconds>(now());
+    return Timestamp{std::chrono::milliseconds{time_ms}};
+  }
   Random& random() { return random_; }
 
   // The Kafka record that triggered this turn, if any. In the `on_reply` of an ordered ask, this is the

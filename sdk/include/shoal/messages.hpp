@@ -49,7 +49,7 @@ enum class Activation { start, only_if_active };
 
 struct EmitOptions {
   std::span<const Header> headers = {};
-  std::optional<Timestamp> timestamp = {};  // default: the time of sending
+  std::optional<Timestamp> timestamp = {};  // default: the turn's event time
   const Codec* codec = nullptr;             // default: the type's codec
 };
 

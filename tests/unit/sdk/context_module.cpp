@@ -145,6 +145,8 @@ struct Probe {
       const auto when = shoal::Timestamp{123ms};
       ctx.emit("log", "key", Note{"x"}, {.headers = headers, .timestamp = when});
     }
+    if (how == "event time")
+      ctx.emit("log", std::nullopt, shoal::Raw{std::to_string(ctx.event_time().time_since_epoch().count())});
     if (how == "raw") ctx.emit("log", std::nullopt, shoal::Raw{"as it is"});
     if (how == "tombstone") ctx.emit("log", "key", shoal::Tombstone{});
     if (how == "unknown") ctx.emit("nowhere", std::nullopt, Note{"x"});

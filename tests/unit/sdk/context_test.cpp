@@ -85,6 +85,19 @@ TEST_F(Context, EmitsWithHeadersAndTime) {
   EXPECT_EQ(turn.emits[0].value, R"({"text":"x"})");
 }
 
+TEST_F(Context, HasTheEventTimeOfItsRecordOrMessageOrElseThePresent) {
+  const std::string body = text("emit", "event time");
+  const shoal::Timestamp then{1234ms};
+  for (const Turn& turn : {kit_.record("do", {.key = "one", .value = body, .timestamp = then}),
+                           kit_.tell("one", "do", body, then)}) {
+    EXPECT_EQ(turn.emits.at(0).value, "1234");
+    EXPECT_EQ(turn.emits.at(0).timestamp, then);
+  }
+  const Turn turn = kit_.tell("one", "do", body);
+  EXPECT_EQ(turn.emits.at(0).value, std::to_string(kit_.now().time_since_epoch().count()));
+  EXPECT_EQ(turn.emits.at(0).timestamp, std::nullopt);
+}
+
 TEST_F(Context, EmitsBytesAndTombstones) {
   EXPECT_EQ(tell("emit", "raw").emits.at(0).value, "as it is");
   EXPECT_EQ(tell("emit", "raw").emits.at(0).key, std::nullopt);

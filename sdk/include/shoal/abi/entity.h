@@ -81,7 +81,10 @@ typedef struct shoal_emit {
   shoal_bytes key;   /* may be null */
   shoal_bytes value; /* may be null */
   const shoal_header* headers;
-  int64_t timestamp_ms; /* since the Unix epoch; -1 for the time of sending */
+  /* Since the Unix epoch. -1 stands for the turn's `event_time_ms`, or for the time of sending if it has
+   * none.
+   */
+  int64_t timestamp_ms;
 } shoal_emit;
 
 /* Values for shoal_message.flags. Receipt flags are valid only with `ask`. The receiver then sees a tell
@@ -222,6 +225,9 @@ typedef struct shoal_turn {
    */
   uint32_t shard_count;
   uint32_t reserved;
+  /* Since the Unix epoch: the timestamp of the Kafka record that has led to this turn, directly or through
+   * tells, asks and replies; negative if there is none. An older host's struct ends before this field. */
+  int64_t event_time_ms;
 } shoal_turn;
 
 enum {

@@ -25,7 +25,8 @@ struct Emit {
   std::optional<std::string> key;
   std::optional<std::string> value;
   std::vector<HeaderData> headers;
-  std::optional<Timestamp> timestamp;  // std::nullopt means the time of sending
+  // By default, the turn's event time. std::nullopt means the time of sending.
+  std::optional<Timestamp> timestamp;
 };
 
 struct ContinuationData {
@@ -42,6 +43,7 @@ struct Message {
   std::optional<std::string> body;
   std::optional<std::string> request_id;
   Activation activation = Activation::start;
+  std::optional<Timestamp> event_time = {};  // set if a Kafka record has led to the message
 };
 
 // An ask sent by an entity under test, or a tell that requests a receipt. Complete it with Kit::answer (with

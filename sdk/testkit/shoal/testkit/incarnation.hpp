@@ -20,12 +20,12 @@ struct Delivery {
   std::optional<std::uint64_t> ask_number;
   std::optional<std::uint64_t> receipt_number;  // of the Ask that waits for this tell to be processed
   std::optional<std::string> traceparent;
+  std::optional<Timestamp> event_time;  // for a record, its timestamp
   bool from_record = false;
   // The remaining members apply to records only.
   std::string topic;
   std::int32_t partition = 0;
   std::int64_t offset = 0;
-  std::int64_t timestamp_ms = -1;
   std::optional<std::string> group;
   std::optional<std::string> key;
   std::vector<HeaderData> headers;

@@ -85,10 +85,13 @@ class Kit {
   // Requires: the entity is not active.
   Turn start(std::string_view id);
 
-  // Delivers the named message as a record, a tell or an ask, activating the entity if necessary.
+  // Delivers the named message as a record, a tell or an ask, activating the entity if necessary. A tell or
+  // an ask with an `event_time` acts as if a record with that timestamp had led to it.
   Turn record(std::string_view message, RecordInput input);
-  Turn tell(std::string_view id, std::string_view message, Body body = {});
-  Turn ask(std::string_view id, std::string_view message, Body body = {});
+  Turn tell(std::string_view id, std::string_view message, Body body = {},
+            std::optional<Timestamp> event_time = {});
+  Turn ask(std::string_view id, std::string_view message, Body body = {},
+           std::optional<Timestamp> event_time = {});
 
   // The reply to an earlier Kit::ask, even if a later turn sent it; std::nullopt while it is pending.
   std::optional<ReplyData> reply_to(const Turn& ask) const;

@@ -139,7 +139,9 @@ inline Turn Kit::reply_turn(const Ask& ask, const ReplyData& reply, const Delive
     const shoal_continuation continuation{ask.continuation.id, 0, recorder.lend(ask.continuation.payload)};
     return type_->on_reply(type_instance_, slot, recorder.abi(), &abi, &continuation);
   };
-  Turn turn = run(entity, start_of(SHOAL_PHASE_REPLY, ask.asker), call, record);
+  TurnStart start = start_of(SHOAL_PHASE_REPLY, ask.asker);
+  start.event_time = ask.event_time;
+  Turn turn = run(entity, std::move(start), call, record);
   after(turn);
   return turn;
 }

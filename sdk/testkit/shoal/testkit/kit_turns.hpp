@@ -95,7 +95,7 @@ struct RecordView {
            delivery.partition,
            recorder.lend(delivery.topic),
            delivery.offset,
-           delivery.timestamp_ms,
+           abi_time(delivery.event_time),
            recorder.lend(delivery.key),
            recorder.lend(delivery.body),
            this,
@@ -124,6 +124,7 @@ inline Turn Kit::run(Incarnation& entity, TurnStart start, const Call& call, con
   if (delivery != nullptr) {
     start.ask_number = delivery->ask_number;
     start.traceparent = delivery->traceparent;
+    start.event_time = delivery->event_time;
   }
   recorders_.push_back(std::make_unique<TurnRecorder>(std::move(start), environments_.back()));
   TurnRecorder& recorder = *recorders_.back();
@@ -339,19 +340,23 @@ inline Turn Kit::start(std::string_view id) {
   return activate(constructed.entity_id, nullptr).value_or(constructed);
 }
 
-inline Turn Kit::tell(std::string_view id, std::string_view message, Body body) {
+inline Turn Kit::tell(std::string_view id, std::string_view message, Body body,
+                      std::optional<Timestamp> event_time) {
   require(!id.empty() && id.size() <= SHOAL_ENTITY_ID_BYTES_MAX, "an entity id must be 1 to 1024 bytes long");
   Delivery delivery;
   delivery.message_index = message_index(message);
   delivery.body = body;
+  delivery.event_time = event_time;
   return deliver(std::string(id), delivery);
 }
 
-inline Turn Kit::ask(std::string_view id, std::string_view message, Body body) {
+inline Turn Kit::ask(std::string_view id, std::string_view message, Body body,
+                     std::optional<Timestamp> event_time) {
   require(!id.empty() && id.size() <= SHOAL_ENTITY_ID_BYTES_MAX, "an entity id must be 1 to 1024 bytes long");
   Delivery delivery;
   delivery.message_index = message_index(message);
   delivery.body = body;
+  delivery.event_time = event_time;
   delivery.ask_number = ++shared_->last_ask_number;
   shared_->replies[shared_->last_ask_number] = std::nullopt;
   return deliver(std::string(id), delivery);
@@ -400,7 +405,7 @@ inline Turn Kit::record(std::string_view message, RecordInput input) {
   delivery.partition = input.partition;
   delivery.offset = input.offset.value_or(next_offset_);
   next_offset_ = delivery.offset + 1;
-  delivery.timestamp_ms = input.timestamp.value_or(now()).time_since_epoch().count();
+  delivery.event_time = input.timestamp.value_or(now());
   delivery.headers = input.headers;
   if (auto refused = refusal_of(input, delivery)) return *refused;
   const std::string id = id_of(input);

@@ -219,6 +219,7 @@ class Pipeline {
     Delivery delivery;
     delivery.message_index = target.message_index(message.message);
     delivery.body = message.body;
+    delivery.event_time = message.event_time;
     if (message.activation == Activation::only_if_active && !target.active(message.id)) {
       if (outgoing.ask_number) {
         complete(*outgoing.ask_number, {Status::not_active, SHOAL_CODEC_BYTES, "the entity is not active"});

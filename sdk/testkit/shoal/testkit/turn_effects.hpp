@@ -126,6 +126,11 @@ struct TurnEffects {
     return SHOAL_STATUS_OK;
   }
 
+  static std::optional<Timestamp> event_time_of(const shoal_turn* turn) {
+    if (turn->event_time_ms < 0) return std::nullopt;
+    return Timestamp{Milliseconds{turn->event_time_ms}};
+  }
+
   static shoal_status emit(const shoal_turn* turn, const shoal_emit* emit) {
     if (const auto status = start(turn, SHOAL_EFFECT_EMIT); status != SHOAL_STATUS_OK) return status;
     TurnRecorder& recorder = of(turn);
@@ -135,7 +140,8 @@ struct TurnEffects {
       return SHOAL_STATUS_TOO_LARGE;
     }
     if (emit->timestamp_ms < -1) return SHOAL_STATUS_INVALID_ARGUMENT;
-    Emit data{copy(emit->sink), copy_nullable(emit->key), copy_nullable(emit->value), {}, {}};
+    Emit data{
+        copy(emit->sink), copy_nullable(emit->key), copy_nullable(emit->value), {}, event_time_of(turn)};
     for (std::uint32_t i = 0; i < emit->header_count; ++i) {
       data.headers.push_back({copy(emit->headers[i].name), copy_nullable(emit->headers[i].value)});
     }
@@ -161,7 +167,7 @@ struct TurnEffects {
     return message->body.size > body_bytes_max ? SHOAL_STATUS_TOO_LARGE : SHOAL_STATUS_OK;
   }
 
-  static Message copy(const shoal_message& message) {
+  static Message copy(const shoal_turn* turn, const shoal_message& message) {
     const bool only_if_active = (message.flags & SHOAL_MESSAGE_ONLY_IF_ACTIVE) != 0;
     return {copy(message.type),
             copy(message.id),
@@ -169,7 +175,8 @@ struct TurnEffects {
             message.codec,
             copy_nullable(message.body),
             copy_nullable(message.request_id),
-            only_if_active ? Activation::only_if_active : Activation::start};
+            only_if_active ? Activation::only_if_active : Activation::start,
+            event_time_of(turn)};
   }
 
   static ContinuationData copy(const shoal_continuation& continuation) {
@@ -180,7 +187,7 @@ struct TurnEffects {
     if (const auto status = start(turn, SHOAL_EFFECT_TELL); status != SHOAL_STATUS_OK) return status;
     if (const auto status = checked(turn, message); status != SHOAL_STATUS_OK) return status;
     if (message->timeout_ms != 0) return SHOAL_STATUS_INVALID_ARGUMENT;
-    of(turn).turn.tells.push_back(copy(*message));
+    of(turn).turn.tells.push_back(copy(turn, *message));
     return SHOAL_STATUS_OK;
   }
 
@@ -195,7 +202,7 @@ struct TurnEffects {
     if (continuation == nullptr || recorder.environment_.type->on_reply == nullptr)
       return SHOAL_STATUS_INVALID_ARGUMENT;
     if (continuation->payload.size > payload_bytes_max) return SHOAL_STATUS_TOO_LARGE;
-    recorder.turn.asks.push_back({copy(*message), recorder.environment_.next_ask_number(),
+    recorder.turn.asks.push_back({copy(turn, *message), recorder.environment_.next_ask_number(),
                                   recorder.turn.entity_id, Milliseconds{message->timeout_ms},
                                   copy(*continuation), Receipt{message->flags & SHOAL_MESSAGE_RECEIPT}});
     return SHOAL_STATUS_OK;
@@ -218,7 +225,7 @@ struct TurnEffects {
       return SHOAL_STATUS_INVALID_ARGUMENT;
     }
     recorder.forwarded_ = true;
-    recorder.turn.forwards.push_back(copy(*message));
+    recorder.turn.forwards.push_back(copy(turn, *message));
     return SHOAL_STATUS_OK;
   }
 
@@ -394,6 +401,7 @@ inline TurnRecorder::TurnRecorder(TurnStart start, const TurnEnvironment& enviro
   abi_.expects_reply = start.ask_number ? 1 : 0;
   abi_.shard = start.shard;
   abi_.shard_count = start.shard_count;
+  abi_.event_time_ms = abi_time(start.event_time);
 }
 
 }  // namespace shoal::testkit

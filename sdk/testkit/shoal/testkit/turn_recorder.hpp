@@ -57,7 +57,12 @@ struct TurnStart {
   std::optional<std::uint64_t> ask_number;
   std::uint32_t shard = 0;
   std::uint32_t shard_count = 1;
+  std::optional<Timestamp> event_time = {};
 };
+
+inline std::int64_t abi_time(std::optional<Timestamp> time) {
+  return time ? time->time_since_epoch().count() : -1;
+}
 
 // The JSON of replicated entities, by type and id.
 using Replicas = std::map<std::string, std::map<std::string, std::string>>;

@@ -39,6 +39,18 @@ TEST_F(PrefetchLimiterTest, CountsOverheadAndValues) {
   EXPECT_EQ(check_after(10).suspend, Slots{slot_b});
 }
 
+TEST_F(PrefetchLimiterTest, PartitionsOfOneJoinDoNotSuspendEachOther) {
+  for (const PartitionSlot slot : {slot_a, slot_b}) {
+    limiter_.remove(slot);
+    limiter_.add(slot, Partition{0});
+  }
+  lengths_ = {5'000, 5'000, 5'000};
+  EXPECT_EQ(check_after(10).suspend, (Slots{slot_c, slot_a}));
+  limiter_.taken(slot_a, {});
+  EXPECT_EQ(check_after(2'000).resume, slot_a);
+  EXPECT_EQ(check_after(10).suspend, Slots{});
+}
+
 TEST_F(PrefetchLimiterTest, OversizedBatchesTakeTurns) {
   lengths_ = {5'000, 5'000, 5'000};
   EXPECT_EQ(check_after(10).suspend, (Slots{slot_a, slot_b}));

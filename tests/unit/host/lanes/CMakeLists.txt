@@ -92,7 +92,9 @@ shoal_test(unit_host_lanes LABEL unit PARTS 24
     context/time_slice_test.cpp
     context/turn_lease_test.cpp
     run/slow_queue_test.cpp
+    intake/shard_joins_test.cpp
     intake/source_reader_test.cpp
+    intake/timestamp_merge_test.cpp
     send/store_backlog_test.cpp
     remote/wire_test.cpp
     replicas/replica_follower_test.cpp

@@ -1,5 +1,6 @@
 #include "tests/unit/host/lanes/lane_fakes.hpp"
 
+#include <algorithm>
 #include <cstdint>
 
 #include "host/lanes/messages/message.hpp"
@@ -128,6 +129,7 @@ class FakeConsumer final : public kafka::PartitionReader {
     for (; count < records.size() && next_ < topic_.values.size(); ++next_) {
       shoal_record& record = records[count++] = {};
       record.offset = static_cast<std::int64_t>(next_);
+      if (next_ < topic_.timestamps_ms.size()) record.timestamp_ms = topic_.timestamps_ms[next_];
       record.topic = to_bytes("in");
       record.key = to_bytes("a0");
       record.value = to_bytes(topic_.values[next_]);
@@ -135,6 +137,14 @@ class FakeConsumer final : public kafka::PartitionReader {
     }
     return count;
   }
+  kafka::Preview peek(kafka::PartitionSlot) override {
+    topic_.is_wanted |= topic_.is_suspended;
+    if (topic_.is_suspended) return {};
+    const auto fetched =
+        std::span(topic_.timestamps_ms).first(std::min(topic_.fetched, topic_.values.size()));
+    return {fetched.subspan(next_), next_ == topic_.values.size()};
+  }
+  bool is_suspended(kafka::PartitionSlot) const override { return topic_.is_suspended; }
   void release() override {}
   kafka::CommitStart commit(std::span<const kafka::CommitPosition> positions) override {
     using Kind = kafka::ConsumerEvent::Kind;
@@ -160,9 +170,11 @@ class FakeConsumer final : public kafka::PartitionReader {
 }  // namespace
 
 kafka::SendResult FakeProducer::send(LaneIndex, std::uint64_t tag, kafka::SinkTopic, shoal_bytes,
-                                     shoal_bytes value, std::span<const shoal_header>, std::int64_t) {
+                                     shoal_bytes value, std::span<const shoal_header>,
+                                     std::int64_t timestamp_ms) {
   if (status != kafka::SendStatus::sent) return {status, "told to"};
   values.emplace_back(to_view(value));
+  timestamps_ms.push_back(timestamp_ms);
   reports.push_back({tag, true, false, 0, ""});
   return {};
 }
@@ -186,7 +198,9 @@ LaneOptions LanePartTest::options() {
   made.outputs = {{"out", {}}, {"letters", {}}};
   made.producer = &producer_;
   made.dead_letters = &dead_letter_log_;
-  made.make_reader = [this](const SourcePlan&) { return topic_.make_consumer(); };
+  made.make_reader = [this](const SourcePlan& plan) {
+    return (plan.source == SourceIndex{0} ? topic_ : other_topics_[plan.source]).make_consumer();
+  };
   made.on_issue = [this](Issue issue) { issues_.push_back(std::move(issue)); };
   made.clock.context = this;
   made.clock.wall = made.clock.steady = [](void* self) {

@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -23,6 +24,7 @@ struct FakeProducer final : kafka::RecordSender {
 
   kafka::SendStatus status = kafka::SendStatus::sent;
   Lines values;
+  std::vector<std::int64_t> timestamps_ms;
   std::vector<kafka::DeliveryReport> reports;  // that nobody has got yet
 };
 
@@ -31,6 +33,10 @@ struct FakeTopic {
   std::unique_ptr<kafka::PartitionReader> make_consumer();
 
   std::deque<std::string> values;
+  std::vector<std::int64_t> timestamps_ms;  // by offset; further records have 0, and cannot be joined
+  std::size_t fetched = SIZE_MAX;           // the records from this offset on are lag that has not arrived
+  bool is_suspended = false;
+  bool is_wanted = false;  // somebody has asked for its records while it was suspended
   bool is_assigned = false;
   bool commits_fail = false;
   std::int64_t committed = -1;
@@ -77,6 +83,7 @@ class LanePartTest : public testing::Test {
   std::vector<Issue> issues_;
   FakeProducer producer_;
   FakeTopic topic_;
+  std::map<SourceIndex, FakeTopic> other_topics_;  // for the sources from index 1 on
   DeadLetterLog dead_letter_log_{1};
   MemoryJournal journal_;
   shoal_entity_type table_;

@@ -31,6 +31,21 @@ TEST_F(PositionsTest, NeighboursBecomeOneRunWithACrc) {
   EXPECT_TRUE(positions_.find(7, {})->holds(Offset{3}));
 }
 
+TEST_F(PositionsTest, AlternatingTopicsKeepOneRunEach) {
+  const DurableTurn::SourceMark other{8};
+  const shoal_record second = record_at(1);
+  for (const shoal_record* record : {&first_, &second}) {
+    positions_.stage(source_, *record);
+    positions_.stage(other, *record);
+  }
+  const auto runs = positions_.collect({});
+  ASSERT_EQ(runs.size(), 2U);
+  for (const journal::SourcePosition& run : runs) {
+    EXPECT_EQ(run.before, 1U);
+    EXPECT_EQ(run.crc, record_crc(second));
+  }
+}
+
 TEST_F(PositionsTest, UnloggedOnesWaitAMinuteAndOutliveADiscardedRecord) {
   EXPECT_FALSE(positions_.check_overdue(5));
   positions_.add_unlogged(source_, first_);

@@ -51,6 +51,21 @@ class SectionTest : public testing::Test {
   SectionEntry entry_;
 };
 
+TEST_F(SectionTest, AReliableTellKeepsItsEventTime) {
+  const TellMark mark{.number = 3};
+  add({.hops = 255,
+       .id = "to",
+       .request_id = "key",
+       .tell = &mark,
+       .sender_id = "from",
+       .event_time_ms = 1'234});
+  read_first();
+  EXPECT_EQ(entry_.parts.event_time_ms, 1'234);
+  EXPECT_EQ(entry_.parts.hops, 255);
+  EXPECT_EQ(entry_.parts.request_id, "key");
+  EXPECT_EQ(entry_.parts.sender_id, "from");
+}
+
 TEST_F(SectionTest, TheLargestAskKeepsItsFieldsAndTheTimeThatIsLeft) {
   const std::string id(SHOAL_ENTITY_ID_BYTES_MAX, 'i');
   const std::string body(body_bytes_max, 'b');

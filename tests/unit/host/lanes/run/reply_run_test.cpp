@@ -7,6 +7,31 @@
 namespace shoal::lanes {
 namespace {
 
+using Timestamps = std::vector<std::int64_t>;
+
+TEST_F(DeliveryPart, TheEventTimeTravelsWithAsksRepliesAndEmits) {
+  add_shards();
+  topic_.timestamps_ms = {111, 222, -1};
+  feed({"emit", "ask emit", "emit"});
+  run_for_ms(0);
+  tell("a0", "emit");
+  run_for_ms(0);
+  EXPECT_EQ(producer_.timestamps_ms, (Timestamps{111, -1, 222, 222, -1}));
+}
+
+TEST_F(DeliveryPart, TheEventTimeOfAsksAndTellsSurvivesInTheLog) {
+  open_durable();
+  close(1);
+  topic_.timestamps_ms = {111, 222};
+  feed({"ask emit", "forward emit"});
+  run_for_ms(0);
+  close(0);
+  open(0);
+  open(1);
+  run_for_ms(2'000);
+  EXPECT_THAT(producer_.timestamps_ms, testing::UnorderedElementsAre(111, 111, 222));
+}
+
 TEST_F(DeliveryPart, ARecordWaitsForItsAskAndForWhatTheReplyEmits) {
   add_shards();
   feed({"ask token"});

@@ -1,0 +1,42 @@
+#pragma once
+// partition_event translates librdkafka's error for one partition into the event that the lane gets. Only
+// this folder uses it.
+
+#include <fmt/core.h>
+#include <librdkafka/rdkafka.h>
+
+#include <string>
+#include <string_view>
+
+#include "host/kafka/broker_error.hpp"
+#include "host/kafka/partition_reader.hpp"
+
+namespace shoal::kafka {
+
+inline std::string name_of(const std::string& topic, Partition partition) {
+  return fmt::format("topic {} partition {}", topic, partition.value);
+}
+
+// `offset` is the offset that was being fetched. The caller sets the event's slot.
+inline ConsumerEvent partition_event(const std::string& name, rd_kafka_resp_err_t code,
+                                     std::string_view detail, Offset offset) {
+  ConsumerEvent event;
+  if (code == RD_KAFKA_RESP_ERR__BAD_MSG) {
+    event.kind = ConsumerEvent::Kind::damaged;
+    event.message = detail;
+  } else if (code == RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET || code == RD_KAFKA_RESP_ERR_OFFSET_OUT_OF_RANGE) {
+    event.kind = ConsumerEvent::Kind::offset_out_of_range;
+    event.offset = offset;
+    event.message = fmt::format(
+        "{}: offset {} is out of range (the records expired, or the topic was truncated or recreated); the "
+        "partition is paused",
+        name, offset.value);
+  } else {
+    event.kind = error_code_of(code) == ErrorCode::not_found ? ConsumerEvent::Kind::topic_gone
+                                                             : ConsumerEvent::Kind::partition_failed;
+    event.message = broker_error(code, name, detail).message;
+  }
+  return event;
+}
+
+}  // namespace shoal::kafka
