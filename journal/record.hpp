@@ -41,6 +41,10 @@ struct Event {
   friend bool operator==(const Event&, const Event&) = default;
 };
 
+// A SourcePosition with this offset is an operator's seek. It replaces all that the log has said about the
+// partition, which continues at `finished_below`.
+inline constexpr std::int64_t seek_offset = -2;
+
 // Identifies the Kafka record that a turn consumed.
 struct SourcePosition {
   std::uint32_t source = 0;  // type_number(topic), or another kind of source (FORMAT.md)

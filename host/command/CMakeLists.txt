@@ -44,6 +44,7 @@ shoal_library(shoal_command
     output/watch.cpp
     replica_commands.cpp
     shard_commands.cpp
+    source_commands.cpp
     source_watcher.cpp
     status_command.cpp
     strategy_commands.cpp

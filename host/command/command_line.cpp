@@ -51,6 +51,7 @@ void add_all_commands(const Command& root) {
   add_entity_commands(root);
   add_type_commands(root);
   add_replica_commands(root);
+  add_source_commands(root);
   add_shard_commands(root);
   add_strategy_commands(root);
   add_module_commands(root);

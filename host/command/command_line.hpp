@@ -19,6 +19,7 @@ void add_entity_commands(const Command& root);
 void add_entity_history(const Command& entity);
 void add_type_commands(const Command& root);
 void add_replica_commands(const Command& root);
+void add_source_commands(const Command& root);
 void add_shard_commands(const Command& root);
 void add_strategy_commands(const Command& root);
 void add_module_commands(const Command& root);

@@ -28,6 +28,8 @@ shoal_library(shoal_control
     api/replica_monitor.cpp
     api/shard_directory.cpp
     storage/shard_logs.cpp
+    api/source_operations.cpp
+    api/source_seek.cpp
     start_check.cpp
     loading/type_policies.cpp
     loading/type_rollouts.cpp

@@ -339,7 +339,8 @@ Result<std::vector<StartOffset>> TopicClient::start_offsets(const StartQuestion&
   for (std::size_t i = 0; i < committed.size(); ++i) {
     const TopicPartition& one = question.partitions[i];
     const bool counts = question.start == config::Start::committed && committed[i].next;
-    result.push_back({one.partition, committed[i].next, committed[i].next.value_or(Offset{0})});
+    result.push_back(
+        {one.partition, committed[i].next, committed[i].next.value_or(Offset{0}), committed[i].note});
     if (!counts) others.push_back(one);
   }
   SHOAL_TRY(starts, state_->without_commit(question, others, deadline));

@@ -33,6 +33,7 @@ struct StartOffset {
   Partition partition;
   std::optional<Offset> committed;  // what the group has committed
   Offset start;                     // the explicit offset at which consuming should start
+  std::string note = {};            // the metadata of `committed`
 };
 
 // A group's committed offset of a partition.

@@ -43,6 +43,7 @@ shoal_library(shoal_lanes
     run/slow_queue.cpp
     run/transaction_events.cpp
     context/shard_table.cpp
+    run/source_commands.cpp
     intake/shard_joins.cpp
     intake/source_reader.cpp
     intake/timestamp_merge.cpp

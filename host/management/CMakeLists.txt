@@ -34,6 +34,7 @@ shoal_library(shoal_management_routes
     routes/modules.cpp
     routes/routes.cpp
     routes/shards.cpp
+    routes/sources.cpp
     routes/strategies.cpp
     routes/types.cpp
 )

@@ -67,6 +67,8 @@ fs::path crashed_modules_file(const config::Config& config) {
 
 fs::path crashes_file(const config::Config& config) { return config.node.data_dir / "crashes"; }
 
+fs::path paused_sources_file(const config::Config& config) { return config.node.data_dir / "paused-sources"; }
+
 fs::path journal_directory(const config::Config& config) {
   return or_default(config.journal.directory, config, "journal");
 }

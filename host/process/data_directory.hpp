@@ -21,6 +21,8 @@ std::filesystem::path state_store_directory(const config::Config& config);
 std::filesystem::path crashes_file(const config::Config& config);
 // Lists the module files whose code crashed the process.
 std::filesystem::path crashed_modules_file(const config::Config& config);
+// Lists the sources that an operator has paused, if the host is standalone.
+std::filesystem::path paused_sources_file(const config::Config& config);
 
 // Returns the data directory's random id, and creates it if it is missing. If it cannot be stored, the next
 // process gets another one. Requires: the directory is locked.

@@ -196,6 +196,7 @@ void ShardReconciler::publish_homes() {
     if (type->is_local)
       homes->types[type->number].assign(type->shard_count, {options_.self.value, 0, true, {}});
   }
+  options_.lanes->set_paused_sources(sharding_.table().paused_sources());  // before any shard opens
   options_.lanes->follow(std::move(homes));
 }
 

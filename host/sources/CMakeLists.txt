@@ -9,6 +9,7 @@ shoal_library(shoal_sources
     offset_verdict.cpp
     output_topics.cpp
     output_watch.cpp
+    seek_targets.cpp
     shard_counts.cpp
     source.cpp
     source_controller.cpp

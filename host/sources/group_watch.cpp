@@ -27,10 +27,18 @@ bool GroupWatch::check(std::span<const Found> all, Clock::time_point now) {
     }
     others_.try_emplace(note->run, Other{text_of_host(*note, found), now}).first->second.seen = now;
   }
-  if (first_set != nullptr) reset_ = Other{text_of_reset(*first_set, set), now};
+  constexpr std::string_view overwritten =
+      "while this host was consuming, and the host has committed its own offsets again";
+  if (first_set != nullptr) reset_ = Other{text_of_reset(*first_set, set, overwritten), now};
   std::erase_if(others_, [&](const auto& other) { return now - other.second.seen > options_.timeout; });
   if (reset_ && now - reset_->seen > reset_timeout * options_.timeout) reset_.reset();
   return has_foreign;
+}
+
+void GroupWatch::note_ignored(std::span<const Found> ignored, Clock::time_point now) {
+  if (!ignored.empty())
+    reset_ = Other{
+        text_of_reset(ignored.front(), ignored.size(), "before this host started, which has no effect"), now};
 }
 
 std::vector<std::string> GroupWatch::warnings() const {
@@ -47,7 +55,7 @@ std::string GroupWatch::text_of_host(const CommitNote& other, const Found& found
       other.node, other.process, other.machine, found.partition, options_.group);
 }
 
-std::string GroupWatch::text_of_reset(const Found& found, std::size_t count) const {
+std::string GroupWatch::text_of_reset(const Found& found, std::size_t count, std::string_view outcome) const {
   const std::string what = fmt::format(
       "{} in group {}",
       count == 1 ? fmt::format("the offset of {}", found.partition)
@@ -55,12 +63,16 @@ std::string GroupWatch::text_of_reset(const Found& found, std::size_t count) con
       options_.group);
   const std::string how = found.next ? fmt::format(" was set to {}", found.next->value) : " was deleted";
   return fmt::format(
-      "{}{} while this host was consuming, and the host has committed its own offsets again; {}", what,
+      "{0}{1} {2}; {3}to read from another offset, run 'shoal source pause {4}' and 'shoal source seek {4} "
+      "--to "
+      "TARGET'",
+      what,
       count == 1   ? how
       : found.next ? " were set"
                    : " were deleted",
-      options_.is_durable ? "a durable type resumes from its journal, not from the group's offsets"
-                          : "to read from another offset, stop the host before you reset the group");
+      outcome,
+      options_.is_durable ? "a durable type resumes from its journal, not from the group's offsets: " : "",
+      options_.source);
 }
 
 }  // namespace shoal::sources

@@ -15,6 +15,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "host/sources/commit_note.hpp"
@@ -36,6 +37,7 @@ class GroupWatch {
     bool is_durable = false;
     std::chrono::milliseconds timeout{60'000};  // another host is forgotten after this long
     IsMember is_member = {};                    // empty if this host is standalone
+    std::string source = {};                    // the name for the advice in a warning
   };
   // The group's committed offset of a partition.
   struct Found {
@@ -51,6 +53,10 @@ class GroupWatch {
   // these partitions before the group was queried.
   bool check(std::span<const Found> all, Clock::time_point now);
 
+  // Notes that the group's offsets had been reset before these partitions of a durable type started, and that
+  // the journal's offsets were used instead.
+  void note_ignored(std::span<const Found> ignored, Clock::time_point now);
+
   // The warnings as of the last `check`.
   std::vector<std::string> warnings() const;
 
@@ -61,7 +67,7 @@ class GroupWatch {
   };
 
   std::string text_of_host(const CommitNote& other, const Found& found) const;
-  std::string text_of_reset(const Found& found, std::size_t count) const;
+  std::string text_of_reset(const Found& found, std::size_t count, std::string_view outcome) const;
 
   Options options_;
   std::map<std::uint64_t, Other> others_;  // the other hosts, keyed by their CommitNote::run

@@ -84,6 +84,21 @@ std::vector<std::string> SourceController::topics_of(std::string_view type) cons
   return topics;
 }
 
+std::vector<kafka::TopicPartition> SourceController::partitions_of(lanes::SourceIndex source) const {
+  const Source& found = *sources_[source.value];
+  const std::lock_guard lock(found.mutex);
+  std::vector<kafka::TopicPartition> partitions;
+  partitions.reserve(found.partitions.size());
+  for (const lanes::PartitionPlan& plan : found.partitions)
+    partitions.push_back({plan.topic, plan.partition});
+  return partitions;
+}
+
+void SourceController::forget_issues(lanes::SourceIndex source, const kafka::TopicPartition& partition) {
+  sources_[source.value]->forget(
+      {lanes::Issue::Kind::left, source, partition.topic, partition.partition, {}, ""});
+}
+
 void SourceController::release_offsets() {
   for (const auto& source : sources_) starts_.release(*source);
 }

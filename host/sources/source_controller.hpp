@@ -59,6 +59,10 @@ class SourceController {
   std::shared_ptr<const lanes::OpenType> type_loaded(const std::string& name, modules::Rollout rollout);
   // Returns the topics that are known to feed the entity type. [any-thread]
   std::vector<std::string> topics_of(std::string_view type) const;
+  // Returns the partitions that this or another host consumes, or none while the source waits. [any-thread]
+  std::vector<kafka::TopicPartition> partitions_of(lanes::SourceIndex source) const;
+  // Drops the issues of a partition that an operator has moved to another offset. [any-thread]
+  void forget_issues(lanes::SourceIndex source, const kafka::TopicPartition& partition);
 
   // Passes the final offsets of this host's partitions to the modules that store offsets.
   // Requires: the controller's thread and the lanes have stopped. [control]

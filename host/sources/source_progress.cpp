@@ -48,8 +48,8 @@ bool is_own_without_note(const kafka::GroupOffset& found, const lanes::Partition
 SourceProgress::SourceProgress(Options options)
     : options_(std::move(options)),
       connections_(std::make_shared<journal::KafkaConnections>(options_.bootstrap_servers)),
-      group_({options_.source->group, options_.run, options_.is_durable, options_.timeout,
-              options_.is_member}) {}
+      group_({options_.source->group, options_.run, options_.is_durable, options_.timeout, options_.is_member,
+              options_.source->name}) {}
 
 void SourceProgress::report(const lanes::Issue& issue, Clock::time_point now) {
   const std::string partition = name_of(issue.topic, issue.partition);
@@ -279,13 +279,19 @@ bool SourceProgress::check_group(kafka::TopicClient& topics, const Partitions& p
   std::vector<kafka::TopicPartition> asked;
   std::vector<const lanes::PartitionCounters*> counters;
   std::vector<std::int64_t> before;  // the committed offsets before the request
+  std::vector<GroupWatch::Found> ignored;
   for (const lanes::PartitionPlan& plan : partitions) {
+    if (const Offset offset{plan.counters->ignored_offset.exchange(lanes::unknown_offset)};
+        offset >= Offset{0})
+      ignored.push_back({name_of(plan.topic, plan.partition), offset, ""});
     // The group's offsets from before this host's first commit say nothing about current committers.
     if (plan.counters->commits.load(std::memory_order_acquire) == 0) continue;
     asked.push_back({plan.topic, plan.partition});
     counters.push_back(plan.counters.get());
     before.push_back(plan.counters->committed.load(std::memory_order_relaxed));
   }
+  group_.note_ignored(ignored, now);
+  if (!ignored.empty()) show_warnings();
   if (asked.empty()) return false;
   const auto offsets = topics.committed(options_.source->group, asked, options_.request_timeout);
   if (!offsets) return false;  // commits fail too, and report the error
@@ -296,6 +302,11 @@ bool SourceProgress::check_group(kafka::TopicClient& topics, const Partitions& p
     found.push_back({name_of(asked[i].topic, asked[i].partition), offset.next, offset.note});
   }
   const bool has_to_commit = group_.check(found, now);
+  show_warnings();
+  return has_to_commit;
+}
+
+void SourceProgress::show_warnings() {
   std::vector<std::string> warnings = group_.warnings();
   const std::lock_guard lock(mutex_);
   for (const std::string& warning : warnings) {
@@ -303,7 +314,6 @@ bool SourceProgress::check_group(kafka::TopicClient& topics, const Partitions& p
       spdlog::warn("source {}: {}", options_.source->name, warning);
   }
   warnings_ = std::move(warnings);
-  return has_to_commit;
 }
 
 std::string SourceProgress::reason() const {

@@ -91,6 +91,7 @@ class SourceProgress {
   void find_failing(Clock::time_point now);
   std::string why_uncommitted(Clock::time_point now) const;
   bool lasts(const Failure& failure, Clock::time_point now) const;
+  void show_warnings();
   bool check_group(kafka::TopicClient& topics, const Partitions& partitions, Clock::time_point now);
   void set(std::string SourceProgress::*reason, std::string text);
 

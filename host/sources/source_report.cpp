@@ -81,7 +81,8 @@ std::string SourceReport::state_of(const Source& source) const {
   if (!source.awaited_type.empty()) return "waiting";
   const bool is_held =
       source.state == Source::State::held || !source.issues.empty() || !why_no_member_reads(source).empty();
-  return is_held ? "held" : "running";
+  if (is_held) return "held";
+  return ctx_.lanes->paused_sources().contains(source.config->name) ? "paused" : "running";
 }
 
 management::Check SourceReport::check(const Source& source) const {

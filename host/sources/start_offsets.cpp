@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "host/sources/commit_note.hpp"
 #include "host/sources/partition_name.hpp"
 
 namespace shoal::sources {
@@ -88,6 +89,7 @@ Result<std::vector<StartOffsets::Beginning>> StartOffsets::beginnings(
     const std::optional<Offset> committed = starts[i].committed;
     Beginning& one = all.emplace_back(Beginning{own[i].value_or(starts[i].start), committed, ""});
     if (!committed) continue;
+    one.is_reset = is_durable && !read_commit_note(starts[i].note);
     if (asks_journal && !own[i] && *committed > Offset{0}) one.lost_reason = lost_reason(source, *committed);
     // Another member may have read up to the committed offset and then died. For a durable type, the shard's
     // log has the position instead.
@@ -115,6 +117,7 @@ Result<std::vector<lanes::PartitionPlan>> StartOffsets::plan_partitions(
     if (letters) plan.dead_letters = ctx_.outputs.dead_letters.at(*letters);
     plan.lost_reason = starts[i].lost_reason;
     plan.counters->committed = starts[i].committed.value_or(Offset{lanes::unknown_offset}).value;
+    if (starts[i].is_reset) plan.counters->reset_offset = starts[i].committed->value;
     plan.counters->position = plan.counters->next_commit = plan.start.value;
     if (ctx_.is_in_cluster()) plan.counters->forget_offsets();
     plans.push_back(std::move(plan));

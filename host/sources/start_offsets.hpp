@@ -37,6 +37,7 @@ class StartOffsets {
     Offset start;
     std::optional<Offset> committed;
     std::string lost_reason;  // see PartitionPlan::lost_reason
+    bool is_reset = false;    // `committed` is not from a host, although the type is durable
   };
 
   Result<ModuleOffsets::Starts> own_starts(const config::Source& source,

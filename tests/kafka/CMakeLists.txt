@@ -77,6 +77,7 @@ shoal_kafka_test(placement TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_
 shoal_kafka_test(replaced_year TIMEOUT 1800 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_replaced_year.py)
 shoal_kafka_test(security TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_security.py)
 shoal_kafka_test(silent_broker TIMEOUT 900 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_silent_broker.py)
+shoal_kafka_test(source_commands TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_source_commands.py)
 shoal_kafka_test(source_topics TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_source_topics.py)
 shoal_kafka_test(topic_faults TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_topic_faults.py)
 shoal_kafka_test(workers TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_workers.py)

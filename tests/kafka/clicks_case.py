@@ -68,7 +68,14 @@ class ClicksCase(HostCase):
         self.assertEqual(0, producer.flush(60))
 
     def wait_emitted(self, host, name, count):
-        """Returns the records of an output topic, once it has exactly so many."""
-        topic = self.topic(name)
-        host.wait_equal(count, lambda: topics.watermarks(self.bootstrap, topic)[0], f"the records of {topic}")
-        return topics.read(self.bootstrap, topic)
+        """Returns the records of an output topic once it has exactly so many, without those that a durable
+        shard has sent again after a crash."""
+        found = {}
+
+        def distinct():
+            for record in topics.read(self.bootstrap, self.topic(name)):
+                found.setdefault(record.headers.get("shoal-emit-id", record.offset), record)
+            return len(found)
+
+        host.wait_equal(count, distinct, f"the records of {name}")
+        return list(found.values())

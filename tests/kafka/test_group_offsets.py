@@ -74,7 +74,7 @@ class GroupOffsets(HostCase):
         # The host looks only at partitions whose commit has been confirmed to it.
         host.wait_equal(20, lambda: sum(p["committed"] or 0 for p in host.source()["partitions"]), "commits")
         topics.commit(self.bootstrap, "back", "back", {0: 1, 1: 1})
-        self.wait_warned(host, "2 partitions", "group back", "stop the host before")
+        self.wait_warned(host, "2 partitions", "group back", "shoal source seek records")
         self.wait_committed(host, "back")
         topics.commit(self.bootstrap, "back", "back", {0: 1, 1: 1})
         self.assertEqual(0, host.stop(), "before it has looked")

@@ -110,7 +110,7 @@ bool AdminRequests::Pending::waits_for_review() const {
   return state == State::waiting &&
          (std::holds_alternative<ApplyRequest>(request) || std::holds_alternative<MoveRequest>(request) ||
           std::holds_alternative<PinsRequest>(request) || std::holds_alternative<PauseRequest>(request) ||
-          std::holds_alternative<DeployRequest>(request));
+          std::holds_alternative<DeployRequest>(request) || std::holds_alternative<SourcesRequest>(request));
 }
 
 bool AdminRequests::has_change() const {
@@ -136,6 +136,7 @@ std::optional<MoveCommand> AdminRequests::review(Update& update, Now now) {
     if (const auto* moved = std::get_if<MoveRequest>(&request)) return move(*moved, command, now);
     if (const auto* pinned = std::get_if<PinsRequest>(&request)) return pin(*pinned, update);
     if (const auto* deployed = std::get_if<DeployRequest>(&request)) return deploy(*deployed, update);
+    if (const auto* sources = std::get_if<SourcesRequest>(&request)) return pause_sources(*sources, update);
     return pause(std::get<PauseRequest>(request), update, now);
   }();
   if (!then) {
@@ -270,6 +271,25 @@ Result<AdminRequests::Then> AdminRequests::pause(const PauseRequest& request, Up
     update.policies.push_back({number, std::move(policy)});
   }
   return Then([this](Now then) { return list_strategies(known_, targets_, files_, then); });
+}
+
+// The coordinator need not have the sources in its own configuration, so it accepts any name.
+Result<AdminRequests::Then> AdminRequests::pause_sources(const SourcesRequest& request,
+                                                         Update& update) const {
+  const auto is_too_long = [](const std::string& source) { return source.size() > name_bytes_max; };
+  if (request.sources.empty() || request.sources.size() > paused_sources_max ||
+      std::ranges::any_of(request.sources, is_too_long)) {
+    return error(ErrorCode::invalid_argument, "name 1 to {} sources, each with at most {} bytes",
+                 paused_sources_max, name_bytes_max);
+  }
+  Update wanted;
+  for (const std::string& source : request.sources) wanted.sources.push_back({source, request.pauses});
+  const std::set<std::string> paused = known_.table.paused_after(wanted);
+  if (paused.size() > paused_sources_max)
+    return error(ErrorCode::refused, "at most {} sources can be paused: resume some first",
+                 paused_sources_max);
+  update.sources = std::move(wanted.sources);
+  return Then([all = PausedSources{{paused.begin(), paused.end()}}](Now) { return all; });
 }
 
 Result<AdminRequests::Then> AdminRequests::deploy(const DeployRequest& request, Update& update) const {

@@ -76,6 +76,7 @@ class AdminRequests {
   Result<Then> move(const MoveRequest& request, std::optional<MoveCommand>& command, Now now);
   Result<Then> pin(const PinsRequest& request, Update& update) const;
   Result<Then> pause(const PauseRequest& request, Update& update, Now now);
+  Result<Then> pause_sources(const SourcesRequest& request, Update& update) const;
   Result<Then> deploy(const DeployRequest& request, Update& update) const;
   void free_capacity(Update& update) const;
   void reply(RequestId id, Result<Reply> reply);

@@ -96,6 +96,7 @@ Update Planner::rebuild(const HomeTable& last, Decision version, Now now) {
   has_placed_ = !last.types().empty();
   for (const auto& [type, policy] : last.policies()) update_.policies.push_back({type, policy});
   for (const auto& [key, host] : last.pins()) update_.pins.push_back({key, host});
+  for (const std::string& source : last.paused_sources()) update_.sources.push_back({source, true});
   const auto has_shards = [](const auto& each) { return !each.second.shards.empty(); };
   if (std::ranges::none_of(reports_, has_shards)) return std::move(update_);
   for (const auto& [number, type] : last.types()) update_.types.push_back({number, type.spec});

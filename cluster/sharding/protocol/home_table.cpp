@@ -75,6 +75,7 @@ bool HomeTable::is_valid(const Update& update) const {
   for (const auto& [number, count] : counts) shards += count;
   if (counts.size() > types_max || shards > shards_max || !fits(deployments_, update)) return false;
   if ((!update.policies.empty() || !update.pins.empty()) && !fits(policies_, pins_, update)) return false;
+  if (!update.sources.empty() && paused_after(update).size() > paused_sources_max) return false;
   return std::ranges::all_of(update.homes, [&](const HomeRecord& record) {
     const auto count = counts.find(record.key.type);
     return count != counts.end() && record.key.shard.value < count->second;
@@ -90,7 +91,17 @@ void HomeTable::change(const Update& update) {
   change_policies(policies_, update);
   change_pins(pins_, update);
   for (const Deployment& each : update.deployments) deployments_[each.version.module] = each;
+  if (!update.sources.empty()) paused_sources_ = paused_after(update);
   version_ = update.version;
+}
+
+std::set<std::string> HomeTable::paused_after(const Update& update) const {
+  std::set<std::string> paused = paused_sources_;
+  for (const auto& [source, is_paused] : update.sources) {
+    paused.erase(source);
+    if (is_paused) paused.insert(source);
+  }
+  return paused;
 }
 
 std::vector<Update> HomeTable::whole() const {
@@ -111,6 +122,8 @@ std::vector<Update> HomeTable::whole() const {
   for (const auto& [type, policy] : policies_) pieces.back().policies.push_back({type, policy});
   if (!pins_.empty()) pieces.emplace_back();
   for (const auto& [key, host] : pins_) pieces.back().pins.push_back({key, host});
+  if (!paused_sources_.empty()) pieces.emplace_back();
+  for (const std::string& source : paused_sources_) pieces.back().sources.push_back({source, true});
   bytes = update_bytes;
   for (const auto& [module, deployment] : deployments_) {
     if (bytes >= update_bytes) {

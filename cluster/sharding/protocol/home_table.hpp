@@ -2,14 +2,16 @@
 // HomeTable holds the home of every shard of every entity type, at one version. A shard's home is the host
 // that runs it. The table changes only by updates, which a member receives from the coordinator, and which a
 // new coordinator reads from the log. It also holds each type's strategy (Policy), the operators' pins of
-// shards to hosts, and the module deployments.
+// shards to hosts, the module deployments, and the names of the paused sources.
 //
 // Pointers into the table are valid until the next `apply`. Its size is limited by `types_max`, `shards_max`,
-// `pins_bytes_max` and `deployments_max`, plus the pieces of one full table that is being received.
+// `pins_bytes_max`, `deployments_max` and `paused_sources_max`, plus the pieces of one full table that is
+// being received.
 
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -60,6 +62,9 @@ class HomeTable {
   const Pins& pins() const { return pins_; }
   PinRange pins(TypeNumber type) const;
   const Deployments& deployments() const { return deployments_; }
+  const std::set<std::string>& paused_sources() const { return paused_sources_; }
+  // Returns what `paused_sources` would be after the update.
+  std::set<std::string> paused_after(const Update& update) const;
   // Returns 0 if the module has no deployment.
   std::uint64_t deployment_number(const std::string& module) const;
   // Whether the table has a later deployment of the type's module than `followed`, the deployment that a host
@@ -79,6 +84,7 @@ class HomeTable {
   Policies policies_;
   Pins pins_;
   Deployments deployments_;
+  std::set<std::string> paused_sources_;
   std::map<std::uint16_t, Update> pieces_;  // the pieces of a full table that have arrived so far
 };
 

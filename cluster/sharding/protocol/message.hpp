@@ -59,6 +59,15 @@ struct PinRecord {
   friend bool operator==(const PinRecord&, const PinRecord&) = default;
 };
 
+inline constexpr std::size_t paused_sources_max = 256;
+
+// Pauses or resumes a source (a set of Kafka topics that feeds a type) on all members.
+struct SourcePause {
+  std::string source;
+  bool is_paused = false;
+  friend bool operator==(const SourcePause&, const SourcePause&) = default;
+};
+
 // The delta between two versions of the table. The coordinator appends the update to its log and sends it to
 // the members.
 struct Update {
@@ -71,9 +80,11 @@ struct Update {
   std::vector<PolicyRecord> policies{};
   std::vector<PinRecord> pins{};
   std::vector<Deployment> deployments{};
+  std::vector<SourcePause> sources{};
 
   bool is_empty() const {
-    return types.empty() && homes.empty() && policies.empty() && pins.empty() && deployments.empty();
+    return types.empty() && homes.empty() && policies.empty() && pins.empty() && deployments.empty() &&
+           sources.empty();
   }
   bool is_whole() const { return base == Decision{}; }
   friend bool operator==(const Update&, const Update&) = default;

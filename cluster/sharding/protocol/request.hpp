@@ -104,8 +104,14 @@ struct DeployRequest {
   std::uint64_t expected = 0;  // the number of the deployment to replace, or 0 if there is none
 };
 
+// Pauses or resumes sources on all members, in one step. The reply is PausedSources.
+struct SourcesRequest {
+  std::vector<std::string> sources;
+  bool pauses = false;
+};
+
 using Request = std::variant<PlanRequest, TrialRequest, ApplyRequest, MoveRequest, PinsRequest, PauseRequest,
-                             ExplainRequest, ListRequest, DeployRequest>;
+                             ExplainRequest, ListRequest, DeployRequest, SourcesRequest>;
 
 struct Plan {
   struct Share {
@@ -218,6 +224,10 @@ struct Deployed {
   DeploymentVersion version;
 };
 
-using Reply = std::variant<Plan, Pins, Explanation, Strategies, Deployed>;
+struct PausedSources {
+  std::vector<std::string> sources;  // sorted
+};
+
+using Reply = std::variant<Plan, Pins, Explanation, Strategies, Deployed, PausedSources>;
 
 }  // namespace shoal::sharding

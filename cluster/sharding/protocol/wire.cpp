@@ -272,6 +272,12 @@ void fields(Codec& codec, Field<Codec, Deployment>& deployment) {
 }
 
 template <class Codec>
+void fields(Codec& codec, Field<Codec, SourcePause>& pause) {
+  codec.text("source", pause.source, name_bytes_max);
+  codec.choice("paused", pause.is_paused, true);
+}
+
+template <class Codec>
 void fields(Codec& codec, Field<Codec, Update>& update) {
   fields(codec, update.base);
   fields(codec, update.version);
@@ -285,6 +291,7 @@ void fields(Codec& codec, Field<Codec, Update>& update) {
   codec.list("policies", update.policies, 2 * types_max);
   codec.list("pins", update.pins, cluster::wire_list_max);
   if (codec.has_more()) codec.list("deployments", update.deployments, deployments_max);
+  if (codec.has_more()) codec.list("sources", update.sources, paused_sources_max);
 }
 
 template <class Codec>

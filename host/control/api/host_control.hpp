@@ -22,6 +22,7 @@
 #include "host/control/api/foreign_types.hpp"
 #include "host/control/api/member_differences.hpp"
 #include "host/control/api/replica_monitor.hpp"
+#include "host/control/api/source_operations.hpp"
 #include "host/control/control_loop.hpp"
 #include "host/control/loading/module_loading.hpp"
 #include "host/control/memory/memory_shedder.hpp"
@@ -86,6 +87,7 @@ class HostControl : public management::HostApi {
   std::vector<management::Check> health() override;
   Result<management::ClusterApi*> cluster() override;
   management::ShardsApi& shards() override { return shards_; }
+  management::SourcesApi& sources() override { return source_operations_; }
   management::Status status() override;
   std::vector<management::ModuleInfo> modules() override;
   management::DeadLetterPage dead_letters(std::optional<std::uint64_t> after, std::size_t limit) override;
@@ -133,6 +135,9 @@ class HostControl : public management::HostApi {
       {options_.config, options_.lanes, options_.types, options_.loading, options_.sharding}};
   EntityQueries entities_{options_.lanes, options_.control,
                           options_.stores == nullptr ? nullptr : &options_.stores->store()};
+  SourceOperations source_operations_{
+      {options_.config, options_.lanes, options_.types, options_.sources, entities_.store},
+      *options_.control};
   ForeignTypes foreign_types_{shards_, *options_.lanes, *options_.types};
   const std::vector<management::TopicBinding> sources_and_sinks_ = sources_and_sinks(*options_.config);
   MemberDifferences differences_{shards_};

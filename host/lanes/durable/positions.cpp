@@ -70,6 +70,8 @@ void Positions::appended() {
 
 void Positions::add_logged(const journal::SourcePosition& position) {
   const Partition partition{position.partition};
+  if (position.offset == journal::seek_offset)
+    return logged_.reset(position.source, partition, Offset{position.finished_below});
   logged_.add_run(position.source, partition, Offset{position.offset - position.before},
                   Offset{position.offset});
   logged_.add(position.source, partition, mark_of(position), Offset{position.finished_below});

@@ -265,6 +265,14 @@ void ShardJournal::forget(std::string_view id) {
   if (feed_) feed_->apply({FeedState::erased, id, {}});
 }
 
+// Unlogged positions go first, because they would undo the seek.
+void ShardJournal::seek(std::uint32_t source, Partition partition, Offset to, std::int64_t now_ns) {
+  append_progress();
+  next_.set_time(now_ns);
+  positions_.stage({source, partition.value, journal::seek_offset, to.value, -1});
+  flush();
+}
+
 void ShardJournal::end_tell(const TellMark& tell) {
   tells_.arrivals().acknowledge_later(tell);
   if (tells_.arrivals().is_held(tell)) return;

@@ -199,6 +199,9 @@ class ShardJournal {
   // Appends the erasure of an entity that no turn has asked for. Fails with overloaded if the erasure cannot
   // be published. Requires: `is_open()`.
   Result<void> erase(Turn& turn, std::string_view id, std::int64_t now_ns);
+  // Appends a record that makes the partition continue at `to`, even if the log covers later offsets.
+  // Requires: `is_open()`, and none of the partition's Kafka records is in flight.
+  void seek(std::uint32_t source, Partition partition, Offset to, std::int64_t now_ns);
   // Logs that the received tell has been handled, unless a turn's log record already says so.
   void end_tell(const TellMark& tell);
   // Logs the end of an ask whose `on_reply` did not succeed.

@@ -450,6 +450,13 @@ std::uint64_t Shard::memory_bytes() const {
          ordered_asks().bytes();
 }
 
+std::vector<std::string> Shard::ids_in_memory() const {
+  std::vector<std::string> ids = states_.ledger().ids(SIZE_MAX);
+  for (const Entity* entity : entities_.all()) ids.emplace_back(entity->id());
+  for (const auto& [id, parked] : unrecovered_.all()) ids.push_back(id);
+  return ids;
+}
+
 void Shard::list(std::size_t limit, std::vector<std::string>& ids) const {
   if (ids.size() >= limit) return;
   entities_.for_each([&](const Entity& entity) {

@@ -261,6 +261,8 @@ class Shard {
   std::uint64_t memory_bytes() const;
   // Appends ids of active entities until `ids` has `limit` elements.
   void list(std::size_t limit, std::vector<std::string>& ids) const;
+  // Returns the ids of all entities that the shard knows without its state store. An id may occur twice.
+  std::vector<std::string> ids_in_memory() const;
 
  private:
   DeadLetterReason admit(Turn& turn, const shoal_record& record, const modules::MessageType& known,

@@ -184,7 +184,10 @@ void LaneGroup::give_start(const OpenType& type, Partition partition, FoundStart
 // The plans are opened by one task, so that a join never runs without some of its partitions.
 void LaneGroup::put_sources(LaneIndex index, std::vector<SourcePlan> plans) {
   if (plans.empty()) return;
-  for (SourcePlan& plan : plans) plan.is_held = held_sources_.contains(plan.source);
+  for (SourcePlan& plan : plans) {
+    plan.is_held = held_sources_.contains(plan.source);
+    plan.is_paused = paused_sources_.contains(plan.name);
+  }
   lane(index).put([this, plans = std::move(plans)](Lane& self) {
     for (const SourcePlan& plan : plans) {
       if (const auto opened = self.open_source(plan); !opened) source_failed_(plan, opened.error());
@@ -231,6 +234,25 @@ void LaneGroup::resume_sources(const std::vector<SourceIndex>& sources) {
       for (const SourceIndex source : sources) self.with_source(source, &SourceReader::resume);
     });
   }
+}
+
+void LaneGroup::set_paused_sources(const std::set<std::string>& names) {
+  const std::lock_guard lock(mutex_);
+  if (names == paused_sources_) return;
+  for (const std::string& name : names) {
+    if (!paused_sources_.contains(name))
+      spdlog::info("source {}: paused until 'shoal source resume {}'", name, name);
+  }
+  for (const std::string& name : std::exchange(paused_sources_, names)) {
+    if (!names.contains(name)) spdlog::info("source {}: resumed", name);
+  }
+  for (const auto& lane : lanes_)
+    lane->put([names](Lane& self) { self.source_commands().set_paused(names); });
+}
+
+std::set<std::string> LaneGroup::paused_sources() const {
+  const std::lock_guard lock(mutex_);
+  return paused_sources_;
 }
 
 void LaneGroup::make_known(const Catalogue::Entry& type) {

@@ -151,6 +151,10 @@ class LaneGroup {
   // so the sources of one type must start with one call. [any-thread]
   void hold_source(SourceIndex source);
   void resume_sources(const std::vector<SourceIndex>& sources);
+  // Sets the names of all sources that an operator has paused. Such a source reads nothing, whether or not it
+  // is held, and also when it is opened later. [any-thread]
+  void set_paused_sources(const std::set<std::string>& names);
+  std::set<std::string> paused_sources() const;
   // `failed` is called on a lane that can't read its partitions. Requires: no source is open.
   using OnSourceFailed = std::function<void(const SourcePlan& plan, const Error& why)>;
   void on_source_failed(OnSourceFailed failed) { source_failed_ = std::move(failed); }
@@ -190,6 +194,7 @@ class LaneGroup {
   ShardSources shard_sources_;          // used only in a cluster
   std::set<TypeNumber> withdrawn_;
   std::set<SourceIndex> held_sources_;
+  std::set<std::string> paused_sources_;
   std::atomic<std::uint32_t> opening_{0};  // counts the pending openings, one per type and lane
 };
 

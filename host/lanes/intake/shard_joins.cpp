@@ -15,6 +15,7 @@ namespace {
 bool is_worth_awaiting(const JoinInput& input, PauseReason reason) {
   const LanePartition& partition = *input.partition;
   if (input.is_untimed || input.reader->is_held() || partition.failed) return false;
+  if (partition.plan.counters->reading == Reading::elsewhere) return false;  // another program reads it
   const bool is_full = reason == PauseReason::unfinished || reason == PauseReason::retained;
   return !is_full || !partition.has_stashed;
 }

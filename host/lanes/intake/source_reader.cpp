@@ -107,7 +107,7 @@ kafka::Preview SourceReader::peek(LanePartition& partition) {
 }
 
 PauseReason SourceReader::pause_reason(const LanePartition& partition) const {
-  if (held_ || partition.failed || partition.is_leaving || partition.shard->guard().is_held())
+  if (is_held() || partition.failed || partition.is_leaving || partition.shard->guard().is_held())
     return PauseReason::held;
   if (!partition.shard->takes_records()) return PauseReason::journal;
   if (!partition.is_assigned() || partition.shard->is_suspended()) return PauseReason::held;
@@ -327,6 +327,7 @@ void SourceReader::tick(Clock::time_point now) {
   commit_failures(events_);
   for (const kafka::ConsumerEvent& event : events_) handle(event);
   events_.clear();
+  if (!plan_.is_paused || unfinished() > 0) active_at_ = now;
   const bool due = now >= commit_due_ || finished_since_commit_ >= plan_.commit_records;
   if (due && now >= commit_not_before_) start_commit(now);
   for (const auto& partition : partitions_) {
@@ -467,6 +468,14 @@ void SourceReader::read_from(LanePartition& partition, Offset at, const std::opt
   if (partition.failed) return;  // if it resumes, it is assigned again then
   reassign(partition);
   schedule_commit();
+}
+
+void SourceReader::seek(LanePartition& partition, Offset at) {
+  partition.failed = partition.stopped = false;
+  partition.go_on_from.reset();
+  partition.replayed_up_to = at;
+  partition.asked = partition.confirmed = no_offset;
+  read_from(partition, at, std::nullopt, partition.origin);
 }
 
 Result<void> SourceReader::commit_now(std::chrono::milliseconds timeout) {

@@ -51,6 +51,7 @@ struct SourcePlan {
   bool holds_misplaced = true;
   bool refuses_crashing = true;  // if false, a record that has crashed a host runs again
   bool is_held = false;          // if true, nothing is read before `resume`
+  bool is_paused = false;        // an operator has paused the source
   bool follows_shards = false;   // the partitions move between hosts with their shards
   std::chrono::milliseconds commit_interval{1'000};
   // Offsets are recommitted at this interval even if unchanged, because Kafka deletes the offsets of a group
@@ -222,7 +223,18 @@ class SourceReader {
   // The following two functions pause and resume consumption. Records in flight still finish.
   void hold() { held_ = true; }
   void resume() { held_ = false; }
-  bool is_held() const { return held_; }
+  // An operator's pause has the same effect, but is independent of a hold.
+  void set_paused(bool is_paused) { plan_.is_paused = is_paused; }
+  bool is_held() const { return held_ || plan_.is_paused; }
+  // Whether some records have been taken, but are not in their ledger yet.
+  bool has_batch_out() const { return batch_is_out_; }
+  // The last tick at which the source was not paused, or had records in flight.
+  Clock::time_point active_at() const { return active_at_; }
+  // Restarts the partition at `at`, even if it has failed, and commits that offset.
+  // Requires: none of its records is in flight, and `has_committed` is true.
+  void seek(LanePartition& partition, Offset at);
+  // Returns null if this lane does not have the partition.
+  LanePartition* find(const std::string& topic, Partition partition);
 
   // Counts finished records of `partition`.
   void finished(LanePartition& partition, RecordEnd end, std::uint64_t records = 1);
@@ -287,7 +299,6 @@ class SourceReader {
   void start_commit(Clock::time_point now);
   void handle(const kafka::ConsumerEvent& event);
   LanePartition* find(kafka::PartitionSlot slot);
-  LanePartition* find(const std::string& topic, Partition partition);
   void schedule_commit();
   void show_begun(LanePartition& partition);
   void commit_failures(const std::vector<kafka::ConsumerEvent>& events);
@@ -308,6 +319,7 @@ class SourceReader {
   bool batch_is_out_ = false;
   std::uint64_t finished_since_commit_ = 0;
   Clock::time_point commit_due_{};
+  Clock::time_point active_at_ = clock_.now();
   Clock::time_point commit_again_due_{};
   Clock::time_point commit_not_before_{};  // delays the next commit after a failure
 };

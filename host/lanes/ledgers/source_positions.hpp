@@ -49,6 +49,10 @@ class SourcePositions {
   // Notes that all offsets below `low` have finished, and that `last` is the highest offset that the log
   // covers.
   void finished_below(std::uint32_t source, Partition partition, Offset low, const RecordMark& last);
+  // Forgets which records the log covers, so that all offsets from `low` on run again.
+  void reset(std::uint32_t source, Partition partition, Offset low) {
+    at(source, partition) = {source, partition, low, {}, {}};
+  }
 
   // Returns null for an unknown partition. The pointer is valid until the next partition is added.
   const Position* find(std::uint32_t source, Partition partition) const;

@@ -17,6 +17,8 @@ Error without_log() {
                "this host does not currently own the log of the entity's shard: try again");
 }
 
+}  // namespace
+
 Result<void> check_log(const ShardJournal& journal, Outflow& outflow) {
   if (!journal.is_open()) return without_log();
   if (!outflow.capacity().in_log || outflow.messages().ask_capacity() == 0)
@@ -24,7 +26,6 @@ Result<void> check_log(const ShardJournal& journal, Outflow& outflow) {
   return success();
 }
 
-// Passes `body` to `on_reply` once all that the shard has logged so far is committed.
 void reply_after_commit(LaneContext& ctx, Outflow& outflow, ShardJournal& journal, std::string_view body,
                         OnReply on_reply) {
   EnvelopeParts parts;
@@ -35,8 +36,6 @@ void reply_after_commit(LaneContext& ctx, Outflow& outflow, ShardJournal& journa
   ctx.held.add_part(journal, journal.ownership(), held.mark());
   held.outgoing.add_unbounded(parts);
 }
-
-}  // namespace
 
 void describe_entity(LaneContext& ctx, Outflow& outflow, Shard* shard, std::string_view id, OnDescribed done,
                      const journal::ReadState* stored) {

@@ -9,6 +9,13 @@
 
 namespace shoal::lanes {
 
+// Fails with unavailable if the shard does not own its log, and with overloaded if the lane has no capacity.
+Result<void> check_log(const ShardJournal& journal, Outflow& outflow);
+// Passes `body` to `on_reply` once all that the shard has logged so far is committed.
+// Requires: `check_log` has succeeded.
+void reply_after_commit(LaneContext& ctx, Outflow& outflow, ShardJournal& journal, std::string_view body,
+                        OnReply on_reply);
+
 // Passes the state of an active entity to `done` as one JSON value. For a durable entity, the call waits
 // until that state is committed. If `stored` is not null, that stored state of a durable entity is described
 // instead.

@@ -122,6 +122,9 @@ void LaneSources::align(SourceReader& reader, LanePartition& partition) {
     journal->positions().begin_partition(partition.source_number, number, partition.plan.start);
   }
   const Offset from = position == nullptr ? partition.plan.start : position->low;
+  const std::int64_t reset = partition.plan.counters->reset_offset.exchange(unknown_offset);
+  if (reset != unknown_offset && position != nullptr && reset != from.value)
+    partition.plan.counters->ignored_offset = reset;
   partition.replayed_up_to =
       position == nullptr || position->above.empty() ? from : Offset{position->above.back().value + 1};
   const bool is_known = partition.is_assigned() && ctx_.origins[partition.origin].partition == &partition;

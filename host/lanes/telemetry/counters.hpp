@@ -72,6 +72,10 @@ struct PartitionCounters {
   std::atomic<std::uint64_t> lost{0};
   // The timestamp of the last consumed record, in ms.
   std::atomic<std::int64_t> last_timestamp{unknown_offset};
+  // For a durable type, the SourceController sets `reset_offset` if the group's offset was not committed by a
+  // host. The lane moves the value to `ignored_offset` if the shard's log has another offset.
+  std::atomic<std::int64_t> reset_offset{unknown_offset};
+  std::atomic<std::int64_t> ignored_offset{unknown_offset};
 };
 
 // The counters of one output (sink or dead-letter topic) on one lane.

@@ -39,6 +39,7 @@ void Turn::apply(Turn& done) {
   if (done.answer_at_) answer_at_ = mark_.outgoing.envelope_bytes + *done.answer_at_;
   holds_record_ = done.holds_record_;
   has_plain_tells_ = done.take_plain_tells();
+  has_sent_request_ids_ |= done.has_sent_request_ids_;
   answered_ = done.answered_;
   token_taken_ = done.token_taken_;
   dead_lettered_ = done.dead_lettered_;

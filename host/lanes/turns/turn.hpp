@@ -187,6 +187,8 @@ class Turn {
   std::uint64_t tag() const { return tag_; }
   // Whether any Kafka record's turn has sent a plain (not retransmitted) tell since the last call.
   bool take_plain_tells() { return std::exchange(has_plain_tells_, false); }
+  // Whether any turn so far has sent a message with a request id of the module's choice.
+  bool has_sent_request_ids() const { return has_sent_request_ids_; }
   // Sends a Kafka record as if the behaviour had emitted it. Returns false if the outbox is full.
   bool send(OutboxRecord record) {
     record.tag = tag_;
@@ -264,6 +266,7 @@ class Turn {
   bool holds_record_ = false;
   bool has_explanation_ = false;  // `error_` is from `explain_refusal`
   bool has_plain_tells_ = false;
+  bool has_sent_request_ids_ = false;
 };
 
 inline void Turn::reset() {

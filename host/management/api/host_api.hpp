@@ -17,6 +17,7 @@
 #include "host/management/api/entities.hpp"
 #include "host/management/api/modules_api.hpp"
 #include "host/management/api/shards_api.hpp"
+#include "host/management/api/sources.hpp"
 #include "host/management/api/status.hpp"
 #include "host/management/api/types.hpp"
 #include "shoal/abi/base.h"
@@ -85,6 +86,7 @@ class HostApi {
   virtual Result<ClusterApi*> cluster() = 0;
   // The result lives as long as the host.
   virtual ShardsApi& shards() = 0;
+  virtual SourcesApi& sources() = 0;
   virtual Status status() = 0;
   virtual std::vector<ModuleInfo> modules() = 0;
   // Returns the first `limit` dead letters with numbers above `after`. Without `after`, returns the latest

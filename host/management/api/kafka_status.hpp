@@ -59,8 +59,10 @@ inline void describe(Fields& fields, SourceStatus& source) {
   fields.add("name", source.name, "The name of the source.").label("source");
   fields.add("type", source.type, "The entity type that receives its records.").label("type");
   fields.add("topics", source.topics, "The topics that it consumes.");
-  fields.add("state", source.state, "Whether the source is consuming, waiting to start, or blocked.")
-      .one_of({"running", "waiting", "held"});
+  fields
+      .add("state", source.state,
+           "Whether the source is consuming, waiting to start, blocked, or paused by an operator.")
+      .one_of({"running", "waiting", "held", "paused"});
   fields.add_metric_only(source.state == "running", "1 if the source is consuming, otherwise 0.")
       .gauge("shoal_source_running");
   fields.add("reason", source.reason, "Why the source is not making progress, or null if it is.")

@@ -245,7 +245,7 @@ std::shared_ptr<Merger> list_merger(std::string_view list, std::size_t limit) {
 std::shared_ptr<Merger> first_reply_merger() { return std::make_shared<FirstReplyMerger>(); }
 
 Handling at_all_members(ShardsApi& shards, const RouteCall& call, std::shared_ptr<Merger> merger,
-                        const RunHere& run_here) {
+                        const RunHere& run_here, std::chrono::milliseconds timeout) {
   if (!call.context.deliver) return call.no_capacity();
   if (call.asker == Asker::member) return run_here();
   Result<std::vector<MemberName>> members = shards.members();
@@ -265,9 +265,9 @@ Handling at_all_members(ShardsApi& shards, const RouteCall& call, std::shared_pt
       if (gathered->outstanding.fetch_sub(1) == 1)
         deliver([gathered] { return gathered_response(*gathered); });
     };
-    shards.call(gathered->members[index], forwarded_request(call), gather_timeout, done);
+    shards.call(gathered->members[index], forwarded_request(call), timeout, done);
   }
-  return wait_for(gather_timeout + forwarding_margin);
+  return wait_for(timeout + forwarding_margin);
 }
 
 }  // namespace shoal::management

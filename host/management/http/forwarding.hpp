@@ -17,7 +17,7 @@
 
 namespace shoal::management {
 
-// How long `at_all_members` waits for each member's reply.
+// How long `at_all_members` waits for each member's reply by default.
 inline constexpr std::chrono::milliseconds gather_timeout{3'000};
 // A request is retried for this long while a shard moves or a coordinator is elected.
 inline constexpr std::chrono::milliseconds move_timeout{5'000};
@@ -49,6 +49,6 @@ std::shared_ptr<Merger> first_reply_merger();
 // Sends the request to all members. A member that replies with 404 does not have the entity type, and is not
 // listed as unanswered. `run_here` is used on a standalone host and for a request from another member.
 Handling at_all_members(ShardsApi& shards, const RouteCall& call, std::shared_ptr<Merger> merger,
-                        const RunHere& run_here);
+                        const RunHere& run_here, std::chrono::milliseconds timeout = gather_timeout);
 
 }  // namespace shoal::management

@@ -26,7 +26,9 @@ std::string_view error_description(unsigned status) {
   static const std::map<unsigned, std::string_view> descriptions{
       {400, "The request or one of its arguments is malformed."},
       {403, "The request has an Origin header."},
-      {404, "The type, message, entity, member, module or file does not exist, or the host is standalone."},
+      {404,
+       "The type, message, entity, member, module, source or file does not exist, or the host is "
+       "standalone."},
       {409, "The request conflicts with the current state, or its Idempotency-Key is still in progress."},
       {410, "An earlier request with this Idempotency-Key ran, but its reply was too large to retain."},
       {413, "The body is larger than 1 MiB, or than the receiver accepts."},

@@ -10,6 +10,7 @@ Routes::Routes(HostApi& host, RouteOptions options) : Router(host, options) {
   add_section("Health", add_health_routes);
   add_section("Entities", add_entity_routes);
   add_section("Types", add_type_routes);
+  add_section("Sources", add_source_routes);
   add_section("Modules", add_module_routes);
   add_section("Shards", add_shard_routes);
   add_section("Strategies", add_strategy_routes);

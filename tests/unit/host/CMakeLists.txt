@@ -33,6 +33,7 @@ shoal_test(unit_host LABEL unit
     sources/cluster_type_test.cpp
     sources/commit_note_test.cpp
     sources/group_watch_test.cpp
+    sources/seek_targets_test.cpp
     sources/lazy_topic_test.cpp
     sources/log_identity_test.cpp
     sources/offset_verdict_test.cpp

@@ -10,7 +10,7 @@ import tempfile
 import unittest
 
 SHOAL = os.environ["SHOAL_BINARY"]
-GROUP_NAMES = "cluster dev feed entity journal kafka key module replica shard strategy type".split()
+GROUP_NAMES = "cluster dev feed entity journal kafka key module replica shard source strategy type".split()
 GROUPS = [[], *([name] for name in GROUP_NAMES)]
 
 

@@ -92,6 +92,7 @@ shoal_test(unit_host_lanes LABEL unit PARTS 24
     context/time_slice_test.cpp
     context/turn_lease_test.cpp
     run/slow_queue_test.cpp
+    run/source_commands_test.cpp
     intake/shard_joins_test.cpp
     intake/source_reader_test.cpp
     intake/timestamp_merge_test.cpp

@@ -104,6 +104,9 @@ class FakeCoordinator : public CoordinatorApi {
   sharding::Strategies reply_to(const sharding::PauseRequest&) const { return strategies; }
   sharding::Strategies reply_to(const sharding::ListRequest&) const { return strategies; }
   static sharding::Deployed reply_to(const sharding::DeployRequest&) { return {}; }
+  static sharding::PausedSources reply_to(const sharding::SourcesRequest& request) {
+    return {request.sources};
+  }
 };
 
 }  // namespace shoal::management

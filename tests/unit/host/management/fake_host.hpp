@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "host/management/api/host_api.hpp"
+#include "tests/unit/host/management/fake_sources.hpp"
 
 namespace shoal::management {
 
@@ -135,6 +136,7 @@ class FakeShards : public ShardsApi {
 class FakeHost : public HostApi {
  public:
   ShardsApi& shards() override { return fake_shards; }
+  SourcesApi& sources() override { return fake_sources; }
   Result<ClusterApi*> cluster() override {
     if (is_alone) return runs_alone();
     return &fake_cluster;
@@ -230,6 +232,7 @@ class FakeHost : public HostApi {
 
   FakeCluster fake_cluster;
   FakeShards fake_shards;
+  FakeSources fake_sources;
   bool is_alone = false;
   std::vector<Check> checks{{"broker", true, ""}};
   Status status_value;

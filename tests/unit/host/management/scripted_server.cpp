@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "fake_coordinator.hpp"
+#include "fake_sources.hpp"
 #include "host/management/server.hpp"
 
 namespace shoal::management {
@@ -201,6 +202,7 @@ class ScriptedShards : public ShardsApi {
 class ScriptedHost : public HostApi {
  public:
   ShardsApi& shards() override { return shards_; }
+  SourcesApi& sources() override { return sources_; }
   // None at the poll after `go-alone` or `go-later` was joined.
   Result<ClusterApi*> cluster() override {
     if (cluster_.refusal) return *std::exchange(cluster_.refusal, std::nullopt);
@@ -294,6 +296,7 @@ class ScriptedHost : public HostApi {
  private:
   ScriptedCluster cluster_;
   ScriptedShards shards_{cluster_};
+  FakeSources sources_;
   bool is_ready_ = false;
   std::uint64_t polls_ = 0;
 };

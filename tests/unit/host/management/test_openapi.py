@@ -42,6 +42,8 @@ OF_COORDINATOR = {
     "/v1/plans": {"type": "t", "mode": "show", "strategy": "s", "settings": {}, "join": 1, "leave": ["a"]},
     "/v1/plans/{number}/apply": {},
     "/v1/plans/{number}/answer": {"homes": [0]},
+    "/v1/sources/pause": {"sources": ["flights"]},
+    "/v1/sources/resume": {"sources": ["flights"]},
 }
 
 
@@ -126,6 +128,7 @@ class OpenApi(unittest.TestCase):
         target = path.replace("modules/{id}", f"modules/{name}")
         target = target.replace("{type}", entity_type).replace("{id}", "N1").replace("{node}", name) + query
         target = target.replace("{shard}", "2").replace("{number}", "7")
+        target = target.replace("{source}", "flights" if name == "m" else name)
         sent = {"Content-Type": "application/json"} if method in ("POST", "PUT") else {}
         if sent and body is None and path in OF_COORDINATOR:
             body = json.dumps(OF_COORDINATOR[path])
@@ -138,6 +141,8 @@ class OpenApi(unittest.TestCase):
                 body = '{"active_entities_max": 5}'
             if path.endswith(("/unpark", "/resume", "/rollback", "/unload", "/forget")):
                 body = "{}"
+            if path.endswith("/seek"):
+                body = '{"to": "offsets", "offsets": [{"partition": 1, "offset": 5}], "apply": true}'
             if path.endswith("/share"):
                 body = '{"share": 5, "allow": ["one-way"]}'
         sent.update(headers or {})
@@ -207,7 +212,12 @@ class OpenApi(unittest.TestCase):
                 for how in ("go-alone", "go-later"):
                     self.ask_for("/cluster/members", "POST", name=how)
                     exchanges.append(self.ask_for(path, method))
-            if path == "/v1/replicas/{type}":
+            if "{source}" in path:
+                exchanges.append(self.ask_for(path, method, name="other"))
+            if path.endswith("/seek"):
+                for body in ('{"to": "time"}', '{"to": "time", "time_ms": 504}'):
+                    exchanges.append(self.ask_for(path, method, body=body))
+            if path == "/v1/replicas/{type}" or "{source}" in path:
                 self.ask_for("/cluster/members", "POST", name="go-later")
                 exchanges.append(self.ask_for(path, method))
             if "{type}" in path:

@@ -22,7 +22,7 @@ class GroupWatchTest : public testing::Test {
   bool check(std::vector<GroupWatch::Found> found, std::chrono::seconds after = 0s) {
     return watch_.check(found, start_ + after);
   }
-  GroupWatch watch_{{"g", 1, false, 60s}};
+  GroupWatch watch_{{"g", 1, false, 60s, {}, "s"}};
   GroupWatch::Clock::time_point start_{};
 };
 
@@ -60,7 +60,7 @@ TEST_F(GroupWatchTest, ALateCommitOfAMemberIsOverwrittenAndNoNews) {
 TEST_F(GroupWatchTest, OffsetsThatAPersonHasSetAreNamed) {
   EXPECT_TRUE(check({{"t/0", Offset{3}, ""}}));
   EXPECT_THAT(watch_.warnings(), ElementsAre(AllOf(HasSubstr("the offset of t/0 in group g was set to 3"),
-                                                   HasSubstr("stop the host before"))));
+                                                   HasSubstr("shoal source seek s --to"))));
   EXPECT_TRUE(check({{"t/0", std::nullopt, ""}, {"t/1", std::nullopt, ""}}, 1s));
   EXPECT_THAT(watch_.warnings(),
               ElementsAre(HasSubstr("offsets of 2 partitions, t/0 among them, in group g were deleted")));

@@ -245,6 +245,19 @@ TEST_F(AdminRequestsTest, TheNextCoordinatorKeepsStrategyPinsAndCooldownsAndName
   EXPECT_THAT(listed_cars().lacking, ElementsAre("host-2"));
 }
 
+TEST_F(AdminRequestsTest, TheNextCoordinatorKeepsThePausedSources) {
+  EXPECT_THAT(get<PausedSources>(SourcesRequest{{"b", "a"}, true}).sources, ElementsAre("a", "b"));
+  EXPECT_THAT(get<PausedSources>(SourcesRequest{{"a"}, false}).sources, ElementsAre("b"));
+  EXPECT_THAT(refusal_of(SourcesRequest{}), HasSubstr("name 1 to 256 sources"));
+  SourcesRequest many{{}, true};
+  while (many.sources.size() < paused_sources_max)
+    many.sources.push_back(std::to_string(many.sources.size()));
+  EXPECT_THAT(refusal_of(many), HasSubstr("resume some first"));
+  kill(1);
+  run(8'000);
+  EXPECT_THAT(get<PausedSources>(SourcesRequest{{"c"}, true}).sources, ElementsAre("b", "c"));
+}
+
 TEST_F(AdminRequestsTest, APauseEndsAlsoWhenTheClockIsSetBack) {
   get<Strategies>(PauseRequest{"", 60'000});
   use("cars", "first");

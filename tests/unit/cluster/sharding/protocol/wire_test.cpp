@@ -48,6 +48,7 @@ std::string refusal_of(const std::string& bytes) {
 }
 
 constexpr std::size_t fitness_bytes = 3;  // at the end of a report
+constexpr std::size_t sources_bytes = 2;  // at the end of an update that has none
 
 // As a version before deployments wrote it. None for the kinds that have not grown.
 std::optional<std::string> without_deployments(Message message) {
@@ -56,13 +57,23 @@ std::optional<std::string> without_deployments(Message message) {
   if (update == nullptr && report == nullptr) return std::nullopt;
   update != nullptr ? update->deployments.clear() : report->deployments.clear();
   const std::string bytes = encode(message);
-  return bytes.substr(0, bytes.size() - 2 - (report != nullptr ? fitness_bytes : 0));
+  return bytes.substr(0, bytes.size() - 2 - (report != nullptr ? fitness_bytes : sources_bytes));
 }
 
 TEST(ShardingWireTest, ALogRecordFromBeforeDeploymentsIsRead) {
   Update update = sample_update();
   update.deployments.clear();
   EXPECT_TRUE(decode(without_deployments(update).value_or("")).value() == Message{update});
+}
+
+TEST(ShardingWireTest, AWholeTableHasItsPausedSources) {
+  HomeTable table;
+  Update update = next_of(table);
+  update.sources = {{"clicks", true}, {"moves", true}, {"moves", false}};
+  ASSERT_EQ(table.apply(update), HomeTable::Applied::changed);
+  HomeTable copy;
+  for (const Update& piece : table.whole()) copy.apply(std::get<Update>(decode(encode(piece)).value()));
+  EXPECT_THAT(copy.paused_sources(), testing::ElementsAre("clicks"));
 }
 
 TEST(ShardingWireTest, ATableWithTheLargestDeploymentsGoesInPieces) {
@@ -95,6 +106,7 @@ TEST(ShardingWireTest, EachKindReadsBackAndIsRefusedWhenCutOff) {
     for (std::size_t size = 0; size < bytes.size(); ++size) {
       if (bytes.substr(0, size) == without_deployments(message)) continue;
       if (std::holds_alternative<Report>(message) && size + fitness_bytes == bytes.size()) continue;
+      if (std::holds_alternative<Update>(message) && size + sources_bytes == bytes.size()) continue;
       EXPECT_THAT(refusal_of(bytes.substr(0, size)), testing::HasSubstr("truncated"));
     }
   }
@@ -113,7 +125,7 @@ TEST(ShardingWireTest, WhatALaterVersionAddsIsPassedOver) {
   update.deployments.clear();
   Update without_homes = update;
   without_homes.homes.clear();
-  constexpr std::size_t empty_lists = 6;
+  constexpr std::size_t empty_lists = 8;
   std::string bytes = encode(update);
   bytes[encode(without_homes).size() - empty_lists] += 5;  // the size of the one home
   bytes.insert(bytes.size() - empty_lists, "field");

@@ -1,0 +1,209 @@
+// `shoal source`: pauses, resumes and seeks sources.
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <charconv>
+#include <chrono>
+#include <iostream>
+#include <set>
+
+#include "host/command/command_line.hpp"
+#include "host/command/command_options.hpp"
+#include "host/command/output/entity_text.hpp"
+#include "host/command/output/terminal.hpp"
+#include "host/command/output/text_table.hpp"
+#include "host/config/timestamp.hpp"
+#include "host/management/api/sources.hpp"
+
+namespace shoal::command {
+
+namespace {
+
+using management::Seek;
+using management::SourceHosts;
+using management::SourceNames;
+
+constexpr std::chrono::milliseconds drain_poll_interval{100};
+constexpr std::chrono::seconds drain_timeout{60};
+constexpr std::chrono::seconds seek_timeout{610};  // longer than the host's own
+
+enum class SourceState { paused, resumed };
+
+// Returns what keeps the hosts from being in that state, or an empty string.
+std::string source_obstacle(const SourceHosts& source, SourceState wanted) {
+  for (const management::SourceOnHost& host : source.hosts) {
+    if (!host.obstacle.empty()) return printable(fmt::format("host {}: {}", host.id, host.obstacle));
+    if (host.is_paused != (wanted == SourceState::paused))
+      return printable(fmt::format("host {} has not received the change", host.id));
+  }
+  return unanswered_text(source.unanswered);
+}
+
+Result<void> await_sources(const Client& client, const SourceNames& names, SourceState wanted) {
+  const process::StopSignals signals([] {
+    return process::LastWords{"shoal: stopped waiting: the change continues\n", process::exit_failed};
+  });
+  const auto until = std::chrono::steady_clock::now() + client.timeout;
+  for (const std::string& name : names.sources) {
+    for (;;) {
+      const auto reply = client.call(endpoints::list_source_hosts, {name});
+      const std::string why = reply ? source_obstacle(reply.value().value, wanted) : reply.error().message;
+      if (why.empty()) break;
+      if (std::chrono::steady_clock::now() < until && wait_for(drain_poll_interval, signals) != WaitEnd::stop)
+        continue;
+      return error(ErrorCode::failed,
+                   "source {} is {}, but {} yet: {}; run this command again to keep waiting", name,
+                   wanted == SourceState::paused ? "paused" : "resumed",
+                   wanted == SourceState::paused ? "has not drained" : "not on all hosts", why);
+    }
+  }
+  return success();
+}
+
+void add_source_change(const Command& command, SourceState wanted) {
+  auto& names = command.state<SourceNames>();
+  const auto add = [&names](const std::string& name) -> Result<void> {
+    names.sources.push_back(name);
+    return success();
+  };
+  command.variadic("source", add, "The sources, which change together").required();
+  const Client& client = add_client(command, drain_timeout);
+  command.action([&, wanted]() -> Exit {
+    const bool pauses = wanted == SourceState::paused;
+    SHOAL_TRY(reply, client.call(pauses ? endpoints::pause_sources : endpoints::resume_sources, names));
+    SHOAL_TRYV(await_sources(client, names, wanted));
+    std::cout << client.in_format({pauses ? "paused and drained\n" : "resumed\n"}, reply.json).page;
+    return process::exit_ok;
+  });
+}
+
+template <class Number>
+bool read_whole_number(std::string_view text, Number& number) {
+  const auto [end, failed] = std::from_chars(text.data(), text.data() + text.size(), number);
+  return failed == std::errc() && end == text.data() + text.size();
+}
+
+std::optional<management::SeekOffset> read_seek_offset(std::string_view text) {
+  management::SeekOffset named;
+  if (const std::size_t slash = text.find('/'); slash != std::string_view::npos) {
+    named.topic = text.substr(0, slash);
+    text.remove_prefix(slash + 1);
+  }
+  const std::size_t equals = text.find('=');
+  const bool is_valid = equals != std::string_view::npos &&
+                        read_whole_number(text.substr(0, equals), named.partition) &&
+                        read_whole_number(text.substr(equals + 1), named.offset);
+  return is_valid ? std::optional(named) : std::nullopt;
+}
+
+struct SeekArguments {
+  Result<void> add_target(const std::string& text) {
+    const auto offset = read_seek_offset(text);
+    if (++targets > 1 && (!offset || seek.offsets.empty()))
+      return error(ErrorCode::invalid_argument, "only PARTITION=OFFSET may be given several times");
+    if (offset) {
+      seek.to = Seek::To::offsets;
+      seek.offsets.push_back(*offset);
+    } else if (const auto time_ms = config::read_timestamp(text)) {
+      seek.to = Seek::To::time;
+      seek.time_ms = static_cast<std::uint64_t>(*time_ms);
+    } else if (text == "earliest" || text == "latest") {
+      seek.to = text == "earliest" ? Seek::To::earliest : Seek::To::latest;
+    } else {
+      return error(
+          ErrorCode::invalid_argument,
+          "'{}' is not earliest, latest, a time such as 2026-03-01T00:00:00Z, or [TOPIC/]PARTITION=OFFSET",
+          text);
+    }
+    return success();
+  }
+
+  Seek seek;
+  std::size_t targets = 0;
+  bool is_confirmed = false;
+};
+
+// Returns why the seek cannot be, or has not been, completed, or an empty string.
+std::string seek_obstacle(const SourceHosts& source) {
+  if (std::string why = source_obstacle(source, SourceState::paused); !why.empty()) return why;
+  std::uint64_t wanted = 0;
+  std::set<std::pair<std::string, std::int32_t>> found;
+  for (const management::SourceOnHost& host : source.hosts) {
+    wanted = std::max(wanted, host.partition_count);
+    for (const auto& partition : host.partitions) found.emplace(partition.topic, partition.partition);
+  }
+  if (wanted == 0) return "the source has not started: see 'shoal status'";
+  if (found.size() >= wanted) return "";
+  return fmt::format("{} of its {} partitions are not read by any host now: see 'shoal shard list'",
+                     wanted - found.size(), wanted);
+}
+
+std::string seek_text(const SourceHosts& source, const Seek& seek) {
+  Rows rows{{"PARTITION", "HOST", "FROM", "TO", "EFFECT"}};
+  for (const management::SourceOnHost& host : source.hosts) {
+    for (const management::PartitionPosition& one : host.partitions) {
+      const std::int64_t to = one.target.value_or(0);
+      const std::int64_t back = one.position.value_or(to) - to;
+      rows.push_back({fmt::format("{}/{}", one.topic, one.partition), host.id,
+                      one.position ? std::to_string(*one.position) : "-", std::to_string(to),
+                      back == 0  ? "none"
+                      : back > 0 ? fmt::format("reprocess {}", back)
+                                 : fmt::format("skip {}", -back)});
+    }
+  }
+  return to_table(rows) +
+         fmt::format(seek.resets_state ? fmt::runtime("All entities of type {} in these shards are erased.\n")
+                                       : fmt::runtime("The entities of type {} keep their state.\n"),
+                     printable(source.type));
+}
+
+// The dry run keeps one host from seeking when another would refuse.
+Exit run_seek(const Client& client, const SeekArguments& arguments) {
+  Seek seek = arguments.seek;
+  SHOAL_TRY(plan, client.call(endpoints::seek_source, seek));
+  if (const std::string why = seek_obstacle(plan.value); !why.empty())
+    return error(ErrorCode::failed, "nothing was changed: {}", why);
+  if (!arguments.is_confirmed) {
+    std::cout << client.in_format({seek_text(plan.value, seek)}, plan.json).page << std::flush;
+    return error(ErrorCode::failed, "nothing was changed: add --yes to do this");
+  }
+  seek.applies = true;
+  const auto done = client.call(endpoints::seek_source, seek);
+  if (const std::string why = done ? seek_obstacle(done.value().value) : done.error().message; !why.empty())
+    return error(ErrorCode::failed,
+                 "the seek may be incomplete: {}; run this command again before you resume", why);
+  const std::string next = fmt::format("Done. Run 'shoal source resume {}' to continue.\n", seek.source);
+  std::cout << client.in_format({seek_text(done.value().value, seek) + next}, done.value().json).page;
+  return process::exit_ok;
+}
+
+void add_source_seek(const Command& command) {
+  auto& arguments = command.state<SeekArguments>();
+  command.option("source", arguments.seek.source, "The source").required().not_empty();
+  command
+      .repeated(
+          "--to", [&arguments](const std::string& text) { return arguments.add_target(text); },
+          "earliest, latest, a time such as 2026-03-01T00:00:00Z, or [TOPIC/]PARTITION=OFFSET, which may be "
+          "repeated")
+      .required()
+      .form("TARGET");
+  command.flag("--reset-state", arguments.seek.resets_state,
+               "Also erase all entities of these partitions' shards");
+  command.flag("--yes", arguments.is_confirmed, "Do it; otherwise only show what would happen");
+  const Client& client = add_client(command, seek_timeout);
+  command.action([&] { return run_seek(client, arguments); });
+}
+
+}  // namespace
+
+void add_source_commands(const Command& root) {
+  const Command source = root.group("source", "Pause, resume and reprocess Kafka sources");
+  add_source_change(
+      source.add("pause", "Stop reading on all hosts, and wait until the records in flight finish"),
+      SourceState::paused);
+  add_source_change(source.add("resume", "Let paused sources continue on all hosts"), SourceState::resumed);
+  add_source_seek(source.add("seek", "Move a paused source to other offsets, to reprocess or skip records"));
+}
+
+}  // namespace shoal::command

@@ -1,0 +1,127 @@
+#include "host/control/api/source_operations.hpp"
+
+#include <pthread.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <fstream>
+#include <utility>
+
+#include "host/control/api/lane_gathering.hpp"
+#include "host/modules/module_file.hpp"
+#include "host/process/data_directory.hpp"
+#include "host/sources/partition_name.hpp"
+
+namespace shoal::control {
+
+namespace {
+
+Result<void> write_paused(const std::filesystem::path& file, const std::set<std::string>& names) {
+  const std::filesystem::path beside = file.string() + ".new";
+  std::ofstream out(beside);
+  for (const std::string& name : names) out << name << '\n';
+  out.close();
+  std::error_code failed;
+  if (out && modules::sync_path(beside)) {
+    std::filesystem::rename(beside, file, failed);
+    if (!failed) return modules::sync_path(file.parent_path());
+  }
+  return error(ErrorCode::failed, "cannot write {}, so nothing was changed: check its disk", file.string());
+}
+
+}  // namespace
+
+SourceOperations::SourceOperations(SourceSeek::Parts parts, ControlLoop& control)
+    : parts_(parts), control_(control) {
+  if (parts_.config->cluster.is_on()) return;
+  std::set<std::string> names;
+  std::ifstream in(process::paused_sources_file(*parts_.config));
+  for (std::string name; std::getline(in, name);) {
+    if (std::ranges::count(parts_.config->sources, name, &config::Source::name) > 0) names.insert(name);
+  }
+  parts_.lanes->set_paused_sources(names);
+}
+
+SourceOperations::~SourceOperations() {
+  is_stopping_ = true;
+  if (seeker_.joinable()) seeker_.join();
+}
+
+lanes::SourceIndex SourceOperations::index_of(const std::string& source) const {
+  const std::vector<config::Source>& all = parts_.config->sources;
+  return lanes::SourceIndex{
+      static_cast<std::uint32_t>(std::ranges::find(all, source, &config::Source::name) - all.begin())};
+}
+
+Result<std::string> SourceOperations::type_of(const std::string& source) {
+  std::string names;
+  for (const config::Source& known : parts_.config->sources) {
+    if (known.name == source) return known.type;
+    names.append(names.empty() ? "" : ", ").append(known.name);
+  }
+  return error(ErrorCode::not_found, "this host has no source with that name; it has: {}",
+               names.empty() ? "none" : names);
+}
+
+void SourceOperations::pause(management::SourceNames names,
+                             management::Callback<management::SourceNames> done) {
+  change_paused(
+      [names](std::set<std::string>& paused) { paused.insert(names.sources.begin(), names.sources.end()); },
+      done);
+}
+
+void SourceOperations::resume(management::SourceNames names,
+                              management::Callback<management::SourceNames> done) {
+  change_paused(
+      [names](std::set<std::string>& paused) {
+        for (const std::string& name : names.sources) paused.erase(name);
+      },
+      done);
+}
+
+void SourceOperations::change_paused(std::function<void(std::set<std::string>&)> change,
+                                     const management::Callback<management::SourceNames>& done) {
+  const bool is_queued = control_.put([this, change = std::move(change), done] {
+    std::set<std::string> paused = parts_.lanes->paused_sources();
+    change(paused);
+    if (const auto written = write_paused(process::paused_sources_file(*parts_.config), paused); !written)
+      return done(written.error());
+    parts_.lanes->set_paused_sources(paused);
+    done(management::SourceNames{{paused.begin(), paused.end()}});
+  });
+  if (!is_queued) done(error(ErrorCode::overloaded, "the control queue is full: try again"));
+}
+
+void SourceOperations::inspect(const std::string& source,
+                               management::Callback<management::SourceOnHost> done) {
+  const lanes::SourceIndex index = index_of(source);
+  const management::SourceOnHost start{.id = parts_.config->node.name,
+                                       .is_paused = parts_.lanes->paused_sources().contains(source),
+                                       .partition_count = parts_.sources->partitions_of(index).size()};
+  gather_from_lanes<lanes::PartitionState>(
+      *parts_.lanes, [index](lanes::Lane& lane) { return lane.source_commands().inspect(index); },
+      [start, done = std::move(done)](const std::vector<lanes::PartitionState>& all) {
+        management::SourceOnHost host = start;
+        for (const lanes::PartitionState& one : all) {
+          host.partitions.push_back(position_of(one));
+          if (host.is_paused && !one.undrained.empty())
+            host.obstacle = sources::name_of(one.topic, one.partition) + ": " + one.undrained;
+        }
+        done(std::move(host));
+      });
+}
+
+void SourceOperations::seek(management::Seek seek, management::Callback<management::SourceOnHost> done) {
+  if (is_seeking_.exchange(true))
+    return done(error(ErrorCode::overloaded, "another seek is still running on this host: try again later"));
+  const std::lock_guard lock(mutex_);
+  if (seeker_.joinable()) seeker_.join();
+  seeker_ = std::thread([this, seek = std::move(seek), done = std::move(done)] {
+    pthread_setname_np(pthread_self(), "seek");
+    management::SourceOnHost outcome = SourceSeek(parts_, index_of(seek.source), seek, is_stopping_).run();
+    is_seeking_ = false;
+    done(std::move(outcome));
+  });
+}
+
+}  // namespace shoal::control

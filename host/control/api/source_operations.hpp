@@ -1,0 +1,48 @@
+#pragma once
+// SourceOperations implements this host's part of the commands `shoal source`.
+//
+// In a cluster, the coordinator's table says which sources are paused. A standalone host keeps their names in
+// a file. A seek waits for Kafka and for the lanes (worker threads), possibly for minutes, so each one runs
+// on a thread of its own, one at a time.
+
+#include <atomic>
+#include <functional>
+#include <mutex>
+#include <set>
+#include <string>
+#include <thread>
+
+#include "host/control/api/source_seek.hpp"
+#include "host/control/control_loop.hpp"
+
+namespace shoal::control {
+
+class SourceOperations final : public management::SourcesApi {
+ public:
+  // Pauses the sources in the file. Requires: no source has started. [control]
+  SourceOperations(SourceSeek::Parts parts, ControlLoop& control);
+  // Abandons a running seek.
+  ~SourceOperations() override;
+  SourceOperations(const SourceOperations&) = delete;
+  SourceOperations& operator=(const SourceOperations&) = delete;
+
+  Result<std::string> type_of(const std::string& source) override;
+  void pause(management::SourceNames names, management::Callback<management::SourceNames> done) override;
+  void resume(management::SourceNames names, management::Callback<management::SourceNames> done) override;
+  void inspect(const std::string& source, management::Callback<management::SourceOnHost> done) override;
+  void seek(management::Seek seek, management::Callback<management::SourceOnHost> done) override;
+
+ private:
+  lanes::SourceIndex index_of(const std::string& source) const;
+  void change_paused(std::function<void(std::set<std::string>&)> change,
+                     const management::Callback<management::SourceNames>& done);
+
+  const SourceSeek::Parts parts_;
+  ControlLoop& control_;
+  std::atomic<bool> is_seeking_{false};
+  std::atomic<bool> is_stopping_{false};
+  std::mutex mutex_;  // guards `seeker_`
+  std::thread seeker_;
+};
+
+}  // namespace shoal::control

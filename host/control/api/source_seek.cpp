@@ -1,0 +1,205 @@
+#include "host/control/api/source_seek.hpp"
+
+#include <poll.h>
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <chrono>
+#include <future>
+#include <memory>
+#include <set>
+#include <utility>
+
+#include "host/control/api/lane_gathering.hpp"
+#include "host/sources/partition_name.hpp"
+
+namespace shoal::control {
+
+namespace {
+
+constexpr std::chrono::seconds seek_step_timeout{30};  // for a lane's answer, and for the offset commits
+constexpr std::chrono::milliseconds seek_poll_interval{20};
+constexpr std::size_t erased_at_once = 1'000;
+
+Error of_partition(const lanes::PartitionState& partition, const std::string& why) {
+  return error(ErrorCode::unavailable, "{}: {}", sources::name_of(partition.topic, partition.partition), why);
+}
+
+}  // namespace
+
+management::PartitionPosition position_of(const lanes::PartitionState& partition) {
+  return {partition.topic, partition.partition.value,
+          partition.position ? std::optional(partition.position->value) : std::nullopt};
+}
+
+// Calls `begin`, and waits for the result that it passes to its callback.
+template <class T>
+Result<T> SourceSeek::await(const std::function<void(management::Callback<T>)>& begin) const {
+  const auto promise = std::make_shared<std::promise<Result<T>>>();
+  std::future<Result<T>> future = promise->get_future();
+  begin([promise](Result<T> result) { promise->set_value(std::move(result)); });
+  const auto until = std::chrono::steady_clock::now() + seek_step_timeout;
+  while (future.wait_for(seek_poll_interval) != std::future_status::ready) {
+    if (is_stopping_) return error(ErrorCode::unavailable, "the host is shutting down");
+    if (std::chrono::steady_clock::now() >= until)
+      return error(ErrorCode::deadline, "a lane has not answered: see the host's health checks");
+  }
+  return future.get();
+}
+
+Result<std::vector<lanes::PartitionState>> SourceSeek::inspect() const {
+  return await<std::vector<lanes::PartitionState>>([this](auto done) {
+    gather_from_lanes<lanes::PartitionState>(
+        *parts_.lanes, [index = index_](lanes::Lane& lane) { return lane.source_commands().inspect(index); },
+        std::move(done));
+  });
+}
+
+management::SourceOnHost SourceSeek::run() {
+  management::SourceOnHost outcome{parts_.config->node.name,
+                                   parts_.lanes->paused_sources().contains(request_.source)};
+  Result<void> result = plan(outcome);
+  if (result && request_.applies && !moves_.empty()) result = apply();
+  if (!result) outcome.obstacle = result.error().message;
+  return outcome;
+}
+
+Result<void> SourceSeek::check_source() const {
+  const std::set<std::string> paused = parts_.lanes->paused_sources();
+  if (!paused.contains(source().name))
+    return error(ErrorCode::refused, "the source is not paused: run 'shoal source pause {}'", source().name);
+  if (source().offsets == config::OffsetStorage::module &&
+      durability_of(*parts_.config, source().type) == "none") {
+    return error(ErrorCode::refused,
+                 "module {} stores the source's offsets: change them there while no host runs",
+                 source().offsets_module);
+  }
+  if (!request_.resets_state) return success();
+  for (const config::Source& other : parts_.config->sources) {
+    if (other.type != source().type || paused.contains(other.name)) continue;
+    return error(ErrorCode::refused,
+                 "source {0} also feeds type {1}, whose state would be reset: run 'shoal source pause {0}'",
+                 other.name, other.type);
+  }
+  if (const auto type = parts_.types->find(source().type); type && type->pool) {
+    return error(ErrorCode::refused,
+                 "the state of the blocking type {} cannot be reset while it runs: restart the hosts instead",
+                 source().type);
+  }
+  return success();
+}
+
+Result<void> SourceSeek::plan(management::SourceOnHost& outcome) {
+  SHOAL_TRYV(check_source());
+  const std::vector<kafka::TopicPartition> all = parts_.sources->partitions_of(index_);
+  if (all.empty()) return success();
+  SHOAL_TRY(client,
+            kafka::TopicClient::create(parts_.config->kafka, "shoal-" + parts_.config->node.name + "-seek"));
+  SHOAL_TRY(targets, sources::seek_targets(request_, all, [&client](const kafka::StartQuestion& question) {
+              return client->start_offsets(question, sources::seek_lookup_timeout);
+            }));
+  outcome.partition_count = targets.size();
+  SHOAL_TRY(partitions, inspect());
+  for (const lanes::PartitionState& partition : partitions) {
+    const auto target = targets.find({partition.topic, partition.partition});
+    if (target == targets.end()) continue;
+    outcome.partitions.push_back(position_of(partition));
+    outcome.partitions.back().target = target->second.value;
+    moves_.push_back({partition, target->second});
+  }
+  for (const auto& [partition, to] : moves_) {
+    if (!partition.unseekable.empty()) return of_partition(partition, partition.unseekable);
+    if (partition.deduplicated_for.count() == 0 || to >= partition.position.value_or(to)) continue;
+    return error(ErrorCode::unavailable,
+                 "entities have sent messages with request ids, so receivers would drop their repeats until "
+                 "request_window_ms has passed: try again in {} s",
+                 partition.deduplicated_for.count());
+  }
+  return success();
+}
+
+Result<void> SourceSeek::apply() const {
+  const auto type = parts_.types->find(source().type);
+  if (!type) return error(ErrorCode::unavailable, "type {} is not open yet", source().type);
+  std::set<ShardId> reset_shards;
+  for (const Move& move : moves_) {
+    if (!request_.resets_state || !reset_shards.insert(move.partition.shard).second) continue;
+    if (const auto erased = reset(*type, move.partition.shard); !erased)
+      return of_partition(move.partition, erased.error().message);
+    spdlog::info("type {} shard {}: an operator has reset its entities", type->name,
+                 move.partition.shard.value);
+  }
+  for (const Move& move : moves_) {
+    const auto moved = await<void>([&](auto done) {
+      parts_.lanes->lane(*type, move.partition.shard).put([index = index_, move, done](lanes::Lane& lane) {
+        lane.source_commands().seek(index, move.partition.topic, move.partition.partition, move.to, done);
+      });
+    });
+    if (!moved) return of_partition(move.partition, moved.error().message);
+    parts_.sources->forget_issues(index_, {move.partition.topic, move.partition.partition});
+    spdlog::info("source {}: an operator has moved {} to offset {}", source().name,
+                 sources::name_of(move.partition.topic, move.partition.partition), move.to.value);
+  }
+  return await_commits();
+}
+
+// Memory is listed before the store, because a state stays in the store while its entity is active.
+Result<void> SourceSeek::reset(const lanes::OpenType& type, ShardId shard) const {
+  SHOAL_TRY(in_memory, await<std::vector<std::string>>([&](auto done) {
+              parts_.lanes->lane(type, shard).put([number = type.number, shard, done](lanes::Lane& lane) {
+                done(lane.source_commands().begin_reset(number, shard));
+              });
+            }));
+  std::vector<std::string> ids;
+  const auto add = [&](std::string id) -> Result<void> {
+    ids.push_back(std::move(id));
+    return ids.size() < erased_at_once ? success() : erase(type, shard, std::exchange(ids, {}));
+  };
+  const bool has_store = parts_.store != nullptr && type.durability != lanes::Durability::none;
+  const auto walk = has_store ? parts_.store->walk({type.number, shard}) : nullptr;
+  for (std::string& id : in_memory) SHOAL_TRYV(add(std::move(id)));
+  while (walk != nullptr) {
+    SHOAL_TRY(state, walk->next());
+    if (!state) break;
+    SHOAL_TRYV(add(std::move(state->entity)));
+  }
+  return ids.empty() ? success() : erase(type, shard, std::move(ids));
+}
+
+// All callbacks run on the shard's lane. Requires: `ids` is not empty.
+Result<void> SourceSeek::erase(const lanes::OpenType& type, ShardId shard,
+                               std::vector<std::string> ids) const {
+  struct Progress {
+    std::size_t outstanding = 0;
+    Result<void> result = success();
+  };
+  return await<void>([&](auto done) {
+    parts_.lanes->lane(type, shard)
+        .put([number = type.number, shard, all = std::move(ids), done](lanes::Lane& lane) {
+          const auto progress = std::make_shared<Progress>();
+          progress->outstanding = all.size();
+          for (const std::string& id : all) {
+            lane.erase_entity(number, shard, id, [progress, done](const Result<void>& erased) {
+              if (!erased && erased.error().code != ErrorCode::not_found) progress->result = erased;
+              if (--progress->outstanding == 0) done(progress->result);
+            });
+          }
+        });
+  });
+}
+
+// Without a log, a seek survives a crash only once the consumer group has it.
+Result<void> SourceSeek::await_commits() const {
+  const auto until = std::chrono::steady_clock::now() + seek_step_timeout;
+  for (;;) {
+    SHOAL_TRY(partitions, inspect());
+    const auto pending =
+        std::ranges::find_if(partitions, [](const auto& one) { return !one.undrained.empty(); });
+    if (pending == partitions.end()) return success();
+    if (is_stopping_ || std::chrono::steady_clock::now() >= until)
+      return of_partition(*pending, pending->undrained);
+    ::poll(nullptr, 0, static_cast<int>(seek_poll_interval.count()));
+  }
+}
+
+}  // namespace shoal::control

@@ -1,0 +1,67 @@
+#pragma once
+// SourceSeek moves this host's partitions of a paused source to other offsets, or only reports what that
+// would do. It checks all of them before it changes any. If the state is to be reset, it first erases the
+// entities of their shards. A seek that has failed halfway can simply be repeated, because the source stays
+// paused.
+//
+// It blocks while it waits for Kafka, the state store and the lanes (worker threads). [a thread of its own]
+
+#include <atomic>
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "host/config/config.hpp"
+#include "host/lanes/group/lane_group.hpp"
+#include "host/lanes/group/type_directory.hpp"
+#include "host/management/api/sources.hpp"
+#include "host/sources/seek_targets.hpp"
+#include "host/sources/source_controller.hpp"
+#include "journal/state_store.hpp"
+
+namespace shoal::control {
+
+management::PartitionPosition position_of(const lanes::PartitionState& partition);
+
+class SourceSeek {
+ public:
+  struct Parts {
+    const config::Config* config = nullptr;
+    lanes::LaneGroup* lanes = nullptr;
+    const lanes::TypeDirectory* types = nullptr;
+    sources::SourceController* sources = nullptr;  // null without Kafka
+    journal::StateStore* store = nullptr;          // null if states stay in memory
+  };
+
+  // All waits end once `is_stopping` is true. The arguments must outlive this object.
+  SourceSeek(const Parts& parts, lanes::SourceIndex index, const management::Seek& request,
+             const std::atomic<bool>& is_stopping)
+      : parts_(parts), index_(index), request_(request), is_stopping_(is_stopping) {}
+
+  management::SourceOnHost run();
+
+ private:
+  struct Move {
+    lanes::PartitionState partition;
+    Offset to;
+  };
+
+  const config::Source& source() const { return parts_.config->sources[index_.value]; }
+  template <class T>
+  Result<T> await(const std::function<void(management::Callback<T>)>& begin) const;
+  Result<std::vector<lanes::PartitionState>> inspect() const;
+  Result<void> check_source() const;
+  Result<void> plan(management::SourceOnHost& outcome);
+  Result<void> apply() const;
+  Result<void> reset(const lanes::OpenType& type, ShardId shard) const;
+  Result<void> erase(const lanes::OpenType& type, ShardId shard, std::vector<std::string> ids) const;
+  Result<void> await_commits() const;
+
+  const Parts& parts_;
+  const lanes::SourceIndex index_;
+  const management::Seek& request_;
+  const std::atomic<bool>& is_stopping_;
+  std::vector<Move> moves_;
+};
+
+}  // namespace shoal::control

@@ -1,0 +1,58 @@
+#pragma once
+// SourceCommands carries out one lane's (worker thread's) part of an operator's commands for a source: it
+// pauses the source, reports how far it has drained, and moves its partitions to other offsets. [lane]
+
+#include <chrono>
+#include <functional>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "host/lanes/run/lane_sources.hpp"
+#include "host/lanes/send/outflow.hpp"
+
+namespace shoal::lanes {
+
+struct PartitionState {
+  std::string topic;
+  Partition partition;
+  ShardId shard;
+  std::optional<Offset> position;  // the next offset to read, if it is known
+  std::string undrained;           // empty once it is paused, and its records are finished and committed
+  std::string unseekable;          // empty if it may seek
+  // For this long, receivers may still drop a reprocessed record's messages as duplicates by their request
+  // ids.
+  std::chrono::seconds deduplicated_for{0};
+};
+
+class SourceCommands {
+ public:
+  using Done = std::function<void(Result<void>)>;
+
+  SourceCommands(LaneContext& ctx, Outflow& outflow, const LaneSources& sources)
+      : ctx_(ctx), outflow_(outflow), sources_(sources) {}
+
+  // Pauses the sources with these names, and resumes all others.
+  void set_paused(const std::set<std::string>& names) const;
+  // Describes the source's partitions on this lane, and starts any offset commit that a drain waits for.
+  std::vector<PartitionState> inspect(SourceIndex source) const;
+  // Makes the partition continue at `to`. A durable shard calls `done` when its log has committed that. The
+  // offset commit follows. Fails with unavailable if the partition is not here or may not seek, and like
+  // `check_log`.
+  void seek(SourceIndex source, const std::string& topic, Partition number, Offset to,
+            const Done& done) const;
+  // Fails with unavailable unless the shard is here and running, and all its sources are paused and drained.
+  // A non-durable shard then discards its entities without their last turns, and the result is empty. For a
+  // durable shard, the result has the ids that the caller must erase, besides those in the state store.
+  Result<std::vector<std::string>> begin_reset(TypeNumber type, ShardId number) const;
+
+ private:
+  PartitionState inspect(SourceReader& reader, const LanePartition& partition) const;
+
+  LaneContext& ctx_;
+  Outflow& outflow_;
+  const LaneSources& sources_;
+};
+
+}  // namespace shoal::lanes
