@@ -335,8 +335,11 @@ bool Lane::awaits_replies() {
   if (!replies_until_) {
     replies_until_ = now + last_replies_timeout;
     outflow_.messages().router().stop_waiting();
+    ctx_.shards.for_each([](const Shard& shard) { shard.leave_held_records(); });
   }
-  bool awaits = !ctx_.held.empty() || (remote_ != nullptr && outflow_.messages().asks().external() > 0);
+  // A ready entity may be about to ask.
+  bool awaits = !ctx_.held.empty() || !ctx_.shared_state.ready.empty() ||
+                (remote_ != nullptr && outflow_.messages().asks().external() > 0);
   ctx_.shards.for_each([&awaits](const Shard& shard) {
     if (shard.is_suspended()) return;
     awaits =

@@ -98,6 +98,13 @@ class Flows(HostCase):
             self.produce("keyed", [(b"%d" % (at % 7), one.encode()) for at, one in enumerate(commands)])
             self.check("keyed", host.start_ready(SECONDS))
 
+    def test_a_flow_without_a_log_repeats_nothing_after_a_shutdown(self):
+        host = self.enterContext(Host(self.tables("stopped", "flow", FLOW), lanes=2))
+        self.produce_keyless("stopped", ["ask slow", "ask a", "ask b"] * 2_000)
+        host.start().wait(lambda: host.source()["done_total"] > 0, "the flow emits", SECONDS, every=0)
+        self.assertEqual(0, host.stop())
+        self.check("stopped", host.start_ready(SECONDS))
+
     def replace_module(self, host):
         copy = host.folder / "next.so"
         copy.write_bytes(MODULE.read_bytes() + os.urandom(8))

@@ -40,6 +40,9 @@ class OrderedAsks {
   std::uint32_t parallelism() const { return parallelism_; }
   // Whether the asker has as many asks as the parallelism of its latest one.
   bool is_full(std::string_view asker) const { return size_ != 0 && is_queue_full(asker); }
+  // From now on, the records that wait for ordered asks do not run, but are left to the shard's next owner.
+  void leave_records() { leaves_records_ = true; }
+  bool leaves_records() const { return leaves_records_ && parallelism_ != 0; }
 
   // These two functions append an ask to its asker's queue. `record` may be null, and `stored_record` (see
   // StoredRecord) may be empty.
@@ -101,6 +104,7 @@ class OrderedAsks {
   std::size_t bytes_ = 0;
   std::uint32_t parallelism_ = 0;
   AskPlace free_{};
+  bool leaves_records_ = false;
   std::size_t& lane_bytes_;
   std::deque<Entry> entries_;  // they never move, because a turn reads one entry while it adds others
   Queues queues_;              // no queue is empty

@@ -221,6 +221,11 @@ class Shard {
   bool free_erased() { return entities_.free_erased(); }
 
   // --- Stopping
+  // Called when the shard stops consuming. The records that wait for ordered asks could take a long time, so
+  // they are read again instead, unless that might repeat other records.
+  void leave_held_records() const {
+    if (!blocks() && (is_durable() || worker() != nullptr)) ordered_asks().leave_records();
+  }
   // See ShardStop::send_stop_messages.
   bool send_stop_messages(Turn& turn, const std::function<bool()>& may_go_on) {
     return stop_.send_stop_messages(turn, may_go_on);

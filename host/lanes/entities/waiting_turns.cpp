@@ -60,7 +60,8 @@ TurnResult WaitingTurns::defer(Turn& turn, Entity* entity, std::string_view id, 
 // Held records do not count against the entity's limit, or they would cause its messages to be refused.
 bool WaitingTurns::has_next(const Entity& entity, Attachment& attachment) const {
   std::list<Retained>& waiting = attachment.waiting;
-  attachment.holds_records = context_.ordered_asks().is_full(entity.id());
+  const OrderedAsks& asks = context_.ordered_asks();
+  attachment.holds_records = asks.is_full(entity.id()) || (asks.leaves_records() && !attachment.held.empty());
   while (attachment.holds_records && !waiting.empty() && waiting.front().record() != nullptr) {
     attachment.retained_bytes -= waiting.front().bytes();
     attachment.held.splice(attachment.held.end(), waiting, waiting.begin());

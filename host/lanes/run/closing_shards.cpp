@@ -25,6 +25,7 @@ void ClosingShards::close(Shard& shard, std::chrono::milliseconds limit, OnShard
       shard, [](SourceReader& reader, LanePartition& partition) { reader.begin_to_leave(partition); });
   // All of the shard's senders wait while it moves, so the rest of a batch is left to the next home.
   records_.abandon(shard);
+  shard.leave_held_records();
   if (shard.is_durable()) durable_.begin_close(shard);
   if (Worker* worker = shard.worker()) worker->retire();
   const Clock::time_point now = ctx_.options.clock.now();

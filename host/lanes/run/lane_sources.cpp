@@ -155,8 +155,9 @@ void LaneSources::forget_unfinished(const Shard& shard) {
 
 bool LaneSources::has_finished(const Shard& shard) const {
   bool is_waiting = false;
-  for_each_partition(shard, [&is_waiting](const SourceReader&, const LanePartition& partition) {
-    is_waiting |= !partition.failed && partition.ledger.unfinished() > 0;
+  for_each_partition(shard, [&](const SourceReader&, const LanePartition& partition) {
+    const std::uint64_t may_stay = shard.ordered_asks().leaves_records() ? partition.retained_records : 0;
+    is_waiting |= !partition.failed && partition.ledger.unfinished() > may_stay;
   });
   return !is_waiting;
 }

@@ -203,6 +203,19 @@ TEST_F(OrderedAskPart, AClosingShardEndsItsAsksInOrderAndReadsTheirRecordsAgain)
   EXPECT_EQ(closed_.sources.at(0).partitions.at(0).start, Offset{1});
 }
 
+TEST_F(OrderedAskPart, AClosingFlowAwaitsItsOpenAskAndLeavesTheRecordsThatWait) {
+  add_shards(flow());
+  feed(Lines(5, "order 1"));
+  run_for_ms(0);
+  closing_.close(shard(), std::chrono::seconds(10),
+                 [this](ClosedShard closed) { closed_ = std::move(closed); });
+  give({0});
+  run_for_ms(0);
+  EXPECT_EQ(producer_.values, Lines{"0=0"});
+  EXPECT_EQ(tokens.size(), 1U);
+  EXPECT_EQ(closed_.sources.at(0).partitions.at(0).start, Offset{1});
+}
+
 TEST_F(OrderedAskPart, TheParallelismAndTheCopiesOfARecordAreBounded) {
   add_shards(flow());
   feed({"spray 0", "spray 16385", "spray 100" + std::string(1024 * 1024, ' '), "emit"});
