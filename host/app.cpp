@@ -656,7 +656,7 @@ int Host::wait(const MoveShards& move_shards) {
 //   2. Hand over the shards and leave the cluster.
 //   3. Stop accepting asks and source records.
 //   4. Finish, acknowledge and commit the work in flight.
-//   5. Pass the final offsets to the modules that store offsets.
+//   5. Pass the final offsets to the modules that store offsets, and leave the consumer groups.
 //   6. Wait until the output of the entities' last turns is acknowledged.
 //   7. Stop the threads.
 int Host::stop() {
@@ -688,6 +688,8 @@ int Host::stop() {
     sources_->release_offsets();
     wait_for([] { return std::string("modules to store the final offsets of their sources"); },
              [this] { return sources_->are_offsets_released(); }, deadline);
+    wait_for([] { return std::string("the sources to leave their consumer groups"); },
+             [this] { return sources_->has_left_groups(); }, deadline);
   }
   if (producer_) {
     wait_for(

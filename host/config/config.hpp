@@ -194,6 +194,11 @@ struct StartOffset {
 enum class LostRecords { hold, skip };
 
 struct Source {
+  bool joins_group() const { return assignment == "group"; }
+  bool is_cooperative() const { return assignor == "cooperative-sticky"; }
+  // The module that is asked for start offsets and told of released partitions, or an empty string.
+  const std::string& notified_module() const { return listener.empty() ? offsets_module : listener; }
+
   std::string name;
   std::vector<std::string> topics;                    // an entry that begins with ^ is a pattern
   std::uint32_t topic_refresh_interval_ms = 300'000;  // how often patterns are matched again
@@ -219,6 +224,12 @@ struct Source {
   std::uint32_t commit_records = 100'000;  // commit early after this many processed records
   // The limit of consumed but unfinished records per partition.
   std::uint32_t in_flight_records_max = 100'000;
+  // Who decides which host reads a partition: shards (the cluster's coordinator) or group (Kafka).
+  std::string assignment = "shards";
+  // The remaining members apply only if the source joins its group.
+  std::string assignor = "range";
+  std::string instance_id = {};  // empty unless the host is a static member
+  std::string listener = {};     // the id of the module that is told of rebalances, if any
 };
 
 // A named Kafka output topic.

@@ -59,6 +59,10 @@ void store_offsets(const Target& target, Parsed&& value) {
   target.source->offsets_module = std::move(offsets.module);
 }
 
+void store_listener(const Target& target, Parsed&& value) {
+  target.source->listener = *read_listener(std::get<std::string>(std::move(value)));
+}
+
 void store_start_offsets(const Target& target, Parsed&& value) {
   for (const std::string& text : std::get<std::vector<std::string>>(value)) {
     target.source->start_offsets.push_back(*read_start_offset(text));
@@ -133,6 +137,8 @@ constexpr std::array<std::string_view, 6> downing_strategies = {
     "auto", "journal", "keep-majority", "static-quorum", "keep-oldest", "down-all"};
 constexpr std::array<std::string_view, 2> lone_oldest_answers = {"down", "keep"};
 constexpr std::array<std::string_view, 2> unstable_answers = {"down-all", "wait"};
+constexpr std::array<std::string_view, 2> assignments = {"shards", "group"};
+constexpr std::array<std::string_view, 2> assignors = {"range", "cooperative-sticky"};
 constexpr std::array<std::string_view, 2> lost_records_answers = {"hold", "continue"};
 constexpr std::array<std::string_view, 2> misplaced_records_answers = {"hold", "refuse"};
 constexpr std::array<std::string_view, 2> crashing_records_answers = {"retry", "refuse"};
@@ -731,6 +737,30 @@ constexpr std::array all_keys = {
         .problem = empty_problem,
         .store = to_source<&Source::group>,
         .doc = "The consumer group that stores the offsets."},
+    Key{.section = "sources",
+        .name = "assignment",
+        .literal = "\"shards\"",
+        .choices = assignments,
+        .store = to_source<&Source::assignment>,
+        .doc = "What decides which host reads a partition: its shard's home, or the consumer group."},
+    Key{.section = "sources",
+        .name = "assignor",
+        .literal = "\"range\"",
+        .choices = assignors,
+        .store = to_source<&Source::assignor>,
+        .doc = "How the consumer group divides the partitions among its members."},
+    Key{.section = "sources",
+        .name = "instance_id",
+        .literal = "\"\"",
+        .problem = instance_id_problem,
+        .store = to_source<&Source::instance_id>,
+        .doc = "Makes the host a static member of the consumer group; empty: a dynamic member."},
+    Key{.section = "sources",
+        .name = "listener",
+        .literal = "\"\"",
+        .problem = listener_problem,
+        .store = store_listener,
+        .doc = "The module that is told of assigned, revoked and lost partitions: module:ID; empty: none."},
     Key{.section = "sources",
         .name = "offsets",
         .literal = "\"group\"",

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "host/config/topic_pattern.hpp"
+#include "host/config/type_settings.hpp"
 
 namespace shoal::config {
 namespace {
@@ -15,13 +16,14 @@ namespace {
 // Collects the configuration problems of one source.
 class SourceChecker {
  public:
-  SourceChecker(const Source& source, Origin place, std::vector<Problem>& problems)
-      : source_(source), place_(std::move(place)), problems_(problems) {}
+  SourceChecker(const Config& config, const Source& source, Origin place, std::vector<Problem>& problems)
+      : config_(config), source_(source), place_(std::move(place)), problems_(problems) {}
 
   void check() {
     check_topics();
     check_offsets();
     check_start_offsets();
+    source_.joins_group() ? check_group() : check_keys_of_groups();
     if (has_twice(source_.partitions)) report("lists a partition twice");
   }
 
@@ -83,6 +85,59 @@ class SourceChecker {
     }
   }
 
+  void check_keys_of_groups() {
+    for (const auto& [key, is_set] : {std::pair{"an assignor", source_.is_cooperative()},
+                                      {"an instance_id", !source_.instance_id.empty()},
+                                      {"a listener", !source_.listener.empty()}}) {
+      if (is_set) report(fmt::format("has {}, but does not join its group: set assignment = \"group\"", key));
+    }
+  }
+
+  void check_group() {
+    const auto refuse = [this](const std::string& why) { report("has assignment = \"group\", " + why); };
+    if (source_.is_cooperative() &&
+        (source_.topics.size() > 1 || std::ranges::any_of(source_.topics, is_topic_pattern))) {
+      report(
+          "reads several topics with the assignor cooperative-sticky, which would give the partitions of one "
+          "shard "
+          "to different hosts: use \"range\"");
+    }
+    if (source_.offsets == OffsetStorage::none)
+      refuse("so each rebalance resumes at stored offsets: set offsets to \"group\" or \"module:ID\"");
+    if (!source_.partitions.empty()) refuse("so the group chooses its partitions: remove `partitions`");
+    if (!source_.start_offsets.empty())
+      refuse("so its start_offsets would apply after each rebalance: remove them, and seek in a listener");
+    if (!source_.listener.empty() && source_.offsets == OffsetStorage::module) {
+      report(
+          fmt::format("stores its offsets in module '{}', which therefore is its listener: remove `listener`",
+                      source_.offsets_module));
+    }
+    const EntityType& type = settings_of(config_, source_.type);
+    if (type.durability != "none" && !config_.cluster.is_on()) {
+      refuse(fmt::format(
+          "but type '{}' is durable, and its states can follow their partitions only within a cluster: "
+          "set cluster.seeds",
+          source_.type));
+    }
+    if (type.replicated)
+      refuse(fmt::format("but type '{}' is replicated, and so needs all partitions: remove the key",
+                         source_.type));
+    for (const Source& other : config_.sources) {
+      if (&other == &source_) continue;
+      if (other.joins_group() && other.type == source_.type && &other < &source_) {
+        refuse(fmt::format(
+            "as source '{}' does, but the shards of type '{}' can follow only one assignment: merge "
+            "the two sources",
+            other.name, source_.type));
+      } else if (!other.joins_group() && other.offsets == OffsetStorage::group &&
+                 other.group == source_.group) {
+        refuse(fmt::format("so source '{}' could not commit to group '{}': give one of them its own group",
+                           other.name, other.group));
+      }
+    }
+  }
+
+  const Config& config_;
   const Source& source_;
   Origin place_;
   std::vector<Problem>& problems_;
@@ -124,7 +179,8 @@ void check_pair(const Source& source, const Source& earlier, const std::vector<E
 Conflict conflict_of(const Source& one, const Source& other, const std::vector<EntityType>& types) {
   if (!share_a_partition(one, other)) return Conflict::none;
   const bool both_commit = one.offsets == OffsetStorage::group && other.offsets == OffsetStorage::group;
-  if (both_commit && one.group == other.group) return Conflict::group;
+  const bool both_join = one.joins_group() && other.joins_group();
+  if ((both_commit || both_join) && one.group == other.group) return Conflict::group;
   const bool is_durable = std::ranges::any_of(
       types, [&](const EntityType& type) { return type.name == one.type && type.durability != "none"; });
   return is_durable && one.type == other.type ? Conflict::type : Conflict::none;
@@ -134,7 +190,7 @@ void check_sources(const Config& config, const Places& places, std::vector<Probl
   const std::vector<Source>& sources = config.sources;
   for (std::size_t i = 0; i < sources.size(); ++i) {
     const Origin place = place_of(places, "sources", i);
-    SourceChecker(sources[i], place, problems).check();
+    SourceChecker(config, sources[i], place, problems).check();
     for (std::size_t earlier = 0; earlier < i; ++earlier) {
       check_pair(sources[i], sources[earlier], config.types, place, problems);
     }

@@ -49,6 +49,22 @@ std::string_view offsets_problem(std::string_view text) {
   return read_offsets(text) ? "" : "must be group, none or module:ID";
 }
 
+std::optional<std::string> read_listener(std::string_view text) {
+  if (text.empty()) return "";
+  const auto offsets = read_offsets(text);
+  return offsets && offsets->storage == OffsetStorage::module ? std::optional(offsets->module) : std::nullopt;
+}
+
+std::string_view listener_problem(std::string_view text) {
+  return read_listener(text) ? "" : "must be module:ID or empty";
+}
+
+// Kafka validates an instance id like a topic name.
+std::string_view instance_id_problem(std::string_view text) {
+  return text.empty() || topic_problem(text).empty() ? ""
+                                                     : "must be at most 249 letters, digits, '.', '_' or '-'";
+}
+
 std::optional<StartOffset> read_start_offset(std::string_view text) {
   const auto slash = text.rfind('/');
   if (slash == std::string_view::npos) return std::nullopt;

@@ -28,6 +28,12 @@ struct OffsetsValue {
 std::string_view offsets_problem(std::string_view text);
 std::optional<OffsetsValue> read_offsets(std::string_view text);
 
+// The value of `listener` is module:ID or empty. The result is the id, or an empty string.
+std::string_view listener_problem(std::string_view text);
+std::optional<std::string> read_listener(std::string_view text);
+
+std::string_view instance_id_problem(std::string_view text);
+
 // These functions accept TOPIC/PARTITION=OFFSET.
 std::string_view start_offset_problem(std::string_view text);
 std::optional<StartOffset> read_start_offset(std::string_view text);

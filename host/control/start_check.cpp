@@ -16,6 +16,7 @@
 #include "host/control/storage/kafka_shard_logs.hpp"
 #include "host/control/storage/shard_logs.hpp"
 #include "host/kafka/client_config.hpp"
+#include "host/kafka/group_member.hpp"
 #include "host/kafka/lane_consumer.hpp"
 #include "host/kafka/producer.hpp"
 #include "host/management/http/management_port.hpp"
@@ -41,6 +42,7 @@ namespace {
 void check_kafka(config::Config config, process::Problems& problems) {
   const auto keys = kafka::check_client_keys(config.kafka.client);
   problems.add(keys);
+  problems.add(kafka::check_assignors(config.sources));
   if (!keys || config.kafka.bootstrap_servers.empty()) return;
   config.kafka.bootstrap_servers.clear();
   kafka::Producer::Options options;
@@ -125,8 +127,8 @@ void check_modules(const config::Config& config, process::Problems& problems) {
   if (!are_loaded) return;  // the failed module may provide a missing type or offset store
   for (const config::Source& source : config.sources) {
     check_source(config, source, registry, problems);
-    if (source.offsets == config::OffsetStorage::module && config.node.module_directories.empty())
-      problems.add(offsets.find(source.offsets_module));
+    if (!source.notified_module().empty() && config.node.module_directories.empty())
+      problems.add(offsets.find(source.notified_module()));
   }
 }
 

@@ -6,6 +6,9 @@ shoal_library(shoal_kafka
     broker_error.cpp
     client_config.cpp
     consumer_settings.cpp
+    group_assignment.cpp
+    group_member.cpp
+    group_reader.cpp
     handle_config.cpp
     lane_commits.cpp
     lane_consumer.cpp

@@ -26,8 +26,7 @@ struct RefusedKey {
 constexpr std::string_view set_by_sources = "the host sets it from [[sources]] and [kafka]";
 constexpr std::string_view loses_emits =
     "emitted records could be dropped; the host retries a record until it is acknowledged";
-constexpr std::string_view assigns_itself =
-    "the host assigns partitions itself and does not join the consumer group";
+constexpr std::string_view classic_protocol = "the host uses the classic consumer group protocol";
 constexpr std::string_view breaks_alignment =
     "the host always partitions its output with murmur2; to match the producers of a source, set "
     "types.NAME.partitioner";
@@ -38,13 +37,10 @@ constexpr RefusedKey refused_keys[] = {
     {"bootstrap.servers", "set kafka.bootstrap_servers instead"},
     {"metadata.broker.list", "set kafka.bootstrap_servers instead"},
     {"group.id", set_by_sources},
-    {"group.instance.id", assigns_itself},
-    {"group.protocol", assigns_itself},
-    {"group.remote.assignor", assigns_itself},
-    {"partition.assignment.strategy", assigns_itself},
-    {"session.timeout.ms", assigns_itself},
-    {"heartbeat.interval.ms", assigns_itself},
-    {"max.poll.interval.ms", assigns_itself},
+    {"group.instance.id", "set the source's `instance_id` instead"},
+    {"group.protocol", classic_protocol},
+    {"group.remote.assignor", classic_protocol},
+    {"partition.assignment.strategy", "set the source's `assignor` instead"},
     {"partitioner", breaks_alignment},
     {"sticky.partitioning.linger.ms", "null keys are spread by the host's partitioner"},
     {"enable.auto.commit", commits_itself},

@@ -16,6 +16,15 @@
 
 namespace shoal::kafka {
 
+// Adds an offset to the list for librdkafka's commit, with `note` as its metadata.
+void add_offset(rd_kafka_topic_partition_list_t& list, const std::string& topic, Partition partition,
+                Offset next, std::string_view note);
+// Returns the result of a commit for one partition. `offsets` may be null, or have more specific errors than
+// `code`.
+rd_kafka_resp_err_t commit_error(rd_kafka_resp_err_t code, const rd_kafka_topic_partition_list_t* offsets,
+                                 const std::string& topic, Partition partition);
+Error commit_failure(rd_kafka_resp_err_t code, const std::string& topic, Partition partition, Offset next);
+
 // The offset to commit for one partition. `slot` is the partition's index in the consumer.
 struct SlotCommit {
   PartitionSlot slot;

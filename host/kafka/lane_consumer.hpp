@@ -20,7 +20,7 @@ class KafkaConnections;
 namespace shoal::kafka {
 
 // Consumes the partitions of one lane's shards through one librdkafka handle with manual assignment. The
-// consumer group only stores offsets and is never joined.
+// handle never joins the consumer group; GroupMember does that for the sources that need it.
 //
 // The lane owns the consumer and makes all calls; librdkafka's threads only write to `wake_fd` and the host's
 // log. Records point into librdkafka's buffers without a copy, and are valid from `take` until the next

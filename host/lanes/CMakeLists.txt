@@ -18,6 +18,7 @@ shoal_library(shoal_lanes
     send/durable_batches.cpp
     run/durable_shards.cpp
     intake/handover.cpp
+    intake/offsets_to_commit.cpp
     run/inspection.cpp
     lane.cpp
     run/lane_checkpoints.cpp

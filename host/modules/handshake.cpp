@@ -40,11 +40,12 @@ bool is_stride(std::uint32_t stride, std::size_t known_size) {
 }
 
 template <class Factory>
-Result<void> check_factory_size(const Factory& factory, const std::string& id) {
-  if (factory.size >= sizeof(Factory)) return success();
+Result<void> check_factory_size(const Factory& factory, const std::string& id,
+                                std::size_t size_min = sizeof(Factory)) {
+  if (factory.size >= size_min) return success();
   return bad_table(
       fmt::format("its factory {} has {} bytes, {} are needed: rebuild the module with this host's SDK", id,
-                  factory.size, sizeof(Factory)));
+                  factory.size, size_min));
 }
 
 // Checks that names of one kind have distinct numbers, because journals and other hosts identify them by
@@ -292,7 +293,7 @@ Result<std::vector<const shoal_strategy*>> check_allocation_factory(const shoal_
 
 Result<void> check_offsets_factory(const shoal_offsets_factory* factory) {
   if (factory == nullptr) return success();
-  SHOAL_TRYV(check_factory_size(*factory, SHOAL_OFFSETS_FACTORY_ID));
+  SHOAL_TRYV(check_factory_size(*factory, SHOAL_OFFSETS_FACTORY_ID, offsetof(shoal_offsets_factory, lost)));
   if (factory->start_offsets == nullptr || factory->released == nullptr) {
     return bad_table("its factory " SHOAL_OFFSETS_FACTORY_ID
                      " lacks one of the functions start_offsets, released");

@@ -20,6 +20,9 @@ bool OfferedTypes::offer(const lanes::LaneGroup& lanes, sharding::Sharding& shar
     if (type->is_local || rollout->newest() == nullptr || lanes.is_withdrawn(*type)) continue;
     wanted.push_back({number, spec_of(*type), role_of_ ? role_of_(type->name) : "",
                       rollout->state_version_max(), lanes.awaits_replicas(*type)});
+    const auto [group, shards] = lanes.group_shards(*type);
+    wanted.back().group = group.substr(0, sharding::name_bytes_max);
+    for (const ShardId shard : shards) wanted.back().assign(shard);
     followed[number] = deployment_of(*rollout);
   }
   sharding.region().set_followed(std::move(followed));

@@ -3,6 +3,7 @@ shoal_library(shoal_sources
     cluster_type.cpp
     commit_note.cpp
     fed_types.cpp
+    group_memberships.cpp
     group_watch.cpp
     log_identity.cpp
     module_offsets.cpp

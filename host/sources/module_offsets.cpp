@@ -86,17 +86,36 @@ Result<ModuleOffsets::Starts> ask(const modules::Generation& module,
   return starts;
 }
 
-void tell(const modules::Generation& module, const ModuleOffsets::Question& question,
-          const std::vector<Offset>& next) {
-  const auto told = for_each_topic(
+// Calls `function`, which is `released` or `lost`.
+Result<std::vector<Offset>> tell(const modules::Generation& module,
+                                 decltype(shoal_offsets_factory::released) function,
+                                 const ModuleOffsets::Question& question, const std::vector<Offset>& next) {
+  return for_each_topic(
       question, next,
       [&](shoal_bytes topic, const std::vector<shoal_partition_offset>& table, const shoal_writer* reason) {
-        return module.offsets()->released(module.instance(), to_bytes(question.source), topic, table.data(),
-                                          static_cast<std::uint32_t>(table.size()), reason);
+        return function(module.instance(), to_bytes(question.source), topic, table.data(),
+                        static_cast<std::uint32_t>(table.size()), reason);
       });
-  if (!told) {
-    spdlog::error("source {}: its final offsets were not stored: {}", question.source, told.error().message);
+}
+
+void tell_ends(const modules::Generation& module, const ModuleOffsets::Question& of_source,
+               const std::map<std::pair<std::string, Partition>, Offset>& ends) {
+  ModuleOffsets::Question released = of_source;
+  ModuleOffsets::Question lost = of_source;
+  std::vector<Offset> next;
+  for (const auto& [partition, end] : ends) {
+    (end.value < 0 ? lost : released).partitions.push_back({partition.first, partition.second});
+    if (end.value >= 0) next.push_back(end);
   }
+  const shoal_offsets_factory& factory = *module.offsets();
+  if (const auto told = tell(module, factory.released, released, next); !told)
+    spdlog::error("source {}: its final offsets were not stored: {}", of_source.source, told.error().message);
+  if (factory.size < offsetof(shoal_offsets_factory, lost) + sizeof(factory.lost) || factory.lost == nullptr)
+    return;
+  const std::vector<Offset> unknown(lost.partitions.size(), Offset{SHOAL_OFFSET_UNKNOWN});
+  if (const auto told = tell(module, factory.lost, lost, unknown); !told)
+    spdlog::error("source {}: its listener failed on lost partitions: {}", of_source.source,
+                  told.error().message);
 }
 
 }  // namespace
@@ -127,7 +146,8 @@ Result<std::shared_ptr<const modules::Generation>> ModuleOffsets::find(const std
   const auto found = modules_.find(module);
   if (found != modules_.end()) return found->second;
   return error(ErrorCode::not_found,
-               "no loaded module '{}' stores offsets ({}): load it, or correct the source's `offsets` key",
+               "no loaded module '{}' stores offsets ({}): load it, or correct the source's `offsets` or "
+               "`listener` key",
                module, SHOAL_OFFSETS_FACTORY_ID);
 }
 
@@ -176,16 +196,11 @@ void ModuleOffsets::release(const Question& question, const std::vector<Offset>&
   for (std::size_t i = 0; i < next.size(); ++i)
     unreleased->second[{question.partitions[i].topic, question.partitions[i].partition}] = next[i];
   if (!is_first) return;
-  put([this, generation = module.value(), all = Question{question.module, question.source, {}}]() mutable {
+  put([this, generation = module.value(), all = Question{question.module, question.source, {}}] {
     std::unique_lock call_lock(mutex_);
     const auto ends = unreleased_.extract(all.source);
     call_lock.unlock();
-    std::vector<Offset> offsets;
-    for (const auto& [partition, end] : ends.mapped()) {
-      all.partitions.push_back({partition.first, partition.second});
-      offsets.push_back(end);
-    }
-    tell(*generation, all, offsets);
+    tell_ends(*generation, all, ends.mapped());
   });
 }
 

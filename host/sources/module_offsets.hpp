@@ -1,6 +1,7 @@
 #pragma once
 // ModuleOffsets calls the modules that store Kafka offsets themselves, for example in a database. It gets the
-// start offsets of sources from these modules, and gives the modules the final offsets to store.
+// start offsets of sources from these modules, and gives the modules the final offsets to store. It calls a
+// source's rebalance listener in the same way.
 //
 // A module may block in these calls. The calls therefore run one at a time on a dedicated thread, [offsets],
 // and delay neither the lanes (worker threads) nor other sources' Kafka requests. Callers do not block
@@ -67,7 +68,7 @@ class ModuleOffsets {
   Result<Starts> starts(const Question& question);
 
   // Gives the module the final offsets of the partitions. Pending releases are batched, and the newest offset
-  // of a partition wins. A failure is logged. [any-thread]
+  // of a partition wins. The offset -1 reports a partition as lost. A failure is logged. [any-thread]
   void release(const Question& question, const std::vector<Offset>& next);
 
   // True if no call is running or queued. [any-thread]

@@ -25,7 +25,8 @@ Result<std::optional<std::uint32_t>> ShardCounts::fixed_shard_count(const std::s
 // Workers need one partition each.
 bool ShardCounts::takes(const config::Source& source, std::uint32_t partition_count,
                         std::uint32_t shard_count) const {
-  if (settings_of(*ctx_.config, source.type).workers) return partition_count == shard_count;
+  if (settings_of(*ctx_.config, source.type).workers || source.joins_group())
+    return partition_count == shard_count;
   const bool keeps_shards = ctx_.is_in_cluster() || ctx_.is_durable(source.type);
   return partition_count == shard_count || (keeps_shards && partition_count > shard_count);
 }
@@ -40,6 +41,21 @@ std::string ShardCounts::why_not_for_workers(const Source& source, const std::st
       topic, partition_count, source.config->type, *workers);
 }
 
+// The group could give two partitions of one shard to different hosts.
+std::string ShardCounts::why_not_for_group(const Source& source, const std::string& topic,
+                                           std::uint32_t partition_count, std::uint32_t shard_count) const {
+  const std::string& type = source.config->type;
+  if (!source.config->joins_group() || partition_count <= shard_count) return "";
+  return fmt::format(
+      "topic {} has {} partitions, but type {} has {} shards, and a source with assignment = \"group\" needs "
+      "a shard for "
+      "each partition: {}",
+      topic, partition_count, type, shard_count,
+      ctx_.is_durable(type)  ? "remove that key, or feed the topic into a new type"
+      : ctx_.is_in_cluster() ? "stop all members, and start them again"
+                             : "restart the host");
+}
+
 // A topic may have more partitions than a durable type has shards, if partitions were added after the type
 // was created.
 Result<std::uint32_t> ShardCounts::shards_for(const Source& source, const PartitionCounts& counts) const {
@@ -49,6 +65,8 @@ Result<std::uint32_t> ShardCounts::shards_for(const Source& source, const Partit
   const std::uint32_t shard_count = fixed.value_or(counts.at(first));
   for (const auto& [topic, count] : counts) {
     if (std::string why = why_not_for_workers(source, topic, count); !why.empty())
+      return error(ErrorCode::refused, std::move(why));
+    if (std::string why = why_not_for_group(source, topic, count, shard_count); fixed && !why.empty())
       return error(ErrorCode::refused, std::move(why));
     if (fixed ? takes(*source.config, count, shard_count) : count == shard_count) continue;
     const std::string has = fmt::format("topic {} has {} partitions, but ", topic, count);

@@ -26,6 +26,10 @@ class ShardCounts {
   // each.
   std::string why_not_for_workers(const Source& source, const std::string& topic,
                                   std::uint32_t partition_count) const;
+  // Returns an empty string unless the source joins its consumer group, and the topic has too many
+  // partitions.
+  std::string why_not_for_group(const Source& source, const std::string& topic, std::uint32_t partition_count,
+                                std::uint32_t shard_count) const;
 
  private:
   const SourceContext& ctx_;

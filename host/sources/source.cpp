@@ -31,6 +31,7 @@ Source::Source(const SourceContext& context, lanes::SourceIndex number, std::uin
       config(&ctx.config->sources[number.value]),
       index(number),
       reason(type_not_loaded(config->type).message) {
+  if (config->joins_group()) assignment = std::make_shared<kafka::GroupAssignment>();
   const auto is_member = [this](std::uint64_t other) {
     return ctx.is_in_cluster() && ctx.sharding()->find(cluster::Uid{other}) != nullptr;
   };
@@ -51,7 +52,10 @@ void Source::set_state(State new_state, std::string new_reason) {
   if (state == new_state && reason == new_reason) return;
   state = new_state;
   reason = std::move(new_reason);
-  if (state == State::running) {
+  if (state == State::running && assignment) {
+    spdlog::info("source {}: shares {} partitions with the other members of group {}", config->name,
+                 partitions.size(), config->group);
+  } else if (state == State::running) {
     spdlog::info("source {}: {} {} partitions{}", config->name,
                  ctx.is_in_cluster() ? "the cluster reads" : "reads", partitions.size(),
                  text_of_offset_storage(*config));

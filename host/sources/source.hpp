@@ -19,6 +19,7 @@
 #include <vector>
 
 #include "host/config/topic_pattern.hpp"
+#include "host/kafka/group_assignment.hpp"
 #include "host/lanes/intake/source_reader.hpp"
 #include "host/sources/log_identity.hpp"
 #include "host/sources/retry.hpp"
@@ -55,10 +56,12 @@ struct Source {
   const config::Source* config = nullptr;
   lanes::SourceIndex index;
   std::vector<config::TopicPattern> patterns;
+  std::shared_ptr<kafka::GroupAssignment> assignment;  // null unless the source joins its consumer group
   mutable std::mutex mutex;
   // The [sources] thread writes this group of members, and any thread may read them, under the mutex.
   State state = State::waiting;
   std::string reason;
+  std::string group_reason;  // why the source waits for its consumer group, if it does
   std::unique_ptr<SourceProgress> progress;
   std::map<std::string, std::string> issues;  // keyed by "topic/partition"
   // Issues that the [sources] thread has yet to resolve.

@@ -101,6 +101,7 @@ void SourceController::forget_issues(lanes::SourceIndex source, const kafka::Top
 
 void SourceController::release_offsets() {
   for (const auto& source : sources_) starts_.release(*source);
+  groups_.begin_leave();
 }
 
 bool SourceController::has_a_type() const {
@@ -124,6 +125,7 @@ void SourceController::loop() {
       if (source->state != Source::State::waiting) check_progress(*source);
     }
     opener_.start_reading(sources_);
+    for (const auto& source : sources_) groups_.follow(*source);
     has_tried_ = true;
     has_changed = wakeup_.wait_until(next_check(Clock::now()));
   }
@@ -171,7 +173,7 @@ void SourceController::check_progress(const Source& source) const {
 void SourceController::report_issue(lanes::Issue issue) {
   Source& source = *sources_[issue.source.value];
   if (is_tried_again(issue.kind)) return source.progress->report(issue, Clock::now());
-  if (issue.kind == lanes::Issue::Kind::left) {
+  if (issue.kind == lanes::Issue::Kind::left || issue.kind == lanes::Issue::Kind::lost) {
     starts_.release(source, issue);
     return source.forget(issue);
   }

@@ -18,6 +18,7 @@
 #include "host/management/api/host_api.hpp"
 #include "host/sources/commit_note.hpp"
 #include "host/sources/fed_types.hpp"
+#include "host/sources/group_memberships.hpp"
 #include "host/sources/module_offsets.hpp"
 #include "host/sources/output_watch.hpp"
 #include "host/sources/shard_counts.hpp"
@@ -64,10 +65,12 @@ class SourceController {
   // Drops the issues of a partition that an operator has moved to another offset. [any-thread]
   void forget_issues(lanes::SourceIndex source, const kafka::TopicPartition& partition);
 
-  // Passes the final offsets of this host's partitions to the modules that store offsets.
+  // Passes the final offsets of this host's partitions to the modules that store offsets or listen to
+  // rebalances, and then leaves the consumer groups.
   // Requires: the controller's thread and the lanes have stopped. [control]
   void release_offsets();
   bool are_offsets_released() const { return module_offsets_.is_idle(); }
+  bool has_left_groups() const { return groups_.have_left(); }
 
   // Reports that a partition is paused or keeps failing, or that it has moved to or from this host with its
   // shard. [lane]
@@ -99,6 +102,7 @@ class SourceController {
   OutputWatch outputs_{ctx_, wakeup_};
   SourceOpener opener_{ctx_, {types_, shards_, finder_, starts_, outputs_}, note_};
   TopicWatch topic_watch_{ctx_, finder_, shards_};
+  GroupMemberships groups_{ctx_, module_offsets_, text_of(note_)};
   SourceReport report_{ctx_, types_};
   std::atomic<bool> has_stopped_{true};  // true while the controller's thread is not running
   std::atomic<bool> has_tried_{false};

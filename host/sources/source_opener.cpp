@@ -159,6 +159,7 @@ void SourceOpener::give_to_lanes(const Source& source, const std::vector<lanes::
   plan.type = source.type->number;
   plan.message = source.message;
   plan.connections = source.progress->connections();
+  plan.assignment = source.assignment;
   plan.commits = source.config->offsets == config::OffsetStorage::group;
   plan.holds_misplaced = source.config->misplaced_records == "hold";
   plan.refuses_crashing = source.config->crashing_records == "refuse";

@@ -54,7 +54,7 @@ SourceProgress::SourceProgress(Options options)
 void SourceProgress::report(const lanes::Issue& issue, Clock::time_point now) {
   const std::string partition = name_of(issue.topic, issue.partition);
   const std::lock_guard lock(mutex_);
-  const bool has_left = issue.kind == lanes::Issue::Kind::left;
+  const bool has_left = issue.kind == lanes::Issue::Kind::left || issue.kind == lanes::Issue::Kind::lost;
   if (has_left) fetches_.erase(partition);
   if (has_left && stalled_.starts_with(partition + " ")) stalled_.clear();
   if (has_left || issue.kind == lanes::Issue::Kind::committed) {
@@ -74,7 +74,7 @@ bool SourceProgress::check(kafka::TopicClient& topics, const Partitions& partiti
   find_stalled(topics, partitions, now);
   find_uncommitted(partitions, now);
   find_failing(now);
-  return check_group(topics, partitions, now);
+  return !options_.source->joins_group() && check_group(topics, partitions, now);
 }
 
 void SourceProgress::probe(kafka::TopicClient& topics, const Partitions& partitions) {

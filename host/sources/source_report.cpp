@@ -67,6 +67,7 @@ std::string SourceReport::whole_reason(const Source& source) const {
                  fmt::format("the start offset is not known yet{}",
                              source.start_lookup_error.empty() ? "" : ": " + source.start_lookup_error));
   }
+  if (!source.group_reason.empty()) whole += (whole.empty() ? "" : "; ") + source.group_reason;
   for (const auto& [partition, issue] : source.issues) append_issue(whole, partition, issue);
   for (const auto& [topic, why] : source.refused) whole += (whole.empty() ? "" : "; ") + why;
   if (const std::string why = source.progress->reason(); !why.empty())
@@ -78,7 +79,7 @@ std::string SourceReport::whole_reason(const Source& source) const {
 std::string SourceReport::state_of(const Source& source) const {
   if (types_.is_loaded(source.config->type) ? source.state == Source::State::waiting : !ctx_.is_in_cluster())
     return "waiting";
-  if (!source.awaited_type.empty()) return "waiting";
+  if (!source.awaited_type.empty() || !source.group_reason.empty()) return "waiting";
   const bool is_held =
       source.state == Source::State::held || !source.issues.empty() || !why_no_member_reads(source).empty();
   if (is_held) return "held";

@@ -8,6 +8,7 @@
 
 #include "host/sources/commit_note.hpp"
 #include "host/sources/partition_name.hpp"
+#include "shoal/abi/offsets.h"
 
 namespace shoal::sources {
 
@@ -26,10 +27,12 @@ Error beyond(const std::string& topic, std::uint32_t partition, std::uint32_t co
 std::string lost_reason(const config::Source& source, Offset committed) {
   return fmt::format(
       "group {} has committed offset {}, but the journal of type {} has no offset for this partition: either "
-      "the journal was lost with its states, or the type was not durable before; set start = \"earliest\" in "
-      "source {} to reprocess all records, or lost_journal = \"continue\" to resume at that offset with "
+      "the journal was lost with its states, or the type was not durable before; {} "
+      "source {} to reprocess all records, or {}lost_journal = \"continue\" to resume at that offset with "
       "empty states, and restart the host",
-      source.group, committed.value, source.type, source.name);
+      source.group, committed.value, source.type,
+      source.joins_group() ? "delete the group's offsets for" : "set start = \"earliest\" in", source.name,
+      source.joins_group() ? "set " : "");
 }
 
 ModuleOffsets::Starts configured_starts(const config::Source& source,
@@ -71,8 +74,8 @@ Result<std::vector<kafka::TopicPartition>> chosen(const config::Source& source,
 // Start offsets from the configuration or from a module take precedence over offsets from Kafka.
 Result<ModuleOffsets::Starts> StartOffsets::own_starts(const config::Source& source,
                                                        const std::vector<kafka::TopicPartition>& partitions) {
-  if (source.offsets != config::OffsetStorage::module) return configured_starts(source, partitions);
-  return module_offsets_.starts({source.offsets_module, source.name, partitions});
+  if (source.notified_module().empty()) return configured_starts(source, partitions);
+  return module_offsets_.starts({source.notified_module(), source.name, partitions});
 }
 
 Result<std::vector<StartOffsets::Beginning>> StartOffsets::beginnings(
@@ -88,6 +91,15 @@ Result<std::vector<StartOffsets::Beginning>> StartOffsets::beginnings(
   for (std::size_t i = 0; i < starts.size(); ++i) {
     const std::optional<Offset> committed = starts[i].committed;
     Beginning& one = all.emplace_back(Beginning{own[i].value_or(starts[i].start), committed, ""});
+    if (source.joins_group()) {
+      // Another member may have had the partition, so `start` applies only if no offset is stored, and only
+      // a Shoal host's commit shows that a journal was lost.
+      if (own[i] || committed) one.floor = one.start = own[i] ? *own[i] : *committed;
+      if (is_durable && source.lost_journal == "hold" && !own[i] && committed > Offset{0} &&
+          read_commit_note(starts[i].note))
+        one.lost_reason = lost_reason(source, *committed);
+      continue;
+    }
     if (!committed) continue;
     one.is_reset = is_durable && !read_commit_note(starts[i].note);
     if (asks_journal && !own[i] && *committed > Offset{0}) one.lost_reason = lost_reason(source, *committed);
@@ -98,14 +110,16 @@ Result<std::vector<StartOffsets::Beginning>> StartOffsets::beginnings(
   return all;
 }
 
-// In a cluster, these start offsets are not used for reading, because each partition requests its offset
-// again when its shard arrives. Only `lost_reason` matters: it keeps a shard with an empty log closed.
+// In a cluster or a consumer group, these start offsets are not used for reading, because each partition
+// requests its offset again when it arrives. Only `lost_reason` matters: it keeps a shard with an empty log
+// closed.
 Result<std::vector<lanes::PartitionPlan>> StartOffsets::plan_partitions(
     const Source& source, const std::vector<PartitionRange>& ranges, config::Start start) {
   const config::Source& config = *source.config;
   SHOAL_TRY(partitions, chosen(config, ranges));
-  SHOAL_TRY(own, ctx_.is_in_cluster() ? Result<ModuleOffsets::Starts>(configured_starts(config, partitions))
-                                      : own_starts(config, partitions));
+  const bool arrives_later = ctx_.is_in_cluster() || config.joins_group();
+  SHOAL_TRY(own, arrives_later ? Result<ModuleOffsets::Starts>(configured_starts(config, partitions))
+                               : own_starts(config, partitions));
   SHOAL_TRY(starts, beginnings(config, partitions, own, start));
   std::vector<lanes::PartitionPlan> plans;
   for (std::size_t i = 0; i < starts.size(); ++i) {
@@ -119,7 +133,7 @@ Result<std::vector<lanes::PartitionPlan>> StartOffsets::plan_partitions(
     plan.counters->committed = starts[i].committed.value_or(Offset{lanes::unknown_offset}).value;
     if (starts[i].is_reset) plan.counters->reset_offset = starts[i].committed->value;
     plan.counters->position = plan.counters->next_commit = plan.start.value;
-    if (ctx_.is_in_cluster()) plan.counters->forget_offsets();
+    if (arrives_later) plan.counters->forget_offsets();
     plans.push_back(std::move(plan));
   }
   return plans;
@@ -177,15 +191,16 @@ Result<void> StartOffsets::search_starts(const Source& source) {
   SHOAL_TRY(own, own_starts(*source.config, partitions));
   SHOAL_TRY(starts, beginnings(*source.config, partitions, own, start));
   for (std::size_t i = 0; i < starts.size(); ++i) {
-    ctx_.lanes->give_start(*source.type, partitions[i].partition,
-                           {source.index, source.searched[i].stay, starts[i].start, starts[i].lost_reason});
+    ctx_.lanes->give_start(
+        *source.type, partitions[i].partition,
+        {source.index, source.searched[i].stay, starts[i].start, starts[i].lost_reason, starts[i].floor});
   }
   return success();
 }
 
 void StartOffsets::release(const Source& source) {
-  if (source.config->offsets != config::OffsetStorage::module) return;
-  ModuleOffsets::Question question{source.config->offsets_module, source.config->name, {}};
+  if (source.config->notified_module().empty()) return;
+  ModuleOffsets::Question question{source.config->notified_module(), source.config->name, {}};
   std::vector<Offset> next;
   const std::lock_guard lock(source.mutex);
   for (const lanes::PartitionPlan& plan : source.partitions) {
@@ -198,8 +213,10 @@ void StartOffsets::release(const Source& source) {
 
 void StartOffsets::release(const Source& source, const lanes::Issue& left) {
   const config::Source& config = *source.config;
-  if (config.offsets != config::OffsetStorage::module || left.next < Offset{0}) return;
-  module_offsets_.release({config.offsets_module, config.name, {{left.topic, left.partition}}}, {left.next});
+  const bool is_lost = left.kind == lanes::Issue::Kind::lost;
+  if (config.notified_module().empty() || (!is_lost && left.next < Offset{0})) return;
+  module_offsets_.release({config.notified_module(), config.name, {{left.topic, left.partition}}},
+                          {is_lost ? Offset{SHOAL_OFFSET_UNKNOWN} : left.next});
 }
 
 }  // namespace shoal::sources

@@ -26,8 +26,9 @@ class StartOffsets {
   // Answers the lanes' requests in `source.awaiting_start`. `random` is the jitter for a retry.
   void give_starts(Source& source, std::uint64_t random);
 
-  // These functions do nothing unless a module stores the source's offsets. The first passes on the offsets
-  // of all partitions on this host, and the second that of a partition that has left. [any-thread]
+  // These functions do nothing unless the source has a listener, or a module stores its offsets. The first
+  // passes on the offsets of all partitions on this host, and the second that of a partition that has left.
+  // [any-thread]
   void release(const Source& source);
   void release(const Source& source, const lanes::Issue& left);
 
@@ -38,6 +39,7 @@ class StartOffsets {
     std::optional<Offset> committed;
     std::string lost_reason;  // see PartitionPlan::lost_reason
     bool is_reset = false;    // `committed` is not from a host, although the type is durable
+    Offset floor{0};          // see LanePartition::floor
   };
 
   Result<ModuleOffsets::Starts> own_starts(const config::Source& source,

@@ -24,6 +24,9 @@ std::string TopicWatch::why_hold(const Source& source, const Result<PartitionCou
   if (!counts_now) return counts_now.error().message;
   for (const auto& [topic, count] : counts_now.value()) {
     if (std::string why = shards_.why_not_for_workers(source, topic, count); !why.empty()) return why;
+    if (std::string why = shards_.why_not_for_group(source, topic, count, source.type->shard_count);
+        !why.empty())
+      return why;
     const auto known = source.counts.find(topic);
     if (known == source.counts.end() || count >= known->second) continue;
     return fmt::format(

@@ -269,11 +269,12 @@ SHOAL_ABI_STRUCT(shoal_partition_offset, 16, 8)
 SHOAL_ABI_FIELD(shoal_partition_offset, size, 0, 4)
 SHOAL_ABI_FIELD(shoal_partition_offset, partition, 4, 4)
 SHOAL_ABI_FIELD(shoal_partition_offset, offset, 8, 8)
-SHOAL_ABI_STRUCT(shoal_offsets_factory, 24, 8)
+SHOAL_ABI_STRUCT(shoal_offsets_factory, 32, 8)
 SHOAL_ABI_FIELD(shoal_offsets_factory, size, 0, 4)
 SHOAL_ABI_FIELD(shoal_offsets_factory, reserved, 4, 4)
 SHOAL_ABI_FIELD(shoal_offsets_factory, start_offsets, 8, 8)
 SHOAL_ABI_FIELD(shoal_offsets_factory, released, 16, 8)
+SHOAL_ABI_FIELD(shoal_offsets_factory, lost, 24, 8)
 
 /* allocation.h */
 SHOAL_ABI_VALUE(SHOAL_SHARD_FIXED, 1)

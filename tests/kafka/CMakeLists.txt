@@ -53,6 +53,7 @@ shoal_kafka_test(blocking TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_b
 shoal_kafka_test(broker_faults TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_broker_faults.py)
 shoal_kafka_test(cluster_sources TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_cluster_sources.py)
 shoal_kafka_test(cluster_year TIMEOUT 1800 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_cluster_year.py)
+shoal_kafka_test(consumer_groups TIMEOUT 900 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_consumer_groups.py)
 shoal_kafka_test(dead_letters TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_dead_letters.py)
 shoal_kafka_test(durable_kill TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_durable_kill.py)
 shoal_kafka_test(entity_life TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_entity_life.py)

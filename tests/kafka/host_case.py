@@ -75,11 +75,12 @@ class Load(threading.Thread):
     are `unsure`, and another producer goes on.
     """
 
-    def __init__(self, bootstrap, topic, each_s=0.002):
+    def __init__(self, bootstrap, topic, each_s=0.002, value=b"value"):
         super().__init__(daemon=True)
         self.bootstrap = bootstrap
         self.topic = topic
         self.each_s = each_s
+        self.value = value
         self.before = self.there()
         self.producer = topics.producer(bootstrap)
         self.ended = threading.Event()
@@ -95,7 +96,7 @@ class Load(threading.Thread):
         while not self.ended.wait(self.each_s):
             key = b"key-%d" % (number % 101)
             try:
-                self.producer.produce(self.topic, key=key, value=b"value", on_delivery=self.on_delivery)
+                self.producer.produce(self.topic, key=key, value=self.value, on_delivery=self.on_delivery)
             except KafkaException as failure:
                 if not is_fatal(failure.args[0]):
                     raise

@@ -6,10 +6,13 @@ import pathlib
 import shutil
 import subprocess
 import sys
+import unittest
 
 HERE = pathlib.Path(__file__).resolve().parent
 JARS = HERE.parents[1] / "build" / "kafka-jars"
 SKIPPED = 77
+KAFKA_TOOLS = "kafka-tools:3.9.1"
+RECENT_LIBRDKAFKA = "librdkafka=2.14.1"
 
 
 class Missing(Exception):
@@ -37,6 +40,47 @@ def fetch():
     done = subprocess.run([*command, f"-DoutputDirectory={JARS}"], capture_output=True, text=True)
     if done.returncode != 0:
         raise Missing("Maven could not fetch the Kafka broker: " + (done.stdout + done.stderr).strip()[-500:])
+
+
+def fetched(name, command):
+    """The folder build/NAME, which `command(folder)` fills once. Raises Missing."""
+    folder = JARS.with_name(name)
+    with open(folder.with_name(name + ".lock"), "w", encoding="utf-8") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if (folder / "complete").exists():
+            return folder
+        words = command(folder)
+        if shutil.which(words[0]) is None:
+            raise Missing(f"there is no {words[0]} here to fetch {name}")
+        shutil.rmtree(folder, ignore_errors=True)
+        done = subprocess.run(words, capture_output=True, text=True)
+        if done.returncode != 0:
+            raise Missing(f"{words[0]} could not fetch {name}: " + (done.stdout + done.stderr).strip()[-500:])
+        (folder / "complete").touch()
+    return folder
+
+
+def tools_jar():
+    """Kafka's command-line tools. The ones that the tests run need only the broker's jars. Raises Missing."""
+    name = KAFKA_TOOLS.replace(":", "-")
+    words = ["mvn", "-q", "-B", "dependency:copy", f"-Dartifact=org.apache.kafka:{KAFKA_TOOLS}"]
+    return fetched(name, lambda folder: [*words, f"-DoutputDirectory={folder}"]) / f"{name}.jar"
+
+
+def recent_librdkafka():
+    """The folder of conda-forge's librdkafka, for LD_LIBRARY_PATH. Raises Missing."""
+    words = ["micromamba", "create", "-y", "--override-channels", "-c", "conda-forge", RECENT_LIBRDKAFKA]
+    return fetched(RECENT_LIBRDKAFKA.replace("=", "-"), lambda folder: [*words, "-p", str(folder)]) / "lib"
+
+
+def or_skip(needs):
+    """The result of `needs()`. Skips the test where something is missing, but fails where CI=true."""
+    try:
+        return needs()
+    except Missing as missing:
+        if os.environ.get("CI") == "true":
+            raise
+        raise unittest.SkipTest(str(missing)) from None
 
 
 def check():

@@ -23,6 +23,7 @@ std::string why_unsettled(const CoordinatorState& known, Now now) {
 
 std::string DesiredMove::reason(const Target& target, std::uint32_t shard) const {
   if (cause == Cause::manual) return "";
+  if (cause == Cause::group) return fmt::format("consumer group {} has assigned its partition there", group);
   return cause == Cause::pinned ? "it is pinned there" : target.reason_of(shard);
 }
 
@@ -45,6 +46,8 @@ DesiredMove Throttle::desired(const TypeSnapshot& snapshot, const Target& target
   const TypeSnapshot::Shard& found = snapshot.shards()[shard];
   const Uid owner = snapshot.type().homes[shard].owner.member;
   const Uid wanted = target.home_of(shard);
+  if (found.hold == Hold::pinned && !snapshot.group().empty())
+    return {found.pin, Cause::group, false, snapshot.group()};
   if (found.hold == Hold::pinned) return {found.pin, Cause::pinned};
   if (wanted == owner && !found.needs_home()) return {owner};
   if (!snapshot.candidates().may_have(wanted, found.state_version)) return {};
@@ -62,6 +65,7 @@ const std::string& Throttle::waits_for(const TypeSnapshot& snapshot, const Targe
   static const std::string nothing;
   static const std::string away = "its home is not up, reachable and healthy";
   static const std::string placed = "it is in its cooldown after a manual move";
+  static const std::string unassigned = "it moves only with its partition in the consumer group";
   static const std::string quiet = "the membership has just changed";
   static const std::string moving = "it is not open yet";
   static const std::string stalled = "it is stalled";
@@ -70,6 +74,8 @@ const std::string& Throttle::waits_for(const TypeSnapshot& snapshot, const Targe
   static const std::string busy = "sharding.moves_max moves are in progress";
   const Hold hold = snapshot.shards()[shard].hold;
   if (snapshot.shards()[shard].owner == no_member) return away;
+  if (desired.cause == Cause::group) return nothing;  // nobody reads the partition until the shard has moved
+  if (hold == Hold::unassigned) return unassigned;
   if (hold == Hold::placed) return placed;
   if (desired.is_with_anchor) return nothing;
   if (desired.cause == Cause::pinned) {

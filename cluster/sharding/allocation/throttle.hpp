@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 
 #include "cluster/sharding/allocation/targets.hpp"
 
@@ -19,6 +20,7 @@ struct DesiredMove {
   Uid member;  // 0 if neither a pin nor the target names a host
   Cause cause = Cause::balance;
   bool is_with_anchor = false;  // the shard with which this one is co-located leaves the same host now
+  std::string_view group{};     // for Cause::group
 };
 
 class Throttle {
@@ -33,7 +35,9 @@ class Throttle {
   const std::string& waits_for(const TypeSnapshot& snapshot, const Target& target, std::uint32_t shard,
                                const DesiredMove& desired) const;
   // Counts a move that has been started.
-  void count(const DesiredMove& desired) { free_moves_ -= desired.is_with_anchor ? 0 : 1; }
+  void count(const DesiredMove& desired) {
+    free_moves_ -= desired.is_with_anchor || desired.cause == Cause::group ? 0 : 1;
+  }
 
  private:
   const CoordinatorState& known_;

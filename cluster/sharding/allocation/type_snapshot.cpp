@@ -17,8 +17,22 @@ TypeSnapshot::TypeSnapshot(const CoordinatorState& known, TypeNumber number, Now
     const auto first = std::ranges::lower_bound(reported, ShardKey{number, ShardId{0}}, {}, &LocalShard::key);
     unread_.emplace_back(first, reported.end());
   }
-  find_pins();
+  find_assignments();
+  if (group_.empty()) find_pins();
   for (std::uint32_t shard = 0; shard < shards_.size(); ++shard) inspect(shard, now, what_if);
+}
+
+// Reports from before and after a rebalance may list the same shard. It then stays with its owner.
+void TypeSnapshot::find_assignments() {
+  for (const Candidates::Member& member : candidates_.members()) {
+    const Offer& offer = *known_.report_of(member.profile->uid)->find(number_);
+    if (offer.group.empty() || member.supposed > 0) continue;
+    group_ = offer.group;
+    for (std::uint32_t shard = 0; shard < shards_.size(); ++shard) {
+      const bool is_free = shards_[shard].pin == Uid{} || type_.homes[shard].owner.member == member.uid;
+      if (is_free && offer.is_assigned(ShardId{shard})) shards_[shard].pin = member.uid;
+    }
+  }
 }
 
 // If two hosts have the same name, the pins apply to the older one.
@@ -74,6 +88,8 @@ void TypeSnapshot::inspect(std::uint32_t shard, Now now, const WhatIf& what_if) 
     found.hold = Hold::away;
   } else if (is_cooling_down && home.cooldown_members == 0) {
     found.hold = Hold::placed;
+  } else if (stays && !group_.empty()) {
+    found.hold = Hold::unassigned;
   } else if (stays && !is_open_at(home, there)) {
     found.hold = Hold::moving;
   } else if (stays && there != nullptr && there->stall != Stall::none) {

@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <optional>
 #include <span>
+#include <string_view>
 #include <vector>
 
 #include "cluster/sharding/allocation/candidates.hpp"
@@ -18,9 +19,10 @@ namespace shoal::sharding {
 // Says why the strategy must not move a shard. If several reasons apply, the first reason is used.
 enum class Hold : std::uint8_t {
   none,
-  pinned,        // an operator has pinned the shard to a candidate
+  pinned,        // an operator or a consumer group has pinned the shard to a candidate
   away,          // the shard's host is not a candidate, but the shard cannot be taken from it now
   placed,        // the shard is in its cooldown after a manual move
+  unassigned,    // the type follows a consumer group, in which no candidate has the shard's partition
   moving,        // the shard is not open yet
   stalled,       // the shard makes no progress, and might not on another host either
   cooling_down,  // the shard is in its cooldown after a rebalance
@@ -57,6 +59,8 @@ class TypeSnapshot {
   const Candidates& candidates() const { return candidates_; }
   const std::vector<Shard>& shards() const { return shards_; }
   bool has(Hold hold) const;
+  // The consumer group whose assignment takes the place of the type's pins, or an empty string.
+  std::string_view group() const { return group_; }
 
   // Returns the strategy's input, with members, homes and fixed shards, but without loads. If a shard needs a
   // home and only some candidates are eligible for it, the result already assigns that shard.
@@ -64,6 +68,7 @@ class TypeSnapshot {
   AllocationView view() const;
 
  private:
+  void find_assignments();
   void find_pins();
   const LocalShard* next_reported(std::uint32_t candidate, ShardKey key);
   void inspect(std::uint32_t shard, Now now, const WhatIf& what_if);
@@ -75,6 +80,7 @@ class TypeSnapshot {
   const HomeTable::Type& type_;
   Candidates candidates_;
   std::vector<Shard> shards_;
+  std::string_view group_;
   // The part of each candidate's report that is not read yet.
   std::vector<std::span<const LocalShard>> unread_;
 };

@@ -134,7 +134,7 @@ std::optional<MoveCommand> AdminRequests::review(Update& update, Now now) {
   Result<Then> then = [&] {
     if (const auto* applied = std::get_if<ApplyRequest>(&request)) return apply(*applied, update, now);
     if (const auto* moved = std::get_if<MoveRequest>(&request)) return move(*moved, command, now);
-    if (const auto* pinned = std::get_if<PinsRequest>(&request)) return pin(*pinned, update);
+    if (const auto* pinned = std::get_if<PinsRequest>(&request)) return pin(*pinned, update, now);
     if (const auto* deployed = std::get_if<DeployRequest>(&request)) return deploy(*deployed, update);
     if (const auto* sources = std::get_if<SourcesRequest>(&request)) return pause_sources(*sources, update);
     return pause(std::get<PauseRequest>(request), update, now);
@@ -207,6 +207,10 @@ Result<AdminRequests::Then> AdminRequests::move(const MoveRequest& request,
   };
   if (const std::string why = snapshot.candidates().why_not(member, shard.state_version); !why.empty())
     return refuse(why + "; choose another host");
+  if (shard.hold == Hold::pinned && shard.pin != member && !snapshot.group().empty())
+    return refuse(
+        fmt::format("consumer group {} has assigned its partition to {}, and the shard follows its partition",
+                    snapshot.group(), known_.member_list.name_of(shard.pin)));
   if (shard.hold == Hold::pinned && shard.pin != member)
     return refuse(fmt::format("it is pinned to {}; change or remove the pin first",
                               known_.member_list.name_of(shard.pin)));
@@ -220,8 +224,15 @@ Result<AdminRequests::Then> AdminRequests::move(const MoveRequest& request,
   return Then([this, key](Now then) { return explain(known_, targets_, history_, key, then); });
 }
 
-Result<AdminRequests::Then> AdminRequests::pin(const PinsRequest& request, Update& update) const {
+Result<AdminRequests::Then> AdminRequests::pin(const PinsRequest& request, Update& update, Now now) const {
   SHOAL_TRY(type, known_.find_type(request.type));
+  if (const std::string_view group = TypeSnapshot(known_, type, now).group();
+      !group.empty() && std::ranges::any_of(request.pins, [](const Pin& one) { return !one.host.empty(); })) {
+    return error(ErrorCode::refused,
+                 "the shards of {} follow the assignment of consumer group {}, so they cannot be pinned: "
+                 "to place them yourself, remove the key `assignment` from the type's source",
+                 request.type, group);
+  }
   SHOAL_TRY(wanted, wanted_pins(known_, type, request));
   Pins all{request.type, {}};
   std::vector<PinRecord> records;

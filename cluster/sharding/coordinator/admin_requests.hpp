@@ -74,7 +74,7 @@ class AdminRequests {
   void review_pauses(Update& update, Now now);
   Result<Then> apply(const ApplyRequest& request, Update& update, Now now);
   Result<Then> move(const MoveRequest& request, std::optional<MoveCommand>& command, Now now);
-  Result<Then> pin(const PinsRequest& request, Update& update) const;
+  Result<Then> pin(const PinsRequest& request, Update& update, Now now) const;
   Result<Then> pause(const PauseRequest& request, Update& update, Now now);
   Result<Then> pause_sources(const SourcesRequest& request, Update& update) const;
   Result<Then> deploy(const DeployRequest& request, Update& update) const;

@@ -75,8 +75,18 @@ Explanation explain(const CoordinatorState& known, Targets& targets, const Histo
 
   const Throttle throttle(known, now);
   const Target& target = targets.of(snapshot);
-  if (const DesiredMove desired = throttle.desired(snapshot, target, shard);
-      desired.member != Uid{} && desired.member != home.owner.member) {
+  const DesiredMove desired = throttle.desired(snapshot, target, shard);
+  if (!snapshot.group().empty()) shown.pin.clear();
+  if (desired.cause == Cause::group && desired.member == home.owner.member) {
+    // The group keeps the shard there, whatever brought it. An unusual event stays visible in the reason.
+    const std::string reason = desired.reason(target, shard);
+    shown.cause = Cause::group;
+    if (!home.text.ends_with(reason)) shown.reason += (home.text.empty() ? "" : "; ") + reason;
+  } else if (found.hold == Hold::unassigned && shown.waits_for.empty()) {
+    shown.waits_for =
+        fmt::format("consumer group {} has assigned its partition to no eligible host", snapshot.group());
+  }
+  if (desired.member != Uid{} && desired.member != home.owner.member) {
     shown.target = candidates.name_of(desired.member);
     shown.target_reason = desired.reason(target, shard);
     if (shown.waits_for.empty()) shown.waits_for = throttle.waits_for(snapshot, target, shard, desired);

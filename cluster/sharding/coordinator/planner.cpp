@@ -254,7 +254,7 @@ void Planner::decide(Home& home, Uid member, Cause cause, const std::string& rea
     home.text = text_of(cause, member_list_.name_of(home.owner.member));
     if (!reason.empty()) home.text.append(home.text.empty() ? "" : "; ").append(reason);
   }
-  const bool is_steered = cause == Cause::pinned || cause == Cause::follows;
+  const bool is_steered = cause == Cause::pinned || cause == Cause::follows || cause == Cause::group;
   if (member != home.owner.member && (!is_steered || home.cooldown_members == 0))
     home.cooldown_until_ms = home.cooldown_members = 0;
   if (!home.former.exists() && home.owner.exists()) home.former = home.owner;

@@ -136,13 +136,15 @@ Plans::StoredPlan Plans::begin(const PlanRequest& request, const TypeSnapshot& s
 }
 
 void Plans::add_notes(Plan& plan, const TypeSnapshot& snapshot, Now now) const {
-  for (const auto& [hold, what] : {std::pair{Hold::pinned, "pinned"},
-                                   {Hold::away, "on a host that is not up, reachable and healthy"},
-                                   {Hold::placed, "in cooldown after a manual move"},
-                                   {Hold::moving, "not open yet"},
-                                   {Hold::stalled, "stalled"},
-                                   {Hold::cooling_down, "in cooldown after a rebalance"},
-                                   {Hold::restricted, "in a state version that not all hosts can read"}}) {
+  for (const auto& [hold, what] :
+       {std::pair{Hold::pinned, snapshot.group().empty() ? "pinned" : "assigned by the consumer group"},
+        {Hold::away, "on a host that is not up, reachable and healthy"},
+        {Hold::placed, "in cooldown after a manual move"},
+        {Hold::unassigned, "waiting for the consumer group"},
+        {Hold::moving, "not open yet"},
+        {Hold::stalled, "stalled"},
+        {Hold::cooling_down, "in cooldown after a rebalance"},
+        {Hold::restricted, "in a state version that not all hosts can read"}}) {
     const auto count = std::ranges::count(snapshot.shards(), hold, &TypeSnapshot::Shard::hold);
     if (count == 0) continue;
     plan.notes.push_back(fmt::format("{} {} fixed: {}", count, count == 1 ? "shard is" : "shards are", what));

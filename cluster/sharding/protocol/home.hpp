@@ -78,12 +78,13 @@ enum class Cause : std::uint8_t {
   stalled,        // the shard made no progress on the previous home
   broken_link,    // the previous home cannot talk to another member
   clock_skew,     // the previous home's wall clock is wrong
+  group,          // a consumer group has assigned the shard's partition there
 };
 
 // The names are indexed by Cause.
 inline constexpr std::array cause_names{"first",      "balance",       "leaving",     "unreachable", "gone",
                                         "ineligible", "claim_refused", "reported",    "manual",      "pinned",
-                                        "follows",    "stalled",       "broken_link", "clock_skew"};
+                                        "follows",    "stalled",       "broken_link", "clock_skew",  "group"};
 
 struct Home {
   Owner owner;

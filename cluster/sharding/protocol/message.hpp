@@ -105,12 +105,22 @@ struct TableWanted {
 
 // An entity type that a member's modules provide.
 struct Offer {
+  void assign(ShardId shard) {
+    assigned.resize(std::max<std::size_t>(assigned.size(), shard.value / 8 + 1));
+    assigned[shard.value / 8] = static_cast<char>(assigned[shard.value / 8] | 1 << shard.value % 8);
+  }
+  bool is_assigned(ShardId shard) const {
+    return shard.value / 8 < assigned.size() && (assigned[shard.value / 8] & 1 << shard.value % 8) != 0;
+  }
+
   TypeNumber number;
   TypeSpec spec;
   // The role that a host needs for the type's shards; if empty, any member will do.
   std::string role;
   std::uint32_t state_version = 0;  // the newest state format version that the module can read
   bool awaits_replicas = false;  // the member lacks a replica that the type reads, so its shards would wait
+  std::string group{};           // the Kafka consumer group whose assignment the shards follow, if any
+  std::string assigned{};  // a bitmap of the shards whose partitions that group has assigned to the member
   friend bool operator==(const Offer&, const Offer&) = default;
 };
 

@@ -206,6 +206,9 @@ void fields(Codec& codec, Field<Codec, Offer>& offer) {
   codec.text("role", offer.role, name_bytes_max);
   codec.number("state version", offer.state_version);
   if (codec.has_more()) codec.choice("awaits replicas", offer.awaits_replicas, true);
+  if (!codec.has_more()) return;
+  codec.text("group", offer.group, name_bytes_max);
+  codec.text("assigned shards", offer.assigned, shards_max / 8);
 }
 
 template <class Codec>

@@ -145,12 +145,11 @@ Result<void> ModuleRuntime::check_sources(const Begun& begun) const {
       const auto message = sources::source_message(source, *type);
       if (!message) return error(ErrorCode::bad_config, message.error().message + restart);
     }
-    if (source.offsets == config::OffsetStorage::module && source.offsets_module == begun.generation->id() &&
-        begun.generation->offsets() == nullptr) {
-      return error(
-          ErrorCode::bad_config,
-          "source '{}' stores its offsets in module {}, but the new file provides no offset storage{}",
-          source.name, source.offsets_module, restart);
+    if (source.notified_module() == begun.generation->id() && begun.generation->offsets() == nullptr) {
+      return error(ErrorCode::bad_config,
+                   "source '{}' {} module {}, but the new file provides no offset storage{}", source.name,
+                   source.listener.empty() ? "stores its offsets in" : "has its listener in",
+                   source.notified_module(), restart);
     }
   }
   return success();

@@ -101,8 +101,8 @@ Result<KafkaRequirements> kafka_requirements(const config::Config& config) {
       merge_acl(all, acl_to_read(topic));
     }
     // A consumer looks up its group's coordinator even if it commits no offsets.
-    const bool commits = source.offsets == config::OffsetStorage::group;
-    merge_acl(all, {"group", source.group, "literal", {commits ? "Read" : "Describe"}});
+    const bool uses_group = source.offsets == config::OffsetStorage::group || source.joins_group();
+    merge_acl(all, {"group", source.group, "literal", {uses_group ? "Read" : "Describe"}});
   }
   for (const config::Sink& sink : config.sinks) {
     all.topics.push_back({sink.topic, "sink " + sink.name});

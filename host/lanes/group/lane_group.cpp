@@ -7,6 +7,7 @@
 #include <iterator>
 #include <utility>
 
+#include "host/kafka/group_assignment.hpp"
 #include "host/lanes/group/remote_receiver.hpp"
 #include "shoal/base/assert.hpp"
 
@@ -199,6 +200,7 @@ void LaneGroup::open_source(const OpenType& type, const SourcePlan& plan) {
   SourcePlan empty = plan;
   empty.partitions.clear();
   const std::lock_guard lock(mutex_);
+  if (plan.assignment) group_sources_.try_emplace(type.number, empty);
   std::vector<SourcePlan> of_lanes(lanes_.size(), empty);
   for (const PartitionPlan& partition : plan.partitions) {
     const ShardId shard = type.placement->shard_of(partition.partition);
@@ -217,6 +219,16 @@ void LaneGroup::open_source(const OpenType& type, const SourcePlan& plan) {
   for (std::uint32_t index = 0; index < count(); ++index) {
     if (!of_lanes[index].partitions.empty()) put_sources(LaneIndex{index}, {std::move(of_lanes[index])});
   }
+}
+
+LaneGroup::GroupShards LaneGroup::group_shards(const OpenType& type) const {
+  const std::lock_guard lock(mutex_);
+  const auto source = group_sources_.find(type.number);
+  if (source == group_sources_.end()) return {};
+  GroupShards found{source->second.group, {}};
+  for (const auto& [topic, partition] : source->second.assignment->assigned())
+    found.shards.push_back(type.placement->shard_of(partition));
+  return found;
 }
 
 void LaneGroup::hold_source(SourceIndex source) {

@@ -143,6 +143,13 @@ class LaneGroup {
   // neither has an offset, the lane reports `Issue::Kind::start_wanted`, and waits for `give_start`.
   // [any-thread]
   void open_source(const OpenType& type, const SourcePlan& plan);
+  // The consumer group that a type's shards follow, and the shards whose partitions it has assigned to this
+  // host.
+  struct GroupShards {
+    std::string group;  // empty if the type follows no group
+    std::vector<ShardId> shards;
+  };
+  GroupShards group_shards(const OpenType& type) const;
   void give_start(const OpenType& type, Partition partition, FoundStart found);
   // Submits a task to the lane of a shard. If the shard is closing or closed, the task waits until the shard
   // has reopened with its sources. In a cluster, such a task is dropped instead. [any-thread]
@@ -195,7 +202,8 @@ class LaneGroup {
   std::set<TypeNumber> withdrawn_;
   std::set<SourceIndex> held_sources_;
   std::set<std::string> paused_sources_;
-  std::atomic<std::uint32_t> opening_{0};  // counts the pending openings, one per type and lane
+  std::map<TypeNumber, SourcePlan> group_sources_;  // the sources that have joined a consumer group
+  std::atomic<std::uint32_t> opening_{0};           // counts the pending openings, one per type and lane
 };
 
 }  // namespace shoal::lanes

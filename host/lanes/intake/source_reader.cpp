@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "host/lanes/intake/offsets_to_commit.hpp"
 #include "shoal/base/assert.hpp"
 
 namespace shoal::lanes {
@@ -46,7 +47,7 @@ Result<void> SourceReader::assign(std::span<const PartitionPlan> partitions,
     partition.stay = ++stays_;
     partition.failed = partition.stopped = plan.is_stopped;
     if (plan.needs_start) {
-      plan.counters->reading = Reading::not_yet;
+      plan.counters->reading = plan_.assignment ? Reading::elsewhere : Reading::not_yet;
     } else {
       show_begun(partition);
     }
@@ -60,8 +61,8 @@ Result<void> SourceReader::assign(std::span<const PartitionPlan> partitions,
 void SourceReader::show_begun(LanePartition& partition) {
   PartitionCounters& counters = *partition.plan.counters;
   counters.position = partition.position.value;
-  counters.next_commit = partition.position.value;
-  if (!plan_.follows_shards) return;
+  counters.next_commit = partition.ledger.committable().value;
+  if (!plan_.follows_shards && !plan_.assignment) return;
   counters.reading = Reading::here;
   partition.asked = partition.confirmed = no_offset;
   commit_due_ = clock_.now();
@@ -110,7 +111,8 @@ PauseReason SourceReader::pause_reason(const LanePartition& partition) const {
   if (is_held() || partition.failed || partition.is_leaving || partition.shard->guard().is_held())
     return PauseReason::held;
   if (!partition.shard->takes_records()) return PauseReason::journal;
-  if (!partition.is_assigned() || partition.shard->is_suspended()) return PauseReason::held;
+  if (!partition.is_assigned() || partition.is_revoked || partition.shard->is_suspended())
+    return PauseReason::held;
   if (partition.shard->waits_for_receivers() ||
       partition.shard->outstanding_bytes() >= plan_.waiting_bytes_max)
     return PauseReason::receivers;
@@ -158,7 +160,7 @@ void SourceReader::begin_to_leave(LanePartition& partition) { partition.is_leavi
 
 // A commit in flight could move the group's offset back after another reader has the partition.
 bool SourceReader::has_committed(const LanePartition& partition) const {
-  const auto next = committable(partition);
+  const auto next = committable_offset(plan_, partition);
   return !partition.commit_is_out && (!next || *next <= partition.confirmed);
 }
 
@@ -168,7 +170,7 @@ PartitionPlan SourceReader::leave(LanePartition& partition) {
   plan.is_stopped = partition.stopped;
   plan.is_topic_recreated = partition.recreated_start.has_value();
   if (plan_.follows_shards) {
-    const std::optional<Offset> end = reached(partition);
+    const std::optional<Offset> end = reached_offset(plan_, partition);
     plan.needs_start = !end;
     partition.position = end.value_or(no_offset);
     plan.counters->forget_offsets();
@@ -180,6 +182,30 @@ PartitionPlan SourceReader::leave(LanePartition& partition) {
   std::erase_if(partitions_, [&partition](const auto& one) { return one.get() == &partition; });
   next_partition_ = 0;
   return plan;
+}
+
+void SourceReader::suspend(LanePartition& partition, Issue::Kind kind) {
+  const std::optional<Offset> end = reached_offset(plan_, partition);
+  if (const auto unassigned = unassign(partition); !unassigned)
+    spdlog::error("source {}: {}: {}", plan_.name, name_of(partition.plan), unassigned.error().message);
+  partition.slot = LanePartition::no_slot;
+  partition.plan.needs_start = true;
+  partition.plan.counters->forget_offsets();
+  partition.stay = ++stays_;
+  // The next reader meets a failure again, even if it is this one.
+  partition.failed = partition.stopped = partition.unsure = false;
+  partition.commit_is_out = partition.commit_fails = false;
+  partition.go_on_from = partition.end = std::nullopt;
+  on_issue_({kind, plan_.source, partition.plan.topic, partition.plan.partition,
+             end ? std::max(*end, partition.floor) : no_offset, ""});
+}
+
+void SourceReader::go_on_after_revoke(LanePartition& partition, const std::optional<RecordMark>& last) {
+  partition.proof = last;
+  partition.proof_step = ProofStep::record;
+  skip(partition, partition.floor);
+  show_begun(partition);
+  reassign(partition);
 }
 
 Result<void> SourceReader::unassign(const LanePartition& partition) {
@@ -259,38 +285,6 @@ void SourceReader::reset_topic(const std::string& topic, Partition number, Offse
   schedule_commit();
 }
 
-// Returns where the next reader resumes, or nullopt if this host can't know. Another host may have the
-// partition of a shard that has lost its log.
-std::optional<Offset> SourceReader::reached(const LanePartition& partition) const {
-  const ShardJournal* journal = partition.shard->journal();
-  if (!partition.is_assigned() || (plan_.follows_shards && journal != nullptr && !journal->is_open()))
-    return std::nullopt;
-  if (partition.recreated_start || partition.unsure) return partition.recreated_start;
-  return partition.ledger.committable();
-}
-
-// Returns the offset that may be committed, if any.
-std::optional<Offset> SourceReader::committable(const LanePartition& partition) const {
-  if (!plan_.commits) return std::nullopt;
-  // A log that does not know a partition with a committed offset is considered lost, so the first offset is
-  // committed only when the log knows the partition.
-  if (const ShardJournal* journal = partition.shard->journal();
-      journal != nullptr && !partition.recreated_start &&
-      partition.plan.counters->committed == unknown_offset &&
-      !journal->positions().knows(partition.source_number, partition.plan.partition))
-    return std::nullopt;
-  return reached(partition);
-}
-
-std::vector<kafka::CommitPosition> SourceReader::behind(Offset LanePartition::*known) const {
-  std::vector<kafka::CommitPosition> positions;
-  for (const auto& partition : partitions_) {
-    const auto next = committable(*partition);
-    if (next && *next > (*partition).*known) positions.push_back({partition->slot, *next});
-  }
-  return positions;
-}
-
 void SourceReader::commit_again() {
   for (const auto& partition : partitions_) partition->asked = no_offset;
   schedule_commit();
@@ -306,7 +300,7 @@ void SourceReader::start_commit(Clock::time_point now) {
     commit_again();
     commit_again_due_ = now + plan_.commit_again_interval;
   }
-  const auto positions = behind(&LanePartition::asked);
+  const auto positions = offsets_to_commit(plan_, partitions_, &LanePartition::asked);
   if (positions.empty()) {
     finished_since_commit_ = 0;
     commit_due_ = commit_again_due_;
@@ -474,15 +468,16 @@ void SourceReader::seek(LanePartition& partition, Offset at) {
   partition.failed = partition.stopped = false;
   partition.go_on_from.reset();
   partition.replayed_up_to = at;
+  partition.floor = Offset{0};
   partition.asked = partition.confirmed = no_offset;
   read_from(partition, at, std::nullopt, partition.origin);
 }
 
 Result<void> SourceReader::commit_now(std::chrono::milliseconds timeout) {
   // A commit in flight may still fail, and somebody may have set the group's offsets meanwhile.
-  const bool has_news = !behind(&LanePartition::confirmed).empty();
+  const bool has_news = !offsets_to_commit(plan_, partitions_, &LanePartition::confirmed).empty();
   commit_again();
-  const auto positions = behind(&LanePartition::asked);
+  const auto positions = offsets_to_commit(plan_, partitions_, &LanePartition::asked);
   if (positions.empty()) return success();
   const auto committed =
       consumer_->commit_now(positions, has_news ? timeout : std::min(timeout, unchanged_timeout));

@@ -30,6 +30,10 @@ namespace shoal::journal {
 class KafkaConnections;
 }
 
+namespace shoal::kafka {
+class GroupAssignment;
+}
+
 namespace shoal::lanes {
 
 using SourceIndex = StrongId<struct SourceTag, std::uint32_t>;
@@ -67,6 +71,8 @@ struct SourcePlan {
   std::size_t prefetch_bytes_max = SIZE_MAX;
   std::size_t partitions_per_lane = 1;
   std::shared_ptr<journal::KafkaConnections> connections;  // updated by the lane's consumer; may be null
+  // Null unless the host has joined the consumer group. A partition is then read only while it is assigned.
+  std::shared_ptr<kafka::GroupAssignment> assignment;
   // The partitions to consume. For a source that is already open, these are only the new partitions.
   std::vector<PartitionPlan> partitions;
 };
@@ -82,9 +88,10 @@ struct Issue {
     commit_failed,  // an offset commit has failed, and is retried
     committed,      // an offset commit has succeeded after a `commit_failed`
     start_wanted,   // the partition arrived with its shard and needs a start offset; a `FoundStart` follows
-    // The partition left this host with its shard, which clears its issues. `next` is the offset that it had
-    // reached, or -1.
+    // The partition left this host with its shard or in a rebalance, which clears its issues. `next` is the
+    // offset that it had reached, or -1.
     left,
+    lost,  // like `left`, but the consumer group has taken the partition without a final commit
   };
   Kind kind = Kind::stopped;
   SourceIndex source;
@@ -101,6 +108,7 @@ struct FoundStart {
   std::uint64_t stay = 0;  // copied from the Issue that asked
   Offset start;
   std::string lost_reason = {};  // see PartitionPlan::lost_reason
+  Offset floor{0};               // see LanePartition::floor
 };
 
 // Advice for the operator if Kafka returns a corrupt record.
@@ -180,6 +188,13 @@ struct LanePartition {
   bool is_joined = false;           // the partition is read through ShardJoins
   bool yields = false;              // its records wait for another partition of the join
   bool has_stashed = false;         // some of `retained_records` may be stashed
+  // The remaining members are used only if the host has joined the consumer group.
+  bool is_claimed = false;  // see kafka::GroupAssignment
+  bool is_revoked = false;  // the claim has ended, so the partition is no longer read
+  bool can_resume = false;  // a durable shard's ledger and position are still valid after a revoke
+  // The group's offset when the partition was assigned. Other members have read the records below it, so a
+  // durable shard skips them, and no commit goes below it.
+  Offset floor{0};
 };
 
 class SourceReader {
@@ -248,6 +263,13 @@ class SourceReader {
   // `needs_start` set if that offset is unknown.
   PartitionPlan leave(LanePartition& partition);
 
+  // Stops fetching a partition that the consumer group takes away, and reports an Issue of this kind. The
+  // partition stays in the reader, and needs a new start. Requires: no batch of its records is running.
+  void suspend(LanePartition& partition, Issue::Kind kind);
+  // Continues after `suspend` with the records in flight, at the partition's position or its floor. See
+  // `read_from` for `last`.
+  void go_on_after_revoke(LanePartition& partition, const std::optional<RecordMark>& last);
+
   // Asks the SourceController for the partition's start offset.
   void ask_for_start(const LanePartition& partition) const;
 
@@ -292,10 +314,6 @@ class SourceReader {
   void tell(const LanePartition& partition, Issue::Kind kind, std::string reason) const;
   void begin_again(LanePartition& partition);
   void skip(LanePartition& partition, Offset to);
-  // Returns the partitions whose `known` offset is behind their committable offset.
-  std::vector<kafka::CommitPosition> behind(Offset LanePartition::*known) const;
-  std::optional<Offset> reached(const LanePartition& partition) const;
-  std::optional<Offset> committable(const LanePartition& partition) const;
   void start_commit(Clock::time_point now);
   void handle(const kafka::ConsumerEvent& event);
   LanePartition* find(kafka::PartitionSlot slot);

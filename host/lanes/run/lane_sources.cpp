@@ -2,15 +2,33 @@
 
 #include <spdlog/spdlog.h>
 
+#include <algorithm>
 #include <utility>
 
+#include "host/kafka/group_reader.hpp"
 #include "host/kafka/lane_consumer.hpp"
 #include "shoal/base/assert.hpp"
 
 namespace shoal::lanes {
 
+namespace {
+
+using Claim = kafka::GroupAssignment::Claim;
+
+kafka::GroupAssignment::Key group_key_of(const LanePartition& partition) {
+  return {partition.plan.topic, partition.plan.partition};
+}
+
+Claim claim_of(const SourceReader& reader, const LanePartition& partition) {
+  return reader.plan().assignment->state_of_claim(group_key_of(partition));
+}
+
+}  // namespace
+
 Result<void> LaneSources::open(SourcePlan plan) {
-  const std::vector<PartitionPlan> partitions = std::move(plan.partitions);
+  std::vector<PartitionPlan> partitions = std::move(plan.partitions);
+  // Another member of the group may have read beyond the offsets of a handover.
+  for (PartitionPlan& partition : partitions) partition.needs_start |= plan.assignment != nullptr;
   if (!ctx_.origins.has_capacity(partitions.size())) {
     return error(ErrorCode::overloaded, "this lane has too many partitions: give the host more lanes");
   }
@@ -56,6 +74,7 @@ SourceReader* LaneSources::find(SourceIndex source) const {
 Result<SourceReader*> LaneSources::reader_of(SourcePlan plan) {
   if (SourceReader* reader = find(plan.source)) return reader;
   SHOAL_TRY(consumer, ctx_.options.make_reader ? ctx_.options.make_reader(plan) : make_consumer(plan));
+  if (plan.assignment) consumer = std::make_unique<kafka::GroupReader>(std::move(consumer), plan.assignment);
   readers_.push_back(std::make_unique<SourceReader>(std::move(plan), std::move(consumer),
                                                     ctx_.options.on_issue, ctx_.options.clock));
   return readers_.back().get();
@@ -87,8 +106,10 @@ void LaneSources::for_each_partition(const Shard& shard,
 }
 
 void LaneSources::align(const Shard& shard) {
-  for_each_partition(shard,
-                     [this](SourceReader& reader, LanePartition& partition) { align(reader, partition); });
+  for_each_partition(shard, [this](SourceReader& reader, LanePartition& partition) {
+    partition.can_resume = false;
+    align(reader, partition);
+  });
 }
 
 void LaneSources::begin(const FoundStart& found) {
@@ -99,6 +120,7 @@ void LaneSources::begin(const FoundStart& found) {
     partition->plan.start = found.start;
     partition->plan.lost_reason = found.lost_reason;
     partition->plan.needs_start = false;
+    partition->floor = found.floor;
     align(*reader, *partition);
   }
 }
@@ -106,6 +128,7 @@ void LaneSources::begin(const FoundStart& found) {
 void LaneSources::align(SourceReader& reader, LanePartition& partition) {
   if (!partition.shard->recovery().misplaced().empty())
     return reader.fail(partition, partition.shard->recovery().misplaced());
+  if (reader.plan().assignment && partition.plan.needs_start) return;  // `follow_groups` asks for it
   ShardJournal* journal = partition.shard->journal();
   if (journal == nullptr) {
     if (partition.plan.needs_start) return reader.ask_for_start(partition);
@@ -116,23 +139,72 @@ void LaneSources::align(SourceReader& reader, LanePartition& partition) {
   partition.source_number = journal::type_number(partition.plan.topic).value;
   const Partition number = partition.plan.partition;
   const auto* position = journal->positions().find(partition.source_number, number);
-  if (position == nullptr) {
+  if (position == nullptr && !partition.can_resume) {
     if (partition.plan.needs_start) return reader.ask_for_start(partition);
     if (!partition.plan.lost_reason.empty()) return reader.fail(partition, partition.plan.lost_reason);
     journal->positions().begin_partition(partition.source_number, number, partition.plan.start);
   }
-  const Offset from = position == nullptr ? partition.plan.start : position->low;
+  const bool has_last = position != nullptr && position->last.offset >= Offset{0};
+  const auto last = has_last ? std::optional(position->last) : std::nullopt;
+  if (std::exchange(partition.can_resume, false)) return reader.go_on_after_revoke(partition, last);
+  const Offset from = position == nullptr ? partition.plan.start : std::max(position->low, partition.floor);
   const std::int64_t reset = partition.plan.counters->reset_offset.exchange(unknown_offset);
   if (reset != unknown_offset && position != nullptr && reset != from.value)
     partition.plan.counters->ignored_offset = reset;
   partition.replayed_up_to =
       position == nullptr || position->above.empty() ? from : Offset{position->above.back().value + 1};
   const bool is_known = partition.is_assigned() && ctx_.origins[partition.origin].partition == &partition;
-  const bool has_last = position != nullptr && position->last.offset >= Offset{0};
   if (is_known && !has_last && partition.position == from && partition.ledger.window() == 0) return;
   ctx_.origins.forget(partition.origin);
-  reader.read_from(partition, from, has_last ? std::optional(position->last) : std::nullopt,
-                   ctx_.origins.add({&reader, &partition, nullptr}));
+  reader.read_from(partition, from, last, ctx_.origins.add({&reader, &partition, nullptr}));
+}
+
+// The partitions of one rebalance are claimed together, and all stop before one is released, so that a join
+// never runs with only some of them.
+void LaneSources::follow_groups(const Shard* busy) {
+  for (const auto& reader : readers_) {
+    if (!reader->plan().assignment) continue;
+    for (const auto& partition : reader->partitions()) {
+      partition->is_revoked = partition->is_claimed && claim_of(*reader, *partition) != Claim::held;
+    }
+    const kafka::GroupAssignment::Keys unclaimed = reader->plan().assignment->unclaimed();
+    for (const auto& partition : reader->partitions()) {
+      if (partition->is_claimed) follow_claim(*reader, *partition, busy);
+      if (partition->is_claimed || partition->is_leaving || ctx_.is_draining()) continue;
+      const auto key = group_key_of(*partition);
+      if (!std::ranges::binary_search(unclaimed, key) || !reader->plan().assignment->claim(key)) continue;
+      partition->is_claimed = true;
+      partition->plan.counters->reading = Reading::not_yet;
+      reader->ask_for_start(*partition);
+    }
+  }
+}
+
+void LaneSources::follow_claim(SourceReader& reader, LanePartition& partition, const Shard* busy) {
+  const Claim claim = claim_of(reader, partition);
+  if (!std::exchange(partition.is_revoked, claim != Claim::held) || partition.shard == busy) return;
+  if (claim == Claim::revoked) {
+    if (partition.is_assigned() && !partition.failed && partition.ledger.unfinished() > 0) return;
+    if (!reader.has_committed(partition)) reader.commit_soon(ctx_.options.clock.now());
+    if (!reader.has_committed(partition)) return;
+  }
+  release_claim(reader, partition);
+}
+
+// The unfinished records of a shard without a log are left to the partition's next reader. Those of a durable
+// shard may be on their way into its log, so they stay in flight, and are not read again here.
+void LaneSources::release_claim(SourceReader& reader, LanePartition& partition) {
+  const bool is_lost = claim_of(reader, partition) == Claim::lost;
+  const bool was_read = partition.is_assigned();
+  if (was_read) partition.can_resume = partition.shard->is_durable() && !partition.failed;
+  reader.suspend(partition, is_lost && was_read ? Issue::Kind::lost : Issue::Kind::left);
+  if (was_read && !partition.shard->is_durable()) {
+    partition.forget_unfinished(partition.ledger.committable());
+    ctx_.origins.forget(partition.origin);
+    partition.origin = ctx_.origins.add({&reader, &partition, nullptr});
+  }
+  partition.is_claimed = partition.is_revoked = false;
+  reader.plan().assignment->release(group_key_of(partition));
 }
 
 bool LaneSources::has_lost_log(const Shard& shard) const {
@@ -177,6 +249,7 @@ std::vector<SourcePlan> LaneSources::give_back(const Shard& shard) {
   std::vector<SourcePlan> plans;
   for_each_partition(shard, [&](SourceReader& reader, LanePartition& partition) {
     if (plans.empty() || plans.back().source != reader.plan().source) plans.push_back(reader.plan());
+    if (partition.is_claimed) release_claim(reader, partition);
     ctx_.origins.forget(partition.origin);
     plans.back().partitions.push_back(reader.leave(partition));
   });

@@ -3,6 +3,9 @@
 // which shard. A source is a set of Kafka topics that feeds an entity type. Partitions are added and removed
 // while the lane runs.
 //
+// If the host has joined a source's consumer group, a partition is read only while the lane has both its
+// shard and a claim from the group (see kafka::GroupAssignment).
+//
 // Only that lane, which owns the object, uses it.
 
 #include <chrono>
@@ -46,6 +49,11 @@ class LaneSources {
   // Abandons the shard's in-flight Kafka records. Requires: no batch of the shard's records is running.
   void forget_unfinished(const Shard& shard);
 
+  // Claims the partitions that consumer groups have assigned, and releases those that they take away. A
+  // revoked partition finishes its records and commits first. `busy` is the shard whose batch is running, or
+  // null.
+  void follow_groups(const Shard* busy);
+
   // Whether each of the shard's in-flight Kafka records either has finished or never will.
   bool has_finished(const Shard& shard) const;
   // Commits the offsets of the shard's finished Kafka records, without waiting. Returns true once Kafka has
@@ -74,6 +82,8 @@ class LaneSources {
   void align(SourceReader& reader, LanePartition& partition);
   bool joins_by_timestamp(TypeNumber type) const;
   void regroup(const Shard& shard);
+  void follow_claim(SourceReader& reader, LanePartition& partition, const Shard* busy);
+  void release_claim(SourceReader& reader, LanePartition& partition);
 
   LaneContext& ctx_;
   Readers readers_;

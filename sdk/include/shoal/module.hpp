@@ -51,6 +51,9 @@ consteval SharedState<T> shared() {
                 "start_offsets(std::string_view source, std::string_view topic, "
                 "std::span<shoal::PartitionOffset>) and void released(std::string_view source, "
                 "std::string_view topic, std::span<const shoal::PartitionOffset>)");
+  static_assert(!StoresOffsets<T> || HandlesLostPartitions<T> || !detail::DeclaresLost<T>,
+                "lost has the wrong signature: declare it public, as void lost(std::string_view source, "
+                "std::string_view topic, std::span<const shoal::PartitionOffset>)");
   return {};
 }
 

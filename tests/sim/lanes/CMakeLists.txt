@@ -10,3 +10,7 @@ shoal_test(sim_lanes LABEL sim TIMEOUT 300 COMPUTES
                    spoiled_log.cpp
            ONCE lane_planted_bugs_test.cpp moves/moves_planted_bugs_test.cpp
            LINKS shoal_journal_sim shoal_lanes shoal_module_fixtures shoal_pipelines_sim shoal_transactions)
+
+shoal_test(sim_groups LABEL sim TIMEOUT 300 COMPUTES
+           SOURCES groups/group_world.cpp groups/group_world_test.cpp memory_topics.cpp
+           LINKS shoal_journal_sim shoal_lanes)

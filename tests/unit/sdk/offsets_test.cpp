@@ -39,6 +39,10 @@ struct Store {
       calls.push_back(std::to_string(one.partition()) + ":" + std::to_string(one.offset().value()));
     }
   }
+  void lost(std::string_view, std::string_view, std::span<const shoal::PartitionOffset> partitions) {
+    for (const shoal::PartitionOffset& one : partitions)
+      calls.push_back("lost " + std::to_string(one.partition()));
+  }
 
   std::vector<std::string> calls;
 };
@@ -92,6 +96,13 @@ TEST_F(Offsets, AreToldWhenTheyAreReleased) {
   EXPECT_EQ(factory_.released(instance(), bytes("source"), bytes("topic"), &partitions[0].known, 2, &writer_),
             SHOAL_STATUS_OK);
   EXPECT_EQ(instance_.object->calls, (std::vector<std::string>{"0:12", "3:0"}));
+}
+
+TEST_F(Offsets, AListenerIsToldOfLostPartitions) {
+  std::array partitions{wider(0, SHOAL_OFFSET_UNKNOWN), wider(3, SHOAL_OFFSET_UNKNOWN)};
+  EXPECT_EQ(factory_.lost(instance(), bytes("source"), bytes("topic"), &partitions[0].known, 2, &writer_),
+            SHOAL_STATUS_OK);
+  EXPECT_EQ(instance_.object->calls, (std::vector<std::string>{"lost 0", "lost 3"}));
 }
 
 TEST_F(Offsets, AnExceptionIsAFailureWithItsText) {

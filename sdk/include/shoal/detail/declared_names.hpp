@@ -34,6 +34,7 @@ SHOAL_DETAIL_DECLARES(DeclaresOnReminder, on_reminder);
 SHOAL_DETAIL_DECLARES(DeclaresOnStop, on_stop);
 SHOAL_DETAIL_DECLARES(DeclaresQuiesce, quiesce);
 SHOAL_DETAIL_DECLARES(DeclaresStartOffsets, start_offsets);
+SHOAL_DETAIL_DECLARES(DeclaresLost, lost);
 
 #undef SHOAL_DETAIL_DECLARES
 

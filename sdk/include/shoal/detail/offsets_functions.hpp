@@ -55,7 +55,18 @@ struct OffsetsFunctions {
     });
   }
 
-  static constexpr shoal_offsets_factory factory{sizeof(shoal_offsets_factory), 0, &start_offsets, &released};
+  static shoal_status lost(void* instance, shoal_bytes source, shoal_bytes topic,
+                           const shoal_partition_offset* partitions, std::uint32_t partition_count,
+                           const shoal_writer* error) noexcept {
+    return guarded(error, [&] {
+      const auto gone = copy_of(partitions, partition_count);
+      if constexpr (HandlesLostPartitions<Store>)
+        of(instance).lost(to_view(source), to_view(topic), std::span(gone));
+    });
+  }
+
+  static constexpr shoal_offsets_factory factory{sizeof(shoal_offsets_factory), 0, &start_offsets, &released,
+                                                 &lost};
 };
 
 }  // namespace shoal::detail

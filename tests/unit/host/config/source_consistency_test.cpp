@@ -60,6 +60,37 @@ TEST(SourceConsistency, EveryKindOfSourceLoads) {
               ElementsAre("^flights-", "more"));
 }
 
+TEST(SourceConsistency, ASourceJoinsItsGroupOnlyWithSettingsThatAllowIt) {
+  const std::string joins = "assignment = \"group\"\n";
+  const std::string sticky = "assignor = \"cooperative-sticky\"\n";
+  const Source member = good(joins + sticky + "instance_id = \"a-1\"\nlistener = \"module:own\"");
+  EXPECT_TRUE(member.joins_group() && member.is_cooperative());
+  EXPECT_EQ(member.instance_id + " " + member.notified_module(), "a-1 own");
+  EXPECT_EQ(good(joins + "offsets = \"module:store\"\ntopics = [\"a\", \"b\"]").notified_module(), "store");
+  const std::string durable = "[journal]\ndirectory = \"/j\"\n[types.aircraft]\ndurability = \"state\"\n";
+  const std::string cluster = "[cluster]\nbind = \"127.0.0.1:7000\"\n";
+  EXPECT_TRUE(load_sources(source("a", joins + durable + cluster)));
+  const std::string other = "topics = [\"other\"]\n";
+  const std::pair<std::string, const char*> refused[] = {
+      {sticky, "has an assignor, but does not join"},
+      {"instance_id = \"a\"", "has an instance_id, but does not join"},
+      {"listener = \"module:own\"", "has a listener, but does not join"},
+      {joins + "listener = \"own\"", "module:ID or empty"},
+      {joins + "instance_id = \"a b\"", "letters, digits"},
+      {joins + sticky + "topics = [\"a\", \"b\"]", "several topics with the assignor"},
+      {joins + sticky + "topics = [\"^a\"]\ndead_letter_topic = \"\"", "several topics with the assignor"},
+      {joins + "offsets = \"none\"", "resumes at stored offsets"},
+      {joins + "partitions = [0]", "the group chooses its partitions"},
+      {joins + "start_offsets = [\"flights/0=1\"]", "seek in a listener"},
+      {joins + "offsets = \"module:a\"\nlistener = \"module:b\"", "therefore is its listener"},
+      {joins + durable, "only within a cluster"},
+      {joins + durable + "replicated = true\n" + cluster, "needs all partitions"},
+      {joins + other + source("b", joins), "can follow only one assignment"},
+      {joins + other + source("b", ""), "source 'b' could not commit"},
+  };
+  for (const auto& [keys, why] : refused) EXPECT_THAT(bad(source("a", keys)), HasSubstr(why));
+}
+
 TEST(SourceConsistency, ValuesAreReadStrictly) {
   EXPECT_THAT(bad(source("a", "offsets = \"mine\"")), HasSubstr("group, none or module:"));
   EXPECT_THAT(bad(source("a", "start = \"soon\"")), HasSubstr("committed, earliest, latest or a time"));

@@ -35,13 +35,12 @@ INSTANTIATE_TEST_SUITE_P(
                     Pair{"group.id", "g"}, Pair{"group.instance.id", "i"},
                     Pair{"partition.assignment.strategy", "range"}, Pair{"partitioner", "murmur2_random"},
                     Pair{"enable.auto.commit", "false"}, Pair{"auto.commit.enable", "true"},
-                    Pair{"session.timeout.ms", "6000"}, Pair{"enable.auto.offset.store", "true"},
-                    Pair{"auto.offset.reset", "earliest"}, Pair{"enable.partition.eof", "true"},
-                    Pair{"allow.auto.create.topics", "true"}, Pair{"transactional.id", "t"},
-                    Pair{"message.timeout.ms", "1000"}, Pair{"delivery.timeout.ms", "0"},
-                    Pair{"retries", "0"}, Pair{"message.send.max.retries", "5"},
-                    Pair{"delivery.report.only.error", "true"}, Pair{"queuing.strategy", "lifo"},
-                    Pair{"log.queue", "true"}, Pair{"enabled_events", "1"},
+                    Pair{"enable.auto.offset.store", "true"}, Pair{"auto.offset.reset", "earliest"},
+                    Pair{"enable.partition.eof", "true"}, Pair{"allow.auto.create.topics", "true"},
+                    Pair{"transactional.id", "t"}, Pair{"message.timeout.ms", "1000"},
+                    Pair{"delivery.timeout.ms", "0"}, Pair{"retries", "0"},
+                    Pair{"message.send.max.retries", "5"}, Pair{"delivery.report.only.error", "true"},
+                    Pair{"queuing.strategy", "lifo"}, Pair{"log.queue", "true"}, Pair{"enabled_events", "1"},
                     Pair{"test.mock.num.brokers", "3"}, Pair{"enable.idempotence", "false"},
                     Pair{"enable.idempotence", "F"}, Pair{"acks", "1"}, Pair{"acks", "0"},
                     Pair{"request.required.acks", "2"}, Pair{"check.crcs", "false"},
@@ -57,17 +56,19 @@ TEST_P(AcceptedKey, PassesThrough) {
   EXPECT_TRUE(result) << result.error().message;
 }
 
-INSTANTIATE_TEST_SUITE_P(
-    ClientConfig, AcceptedKey,
-    testing::Values(Pair{"isolation.level", "read_uncommitted"}, Pair{"fetch.wait.max.ms", "10"},
-                    Pair{"linger.ms", "0"}, Pair{"compression.type", "lz4"},
-                    Pair{"enable.idempotence", "TRUE"}, Pair{"acks", "all"}, Pair{"acks", "-1"},
-                    Pair{"check.crcs", "true"}, Pair{"max.in.flight", "1"},
-                    Pair{"queued.max.messages.kbytes", "16384"}, Pair{"client.id", "mine"},
-                    Pair{"security.protocol", "sasl_ssl"}, Pair{"sasl.mechanism", "SCRAM-SHA-512"},
-                    Pair{"sasl.username", "u"}, Pair{"sasl.password", "p"},
-                    Pair{"ssl.ca.location", "/etc/ssl/ca"}, Pair{"ssl.key.password", "p"},
-                    Pair{"ssl.endpoint.identification.algorithm", "https"}, Pair{"debug", "cgrp"}));
+INSTANTIATE_TEST_SUITE_P(ClientConfig, AcceptedKey,
+                         testing::Values(Pair{"isolation.level", "read_uncommitted"},
+                                         Pair{"fetch.wait.max.ms", "10"}, Pair{"linger.ms", "0"},
+                                         Pair{"compression.type", "lz4"}, Pair{"enable.idempotence", "TRUE"},
+                                         Pair{"acks", "all"}, Pair{"acks", "-1"}, Pair{"check.crcs", "true"},
+                                         Pair{"max.in.flight", "1"},
+                                         Pair{"queued.max.messages.kbytes", "16384"},
+                                         Pair{"client.id", "mine"}, Pair{"security.protocol", "sasl_ssl"},
+                                         Pair{"sasl.mechanism", "SCRAM-SHA-512"}, Pair{"sasl.username", "u"},
+                                         Pair{"sasl.password", "p"}, Pair{"ssl.ca.location", "/etc/ssl/ca"},
+                                         Pair{"ssl.key.password", "p"},
+                                         Pair{"ssl.endpoint.identification.algorithm", "https"},
+                                         Pair{"debug", "cgrp"}, Pair{"session.timeout.ms", "6000"}));
 
 TEST(ClientConfig, EachKindOfClientGetsTheKeysThatItKnows) {
   using Keys = std::vector<std::pair<std::string, std::string>>;

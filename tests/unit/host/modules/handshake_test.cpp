@@ -281,16 +281,18 @@ shoal_status released(void*, shoal_bytes, shoal_bytes, const shoal_partition_off
 
 TEST(OffsetsTableTest, NoneAndAWholeOneAreGood) {
   EXPECT_TRUE(check_offsets_factory(nullptr));
-  const shoal_offsets_factory whole{sizeof(shoal_offsets_factory) + 8, 0, start_offsets, released};
+  const shoal_offsets_factory whole{sizeof(shoal_offsets_factory) + 8, 0, start_offsets, released, released};
   EXPECT_TRUE(check_offsets_factory(&whole));
+  const shoal_offsets_factory older{24, 0, start_offsets, released, nullptr};
+  EXPECT_TRUE(check_offsets_factory(&older));
 }
 
 TEST(OffsetsTableTest, LacksNothing) {
-  shoal_offsets_factory table{sizeof(shoal_offsets_factory) - 1, 0, start_offsets, released};
+  shoal_offsets_factory table{23, 0, start_offsets, released, nullptr};
   EXPECT_THAT(check_offsets_factory(&table).error().message, HasSubstr("shoal.offsets/1 has 23 bytes"));
-  table = {sizeof(shoal_offsets_factory), 0, nullptr, released};
+  table = {sizeof(shoal_offsets_factory), 0, nullptr, released, nullptr};
   EXPECT_THAT(check_offsets_factory(&table).error().message, HasSubstr("lacks one of the functions"));
-  table = {sizeof(shoal_offsets_factory), 0, start_offsets, nullptr};
+  table = {sizeof(shoal_offsets_factory), 0, start_offsets, nullptr, nullptr};
   EXPECT_THAT(check_offsets_factory(&table).error().message, HasSubstr("lacks one of the functions"));
 }
 

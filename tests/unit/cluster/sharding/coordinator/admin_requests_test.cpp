@@ -169,6 +169,35 @@ TEST_F(AdminRequestsTest, APlanThatSupposesSomethingOrNoLongerHoldsIsNotApplied)
   EXPECT_THAT(refusal_of(ApplyRequest{5}), HasSubstr("does not have plan 5"));
 }
 
+TEST_F(AdminRequestsTest, ShardsFollowAConsumerGroupAtOnceAndCannotBePinned) {
+  const auto assign = [this](std::uint64_t uid, const std::vector<std::uint32_t>& shards) {
+    Offer offer{cars, cars_spec(6), "", 1, false, "fleet"};
+    for (const std::uint32_t shard : shards) offer.assign(ShardId{shard});
+    EXPECT_TRUE(host(uid).offer({offer}));
+    run(200);
+  };
+  get<Pins>(PinsRequest{.type = "cars", .pins = {{0, "host-1"}}});
+  assign(3, {0, 1, 2, 3});
+  EXPECT_EQ(homes_of(cars), "333323");
+  assign(1, {1});
+  EXPECT_EQ(homes_of(cars), "333323") << "the owner still reports the shard";
+  assign(3, {0, 2});
+  run(1'200'000);
+  EXPECT_EQ(homes_of(cars), "313323") << "no strategy moves the shards of other members' partitions";
+  for (const std::uint32_t shard : {0U, 2U}) {
+    const Explanation shown = get<Explanation>(ExplainRequest{"cars", shard});
+    EXPECT_EQ(shown.cause, Cause::group);
+    EXPECT_EQ(shown.pin + shown.reason, "consumer group fleet has assigned its partition there");
+  }
+  EXPECT_THAT(get<Explanation>(ExplainRequest{"cars", 4}).waits_for, HasSubstr("to no eligible host"));
+  EXPECT_THAT(refusal_of(MoveRequest{"cars", 0, "host-1"}), HasSubstr("its partition to host-3"));
+  EXPECT_THAT(refusal_of(PinsRequest{.type = "cars", .pins = {{4, "host-1"}}}), HasSubstr("group fleet"));
+  EXPECT_EQ(refusal_of(PinsRequest{.type = "cars", .pins = {{0, ""}}}), "");
+  kill(3);
+  run(3'000);
+  EXPECT_THAT(homes_of(cars), testing::Not(HasSubstr("3"))) << "a failover does not wait for the group";
+}
+
 TEST_F(AdminRequestsTest, WhatIsUnknownIsRefusedWithWhatThereIs) {
   const auto plan = [](const char* strategy, std::vector<Setting> settings = {}) {
     return PlanRequest{"cars", PlanRequest::Mode::use, strategy, std::move(settings)};

@@ -1,0 +1,81 @@
+#include "host/sources/group_memberships.hpp"
+
+#include <fmt/core.h>
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+
+#include "host/sources/partition_name.hpp"
+
+namespace shoal::sources {
+
+bool GroupMemberships::can_read(const Source& source) const {
+  if (source.state != Source::State::running || !source.awaited_type.empty() ||
+      ctx_.lanes->is_withdrawn(*source.type))
+    return false;
+  if (!ctx_.is_in_cluster()) return true;
+  const auto view = ctx_.sharding();
+  const auto* self = view->find(view->self);
+  return self != nullptr && self->is_up_or_leaving() &&
+         may_be_home(*ctx_.config, settings_of(*ctx_.config, source.config->type));
+}
+
+void GroupMemberships::follow(Source& source) {
+  if (!source.assignment) return;
+  std::string reason = update(source, memberships_[source.index]);
+  const std::lock_guard lock(source.mutex);
+  if (!reason.empty() && reason != source.group_reason)
+    spdlog::warn("source {}: {}", source.config->name, reason);
+  source.group_reason = std::move(reason);
+}
+
+std::string GroupMemberships::update(const Source& source, Membership& membership) const {
+  const config::Config& config = *ctx_.config;
+  const auto since = std::exchange(membership.unsettled_since, std::nullopt);
+  if (!can_read(source)) {
+    if (membership.member) membership.member->subscribe({});
+    return "";
+  }
+  if (!membership.member) {
+    auto created = kafka::GroupMember::create(
+        config.kafka, {*source.config, source.assignment, "shoal-" + config.node.name, commit_note_,
+                       std::chrono::milliseconds(config.sharding.handover_timeout_ms),
+                       [this, has_listener = !source.config->notified_module().empty()] {
+                         return !has_listener || listeners_.is_idle();
+                       }});
+    if (!created) return created.error().message;
+    membership.member = std::move(created).value();
+  }
+  membership.member->subscribe(source.topics);
+  const auto unassigned = membership.member->why_unassigned();
+  if (unassigned && !unassigned->empty()) return *unassigned;
+  const auto unclaimed = source.assignment->unclaimed();
+  if (!unassigned && unclaimed.empty()) return "";
+  membership.unsettled_since = since.value_or(Clock::now());
+  if (Clock::now() - *membership.unsettled_since < std::chrono::milliseconds(config.node.progress_warning_ms))
+    return "";
+  if (unassigned) {
+    return fmt::format(
+        "the rebalance of group {} does not end: check its members with kafka-consumer-groups.sh, and that "
+        "its coordinator is running",
+        source.config->group);
+  }
+  const auto& [topic, partition] = unclaimed.front();
+  return fmt::format(
+      "group {} has assigned {} to this host, but its shard is not open here: see `shoal shard explain {} "
+      "{}`",
+      source.config->group, name_of(topic, partition), source.config->type, partition.value);
+}
+
+void GroupMemberships::begin_leave() {
+  for (const auto& [index, membership] : memberships_) {
+    if (membership.member) membership.member->begin_leave();
+  }
+}
+
+bool GroupMemberships::have_left() const {
+  return std::ranges::all_of(
+      memberships_, [](const auto& each) { return !each.second.member || each.second.member->has_left(); });
+}
+
+}  // namespace shoal::sources

@@ -1,0 +1,76 @@
+"""Kafka's Java client in a consumer group: a consumer as another member, and kafka-consumer-groups."""
+
+import collections
+import pathlib
+import signal
+import subprocess
+import tempfile
+
+import child
+import requirements
+from waiting import wait_until
+
+ASSIGNORS = {"range": "RangeAssignor", "cooperative-sticky": "CooperativeStickyAssignor"}
+
+Read = collections.namedtuple("Read", "partition offset key")
+
+
+def java(*words):
+    small = ["-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"]
+    classpath = f"{requirements.jars()}/*:{requirements.tools_jar()}"
+    return ["java", *small, "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn", "-cp", classpath, *words]
+
+
+def describe(bootstrap, group):
+    """{client id: number of partitions}, as `kafka-consumer-groups --describe --members` shows it."""
+    command = java("org.apache.kafka.tools.consumer.group.ConsumerGroupCommand", "--describe", "--members")
+    command += ["--bootstrap-server", bootstrap, "--group", group, "--timeout", "60000"]
+    text = subprocess.run(command, capture_output=True, text=True, timeout=180, check=True).stdout
+    rows = [line.split() for line in text.splitlines() if line.startswith(group)]
+    return {row[-2]: int(row[-1]) for row in rows}
+
+
+class JavaMember:
+    """Runs GroupMember.java in the group that is named after the topic."""
+
+    def __init__(self, bootstrap, topic, assignor="range", session_ms=45_000):
+        self.folder = tempfile.TemporaryDirectory(prefix="shoal-java-")
+        self.log_path = pathlib.Path(self.folder.name) / "member.log"
+        self.log_path.touch()
+        settings = {
+            "bootstrap.servers": bootstrap,
+            "group.id": topic,
+            "client.id": "java",
+            "partition.assignment.strategy": "org.apache.kafka.clients.consumer." + ASSIGNORS[assignor],
+            "session.timeout.ms": session_ms,
+            "heartbeat.interval.ms": 200,
+            "auto.commit.interval.ms": 200,
+            "auto.offset.reset": "earliest",
+        }
+        source = str(requirements.HERE / "GroupMember.java")
+        self.command = java(source, topic, *(f"{key}={value}" for key, value in settings.items()))
+        self.process = None
+
+    def start(self):
+        """Waits until it has read a record."""
+        before = len(self.records())
+        self.process = child.start(self.command, self.log_path)
+        wait_until(lambda: len(self.records()) > before, lambda: child.log_tail(self.log_path), 120)
+
+    def stop(self):
+        self.process.send_signal(signal.SIGTERM)
+        self.process.wait(120)
+
+    def kill(self):
+        if self.process is not None:
+            self.process.kill()
+            self.process.wait()
+
+    def close(self):
+        self.kill()
+        self.folder.cleanup()
+
+    def records(self):
+        """What it has read in all its runs. The log's last line may be incomplete."""
+        rows = [line.split() for line in self.log_path.read_text(encoding="utf-8").split("\n")[:-1]]
+        return [Read(int(row[1]), int(row[2]), row[3]) for row in rows if row[:1] == ["record"]]
