@@ -7,7 +7,8 @@
 namespace shoal::detail {
 
 struct HookNames {
-  int configure, admit, on_reply, on_timer, on_receive_timeout, on_reminder, on_stop, quiesce, start_offsets;
+  int configure, admit, on_reply, on_timer, on_receive_timeout, on_reminder, on_stop, quiesce, start_offsets,
+      lost;
 };
 
 // A name is ambiguous here exactly if T declares it too.
