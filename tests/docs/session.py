@@ -5,6 +5,8 @@ import os
 import signal
 import subprocess
 
+from pages import missing
+
 END_OF_STEP = "----- end of a step -----"
 SECONDS_MAX = 900  # ends a session in which a loop waits for something that never happens
 
@@ -40,6 +42,15 @@ def run(steps, checkout, home):
     text = transcript.read_text(encoding="utf-8", errors="replace")
     print(text)
     return text.split(END_OF_STEP)[:-1]
+
+
+def check(steps, folder, home):
+    """Runs the steps, and asserts that each succeeds and prints what its page shows."""
+    outputs = run(steps, folder, home)
+    for step, output in zip(steps, outputs):
+        line = missing(output, step.prints)
+        assert line is None, f"{line!r} is not printed by:\n{step.commands}{output}"
+    assert len(outputs) == len(steps), f"{logs(home)}\nfailed or timed out:\n{steps[len(outputs)].commands}"
 
 
 def logs(home):

@@ -10,7 +10,7 @@ import tempfile
 import unittest
 
 import session
-from pages import missing, section, steps
+from pages import section, steps
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 RECIPES = ROOT / "docs/recipes"
@@ -38,11 +38,7 @@ class Examples(unittest.TestCase):
         self.assertTrue(all(of_pages), "a page has no commands")
         all_steps = [step for of_page in of_pages for step in of_page]
         home = pathlib.Path(tempfile.mkdtemp(dir=self.folder))
-        outputs = session.run(all_steps, self.checkout, home)
-        for step, output in zip(all_steps, outputs):
-            self.assertIsNone(missing(output, step.prints), f"not printed by:\n{step.commands}{output}")
-        if len(outputs) < len(all_steps):
-            self.fail(f"{session.logs(home)}\nfailed or timed out:\n{all_steps[len(outputs)].commands}")
+        session.check(all_steps, self.checkout, home)
 
     def test_first_module_and_strategy(self):
         self.follow(section(read(ROOT / "README.md"), "Your first module"), read(STRATEGY))

@@ -63,7 +63,7 @@ class Tree(unittest.TestCase):
     def test_quoted_code_matches_its_file(self):
         quoted = [
             (page, path, lines)
-            for page in (ROOT / "README.md", *links.markdown_files(ROOT / "docs/recipes"))
+            for page in (ROOT / "README.md", *links.markdown_files(ROOT / "docs"))
             for path, lines in excerpts(page.read_text(encoding="utf-8"))
         ]
         self.assertTrue(quoted)

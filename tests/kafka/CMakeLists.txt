@@ -8,6 +8,8 @@ shoal_add_module(clicks SOURCES clicks_module.cpp LINKS shoal::json)
 shoal_add_module(overload SOURCES overload_module.cpp LINKS shoal::json)
 shoal_add_module(logbook SOURCES logbook_module.cpp LINKS shoal::json)
 target_compile_options(logbook PRIVATE $<$<CONFIG:Release>:-O2>)  # it decodes whole years
+shoal_add_module(enrich SOURCES enrich_module.cpp LINKS shoal::json)
+target_compile_options(enrich PRIVATE $<$<CONFIG:Release>:-O2>)
 
 foreach(edition new_field new_state picky crashing)
   shoal_add_module(aircraft_${edition} SOURCES later_aircraft_module.cpp LINKS shoal::json)
@@ -26,6 +28,7 @@ set(environment SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_AIRCRAFT_MODULE=$<TARGET
     SHOAL_DURABLE_MODULE=$<TARGET_FILE:test_module_durable> SHOAL_LOGBOOK_MODULE=$<TARGET_FILE:logbook>
     SHOAL_SCRIPT_MODULE=$<TARGET_FILE:test_module_script> SHOAL_MOVING_HOST=$<TARGET_FILE:moving_host>
     SHOAL_OFFSET_STORE_MODULE=$<TARGET_FILE:test_module_offset_store>
+    SHOAL_ENRICH_MODULE=$<TARGET_FILE:enrich>
     SHOAL_BANK_MODULE=$<TARGET_FILE:test_module_bank> SHOAL_FLOWS_MODULE=$<TARGET_FILE:flows>
     SHOAL_CLICKS_MODULE=$<TARGET_FILE:clicks>
     SHOAL_TEST_MODULES=$<TARGET_FILE_DIR:test_module_placing>
@@ -45,6 +48,8 @@ function(shoal_kafka_test name)
     ENVIRONMENT "${environment}")
 endfunction()
 
+shoal_kafka_test(alpakka_page TIMEOUT 1000 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_alpakka_page.py)
+set_tests_properties(kafka.alpakka_page PROPERTIES RESOURCE_LOCK port_8558)
 shoal_kafka_test(broker TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_broker.py)
 shoal_kafka_test(full_year TIMEOUT 2000 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_full_year.py)
 shoal_kafka_test(kill TIMEOUT 1800 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_kill.py)
@@ -56,6 +61,7 @@ shoal_kafka_test(cluster_year TIMEOUT 1800 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/t
 shoal_kafka_test(consumer_groups TIMEOUT 900 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_consumer_groups.py)
 shoal_kafka_test(dead_letters TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_dead_letters.py)
 shoal_kafka_test(durable_kill TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_durable_kill.py)
+shoal_kafka_test(enriched_year TIMEOUT 1800 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_enriched_year.py)
 shoal_kafka_test(entity_life TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_entity_life.py)
 shoal_kafka_test(flows TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_flows.py)
 shoal_kafka_test(exactly_once TIMEOUT 900 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_exactly_once.py)
@@ -75,6 +81,7 @@ shoal_kafka_test(offset_storage TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/
 shoal_kafka_test(overload TIMEOUT 1200 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_overload.py)
 shoal_kafka_test(pipelines TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_pipelines.py)
 shoal_kafka_test(placement TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_placement.py)
+shoal_kafka_test(projection TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_projection.py)
 shoal_kafka_test(replaced_year TIMEOUT 1800 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_replaced_year.py)
 shoal_kafka_test(security TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_security.py)
 shoal_kafka_test(silent_broker TIMEOUT 900 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_silent_broker.py)

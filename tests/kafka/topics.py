@@ -135,14 +135,14 @@ def commit(bootstrap, group, topic, offsets):
     one.close()
 
 
-def consumer(bootstrap, group):
+def consumer(bootstrap, group, isolation="read_uncommitted"):
     return Consumer(
         {
             "bootstrap.servers": bootstrap,
             "group.id": group,
             "enable.auto.commit": False,
             "enable.partition.eof": True,
-            "isolation.level": "read_uncommitted",
+            "isolation.level": isolation,
             "fetch.wait.max.ms": 50,
         }
     )
@@ -157,9 +157,9 @@ def watermarks(bootstrap, topic):
         one.close()
 
 
-def read(bootstrap, topic, start=None):
+def read(bootstrap, topic, start=None, isolation="read_uncommitted"):
     """Every record from `start` ({partition: offset}, default all from 0) to the end when it is met."""
-    one = consumer(bootstrap, "shoal-tests-look")
+    one = consumer(bootstrap, "shoal-tests-look", isolation)
     count = partition_count(bootstrap, topic)
     one.assign([TopicPartition(topic, p, (start or {}).get(p, 0)) for p in range(count)])
     found, open_partitions = [], set(range(count))

@@ -110,6 +110,7 @@ LIBRARIES = (
     ("spdlog/", ("host/*",), None),
     ("concurrentqueue", ("host/*", "cluster/transport/*"), None),
     ("zlib.h", ("host/kafka/*",), None),
+    ("sqlite3.h", ("plugins/shopping-cart/*",), 1),
     ("sodium", ("host/*", "cluster/transport/keys.cpp"), None),
     ("xxhash.h", ("host/*",), None),
     ("mimalloc", ("host/*",), None),
