@@ -1,13 +1,16 @@
 #include "host/kafka/transactional_producer.hpp"
 
 #include <fmt/core.h>
+#include <syslog.h>
 
 #include <algorithm>
+#include <atomic>
 #include <chrono>
 #include <utility>
 
 #include "host/kafka/broker_error.hpp"
 #include "host/kafka/handle_config.hpp"
+#include "host/kafka/log_bridge.hpp"
 #include "host/kafka/producing.hpp"
 #include "journal/kafka/kafka_connections.hpp"
 
@@ -43,7 +46,7 @@ struct TransactionalProducer::State {
   Options options;
   journal::KafkaConnections connections;
   std::chrono::steady_clock::time_point deadline;
-  std::string broken_connection;  // librdkafka's message
+  std::atomic<bool> has_connection_failed = false;  // set by librdkafka's threads
   std::vector<std::uint64_t> refused;
   std::string refusal;                // the reason for the first of them
   std::vector<std::uint64_t> unsent;  // the records that have failed for other reasons
@@ -71,11 +74,15 @@ struct TransactionalProducer::State {
     }
   }
 
-  static void on_error(rd_kafka_t*, int number, const char* text, void* opaque) {
-    State& state = *static_cast<State*>(opaque);
-    const auto code = static_cast<rd_kafka_resp_err_t>(number);
-    state.connections.failed(code, text);
-    if (journal::is_without_answer(code)) state.broken_connection = text;
+  static void on_error(rd_kafka_t*, int code, const char* text, void* opaque) {
+    static_cast<State*>(opaque)->connections.failed(static_cast<rd_kafka_resp_err_t>(code), text);
+  }
+
+  // Recent versions of librdkafka report a broken connection only in their log, and retry its requests.
+  static void on_log(const rd_kafka_t* client, int level, const char* facility, const char* text) {
+    if (level < LOG_DEBUG && std::string_view(facility) == "FAIL")
+      static_cast<State*>(rd_kafka_opaque(client))->has_connection_failed = true;
+    log_line(client, level, facility, text);
   }
 
   void note_failure(std::uint64_t tag, rd_kafka_resp_err_t code, const char* reason) {
@@ -111,7 +118,7 @@ Result<void> TransactionalProducer::State::init() {
   constexpr std::string_view what = "initializing a transactional id";
   const ErrorHandle failed(rd_kafka_init_transactions(client.get(), init_timeout_ms));
   static_cast<void>(rd_kafka_poll(client.get(), 0));
-  broken_connection.clear();
+  has_connection_failed = false;
   if (!failed) return success();
   const rd_kafka_resp_err_t code = rd_kafka_error_code(failed.get());
   if (code == RD_KAFKA_RESP_ERR_INVALID_TRANSACTION_TIMEOUT) {
@@ -158,11 +165,13 @@ Result<std::unique_ptr<TransactionalProducer>> TransactionalProducer::create(con
   auto state = std::make_unique<State>(std::move(options), kafka);
   const std::vector<Setting> fixed{{"transactional.id", state->options.transactional_id},
                                    {"partitioner", "murmur2_random"},
-                                   {"log.connection.close", "true"}};
+                                   {"log.connection.close", "true"},
+                                   {"log_level", kafka.client.contains("debug") ? "7" : "6"}};
   SHOAL_TRY(conf,
             make_conf(ClientKind::producer, kafka, transactional_defaults(state->options.client_id), fixed));
   rd_kafka_conf_set_opaque(conf.get(), state.get());
   rd_kafka_conf_set_dr_msg_cb(conf.get(), State::on_report);
+  rd_kafka_conf_set_log_cb(conf.get(), State::on_log);
   rd_kafka_conf_set_error_cb(conf.get(), State::on_error);
   SHOAL_TRY(client, make_client(ClientKind::producer, std::move(conf)));
   state->client = std::move(client);
@@ -234,9 +243,9 @@ Result<void> TransactionalProducer::add_offsets(const std::string& group, std::s
 Result<void> TransactionalProducer::commit() {
   SHOAL_TRYV(state_->check("committing a transaction",
                            rd_kafka_commit_transaction(state_->client.get(), state_->left_ms())));
-  static_cast<void>(rd_kafka_poll(state_->client.get(), 0));
-  if (state_->broken_connection.empty()) return success();
-  return error(ErrorCode::unreachable, "a connection has failed: {}", state_->broken_connection);
+  if (!state_->has_connection_failed) return success();
+  return error(ErrorCode::unreachable,
+               "a connection to a broker has failed; check the brokers and the network");
 }
 
 const std::vector<std::uint64_t>& TransactionalProducer::refused() const { return state_->refused; }

@@ -25,7 +25,7 @@ from waiting import wait_until
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "process" / "cluster"))
 
-from cluster_hosts import Member  # noqa: E402
+from cluster_hosts import PATIENT, Member  # noqa: E402
 
 SHARDS = 4
 KEYS = [f"key-{number}" for number in range(12)]
@@ -154,7 +154,7 @@ class ExactlyOnce(ExactlyOnceCase):
         ports = free_ports(2)
         seeds = [f"127.0.0.1:{ports[0]}"]
         a, b = (
-            Member(name, port, seeds, {}, self.tables("account", via, directory=directory))
+            Member(name, port, seeds, PATIENT, self.tables("account", via, directory=directory))
             for name, port, via in zip("ab", ports, (None, self.proxy.address))
         )
         for host in (a, b):
@@ -171,7 +171,8 @@ class ExactlyOnce(ExactlyOnceCase):
         self.check_outputs(a)
         self.proxy.let_go()
         b.resume()
-        b.wait_end()
+        b.says("replacing the transactional producer")
+        a.wait_shards("account", {"a": 2, "b": 2})
         self.finish(a)
 
     def test_a_commit_whose_connection_breaks_ends_the_producer(self):
@@ -247,6 +248,7 @@ class ExactlyOnce(ExactlyOnceCase):
         for name, advice in steps:
             self.wait_unhealthy(host, "wait in its log", advice)
             self.allow(*acls[name]["operations"], *resources[name])
+        self.allow("Read", *resources["rights.out"])  # for the test's consumer
         self.finish(host)
 
     def test_a_mark_beyond_a_restored_log_is_named_even_after_the_log_has_grown(self):
