@@ -71,7 +71,7 @@ Result<void> SourceOpener::open(Source& source) {
 
 // A source is paused until the types that it may address are open, because a turn that sends to an unopened
 // type fails. The sources of a join start together, because it does not wait for a source that is held.
-void SourceOpener::start_reading(const Sources& sources) {
+void SourceOpener::start_reading(const Sources& sources) const {
   std::map<std::string, std::string> awaited_by_type;
   std::vector<lanes::SourceIndex> ready;
   for (const auto& source : sources) {

@@ -36,7 +36,7 @@ class SourceOpener {
   void try_to_open(Source& source, std::uint64_t random);
   // Lets the open sources of each type read, once the types that its entities may address are open, and all
   // of its sources are either open or refused.
-  void start_reading(const Sources& sources);
+  void start_reading(const Sources& sources) const;
   // Reads the partitions that `counts` has beyond `source.counts`, and the new topics that match a pattern.
   void read_new_partitions(Source& source, const PartitionCounts& counts);
 

@@ -203,7 +203,7 @@ void TopicWatch::hold_truncated_topic(Source& source, const std::string& topic,
 // `starts` has the offset at which the group resumes, by partition. In-flight offsets, offset tracking and
 // entities all refer to the old contents of the topic, and only a restart resets them together.
 void TopicWatch::hold_until_restart(Source& source, const std::string& topic,
-                                    const std::map<std::size_t, Offset>& starts, std::string reason) {
+                                    const std::map<std::size_t, Offset>& starts, std::string reason) const {
   source.needs_restart = true;
   {
     // The partitions' issues are dropped, because their advice would distract from the restart that fixes all

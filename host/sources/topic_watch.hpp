@@ -41,7 +41,7 @@ class TopicWatch {
   void hold_recreated_topic(Source& source, const std::string& topic);
   void hold_truncated_topic(Source& source, const std::string& topic, std::map<std::size_t, Offset> lost);
   void hold_until_restart(Source& source, const std::string& topic,
-                          const std::map<std::size_t, Offset>& starts, std::string reason);
+                          const std::map<std::size_t, Offset>& starts, std::string reason) const;
   void answer_questions(Source& source);
   static bool was_read(const Source& source, const std::string& topic);
   bool answer(Source& source, const lanes::Issue& question);
