@@ -2,9 +2,9 @@
 
     bench.py --build DIR [GROUP] [--json FILE] [--long] [--row ID]… [--runs N] [--against DIR]
 
-Groups: cluster, journal, kafka, local, sharding, strategies, swap. The figures are medians; no speed fails a
-run. The JSON is an array of {id, value, unit, floor, ratio, command}; the ratio is value by floor, over
-variants of a row (1 and 2 lanes) the worst counts.
+Groups: cluster, journal, kafka, local, replicas, sharding, strategies, streams, swap. The figures are
+medians; no speed fails a run. The JSON is an array of {id, value, unit, floor, ratio, command}; the ratio is
+value by floor, over variants of a row (1 and 2 lanes) the worst counts.
 """
 
 import argparse
@@ -23,6 +23,7 @@ import replica_rows  # noqa: E402
 import requirements  # noqa: E402
 import sharding_rows  # noqa: E402
 import strategy_rows  # noqa: E402
+import stream_rows  # noqa: E402
 import swap_rows  # noqa: E402
 
 GROUPS = {
@@ -33,6 +34,7 @@ GROUPS = {
     "replicas": replica_rows.measure,
     "sharding": sharding_rows.measure,
     "strategies": strategy_rows.measure,
+    "streams": stream_rows.measure,
     "swap": swap_rows.measure,
 }
 # The rows that can run alone.
@@ -41,6 +43,7 @@ SINGLE_ROWS = {
     "replicas": replica_rows.ROWS,
     "sharding": sharding_rows.ROWS,
     "strategies": strategy_rows.ROWS,
+    "streams": stream_rows.ROWS,
     "swap": swap_rows.ROWS,
 }
 

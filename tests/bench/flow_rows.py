@@ -17,7 +17,7 @@ def run_flow(runs, entity_type, topic, records, first, lanes):
 
 def compared(name, figure, floor, runs, sizes):
     runs.fill("copied", sizes.copied, KEYS)
-    return {**pipeline_row(name, figure, floor, ("copied", sizes.copied), sizes), "command": COMMAND}
+    return [{**pipeline_row(name, figure, floor, ("copied", sizes.copied), sizes), "command": COMMAND}]
 
 
 def copy_row(runs, sizes):

@@ -37,7 +37,7 @@ def join_row(runs, sizes):
     }
     found = measure_in_turn(variants, "join_rate", sizes.runs)
     pairs = [list(zip(found[f"timestamp {lanes}"], found[f"arrival {lanes}"])) for lanes in (1, 2)]
-    return row("join_rate", "records/s", pairs, "./dev bench streams")
+    return [row("join_rate", "records/s", pairs, "./dev bench streams")]
 
 
 ROWS = {"join_rate": join_row}

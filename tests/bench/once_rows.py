@@ -140,5 +140,4 @@ def gap_rows(runs, sizes):
     return [row("once_gap", "ms", [pairs], COMMAND, more_is_better=False)]
 
 
-# Each takes kafka_runs.Runs and kafka_rows.Sizes, and returns its rows.
 ROWS = {"once_rate": rate_rows, "once_latency": latency_rows, "once_gap": gap_rows}
