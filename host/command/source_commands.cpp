@@ -15,6 +15,8 @@
 #include "host/command/output/text_table.hpp"
 #include "host/config/timestamp.hpp"
 #include "host/management/api/sources.hpp"
+#include "host/process/exit_code.hpp"
+#include "host/process/stop_signals.hpp"
 
 namespace shoal::command {
 
