@@ -37,6 +37,9 @@ std::vector<Setting> transactional_defaults(const std::string& client_id) {
   settings.push_back({"transaction.timeout.ms", std::to_string(transaction_timeout.count())});
   // A coordinator answers CONCURRENT_TRANSACTIONS for the few milliseconds in which it ends a transaction.
   settings.push_back({"retry.backoff.ms", "10"});
+  // A request carries one partition, so a single one in flight would cost a round trip for each partition.
+  // The spurious fatal error for which the idempotent producer accepts that only replaces this producer.
+  settings.push_back({"max.in.flight.requests.per.connection", "5"});
   return settings;
 }
 
