@@ -57,7 +57,7 @@ class EnrichedYear(YearCase):
         tables = {
             "kafka": {"bootstrap_servers": self.broker.bootstrap},
             "modules": [{"path": os.environ["SHOAL_ENRICH_MODULE"]}],
-            "journal": journal,
+            "journal": {**journal, "kafka_topic_prefix": f"{name}-"},
             "sharding": SHARDING,
             "sources": [{**source, "dead_letter_topic": f"{name}.dead"}],
             "sinks": [{"name": sink, "topic": topic} for sink, topic in sinks.items()],

@@ -54,7 +54,7 @@ class Projection(HostCase):
             self.host.kill()
         self.host.start_ready()
         self.assertEqual(200, self.host.ask("cart", "cart-0", "check-out")[0])
-        self.assertEqual(0, self.host.shoal("entity", "erase", "cart", "cart-0").returncode)
+        self.assertEqual(0, self.host.shoal("entity", "erase", "cart", "cart-0")[0])
         self.assertEqual(200, self.host.ask("cart", "cart-0", "adjust", {"item": "last", "quantity": 1})[0])
         self.host.wait_equal({**totals, "last": 1}, self.popularity, "the projection is complete")
         self.assertEqual(0, self.host.stop())
@@ -63,7 +63,7 @@ class Projection(HostCase):
         for record in topics.read(self.bootstrap, "cart-events", isolation="read_committed"):
             names = ("shoal-event", "shoal-version", "shoal-revision")
             published[record.key].append(record.value and tuple(record.headers[name] for name in names))
-        wanted = {cart: [(b"adjusted", b"1", b"%d" % (n + 1)) for n in range(events[cart])] for cart in events}
+        wanted = {key: [(b"adjusted", b"1", b"%d" % (n + 1)) for n in range(events[key])] for key in events}
         checked_out = (b"checked-out", b"1", b"%d" % (events[b"cart-0"] + 1))
         wanted[b"cart-0"] += [checked_out, None, (b"adjusted", b"1", b"1")]
         self.assertEqual(wanted, published)
