@@ -172,7 +172,7 @@ TEST(RecordCodecTest, TheBytesStayWhatTheyAre) {
 
 TEST(RecordCodecTest, AnUnknownKindIsNamed) {
   std::string bytes = encoded(Closed{});
-  bytes[32] = 12;
+  bytes[32] = 99;
   EXPECT_EQ(header_of(bytes), std::nullopt);
   RecordDecoder decoder;
   EXPECT_FALSE(decoder.decode(bytes));
