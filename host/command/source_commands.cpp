@@ -143,7 +143,9 @@ std::string seek_obstacle(const SourceHosts& source) {
 
 std::string seek_text(const SourceHosts& source, const Seek& seek) {
   Rows rows{{"PARTITION", "HOST", "FROM", "TO", "EFFECT"}};
+  std::string warning;
   for (const management::SourceOnHost& host : source.hosts) {
+    if (!host.warning.empty()) warning = fmt::format("Warning: {}.\n", printable(host.warning));
     for (const management::PartitionPosition& one : host.partitions) {
       const std::int64_t to = one.target.value_or(0);
       const std::int64_t back = one.position.value_or(to) - to;
@@ -157,7 +159,8 @@ std::string seek_text(const SourceHosts& source, const Seek& seek) {
   return to_table(rows) +
          fmt::format(seek.resets_state ? fmt::runtime("All entities of type {} in these shards are erased.\n")
                                        : fmt::runtime("The entities of type {} keep their state.\n"),
-                     printable(source.type));
+                     printable(source.type)) +
+         warning;
 }
 
 // The dry run keeps one host from seeking when another would refuse.

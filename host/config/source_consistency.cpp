@@ -134,6 +134,12 @@ class SourceChecker {
         refuse(fmt::format("so source '{}' could not commit to group '{}': give one of them its own group",
                            other.name, other.group));
       }
+      if (!other.joins_group() && other.type == source_.type && type.source_order == "timestamp") {
+        refuse(
+            fmt::format("so it cannot be joined with source '{}' in timestamp order: merge the two sources, "
+                        "or set types.{}.source_order = \"arrival\"",
+                        other.name, source_.type));
+      }
     }
   }
 

@@ -84,6 +84,12 @@ const char* reason_of(rd_kafka_resp_err_t code) {
     static const std::string unauthorized = rd_kafka_err2str(code) + journal::missing_acl(code, "Write");
     return unauthorized.c_str();
   }
+  if (code == RD_KAFKA_RESP_ERR_INVALID_TIMESTAMP) {
+    return "Broker: Invalid timestamp: an emit has its turn's event time by default, which may be far from "
+           "the broker's time; "
+           "raise the topic's message.timestamp.before.max.ms or message.timestamp.after.max.ms (before "
+           "Kafka 3.6, message.timestamp.difference.max.ms)";
+  }
   if (code != RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE) return rd_kafka_err2str(code);
   return "Broker: Message size too large: the record, or the batch it was in, is larger than the topic's "
          "max.message.bytes; raise that, or for small records set batch.size in [kafka.client] below it";

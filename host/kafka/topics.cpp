@@ -168,14 +168,18 @@ Result<void> TopicClient::State::wait_until_seen(const std::string& topic, const
 }
 
 Result<void> TopicClient::create_topic(const std::string& topic, std::uint32_t partition_count,
-                                       milliseconds timeout) {
+                                       milliseconds timeout,
+                                       const std::map<std::string, std::string>& settings) {
   const Deadline deadline(timeout);
   SHOAL_TRYV(check_topic_name(topic));
   const auto existing = state_->count(topic, deadline);
   if (existing) return success();
   if (existing.error().code != ErrorCode::not_found) return existing.error();
   if (!state_->has_controller(deadline)) return state_->create_on_first_use(topic, deadline);
-  const auto created = journal::create_topic(state_->client.get(), {topic, partition_count}, deadline);
+  const journal::NewKafkaTopic wanted{.name = topic,
+                                      .partitions = partition_count,
+                                      .settings = journal::KafkaKeys(settings.begin(), settings.end())};
+  const auto created = journal::create_topic(state_->client.get(), wanted, deadline);
   if (created) return state_->wait_until_seen(topic, deadline);
   const auto& [code, detail] = created.error();
   const std::string what = fmt::format("topic {} cannot be created", topic);

@@ -71,7 +71,8 @@ class TopicClient {
   // exists, regardless of its partition count. A cluster without the admin API (the mock cluster)
   // auto-creates the topic with its own default partition count.
   Result<void> create_topic(const std::string& topic, std::uint32_t partition_count,
-                            std::chrono::milliseconds timeout);
+                            std::chrono::milliseconds timeout,
+                            const std::map<std::string, std::string>& settings = {});
 
   // All topics that this client may see, with their partition counts.
   Result<std::map<std::string, std::uint32_t>> topics(std::chrono::milliseconds timeout);

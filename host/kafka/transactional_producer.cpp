@@ -4,14 +4,17 @@
 #include <syslog.h>
 
 #include <algorithm>
+#include <array>
 #include <atomic>
 #include <chrono>
+#include <cstdlib>
 #include <utility>
 
 #include "host/kafka/broker_error.hpp"
 #include "host/kafka/handle_config.hpp"
 #include "host/kafka/log_bridge.hpp"
 #include "host/kafka/producing.hpp"
+#include "journal/kafka/kafka_config.hpp"
 #include "journal/kafka/kafka_connections.hpp"
 
 namespace shoal::kafka {
@@ -43,11 +46,29 @@ std::vector<Setting> transactional_defaults(const std::string& client_id) {
   return settings;
 }
 
+std::chrono::milliseconds duration_in(const rd_kafka_conf_t* conf, const char* key) {
+  std::array<char, 32> text{};
+  std::size_t size = text.size();
+  static_cast<void>(rd_kafka_conf_get(conf, key, text.data(), &size));
+  return std::chrono::milliseconds(static_cast<std::int64_t>(std::strtod(text.data(), nullptr)));
+}
+
+// `[kafka.client]` applies to all clients, but librdkafka refuses a transactional producer whose requests or
+// batches could outlast a transaction.
+Result<void> fit_to_timeout(rd_kafka_conf_t* conf, std::chrono::milliseconds timeout) {
+  for (const auto& [key, limit] : {std::pair{"socket.timeout.ms", timeout}, {"linger.ms", timeout / 10}}) {
+    if (duration_in(conf, key) > limit)
+      SHOAL_TRYV(journal::set_kafka_key(conf, key, std::to_string(limit.count())));
+  }
+  return success();
+}
+
 }  // namespace
 
 struct TransactionalProducer::State {
   Options options;
   journal::KafkaConnections connections;
+  std::chrono::milliseconds timeout = transaction_timeout;  // for all calls of one transaction
   std::chrono::steady_clock::time_point deadline;
   std::atomic<bool> has_connection_failed = false;  // set by librdkafka's threads
   std::vector<std::uint64_t> refused;
@@ -172,6 +193,10 @@ Result<std::unique_ptr<TransactionalProducer>> TransactionalProducer::create(con
                                    {"log_level", kafka.client.contains("debug") ? "7" : "6"}};
   SHOAL_TRY(conf,
             make_conf(ClientKind::producer, kafka, transactional_defaults(state->options.client_id), fixed));
+  // A higher timeout only concerns the brokers: the host abandons calls that take much longer than the
+  // default.
+  state->timeout = std::min(transaction_timeout, duration_in(conf.get(), "transaction.timeout.ms"));
+  SHOAL_TRYV(fit_to_timeout(conf.get(), state->timeout));
   rd_kafka_conf_set_opaque(conf.get(), state.get());
   rd_kafka_conf_set_dr_msg_cb(conf.get(), State::on_report);
   rd_kafka_conf_set_log_cb(conf.get(), State::on_log);
@@ -201,7 +226,7 @@ Result<void> TransactionalProducer::check_topic(std::size_t topic) {
 }
 
 Result<void> TransactionalProducer::begin() {
-  state_->deadline = std::chrono::steady_clock::now() + transaction_timeout;
+  state_->deadline = std::chrono::steady_clock::now() + state_->timeout;
   return state_->check("beginning a transaction", rd_kafka_begin_transaction(state_->client.get()));
 }
 

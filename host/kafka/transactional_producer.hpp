@@ -54,7 +54,8 @@ class TransactionalProducer {
   // the topic is to blame. Call it before a transaction that sends to the topic.
   Result<void> check_topic(std::size_t topic);
 
-  // The remaining calls of a transaction share a timeout of 10 s, which starts here.
+  // The remaining calls of a transaction share a timeout, which starts here: transaction.timeout.ms, but at
+  // most 10 s.
   Result<void> begin();
   // Queues a copy of the record. Waits if librdkafka's queue is full.
   Result<void> send(const Record& record);

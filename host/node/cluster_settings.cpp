@@ -8,6 +8,17 @@
 
 namespace shoal::node {
 
+namespace {
+
+std::string assignment_of(const config::Config& config, const std::string& type) {
+  for (const config::Source& source : config.sources) {
+    if (source.type == type && source.joins_group()) return "group " + source.group;
+  }
+  return "shards";
+}
+
+}  // namespace
+
 cluster::Settings cluster_settings(const config::Config& config,
                                    const std::vector<modules::ModuleInfo>& modules) {
   cluster::Settings settings;
@@ -28,6 +39,10 @@ cluster::Settings cluster_settings(const config::Config& config,
       settings.emplace_back("types." + type + ".partitioner", of_type.partitioner);
       settings.emplace_back("types." + type + ".durability", durability_of(config, type));
       settings.emplace_back("types." + type + ".outputs", of_type.outputs);
+      settings.emplace_back("types." + type + ".publish",
+                            of_type.publish.empty() ? "not set" : of_type.publish);
+      if (has_source(config, type))
+        settings.emplace_back("the source assignment of type " + type, assignment_of(config, type));
       settings.emplace_back(fmt::format("the module ABI of type {}", type),
                             modules::describe_abi(module.abi));
     }

@@ -9,8 +9,8 @@
 
 namespace shoal::node {
 
-// Returns the workers, shard count, shard function, durability and module ABI of every entity type. Of a
-// local type, the hosts only have to agree that it is local.
+// Returns the workers, shard count, shard function, durability, outputs, source assignment and module ABI of
+// every entity type. Of a local type, the hosts only have to agree that it is local.
 cluster::Settings cluster_settings(const config::Config& config,
                                    const std::vector<modules::ModuleInfo>& modules);
 

@@ -4,6 +4,7 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
+#include <string_view>
 #include <utility>
 
 namespace shoal::sources {
@@ -14,6 +15,15 @@ constexpr std::uint32_t lazy_topic_partitions = 1;  // dead letters are rare
 // How long produced records may remain unacknowledged. This is longer than a typical leader change or broker
 // restart.
 constexpr std::chrono::milliseconds output_timeout{10'000};
+
+// An exactly-once output also waits behind its shard's outputs to other topics, and for its transaction.
+std::string_view unacknowledged_step(const config::Config& config) {
+  const auto is_transactional = [](const config::EntityType& type) { return type.outputs == "exactly_once"; };
+  return std::ranges::any_of(config.types, is_transactional)
+             ? "if the check `journal` reports waiting outputs, it has the cause, which may be another "
+               "topic; otherwise "
+             : "";
+}
 
 }  // namespace
 
@@ -88,10 +98,11 @@ void OutputWatch::poll() {
     }
     if (watch.stuck() == 0) continue;
     reason += fmt::format(
-        "{}{}: none of {} records in flight has been acknowledged for {} s; {}check that its partitions have "
+        "{}{}: none of {} records in flight has been acknowledged for {} s; {}{}check that its partitions "
+        "have "
         "leaders and at least min.insync.replicas in-sync replicas",
         reason.empty() ? "topic " : "; topic ", ctx_.outputs.topics[i], watch.stuck(), watch.quiet().count(),
-        unreached.empty() ? "" : unreached + "; ");
+        unreached.empty() ? "" : unreached + "; ", unacknowledged_step(*ctx_.config));
   }
   const std::lock_guard lock(mutex_);
   if (reason_.empty() && !reason.empty()) spdlog::warn("{}", reason);

@@ -17,6 +17,16 @@ bool is_read_of(const lanes::PartitionPlan& plan, const std::string& topic) {
   return plan.topic == topic && plan.is_read_here();
 }
 
+// A restart alone does not do, because the journal still has the offsets of the old records.
+std::string durable_restart_step(const config::Source& source) {
+  return fmt::format(
+      "restore the old topic and restart the host; or, to start over with empty states, restart the host and "
+      "then run "
+      "'shoal source pause {0}', 'shoal source seek {0} --to earliest --reset-state' and 'shoal source "
+      "resume {0}'",
+      source.name);
+}
+
 }  // namespace
 
 // Returns why the source must be paused, or an empty string if none of its topics has lost partitions.
@@ -167,10 +177,12 @@ void TopicWatch::hold_recreated_topic(Source& source, const std::string& topic) 
   hold_until_restart(
       source, topic, lows,
       fmt::format("topic {} was deleted and recreated while it was being read, so its offsets now refer to "
-                  "other records: restart the host to read the new topic from {}",
+                  "other records: {}",
                   topic,
-                  source.config->offsets == config::OffsetStorage::none ? "the source's configured start"
-                                                                        : "its beginning"));
+                  ctx_.is_durable(source.config->type) ? durable_restart_step(*source.config)
+                  : source.config->offsets == config::OffsetStorage::none
+                      ? "restart the host to read the new topic from the source's configured start"
+                      : "restart the host to read the new topic from its beginning"));
 }
 
 // Handles a topic in which some partitions were truncated below the consumed position, and may already have
@@ -194,7 +206,7 @@ void TopicWatch::hold_truncated_topic(Source& source, const std::string& topic,
                   "out-of-sync replica became the leader; {}",
                   name_of(topic, source.partitions[first].partition),
                   lost.size() == 1 ? "" : fmt::format(" and {} more partitions", lost.size() - 1), end.value,
-                  is_durable ? std::string(lanes::other_topic_step)
+                  is_durable ? durable_restart_step(*source.config)
                   : source.config->offsets == config::OffsetStorage::none
                       ? "restart the host to read from the source's configured start"
                       : "restart the host to resume at that offset"));

@@ -3,6 +3,7 @@
 #include <chrono>
 #include <map>
 
+#include "journal/kafka/kafka_admin.hpp"
 #include "shoal/base/bytes.hpp"
 
 namespace shoal::transactions {
@@ -61,7 +62,9 @@ Result<void> TransactionClient::run(const ReadMarks& request, Outcome& outcome) 
 Result<void> TransactionClient::check_mark_topic(const ReadMarks& request) {
   if (!options_.creates_mark_topics) return success();
   const std::string& topic = request.place.topic;
-  SHOAL_TRYV(topics_->create_topic(topic, request.shard_count, request_timeout));
+  // The topic becomes the type's journal if the host is switched to the Kafka log.
+  SHOAL_TRYV(
+      topics_->create_topic(topic, request.shard_count, request_timeout, journal::journal_topic_settings()));
   SHOAL_TRY(partitions, topics_->partition_count(topic, request_timeout));
   if (partitions >= request.shard_count) return success();
   return error(ErrorCode::refused,

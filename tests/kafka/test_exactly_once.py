@@ -10,6 +10,7 @@ import shutil
 import subprocess
 import sys
 import tempfile
+import time
 import unittest
 
 from confluent_kafka import Consumer, TopicPartition
@@ -216,15 +217,44 @@ class ExactlyOnce(ExactlyOnceCase):
         topics.alter(self.bootstrap, "refused.out", {"max.message.bytes": "1000000"})
         self.finish(host.start())
 
+    def test_client_settings_are_fitted_to_the_transaction_timeout(self):
+        clients = ({"transaction.timeout.ms": 5_000}, {"socket.timeout.ms": 60_000}, {"linger.ms": 20_000})
+        for number, client in enumerate(clients):
+            with self.subTest(client):
+                self.begin(f"client-{number}")
+                tables = self.tables()
+                tables["kafka"]["client"] = client
+                with Host(tables) as host:
+                    self.finish(host.start())
+
+    def test_a_refused_event_time_is_explained(self):
+        self.begin("old", {"message.timestamp.before.max.ms": "3600000"})
+        host = self.host().start_ready()
+        producer = topics.producer(self.bootstrap)
+        two_hours_ago = int(time.time() - 7_200) * 1000
+        producer.produce("old", json.dumps({"by": 1, "then": "alert"}), KEYS[0], timestamp=two_hours_ago)
+        self.assertEqual(0, producer.flush(60))
+        self.wait_unhealthy(host, "old.out", "event time", "message.timestamp.before.max.ms")
+
+    def test_the_topic_of_the_marks_can_become_a_journal(self):
+        self.begin("switch")
+        self.finish(self.host().start_ready())
+        tables = self.tables(log="kafka")
+        tables["sources"][0]["lost_journal"] = "continue"
+        host = self.enterContext(Host(tables)).start_ready()
+        self.send(keys=["new"])
+        self.check_outputs(host)
+
     def test_a_missing_topic_is_named(self):
         self.begin("missing")
         tables = self.tables()
         tables["sinks"][0]["topic"] = "missing.later"
         topics.create(self.bootstrap, {"missing.later": 2})
-        host = self.enterContext(Host(tables)).start_ready()
+        host = self.enterContext(Host(tables, progress_warning_ms=2_000)).start_ready()
         topics.delete(self.bootstrap, "missing.later")
         self.send()
         self.wait_unhealthy(host, "wait in its log", "missing.later", "create the topic")
+        self.wait_unhealthy(host, "records in flight", "the check `journal`")
         topics.create(self.bootstrap, {"missing.later": 2})
         self.out = self.reader("missing.later", 2)
         self.finish(host)

@@ -71,11 +71,26 @@ class JournalPositions(HostCase):
         host = self.begin("anew", 40)
         self.recreate("anew", 100)
         host.start()
-        self.wait_unhealthy(host, "anew/0", "offset 39", "recreated", "journal.directory")
+        self.wait_unhealthy(host, "anew/0", "offset 39", "recreated", "--reset-state")
         source = host.source()
         self.assertEqual(("held", 0), (source["state"], source["in_total"]))
         self.check_sum(host, 40)
         self.assertEqual(0, host.stop())
+
+    def test_the_advice_for_a_topic_recreated_while_it_is_read_works(self):
+        host = self.begin("advice", 40).start_ready()
+        self.produce_ones("advice", 1)
+        host.wait_finished(1)
+        self.recreate("advice", 10)
+        self.wait_unhealthy(host, "recreated", "seek ones --to earliest --reset-state")
+        self.assertEqual(0, host.stop())
+        self.wait_unhealthy(host.start(), "advice/0", "seek --to earliest --reset-state")
+        for words in ("pause ones", "seek ones --to earliest --reset-state --yes", "resume ones"):
+            code, _, err = host.shoal("source", *words.split(), seconds=120)
+            self.assertEqual(0, code, err)
+        host.wait_finished(10)
+        self.check_sum(host, 10)
+        self.wait_ready(host)
 
     def test_a_topic_made_anew_with_fewer_records(self):
         host = self.begin("fewer", 40)

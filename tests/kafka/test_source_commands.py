@@ -85,6 +85,26 @@ class SourceCommands(ClicksCase):
         self.wait_emitted(host, "users", 1)
         self.wait_ready(host)
 
+    def test_a_seek_says_if_a_restart_would_undo_it(self):
+        self.begin("undone")
+        for durability, keys, cause in (
+            ("none", {}, None),
+            ("none", {"start": "latest"}, "`start`"),
+            ("none", {"start_offsets": [self.topic("clicks") + "/0=0"]}, "`start_offsets`"),
+            ("none", {"start": "earliest", "offsets": "none"}, 'offsets = "none"'),
+            ("state", {"start": "earliest"}, None),
+        ):
+            with self.subTest(keys=keys, durability=durability):
+                tables = self.tables(durability)
+                tables["sources"][0].update(keys)
+                host = self.host(tables).start_ready()
+                self.do(host, "pause", "clicks")
+                seek = ("seek", "clicks", "--to", "earliest")
+                for shown in (host.shoal("source", *seek, seconds=120)[1], self.do(host, *seek, "--yes")):
+                    self.assertIn(cause or "PARTITION", shown)
+                    self.assertEqual(cause is not None, "the seek is lost" in shown, shown)
+                self.assertEqual(0, host.stop())
+
     def check_cluster(self, durability):
         self.begin(f"cluster-{durability}")
         tables = self.tables(durability)

@@ -1,5 +1,6 @@
 #include "host/control/api/source_seek.hpp"
 
+#include <fmt/core.h>
 #include <poll.h>
 #include <spdlog/spdlog.h>
 
@@ -23,6 +24,22 @@ constexpr std::size_t erased_at_once = 1'000;
 
 Error of_partition(const lanes::PartitionState& partition, const std::string& why) {
   return error(ErrorCode::unavailable, "{}: {}", sources::name_of(partition.topic, partition.partition), why);
+}
+
+// Returns what would undo a seek of the source, or an empty string. The cases mirror
+// StartOffsets::beginnings.
+std::string seek_warning(const config::Config& config, const config::Source& source) {
+  if (durability_of(config, source.type) != "none") return "";
+  if (source.offsets == config::OffsetStorage::none) {
+    return fmt::format("the seek is lost if {} before you resume, because the source has offsets = \"none\"",
+                       config.cluster.is_on() ? "a shard moves or its host restarts" : "the host restarts");
+  }
+  const bool has_own_start = source.start != config::Start::committed || !source.start_offsets.empty();
+  if (!has_own_start || config.cluster.is_on() || source.joins_group()) return "";
+  return fmt::format(
+      "the seek is lost if the host restarts before you resume, because the source's `{}` applies at each "
+      "start",
+      source.start_offsets.empty() ? "start" : "start_offsets");
 }
 
 }  // namespace
@@ -91,6 +108,7 @@ Result<void> SourceSeek::check_source() const {
 
 Result<void> SourceSeek::plan(management::SourceOnHost& outcome) {
   SHOAL_TRYV(check_source());
+  outcome.warning = seek_warning(*parts_.config, source());
   const std::vector<kafka::TopicPartition> all = parts_.sources->partitions_of(index_);
   if (all.empty()) return success();
   SHOAL_TRY(client,

@@ -89,6 +89,7 @@ struct SourceOnHost {
   std::string obstacle{};
   std::uint64_t partition_count = 0;
   std::vector<PartitionPosition> partitions{};
+  std::string warning{};
 };
 
 inline void describe(Fields& fields, SourceOnHost& host) {
@@ -104,6 +105,8 @@ inline void describe(Fields& fields, SourceOnHost& host) {
       "partition_count", host.partition_count,
       "How many partitions the request concerns on all hosts together, or 0 if this host does not know.");
   fields.add("partitions", host.partitions, "Those of them that this host consumes.");
+  fields.add("warning", host.warning, "What would undo the seek before the source is resumed, or null.")
+      .null_if_empty();
 }
 
 struct SourceHosts {

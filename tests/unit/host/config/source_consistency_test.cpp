@@ -71,6 +71,8 @@ TEST(SourceConsistency, ASourceJoinsItsGroupOnlyWithSettingsThatAllowIt) {
   const std::string cluster = "[cluster]\nbind = \"127.0.0.1:7000\"\n";
   EXPECT_TRUE(load_sources(source("a", joins + durable + cluster)));
   const std::string other = "topics = [\"other\"]\n";
+  const std::string with_plain_source = joins + other + source("b", "group = \"own\"\n");
+  EXPECT_TRUE(load_sources(source("a", with_plain_source + "[types.aircraft]\nsource_order = \"arrival\"")));
   const std::pair<std::string, const char*> refused[] = {
       {sticky, "has an assignor, but does not join"},
       {"instance_id = \"a\"", "has an instance_id, but does not join"},
@@ -87,6 +89,7 @@ TEST(SourceConsistency, ASourceJoinsItsGroupOnlyWithSettingsThatAllowIt) {
       {joins + durable + "replicated = true\n" + cluster, "needs all partitions"},
       {joins + other + source("b", joins), "can follow only one assignment"},
       {joins + other + source("b", ""), "source 'b' could not commit"},
+      {with_plain_source, "cannot be joined with source 'b' in timestamp order"},
   };
   for (const auto& [keys, why] : refused) EXPECT_THAT(bad(source("a", keys)), HasSubstr(why));
 }

@@ -2,6 +2,7 @@
 // Method: configurations and lists of modules made by hand.
 #include "host/node/cluster_settings.hpp"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 namespace shoal::node {
@@ -31,7 +32,7 @@ TEST(ClusterSettings, NameEachTypeWithItsShards) {
     }
     return std::string("nothing");
   };
-  EXPECT_EQ(settings.size(), 24U);
+  EXPECT_EQ(settings.size(), 28U);
   EXPECT_EQ(value_of("types.counter.partitioner"), "crc32");
   EXPECT_EQ(value_of("types.other.partitioner"), "auto");
   EXPECT_EQ(value_of("types.counter.shards"), "8");
@@ -41,6 +42,25 @@ TEST(ClusterSettings, NameEachTypeWithItsShards) {
   EXPECT_EQ(value_of("types.agent.shards"), "nothing") << "each host chooses its own";
   EXPECT_EQ(value_of("types.counter.durability"), "none");
   EXPECT_NE(value_of("the module ABI of type counter"), "nothing");
+}
+
+TEST(ClusterSettings, IncludeWhatATypePublishesAndWhoAssignsItsPartitions) {
+  using testing::Contains;
+  using testing::Pair;
+  config::Config config;
+  config.types.emplace_back().name = "cart";
+  config.sources.emplace_back().type = "cart";
+  modules::ModuleInfo module;
+  module.types = {"cart"};
+  const cluster::Settings plain = cluster_settings(config, {module});
+  EXPECT_THAT(plain, Contains(Pair("types.cart.publish", "not set")));
+  EXPECT_THAT(plain, Contains(Pair("the source assignment of type cart", "shards")));
+  config.types[0].publish = "changes";
+  config.sources[0].assignment = "group";
+  config.sources[0].group = "carts";
+  const cluster::Settings changed = cluster_settings(config, {module});
+  EXPECT_THAT(changed, Contains(Pair("types.cart.publish", "changes")));
+  EXPECT_THAT(changed, Contains(Pair("the source assignment of type cart", "group carts")));
 }
 
 }  // namespace
