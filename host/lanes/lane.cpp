@@ -140,6 +140,7 @@ void Lane::tick() {
   ctx_.wall_clock_ahead_ns = ctx_.options.clock.wall_ns() - ctx_.steady_ns();
   for (const auto& reader : sources_.readers()) reader->tick(now);
   sources_.follow_groups(records_.paused());
+  sources_.follow_pauses(records_.paused());
   outflow_.messages().dead_letters().tick();
   if (const std::uint64_t more = ctx_.shared_state.stop_timeout_lines.take_suppressed(); more > 0)
     spdlog::warn("lane {}: {} more entities did not stop in time", ctx_.options.index.value, more);

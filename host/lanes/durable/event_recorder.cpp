@@ -23,7 +23,7 @@ Recorder::Outcome EventRecorder::record(Turn& turn, std::string_view id, const v
       journal::TurnRecord{id, revision, type.behaviour.state_version(), events_, effects};
   if (lacks_dead_letter(turn) || !next_.fits(body)) {
     next_.discard();
-    turn.set_error("the turn's events and outputs exceed the maximum size of a log record");
+    turn.set_error(why_too_large(turn, "events, outputs and messages"));
     return {.status = SHOAL_STATUS_TOO_LARGE};
   }
   state.revision = revision;

@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
 
 #include "host/lanes/turns/turn.hpp"
@@ -51,5 +52,12 @@ class Recorder {
   virtual void drop_states_of(std::string_view id) = 0;
   virtual void drop_staged_states() = 0;
 };
+
+// The error of a turn that does not fit into a log record. `effects` names what is recorded.
+inline std::string why_too_large(const Turn& turn, std::string_view effects) {
+  const bool keeps_record = turn.changes().ordered_asks > 0 && turn.abi()->record != nullptr;
+  return "the turn's " + std::string(effects) + " exceed the maximum size of a log record" +
+         (keeps_record ? ": each ordered ask includes a copy of the turn's Kafka record" : "");
+}
 
 }  // namespace shoal::lanes

@@ -81,7 +81,7 @@ Recorder::Outcome StateRecorder::record(Turn& turn, std::string_view id, const v
       recorded.reminder_bytes() + recorded.message_bytes() + (emits ? turn.bytes_emitted() : 0);
   if (lacks_dead_letter(turn) || effect_bytes > capacity ||
       (emits && size + effect_bytes > bytes_max / 4 * 3)) {
-    turn.set_error("the turn's outputs and reminders exceed the maximum size of a log record");
+    turn.set_error(why_too_large(turn, "outputs, messages and reminders"));
     bytes_.resize(at);
     return {.status = SHOAL_STATUS_TOO_LARGE};
   }

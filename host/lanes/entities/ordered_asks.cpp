@@ -115,6 +115,23 @@ void OrderedAsks::for_each_kept(const std::function<void(const AskReply&)>& visi
   }
 }
 
+std::size_t OrderedAsks::count_from(std::string_view topic, Partition partition) const {
+  std::size_t found = 0;
+  for (const auto& [asker, queue] : queues_) {
+    for (AskPlace place = queue.first; place != AskPlace{}; place = at(place).next) {
+      const StoredRecord stored(record_of(place));
+      const shoal_record* record = stored.get();
+      if (record != nullptr && record->partition == partition.value && to_view(record->topic) == topic)
+        ++found;
+    }
+  }
+  return found;
+}
+
+void OrderedAsks::for_each_asker(const std::function<void(std::string_view)>& visit) const {
+  for (const auto& [asker, queue] : queues_) visit(asker);
+}
+
 void OrderedAsks::clear() {
   lane_bytes_ -= std::exchange(bytes_, 0);
   size_ = 0;

@@ -19,6 +19,7 @@
 
 #include "host/lanes/turns/ask_reply.hpp"
 #include "shoal/abi/entity.h"
+#include "shoal/base/ids.hpp"
 
 namespace shoal::lanes {
 
@@ -43,6 +44,14 @@ class OrderedAsks {
   // From now on, the records that wait for ordered asks do not run, but are left to the shard's next owner.
   void leave_records() { leaves_records_ = true; }
   bool leaves_records() const { return leaves_records_ && parallelism_ != 0; }
+  // From now on, the asks that records have caused end without `on_reply`, since those records are read
+  // again.
+  void cut_off() { is_cut_off_ = true; }
+  bool is_cut_off() const { return is_cut_off_; }
+  // The number of asks whose record is from this partition. It takes linear time.
+  std::size_t count_from(std::string_view topic, Partition partition) const;
+  // Visits the ids of the entities that have asks.
+  void for_each_asker(const std::function<void(std::string_view)>& visit) const;
 
   // These two functions append an ask to its asker's queue. `record` may be null, and `stored_record` (see
   // StoredRecord) may be empty.
@@ -105,6 +114,7 @@ class OrderedAsks {
   std::uint32_t parallelism_ = 0;
   AskPlace free_{};
   bool leaves_records_ = false;
+  bool is_cut_off_ = false;
   std::size_t& lane_bytes_;
   std::deque<Entry> entries_;  // they never move, because a turn reads one entry while it adds others
   Queues queues_;              // no queue is empty

@@ -162,6 +162,10 @@ class Shard {
   void end_ordered_ask(const AskReply& reply);
   // Restores the order of the asks in the log. Call it when the log has been read, before any turn.
   void recover_ordered_asks() const;
+  // See WaitingTurns::remove_held_if.
+  void remove_held_if(const std::function<bool(const Retained&)>& removes) const {
+    waiting_.remove_held_if(removes);
+  }
 
   // Dequeues the next message of a ready entity. Returns nullopt if there is no message, or if the message
   // may not run yet.

@@ -124,6 +124,21 @@ void WaitingTurns::drop(Attachment& attachment, const DropWaiting& dropped) cons
   attachment.retained_bytes = 0;
 }
 
+void WaitingTurns::remove_held_if(const std::function<bool(const Retained&)>& removes) const {
+  if (context_.blocks()) return;
+  context_.ordered_asks().for_each_asker([&](std::string_view id) {
+    const Entity* entity = entities_.find(id, hash_of(id));
+    Attachment* attachment = entity == nullptr ? nullptr : entities_.attachment_of(*entity);
+    if (attachment == nullptr) return;
+    const std::size_t removed = attachment->held.remove_if([&](const Retained& retained) {
+      if (!removes(retained)) return false;
+      context_.memory->retained_gone(retained);
+      return true;
+    });
+    if (removed > 0) make_ready(*entity);
+  });
+}
+
 void WaitingTurns::add_own(const Entity& entity, OwnTurn own) const {
   entities_.attachment_of(entity)->own.push_back(std::move(own));
   make_ready(entity);

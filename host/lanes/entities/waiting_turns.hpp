@@ -54,6 +54,8 @@ class WaitingTurns {
   void unstash(const Entity& entity, Attachment& attachment) const;
   // Removes all messages and passes them to `dropped`, stashed messages first.
   void drop(Attachment& attachment, const DropWaiting& dropped) const;
+  // Visits the Kafka records that wait for ordered asks, and removes those for which `removes` returns true.
+  void remove_held_if(const std::function<bool(const Retained&)>& removes) const;
 
   // Requires: the type is a blocking type.
   void add_own(const Entity& entity, OwnTurn own) const;

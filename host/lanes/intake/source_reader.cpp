@@ -326,7 +326,7 @@ void SourceReader::tick(Clock::time_point now) {
   if (due && now >= commit_not_before_) start_commit(now);
   for (const auto& partition : partitions_) {
     if (partition->go_on_from && !batch_is_out_ && !partition->is_leaving) begin_again(*partition);
-    if (partition->end && !batch_is_out_) {
+    if (partition->end && !batch_is_out_ && !partition->has_held_records()) {
       const Offset end = *std::exchange(partition->end, std::nullopt);
       // A partition that is leaving may have consumed records that get no turn here.
       if (!partition->failed && !partition->is_leaving) skip(*partition, end);

@@ -144,6 +144,10 @@ struct LanePartition {
     plan.counters->in = plan.counters->done + plan.counters->dead_letters;
   }
   bool is_assigned() const { return slot != no_slot; }
+  // Whether some of its records may be waiting for ordered asks.
+  bool has_held_records() const { return retained_records > 0 && shard->ordered_asks().size() > 0; }
+  // The number of ordered asks that its records have caused. In a durable shard, they outlast the records.
+  std::size_t open_asks() const { return shard->ordered_asks().count_from(plan.topic, plan.partition); }
   // The approximate memory of the records that are queued at their entities.
   std::size_t retained_memory() const {
     constexpr std::size_t overhead_bytes = 256;
@@ -245,6 +249,7 @@ class SourceReader {
   bool has_batch_out() const { return batch_is_out_; }
   // The last tick at which the source was not paused, or had records in flight.
   Clock::time_point active_at() const { return active_at_; }
+  void note_activity() { active_at_ = clock_.now(); }
   // Restarts the partition at `at`, even if it has failed, and commits that offset.
   // Requires: none of its records is in flight, and `has_committed` is true.
   void seek(LanePartition& partition, Offset at);
@@ -276,6 +281,11 @@ class SourceReader {
   // Takes back the last consumed records, from offset `first` on, which no entity has handled.
   // Requires: the caller is about to call `fail`.
   void give_back(LanePartition& partition, Offset first, std::size_t records);
+  // Like `give_back`, but fetches the records again.
+  void rewind(LanePartition& partition, Offset first, std::size_t records) {
+    give_back(partition, first, records);
+    reassign(partition);
+  }
 
   // Stops the partition. Its committed offset stays before the record that could not be finished.
   void fail(LanePartition& partition, std::string reason);

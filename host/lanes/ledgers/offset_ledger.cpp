@@ -62,6 +62,15 @@ void OffsetLedger::more(Ticket ticket, std::uint32_t outputs, RecordEnd end) {
   entry.end = end;
 }
 
+std::optional<Offset> OffsetLedger::take_back() {
+  const Entry newest = at(Ticket{first_ + count_ - 1});
+  if (newest.outstanding != 1) return std::nullopt;
+  --count_;
+  --unfinished_;
+  last_offset_ = newest.offset - 1;
+  return Offset{newest.offset};
+}
+
 RecordEnd OffsetLedger::end(Ticket ticket) const { return at(ticket).end; }
 
 void OffsetLedger::pop_finished() {

@@ -8,6 +8,7 @@
 // and uses the object, which needs no clock and no I/O.
 
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "shoal/base/ids.hpp"
@@ -16,7 +17,7 @@ namespace shoal::lanes {
 
 enum class RecordEnd : std::uint8_t { done, dead_letter };
 
-// Identifies a record in a ledger. Tickets are consecutive from 0, and are never reused.
+// Identifies a record in a ledger. Tickets are consecutive from 0, and only `take_back` lets one be reused.
 using Ticket = StrongId<struct TicketTag, std::uint64_t>;
 
 class OffsetLedger {
@@ -47,6 +48,10 @@ class OffsetLedger {
   // Adds outputs to a record whose turn ran only after `add`, and updates the record's outcome.
   // Requires: the record is in flight.
   void more(Ticket ticket, std::uint32_t outputs, RecordEnd end);
+
+  // Undoes the latest `add` if that record has exactly one unacknowledged output, and returns its offset.
+  // Requires: the record is in flight.
+  std::optional<Offset> take_back();
 
   // Returns the ticket, among the records in `window()`, whose lower `bits` bits equal `low`.
   // Requires: window() < 2^bits.

@@ -3,6 +3,8 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
+#include <functional>
+#include <optional>
 #include <utility>
 
 #include "host/kafka/group_reader.hpp"
@@ -21,6 +23,43 @@ kafka::GroupAssignment::Key group_key_of(const LanePartition& partition) {
 
 Claim claim_of(const SourceReader& reader, const LanePartition& partition) {
   return reader.plan().assignment->state_of_claim(group_key_of(partition));
+}
+
+// Rewinds the partition to before the records that wait for ordered asks, which could take a long time to
+// run. Only an unbroken run of the newest records is returned, because any record behind them would run
+// twice. Requires: no batch of the partition's records is running.
+void return_held_records(SourceReader& reader, LanePartition& partition) {
+  if (!partition.has_held_records() || !partition.is_assigned() || partition.failed || partition.is_leaving)
+    return;
+  OffsetLedger& ledger = partition.ledger;
+  const auto ticket_if_own = [&](const Retained& held) -> std::optional<Ticket> {
+    if (origin_number_of(held.tag()) != partition.origin) return std::nullopt;
+    return ledger.ticket_of(ticket_of(held.tag()), ticket_bits);
+  };
+  std::vector<Ticket> tickets;
+  partition.shard->remove_held_if([&](const Retained& held) {
+    if (const auto ticket = ticket_if_own(held)) tickets.push_back(*ticket);
+    return false;
+  });
+  std::ranges::sort(tickets, std::greater<>());
+  Offset first = partition.position;
+  std::size_t returned = 0;
+  for (const Ticket ticket : tickets) {
+    const auto offset = ticket.value + 1 == ledger.next_ticket().value ? ledger.take_back() : std::nullopt;
+    if (!offset) break;
+    first = *offset;
+    ++returned;
+  }
+  if (returned == 0) return;
+  partition.shard->remove_held_if([&](const Retained& held) {
+    const auto ticket = ticket_if_own(held);
+    if (!ticket || *ticket < ledger.next_ticket()) return false;
+    partition.retained_bytes -= held.record()->key.size + held.record()->value.size;
+    return true;
+  });
+  partition.retained_records -= returned;
+  if (partition.retained_records == 0) partition.has_stashed = false;
+  reader.rewind(partition, first, returned);
 }
 
 }  // namespace
@@ -183,12 +222,24 @@ void LaneSources::follow_groups(const Shard* busy) {
 void LaneSources::follow_claim(SourceReader& reader, LanePartition& partition, const Shard* busy) {
   const Claim claim = claim_of(reader, partition);
   if (!std::exchange(partition.is_revoked, claim != Claim::held) || partition.shard == busy) return;
+  // A rewind would discard the outcome of a commit.
+  if (claim == Claim::lost || !partition.commit_is_out) return_held_records(reader, partition);
   if (claim == Claim::revoked) {
     if (partition.is_assigned() && !partition.failed && partition.ledger.unfinished() > 0) return;
     if (!reader.has_committed(partition)) reader.commit_soon(ctx_.options.clock.now());
     if (!reader.has_committed(partition)) return;
   }
   release_claim(reader, partition);
+}
+
+void LaneSources::follow_pauses(const Shard* busy) const {
+  for (const auto& reader : readers_) {
+    if (!reader->plan().is_paused) continue;
+    for (const auto& partition : reader->partitions()) {
+      if (partition->shard != busy && !partition->commit_is_out) return_held_records(*reader, *partition);
+      if (partition->open_asks() > 0) reader->note_activity();
+    }
+  }
 }
 
 // The unfinished records of a shard without a log are left to the partition's next reader. Those of a durable

@@ -53,6 +53,9 @@ class LaneSources {
   // revoked partition finishes its records and commits first. `busy` is the shard whose batch is running, or
   // null.
   void follow_groups(const Shard* busy);
+  // Speeds up the drain of paused sources: their records that wait for ordered asks are left in Kafka. `busy`
+  // is as above.
+  void follow_pauses(const Shard* busy) const;
 
   // Whether each of the shard's in-flight Kafka records either has finished or never will.
   bool has_finished(const Shard& shard) const;

@@ -134,6 +134,10 @@ void ReplyRun::deliver(const Ask& ask, const shoal_reply& reply) {
 }
 
 void ReplyRun::run_turn(Shard& shard, AskReply reply) {
+  if (reply.place != AskPlace{} && reply.cause != 0 && shard.ordered_asks().is_cut_off()) {
+    shard.ask_ended();
+    return shard.end_ordered_ask(reply);
+  }
   const MeasuredTurn measured = ctx_.measured(shard);
   std::optional<StoredRecord> record;
   if (reply.place != AskPlace{})
@@ -249,6 +253,7 @@ bool ReplyRun::resend(const Scheduled& scheduled) {
 
 bool ReplyRun::cut_off(const Shard& shard) {
   if (shard.is_durable() || shard.asks_at_risk() == 0) return false;
+  shard.ordered_asks().cut_off();
   const Outflow::Turns turns(outflow_);
   const std::vector<Ask> asks = asks_.close_of(shard.type_number(), shard.id(), 0, asks_.slot_count());
   for (const Ask& ask : asks) {

@@ -18,6 +18,8 @@ std::string why_undrained(const SourceReader& reader, const LanePartition& parti
         "{} records are in flight{}", count,
         partition.has_stashed ? ", and some are stashed: restart the host to return them to Kafka" : "");
   }
+  if (const std::size_t count = partition.open_asks(); count > 0)
+    return fmt::format("{} ordered asks of its records wait for their replies", count);
   return reader.has_committed(partition) ? "" : "its offset is not committed yet";
 }
 
@@ -93,6 +95,13 @@ Result<std::vector<std::string>> SourceCommands::begin_reset(TypeNumber type, Sh
                                   obstacle = fmt::format("source {}: {}", reader.plan().name, why);
                               });
   if (!obstacle.empty()) return error(ErrorCode::unavailable, std::move(obstacle));
+  if (const std::size_t asks = shard->is_durable() ? shard->journal()->asks().size() : shard->asks_at_risk();
+      asks > 0) {
+    return error(ErrorCode::unavailable,
+                 "its entities have {} open asks, whose replies would bring them back: try again when these "
+                 "have ended",
+                 asks);
+  }
   if (shard->is_durable()) return shard->ids_in_memory();
   shard->throw_away([this](const Retained& retained) {
     outflow_.messages().refuse(retained, DeadLetterReason::shard_lost,

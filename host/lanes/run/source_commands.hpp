@@ -42,9 +42,10 @@ class SourceCommands {
   // `check_log`.
   void seek(SourceIndex source, const std::string& topic, Partition number, Offset to,
             const Done& done) const;
-  // Fails with unavailable unless the shard is here and running, and all its sources are paused and drained.
-  // A non-durable shard then discards its entities without their last turns, and the result is empty. For a
-  // durable shard, the result has the ids that the caller must erase, besides those in the state store.
+  // Fails with unavailable unless the shard is here and running, has no open asks, and all its sources are
+  // paused and drained. A non-durable shard then discards its entities without their last turns, and the
+  // result is empty. For a durable shard, the result has the ids that the caller must erase, besides those in
+  // the state store.
   Result<std::vector<std::string>> begin_reset(TypeNumber type, ShardId number) const;
 
  private:

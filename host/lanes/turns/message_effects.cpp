@@ -138,8 +138,8 @@ shoal_status MessageEffects::reply_to(const shoal_turn* abi, const shoal_reply_t
                                      reply->codec,
                                      std::string(to_view(reply->body))});
   }
-  // The asker's host has gone. A repeat of the request gets the reply all the same.
-  if (!host) return content.is_request != 0 ? SHOAL_STATUS_OK : SHOAL_STATUS_NOT_FOUND;
+  // The asker's host has gone, so the reply is dropped. A repeat of a request gets it all the same.
+  if (!host) return SHOAL_STATUS_OK;
   content.address.host = *host;
   if (content.address == turn.asker() && !turn.answered_) {
     send_reply(turn, *reply);

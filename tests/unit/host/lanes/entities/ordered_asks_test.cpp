@@ -4,9 +4,12 @@
 #include "host/lanes/entities/ordered_asks.hpp"
 
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <vector>
 
+#include "host/kafka/group_assignment.hpp"
+#include "host/lanes/run/source_commands.hpp"
 #include "tests/unit/host/lanes/run/delivery_part.hpp"
 
 namespace shoal::lanes {
@@ -35,6 +38,41 @@ class OrderedAskPart : public DeliveryPart {
     run_for_ms(0);
   }
 
+  // Ticks the sources as a lane does, and plays the group's member.
+  void tick_sources() {
+    for (int round = 0; round < 3; ++round) {
+      run_for_ms(0);
+      sources_.readers().front()->tick(ctx_.options.clock.now());
+      sources_.follow_groups(nullptr);
+      sources_.follow_pauses(nullptr);
+      for (const auto& commit : group_->take_commits()) {
+        topic_.committed = commit->next.value;
+        group_->finish(*commit, "");
+      }
+    }
+  }
+  void feed_in_group(const Lines& values) {
+    topic_.values.assign(values.begin(), values.end());
+    SourcePlan plan = source_plan();
+    plan.assignment = group_;
+    ASSERT_TRUE(sources_.open(plan));
+    assign(0);
+  }
+  void assign(std::int64_t committed) {
+    group_->assign(keys_);
+    tick_sources();
+    sources_.begin({{}, partition().stay, Offset{committed}, "", Offset{committed}});
+    tick_sources();
+  }
+  std::string undrained() {
+    tick_sources();
+    commands_.inspect({});  // starts the offset commit
+    return commands_.inspect({}).at(0).undrained;
+  }
+
+  SourceCommands commands_{ctx_, outflow_, sources_};
+  const std::shared_ptr<kafka::GroupAssignment> group_ = std::make_shared<kafka::GroupAssignment>();
+  const kafka::GroupAssignment::Keys keys_{{"in", Partition{0}}};
   static inline std::vector<shoal_reply_token> tokens;
 
  private:
@@ -156,6 +194,91 @@ TEST_P(OrderedAsksOf, StashedRecordsStayAheadOfThoseThatWait) {
   EXPECT_EQ(turns_, (Lines{asker_ + " unstash", asker_ + " stash", asker_ + " emit"}));
 }
 
+TEST_P(OrderedAsksOf, APauseAwaitsTheOpenAsksAndReturnsTheRecordsThatWait) {
+  feed(Lines(4, "order 2"));
+  run_for_ms(0);
+  commands_.set_paused({""});
+  EXPECT_NE(undrained(), "");
+  give({0});
+  EXPECT_NE(undrained(), "");
+  give({1});
+  EXPECT_EQ(undrained(), "");
+  EXPECT_EQ(tokens.size(), 2U);
+  EXPECT_EQ(topic_.committed, 2);
+  commands_.set_paused({});
+  run_for_ms(0);
+  give({2, 3});
+  EXPECT_EQ(producer_.values, (Lines{"0=0", "1=1", "2=2", "3=3"}));
+  EXPECT_EQ(counters_->in, 4U);
+  EXPECT_EQ(partition().retained_memory(), 0U);
+}
+
+TEST_P(OrderedAsksOf, APauseReturnsNoRecordThatPrecedesAFinishedOne) {
+  feed(Lines(2, "order 1"));
+  run_for_ms(0);
+  partition().ledger.add(Offset{2}, 0, RecordEnd::done);  // as if another key had run
+  commands_.set_paused({""});
+  tick_sources();
+  give({0});
+  give({1});
+  EXPECT_EQ(undrained(), "");
+  EXPECT_EQ(topic_.committed, 3);
+}
+
+TEST_P(OrderedAsksOf, ARevokeReturnsTheRecordsThatWait) {
+  feed_in_group(Lines(4, "order 1"));
+  group_->revoke(keys_);
+  tick_sources();
+  give({0});
+  tick_sources();
+  EXPECT_TRUE(group_->revoked().empty());
+  EXPECT_EQ(tokens.size(), 1U);
+  EXPECT_EQ(topic_.committed, 1);
+  assign(3);
+  give({1});
+  EXPECT_EQ(producer_.values, (Lines{"0=0", "3=1"}));
+}
+
+TEST_P(OrderedAsksOf, TheRecordsThatWaitDoNotRunAfterTheirPartitionIsLost) {
+  feed_in_group(Lines(4, "order 1"));
+  group_->lose(keys_);
+  tick_sources();
+  give({0});
+  EXPECT_EQ(tokens.size(), 1U);
+  assign(1);
+  give({1});
+  EXPECT_EQ(producer_.values, (Lines{"0=0", "1=1"}));
+}
+
+TEST_P(OrderedAsksOf, AnAskOfAMessageDoesNotDelayAPauseButPreventsAReset) {
+  feed({"x"});
+  tell(asker_, "order 1");
+  run_for_ms(0);
+  commands_.set_paused({""});
+  EXPECT_EQ(undrained(), "");
+  EXPECT_FALSE(commands_.begin_reset(type_, ShardId{0}));
+  give({0});
+  EXPECT_TRUE(commands_.begin_reset(type_, ShardId{0}));
+}
+
+TEST_F(OrderedAskPart, AReplyToAnEarlierRunOfTheHostIsDropped) {
+  add_shards();
+  feed({"order 1"});
+  run_for_ms(0);
+  tokens.at(0).bytes[0] ^= 1U;  // a token begins with the number of its host's run
+  give({0});
+  EXPECT_EQ(producer_.values, Lines{});
+  EXPECT_EQ(ctx_.counters.message_dead_letters, 0U);
+}
+
+TEST_F(OrderedAskPart, ARecordThatIsTooLargeForTheLogIsNamedAsTheCause) {
+  open_durable(flow());
+  feed({"order 1" + std::string(600'000, ' ')});
+  records_.run();
+  EXPECT_NE(ctx_.turn.error().find("a copy of the turn's Kafka record"), std::string::npos)
+      << ctx_.turn.error();
+}
+
 TEST_F(OrderedAskPart, TheBacklogOfAFlowStaysInKafka) {
   add_shards(flow());
   feed(Lines(40, "order 40"));
@@ -192,14 +315,16 @@ TEST_F(OrderedAskPart, TheLogHasTheOrderAndTheRecords) {
   EXPECT_EQ(tokens.size(), 4U);
 }
 
-TEST_F(OrderedAskPart, AClosingShardEndsItsAsksInOrderAndReadsTheirRecordsAgain) {
+TEST_F(OrderedAskPart, AClosingShardRunsNoReplyForTheRecordsThatAreReadAgain) {
   add_shards(flow());
   feed(Lines(4, "order 4"));
   run_for_ms(0);
   give({0, 2});
+  tell("0", "order 4");
+  run_for_ms(0);
   close(0);
   const std::string in_doubt = "!" + std::to_string(SHOAL_STATUS_IN_DOUBT);
-  EXPECT_EQ(producer_.values, (Lines{"0=0", "1" + in_doubt, "2=2", "3" + in_doubt}));
+  EXPECT_EQ(producer_.values, (Lines{"0=0", in_doubt}));
   EXPECT_EQ(closed_.sources.at(0).partitions.at(0).start, Offset{1});
 }
 
