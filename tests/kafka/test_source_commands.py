@@ -117,6 +117,7 @@ class SourceCommands(ClicksCase):
         for entity_type in ("user", "region"):
             second.wait_shards(entity_type, {"a": 2, "b": 2})
         self.wait_paused(second, 0)
+        self.do(second, "pause", "clicks", "moves")  # waits for the first commits of the moved partitions
         shown = self.do(second, "seek", "clicks", "--to", "earliest", "--reset-state", "--yes")
         self.assertEqual(PARTITIONS, shown.count("reprocess"), shown)
         self.assertEqual(0, first.stop())
