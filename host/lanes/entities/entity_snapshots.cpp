@@ -139,6 +139,10 @@ void EntitySnapshots::append_checked(const Turn& turn, const journal::SharedStat
     if (states_.ledger().was_put(hash) && states_.ledger().find(state->entity) != state)
       return append(adapted.state->view());
     states_.ledger().replace(adapted.state, hash);
+    // An entity that has fetched its state may not run until the other generation is gone.
+    const Entity* entity = entities_.find(state->entity, hash);
+    Attachment* attachment = entity == nullptr ? nullptr : entities_.attachment_of(*entity);
+    if (attachment != nullptr && attachment->returned != nullptr) attachment->returned = adapted.state;
     return append(adapted.state, hash);
   }
   append(state->view());

@@ -148,7 +148,10 @@ void Wakeups::states_fetched(Turn& turn, const journal::StatesRead& outcome) {
     // once the store has been rebuilt.
     if (state == nullptr && states_.is_store_as_left())
       return states_.discard_store(fmt::format("the state of entity {}", id));
-    returned(turn, *entity, state == nullptr ? nothing : state);
+    const journal::SharedState& found = state == nullptr ? nothing : state;
+    // A module replacement may have converted the state while it was being read.
+    const journal::SharedState converted = states_.ledger().find(id);
+    returned(turn, *entity, converted ? converted : found);
   }
 }
 

@@ -126,6 +126,19 @@ Entity& FakeLife::make(std::string_view id, std::string_view state) {
   return entity;
 }
 
+std::shared_ptr<const modules::EntityType> newer_type(FakeContext& fake) {
+  static const shoal_entity_type table = [] {
+    shoal_entity_type newer = make_table();
+    newer.state_version = 2;
+    newer.state_version_min = 1;
+    newer.save_as = [](void*, const void* slot, std::uint32_t, const shoal_writer* to) {
+      return to->write(to->state, to_bytes(*static_cast<const std::string*>(slot)));
+    };
+    return newer;
+  }();
+  return std::make_shared<const modules::EntityType>(nullptr, table, &fake.calls);
+}
+
 Retained tell_of(std::string_view body) {
   EnvelopeParts parts;
   parts.kind = EnvelopeKind::tell;

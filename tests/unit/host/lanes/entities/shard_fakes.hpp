@@ -102,6 +102,8 @@ struct FakeLife : FakeContext {
   EntityLife life{context, entities, activity, timers, waiting, unrecovered, reloads, snapshots, switches};
 };
 
+// The type of the fakes with state version 2, which can also write version 1.
+std::shared_ptr<const modules::EntityType> newer_type(FakeContext& fake);
 // A tell for the entity "a".
 Retained tell_of(std::string_view body);
 // The store's answer with one state of revision 1.

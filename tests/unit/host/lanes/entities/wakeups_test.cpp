@@ -30,6 +30,31 @@ TEST(WakeupsPart, AReminderWaitsForTheStateOfItsEntity) {
   EXPECT_EQ(reminders.size(), 0U);
 }
 
+// The entity's message runs only after the rollback has ended, and the store has taken the converted state.
+TEST(WakeupsPart, AFetchedStateIsConvertedBeforeItsGenerationEnds) {
+  for (const bool arrives_first : {true, false}) {
+    FakeLife fake(ShardKind::durable);
+    Wakeups wakeups = wakeups_of(fake);
+    Generations& generations = fake.memory.generations;
+    const auto older = generations.shared(generations.old_side());
+    generations.follow({older, newer_type(fake), 0});
+    const auto stored = std::make_shared<const journal::ReadState>(journal::ReadState{"a", 1, 2, "stored"});
+    Entity& entity = fake.snapshots.await_state(nullptr, "a", hash_of("a"));
+    fake.waiting.add(fake.turn, entity, tell_of("waits"));
+    if (arrives_first) wakeups.states_fetched(fake.turn, {{}, {{"a", stored}}});
+    StuckEntities stuck;
+    fake.snapshots.append_checked(fake.turn, stored, stuck);
+    if (!arrives_first) wakeups.states_fetched(fake.turn, {{}, {{"a", stored}}});
+    fake.states.ledger().drop(1);
+    generations.follow({older});
+    fake.context.begin(fake.turn, fake.context.start_of(SHOAL_PHASE_RECEIVE, entity));
+    fake.context.prepare(fake.turn, entity, fake.entities.attachment_of(entity));
+    ASSERT_TRUE(fake.life.construct(fake.turn, entity));
+    ASSERT_EQ(fake.snapshots.load(entity), std::nullopt) << arrives_first;
+    EXPECT_EQ(fake.object("a"), "stored");
+  }
+}
+
 TEST(WakeupsPart, OnlyRememberedEntitiesAreActiveAfterARecovery) {
   TypePolicy policy;
   policy.remembered_starts_a_second = 1;
