@@ -282,9 +282,11 @@ class Limits(GroupCase):
 
     def test_a_partition_whose_shard_stays_on_another_host_is_named(self):
         self.begin("split", 2)
-        self.wait_reads([self.member("a", self.tables())], 2)
-        b = self.member("b", self.tables(group="mistyped"), progress_warning_ms=1_000)
-        self.wait_unhealthy(b, "group mistyped has assigned split/0 to this host, but its shard is not open")
+        a = self.member("a", self.tables(SHORT_SESSION_MS))
+        b = self.member("b", self.tables(), progress_warning_ms=1_000)
+        self.wait_reads([a, b], 1)
+        a.pause()  # the group evicts it long before the cluster does
+        self.wait_unhealthy(b, "group split has assigned split/", "to this host, but its shard is not open")
 
     def test_two_topics_are_joined_in_timestamp_order_and_an_operator_seeks_back(self):
         self.begin("even", 1)
