@@ -48,14 +48,15 @@ struct Cart {
     ctx.persist(Adjusted{adjust.item, adjust.quantity});
     ctx.reply(*this);
   }
-  void on(shoal::Context& ctx, const CheckOut&) {
+  void on(shoal::Context& ctx, const CheckOut&) const {
     if (!closed) ctx.persist(CheckedOut{});
     ctx.reply(*this);
   }
   void on(shoal::Context& ctx, const Get&) const { ctx.reply(*this); }
 
   void apply(const Adjusted& event) {
-    if ((items[event.item] += event.quantity) == 0) items.erase(event.item);
+    const std::int64_t held = items[event.item] += event.quantity;
+    if (held == 0) items.erase(event.item);
   }
   void apply(const CheckedOut&) { closed = true; }
 };
