@@ -80,6 +80,8 @@ class Workers(HostCase):
             victim.seeds = [host.address for host in hosts if host is not victim]
             victim.resume() if fault == "pause" else victim.start()
         self.wait_counting(hosts)
+        for host in hosts:  # a reader may never reach the end of a topic that keeps growing
+            host.kill()
         ids = collections.defaultdict(set)
         for record in topics.read(self.bootstrap, "counts"):
             ids[int(record.value)].add(record.headers["shoal-emit-id"])
