@@ -50,7 +50,7 @@ class GroupMember {
   // rebalance, and otherwise has Kafka's error and advice for the operator.
   std::optional<std::string> why_unassigned() const;
 
-  // Leaves the group for good. A static member keeps its partitions until its session times out, so that a
+  // Leaves the group permanently. A static member keeps its partitions until its session times out, so that a
   // restart causes no rebalance. Requires: the lanes have made their final commits.
   void begin_leave();
   // True a few seconds after the listener has become idle at the latest, even if librdkafka hangs.

@@ -1,6 +1,6 @@
 """A durable source goes on where its journal says, and only in the topic that it was read from.
 
-A topic that was made anew has other records at the same offsets: the source stops by name. Records that
+A topic that was recreated has other records at the same offsets: the source stops by name. Records that
 expired are missed only where they were not read yet. A journal that does not know what the group has read was
 lost: the source is held at every start until its settings say what to do.
 """
@@ -66,12 +66,12 @@ class JournalPositions(HostCase):
         self.assertEqual(2, host.wait_finished(2)["in_total"])
         self.check_sum(host, 42)
 
-    def test_a_topic_made_anew_while_the_host_was_away(self):
+    def test_a_topic_recreated_while_the_host_was_away(self):
         """It has more records than were read of the old one, and the same ones but for their time."""
-        host = self.begin("anew", 40)
-        self.recreate("anew", 100)
+        host = self.begin("replaced", 40)
+        self.recreate("replaced", 100)
         host.start()
-        self.wait_unhealthy(host, "anew/0", "offset 39", "recreated", "--reset-state")
+        self.wait_unhealthy(host, "replaced/0", "offset 39", "recreated", "--reset-state")
         source = host.source()
         self.assertEqual(("held", 0), (source["state"], source["in_total"]))
         self.check_sum(host, 40)
@@ -92,7 +92,7 @@ class JournalPositions(HostCase):
         self.check_sum(host, 10)
         self.wait_ready(host)
 
-    def test_a_topic_made_anew_with_fewer_records(self):
+    def test_a_topic_recreated_with_fewer_records(self):
         host = self.begin("fewer", 40)
         self.recreate("fewer", 10)
         host.start()
