@@ -16,13 +16,14 @@
 #include "host/kafka/producing.hpp"
 #include "journal/kafka/kafka_config.hpp"
 #include "journal/kafka/kafka_connections.hpp"
+#include "journal/kafka/kafka_requests.hpp"
 
 namespace shoal::kafka {
 
 namespace {
 
 constexpr int init_timeout_ms = 5'000;
-constexpr int metadata_timeout_ms = 3'000;
+constexpr std::chrono::milliseconds metadata_timeout{3'000};
 // The open transaction of a dead host blocks read_committed consumers until it is fenced or times out.
 constexpr std::chrono::milliseconds transaction_timeout{10'000};
 constexpr int full_queue_wait_ms = 10;
@@ -68,9 +69,9 @@ Result<void> fit_to_timeout(rd_kafka_conf_t* conf, std::chrono::milliseconds tim
 struct TransactionalProducer::State {
   Options options;
   journal::KafkaConnections connections;
-  std::chrono::milliseconds timeout = transaction_timeout;  // for all calls of one transaction
-  std::chrono::steady_clock::time_point deadline;
-  std::atomic<bool> has_connection_failed = false;  // set by librdkafka's threads
+  std::chrono::milliseconds timeout = transaction_timeout;        // for all calls of one transaction
+  journal::KafkaDeadline deadline{std::chrono::milliseconds{0}};  // of the open transaction
+  std::atomic<bool> has_connection_failed = false;                // set by librdkafka's threads
   std::vector<std::uint64_t> refused;
   std::string refusal;                // the reason for the first of them
   std::vector<std::uint64_t> unsent;  // the records that have failed for other reasons
@@ -81,12 +82,6 @@ struct TransactionalProducer::State {
 
   State(Options given, const config::Kafka& kafka)
       : options(std::move(given)), connections(kafka.bootstrap_servers), topics(options.topics.size()) {}
-
-  int left_ms() const {
-    const auto left =
-        std::chrono::ceil<std::chrono::milliseconds>(deadline - std::chrono::steady_clock::now());
-    return static_cast<int>(std::max<std::int64_t>(left.count(), 1));
-  }
 
   static void on_report(rd_kafka_t*, const rd_kafka_message_t* message, void* opaque) {
     State& state = *static_cast<State*>(opaque);
@@ -215,18 +210,18 @@ Result<void> TransactionalProducer::check_topic(std::size_t topic) {
   TopicConfHandle conf;
   if (wanted.always_compresses) conf = compressing(client);
   TopicHandle handle(rd_kafka_topic_new(client, wanted.name.c_str(), conf.release()));
-  const rd_kafka_metadata_t* found = nullptr;
-  const auto code = rd_kafka_metadata(client, 0, handle.get(), &found, metadata_timeout_ms);
-  if (code != RD_KAFKA_RESP_ERR_NO_ERROR) return state_->failure("topic " + wanted.name, code, "");
-  const MetadataHandle metadata(found);
-  const rd_kafka_resp_err_t of_topic = metadata->topic_cnt > 0 ? metadata->topics->err : code;
+  const auto metadata = journal::fetch_metadata(client, journal::MetadataScope::one_topic, wanted.name,
+                                                journal::KafkaDeadline(metadata_timeout));
+  if (!metadata) return state_->failure("topic " + wanted.name, metadata.error().code, "");
+  const auto found = journal::topics_of(*metadata.value());
+  const rd_kafka_resp_err_t of_topic = found.empty() ? RD_KAFKA_RESP_ERR_NO_ERROR : found.front().err;
   if (is_refusal(of_topic)) return broker_error(of_topic, "fetching its metadata", "", "Write");
   state_->topics[topic] = std::move(handle);
   return success();
 }
 
 Result<void> TransactionalProducer::begin() {
-  state_->deadline = std::chrono::steady_clock::now() + state_->timeout;
+  state_->deadline = journal::KafkaDeadline(state_->timeout);
   return state_->check("beginning a transaction", rd_kafka_begin_transaction(state_->client.get()));
 }
 
@@ -240,7 +235,7 @@ Result<void> TransactionalProducer::send(const Record& record) {
   for (;;) {
     const auto code = produce(state_->client.get(), outgoing, copy_headers(record.headers));
     if (code == RD_KAFKA_RESP_ERR_NO_ERROR) return success();
-    if (code != RD_KAFKA_RESP_ERR__QUEUE_FULL || state_->left_ms() == 1) {
+    if (code != RD_KAFKA_RESP_ERR__QUEUE_FULL || state_->deadline.passed()) {
       state_->note_failure(record.tag, code, reason_of_unqueued(code));
       return state_->explain_unsent();
     }
@@ -249,7 +244,7 @@ Result<void> TransactionalProducer::send(const Record& record) {
 }
 
 Result<void> TransactionalProducer::flush() {
-  const auto code = rd_kafka_flush(state_->client.get(), state_->left_ms());
+  const auto code = rd_kafka_flush(state_->client.get(), state_->deadline.left_ms());
   if (!state_->refused.empty() || !state_->unsent.empty()) return state_->explain_unsent();
   if (code == RD_KAFKA_RESP_ERR_NO_ERROR) return success();
   return state_->failure("waiting for acknowledgements", code, "");
@@ -265,12 +260,12 @@ Result<void> TransactionalProducer::add_offsets(const std::string& group, std::s
   return state_->check(fmt::format("group {}: committing offsets of topic {} in a transaction", group,
                                    commits.front().partition.topic),
                        rd_kafka_send_offsets_to_transaction(state_->client.get(), offsets.get(),
-                                                            metadata.get(), state_->left_ms()));
+                                                            metadata.get(), state_->deadline.left_ms()));
 }
 
 Result<void> TransactionalProducer::commit() {
   SHOAL_TRYV(state_->check("committing a transaction",
-                           rd_kafka_commit_transaction(state_->client.get(), state_->left_ms())));
+                           rd_kafka_commit_transaction(state_->client.get(), state_->deadline.left_ms())));
   if (!state_->has_connection_failed) return success();
   return error(ErrorCode::unreachable,
                "a connection to a broker has failed; check the brokers and the network");
