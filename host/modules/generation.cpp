@@ -98,6 +98,32 @@ Result<void> Generation::init(const config::ModuleTable& table) {
   if (const auto checked = check_offsets_factory(offsets_); !checked) {
     return not_loaded(source_, checked.error().message);
   }
+  return read_schemas();
+}
+
+// Schemas are only documentation, so a module that fails to write them still runs.
+Result<void> Generation::read_schemas() {
+  SHOAL_TRY(found, factory(SHOAL_SCHEMA_FACTORY_ID));
+  const auto* table = static_cast<const shoal_schema_factory*>(found);
+  if (const auto checked = check_schema_factory(table); !checked)
+    return not_loaded(source_, checked.error().message);
+  if (table == nullptr) return success();
+  BoundedWriter document{SHOAL_SCHEMA_BYTES_MAX};
+  shoal_status status = SHOAL_STATUS_FAILED;
+  try {
+    status = table->write(instance_, document.abi());
+  } catch (...) {
+    return not_loaded(source_, "writing its schemas threw an exception, which a module must not do");
+  }
+  if (status == SHOAL_STATUS_OK) {
+    schemas_ = document.text();
+  } else {
+    host_->log(SHOAL_LOG_WARNING,
+               fmt::format("the OpenAPI operations of this module take any JSON, because {}",
+                           status == SHOAL_STATUS_TOO_LARGE
+                               ? "its schemas exceed 1 MiB: split the module"
+                               : fmt::format("writing its schemas failed with status {}", status)));
+  }
   return success();
 }
 

@@ -66,6 +66,10 @@ class Generation {
   // Requires: `init` has succeeded.
   const shoal_offsets_factory* offsets() const { return offsets_; }
 
+  // The unvalidated document of the factory `shoal.schema/1`, or an empty string if the module has none.
+  // Requires: `init` has succeeded.
+  const std::string& schemas() const { return schemas_; }
+
   // Ends the period in which the module may register metrics.
   void finish_loading() { host_->close_registration(); }
 
@@ -86,6 +90,7 @@ class Generation {
 
  private:
   Result<const void*> factory(const char* factory_id) const;
+  Result<void> read_schemas();
   Generation(const ModuleFile& file, const Options& options, std::filesystem::path copy,
              std::shared_ptr<Library> library, const shoal_module& module);
 
@@ -101,6 +106,7 @@ class Generation {
   std::unique_ptr<HostTable> host_;
   void* instance_ = nullptr;
   const shoal_offsets_factory* offsets_ = nullptr;
+  std::string schemas_;
   bool initialized_ = false;
 };
 

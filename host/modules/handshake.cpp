@@ -301,4 +301,11 @@ Result<void> check_offsets_factory(const shoal_offsets_factory* factory) {
   return success();
 }
 
+Result<void> check_schema_factory(const shoal_schema_factory* factory) {
+  if (factory == nullptr) return success();
+  SHOAL_TRYV(check_factory_size(*factory, SHOAL_SCHEMA_FACTORY_ID));
+  if (factory->write != nullptr) return success();
+  return bad_table("its factory " SHOAL_SCHEMA_FACTORY_ID " lacks the function write");
+}
+
 }  // namespace shoal::modules

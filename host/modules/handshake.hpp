@@ -11,6 +11,7 @@
 #include "shoal/abi/entity.h"
 #include "shoal/abi/module.h"
 #include "shoal/abi/offsets.h"
+#include "shoal/abi/schema.h"
 #include "shoal/base/result.hpp"
 
 namespace shoal::modules {
@@ -36,6 +37,9 @@ Result<std::vector<const shoal_strategy*>> check_allocation_factory(const shoal_
 
 // A null factory is valid, and means that the module stores no Kafka offsets.
 Result<void> check_offsets_factory(const shoal_offsets_factory* factory);
+
+// A null factory is valid, and means that the module has no schemas.
+Result<void> check_schema_factory(const shoal_schema_factory* factory);
 
 // Returns element `index` of a table. The stride is the elements' `size` field, which may exceed this host's
 // sizeof.

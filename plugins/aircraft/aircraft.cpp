@@ -67,6 +67,7 @@ struct Aircraft {
 
 }  // namespace
 
-SHOAL_MODULE(
-    "aircraft", "1.0.0",
-    shoal::entity<Aircraft>("aircraft").on<Flight>("flight", shoal::json).on<Summary>("summary", shoal::json))
+SHOAL_MODULE("aircraft", "1.0.0",
+             shoal::entity<Aircraft>("aircraft")
+                 .on<Flight, void>("flight", shoal::json)
+                 .on<Summary, Aircraft>("summary", shoal::json))

@@ -63,6 +63,7 @@ struct Car {
 
 }  // namespace
 
-SHOAL_MODULE("connected-car", "1.0.0",
-             shoal::entity<Car>("car").on<Report>("report", shoal::json).on<Get>("get", shoal::json),
-             shoal::entity<SpeedModel>("speed-model").on<Limits>("set", shoal::json))
+SHOAL_MODULE(
+    "connected-car", "1.0.0",
+    shoal::entity<Car>("car").on<Report, void>("report", shoal::json).on<Get, Car>("get", shoal::json),
+    shoal::entity<SpeedModel>("speed-model").on<Limits, SpeedModel>("set", shoal::json))

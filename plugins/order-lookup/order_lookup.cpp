@@ -59,6 +59,7 @@ struct Order {
 
 }  // namespace
 
-SHOAL_MODULE(
-    "order-lookup", "1.0.0", shoal::entity<Order>("order").on<Placed>("placed", shoal::json),
-    shoal::entity<Customer>("customer").on<Profile>("profile", shoal::json).on<Get>("get", shoal::json))
+SHOAL_MODULE("order-lookup", "1.0.0", shoal::entity<Order>("order").on<Placed, void>("placed", shoal::json),
+             shoal::entity<Customer>("customer")
+                 .on<Profile, void>("profile", shoal::json)
+                 .on<Get, Customer>("get", shoal::json))

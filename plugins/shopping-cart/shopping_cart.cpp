@@ -122,9 +122,9 @@ struct Popularity {
 
 SHOAL_MODULE("shopping-cart", "1.0.0", shoal::shared<ReadModel>(),
              shoal::entity<Cart>("cart")
-                 .on<Adjust>("adjust", shoal::json)
-                 .on<CheckOut>("check-out", shoal::json)
-                 .on<Get>("get", shoal::json)
+                 .on<Adjust, Cart>("adjust", shoal::json)
+                 .on<CheckOut, Cart>("check-out", shoal::json)
+                 .on<Get, Cart>("get", shoal::json)
                  .event<Adjusted>("adjusted", shoal::json)
                  .event<CheckedOut>("checked-out", shoal::json),
              shoal::entity<Popularity>("popularity").on<shoal::Raw>("event", shoal::raw).blocking())

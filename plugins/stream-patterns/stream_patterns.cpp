@@ -84,4 +84,4 @@ SHOAL_MODULE("stream-patterns", "1.0.0", shoal::shared<Listener>(),
                  .on<shoal::Raw>("text", shoal::raw)
                  .sends(shoal::json)
                  .state(shoal::json),
-             shoal::entity<Seen>("seen").on<See>("see", shoal::json))
+             shoal::entity<Seen>("seen").on<See, bool>("see", shoal::json))

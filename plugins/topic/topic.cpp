@@ -122,6 +122,6 @@ struct Topic {
 
 SHOAL_MODULE("topic", "1.0.0",
              shoal::entity<Topic>("topic")
-                 .on<Subscribe>("subscribe", shoal::json)
-                 .on<Unsubscribe>("unsubscribe", shoal::json)
-                 .on<shoal::Raw>("publish", shoal::json))
+                 .on<Subscribe, Count>("subscribe", shoal::json)
+                 .on<Unsubscribe, Count>("unsubscribe", shoal::json)
+                 .on<shoal::Raw, Published>("publish", shoal::json))

@@ -61,4 +61,4 @@ struct Word {
 
 SHOAL_MODULE("word-count", "1.0.0",
              shoal::entity<Line>("line").state(shoal::json).on<shoal::Raw>("text", shoal::raw),
-             shoal::entity<Word>("word").on<Add>("add", shoal::json).on<Get>("get", shoal::json))
+             shoal::entity<Word>("word").on<Add, void>("add", shoal::json).on<Get, Word>("get", shoal::json))

@@ -27,5 +27,7 @@ struct Counter {
 
 }  // namespace
 
-SHOAL_MODULE("counter", "1.0.0",
-             shoal::entity<Counter>("counter").on<Add>("add", shoal::json).on<Get>("get", shoal::json))
+// The second type of `on` names the reply, for `shoal module openapi`.
+SHOAL_MODULE(
+    "counter", "1.0.0",
+    shoal::entity<Counter>("counter").on<Add, void>("add", shoal::json).on<Get, Counter>("get", shoal::json))

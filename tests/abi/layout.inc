@@ -276,6 +276,12 @@ SHOAL_ABI_FIELD(shoal_offsets_factory, start_offsets, 8, 8)
 SHOAL_ABI_FIELD(shoal_offsets_factory, released, 16, 8)
 SHOAL_ABI_FIELD(shoal_offsets_factory, lost, 24, 8)
 
+/* schema.h */
+SHOAL_ABI_STRUCT(shoal_schema_factory, 16, 8)
+SHOAL_ABI_FIELD(shoal_schema_factory, size, 0, 4)
+SHOAL_ABI_FIELD(shoal_schema_factory, reserved, 4, 4)
+SHOAL_ABI_FIELD(shoal_schema_factory, write, 8, 8)
+
 /* allocation.h */
 SHOAL_ABI_VALUE(SHOAL_SHARD_FIXED, 1)
 SHOAL_ABI_STRUCT(shoal_member, 64, 8)
@@ -321,6 +327,7 @@ SHOAL_ABI_FIELD(shoal_allocation_factory, strategies, 8, 8)
 /* numbers */
 SHOAL_ABI_NUMBER(SHOAL_NO_MEMBER, UINT32_MAX)
 SHOAL_ABI_NUMBER(SHOAL_OFFSET_UNKNOWN, UINT64_MAX)
+SHOAL_ABI_NUMBER(SHOAL_SCHEMA_BYTES_MAX, 1048576)
 SHOAL_ABI_NUMBER(SHOAL_ENTITY_ID_BYTES_MAX, 1024)
 SHOAL_ABI_NUMBER(SHOAL_REPLY_TOKEN_BYTES_MAX, 64)
 SHOAL_ABI_NUMBER(SHOAL_PARALLELISM_MAX, 16384)

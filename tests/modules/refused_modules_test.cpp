@@ -148,6 +148,11 @@ TEST_F(RefusedModules, ShortOffsetsTable) {
               ElementsAre("short_offsets: init", "short_offsets: quiesce", "short_offsets: deinit"));
 }
 
+TEST_F(RefusedModules, ShortSchemaTable) {
+  EXPECT_THAT(refusal(test_module("short_schema")),
+              names(test_module("short_schema"), "factory shoal.schema/1 has 8 bytes"));
+}
+
 TEST_F(RefusedModules, FailingInit) {
   const auto path = test_module("other");
   EXPECT_THAT(refusal(path, R"({"refuse": "no telescope at port 7"})"),

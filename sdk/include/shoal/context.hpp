@@ -26,6 +26,7 @@
 #include "shoal/buffer.hpp"
 #include "shoal/codec.hpp"
 #include "shoal/detail/abi_bytes.hpp"
+#include "shoal/detail/declared_reply.hpp"
 #include "shoal/detail/type_info.hpp"
 #include "shoal/errors.hpp"
 #include "shoal/host.hpp"
@@ -128,6 +129,7 @@ class Context {
   // raw, a struct is encoded with the type's default codec.
   template <class T>
   void reply(const T& value) {
+    detail::check_reply<T>(type_, message_);
     if (!expects_reply()) return;
     constexpr bool needs_codec = !std::is_same_v<T, Raw> && !std::is_same_v<T, Tombstone>;
     send_reply(ok_reply(value, needs_codec && reply_codec_ == &raw ? *type_.codec : *reply_codec_));
@@ -223,8 +225,9 @@ class Context {
 
   // Forwards this turn's message unchanged. The receiver replies to the original sender.
   void forward(const Address& to) {
-    const shoal_message abi = message_to(to, message_name_, *reply_codec_, message_body_, TellOptions{});
-    require(turn_.effects->forward(&turn_, &abi), "forward", message_name_);
+    const std::string_view name = message_ == nullptr ? "" : message_->name;
+    const shoal_message abi = message_to(to, name, *reply_codec_, message_body_, TellOptions{});
+    require(turn_.effects->forward(&turn_, &abi), "forward", name);
   }
 
   // Forwards a different message in place of this turn's. The receiver replies to the original sender.
@@ -462,8 +465,8 @@ class Context {
   const shoal_turn& turn_;
   const detail::TypeInfo& type_;
   Random random_;
-  const Codec* reply_codec_;       // the codec of this turn's message
-  std::string_view message_name_;  // the name of this turn's message
+  const Codec* reply_codec_;                       // the codec of this turn's message
+  const detail::MessageEntry* message_ = nullptr;  // this turn's message, if any
   shoal_bytes message_body_{nullptr, 0};
   Buffer buffer_;
 };
@@ -472,7 +475,7 @@ class Context {
 struct MessageOfTurn {
   static void set(Context& ctx, const detail::MessageEntry& message, shoal_bytes body) {
     ctx.reply_codec_ = message.codec;
-    ctx.message_name_ = message.name;
+    ctx.message_ = &message;
     ctx.message_body_ = body;
   }
 };

@@ -2,7 +2,9 @@
 // shoal::entity declares an entity type: its messages, events and codecs. The declaration is checked at
 // compile time.
 //
-//   shoal::entity<Aircraft>("aircraft").on<Flight>("flight", shoal::json).on<Summary>("summary", shoal::json)
+//   shoal::entity<Aircraft>("aircraft")
+//       .on<Flight, void>("flight", shoal::json)
+//       .on<Summary, Aircraft>("summary", shoal::json)
 //
 // The type is implemented by a behaviour, a class that needs no base class. Each entity is one object of it,
 // and its data members are the entity's state. A behaviour has:
@@ -45,8 +47,10 @@
 #include "shoal/codec.hpp"
 #include "shoal/context.hpp"
 #include "shoal/detail/declared_names.hpp"
+#include "shoal/detail/declared_reply.hpp"
 #include "shoal/detail/names.hpp"
 #include "shoal/detail/type_info.hpp"
+#include "shoal/detail/value_shape.hpp"
 #include "shoal/event_number.hpp"
 #include "shoal/fields.hpp"
 
@@ -63,6 +67,11 @@ struct Types {
 template <class Behaviour, class Message>
 concept Handles =
     requires(Behaviour& behaviour, Context& ctx, const Message& message) { behaviour.on(ctx, message); };
+
+// A message that gets its body as it is, like Raw. Uses braces, because compilers disagree on whether
+// is_constructible covers aggregate initialization.
+template <class Message>
+concept Undecoded = (!Described<Message>) && requires(std::string_view text) { Message{text}; };
 
 template <class Behaviour>
 concept HandlesTombstones = requires(Behaviour& behaviour, Context& ctx) { behaviour.on(ctx, Tombstone{}); };
@@ -211,14 +220,20 @@ struct Entity {
   shoal_execution execution = SHOAL_EXECUTION_LANE;
 
   // Declares a message: its struct, the name that sources, tells and asks use, and the codec of its body.
-  template <class Message>
+  // `ReplyType` is what the handler passes to ctx.reply, or void if it never replies. It becomes the response
+  // in the type's OpenAPI document, and the testkit fails a turn that replies with another type. The default
+  // allows any reply.
+  template <class Message, class ReplyType = Raw>
   consteval auto on(const char* message_name, const Codec& codec) const {
     static_assert(detail::Handles<Behaviour, Message>,
                   "the behaviour has no function on(shoal::Context&, const Message&) for this message");
     detail::check_message_name(message_name);
     detail::check_distinct(messages, message_name);
     Entity<Behaviour, typename Messages::template Append<Message>, Events, OlderStates> longer{};
-    longer.messages = detail::appended(messages, detail::MessageEntry{message_name, &codec});
+    using Body = std::conditional_t<detail::Undecoded<Message>, Raw, Message>;
+    longer.messages = detail::appended(
+        messages, detail::MessageEntry{message_name, &codec, &detail::shape_of<Body>,
+                                       &detail::shape_of<ReplyType>, detail::reply_tag<ReplyType>()});
     longer.events = events;
     return with_rest(longer);
   }

@@ -12,19 +12,33 @@
 #include <array>
 #include <cstddef>
 #include <memory>
+#include <span>
 #include <string_view>
 #include <tuple>
 #include <type_traits>
 #include <utility>
 
 #include "shoal/abi/module.h"
+#include "shoal/abi/schema.h"
 #include "shoal/detail/boundary.hpp"
 #include "shoal/detail/built_with.hpp"
+#include "shoal/detail/chunks.hpp"
 #include "shoal/detail/entity_functions.hpp"
 #include "shoal/detail/module_instance.hpp"
 #include "shoal/detail/names.hpp"
 #include "shoal/detail/offsets_functions.hpp"
+#include "shoal/detail/standard_library.hpp"
 #include "shoal/entity.hpp"
+
+// shoal_add_module compiles the schema writer once per project, together with the JSON decoder.
+#ifdef SHOAL_COMPILED_CODEC_JSON
+namespace shoal::detail {
+template <class Library>
+void write_schemas(std::span<const DeclaredType> types, Buffer& out);
+}  // namespace shoal::detail
+#else
+#include "shoal/detail/schema_writer.hpp"
+#endif
 
 namespace shoal {
 
@@ -127,6 +141,27 @@ struct EntityFactory {
   static constexpr shoal_entity_factory table{sizeof(shoal_entity_factory), types.size(), types.data()};
 };
 
+template <const auto& definition>
+struct SchemaFactory {
+  static constexpr auto types = std::apply(
+      [](const auto&... entity) {
+        return std::array{DeclaredType{entity.name, entity.messages}...};
+      },
+      definition.parts);
+
+  static shoal_status write(void* instance, const shoal_writer* writer) noexcept {
+    try {
+      Buffer out;
+      write_schemas<StandardLibrary>(types, out);
+      return write_chunks(*writer, out.view());
+    } catch (...) {
+      return report_exception(&static_cast<ModuleInfo*>(instance)->host);
+    }
+  }
+
+  static constexpr shoal_schema_factory table{sizeof(shoal_schema_factory), 0, &write};
+};
+
 // Defined in detail/strategy_functions.hpp, which only strategy modules include.
 template <const auto& definition>
 struct StrategyFactory;
@@ -168,6 +203,9 @@ struct ModuleFunctions {
   static const void* get_factory(void*, const char* id) noexcept {
     const std::string_view wanted(id);
     if (wanted == Factory::id) return &Factory::table;
+    if constexpr (!Definition::has_strategies) {
+      if (wanted == SHOAL_SCHEMA_FACTORY_ID) return &SchemaFactory<definition>::table;
+    }
     if constexpr (StoresOffsets<Shared>) {
       if (wanted == SHOAL_OFFSETS_FACTORY_ID) return &OffsetsFunctions<Shared>::factory;
     }

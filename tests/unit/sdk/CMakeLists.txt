@@ -12,6 +12,7 @@ shoal_test(sdk_state_test LABEL unit SOURCES state_test.cpp LINKS shoal::testkit
 shoal_test(sdk_preserved_fields_test LABEL unit SOURCES preserved_fields_test.cpp
            LINKS shoal::testkit shoal::json shoal::msgpack)
 shoal_test(sdk_module_test LABEL unit SOURCES module_test.cpp LINKS shoal::testkit shoal::json)
+shoal_test(sdk_schema_test LABEL unit SOURCES schema_test.cpp LINKS shoal::testkit shoal::json)
 shoal_test(sdk_pipeline_test LABEL unit SOURCES pipeline_test.cpp LINKS shoal::testkit shoal::json)
 shoal_test(sdk_offsets_test LABEL unit SOURCES offsets_test.cpp LINKS shoal::sdk shoal::json)
 shoal_test(sdk_testkit_test LABEL unit SOURCES testkit_test.cpp hand_made_module.cpp LINKS shoal::testkit)

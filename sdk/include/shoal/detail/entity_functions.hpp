@@ -28,10 +28,6 @@
 
 namespace shoal::detail {
 
-// Uses braces, because compilers disagree on whether is_constructible covers aggregate initialization.
-template <class Message>
-concept MadeOfText = requires(std::string_view text) { Message{text}; };
-
 // Decodes an event, or an older state for `migrate`. Unknown fields are errors here, because the decoded
 // value is never saved again, so the next checkpoint would silently lose those fields.
 template <class T>
@@ -184,9 +180,7 @@ struct EntityFunctions {
 
   template <class Message>
   static Message decoded(const Codec& codec, const shoal_turn& turn, shoal_bytes body) {
-    if constexpr (std::is_same_v<Message, Raw>) {
-      return Raw{to_view(body)};
-    } else if constexpr (MadeOfText<Message> && !Described<Message>) {
+    if constexpr (Undecoded<Message>) {
       return Message{to_view(body)};
     } else {
       Message message{};

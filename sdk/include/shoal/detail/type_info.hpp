@@ -8,6 +8,7 @@
 #include <string>
 
 #include "shoal/codec.hpp"
+#include "shoal/detail/value_shape.hpp"
 #include "shoal/host.hpp"
 
 namespace shoal::detail {
@@ -19,6 +20,14 @@ inline constexpr char type_tag = 0;
 struct MessageEntry {
   const char* name = nullptr;
   const Codec* codec = nullptr;
+  ShapeOf body = nullptr;
+  ShapeOf reply = nullptr;
+  const void* reply_tag = nullptr;
+};
+
+struct DeclaredType {
+  const char* name;
+  std::span<const MessageEntry> messages;
 };
 
 struct EventEntry {

@@ -44,6 +44,8 @@ bool accept_integer(ValueReader& reader, T& value, const Event& event) {
 
 template <class T>
 bool accept_real(ValueReader& reader, T& value, const Event& event) {
+  // The largest float is written as 3.4028235e38, which is slightly larger, and must be read back.
+  constexpr double max = std::is_same_v<T, float> ? 3.4028235e38 : std::numeric_limits<double>::max();
   switch (event.kind) {
     case EventKind::integer:
       value = static_cast<T>(event.integer);
@@ -52,7 +54,7 @@ bool accept_real(ValueReader& reader, T& value, const Event& event) {
       value = static_cast<T>(event.natural);
       return true;
     case EventKind::real:
-      if (std::isfinite(event.real) && std::fabs(event.real) > std::numeric_limits<T>::max()) {
+      if (std::isfinite(event.real) && std::fabs(event.real) > max) {
         return reader.fail("the number is out of the field's range");
       }
       value = static_cast<T>(event.real);
