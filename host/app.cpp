@@ -534,6 +534,7 @@ Result<void> Host::start_sharding() {
 
 Result<void> Host::make_management() {
   management::ServerOptions options;
+  options.audit = process::log_audit;
   options.port = config_.node.management_port;
   SHOAL_TRY(server, management::Server::start(options, *host_control_));
   server_.emplace(std::move(server));

@@ -48,6 +48,7 @@ shoal_library(shoal_command
     source_watcher.cpp
     status_command.cpp
     strategy_commands.cpp
+    token_commands.cpp
     top_command.cpp
     type_commands.cpp
   LINKS shoal_app shoal_command_text shoal_config shoal_control shoal_feed shoal_journal shoal_management

@@ -57,6 +57,7 @@ void add_all_commands(const Command& root) {
   add_module_commands(root);
   add_cluster_commands(root);
   add_key_commands(root);
+  add_token_commands(root);
   add_journal_commands(root);
   add_kafka_commands(root);
   add_status_command(root);

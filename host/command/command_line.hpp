@@ -25,6 +25,7 @@ void add_strategy_commands(const Command& root);
 void add_module_commands(const Command& root);
 void add_cluster_commands(const Command& root);
 void add_key_commands(const Command& root);
+void add_token_commands(const Command& root);
 void add_journal_commands(const Command& root);
 void add_status_command(const Command& root);
 void add_top_command(const Command& root);

@@ -16,6 +16,7 @@ shoal_library(shoal_management_routes
     api/json_text.cpp
     api/percent.cpp
     api/types.cpp
+    http/audit.cpp
     http/forwarding.cpp
     http/idempotency_key.cpp
     http/member_wire.cpp
@@ -23,8 +24,10 @@ shoal_library(shoal_management_routes
     http/problem.cpp
     http/request_guard.cpp
     http/request_parser.cpp
+    http/rights.cpp
     http/route_call.cpp
     http/router.cpp
+    http/token_file.cpp
     routes/akka.cpp
     routes/cluster.cpp
     routes/entities.cpp
@@ -37,6 +40,7 @@ shoal_library(shoal_management_routes
     routes/sources.cpp
     routes/strategies.cpp
     routes/types.cpp
+  LINKS shoal_transport_keys
 )
 target_link_libraries(shoal_management_routes PRIVATE nlohmann_json::nlohmann_json PkgConfig::libsodium)
 
@@ -46,6 +50,7 @@ shoal_library(shoal_management
     http/http_client.cpp
     http/management_port.cpp
     http/member_calls.cpp
+    http/peer.cpp
     server.cpp
   LINKS shoal_management_routes Threads::Threads)
 target_include_directories(shoal_management SYSTEM PRIVATE ${MOODYCAMEL_INCLUDE_DIR})

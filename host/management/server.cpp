@@ -27,6 +27,7 @@
 #include "host/management/http/answer_queue.hpp"
 #include "host/management/http/idempotency_key.hpp"
 #include "host/management/http/management_port.hpp"
+#include "host/management/http/peer.hpp"
 #include "host/management/http/problem.hpp"
 #include "host/management/routes/routes.hpp"
 
@@ -63,7 +64,8 @@ std::optional<std::string> single_header(const Parser::value_type& message, http
   return text_of(message[field]);
 }
 
-Request request_of(Parser::value_type& message) {
+// The body is left empty.
+Request request_of(const Parser::value_type& message) {
   Request request;
   request.method = text_of(message.method_string());
   request.target = text_of(message.target());
@@ -73,7 +75,7 @@ Request request_of(Parser::value_type& message) {
   if (message.count("traceparent") == 1) request.traceparent = text_of(message["traceparent"]);
   for (auto [field, end] = message.equal_range(idempotency_key_header); field != end; ++field)
     request.idempotency_keys.push_back(text_of(field->value()));
-  request.body = std::move(message.body());
+  request.authorization = single_header(message, http::field::authorization).value_or("");
   return request;
 }
 
@@ -142,7 +144,11 @@ class Server::Impl {
 class Server::Impl::Connection : public std::enable_shared_from_this<Connection> {
  public:
   Connection(Impl& server, tcp::socket socket, std::uint64_t id)
-      : server_(server), stream_(std::move(socket)), deadline_(stream_.get_executor()), id_(id) {}
+      : server_(server),
+        stream_(std::move(socket)),
+        deadline_(stream_.get_executor()),
+        id_(id),
+        peer_(describe_peer(stream_.socket().native_handle(), !server.options_.is_ingress)) {}
 
   void start() { wait_for_request(server_.options_.request_timeout); }
   // True if the connection can be closed now without losing a request or a response.
@@ -173,6 +179,7 @@ class Server::Impl::Connection : public std::enable_shared_from_this<Connection>
   beast::tcp_stream stream_;
   asio::steady_timer deadline_;  // the timeout for the host's answer
   const std::uint64_t id_;
+  const std::string peer_;
   State state_ = State::idle;
   std::uint64_t idle_since_ = 0;  // a sequence number, not a time
   std::uint64_t request_number_ = 0;
@@ -215,6 +222,13 @@ void Server::Impl::Connection::read_header() {
         if (failure) return self->refuse(failure);
         const auto& message = self->parser_->get();
         self->target_ = text_of(message.target());
+        self->request_ = request_of(message);
+        self->request_.peer = self->peer_;
+        if (std::optional<Response> refusal = self->server_.routes_->admit(self->request_)) {
+          self->keep_alive_ = message.keep_alive() && self->parser_->is_done();
+          self->is_head_ = message.method() == http::verb::head;
+          return self->respond(std::move(*refusal));
+        }
         if (!beast::iequals(message[http::field::expect], "100-continue")) return self->read_body();
         self->interim_ = {http::status::continue_, message.version()};
         http::async_write(self->stream_, self->interim_, [self](error_code write_failure, std::size_t) {
@@ -243,7 +257,7 @@ void Server::Impl::Connection::handle() {
   Parser::value_type message = parser_->release();
   keep_alive_ = message.keep_alive();
   is_head_ = message.method() == http::verb::head;
-  request_ = request_of(message);
+  request_.body = std::move(message.body());
   came_at_ = std::chrono::steady_clock::now();
   state_ = State::waiting;
   attempt();
@@ -258,7 +272,7 @@ void Server::Impl::Connection::attempt() {
     handling.response = problem(error(ErrorCode::failed, failure.what()), target_);
   }
   retry_period_ = handling.retry_period;
-  if (retry_period_.count() == 0) request_ = {};  // its body may be large
+  if (retry_period_.count() == 0) std::string().swap(request_.body);  // it may be large
   if (handling.response) return respond_or_repeat(std::move(*handling.response));
   await_answer(handling.timeout);
   watch_client(request_number_);
@@ -327,6 +341,7 @@ void Server::Impl::Connection::respond(Response response) {
   deadline_.cancel();
   error_code ignored;
   stream_.socket().cancel(ignored);
+  server_.routes_->audit(std::exchange(request_, {}), response.status);
   if (response.next && !is_head_) return begin_stream(response);
   state_ = State::writing;
   keep_alive_ = keep_alive_ && !server_.is_stopping_;
@@ -338,6 +353,7 @@ void Server::Impl::Connection::respond(Response response) {
   response_.set("X-Content-Type-Options", "nosniff");
   if (!response.content_type.empty()) response_.set(http::field::content_type, response.content_type);
   if (!response.allow.empty()) response_.set(http::field::allow, response.allow);
+  if (response.status == 401) response_.set(http::field::www_authenticate, "Bearer");
   if (response.status == 503) response_.set(http::field::retry_after, retry_after_seconds);
   // RFC 9110: a 204 response has neither a body nor a Content-Length header.
   if (response.status != 204) response_.content_length(response.body.size());
@@ -396,7 +412,8 @@ Result<void> Server::Impl::listen() {
   if (!failure) acceptor_.non_blocking(true, failure);
   if (failure) return error(ErrorCode::failed, "the management server cannot listen: {}", failure.message());
   port_ = acceptor_.local_endpoint().port();
-  routes_.emplace(host_, RouteOptions{port_, options_.answer_timeout});
+  routes_.emplace(host_, RouteOptions{port_, options_.answer_timeout, options_.tokens, options_.is_ingress,
+                                      options_.audit});
   answers_ready_.assign(::dup(answers_->event_fd()), failure);
   if (failure)
     return error(ErrorCode::failed, "the management server cannot watch its eventfd: {}", failure.message());

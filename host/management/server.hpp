@@ -9,6 +9,8 @@
 #include <string>
 
 #include "host/management/api/host_api.hpp"
+#include "host/management/http/audit.hpp"
+#include "host/management/http/token_file.hpp"
 #include "shoal/base/result.hpp"
 
 namespace shoal::management {
@@ -21,6 +23,9 @@ struct ServerOptions {
   std::chrono::milliseconds idle_timeout{60'000};     // the time between two requests on a connection
   std::chrono::milliseconds answer_timeout{30'000};   // applies to a request without its own timeout
   std::chrono::milliseconds stop_grace{1'000};        // the time for pending requests at shutdown
+  std::shared_ptr<const TokenFile> tokens{};          // null if the port needs no tokens
+  bool is_ingress = false;                            // accept any name in the Host header
+  AuditSink audit{};
 };
 
 // `start` binds the port, and the server runs until it is stopped or destroyed. `stop` closes the listener,

@@ -102,6 +102,12 @@ void change_logging(const config::Log& log) {
   spdlog::default_logger_raw()->set_level(spdlog::level::from_str(log.level));
 }
 
+void log_audit(std::string_view line) {
+  const std::shared_ptr<spdlog::logger> logger = spdlog::default_logger_raw()->clone("audit");
+  logger->set_level(spdlog::level::info);
+  logger->info("{}", line);
+}
+
 bool await_log() { return writer().flush(last_lines_timeout); }
 
 std::uint64_t log_lines_lost() { return writer().lost(); }

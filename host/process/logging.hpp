@@ -3,6 +3,7 @@
 // one JSON object per line.
 
 #include <cstdint>
+#include <string_view>
 
 #include "host/config/config.hpp"
 
@@ -14,6 +15,9 @@ void start_logging(const config::Log& log);
 
 // Changes level and format. [any-thread] Requires: start_logging was called.
 void change_logging(const config::Log& log);
+
+// Logs a line of the audit log as "info", whatever the configured level. [any-thread]
+void log_audit(std::string_view line);
 
 // Waits up to two seconds for the log to be written, and returns false on timeout. Call this before exiting.
 // The function is async-signal-safe. [any-thread]

@@ -21,6 +21,8 @@ void set_header(Request& request, std::string_view name, std::string_view value)
   if (name == "origin") request.origin = text;
   if (name == "content-type") request.content_type = text;
   if (name == "traceparent") request.traceparent = text;
+  if (name == "idempotency-key") request.idempotency_keys.push_back(text);
+  if (name == "authorization") request.authorization = text;
 }
 
 Request read_request(std::string_view input) {
@@ -67,6 +69,20 @@ void check_asked(const sharding::Request& request) {
     require(pause->for_ms <= sharding::pause_for_ms_max, "a pause ends");
 }
 
+// No request but a probe gets past a port whose token file is empty.
+void check_without_token(Request request) {
+  management::FakeHost host;
+  const auto tokens = std::make_shared<management::TokenFile>("tokens");
+  const management::Routes routes(host, {.tokens = tokens, .audit = [](std::string_view) {}});
+  const std::optional<Response> refusal = routes.admit(request);
+  if (!refusal) {
+    const auto has = [&](const char* probe) { return request.target.find(probe) != std::string::npos; };
+    return require(has("livez") || has("readyz"), "only the probes need no token");
+  }
+  check(*refusal);
+  routes.audit(request, refusal->status);
+}
+
 }  // namespace
 
 void run(std::string_view input) {
@@ -76,6 +92,7 @@ void run(std::string_view input) {
   host.fake_shards.coordinator_api = &coordinator;
   management::Routes routes(host, {});
   const Request request = read_request(input);
+  check_without_token(request);
   int delivered = 0;
   const auto handling = routes.handle(request, [&](const std::function<Response()>& make) {
     ++delivered;

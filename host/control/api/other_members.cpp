@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "host/management/http/problem.hpp"
+#include "host/process/logging.hpp"
 
 namespace shoal::control {
 
@@ -14,7 +15,10 @@ management::MemberName name_in(const host_sharding::ShardingView& view, cluster:
 }
 
 OtherMembers::OtherMembers(node::ClusterNode& node, ViewOfShards view, management::HostApi& host)
-    : node_(node), view_(std::move(view)), routes_(host, {}), calls_(call_options()) {
+    : node_(node),
+      view_(std::move(view)),
+      routes_(host, {.audit = process::log_audit}),
+      calls_(call_options()) {
   node_.listen(transport::Channel::management, [this] { calls_.wake(); });
 }
 

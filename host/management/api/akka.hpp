@@ -125,6 +125,7 @@ inline constexpr Endpoint<Nothing, AkkaMembers> list_members{{
     .id = "listMembers",
     .summary = "List the members",
     .access = Access::read,
+    .right = Right::monitor,
     .errors = {404, 503},
 }};
 
@@ -134,6 +135,7 @@ inline constexpr Endpoint<JoinCluster, AkkaMessage> join_cluster{{
     .id = "join",
     .summary = "Join the cluster of another host",
     .access = Access::change,
+    .right = Right::admin,
     .errors = {404, 409, 500, 503, 504},
 }};
 
@@ -143,6 +145,7 @@ inline constexpr Endpoint<MemberPath, AkkaMember> show_member{{
     .id = "getMember",
     .summary = "Show one member",
     .access = Access::read,
+    .right = Right::monitor,
     .errors = {503},
 }};
 
@@ -152,6 +155,7 @@ inline constexpr Endpoint<ChangeMember, AkkaMessage> change_member{{
     .id = "changeMember",
     .summary = "Tell a member to leave, or mark it as down",
     .access = Access::change,
+    .right = Right::admin,
     .errors = {500, 503, 504},
     .accepts_form = true,
 }};
@@ -162,6 +166,7 @@ inline constexpr Endpoint<MemberPath, AkkaMessage> leave_cluster{{
     .id = "leave",
     .summary = "Tell a member to leave",
     .access = Access::change,
+    .right = Right::admin,
     .errors = {500, 503, 504},
 }};
 
@@ -171,6 +176,7 @@ inline constexpr Endpoint<EventFilter, std::string> stream_cluster_events{{
     .id = "domainEvents",
     .summary = "Stream the current membership as events, then every change",
     .access = Access::read,
+    .right = Right::monitor,
     .responses = {{{200, "Server-Sent Events. The stream ends if the client falls too far behind."}}},
     .errors = {404, 503},
     .content_type = "text/event-stream",
@@ -182,6 +188,7 @@ inline constexpr Endpoint<Nothing, AkkaShardTypes> list_sharded_types{{
     .id = "akkaShardTypes",
     .summary = "List the entity types",
     .access = Access::read,
+    .right = Right::monitor,
     .errors = {503},
 }};
 
@@ -191,6 +198,7 @@ inline constexpr Endpoint<TypePath, AkkaShards> list_open_shards{{
     .id = "akkaShards",
     .summary = "List this host's open shards of a type",
     .access = Access::read,
+    .right = Right::monitor,
     .errors = {503, 504},
 }};
 

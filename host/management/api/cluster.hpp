@@ -180,6 +180,7 @@ inline constexpr Endpoint<Nothing, ClusterOverview> show_cluster{{
     .id = "cluster",
     .summary = "Show this host's view of the cluster",
     .access = Access::read,
+    .right = Right::monitor,
     .errors = {404, 503},
 }};
 
@@ -189,6 +190,7 @@ inline constexpr Endpoint<PageQuery, ClusterEventPage> list_cluster_events{{
     .id = "listClusterEvents",
     .summary = "List recent membership events",
     .access = Access::read,
+    .right = Right::monitor,
     .errors = {404, 503},
 }};
 
@@ -198,6 +200,7 @@ inline constexpr Endpoint<MemberPath, MemberExplanation> explain_member{{
     .id = "explainMember",
     .summary = "Explain a member's state: observers, events and downing decisions",
     .access = Access::read,
+    .right = Right::monitor,
     .errors = {500, 503, 504},
 }};
 

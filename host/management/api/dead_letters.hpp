@@ -80,6 +80,7 @@ inline constexpr Endpoint<PageQuery, DeadLetterPage> list_dead_letters{{
     .id = "listDeadLetters",
     .summary = "List the host's recent dead letters",
     .access = Access::read,
+    .right = Right::monitor,
 }};
 
 }  // namespace endpoints

@@ -23,6 +23,12 @@ inline constexpr std::array<std::string_view, 4> method_names{"GET", "POST", "PU
 // is 504. The status is never 503 in that case, because clients retry after 503.
 enum class Access : std::uint8_t { read, change };
 
+// The right that a token needs for an operation. `read` and `call` apply to the type in the path parameter
+// `{type}`, and `call` also to the message in `{message}`. `admin` is zero, so that an operation is never
+// open by omission.
+enum class Right : std::uint8_t { admin, monitor, read, call, none };
+inline constexpr std::array<std::string_view, 5> right_names{"admin", "monitor", "read", "call", "none"};
+
 // Says which host runs an endpoint's handler. `here` is the host that receives the request. Cluster members
 // may call each other's endpoints, except those that are served `here`.
 enum class ServedBy : std::uint8_t {
@@ -47,6 +53,7 @@ struct Operation {
   std::string_view id;    // OpenAPI's operationId
   std::string_view summary;
   Access access;
+  Right right;
   ServedBy served_by = ServedBy::here;
   // For `all_members`, this names the list in the members' replies that is merged by id, up to the request's
   // "limit". If the name is empty, the first reply is returned.

@@ -25,6 +25,7 @@ inline constexpr Endpoint<Probe, std::string> livez{{
     .id = "livez",
     .summary = "Check that the host is alive",
     .access = Access::read,
+    .right = Right::none,
     .responses = {{{200, "The host is alive."},
                    {503, "The host needs a restart. The body names the failed checks."}}},
     .errors = {503},
@@ -37,6 +38,7 @@ inline constexpr Endpoint<Probe, std::string> readyz{{
     .id = "readyz",
     .summary = "Check that the host is ready",
     .access = Access::read,
+    .right = Right::none,
     .responses = {{{200, "The host is ready."},
                    {503, "The host is not ready. The body names the failed checks."}}},
     .errors = {503},
@@ -49,6 +51,7 @@ inline constexpr Endpoint<Probe, std::string> healthz{{
     .id = "healthz",
     .summary = "Check the host, its cluster, its topics and its shards",
     .access = Access::read,
+    .right = Right::monitor,
     .responses = {{{200, "All checks pass."},
                    {503, "Something needs attention. The body names the failed checks."}}},
     .errors = {503},
@@ -61,6 +64,7 @@ inline constexpr Endpoint<Nothing, Status> show_status{{
     .id = "status",
     .summary = "Show the host's status",
     .access = Access::read,
+    .right = Right::monitor,
     .served_by = ServedBy::any_member,
 }};
 
@@ -70,6 +74,7 @@ inline constexpr Endpoint<Nothing, std::string> show_metrics{{
     .id = "metrics",
     .summary = "Export the metrics in Prometheus text format",
     .access = Access::read,
+    .right = Right::monitor,
     .content_type = "text/plain; version=0.0.4; charset=utf-8",
 }};
 
@@ -79,6 +84,7 @@ inline constexpr Endpoint<Nothing, std::string> show_openapi{{
     .id = "openapi",
     .summary = "Describe this API in OpenAPI 3.1",
     .access = Access::read,
+    .right = Right::monitor,
 }};
 
 }  // namespace endpoints

@@ -202,6 +202,7 @@ inline constexpr Endpoint<Nothing, ModuleList> list_modules{{
     .id = "modules",
     .summary = "List the host's loaded modules",
     .access = Access::read,
+    .right = Right::monitor,
 }};
 
 inline constexpr Endpoint<LoadModule, ModuleAnswer> load_module{{
@@ -210,6 +211,7 @@ inline constexpr Endpoint<LoadModule, ModuleAnswer> load_module{{
     .id = "loadModule",
     .summary = "Load a module, or a new version of one, on all members",
     .access = Access::change,
+    .right = Right::admin,
     .responses = {{{200, "That file is already running."},
                    {201, "A new module is running."},
                    {202, "All members have loaded the file, and the replacement has started."}}},
@@ -223,6 +225,7 @@ inline constexpr Endpoint<ModulePath, ModuleAnswer> show_module{{
     .id = "showModule",
     .summary = "Show a module's deployment across all members",
     .access = Access::read,
+    .right = Right::monitor,
     .errors = {503, 504},
     .timeout_factor = module_timeout_factor,
 }};
@@ -233,6 +236,7 @@ inline constexpr Endpoint<ShareModule, ModuleAnswer> share_module{{
     .id = "shareModule",
     .summary = "Change the new generation's share of the entities",
     .access = Access::change,
+    .right = Right::admin,
     .responses = {module_change_accepted},
     .errors = {409, 422, 500, 503, 504},
     .timeout_factor = module_timeout_factor,
@@ -244,6 +248,7 @@ inline constexpr Endpoint<RollBackModule, ModuleAnswer> roll_back_module{{
     .id = "rollBackModule",
     .summary = "Roll back to the previous file, allowing every loss except reset",
     .access = Access::change,
+    .right = Right::admin,
     .responses = {module_change_accepted},
     .errors = {409, 422, 500, 503, 504},
     .timeout_factor = module_timeout_factor,
@@ -255,6 +260,7 @@ inline constexpr Endpoint<ModulePath, ModuleAnswer> unload_module{{
     .id = "unloadModule",
     .summary = "Close the module's types and unload it",
     .access = Access::change,
+    .right = Right::admin,
     .responses = {module_change_accepted},
     .errors = {409, 422, 500, 503, 504},
     .timeout_factor = module_timeout_factor,
@@ -266,6 +272,7 @@ inline constexpr Endpoint<ModulePath, Nothing> forget_module{{
     .id = "forgetModule",
     .summary = "Delete the module's deployment",
     .access = Access::change,
+    .right = Right::admin,
     .responses = {{{204, "Each host runs its configured file after its next start.",
                     ResponseSpec::Body::none}}},
     .errors = {409, 422, 500, 503, 504},

@@ -68,6 +68,7 @@ inline constexpr Endpoint<ListQuery, ReplicaList> list_replicas{{
     .id = "listReplicas",
     .summary = "Show the size and age of a type's replica on each host",
     .access = Access::read,
+    .right = Right::monitor,
     .served_by = ServedBy::all_members,
     .merged_list = "replicas",
 }};

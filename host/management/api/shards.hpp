@@ -145,6 +145,7 @@ inline constexpr Endpoint<Nothing, ShardList> list_shards{{
     .id = "shards",
     .summary = "List the shards of all types",
     .access = Access::read,
+    .right = Right::monitor,
     .served_by = ServedBy::all_members,
 }};
 
@@ -154,6 +155,7 @@ inline constexpr Endpoint<TypePath, ShardList> list_shards_of_type{{
     .id = "shardsOfType",
     .summary = "List the shards of a type",
     .access = Access::read,
+    .right = Right::monitor,
     .served_by = ServedBy::all_members,
     .errors = {504},
 }};
@@ -164,6 +166,7 @@ inline constexpr Endpoint<ShardPath, sharding::Explanation> explain_shard{{
     .id = "explainShard",
     .summary = "Explain where a shard is, and why",
     .access = Access::read,
+    .right = Right::monitor,
     .served_by = ServedBy::coordinator,
 }};
 
@@ -173,6 +176,7 @@ inline constexpr Endpoint<EntityPath, sharding::Explanation> explain_shard_of_en
     .id = "explainShardOfEntity",
     .summary = "Explain where an entity's shard is, and why",
     .access = Access::read,
+    .right = Right::monitor,
     .served_by = ServedBy::coordinator,
 }};
 
@@ -182,6 +186,7 @@ inline constexpr Endpoint<PlaceShard, sharding::Explanation> move_shard{{
     .id = "moveShard",
     .summary = "Move a shard now",
     .access = Access::change,
+    .right = Right::admin,
     .served_by = ServedBy::coordinator,
 }};
 
@@ -191,6 +196,7 @@ inline constexpr Endpoint<PlaceShard, Pins> pin_shard{{
     .id = "pinShard",
     .summary = "Keep a shard on a host, also across restarts",
     .access = Access::change,
+    .right = Right::admin,
     .served_by = ServedBy::coordinator,
 }};
 
@@ -200,6 +206,7 @@ inline constexpr Endpoint<ShardPath, Pins> unpin_shard{{
     .id = "unpinShard",
     .summary = "Let the strategy allocate a shard again",
     .access = Access::change,
+    .right = Right::admin,
     .served_by = ServedBy::coordinator,
 }};
 
@@ -209,6 +216,7 @@ inline constexpr Endpoint<TypePath, Pins> list_pins{{
     .id = "pins",
     .summary = "List the pins of a type",
     .access = Access::read,
+    .right = Right::monitor,
     .served_by = ServedBy::coordinator,
 }};
 
@@ -218,6 +226,7 @@ inline constexpr Endpoint<ReplacePins, Pins> replace_pins{{
     .id = "replacePins",
     .summary = "Replace all pins of a type atomically",
     .access = Access::change,
+    .right = Right::admin,
     .served_by = ServedBy::coordinator,
 }};
 

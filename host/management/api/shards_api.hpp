@@ -55,6 +55,7 @@ struct MemberRequest {
   std::string method;
   std::string target;
   std::string body{};
+  std::string caller{};  // who sent it, for the audit log; empty if the request is not audited
   friend bool operator==(const MemberRequest&, const MemberRequest&) = default;
 };
 

@@ -148,6 +148,7 @@ inline constexpr Endpoint<SourceNames, SourceNames> pause_sources{{
     .id = "pauseSources",
     .summary = "Stop reading sources on all hosts, also across restarts",
     .access = Access::change,
+    .right = Right::admin,
     .served_by = ServedBy::coordinator,
     .responses = {{{200, "All sources that are paused now. Their records in flight have yet to finish."}}},
     .errors = {404, 500},
@@ -159,6 +160,7 @@ inline constexpr Endpoint<SourceNames, SourceNames> resume_sources{{
     .id = "resumeSources",
     .summary = "Let paused sources continue together, on all hosts",
     .access = Access::change,
+    .right = Right::admin,
     .served_by = ServedBy::coordinator,
     .responses = {{{200, "All sources that are still paused."}}},
     .errors = {404, 500},
@@ -170,6 +172,7 @@ inline constexpr Endpoint<SourcePath, SourceHosts> list_source_hosts{{
     .id = "sourceHosts",
     .summary = "Show a source's positions on each host, and whether it has drained",
     .access = Access::read,
+    .right = Right::monitor,
     .served_by = ServedBy::all_members,
 }};
 
@@ -179,6 +182,7 @@ inline constexpr Endpoint<Seek, SourceHosts> seek_source{{
     .id = "seekSource",
     .summary = "Move a paused source to other offsets, or show what that would do",
     .access = Access::change,
+    .right = Right::admin,
     .served_by = ServedBy::all_members,
     .responses = {{{200,
                     "The outcome on each host. Repeat the request until no host has an obstacle, and all "

@@ -207,6 +207,7 @@ inline constexpr Endpoint<Nothing, sharding::Strategies> list_strategies{{
     .id = "strategies",
     .summary = "List the strategies, and the one that each type uses",
     .access = Access::read,
+    .right = Right::monitor,
     .served_by = ServedBy::coordinator,
 }};
 
@@ -216,6 +217,7 @@ inline constexpr Endpoint<PauseRebalancing, sharding::Strategies> pause_rebalanc
     .id = "pauseStrategies",
     .summary = "Pause rebalancing for a limited time",
     .access = Access::change,
+    .right = Right::admin,
     .served_by = ServedBy::coordinator,
     .errors = {404},
 }};
@@ -226,6 +228,7 @@ inline constexpr Endpoint<ResumeRebalancing, sharding::Strategies> resume_rebala
     .id = "resumeStrategies",
     .summary = "Resume rebalancing",
     .access = Access::change,
+    .right = Right::admin,
     .served_by = ServedBy::coordinator,
     .errors = {404},
 }};
@@ -236,6 +239,7 @@ inline constexpr Endpoint<NewPlan, Plan> make_plan{{
     .id = "plan",
     .summary = "Plan the moves of a strategy, and optionally apply them",
     .access = Access::change,
+    .right = Right::admin,
     .served_by = ServedBy::coordinator,
     .errors = {404},
 }};
@@ -246,6 +250,7 @@ inline constexpr Endpoint<PlanPath, Plan> apply_plan{{
     .id = "applyPlan",
     .summary = "Adopt a plan's strategy and start its moves",
     .access = Access::change,
+    .right = Right::admin,
     .served_by = ServedBy::coordinator,
 }};
 
@@ -255,6 +260,7 @@ inline constexpr Endpoint<AnswerPlan, Plan> answer_plan{{
     .id = "answerPlan",
     .summary = "Evaluate the caller's own allocation for a trial plan",
     .access = Access::read,
+    .right = Right::admin,
     .served_by = ServedBy::coordinator,
 }};
 

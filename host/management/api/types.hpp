@@ -80,6 +80,7 @@ inline constexpr Endpoint<TypePath, TypeMessages> list_messages{{
     .id = "typeMessages",
     .summary = "List the messages of a type",
     .access = Access::read,
+    .right = Right::monitor,
     .served_by = ServedBy::any_member,
     .errors = {503},
 }};
@@ -90,6 +91,7 @@ inline constexpr Endpoint<ChangeType, TypeSettings> change_type{{
     .id = "changeType",
     .summary = "Change a type's settings on each host until that host restarts",
     .access = Access::change,
+    .right = Right::admin,
     .served_by = ServedBy::all_members,
     .errors = {500, 504},
 }};
@@ -100,6 +102,7 @@ inline constexpr Endpoint<TypePath, Nothing> resume_type{{
     .id = "resumeType",
     .summary = "Let a type that was suspended after repeated crashes run again on all hosts",
     .access = Access::change,
+    .right = Right::admin,
     .served_by = ServedBy::here,
     .responses = {{{204, "The type is not suspended.", ResponseSpec::Body::none}}},
     .errors = {500, 503, 504},

@@ -5,13 +5,17 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "host/management/api/host_api.hpp"
+#include "host/management/http/rights.hpp"
 
 namespace shoal::management {
+
+class AuditEntry;
 
 // The parts of an HTTP request that the router needs. A field for a header is nullopt if the header is
 // absent. `host` is also nullopt if the Host header is repeated.
@@ -24,6 +28,12 @@ struct Request {
   std::optional<std::string> traceparent;
   std::string body;
   std::vector<std::string> idempotency_keys = {};  // one entry for each Idempotency-Key header
+  std::string authorization{};                     // empty if the header is absent or repeated
+  std::string peer{};                              // the client's address, for the audit log
+
+  // `Router::admit` sets these two.
+  std::shared_ptr<const Caller> caller{};  // null without a valid token, and on a port without tokens
+  std::shared_ptr<AuditEntry> audit{};     // null unless the request needs the right `admin`
 };
 
 struct Response {

@@ -10,6 +10,7 @@
 #include "host/management/api/json_text.hpp"
 #include "host/management/api/percent.hpp"
 #include "host/management/api/problem_document.hpp"
+#include "host/management/http/audit.hpp"
 #include "host/management/http/member_wire.hpp"
 #include "host/management/http/problem.hpp"
 
@@ -22,7 +23,8 @@ constexpr std::chrono::milliseconds forwarding_margin{5'000};
 // HEAD is forwarded as GET, because its response must give the length of the body.
 MemberRequest forwarded_request(const RouteCall& call) {
   if (call.context.operation->method == Method::get) return {"GET", call.request.target};
-  return {call.request.method, call.request.target, call.request.body};
+  return {call.request.method, call.request.target, call.request.body,
+          call.request.audit ? describe_caller(call.request) : ""};
 }
 
 Response forwarded_response(const MemberAnswer& reply) {

@@ -87,9 +87,10 @@ void MemberCalls::begin_calls() {
   for (Waiting& call : calls) {
     const std::uint64_t number = ++last_number_;
     const MemberName member = call.member;
-    const MemberRequest request = std::move(call.request);
+    MemberRequest request = std::move(call.request);
     waiting_.emplace(number, std::move(call));
     if (member.uid == options_.self) {
+      request.caller.clear();  // this host has already audited the request
       serve({member, number}, request);
     } else if (!options_.is_reachable(member.uid)) {
       end_call(number, member_unreachable());

@@ -11,6 +11,7 @@ WireRequest read_wire_request(cluster::WireReader& reader) {
   read.request.method = reader.payload("method");
   read.request.target = reader.payload("target");
   read.request.body = reader.payload("body");
+  if (!reader.at_end()) read.request.caller = reader.payload("caller");
   return read;
 }
 
@@ -38,6 +39,7 @@ std::string encode(const MemberMessage& message) {
     cluster::put_payload(writer, asked->request.method);
     cluster::put_payload(writer, asked->request.target);
     cluster::put_payload(writer, asked->request.body);
+    if (!asked->request.caller.empty()) cluster::put_payload(writer, asked->request.caller);
   } else if (const auto* answered = std::get_if<WireAnswer>(&message)) {
     writer.put(answered->call);
     writer.put(answered->status);

@@ -17,7 +17,7 @@ using Node = nlohmann::ordered_json;
 constexpr const char* document_head = R"({
   "openapi": "3.1.0",
   "info": {"title": "Shoal management", "version": "1",
-           "summary": "The HTTP API of a Shoal host. It listens on loopback only.",
+           "summary": "The HTTP API of a Shoal host. It is served on the management port and on the ingress.",
            "description": "HEAD is GET without a body. Other methods get 405, and other paths 404.",
            "license": {"name": "Apache-2.0", "identifier": "Apache-2.0"}},
   "servers": [{"url": "http://127.0.0.1:8558"}]})";
@@ -25,7 +25,8 @@ constexpr const char* document_head = R"({
 std::string_view error_description(unsigned status) {
   static const std::map<unsigned, std::string_view> descriptions{
       {400, "The request or one of its arguments is malformed."},
-      {403, "The request has an Origin header."},
+      {401, "The port needs a token, and the request has no valid one."},
+      {403, "The token lacks the right, or a change was requested with an Origin header."},
       {404,
        "The type, message, entity, member, module, source or file does not exist, or the host is "
        "standalone."},
@@ -45,7 +46,7 @@ std::string_view error_description(unsigned status) {
 
 std::set<unsigned> error_statuses(const Operation& operation) {
   std::set<unsigned> statuses{400, 413, 421, 431};
-  if (operation.method != Method::get) statuses.insert(403);
+  if (operation.right != Right::none) statuses.insert({401, 403});
   if (has_body(operation)) statuses.insert(415);
   if (operation.path.find('{') != std::string_view::npos) statuses.insert(404);
   if (operation.served_by == ServedBy::home) statuses.insert({503, 504});
@@ -78,6 +79,7 @@ class OpenApiWriter {
     }
     document["components"]["schemas"] = schemas_;
     document["components"]["responses"] = responses_;
+    document["components"]["securitySchemes"]["token"] = {{"type", "http"}, {"scheme", "bearer"}};
     return document.dump(2) + "\n";
   }
 
@@ -97,6 +99,8 @@ class OpenApiWriter {
     described["summary"] = operation.summary;
     described["tags"].push_back(route.section);
     described["x-access"] = operation.access == Access::read ? "read" : "change";
+    described["x-right"] = name_of(right_names, operation.right);
+    if (operation.right != Right::none) described["security"] = Node::parse(R"([{"token": []}, {}])");
     described["x-served-by"] =
         name_of(std::array{"here", "here", "home", "coordinator", "all_members"}, operation.served_by);
     for (const Field& field : fields.query) described["parameters"].push_back(parameter(field, "query"));

@@ -77,6 +77,13 @@ std::optional<Response> refuse_foreign_host(const Request& request, std::uint16_
       request.target);
 }
 
+std::optional<Response> refuse_without(const Grant& needed, const Request& request) {
+  if (!request.caller || request.caller->has(needed)) return std::nullopt;
+  return problem(403, "forbidden",
+                 fmt::format("the token \"{}\" lacks the right {}", request.caller->name, needed.text()),
+                 request.target);
+}
+
 bool is_form(const Request& request) {
   return request.content_type && has_media_type(*request.content_type, "application/x-www-form-urlencoded");
 }

@@ -1,6 +1,6 @@
 #pragma once
 // These functions reject HTTP requests that a web page could trick a browser into sending (CSRF and DNS
-// rebinding).
+// rebinding), and requests whose token lacks a right.
 
 #include <cstdint>
 #include <optional>
@@ -21,6 +21,9 @@ std::optional<Response> refuse_foreign_host(const Request& request, std::uint16_
 // Rejects a POST, PUT or DELETE with an Origin header, a POST that is not application/json, and a PUT that is
 // neither JSON nor a form. A form is safe for PUT, because browsers send a preflight request first.
 std::optional<Response> refuse_unsafe(const Request& request);
+
+// Rejects a request with 403 if it has a caller, and that caller lacks the right.
+std::optional<Response> refuse_without(const Grant& needed, const Request& request);
 
 // Whether the body is application/x-www-form-urlencoded.
 bool is_form(const Request& request);

@@ -1,12 +1,13 @@
 #pragma once
 // Router maps HTTP endpoints to their handlers. It matches the path, checks the caller, parses the request,
 // forwards the request to another member if the endpoint declares that, and writes the reply. It uses no
-// socket, clock or thread. [management]
+// socket or thread. [management]
 
 #include <chrono>
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string_view>
 #include <type_traits>
@@ -14,13 +15,18 @@
 #include <vector>
 
 #include "host/management/api/host_api.hpp"
+#include "host/management/http/audit.hpp"
 #include "host/management/http/route_call.hpp"
+#include "host/management/http/token_file.hpp"
 
 namespace shoal::management {
 
 struct RouteOptions {
   std::uint16_t port = 0;                            // the bound port, for error messages
   std::chrono::milliseconds answer_timeout{30'000};  // applies to a request without its own timeout
+  std::shared_ptr<const TokenFile> tokens{};         // null if the port needs no tokens
+  bool is_ingress = false;                           // accept any name in the Host header
+  AuditSink audit{};
 };
 
 // An endpoint and its handler, type-erased.
@@ -52,7 +58,7 @@ struct Route {
 // The endpoints and the host must outlive the router.
 class Router {
  public:
-  Router(HostApi& host, RouteOptions options) : host_(host), options_(options) {}
+  Router(HostApi& host, RouteOptions options) : host_(host), options_(std::move(options)) {}
 
   // Sets the heading under which the following endpoints are documented.
   void begin_section(std::string_view name) { section_ = name; }
@@ -87,10 +93,17 @@ class Router {
     add_route(std::move(route));
   }
 
-  // Handles a client's request. The result holds either the response or, for an asynchronous or forwarded
-  // request, the time to wait for it. In the latter case, the response is supplied through the callback
-  // `deliver`, from any thread. The caller passes an empty `deliver` if too many requests are pending, and a
-  // request that needs the callback then gets 503.
+  // Authenticates and authorizes a client's request by its header, before the body is read. Sets `caller` and
+  // `audit`, and returns 401 or 403 if the request is refused.
+  std::optional<Response> admit(Request& request) const;
+  // Writes the audit line if the request needs the right `admin` or was refused. Call it once for each of a
+  // client's requests, with the final status. It does not use the request's body.
+  void audit(const Request& request, unsigned status) const;
+
+  // Handles a client's request after `admit`. The result holds either the response or, for an asynchronous or
+  // forwarded request, the time to wait for it. In the latter case, the response is supplied through the
+  // callback `deliver`, from any thread. The caller passes an empty `deliver` if too many requests are
+  // pending, and a request that needs the callback then gets 503.
   Handling handle(const Request& request, const Deliver& deliver) const;
   // Handles a request that another member has forwarded.
   Handling handle(const MemberRequest& request, const Deliver& deliver) const;
@@ -107,6 +120,8 @@ class Router {
     return route;
   }
 
+  std::optional<Response> authorize(const Request& request, const Route* route,
+                                    std::span<const std::string_view> segments) const;
   void add_route(Route route);
   Handling dispatch(const Request& request, Asker asker, const Deliver& deliver) const;
   Handling serve(const Route& route, std::span<const std::string_view> segments, RouteCall call) const;
@@ -115,6 +130,9 @@ class Router {
   RouteOptions options_;
   std::string_view section_;
   std::vector<Route> routes_;
+  // Refusals with and without a valid token are limited separately, so that strangers cannot hide the former.
+  mutable RefusalLimiter known_refusals_;
+  mutable RefusalLimiter anonymous_refusals_;
 };
 
 // The response to a request that timed out before the host replied.

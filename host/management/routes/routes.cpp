@@ -2,7 +2,7 @@
 
 namespace shoal::management {
 
-Routes::Routes(HostApi& host, RouteOptions options) : Router(host, options) {
+Routes::Routes(HostApi& host, RouteOptions options) : Router(host, std::move(options)) {
   const auto add_section = [&](std::string_view name, void (*add_routes)(Router&, HostApi&)) {
     begin_section(name);
     add_routes(*this, host);

@@ -12,6 +12,7 @@ shoal_test(test_unit_host_command LABEL unit
     status_text_test.cpp
     strategy_commands_test.cpp
     text_table_test.cpp
+    token_commands_test.cpp
     top_view_test.cpp
     usage_test.cpp
   LINKS shoal_command shoal_management nlohmann_json::nlohmann_json

@@ -10,8 +10,8 @@ import tempfile
 import unittest
 
 SHOAL = os.environ["SHOAL_BINARY"]
-GROUP_NAMES = "cluster dev feed entity journal kafka key module replica shard source strategy type".split()
-GROUPS = [[], *([name] for name in GROUP_NAMES)]
+GROUP_NAMES = "cluster dev feed entity journal kafka key module replica shard source strategy token type"
+GROUPS = [[], *([name] for name in GROUP_NAMES.split())]
 
 
 @functools.cache

@@ -2,6 +2,7 @@ find_package(nlohmann_json 3.11 REQUIRED)
 
 shoal_test(test_unit_host_management LABEL unit
   SOURCES
+    access_test.cpp
     body_codec_test.cpp
     cluster_routes_test.cpp
     coordinator_routes_test.cpp
@@ -19,11 +20,13 @@ shoal_test(test_unit_host_management LABEL unit
     routes_test.cpp
     shard_routes_test.cpp
     status_json_test.cpp
+    token_file_test.cpp
   THREADED
     answer_queue_test.cpp
     event_stream_test.cpp
     http_client_test.cpp
     member_calls_test.cpp
+    server_access_test.cpp
     server_limits_test.cpp
     server_stop_test.cpp
     server_test.cpp

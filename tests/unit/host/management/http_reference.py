@@ -14,14 +14,15 @@ HEAD = """# HTTP API reference
 <!-- Generated from host/management/api by the test test_unit_host_management.reference. Do not edit. -->
 
 The [guide](../guide/http-api.md) explains ids, bodies, errors and forwarding. `GET /v1/openapi.json` returns
-the same information as OpenAPI 3.1. Every endpoint can also fail with 400, 413, 421 or 431."""
+the same information as OpenAPI 3.1. Every endpoint can also fail with 400, 413, 421 or 431, and one that
+needs a [right](../guide/tokens.md#rights) with 401 or 403."""
 SERVED_BY = {
     "here": "",
     "home": " Forwarded to the entity's home.",
     "coordinator": " Forwarded to the coordinator.",
     "all_members": " Sent to all members; their replies are merged.",
 }
-COMMON_ERRORS = ("400", "413", "421", "431")
+COMMON_ERRORS = ("400", "401", "403", "413", "421", "431")
 
 
 def served_document():
@@ -75,7 +76,8 @@ def table(heading, rows):
 def operation_blocks(path, method, item):
     operation = item[method]
     yield f"### `{method.upper()} {path}`"
-    yield f"{operation['summary']}.{SERVED_BY[operation['x-served-by']]}"
+    right = f" Right: `{operation['x-right']}`." if "security" in operation else " Needs no token."
+    yield f"{operation['summary']}.{SERVED_BY[operation['x-served-by']]}{right}"
     parameters = item.get("parameters", []) + operation.get("parameters", [])
     yield from table(
         "parameter",

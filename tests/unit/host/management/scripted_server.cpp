@@ -1,5 +1,5 @@
 // A management server whose host answers as the request says, for tests in other languages. Writes its port
-// as a line to stdout and ends when stdin does.
+// as a line to stdout and ends when stdin does. Its optional argument is a token file.
 //
 // A message, a type or a module's path named `fail-CODE` gets the error of that name, a message
 // `reply-NUMBER` the reply with that status; everything else succeeds.
@@ -301,10 +301,11 @@ class ScriptedHost : public HostApi {
   std::uint64_t polls_ = 0;
 };
 
-int serve() {
+int serve(const char* token_file) {
   ScriptedHost host;
   ServerOptions options;
   options.port = 0;
+  if (token_file != nullptr) options.tokens = TokenFile::open(token_file).value();
   const auto server = Server::start(options, host);
   if (!server) {
     std::cerr << server.error().message << '\n';
@@ -318,4 +319,4 @@ int serve() {
 }  // namespace
 }  // namespace shoal::management
 
-int main() { return shoal::management::serve(); }
+int main(int, char** arguments) { return shoal::management::serve(arguments[1]); }

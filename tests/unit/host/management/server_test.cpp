@@ -37,7 +37,8 @@ TEST_F(ServerTest, RepeatsARequestWhileItsShardMovesButNotOnAHostThatRunsAlone) 
   start({});
   EXPECT_EQ(call("POST", target, "{}").value().status, 204U);
   server_.reset();
-  EXPECT_EQ(shards.called, (std::vector<MemberRequest>{{"POST", target, "{}"}}));
+  ASSERT_EQ(shards.called.size(), 1U);
+  EXPECT_EQ(shards.called[0], (MemberRequest{"POST", target, "{}", shards.called[0].caller}));
   shards.member_list.clear();
   shards.moving_lookups = 1;
   start({});

@@ -2,11 +2,13 @@
 operation is made to happen over HTTP, against a host that answers as it is told, and validated against the
 page's schemas."""
 
+import hashlib
 import http.client
 import json
 import os
 import subprocess
 import sys
+import tempfile
 import unittest
 
 try:
@@ -17,6 +19,7 @@ except ImportError:
 
 SERVER = os.environ["SHOAL_SCRIPTED_SERVER"]
 LARGE = "x" * (1024 * 1024 + 1)
+TOKENS = {"root": "admin", "nobody": "read:nothing"}
 
 # What makes a call of the host fail, by status.
 FAILURES = {
@@ -63,7 +66,8 @@ class Exchange:
     def __init__(self, port, method, target, headers=None, body=None):
         connection = http.client.HTTPConnection("127.0.0.1", port, timeout=20)
         try:
-            connection.request(method, target, body=body, headers=headers or {})
+            headers = {"Authorization": "Bearer root", **(headers or {})}
+            connection.request(method, target, body=body, headers=headers)
             response = connection.getresponse()
             self.status = response.status
             self.content_type = response.getheader("Content-Type", "")
@@ -76,8 +80,13 @@ class Exchange:
 class OpenApi(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.server = subprocess.Popen([SERVER], stdin=subprocess.PIPE, stdout=subprocess.PIPE)
-        cls.port = int(cls.server.stdout.readline())
+        with tempfile.NamedTemporaryFile("w") as tokens:
+            for name, right in TOKENS.items():
+                digest = hashlib.blake2b(name.encode(), digest_size=32).hexdigest()
+                print(name, digest, right, file=tokens, flush=True)
+            pipe = subprocess.PIPE
+            cls.server = subprocess.Popen([SERVER, tokens.name], stdin=pipe, stdout=pipe)
+            cls.port = int(cls.server.stdout.readline())
         cls.page = json.loads(Exchange(cls.port, "GET", "/v1/openapi.json").body)
         cls.components = strict(cls.page["components"])
         cls.seen = set()
@@ -155,6 +164,9 @@ class OpenApi(unittest.TestCase):
         yield self.ask_for(path, method, headers={"Host": "evil.example"})
         yield self.ask_for(path, method, headers={"Filling": "x" * 9000})
         yield self.ask_for(path, method, body=LARGE)
+        if path not in ("/livez", "/readyz"):
+            for token in ("wrong", "nobody"):
+                yield self.ask_for(path, method, headers={"Authorization": f"Bearer {token}"})
         if method == "DELETE":
             yield self.ask_for(path, method, headers={"Origin": "http://127.0.0.1"})
         if method in ("POST", "PUT"):

@@ -1,0 +1,86 @@
+#include <filesystem>
+#include <iostream>
+#include <utility>
+
+#include "host/command/command_line.hpp"
+#include "host/command/output/report.hpp"
+#include "host/command/output/text_table.hpp"
+#include "host/management/http/token_file.hpp"
+#include "host/process/exit_code.hpp"
+
+namespace shoal::command {
+namespace {
+
+constexpr const char* token_file_footer =
+    "Hosts read the file again within 10 s of a change. Give all hosts the same file.";
+
+const std::filesystem::path& add_token_file(const Command& command, const std::string& doc) {
+  auto& file = command.state<std::filesystem::path>();
+  command.option("--file", file, doc).required().not_empty();
+  return file;
+}
+
+void add_token_add(const Command& command) {
+  auto& caller = command.state<management::Caller>();
+  command.option("name", caller.name, "Who holds the token; shown in the audit log and in metrics")
+      .required();
+  const auto& file = add_token_file(command, "The token file; created if it does not exist");
+  const auto allow = [&caller](const std::string& text) -> Result<void> {
+    SHOAL_TRY(grant, management::Grant::parse(text));
+    caller.grants.push_back(std::move(grant));
+    return success();
+  };
+  command.repeated("--allow", allow, "call:TYPE, call:TYPE/MESSAGE, read:TYPE, monitor or admin; repeatable")
+      .form("RIGHT")
+      .required();
+  command.footer(token_file_footer);
+  command.action([&, command]() -> Exit {
+    SHOAL_TRY(token, management::add_token(command.process().working_directory / file, caller));
+    std::cout << token << '\n';
+    report("store this token now: the file has only its hash");
+    return process::exit_ok;
+  });
+}
+
+void add_token_list(const Command& command) {
+  const auto& file = add_token_file(command, "The token file");
+  command.action([&, command]() -> Exit {
+    SHOAL_TRY(entries, management::read_tokens(command.process().working_directory / file));
+    constexpr std::size_t shown_digits = 8;
+    Rows rows{{"NAME", "HASH", "RIGHTS"}};
+    for (const management::TokenEntry& entry : entries) {
+      std::vector<std::string> rights;
+      rights.reserve(entry.caller.grants.size());
+      for (const management::Grant& grant : entry.caller.grants) rights.push_back(grant.text());
+      rows.push_back({entry.caller.name, entry.hash.substr(0, shown_digits), cell(rights)});
+    }
+    std::cout << to_table(std::move(rows));
+    return process::exit_ok;
+  });
+}
+
+void add_token_remove(const Command& command) {
+  auto& name = command.state<std::string>();
+  auto& keeps_newest = command.state<bool>();
+  command.option("name", name, "The token's name").required();
+  const auto& file = add_token_file(command, "The token file");
+  command.flag("--keep-newest", keeps_newest, "Keep the name's newest token, to complete a rotation");
+  command.footer(token_file_footer);
+  command.action([&, command]() -> Exit {
+    const std::filesystem::path path = command.process().working_directory / file;
+    SHOAL_TRY(count, management::remove_tokens(path, name, keeps_newest ? 1 : 0));
+    std::cout << fmt::format("removed {} token{} of {}\n", count, count == 1 ? "" : "s", name);
+    return process::exit_ok;
+  });
+}
+
+}  // namespace
+
+void add_token_commands(const Command& root) {
+  const Command token = root.group("token", "Manage the access tokens of HTTP clients");
+  add_token_add(token.add("add", "Create a token and print it"));
+  add_token_list(token.add("list", "List the names and rights of the tokens"));
+  add_token_remove(token.add("remove", "Revoke the tokens of a name"));
+}
+
+}  // namespace shoal::command

@@ -1,0 +1,65 @@
+#pragma once
+// The audit log has one line for each request that needs the right `admin`, and one for each refusal:
+//
+//   audit: token ops from 10.0.0.7:51234: DELETE /cluster/members/host-2 -> 200
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "host/management/http/exchange.hpp"
+
+namespace shoal::management {
+
+// Writes one line, without a newline. It must not block. [any-thread]
+using AuditSink = std::function<void(std::string_view line)>;
+
+// Returns "token NAME from PEER", or "anonymous from PEER" for a request without a valid token.
+std::string describe_caller(const Request& request);
+
+// The audit line of one request. It is written exactly once: by `finish`, or on destruction if the request
+// was never answered, so that a client cannot avoid the line by disconnecting. Use it from one thread at a
+// time.
+class AuditEntry {
+ public:
+  AuditEntry(AuditSink sink, std::string_view caller, const Request& request);
+  ~AuditEntry();
+  AuditEntry(const AuditEntry&) = delete;
+  AuditEntry& operator=(const AuditEntry&) = delete;
+
+  // The line shows the first KiB.
+  void set_body(std::string_view body);
+  void finish(unsigned status);
+  // Writes no line.
+  void discard() { sink_ = nullptr; }
+
+ private:
+  void write(std::string_view result);
+
+  AuditSink sink_;
+  std::string head_;
+  std::string body_;
+};
+
+// A token bucket for the audit lines of refusals, so that a flood of them can neither fill the disk nor
+// displace other log lines. [any-thread]
+class RefusalLimiter {
+ public:
+  using Clock = std::chrono::steady_clock;
+  static constexpr int burst = 5'000;
+  static constexpr std::chrono::milliseconds interval{20};
+
+  // Returns nullopt if the line must be omitted, and otherwise the number omitted since the previous line.
+  std::optional<std::uint64_t> take(Clock::time_point now);
+
+ private:
+  std::mutex mutex_;
+  Clock::time_point full_at_ = Clock::time_point::min();
+  std::uint64_t omitted_ = 0;
+};
+
+}  // namespace shoal::management

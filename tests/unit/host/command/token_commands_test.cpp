@@ -1,0 +1,41 @@
+// Goal: `shoal token` writes files that a host accepts. Method: runs the program, and opens its file.
+
+#include <gmock/gmock.h>
+
+#include "tests/unit/host/command/shoal_process.hpp"
+#include "tests/unit/host/management/token_fixture.hpp"
+
+namespace shoal::command {
+namespace {
+
+TEST(TokenCommands, AddListAndRemove) {
+  const management::TemporaryTokens tokens;
+  const std::string file = tokens.path.string();
+  const std::vector<std::string> add{
+      "token", "add", "shop", "--file", file, "--allow", "call:account/pay", "--allow", "monitor"};
+  const Outcome first = run_shoal(add);
+  const Outcome second = run_shoal(add);
+  EXPECT_THAT(first.out, testing::MatchesRegex("shoal_[0-9a-f]{64}\n"));
+  EXPECT_THAT(
+      run_shoal({"token", "list", "--file", file}).out,
+      testing::MatchesRegex("NAME +HASH +RIGHTS\n(shop +[0-9a-f]{8} +call:account/pay, ?monitor\n){2}"));
+
+  EXPECT_EQ(run_shoal({"token", "remove", "shop", "--file", file, "--keep-newest"}).out,
+            "removed 1 token of shop\n");
+  const auto accepted = management::TokenFile::open(file).value();
+  EXPECT_EQ(accepted->authenticate("Bearer " + first.out.substr(0, 70)), nullptr);
+  EXPECT_NE(accepted->authenticate("Bearer " + second.out.substr(0, 70)), nullptr);
+  EXPECT_EQ(run_shoal({"token", "remove", "other", "--file", file}).exit_code, 1);
+}
+
+TEST(TokenCommands, AMistypedRightIsAUsageErrorAndCreatesNothing) {
+  const management::TemporaryTokens tokens;
+  const Outcome outcome =
+      run_shoal({"token", "add", "shop", "--file", tokens.path, "--allow", "write:account"});
+  EXPECT_EQ(outcome.exit_code, 2);
+  EXPECT_THAT(outcome.err, testing::HasSubstr("call:TYPE/MESSAGE"));
+  EXPECT_FALSE(std::filesystem::exists(tokens.path));
+}
+
+}  // namespace
+}  // namespace shoal::command

@@ -1,0 +1,206 @@
+// Which token may use which endpoint, and what the audit log says about it.
+
+#include <gmock/gmock.h>
+
+#include <map>
+#include <regex>
+#include <set>
+
+#include "fake_host.hpp"
+#include "host/management/http/member_wire.hpp"
+#include "host/management/routes/routes.hpp"
+#include "token_fixture.hpp"
+
+namespace shoal::management {
+namespace {
+
+// The endpoints that are open to less than `admin`. They are listed here as well as declared, so that opening
+// one takes two deliberate changes.
+const std::set<std::string> open_to_all{"GET /livez", "GET /readyz"};
+const std::set<std::string> open_to_call{
+    "POST /v1/entities/{type}/{id}/ask", "POST /v1/entities/{type}/{id}/tell",
+    "POST /v1/call/{type}/{id}/{message}", "GET /v1/call/{type}/openapi.json"};
+const std::set<std::string> open_to_read{"GET /v1/entities/{type}", "GET /v1/entities/{type}/{id}",
+                                         "GET /v1/entities/{type}/{id}/history", "GET /v1/parked/{type}"};
+const std::set<std::string> open_to_monitor{"GET /healthz",
+                                            "GET /metrics",
+                                            "GET /v1/status",
+                                            "GET /v1/openapi.json",
+                                            "GET /v1/dead-letters",
+                                            "GET /v1/modules",
+                                            "GET /v1/modules/{id}",
+                                            "GET /v1/types/{type}",
+                                            "GET /v1/replicas/{type}",
+                                            "GET /v1/sources/{source}/hosts",
+                                            "GET /v1/strategies",
+                                            "GET /v1/shards",
+                                            "GET /v1/shards/{type}",
+                                            "GET /v1/shards/{type}/{shard}",
+                                            "GET /v1/shards/{type}/pins",
+                                            "GET /v1/entities/{type}/{id}/shard",
+                                            "GET /v1/cluster",
+                                            "GET /v1/cluster/events",
+                                            "GET /v1/cluster/explain/{node...}",
+                                            "GET /cluster/members",
+                                            "GET /cluster/members/{node...}",
+                                            "GET /cluster/domain-events",
+                                            "GET /cluster/shards",
+                                            "GET /cluster/shards/{type}"};
+
+class AccessTest : public testing::Test {
+ protected:
+  AccessTest() {
+    for (const char* right : {"admin", "monitor", "read:account", "call:account", "call:account/pay",
+                              "read:other", "call:other", "call:account/close"})
+      header_of_[right] = tokens_.add(std::regex_replace(right, std::regex("[:/]"), "-"), {right});
+    file_ = TokenFile::open(tokens_.path).value();
+    const AuditSink sink = [this](std::string_view line) { lines_.emplace_back(line); };
+    routes_.emplace(host_, RouteOptions{.tokens = file_, .is_ingress = true, .audit = sink});
+  }
+
+  Request request(const std::string& right, const std::string& method, const std::string& target) {
+    Request made{method, target, "shoal.example", {}, "application/json", {}, ""};
+    made.authorization = header_of_.contains(right) ? header_of_[right] : right;
+    made.peer = "10.0.0.7:1";
+    return made;
+  }
+
+  // Does what the server does. `right` may also be a literal Authorization header.
+  Response send(const std::string& right, const std::string& method, const std::string& target,
+                const std::string& body = "{}") {
+    Request sent = request(right, method, target);
+    std::optional<Response> response = routes_->admit(sent);
+    if (!response) {
+      sent.body = body;
+      const Handling handling = routes_->handle(sent, [&](const auto& make) { response = make(); });
+      if (handling.response) response = handling.response;
+    }
+    routes_->audit(sent, response.value().status);
+    return *response;
+  }
+
+  TemporaryTokens tokens_;
+  std::map<std::string, std::string> header_of_;
+  std::shared_ptr<TokenFile> file_;
+  FakeHost host_;
+  std::vector<std::string> lines_;
+  std::optional<Routes> routes_;
+};
+
+std::set<std::string> rights_that_open(const std::string& endpoint) {
+  if (open_to_monitor.contains(endpoint)) return {"admin", "monitor"};
+  if (open_to_read.contains(endpoint)) return {"admin", "read:account"};
+  if (!open_to_call.contains(endpoint)) return {"admin"};
+  if (endpoint.starts_with("GET")) return {"admin", "call:account", "call:account/pay", "call:account/close"};
+  return {"admin", "call:account", "call:account/pay"};
+}
+
+TEST_F(AccessTest, EveryEndpointIsOpenToExactlyTheExpectedRights) {
+  ASSERT_GT(routes_->routes().size(), 50U);
+  for (const Route& route : routes_->routes()) {
+    const std::string method = name_of(method_names, route.operation->method);
+    const std::string endpoint = method + " " + std::string(route.operation->path);
+    SCOPED_TRACE(endpoint);
+    std::string target =
+        std::regex_replace(std::string(route.operation->path), std::regex(R"(\{type\})"), "account");
+    target = std::regex_replace(target, std::regex(R"(\{message\})"), "pay");
+    target = std::regex_replace(target, std::regex(R"(\{[^}]*\})"), "7");
+    const bool is_open = open_to_all.contains(endpoint);
+    const bool needs_admin = !is_open && rights_that_open(endpoint).size() == 1;
+    const auto expect = [&](const std::string& right, unsigned refusal) {
+      lines_.clear();
+      const unsigned status = send(right, method, target, R"({"message": "pay"})").status;
+      EXPECT_EQ(status == 401 || status == 403 ? status : 0, refusal) << right;
+      EXPECT_EQ(lines_.size(), refusal != 0 || needs_admin ? 1U : 0U) << right;
+    };
+    for (const char* header : {"", "Bearer wrong"}) expect(header, is_open ? 0 : 401);
+    for (const auto& [right, header] : header_of_)
+      expect(right, is_open || rights_that_open(endpoint).contains(right) ? 0 : 403);
+  }
+}
+
+TEST_F(AccessTest, ARefusalRevealsNeitherPathsNorTypes) {
+  EXPECT_EQ(send("", "GET", "/no/such/path").status, 401U);
+  EXPECT_EQ(send("", "POST", "/livez").status, 401U);
+  EXPECT_EQ(send("monitor", "GET", "/no/such/path").status, 404U);
+  host_.describe_result = error(ErrorCode::not_found, "no such type");
+  const Response refusal = send("read:other", "GET", "/v1/entities/missing/7");
+  EXPECT_EQ(refusal.status, 403U);
+  EXPECT_THAT(refusal.body, testing::HasSubstr("lacks the right read:missing"));
+}
+
+TEST_F(AccessTest, NoSpellingOfATargetBypassesTheCheck) {
+  for (const char* target :
+       {"/v1/entities/%61ccount/7", "http://x/v1/entities/account/7", "https://x/v1/entities/account/7",
+        "/v1/entities/account/7?/livez", "/v1/entities/other/../account/7", "//v1/entities/account/7",
+        "/livez/../v1/entities/account/7", "http://x/livez/../v1/entities/account/7",
+        "xv1/entities/account/7", "/v1/entities/other%2F..%2Faccount/7", "http://x?/v1/entities/account/7",
+        "/v1/entities/account/7#"}) {
+    for (const char* method : {"GET", "HEAD"}) {
+      EXPECT_EQ(send("", method, target).status, 401U) << target;
+      EXPECT_GE(send("read:other", method, target).status, 400U) << target;
+    }
+  }
+  EXPECT_EQ(host_.described_type, "");
+  EXPECT_EQ(send("read:account", "GET", "https://x/v1/entities/%61ccount/7").status, 200U);
+}
+
+TEST_F(AccessTest, AHandlerDoesNotRunForARequestThatWasNotAdmitted) {
+  EXPECT_EQ(routes_->handle(request("admin", "GET", "/v1/status"), {}).response->status, 401U);
+}
+
+TEST_F(AccessTest, AStreamEndsWhenItsTokenIsRevoked) {
+  const Response stream = send("monitor", "GET", "/cluster/domain-events");
+  ASSERT_TRUE(stream.next && stream.next());
+  ASSERT_TRUE(remove_tokens(tokens_.path, "monitor", 0) && file_->refresh());
+  EXPECT_EQ(stream.next(), std::nullopt);
+}
+
+TEST_F(AccessTest, TheAuditLineHasCallerRouteArgumentsAndResult) {
+  send("admin", "POST", "/v1/types/account", std::string(5'000, ' ') + "{\"active_entities_max\":\n 5}");
+  send("monitor", "DELETE", "/v1/entities/account/7");
+  send("", "GET", "/v1/status?access_token=" + header_of_["admin"].substr(7));
+  EXPECT_THAT(
+      lines_,
+      testing::ElementsAre(
+          R"(audit: token admin from 10.0.0.7:1: POST /v1/types/account {"active_entities_max": 5} -> 200)",
+          "audit: token monitor from 10.0.0.7:1: DELETE /v1/entities/account/7 -> 403",
+          "audit: anonymous from 10.0.0.7:1: GET /v1/status?access_token=shoal_*** -> 401"));
+}
+
+TEST_F(AccessTest, AnAdminRequestIsAuditedEvenIfItsClientDisconnects) {
+  {
+    Request sent = request("admin", "DELETE", "/v1/entities/account/7");
+    ASSERT_FALSE(routes_->admit(sent));
+    routes_->handle(sent, [](const auto&) {});
+  }
+  EXPECT_THAT(lines_, testing::ElementsAre(testing::EndsWith("/7 -> unanswered, may have run")));
+}
+
+TEST_F(AccessTest, TheCallersNameTravelsWithAForwardedRequest) {
+  host_.fake_shards.home = std::optional(host_.fake_shards.add_member("b", MemberAnswer{204, ""}));
+  EXPECT_EQ(send("admin", "DELETE", "/v1/entities/account/7").status, 204U);
+  ASSERT_EQ(host_.fake_shards.called.size(), 1U);
+  const MemberMessage received =
+      decode_member_message(encode(WireRequest{1, host_.fake_shards.called[0]})).value();
+
+  FakeHost home;
+  const Routes routes(home, {.audit = [this](std::string_view line) { lines_.emplace_back(line); }});
+  routes.handle(std::get<WireRequest>(received).request, [](const auto& make) { make(); });
+  EXPECT_THAT(lines_,
+              testing::ElementsAre(
+                  "audit: token admin from 10.0.0.7:1: DELETE /v1/entities/account/7 {} -> 204",
+                  "audit: token admin from 10.0.0.7:1, forwarded: DELETE /v1/entities/account/7 {} -> 204"));
+}
+
+TEST(RefusalLimiter, CountsWhatItOmits) {
+  RefusalLimiter limiter;
+  const RefusalLimiter::Clock::time_point start{std::chrono::hours(1)};
+  for (int line = 0; line < RefusalLimiter::burst; ++line) ASSERT_EQ(limiter.take(start), 0U);
+  for (int line = 0; line < 3; ++line) EXPECT_EQ(limiter.take(start), std::nullopt);
+  EXPECT_EQ(limiter.take(start + RefusalLimiter::interval), 3U);
+  EXPECT_EQ(limiter.take(start + 2 * RefusalLimiter::interval), 0U);
+}
+
+}  // namespace
+}  // namespace shoal::management

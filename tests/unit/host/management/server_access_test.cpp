@@ -1,0 +1,65 @@
+// Goal: the server checks each request's token before its body. Method: raw requests over a real socket.
+
+#include <gmock/gmock.h>
+
+#include "server_fixture.hpp"
+#include "token_fixture.hpp"
+
+namespace shoal::management {
+namespace {
+
+class ServerAccessTest : public ServerTest {
+ protected:
+  void SetUp() override {
+    admin_ = "Authorization: " + tokens_.add("ops", {"admin"}) + "\r\n";
+    ServerOptions options;
+    options.tokens = TokenFile::open(tokens_.path).value();
+    options.audit = [this](std::string_view line) { lines_.emplace_back(line); };
+    start(options);
+  }
+  void TearDown() override { server_.reset(); }
+
+  TemporaryTokens tokens_;
+  std::string admin_;
+  std::vector<std::string> lines_;
+};
+
+TEST_F(ServerAccessTest, RefusesBeforeTheBodyIsSent) {
+  for (const char* expect : {"", "Expect: 100-continue\r\n"}) {
+    RawConnection connection = connect();
+    connection.send("POST " + ask_target + " HTTP/1.1\r\n" + host_header() + expect +
+                    "Content-Length: 1000\r\n\r\n");
+    const std::string response = connection.read_response();
+    expect_problem(response, 401);
+    EXPECT_THAT(response, testing::HasSubstr("WWW-Authenticate: Bearer\r\n"));
+    EXPECT_THAT(response, testing::HasSubstr("Connection: close\r\n"));
+  }
+}
+
+TEST_F(ServerAccessTest, TheBodyOfARefusedRequestIsNotTakenForARequest) {
+  RawConnection connection = connect();
+  connection.send(post_text(ask_target, get_text("/livez")));
+  expect_problem(connection.read_response(), 401);
+  EXPECT_EQ(connection.read_response(), "");
+}
+
+TEST_F(ServerAccessTest, ATokenDoesNotCarryOverToTheNextRequest) {
+  RawConnection connection = connect();
+  connection.send(get_text("/v1/status", admin_) + get_text("/v1/status"));
+  EXPECT_EQ(status_line(connection.read_response()), "HTTP/1.1 200 OK");
+  expect_problem(connection.read_response(), 401);
+}
+
+TEST_F(ServerAccessTest, TheAuditLineNamesTheLocalUser) {
+  RawConnection connection = connect();
+  connection.send(post_text("/v1/types/account/resume", "{}", admin_));
+  connection.read_response();
+  server_->stop();
+  const std::string user = "\\(uid " + std::to_string(::geteuid()) + "\\)";
+  EXPECT_THAT(lines_,
+              testing::ElementsAre(testing::ContainsRegex("^audit: token ops from 127.0.0.1:[0-9]+ " + user +
+                                                          ": POST /v1/types/account/resume .* -> 204$")));
+}
+
+}  // namespace
+}  // namespace shoal::management
