@@ -84,6 +84,7 @@ Result<ClusterNodeOptions> options_of(const config::Config& config, cluster::Set
   }
   options.membership = membership_of(from, std::move(settings));
   options.membership.advice[durability_setting] =
+      "give every host the same [types], even a gateway; "
       "to add the first durable type or remove the last one, stop all hosts first";
   options.membership.has_unique_name = config.node.is_name_configured;
   std::tie(options.membership.downing, options.strategy) = downing_of(options.membership.downing_settings);

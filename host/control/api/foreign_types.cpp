@@ -10,6 +10,7 @@
 
 #include "host/management/api/types.hpp"
 #include "host/sharding/conversion.hpp"
+#include "host/sources/cluster_type.hpp"
 
 namespace shoal::control {
 
@@ -76,19 +77,34 @@ bool ForeignTypes::has_module_of(const std::string& type) const {
   return open != nullptr && open->rollout->current()->newest() != nullptr;
 }
 
+ForeignTypes::Subject ForeignTypes::subject_of(const sharding::HomeTable& table,
+                                               const sharding::HomeTable::Type& type) {
+  Subject subject{type.spec, {}, owners_of(type)};
+  for (const auto& [module, deployment] : table.deployments()) {
+    if (deployment.names(type.spec.name)) subject.deployments.push_back(deployment.version);
+  }
+  return subject;
+}
+
+bool ForeignTypes::is_outdated(const std::string& type) const {
+  const auto view = shards_.view();
+  const sharding::HomeTable::Type* of = view ? sources::find_in_table(*view, type) : nullptr;
+  if (of == nullptr || has_module_of(type)) return false;
+  const std::lock_guard lock(mutex_);
+  const auto asked = questions_.find(type);
+  return asked == questions_.end() || asked->second.learnt != subject_of(*view->table, *of);
+}
+
 void ForeignTypes::poll(Clock::time_point now) {
   const auto view = shards_.view();
   if (!view) return;
   for (const auto& [number, type] : view->table->types()) {
     if (has_module_of(type.spec.name)) continue;
-    Subject subject{type.spec};
-    for (const auto& [module, deployment] : view->table->deployments()) {
-      if (deployment.names(type.spec.name)) subject.deployments.push_back(deployment.version);
-    }
+    const Subject subject = subject_of(*view->table, type);
     std::unique_lock lock(mutex_);
     Question& question = questions_[type.spec.name];
     if (question.learnt == subject || now < question.due) continue;
-    const std::vector<cluster::Uid> owners = owners_of(type);
+    const std::vector<cluster::Uid>& owners = subject.owners;
     if (owners.empty()) continue;
     const management::MemberName home = name_in(*view, owners[question.count++ % owners.size()]);
     question.due = Clock::time_point::max();

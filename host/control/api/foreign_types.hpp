@@ -1,8 +1,9 @@
 #pragma once
 // ForeignTypes lets this host send messages to entity types whose modules this host has not loaded. It
 // fetches each such type's message list from a member that runs the type, and registers the type with the
-// lanes (worker threads). It fetches the list again whenever another version of the module is deployed. This
-// object must outlive the calls between members.
+// lanes (worker threads). It fetches the list again whenever another version of the module is deployed, and
+// whenever other members run the type, because they may have been restarted with another version. This object
+// must outlive the calls between members.
 
 #include <chrono>
 #include <cstddef>
@@ -30,12 +31,15 @@ class ForeignTypes {
   // Describes the types that run in the cluster but are not known here yet. An empty `type` checks all types.
   // [any-thread]
   std::string issue(const std::string& type = {}) const;
+  // Whether the cluster runs a version of the type whose messages this host has yet to fetch. [any-thread]
+  bool is_outdated(const std::string& type) const;
 
  private:
   // A type as the cluster's shard table describes it.
   struct Subject {
     sharding::TypeSpec spec;
     std::vector<sharding::DeploymentVersion> deployments{};  // the deployments that include the type
+    std::vector<cluster::Uid> owners{};
     friend bool operator==(const Subject&, const Subject&) = default;
   };
   struct Question {
@@ -45,6 +49,7 @@ class ForeignTypes {
     std::string failure;  // the most recent error
   };
 
+  static Subject subject_of(const sharding::HomeTable& table, const sharding::HomeTable::Type& type);
   bool has_module_of(const std::string& type) const;
   Result<std::string> messages_for(const management::MemberRequest& request) const;
   void learn(const Subject& subject, const management::MemberName& home,

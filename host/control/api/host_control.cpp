@@ -247,6 +247,9 @@ Result<HostControl::TypedMessage> HostControl::make_message(const management::En
   const modules::KnownType& type = *entry->type;
   const modules::MessageType* known = type.find_message(message.message);
   if (known == nullptr) {
+    if (foreign_types_.is_outdated(message.type))
+      return error(ErrorCode::unavailable, "this host is fetching the messages of type {}: try again",
+                   message.type);
     const std::string advice =
         options_.config->cluster.is_on() ? ": " + sources::module_advice(*options_.config, message.type) : "";
     return error(ErrorCode::not_found, "type {} has no message '{}'{}", message.type, message.message,
@@ -282,8 +285,8 @@ void HostControl::ask(management::EntityMessage message, management::Callback<ma
     if (!reply) return done(reply.error());
     lanes::Reply& turn = reply.value();
     if (turn.status == SHOAL_STATUS_OK)
-      return done(management::Reply{turn.status, turn.codec, turn.body, ""});
-    done(management::Reply{turn.status, turn.codec, "", turn.body});
+      return done(management::Reply{turn.status, turn.codec, std::move(turn.body), ""});
+    done(management::Reply{turn.status, turn.codec, "", std::move(turn.body)});
   };
   if (!options_.lanes->put(*made.value().type.placement, asked))
     done(error(ErrorCode::overloaded, "the inbox of the entity's lane is full: try again later"));

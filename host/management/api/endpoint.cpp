@@ -34,7 +34,11 @@ RequestFields locate_fields(const Operation& operation, Value request) {
     located.path.push_back(*field);
     rest.erase(field);
   }
-  (has_body(operation) ? located.body : located.query) = std::move(rest);
+  if (const auto body = std::ranges::find(rest, operation.body_field, &Field::name); body != rest.end()) {
+    located.body.push_back(*body);
+    rest.erase(body);
+  }
+  (has_body(operation) && located.body.empty() ? located.body : located.query) = std::move(rest);
   return located;
 }
 
@@ -69,8 +73,10 @@ EncodedRequest encode_request(const Operation& operation, Value request) {
   for (const Field& field : fields.query) {
     if (!is_omitted(field)) append_query(query, field.name, field.value);
   }
-  return {method_names.at(static_cast<std::size_t>(operation.method)), path + query,
-          has_body(operation) ? write_json(fields.body) : ""};
+  std::string body;
+  if (has_body(operation))
+    body = operation.body_field.empty() ? write_json(fields.body) : fields.body.front().value.string();
+  return {method_names.at(static_cast<std::size_t>(operation.method)), path + query, std::move(body)};
 }
 
 }  // namespace shoal::management

@@ -3,7 +3,7 @@
 // between members, the OpenAPI document and the CLI's typed client are all derived from it.
 //
 // A field of the request that is named in the path is a path parameter. The other fields are query parameters
-// for GET and DELETE, and form the JSON body for POST and PUT.
+// for GET and DELETE, and form the JSON body for POST and PUT, unless the operation has a `body_field`.
 
 #include <array>
 #include <cstdint>
@@ -66,6 +66,9 @@ struct Operation {
   unsigned timeout_factor = 1;  // multiplies the server's timeout for the handler
   bool accepts_form = false;    // also accept a body of type application/x-www-form-urlencoded
   bool accepts_idempotency_key = false;
+  // Names a string field that holds the whole body, which is not parsed. The request's other fields are then
+  // query parameters.
+  std::string_view body_field{};
 };
 
 // `In` and `Out` are structs with a `describe` function (see fields.hpp). For a body without such a

@@ -20,14 +20,28 @@ struct AskRequest : EntityPath {
   std::uint32_t timeout_ms = 5'000;
 };
 
+inline void add_timeout(Fields& fields, std::uint32_t& timeout_ms) {
+  fields.add("timeout_ms", timeout_ms, "How long to wait for the result.").range(1, 86'400'000).optional();
+}
+
 inline void describe(Fields& fields, AskRequest& request) {
   describe(fields, static_cast<EntityPath&>(request));
   fields.name("Message", "A message that expects a reply.");
   fields.add("message", request.message, "The message's name.");
   fields.add("body", request.body, "The message's body: any JSON value.").json().optional();
-  fields.add("timeout_ms", request.timeout_ms, "How long to wait for the result.")
-      .range(1, 86'400'000)
+  add_timeout(fields, request.timeout_ms);
+}
+
+// An ask whose message is named in the path, so that the HTTP body is the message's body.
+struct CallRequest : AskRequest {};
+
+inline void describe(Fields& fields, CallRequest& request) {
+  describe(fields, static_cast<EntityPath&>(request));
+  fields.add("message", request.message, "The message's name.");
+  fields.add("body", request.body, "The message: any JSON value. An empty body is an empty message.")
+      .json()
       .optional();
+  add_timeout(fields, request.timeout_ms);
 }
 
 inline constexpr std::array<std::string_view, 4> receipt_levels{"none", "accepted", "processed", "persisted"};
@@ -155,6 +169,20 @@ inline void describe(Fields& fields, ParkedList& list) {
 }
 
 namespace endpoints {
+
+inline constexpr Endpoint<CallRequest, std::string> call_entity{{
+    .method = Method::post,
+    .path = "/v1/call/{type}/{id}/{message}",
+    .id = "call",
+    .summary = "Call an entity: the body is the message, and the response is the reply",
+    .access = Access::change,
+    .right = Right::call,
+    .responses = {{{200, "The entity's reply: any JSON value."},
+                   {204, "The turn succeeded without a reply.", ResponseSpec::Body::none}}},
+    .errors = {409, 410, 422, 500, 501, 503, 504},
+    .accepts_idempotency_key = true,
+    .body_field = "body",
+}};
 
 inline constexpr Endpoint<AskRequest, std::string> ask_entity{{
     .method = Method::post,

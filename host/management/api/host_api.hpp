@@ -39,8 +39,8 @@ struct EntityHistory {
   std::optional<std::uint64_t> next;  // where the next page starts; empty on the last page
 };
 
-// An incoming ask or tell. `body` is the caller's validated JSON text, or empty if there was none. Convert
-// the body to the message's codec with `transcode` (body_codec.hpp).
+// An incoming ask or tell. `body` is the caller's text, or empty if there was none. `transcode`
+// (body_codec.hpp) validates it as JSON, and converts it to the message's codec.
 struct EntityMessage {
   std::string type;
   std::string id;  // 1..1024 arbitrary bytes, already decoded

@@ -1,6 +1,9 @@
 #include "host/management/http/idempotency_key.hpp"
 
+#include <sodium.h>
+
 #include <algorithm>
+#include <array>
 
 namespace shoal::management {
 namespace {
@@ -42,6 +45,16 @@ Result<std::string> read_idempotency_key(std::span<const std::string> values) {
   SHOAL_TRY(key, value.starts_with('"') ? unquote(value) : Result<std::string>(value));
   SHOAL_TRYV(check_idempotency_key(key));
   return key;
+}
+
+// A key contains no newline, so different pairs yield different texts.
+std::string scope_idempotency_key(std::string_view token_name, std::string_view key) {
+  const std::string text = fmt::format("{}\n{}", token_name, key);
+  std::array<unsigned char, crypto_generichash_BYTES_MIN> hash{};
+  crypto_generichash(hash.data(), hash.size(), reinterpret_cast<const unsigned char*>(text.data()),
+                     text.size(), nullptr, 0);
+  std::array<char, 2 * crypto_generichash_BYTES_MIN + 1> digits{};
+  return sodium_bin2hex(digits.data(), digits.size(), hash.data(), hash.size());
 }
 
 std::string quote_idempotency_key(std::string_view key) {

@@ -108,8 +108,12 @@ class OpenApiWriter {
     if (has_body(operation)) {
       Fields body = request.value.fields();
       body.all = fields.body;
-      const Node content = with_member("schema", object_schema(body, Direction::request));
-      described["requestBody"]["required"] = true;
+      const bool is_object = operation.body_field.empty();
+      const Node content =
+          with_member("schema", is_object ? object_schema(body, Direction::request)
+                                          : field_schema(body.all.front(), Direction::request));
+      if (!is_object) described["requestBody"]["description"] = body.all.front().description;
+      described["requestBody"]["required"] = is_object || !body.all.front().is_optional;
       described["requestBody"]["content"]["application/json"] = content;
       if (operation.accepts_form)
         described["requestBody"]["content"]["application/x-www-form-urlencoded"] = content;

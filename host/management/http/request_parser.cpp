@@ -88,6 +88,10 @@ Result<void> parse_request(const Operation& operation, const Request& request,
   SHOAL_TRYV(
       parse_query(question == std::string::npos ? "" : request.target.substr(question + 1), fields.query));
   if (!has_body(operation)) return success();
+  if (!operation.body_field.empty()) {
+    fields.body.front().value.string() = request.body;
+    return success();
+  }
   if (operation.accepts_form && is_form(request)) return parse_query(request.body, fields.body);
   return read_request(request.body, fields.body);
 }

@@ -23,7 +23,9 @@ Result<EntityMessage> message_of(AskRequest request, const RouteCall& call) {
   message.body = std::move(request.body);
   message.timeout_ms = request.timeout_ms;
   message.traceparent = valid_traceparent(call.request);
-  message.idempotency_key = std::move(key);
+  const auto& caller = call.request.caller;
+  message.idempotency_key =
+      caller && !key.empty() ? scope_idempotency_key(caller->name, key) : std::move(key);
   return message;
 }
 
@@ -104,6 +106,9 @@ Result<EntityState> state_of(const EntityPath& entity, const std::string& descri
 }  // namespace
 
 void add_entity_routes(Router& router, HostApi& host) {
+  router.add_plain(endpoints::call_entity, [&host](CallRequest request, const RouteCall& call) {
+    return handle_ask(host, std::move(request), call);
+  });
   router.add_plain(endpoints::ask_entity, [&host](AskRequest request, const RouteCall& call) {
     return handle_ask(host, std::move(request), call);
   });

@@ -86,6 +86,7 @@ def operation_blocks(path, method, item):
     if "requestBody" in operation:
         body = operation["requestBody"]["content"]["application/json"]["schema"]
         named = type_of(body) if "$ref" in body else "`{}`"
+        named = operation["requestBody"].get("description", named)
         yield from table("body field", field_rows(body)) or [f"Body: {named}"]
     lines, errors, inlined = [], [], []
     for status, response in operation["responses"].items():

@@ -136,7 +136,7 @@ class OpenApi(unittest.TestCase):
     def ask_for(self, path, method, name="m", headers=None, body=None, query="", entity_type="aircraft"):
         target = path.replace("modules/{id}", f"modules/{name}")
         target = target.replace("{type}", entity_type).replace("{id}", "N1").replace("{node}", name) + query
-        target = target.replace("{shard}", "2").replace("{number}", "7")
+        target = target.replace("{shard}", "2").replace("{number}", "7").replace("{message}", name)
         target = target.replace("{source}", "flights" if name == "m" else name)
         sent = {"Content-Type": "application/json"} if method in ("POST", "PUT") else {}
         if sent and body is None and path in OF_COORDINATOR:
@@ -200,7 +200,7 @@ class OpenApi(unittest.TestCase):
                 exchanges += [self.ask_for(path, method, query=q) for q in ("", "", "?verbose", "?verbose")]
             if (method, path) == ("POST", "/v1/modules"):
                 exchanges += [self.ask_for(path, method, name) for name in ("same", "new")]
-            if path.endswith("/ask"):
+            if path.endswith(("/ask", "/{message}")):
                 exchanges += [self.ask_for(path, method, f"reply-{number}") for number in REPLIES]
             if path in ("/v1/entities/{type}", "/v1/parked/{type}"):
                 exchanges += [self.ask_for(path, method, query=f"?limit={limit}") for limit in (1, 0, "x")]

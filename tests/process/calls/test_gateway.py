@@ -1,0 +1,61 @@
+"""Goal: calls through a gateway need neither keys nor retries while their entities' hosts restart or die, and
+the gateway knows the messages of every new version. Method: two real hosts with a shared journal and a
+gateway; the versions are copies of the module tally."""
+
+import pathlib
+import sys
+import unittest
+
+import calls
+from gateway_cluster import GatewayCluster
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "hot_loading"))
+
+from tally_case import IDS, TallyCase  # noqa: E402
+
+
+def deposit(connection, entity, amount, _):
+    calls.send(connection, ("tally", entity, "add"), {"by": amount})
+    return calls.receive(connection)
+
+
+class Gateway(TallyCase):
+    def setUp(self):
+        super().setUp()
+        tables = self.tables("1")
+        tables["journal"] = {"directory": str(self.files / "journal")}
+        self.shards = GatewayCluster("ab", tables, 6, module_directories=[str(self.files)])
+        self.addCleanup(self.shards.cluster.close)
+        self.gateway = self.shards.start().gateway
+
+    def call(self, message, entity="a"):
+        return calls.call(self.gateway.connect(), ("tally", entity, message))
+
+    def wait_annotate(self, status):
+        self.gateway.wait_equal(status, lambda: self.call("annotate").status, "the status of the new message")
+
+    def test_a_rolling_restart_to_a_new_version_and_a_crash_fail_no_call(self):
+        shards = self.shards
+        self.wait_annotate(404)
+        with calls.Depositors(4, self.gateway.connect, deposit, IDS, shards.seed) as clients:
+            for host in shards.homes:
+                clients.run_on(shards)
+                self.edit_configuration(host, self.file("1"), self.file("2 note"))
+                shards.restart(host)
+            clients.run_on(shards)
+            shards.kill(shards.chance.choice(shards.homes))
+            clients.run_on(shards)
+        for entity, total in clients.sums().items():
+            self.assertEqual(total, self.call("look", entity).body["changes"], f"{entity}; {shards}")
+        self.wait_annotate(200)
+
+    def test_a_hot_load_changes_the_messages(self):
+        self.wait_annotate(404)
+        self.load(self.shards.homes[0], "2 note")
+        self.wait_annotate(200)
+        self.assertEqual("annotated", self.call("look").body["note"])
+        self.assertEqual([], self.gateway.status()["types"])
+
+
+if __name__ == "__main__":
+    unittest.main()
