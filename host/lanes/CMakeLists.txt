@@ -39,6 +39,7 @@ shoal_library(shoal_lanes
     run/replica_homes.cpp
     run/replica_run.cpp
     run/reply_run.cpp
+    run/retrying_asks.cpp
     run/rollout_run.cpp
     run/shard_waits.cpp
     run/slow_queue.cpp

@@ -54,6 +54,8 @@ constexpr shoal_effects effects = {
     .erase = unsupported,
     .read = unsupported,
     .ordered_ask = unsupported,
+    .retrying_ask = unsupported,
+    .request_id = unsupported,
 };
 
 shoal_turn make_turn(shoal_phase phase, std::string_view id, Outcome& outcome) {

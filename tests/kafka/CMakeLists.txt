@@ -4,6 +4,7 @@ set(python /usr/bin/python3 -B)
 shoal_add_module(echo SOURCES echo_module.c)
 target_include_directories(echo PRIVATE ${PROJECT_SOURCE_DIR})
 shoal_add_module(flows SOURCES flows_module.cpp LINKS shoal::json)
+shoal_add_module(checkout SOURCES checkout_module.cpp LINKS shoal::json)
 shoal_add_module(clicks SOURCES clicks_module.cpp LINKS shoal::json)
 shoal_add_module(overload SOURCES overload_module.cpp LINKS shoal::json)
 shoal_add_module(logbook SOURCES logbook_module.cpp LINKS shoal::json)
@@ -30,7 +31,7 @@ set(environment SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_AIRCRAFT_MODULE=$<TARGET
     SHOAL_OFFSET_STORE_MODULE=$<TARGET_FILE:test_module_offset_store>
     SHOAL_ENRICH_MODULE=$<TARGET_FILE:enrich>
     SHOAL_BANK_MODULE=$<TARGET_FILE:test_module_bank> SHOAL_FLOWS_MODULE=$<TARGET_FILE:flows>
-    SHOAL_CLICKS_MODULE=$<TARGET_FILE:clicks>
+    SHOAL_CLICKS_MODULE=$<TARGET_FILE:clicks> SHOAL_CHECKOUT_MODULE=$<TARGET_FILE:checkout>
     SHOAL_TEST_MODULES=$<TARGET_FILE_DIR:test_module_placing>
     SHOAL_EXAMPLE_MODULES=$<TARGET_FILE_DIR:word-count>
     SHOAL_LATER_AIRCRAFT_MODULES=$<TARGET_FILE_DIR:aircraft_picky>
@@ -84,6 +85,7 @@ shoal_kafka_test(placement TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_
 shoal_kafka_test(projection TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_projection.py)
 shoal_kafka_test(replaced_year TIMEOUT 1800 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_replaced_year.py)
 shoal_kafka_test(security TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_security.py)
+shoal_kafka_test(services TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_services.py)
 shoal_kafka_test(silent_broker TIMEOUT 900 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_silent_broker.py)
 shoal_kafka_test(source_commands TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_source_commands.py)
 shoal_kafka_test(source_topics TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_source_topics.py)

@@ -11,6 +11,7 @@ if(NOT SHOAL_SANITIZER)  # a user's project has none
 endif()
 add_subdirectory(feed)
 add_subdirectory(hot_loading)
+add_subdirectory(http)
 add_subdirectory(log)
 add_subdirectory(memory)
 add_subdirectory(metrics)

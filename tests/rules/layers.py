@@ -111,6 +111,7 @@ LIBRARIES = (
     ("concurrentqueue", ("host/*", "cluster/transport/*"), None),
     ("zlib.h", ("host/kafka/*",), None),
     ("sqlite3.h", ("plugins/shopping-cart/*",), 1),
+    ("curl/", ("plugins/http/*",), 1),
     ("sodium", ("host/*", "cluster/transport/keys.cpp"), None),
     ("xxhash.h", ("host/*",), None),
     ("mimalloc", ("host/*",), None),

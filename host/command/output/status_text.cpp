@@ -35,6 +35,19 @@ std::string rare_text(const Json& status) {
   return text;
 }
 
+// One line for each type that has open asks with `retry_for`.
+std::string retrying_asks_text(const Json& status) {
+  std::string text;
+  for (const Json& type : list_of(status, "types")) {
+    const auto asks = type.find("retrying_asks");
+    if (asks == type.end() || !asks->is_object() || cell_of(*asks, "open") == "0") continue;
+    text += "type " + cell_of(type, "name") + ": open asks with retry_for: " + cell_of(*asks, "open") +
+            ", oldest: " + cell_of(*asks, "oldest_seconds") +
+            " s, its last error: " + cell_of(*asks, "last_error") + "\n";
+  }
+  return text;
+}
+
 bool is_ready(const Json& status) {
   const auto found = status.find("ready");
   return found != status.end() && *found == true;
@@ -88,7 +101,7 @@ std::string status_text(const Json& status) {
                                                      {"HERE", "shards_here"},
                                                      {"ENTITIES", "entities"},
                                                      {"PARKED", "parked"}}),
-                                           latency_text(status)};
+                                           retrying_asks_text(status), latency_text(status)};
   for (const std::string& table : tables) {
     if (!table.empty()) text += "\n" + table;
   }

@@ -35,6 +35,20 @@ std::optional<management::HealthIssue> worker_warning(const lanes::OpenType& typ
   return std::nullopt;
 }
 
+std::optional<management::RetryingAsksStatus> retrying_asks_status(const lanes::OpenType& type) {
+  management::RetryingAsksStatus asks{type.sum(&lanes::TypeCounters::retrying_asks),
+                                      type.sum(&lanes::TypeCounters::ask_retries)};
+  if (asks.open == 0 && asks.retries_total == 0) return std::nullopt;
+  for (const auto& counters : type.counters) {
+    const double seconds =
+        static_cast<double>(counters->retrying_ask_age_ms.load(std::memory_order_relaxed)) / 1e3;
+    if (seconds <= asks.oldest_seconds) continue;
+    asks.oldest_seconds = seconds;
+    asks.last_error = counters->retrying_ask_error.text();
+  }
+  return asks;
+}
+
 }  // namespace
 
 management::Status HostControl::status() {
@@ -70,6 +84,7 @@ management::Status HostControl::status() {
     one.shed_total = options_.shedder->shed_total(type->number);
     one.active_entities_max = type->active_max->load(std::memory_order_relaxed);
     one.blocking = blocking_status(*type);
+    one.retrying_asks = retrying_asks_status(*type);
     status.entities += one.entities;
     if (one.parked > 0) status.warnings.push_back(parked_warning(one));
     if (auto warning = worker_warning(*type)) status.warnings.push_back(std::move(*warning));

@@ -13,6 +13,10 @@
 namespace shoal::lanes {
 namespace {
 
+// The memory of a retrying ask besides the two copies of its content: table entries, a timer and its last
+// error.
+constexpr std::size_t retrying_bytes_beside = 768;
+
 // An ask whose message cannot be read has none, and so ends in doubt.
 OpenAsks::Recovered read_open_ask(std::string_view content) {
   journal::FieldReader fields(content);
@@ -29,6 +33,10 @@ OpenAsks::Recovered read_open_ask(std::string_view content) {
   if (fields.at_end()) return ask;
   ask.parallelism = fields.number_of<std::uint32_t>();
   ask.record = fields.text();
+  if (fields.at_end() || !ask.message) return ask;
+  ask.retry_for_ms = fields.number_of<std::uint32_t>();
+  ask.retry.attempt_timeout_ms = fields.number_of<std::uint32_t>();
+  ask.retry.is_to_durable = fields.number() != 0;
   return ask;
 }
 
@@ -56,7 +64,8 @@ std::uint64_t OpenAsks::add(const Turn& turn, Envelope& ask, const AskStart& sta
   }
   const std::uint64_t number = ++last_number_;
   Open& open = open_.try_emplace(open_.end(), number)->second;
-  open.deadline_ns = ask.deadline_ns();
+  const RetryPlan& retry = start.retry;
+  open.deadline_ns = retry.is_set() ? retry.until_ns : ask.deadline_ns();
   open.timeout_ms = (open.deadline_ns - turn.steady_now_ns()) / ns_per_ms;
   const shoal_record* kept = start.parallelism == 0 ? nullptr : turn.abi()->record;
   const std::size_t record_bytes = kept == nullptr ? 0 : stored_record_bytes(*kept);
@@ -71,7 +80,7 @@ std::uint64_t OpenAsks::add(const Turn& turn, Envelope& ask, const AskStart& sta
     if (open.slots->free.empty()) open.slots->free.push_back(open.slots->count++);
     open.slot = open.slots->free.back();
     open.slots->free.pop_back();
-    ask.set_ask_id({session_of(ask.type(), ask.shard()), number, open.slot, false, true});
+    ask.set_ask_id({session_of(ask.type(), ask.shard()), number, open.slot, false, true, retry.is_set()});
     fields.put(open.slot);
     put_stored_ask(fields, ask.parts());
   } else {
@@ -82,14 +91,28 @@ std::uint64_t OpenAsks::add(const Turn& turn, Envelope& ask, const AskStart& sta
                      {.event_time_ms = ask.event_time_ms()});  // it has no receiver, and is never sent
     }
   }
-  if (start.parallelism != 0) {
+  if (start.parallelism != 0 || retry.is_set()) {
     fields.put(start.parallelism);
     fields.put(record_bytes);
     if (kept != nullptr) put_stored_record(open.content, *kept);
   }
+  if (retry.is_set()) {
+    fields.put(static_cast<std::uint64_t>(open.timeout_ms));
+    fields.put(retry.attempt_timeout_ms);
+    fields.put(retry.is_to_durable ? 1U : 0U);
+    add_retrying(number, retry, turn.abi()->now_ns / ns_per_ms);
+  }
   bytes_ += open.content.size();
   staged_.push_back({number, open.timeout_ms, open.content});
   return number;
+}
+
+// Asks to durable types never block a shard, because two blocked shards could wait for each other.
+void OpenAsks::add_retrying(std::uint64_t number, const RetryPlan& plan, std::int64_t asked_ms) {
+  const std::size_t bytes =
+      plan.is_to_durable ? 0 : 2 * open_.at(number).content.size() + retrying_bytes_beside;
+  retrying_.try_emplace(retrying_.end(), number, Retrying{asked_ms, bytes});
+  retrying_bytes_ += bytes;
 }
 
 // The slot is free at once, because an ask that reuses it is sent only after this end is committed.
@@ -103,6 +126,7 @@ void OpenAsks::accept_end(std::uint64_t number) {
     --unrepeatable_;
   }
   bytes_ -= open.content.size();
+  if (const auto retrying = retrying_.extract(number)) retrying_bytes_ -= retrying.mapped().bytes;
   open_.erase(found);
 }
 
@@ -149,6 +173,7 @@ void OpenAsks::recovered() {
       ++unrepeatable_;
       continue;
     }
+    if (ask.retry.is_set()) add_retrying(number, ask.retry, ask.asked_ms);
     open.slots = &slots_[{ask.message->type, ask.message->shard}];
     open.slot = ask.id.slot;
     open.slots->count = std::max(open.slots->count, open.slot + 1);
@@ -168,18 +193,23 @@ void OpenAsks::place_recovered(const std::function<AskPlace(const Recovered&)>& 
   }
 }
 
-std::optional<OpenAsks::Recovered> OpenAsks::take_recovered(std::int64_t now_ns) {
+std::optional<OpenAsks::Recovered> OpenAsks::take_recovered(const Turn& turn) {
   if (recovered_.empty()) return std::nullopt;
   const std::uint64_t number = recovered_.back();
   recovered_.pop_back();
   Open& open = open_.at(number);
-  open.deadline_ns = now_ns + open.timeout_ms * ns_per_ms;
   Recovered ask = read_open_ask(open.content);
+  if (ask.retry.is_set()) {
+    const std::int64_t left_ms = ask.asked_ms + ask.retry_for_ms - turn.abi()->now_ns / ns_per_ms;
+    open.timeout_ms = std::max<std::int64_t>(std::min(left_ms, open.timeout_ms), 0);
+  }
+  open.deadline_ns = ask.retry.until_ns = turn.steady_now_ns() + open.timeout_ms * ns_per_ms;
   ask.number = number;
   ask.place = open.place;
   ask.deadline_ns = open.deadline_ns;
   if (ask.message)
-    ask.id = {session_of(ask.message->type, ask.message->shard), number, open.slot, true, true};
+    ask.id = {
+        session_of(ask.message->type, ask.message->shard), number, open.slot, true, true, ask.retry.is_set()};
   return ask;
 }
 

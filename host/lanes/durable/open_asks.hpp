@@ -25,6 +25,11 @@ namespace shoal::lanes {
 // A shard consumes no Kafka records while it has this many open asks.
 inline constexpr std::size_t shard_asks_max = 16 * 1024;
 
+// An estimate of the memory of retrying asks to non-durable types, which accumulate while a service is down.
+// At half of either limit, a shard that has such asks consumes no Kafka records. At the limit, it is blocked.
+inline constexpr std::size_t shard_retrying_bytes_max = 16 * 1024 * 1024;
+inline constexpr std::size_t lane_retrying_bytes_max = 128 * 1024 * 1024;
+
 class OpenAsks {
  public:
   // An ask as read back from the log. The string views are valid until the ask has ended.
@@ -41,6 +46,14 @@ class OpenAsks {
     std::string_view record;        // the Kafka record that an ordered ask keeps (see StoredRecord), or empty
     AskPlace place{};
     std::int64_t event_time_ms = no_event_time;
+    std::int64_t retry_for_ms = 0;  // 0 unless it is a retrying ask
+    RetryPlan retry{};
+  };
+  // An ask with `retry_for`.
+  struct Retrying {
+    std::int64_t asked_ms = 0;  // Unix time
+    std::size_t bytes = 0;      // its part of `retrying_bytes`
+    std::string last_error{};   // empty until an attempt of this owner has failed
   };
 
   // Called when this host has taken over the log; `next` is the sequence number of the next log record. Makes
@@ -52,7 +65,22 @@ class OpenAsks {
   // the asker would not learn whether they took effect.
   std::size_t unrepeatable() const { return unrepeatable_; }
   // Whether the shard must pause consuming Kafka records because of its open asks.
-  bool holds() const { return size() >= shard_asks_max || bytes_ >= bytes_max || !recovered_.empty(); }
+  bool holds() const {
+    return size() >= shard_asks_max || bytes_ >= bytes_max || !recovered_.empty() || is_at_limit(2);
+  }
+
+  // --- Retrying asks
+  // Keyed by ask number, so the oldest is first.
+  const std::map<std::uint64_t, Retrying>& retrying() const { return retrying_; }
+  // Requires: the ask is open.
+  void set_last_error(std::uint64_t number, std::string text) {
+    retrying_.at(number).last_error = std::move(text);
+  }
+  std::size_t retrying_bytes() const { return retrying_bytes_; }
+  // Sets the sum of `retrying_bytes` over the lane's shards.
+  void set_lane_retrying_bytes(std::size_t bytes) { lane_retrying_bytes_ = bytes; }
+  // Whether the shard must run nothing but replies until some retrying asks have ended.
+  bool is_blocked() const { return is_at_limit(1); }
 
   // --- The next log record
   // Gives a number to each ask that a successful turn has made, and stages the ask for the next log record.
@@ -75,9 +103,9 @@ class OpenAsks {
   void recovered();
   // Calls `place` for each ordered ask from the log, oldest first, and stores the result with the ask.
   void place_recovered(const std::function<AskPlace(const Recovered&)>& place);
-  // Returns the oldest ask from the log that has not been returned yet. The ask's timeout resumes at
-  // `now_ns`.
-  std::optional<Recovered> take_recovered(std::int64_t now_ns);
+  // Returns the oldest ask from the log that has not been returned yet. The ask's timeout resumes at the
+  // turn's time. A `retry_for` also includes the time in which the shard was closed.
+  std::optional<Recovered> take_recovered(const Turn& turn);
   void clear() { *this = {}; }
 
  private:
@@ -104,8 +132,14 @@ class OpenAsks {
 
   std::uint64_t add(const Turn& turn, Envelope& ask, const AskStart& start);
   std::uint64_t session_of(TypeNumber type, ShardId shard) const;
+  void add_retrying(std::uint64_t number, const RetryPlan& plan, std::int64_t asked_ms);
+  bool is_at_limit(std::size_t factor) const {
+    return retrying_bytes_ > 0 && (factor * retrying_bytes_ >= shard_retrying_bytes_max ||
+                                   factor * lane_retrying_bytes_ >= lane_retrying_bytes_max);
+  }
 
   std::map<std::uint64_t, Open> open_;  // keyed by ask number
+  std::map<std::uint64_t, Retrying> retrying_;
   std::map<std::pair<TypeNumber, ShardId>, Slots> slots_;
   std::string identity_;  // the content of the `identity_number` entry; empty until the first ask
   std::vector<journal::OpenAsk> staged_;
@@ -113,6 +147,8 @@ class OpenAsks {
   std::uint64_t last_number_ = 0;
   std::size_t bytes_ = 0;
   std::size_t unrepeatable_ = 0;
+  std::size_t retrying_bytes_ = 0;
+  std::size_t lane_retrying_bytes_ = 0;
   std::int64_t now_ns_ = 0;
 };
 

@@ -120,9 +120,11 @@ class ShardJournal {
   // Whether Kafka has rejected so many outputs that the shard accepts no Kafka records and no reliable
   // (retransmitted) tells. Turns for other messages then may not emit.
   bool holds() const { return emits_.refused().is_full() || transactions_.is_full(); }
+  // Whether the shard has reached its limit of unacknowledged tells, or of retrying asks.
+  bool is_blocked() const { return tells_.windows().is_blocked() || asks_.is_blocked(); }
   // Whether back-pressure makes incoming messages wait, except for reliable tells and replies. Once a message
   // waits, later messages wait behind it until `stop_deferring`.
-  bool defers_messages() const { return is_deferring_ || tells_.windows().is_blocked(); }
+  bool defers_messages() const { return is_deferring_ || is_blocked(); }
   void begin_deferring() { is_deferring_ = true; }
   void stop_deferring() { is_deferring_ = false; }
 

@@ -49,7 +49,7 @@ void forward_again(Turn& turn, std::string_view forward) {
   ask->is_to_durable = (flags & forward_to_durable) != 0;
   // A log retains keys longer than a non-durable type does in memory.
   const bool outlasts_target = turn.options().catalogue->at(turn.message()->type()).is_durable;
-  if (!ask->is_to_durable && (outlasts_target || ask->request_id.empty()))
+  if (!ask->is_to_durable && !turn.message()->is_retrying() && (outlasts_target || ask->request_id.empty()))
     return reply_in_doubt(turn, "the request was forwarded to a non-durable type and may have run");
   if ((flags & forward_same_body) != 0) ask->body = turn.message()->body();
   turn.forward_again(*ask);
@@ -93,10 +93,13 @@ bool has_unlogged_effects(const Turn& turn) {
 }
 
 // The entity asks its caller to try again, so the reply must not answer the next attempt.
+bool asks_for_retry(shoal_status status) {
+  return status == SHOAL_STATUS_OVERLOADED || status == SHOAL_STATUS_UNAVAILABLE;
+}
+
 bool asks_for_retry(const Turn& turn) {
   const Envelope* answer = turn.answer();
-  return answer != nullptr && !answer->is_message() &&
-         (answer->status() == SHOAL_STATUS_OVERLOADED || answer->status() == SHOAL_STATUS_UNAVAILABLE);
+  return answer != nullptr && !answer->is_message() && asks_for_retry(answer->status());
 }
 
 // An ask that is in progress has its own key, so that the slot keeps the outcome of the previous ask. If this
@@ -107,6 +110,10 @@ RequestKey running_key_of(const auto& name) {
 
 const RequestEntry* latest_entry(const RequestWindow& window, const auto& name) {
   const RequestEntry* ended = window.find(name.key);
+  // Such a reply is stored if its turn was logged, or if it was deferred.
+  if (ended != nullptr && name.may_run_again && asks_for_retry(ended->outcome.status) &&
+      (!name.is_ask_id || ended->check == name.check))
+    ended = nullptr;
   const RequestEntry* running = name.is_ask_id ? window.find(running_key_of(name)) : nullptr;
   return running != nullptr && (ended == nullptr || running->check > ended->check) ? running : ended;
 }
@@ -126,7 +133,7 @@ ShardRequests::Names ShardRequests::names_of(const Envelope& request, std::int64
     const AskId id = request.ask_id();
     const RequestKey key{id.session, std::uint64_t{id.slot} << 9 | std::uint64_t{request.hops()} << 1 | 1};
     const std::int64_t margin_ms = id.is_logged ? logged_ask_retention_ms : window_.window_ms();
-    names.all[names.count++] = {key, id.number, left_ms + margin_ms, true};
+    names.all[names.count++] = {key, id.number, left_ms + margin_ms, true, id.is_retrying};
   }
   if (request.has_request_id()) {
     const std::string_view key = request.request_id();
@@ -136,7 +143,8 @@ ShardRequests::Names ShardRequests::names_of(const Envelope& request, std::int64
     names.all[names.count++] = {{hash.high64, hash.low64 << 1},
                                 XXH3_64bits_withSeed(body.data, body.size, request.message().value),
                                 request.inherits_key() ? window_.forwarded_window_ms() : window_.window_ms(),
-                                false};
+                                false,
+                                true};
   }
   return names;
 }
@@ -248,6 +256,7 @@ void ShardRequests::prepare(const Turn& turn) {
     for (const Name& name : names_of(*request, turn.steady_now_ns())) {
       if (is_superseded(name)) continue;
       prepared_.push_back({name.key, {name.check, name.retention_ms, outcome_of(turn)}});
+      if (name.may_run_again && asks_for_retry(turn)) continue;
       needs_record = needs_record || request->is_repeat() || has_unlogged_effects(turn);
     }
   }

@@ -75,6 +75,9 @@ class ShardRequests {
     std::uint64_t check = 0;
     std::int64_t retention_ms = 0;
     bool is_ask_id = false;
+    // Whether the request runs again after the entity has replied `overloaded` or `unavailable`. An ordinary
+    // ask ends with such a reply, so its delayed attempts must not run.
+    bool may_run_again = false;
   };
   struct Names {
     const Name* begin() const { return all.data(); }

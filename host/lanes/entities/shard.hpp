@@ -87,14 +87,18 @@ class Shard {
            (is_durable() && journal()->asks().holds()) || ordered_asks().bytes() >= shard_ordered_bytes_max ||
            record_capacity() == 0;
   }
-  // The memory of the shard's unacknowledged tells and of its ordered asks.
-  std::size_t outstanding_bytes() const { return tells().windows().bytes() + ordered_asks().bytes(); }
+  // The memory of the shard's unacknowledged tells, and of its ordered and retrying asks.
+  std::size_t outstanding_bytes() const {
+    return tells().windows().bytes() + ordered_asks().bytes() +
+           (is_durable() ? journal()->asks().retrying_bytes() : 0);
+  }
   // How many Kafka records the shard should consume now. A worker's ordered asks limit that number, so that
   // its backlog stays in Kafka. Any records beyond it would be copied into the worker's mailbox.
   std::size_t record_capacity() const {
     return ordered_asks().parallelism() == 0 || worker() == nullptr ? SIZE_MAX : worker_capacity();
   }
-  // Whether the shard has so many unacknowledged tells that it runs no timer, reminder or new message.
+  // Whether the shard has so many unacknowledged tells or retrying asks that it runs no timer, reminder or
+  // new message.
   bool is_blocked() const { return context_.is_blocked(); }
   // Notes that the shard sends plain tells, which are not acknowledged. From now on, the shard pauses
   // consuming whenever the lane's outgoing messages are congested.

@@ -93,8 +93,9 @@ class ShardContext : public ShardOptions {
   std::string_view id_of(const shoal_record& record) const {
     return worker_ == nullptr ? to_view(record.key) : worker_->id();
   }
-  // Whether the shard has so many unacknowledged tells that it runs no timer, reminder or new message.
-  bool is_blocked() const { return journal != nullptr && journal->tells().windows().is_blocked(); }
+  // Whether the shard has so many unacknowledged tells or retrying asks that it runs no timer, reminder or
+  // new message.
+  bool is_blocked() const { return journal != nullptr && journal->is_blocked(); }
   ShardTells& tells() const { return journal ? journal->tells() : volatile_->tells; }
   ShardRequests& requests() const { return journal ? journal->requests() : volatile_->requests; }
   // Requires: the shard has no log.

@@ -121,8 +121,9 @@ struct AskId {
   std::uint64_t session = 0;  // identifies the asker's slot table
   std::uint64_t number = 0;   // increases with each ask in the slot
   std::uint32_t slot = 0;
-  bool is_repeat = false;  // an earlier attempt may have run
-  bool is_logged = false;  // the ask is in its asker's log, and may be repeated after any downtime
+  bool is_repeat = false;    // an earlier attempt may have run
+  bool is_logged = false;    // the ask is in its asker's log, and may be repeated after any downtime
+  bool is_retrying = false;  // the ask has `retry_for`, and so an id even if its receiver is not durable
 };
 
 // Identifies an ordered ask in its asker's shard (see OrderedAsks). The value is 0 for any other ask.
@@ -224,6 +225,8 @@ class Envelope {
   void set_ask_id(const AskId& id);
   // Whether the host has resent the ask after an attempt that may have run.
   bool is_repeat() const { return has_ask_id() && ask_id().is_repeat; }
+  // Whether the envelope is an attempt of an ask with `retry_for`.
+  bool is_retrying() const { return has_ask_id() && ask_id().is_retrying; }
   // Whether the receiver deduplicates the message.
   bool is_request() const { return has_request_id() || has_ask_id(); }
   // Whether the envelope is a fire-and-forget tell.

@@ -30,7 +30,7 @@ bool OutgoingMessages::add_ask(const EnvelopeParts& parts, const AskStart& start
 
 void OutgoingMessages::store(std::size_t envelope_at, const AskStart& start) {
   asks_.push_back({envelope_at, start.asker, start.continuation_id, payloads_.size(), start.payload.size(),
-                   start.asker_id.size(), start.cause, start.parallelism, start.place});
+                   start.asker_id.size(), start.cause, start.parallelism, start.place, start.retry});
   payloads_.insert(payloads_.end(), start.payload.begin(), start.payload.end());
   payloads_.insert(payloads_.end(), start.asker_id.begin(), start.asker_id.end());
 }

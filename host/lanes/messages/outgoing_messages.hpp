@@ -18,6 +18,15 @@ namespace shoal::lanes {
 
 inline constexpr std::size_t outgoing_bytes_max = 16 * 1024 * 1024;
 
+// How a retrying ask, that is, one with `retry_for`, is repeated. Any other ask has the default value.
+struct RetryPlan {
+  bool is_set() const { return attempt_timeout_ms != 0; }
+
+  std::int64_t until_ns = 0;  // the end of `retry_for`, on the steady clock
+  std::uint32_t attempt_timeout_ms = 0;
+  bool is_to_durable = false;
+};
+
 // What the lane needs in order to register an entity's ask when the ask's envelope is sent. The string views
 // are valid until the buffer changes.
 struct AskStart {
@@ -31,6 +40,7 @@ struct AskStart {
   std::uint64_t cause = 0;
   std::uint32_t parallelism = 0;  // 0 unless the ask is ordered
   AskPlace place{};               // set by `place_asks_since`
+  RetryPlan retry{};
 };
 
 class OutgoingMessages {
@@ -130,6 +140,7 @@ class OutgoingMessages {
     std::uint64_t cause;
     std::uint32_t parallelism;
     AskPlace place;
+    RetryPlan retry;
   };
 
   AskStart start_of(const StoredAsk& ask) const {
@@ -140,7 +151,8 @@ class OutgoingMessages {
             {payload + ask.payload_size, ask.asker_id_size},
             ask.cause,
             ask.parallelism,
-            ask.place};
+            ask.place,
+            ask.retry};
   }
   void store(std::size_t envelope_at, const AskStart& start);
 

@@ -73,7 +73,7 @@ void put_ask_id(journal::FieldWriter& fields, const AskId& id) {
   fields.put(id.session);
   fields.put(id.number);
   fields.put(id.slot);
-  fields.put((id.is_repeat ? 1U : 0U) | (id.is_logged ? 2U : 0U));
+  fields.put((id.is_repeat ? 1U : 0U) | (id.is_logged ? 2U : 0U) | (id.is_retrying ? 4U : 0U));
 }
 
 AskId take_ask_id(journal::FieldReader& fields) {
@@ -81,6 +81,7 @@ AskId take_ask_id(journal::FieldReader& fields) {
   const std::uint64_t flags = fields.number();
   id.is_repeat = (flags & 1U) != 0;
   id.is_logged = (flags & 2U) != 0;
+  id.is_retrying = (flags & 4U) != 0;
   return id;
 }
 

@@ -48,10 +48,15 @@ std::optional<ErrorCode> code_of(shoal_status status) {
 // Only the latest attempt's reply is accepted, since a turn without an effect may run again with another
 // result. A turn that takes a token is logged, so its reply is valid for all attempts.
 void ReplyRun::run(const Envelope& reply) {
-  const ReplyAddress address = reply.is_deferred() ? asks_.latest(reply.reply_to()) : reply.reply_to();
+  const ReplyAddress address = asks_.latest(reply.reply_to());
   Ask* open = asks_.find(address);
-  if (open == nullptr) return sender_.dead_letters().add_reply(reply);
-  if (reply.from_host() && stays_open(*open, address, reply.status())) return;
+  const bool is_late = address != reply.reply_to() && !reply.is_deferred();
+  if (open == nullptr || (is_late && !open->is_retrying())) return sender_.dead_letters().add_reply(reply);
+  if (open->is_retrying()) [[unlikely]] {
+    if (retrying_.stays_open(address, reply)) return;
+  } else if (reply.from_host() && stays_open(*open, address, reply.status())) {
+    return;
+  }
   asks_.window().adapt(open->share, ctx_.turn.steady_now_ns());
 
   const std::optional<Ask> ask = asks_.close(address);
@@ -100,6 +105,7 @@ void ReplyRun::expire(std::uint32_t slot, TimerId deadline) {
   const RemoteRouter* remote = sender_.remote();
   if (const std::string why = remote == nullptr ? "" : remote->why_unanswered(*found); !why.empty())
     text += ": " + why;
+  if (found->is_retrying() && retrying_.outlasts_timer(address, text)) return;
   asks_.window().adapt(found->share, ctx_.turn.steady_now_ns());
 
   end_by_host(*asks_.close(address), SHOAL_STATUS_DEADLINE, text);
@@ -200,6 +206,7 @@ void ReplyRun::tick() {
   }
   std::ranges::sort(scheduled_, {}, &Scheduled::number);
   std::erase_if(scheduled_, [&](const Scheduled& one) { return one.due_ns <= now_ns && resend(one); });
+  retrying_.tick();
 }
 
 // A receiver may have forgotten an ask that is older than its retention.
@@ -210,13 +217,13 @@ void ReplyRun::recover(Shard& shard) {
   // Turns keep their share of the table: see MessageSender::share_ask_capacity.
   for (std::size_t capacity = asks_.is_half_full() ? 0 : sender_.ask_capacity() / 4; capacity > 0;
        --capacity) {
-    std::optional<OpenAsks::Recovered> ask = shard.journal()->asks().take_recovered(now_ns);
+    std::optional<OpenAsks::Recovered> ask = shard.journal()->asks().take_recovered(ctx_.turn);
     if (!ask) break;
     const EntityRef asker{shard.type_number(), shard.id()};
     const ReplyAddress address = sender_.open_ask(
         {asker, ask->continuation_id, ask->payload, ask->asker_id, ask->number, ask->parallelism, ask->place},
         ask->deadline_ns, ask->event_time_ms);
-    if (!ask->message || ask->asked_ms < retained_from_ms) {
+    if (!ask->message || (ask->asked_ms < retained_from_ms && !ask->retry.is_set())) {
       add_host_reply(ctx_.outgoing(), address, SHOAL_STATUS_IN_DOUBT,
                      "the asker's shard was closed before the reply came: the ask may have run");
       continue;
@@ -228,7 +235,8 @@ void ReplyRun::recover(Shard& shard) {
     asks_.keep_for_retry(message.add(*ask->message));
     AskRetry& retry = *asks_.find(address)->retry;
     retry.may_have_run = true;
-    schedule(retry, address, now_ns);
+    retry.plan = ask->retry;
+    retry.plan.is_set() ? retrying_.make_due(address) : schedule(retry, address, now_ns);
   }
 }
 

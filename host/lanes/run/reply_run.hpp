@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "host/lanes/context/lane_context.hpp"
+#include "host/lanes/run/retrying_asks.hpp"
 #include "host/lanes/send/outflow.hpp"
 
 namespace shoal::lanes {
@@ -66,6 +67,7 @@ class ReplyRun {
   Outflow& outflow_;
   MessageSender& sender_ = outflow_.messages();
   AskTable& asks_ = sender_.asks();
+  RetryingAsks retrying_{ctx_, outflow_};
   std::vector<Scheduled> scheduled_;
 };
 

@@ -18,6 +18,7 @@
 #include "host/lanes/ledgers/timer_queue.hpp"
 #include "host/lanes/messages/envelope.hpp"
 #include "host/lanes/messages/message_batch.hpp"
+#include "host/lanes/messages/outgoing_messages.hpp"
 
 namespace shoal::lanes {
 
@@ -42,9 +43,13 @@ struct AskRetry {
   // An earlier attempt may have taken effect, so a later refusal is reported to the asker as IN_DOUBT.
   bool may_have_run = false;
   bool is_scheduled = false;
+  RetryPlan plan{};
+  bool is_paused = false;  // a retrying ask waits for the time of its next attempt
 };
 
 struct Ask {
+  bool is_retrying() const { return retry && retry->plan.is_set(); }
+
   EntityRef asker;  // set only for an entity's ask
   // The asking entity's callback for the reply. `payload` is data for that callback, not the body of the ask.
   std::uint32_t continuation_id = 0;

@@ -57,6 +57,7 @@ void MessageSender::send(OutgoingMessages& outgoing) {
   const auto open_it = [this](const AskStart& start, Envelope& ask) {
     ask.set_reply_to(open_ask(start, ask.deadline_ns(), ask.event_time_ms()));
     if (ask.has_ask_id()) keep_for_retry(ask);
+    if (start.retry.is_set()) asks_.find(ask.reply_to())->retry->plan = start.retry;
   };
   router_->deliver(outgoing, open_it);
   for (EnvelopeBuffer& refused : router_->take_refused()) {
@@ -195,12 +196,15 @@ void MessageSender::drop(OutgoingMessages& outgoing, const Envelope& message, De
     if (const modules::MessageType* found = known->type->find_any_message(message.message()))
       meant.message = found->name;
   }
-  // A retry that finds its first attempt still running is part of the protocol.
-  if (reason != DeadLetterReason::repeated || !message.is_repeat())
-    dead_letters_.add_message(message, meant, reason, text);
+  // A retry that finds its first attempt still running is part of the protocol, and so is an attempt that its
+  // asker will repeat.
+  const shoal_status status = status_of(reason);
+  const bool is_expected = message.is_retrying()
+                               ? is_retried(status)
+                               : reason == DeadLetterReason::repeated && message.is_repeat();
+  if (!is_expected) dead_letters_.add_message(message, meant, reason, text);
   if (!message.reply_to().somebody()) return;
   // A forwarded ask has had a turn already, so its refusal cannot promise that it has not run.
-  const shoal_status status = status_of(reason);
   add_host_reply(outgoing, message.reply_to(),
                  message.hops() > 0 && is_transient(status) ? shoal_status{SHOAL_STATUS_IN_DOUBT} : status,
                  reason == DeadLetterReason::deadline ? std::string(text) : text_of(reason, text));

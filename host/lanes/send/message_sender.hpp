@@ -24,6 +24,11 @@ shoal_status status_of(DeadLetterReason reason);
 constexpr bool is_transient(shoal_status status) {
   return status == SHOAL_STATUS_OVERLOADED || status == SHOAL_STATUS_UNAVAILABLE;
 }
+// Whether a retrying ask makes another attempt after this status of the host.
+constexpr bool is_retried(shoal_status status) {
+  return is_transient(status) || status == SHOAL_STATUS_DEADLINE || status == SHOAL_STATUS_IN_DOUBT ||
+         status == SHOAL_STATUS_IN_PROGRESS;
+}
 
 class MessageSender {
  public:

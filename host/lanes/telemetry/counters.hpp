@@ -102,6 +102,11 @@ struct TypeCounters {
   // The number of workers that have failed recently, and a description of one of them, as of the last tick.
   std::atomic<std::uint64_t> failing_workers{0};
   ShownText worker_failure;
+  // The open asks with `retry_for`, and the age and the last error of the oldest, as of the last tick.
+  std::atomic<std::uint64_t> retrying_asks{0};
+  std::atomic<std::int64_t> retrying_ask_age_ms{0};
+  ShownText retrying_ask_error;
+  std::atomic<std::uint64_t> ask_retries{0};  // their attempts, except for the first of each
 };
 
 // What a durable shard has been waiting for without any progress, and for how many ticks.

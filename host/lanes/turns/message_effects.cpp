@@ -1,3 +1,5 @@
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <cstring>
 #include <type_traits>
@@ -16,7 +18,7 @@ namespace {
 constexpr std::uint32_t ask_timeout_ms_max = 86'400'000;
 constexpr std::size_t traceparent_bytes_max = 255;
 constexpr std::size_t tell_bytes_beside = 40;  // the overhead of a tell in a log record
-constexpr std::size_t ask_bytes_beside = 64;   // likewise
+constexpr std::size_t ask_bytes_beside = 80;   // likewise
 // The limit for the copies of its Kafka record that one turn's ordered asks keep.
 constexpr std::size_t kept_record_bytes_max = 16 * 1024 * 1024;
 
@@ -215,7 +217,8 @@ shoal_status MessageEffects::send_reliably(Turn& turn, EnvelopeParts parts) {
 }
 
 shoal_status MessageEffects::send_ask(Turn& turn, const EnvelopeParts& parts,
-                                      const shoal_continuation& continuation, std::uint32_t parallelism) {
+                                      const shoal_continuation& continuation, std::uint32_t parallelism,
+                                      const RetryPlan& retry) {
   const bool is_durable = turn.durable_ != nullptr;
   const shoal_record* kept = parallelism == 0 ? nullptr : turn.abi_.record;
   const std::size_t record_bytes = kept == nullptr ? 0 : stored_record_bytes(*kept);
@@ -225,7 +228,9 @@ shoal_status MessageEffects::send_ask(Turn& turn, const EnvelopeParts& parts,
                        to_view(continuation.payload),
                        to_view(turn.abi_.entity_id),
                        is_durable ? 0 : turn.tag_,
-                       parallelism};
+                       parallelism,
+                       {},
+                       retry};
   turn.begin_sending();
   if (!turn.options_.outgoing->add_ask(parts, start)) return SHOAL_STATUS_OVERLOADED;
   if (parallelism != 0) ++turn.change().ordered_asks;
@@ -240,17 +245,50 @@ shoal_status MessageEffects::send_ask(Turn& turn, const EnvelopeParts& parts,
 
 shoal_status MessageEffects::ask(const shoal_turn* abi, const shoal_message* message,
                                  const shoal_continuation* continuation) {
-  return start_ask(abi, message, continuation, 0);
+  return start_ask(abi, message, continuation, 0, 0);
 }
 
 shoal_status MessageEffects::ordered_ask(const shoal_turn* abi, const shoal_message* message,
                                          const shoal_continuation* continuation, std::uint32_t parallelism) {
   if (parallelism < 1 || parallelism > SHOAL_PARALLELISM_MAX) return SHOAL_STATUS_INVALID_ARGUMENT;
-  return start_ask(abi, message, continuation, parallelism);
+  return start_ask(abi, message, continuation, parallelism, 0);
+}
+
+shoal_status MessageEffects::retrying_ask(const shoal_turn* abi, const shoal_message* message,
+                                          const shoal_continuation* continuation, std::uint32_t parallelism,
+                                          std::uint64_t retry_for_ms) {
+  if (!legal(abi, SHOAL_EFFECT_ASK)) return SHOAL_STATUS_WRONG_PHASE;
+  if (of(abi).durable_ == nullptr) return SHOAL_STATUS_UNSUPPORTED;
+  if (retry_for_ms < 1 || retry_for_ms > SHOAL_RETRY_FOR_MS_MAX) {
+    of(abi).explain_refusal("retry_for must be from 1 ms to 7 days");
+    return SHOAL_STATUS_INVALID_ARGUMENT;
+  }
+  if (parallelism > SHOAL_PARALLELISM_MAX || (message->flags & SHOAL_MESSAGE_RECEIPT) != 0)
+    return SHOAL_STATUS_INVALID_ARGUMENT;
+  return start_ask(abi, message, continuation, parallelism, static_cast<std::int64_t>(retry_for_ms));
+}
+
+// The session is a hash of the random identity of the asker's log, in which no number is used twice.
+shoal_status MessageEffects::request_id(const shoal_turn* abi, shoal_bytes* value) {
+  Turn& turn = of(abi);
+  const Envelope* message = turn.message_;
+  if (message == nullptr || !(message->has_request_id() || message->is_retrying()))
+    return SHOAL_STATUS_NOT_FOUND;
+  if (message->has_request_id()) {
+    *value = to_bytes(message->request_id());
+    return SHOAL_STATUS_OK;
+  }
+  constexpr std::size_t digits = 32;
+  turn.request_id_.resize(digits);  // keeps the result of an earlier call in this turn valid
+  fmt::format_to(turn.request_id_.data(), "{:016x}{:016x}", message->ask_id().session,
+                 message->ask_id().number);
+  *value = to_bytes(std::string_view(turn.request_id_));
+  return SHOAL_STATUS_OK;
 }
 
 shoal_status MessageEffects::start_ask(const shoal_turn* abi, const shoal_message* message,
-                                       const shoal_continuation* continuation, std::uint32_t parallelism) {
+                                       const shoal_continuation* continuation, std::uint32_t parallelism,
+                                       std::int64_t retry_for_ms) {
   if (!legal(abi, SHOAL_EFFECT_ASK)) return SHOAL_STATUS_WRONG_PHASE;
   Turn& turn = of(abi);
   if (message->timeout_ms < 1 || message->timeout_ms > ask_timeout_ms_max ||
@@ -266,11 +304,18 @@ shoal_status MessageEffects::start_ask(const shoal_turn* abi, const shoal_messag
     parts.receipt = receipt_of(message->flags);
     parts.kind = EnvelopeKind::ask;
     parts.deadline_ns = turn.steady_now_ns_ + std::int64_t{message->timeout_ms} * ns_per_ms;
-    // Only a failover or the asker's own recovery causes a retry. The id is assigned when the ask leaves.
+    RetryPlan retry;
+    if (retry_for_ms != 0) {
+      retry = {turn.steady_now_ns_ + retry_for_ms * ns_per_ms, message->timeout_ms, parts.is_to_durable};
+      parts.deadline_ns = std::min(parts.deadline_ns, retry.until_ns);
+    }
+    // Otherwise only a failover or the asker's own recovery causes a retry. The id is assigned when the ask
+    // leaves.
     static constexpr AskId unassigned;
-    if (may_be_retried(parts) && (turn.durable_ != nullptr || turn.options_.hosts != nullptr))
+    if (retry.is_set() ||
+        (may_be_retried(parts) && (turn.durable_ != nullptr || turn.options_.hosts != nullptr)))
       parts.ask_id = &unassigned;
-    return send_ask(turn, parts, *continuation, parallelism);
+    return send_ask(turn, parts, *continuation, parallelism, retry);
   });
 }
 
@@ -301,7 +346,7 @@ shoal_status MessageEffects::forward(const shoal_turn* abi, const shoal_message*
 shoal_status MessageEffects::forward_ask(Turn& turn, EnvelopeParts& parts) {
   const Envelope& own = *turn.message_;
   const AskId id = own.has_ask_id() ? own.ask_id() : AskId{};
-  parts.ask_id = own.has_ask_id() && parts.is_to_durable ? &id : nullptr;
+  parts.ask_id = own.has_ask_id() && (parts.is_to_durable || id.is_retrying) ? &id : nullptr;
   parts.reply_to = own.reply_to();
   parts.deadline_ns = own.deadline_ns();
   turn.begin_sending();

@@ -254,6 +254,7 @@ class Turn {
   DurableTurn* durable_ = nullptr;
   std::uint64_t tag_ = 0;
   std::string error_;
+  std::string request_id_;  // the text of a retrying ask's id, once the behaviour has requested it
   EntityChanges changes_;
   std::vector<shoal_header> headers_;     // a buffer for an emitted record's headers, reused
   std::optional<std::size_t> answer_at_;  // the offset of `answer()` in the outgoing messages

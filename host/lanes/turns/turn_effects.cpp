@@ -263,6 +263,8 @@ const shoal_effects& turn_effects() {
       TurnEffects::erase,
       TurnEffects::read,
       MessageEffects::ordered_ask,
+      MessageEffects::retrying_ask,
+      MessageEffects::request_id,
   };
   return effects;
 }

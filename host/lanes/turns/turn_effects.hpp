@@ -36,6 +36,10 @@ struct MessageEffects {
                           const shoal_continuation* continuation);
   static shoal_status ordered_ask(const shoal_turn* turn, const shoal_message* message,
                                   const shoal_continuation* continuation, std::uint32_t parallelism);
+  static shoal_status retrying_ask(const shoal_turn* turn, const shoal_message* message,
+                                   const shoal_continuation* continuation, std::uint32_t parallelism,
+                                   std::uint64_t retry_for_ms);
+  static shoal_status request_id(const shoal_turn* turn, shoal_bytes* value);
   static shoal_status forward(const shoal_turn* turn, const shoal_message* message);
   static void send_reply(Turn& turn, const shoal_reply& reply);
   // Sends `parts` as an ask that inherits the reply address, deadline and ask id of the ask that caused the
@@ -65,11 +69,12 @@ struct MessageEffects {
                               const Use& use);
   static bool is_reliable(const Turn& turn, const EnvelopeParts& parts);
   static shoal_status send(Turn& turn, const EnvelopeParts& parts);
-  // `parallelism` is 0 unless the ask is ordered.
+  // `parallelism` is 0 unless the ask is ordered, and `retry_for_ms` is 0 unless it is a retrying ask.
   static shoal_status start_ask(const shoal_turn* turn, const shoal_message* message,
-                                const shoal_continuation* continuation, std::uint32_t parallelism);
+                                const shoal_continuation* continuation, std::uint32_t parallelism,
+                                std::int64_t retry_for_ms);
   static shoal_status send_ask(Turn& turn, const EnvelopeParts& parts, const shoal_continuation& continuation,
-                               std::uint32_t parallelism);
+                               std::uint32_t parallelism, const RetryPlan& retry);
   static shoal_status send_reliably(Turn& turn, EnvelopeParts parts);
 };
 

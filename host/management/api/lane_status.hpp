@@ -60,6 +60,24 @@ inline void describe(Fields& fields, BlockingStatus& pool) {
   fields.add("stuck", pool.stuck, "The turns that have exceeded the type's warning threshold.");
 }
 
+struct RetryingAsksStatus {
+  std::uint64_t open = 0;
+  std::uint64_t retries_total = 0;
+  double oldest_seconds = 0;
+  std::string last_error{};
+};
+
+inline void describe(Fields& fields, RetryingAsksStatus& asks) {
+  fields.name("RetryingAsks", "The asks with retry_for that the entities of a type have made.");
+  fields.add("open", asks.open, "Asks with retry_for that have not ended.").gauge("shoal_retrying_asks");
+  fields.add("retries_total", asks.retries_total, "Repeated attempts of asks with retry_for.")
+      .counter("shoal_retrying_asks_retries_total");
+  fields.add("oldest_seconds", asks.oldest_seconds, "The age of the oldest open ask with retry_for, or 0.")
+      .gauge("shoal_retrying_asks_oldest_seconds");
+  fields.add("last_error", asks.last_error, "Why the last attempt of the oldest ask has failed, or null.")
+      .null_if_empty();
+}
+
 struct TypeStatus {
   std::string name;
   std::string module;
@@ -77,6 +95,7 @@ struct TypeStatus {
   std::uint32_t active_entities_max = 0;
   std::optional<BlockingStatus> blocking{};
   std::uint32_t shards_here = 0;
+  std::optional<RetryingAsksStatus> retrying_asks{};
 };
 
 inline void describe(Fields& fields, TypeStatus& type) {
@@ -115,6 +134,8 @@ inline void describe(Fields& fields, TypeStatus& type) {
            "The limit on active entities, or null if there is none.")
       .null_if_empty();
   fields.add("blocking", type.blocking, "The type's thread pool, or null if it is not a blocking type.");
+  fields.add("retrying_asks", type.retrying_asks,
+             "Null unless the type has open asks with retry_for, or has repeated one.");
 }
 
 struct LaneStatus {

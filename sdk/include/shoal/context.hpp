@@ -92,6 +92,14 @@ class Context {
     return detail::to_view(value);
   }
 
+  // The message's idempotency key, or else the id that all attempts of an ask with `retry_for` share.
+  std::optional<std::string_view> request_id() const {
+    shoal_bytes value{};
+    const bool is_provided = turn_.effects->size > offsetof(shoal_effects, request_id);
+    if (!is_provided || turn_.effects->request_id(&turn_, &value) != SHOAL_STATUS_OK) return std::nullopt;
+    return detail::to_view(value);
+  }
+
   const Host& host() const { return *type_.host; }
 
   // The object returned by the behaviour's `configure`, shared by all entities of the type on all threads.
@@ -207,6 +215,10 @@ class Context {
   // With `options.parallelism`, the ask is ordered, like Akka Streams' `mapAsync`. The entity's ordered asks
   // get their `on_reply` in the order in which they were made, and `record()` is then this turn's record.
   // While that many are outstanding, the entity's next Kafka records wait; messages and timers still run.
+  //
+  // With `options.retry_for`, the host repeats the ask until it is answered, or else `on_reply` gets
+  // Status::deadline and the last error. Throws EffectError with Status::unsupported if the type is not
+  // durable.
   template <class T, class Payload = NoPayload>
   void ask(const Address& to, std::string_view message, const T& value, const AskOptions& options = {},
            const Then<Payload>& then = {}) {
@@ -215,6 +227,7 @@ class Context {
     abi.timeout_ms = in_uint32(options.timeout, "ask: the timeout");
     Buffer payload;
     const shoal_continuation continuation = continuation_of(then, payload);
+    if (options.retry_for != Milliseconds::zero()) return ask_with_retries(abi, continuation, options);
     if (options.parallelism == 0)
       return require(turn_.effects->ask(&turn_, &abi, &continuation), "ask", message);
     require_effect(offsetof(shoal_effects, ordered_ask), "ask with a parallelism");
@@ -341,6 +354,13 @@ class Context {
   void require_effect(std::size_t offset, const char* name) const {
     if (turn_.effects->size <= offset)
       throw EffectError(Status::unsupported, name, "this host is older than the module: upgrade the host");
+  }
+
+  void ask_with_retries(const shoal_message& ask, const shoal_continuation& then, const AskOptions& options) {
+    require_effect(offsetof(shoal_effects, retrying_ask), "ask with retry_for");
+    const std::uint64_t for_ms = in_uint64(options.retry_for, "ask: retry_for");
+    require_durability(turn_.effects->retrying_ask(&turn_, &ask, &then, options.parallelism, for_ms),
+                       "ask with retry_for", detail::to_view(ask.message), R"("state" or "events")");
   }
 
   const void* read_replica(std::string_view type, std::string_view id, const shoal_decoder& decoder) const {

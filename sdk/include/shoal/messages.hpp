@@ -90,6 +90,8 @@ struct AskOptions {
   Milliseconds timeout = std::chrono::seconds{5};  // from 1 ms to 24 h
   // From 1 to 16,384, this makes the ask ordered (see Context::ask). With 0, replies run as they arrive.
   std::uint32_t parallelism = 0;
+  // Up to 7 days. Unless it is 0, the ask is repeated for this long, and `timeout` applies to each attempt.
+  Milliseconds retry_for = {};
   std::string_view request_id = {};  // at most 64 bytes; the receiver deduplicates by it
   Activation activation = Activation::start;
   const Codec* codec = nullptr;  // default: the type's codec

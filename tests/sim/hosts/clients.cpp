@@ -260,7 +260,8 @@ std::string Clients::disorder_of_asks() {
 bool Clients::wait_until_it_lasts(const std::function<std::string()>& disorder) {
   const World& world = hosts_.world();
   std::int64_t since_ms = world.now_ms();
-  return wait_until(60'000, [&] {
+  // The pauses of retrying asks reach a minute.
+  return wait_until(hosts_.plan().workload == Workload::retries ? 300'000 : 60'000, [&] {
     const std::string found = disorder();
     if (std::exchange(changes_, hosts_.changes()) != hosts_.changes() || !found.empty())
       since_ms = world.now_ms();

@@ -79,6 +79,7 @@ HostsWorld::HostsWorld(const Plan& plan)
       .trace = [this](const std::string& what) {
         if (plan_.trace != nullptr) *plan_.trace << world_.now_ms() << " " << what << "\n";
       }});
+  if (plan.workload == Workload::retries) pipelines_->draw_retrying_asks();
 }
 
 pipelines::Gateway HostsWorld::gateway(std::size_t node) {

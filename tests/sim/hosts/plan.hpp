@@ -27,6 +27,7 @@ enum class Workload : std::uint8_t {
   messages,   // of the modules "script" and "diary"
   pipelines,  // of the module "stages"
   floods,     // pipelines, some of which send more than blocks a shard
+  retries,    // pipelines in which most asks of durable entities have `retry_for`
 };
 
 struct Plan {

@@ -29,7 +29,9 @@ const char* name_of(LaneBug bug) {
                                 "reads_mark_before_fence",
                                 "splits_turns",
                                 "forgets_producer_id",
-                                "takes_foreign_marks"};
+                                "takes_foreign_marks",
+                                "forgets_retry_for",
+                                "changes_request_ids"};
   return names[static_cast<std::size_t>(bug)];
 }
 

@@ -47,6 +47,7 @@ struct LanePlan {
   bool only_tells = false;              // records do, each; nobody asks, nothing is emitted
   bool has_pipelines = false;           // they are all that clients send
   bool has_floods = false;              // among the pipelines
+  bool has_retrying_asks = false;       // likewise
   std::size_t record_bytes = 8 * 1024;  // of a log
   std::uint64_t records_max = 60;       // of sources
   std::int64_t lease_ms = 48;

@@ -34,12 +34,13 @@ INSTANTIATE_TEST_SUITE_P(Planted, BugInLanesTest, testing::ValuesIn(all_lane_bug
                          [](const auto& each) { return std::string(name_of(each.param)); });
 
 // The breach has to name the guarantee that the bug breaks.
-void expect_caught_in_pipelines(LaneBug bug, std::string_view guarantee) {
+void expect_caught_in_pipelines(LaneBug bug, std::string_view guarantee,
+                                decltype(run_lane_pipelines)* run_seed = run_lane_pipelines) {
   for (std::uint64_t seed = 1; seed <= 100; ++seed) {
-    const LaneRun run = run_lane_pipelines(seed, bug);
+    const LaneRun run = run_seed(seed, bug, nullptr);
     if (run.breaches.empty() || !run.breaches.front().starts_with(guarantee)) continue;
     std::cout << "caught by seed " << seed << ": " << run.breaches.front() << "\n";
-    const LaneRun without_bug = run_lane_pipelines(seed, LaneBug::none);
+    const LaneRun without_bug = run_seed(seed, LaneBug::none, nullptr);
     EXPECT_TRUE(without_bug.breaches.empty()) << "it is not the bug: " << without_bug.breaches.front();
     return;
   }
@@ -147,6 +148,14 @@ TEST(BugInLanePipelines, LettersWithoutBodiesAreCaught) {
 
 TEST(BugInLanePipelines, AForgottenOrderOfAsksIsCaught) {
   expect_caught_in_pipelines(LaneBug::forgets_ask_order, "ask order");
+}
+
+TEST(BugInLanePipelines, AForgottenRetryForIsCaught) {
+  expect_caught_in_pipelines(LaneBug::forgets_retry_for, "retry_for", run_lane_retries);
+}
+
+TEST(BugInLanePipelines, AChangedRequestIdIsCaught) {
+  expect_caught_in_pipelines(LaneBug::changes_request_ids, "one request id", run_lane_retries);
 }
 
 }  // namespace

@@ -220,6 +220,14 @@ LaneRun run_lane_pipelines(std::uint64_t seed, LaneBug bug, std::ostream* trace)
   return run(plan, seed);
 }
 
+LaneRun run_lane_retries(std::uint64_t seed, LaneBug bug, std::ostream* trace) {
+  LanePlan plan = plan_of_pipelines(seed, trace);
+  plan.has_retrying_asks = true;
+  plan.replaces_module = seed % 5 == 1;
+  plan.bug = bug;
+  return run(plan, seed);
+}
+
 LaneRun run_lane_floods(std::uint64_t seed, std::ostream* trace) {
   LanePlan plan = plan_of_pipelines(seed, trace);
   plan.has_floods = true;

@@ -28,6 +28,8 @@ LaneRun run_lane_erasures(std::uint64_t seed, LaneBug bug, std::ostream* trace =
 LaneRun run_lane_transactions(std::uint64_t seed, LaneBug bug, std::ostream* trace = nullptr);
 // Clients send pipelines; with `LaneBug::none` unless one is planted.
 LaneRun run_lane_pipelines(std::uint64_t seed, LaneBug bug, std::ostream* trace = nullptr);
+// Most asks of durable entities have `retry_for`. Every fifth seed also replaces the module.
+LaneRun run_lane_retries(std::uint64_t seed, LaneBug bug, std::ostream* trace = nullptr);
 // Some pipelines send more than blocks a shard.
 LaneRun run_lane_floods(std::uint64_t seed, std::ostream* trace = nullptr);
 // The module is replaced again and again. Every fourth seed has pipelines.

@@ -22,6 +22,7 @@ void LaneWorld::begin_pipelines() {
       .shard_count = lane_shards,
       .oracle = {.breach = [this](const std::string& what) { oracle_.breach(what); }},
       .trace = [this](const std::string& what) { trace(0, what); }});
+  if (plan_.has_retrying_asks) pipelines_->draw_retrying_asks();
 }
 
 pipelines::Gateway LaneWorld::gateway_of(Host& host) {

@@ -93,6 +93,18 @@ TEST(LaneWorld, KeepsTheGuaranteesOfPipelines) {
   EXPECT_GT(answers, 10 * seeds);
 }
 
+TEST(LaneWorld, RepeatsRetryingAsksUnderOneRequestId) {
+  if (const auto seed = lane_seed_to_trace()) {
+    const LaneRun run = run_lane_retries(*seed, LaneBug::none, &std::cout);
+    ASSERT_TRUE(run.breaches.empty()) << run.breaches.front();
+    return;
+  }
+  for (const std::uint64_t seed : seed_batch(1 + lane_seeds_of_a_run() / 20)) {
+    const LaneRun run = run_lane_retries(seed, LaneBug::none);
+    EXPECT_TRUE(run.breaches.empty()) << "seed " << seed << ": " << run.breaches.front();
+  }
+}
+
 TEST(LaneWorld, KeepsTheGuaranteesUnderBackPressure) {
   if (const auto seed = lane_seed_to_trace()) {
     const LaneRun run = run_lane_floods(*seed, &std::cout);

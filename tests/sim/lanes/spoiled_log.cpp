@@ -49,6 +49,14 @@ std::string_view without_order(std::string_view content) {
   return content.substr(0, content.size() - fields.rest().size());
 }
 
+// Returns it without the fields that only a retrying ask has.
+std::string_view without_retry_for(std::string_view content) {
+  FieldReader fields(content.substr(without_order(content).size()));
+  fields.number();
+  fields.text();
+  return content.substr(0, content.size() - fields.rest().size());
+}
+
 // For people.
 std::string text_of(const Record& record) {
   std::string text = std::to_string(record.header.shard.type.value % 10) + "/" +
@@ -263,13 +271,15 @@ std::string SpoiledLog::spoiled(std::string_view bytes) {
 void SpoiledLog::spoil(Effects& effects) {
   if (options_.bug == LaneBug::forgets_emits) effects.emits = {};
   if (options_.bug == LaneBug::forgets_open_asks) effects.asks = {};
-  if (options_.bug == LaneBug::forgets_ask_order) {
-    asks_.assign(effects.asks.begin(), effects.asks.end());
-    for (OpenAsk& ask : asks_) {
-      if (ask.number != 0) ask.content = without_order(ask.content);
-    }
-    effects.asks = asks_;
+  asks_.assign(effects.asks.begin(), effects.asks.end());
+  for (OpenAsk& ask : asks_) {
+    if (options_.bug == LaneBug::forgets_ask_order && ask.number != 0)
+      ask.content = without_order(ask.content);
+    if (options_.bug == LaneBug::forgets_retry_for && ask.number != 0)
+      ask.content = without_retry_for(ask.content);
+    if (options_.bug == LaneBug::changes_request_ids && ask.number == 0) ask.content.remove_suffix(1);
   }
+  effects.asks = asks_;
   if (options_.bug == LaneBug::forgets_outcomes) effects.answers = {};
   if (options_.bug == LaneBug::forgets_letter_bodies) {
     emits_.assign(effects.emits.begin(), effects.emits.end());

@@ -1,5 +1,6 @@
 #include "tests/sim/pipelines/pipeline_maker.hpp"
 
+#include <algorithm>
 #include <array>
 #include <utility>
 
@@ -89,13 +90,25 @@ void PipelineMaker::add_ask(StepNumber asker, int stages_left) {
   Step& step = oracle_.step(asker);
   const StepNumber ask = draw({draw_entity(), Cause::ask, asker}, stages_left);
   draw_timeout(ask);
+  const bool retries = has_retrying_asks_ && step.is_durable() && !chance_.once_in(4);
+  if (retries) make_retrying(oracle_.step(ask));
   const auto parallelism = static_cast<std::uint32_t>(ask % 5 < 3 ? 1 + ask % 5 : 0);
   const StepNumber reply = draw(
       {.entity = step.entity, .cause = Cause::reply, .parent = asker, .ask = ask, .parallelism = parallelism},
       stages_left);
   const Step& asked = oracle_.step(ask);
-  step.body += " ask " + asked.entity + " " + std::to_string(asked.timeout_ms) + " (" + asked.body + ") (" +
-               oracle_.step(reply).body + ") " + std::to_string(parallelism);
+  step.body += (retries ? " retry " : " ask ") + asked.entity + " " + std::to_string(asked.timeout_ms) +
+               " (" + asked.body + ") (" + oracle_.step(reply).body + ") " + std::to_string(parallelism);
+  if (retries) step.body += " " + std::to_string(asked.retry_for_ms);
+}
+
+// Attempts are short enough to time out during a failover.
+void PipelineMaker::make_retrying(Step& ask) {
+  ask.timeout_ms = 200 + static_cast<std::int64_t>(chance_.below(800));
+  ask.is_down = chance_.once_in(8);
+  ask.retry_for_ms = ask.is_down ? 1 + static_cast<std::int64_t>(chance_.below(2'000)) : unlimited_ms;
+  if (ask.is_down || chance_.once_in(2))
+    ask.body.insert(std::min(ask.body.find(' '), ask.body.size()), ask.is_down ? " down" : " busy");
 }
 
 // A reply by a token can be lost without notice, unless the ask is retried.

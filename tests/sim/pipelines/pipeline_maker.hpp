@@ -18,6 +18,8 @@ class PipelineMaker {
 
   StepNumber record();
   StepNumber request();
+  // From now on, most asks of durable entities have `retry_for`.
+  void draw_retrying_asks() { has_retrying_asks_ = true; }
   // Another request for the same entity, to be sent with the same key.
   StepNumber rival_of(StepNumber request);
   // A record at `source` whose small tells make `sender` tell `receiver` more than blocks a shard.
@@ -39,10 +41,12 @@ class PipelineMaker {
   void add_tell(StepNumber sender, StepNumber tell);
   void add_ask(StepNumber asker, int stages_left);
   void draw_timeout(StepNumber ask);
+  void make_retrying(Step& ask);
 
   PipelineOracle& oracle_;
   Chance& chance_;
   std::uint32_t shard_count_;
+  bool has_retrying_asks_ = false;
 };
 
 }  // namespace shoal::sim::pipelines

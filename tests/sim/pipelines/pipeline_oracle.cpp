@@ -20,6 +20,8 @@ constexpr const char* one_effect = "one effect";
 constexpr const char* honest_status = "honest status";
 constexpr const char* dead_letters = "dead letters";
 constexpr const char* ask_order = "ask order";
+constexpr const char* retry_for = "retry_for";
+constexpr const char* one_request_id = "one request id";
 
 // Takes the next number off `text`, with all that stands before it. 0 where there is none.
 std::uint64_t take_number(std::string_view& text) {
@@ -79,6 +81,11 @@ StepNumber PipelineOracle::answerer_of(StepNumber ask) const {
   return ask;
 }
 
+StepNumber PipelineOracle::first_of(StepNumber number) const {
+  while (at(number).step.cause == Cause::forward) number = at(number).step.parent;
+  return number;
+}
+
 bool PipelineOracle::is_retried(StepNumber ask) const {
   const StepNumber asker = at(ask).step.parent;
   if (!options_.is_cluster && (asker == 0 || !at(asker).step.is_durable())) return false;
@@ -89,6 +96,7 @@ bool PipelineOracle::is_retried(StepNumber ask) const {
 }
 
 shoal_status PipelineOracle::expected_status(StepNumber ask) const {
+  if (at(ask).step.is_down) return SHOAL_STATUS_DEADLINE;
   switch (at(answerer_of(ask)).step.ending) {
     case Ending::fail:
       return SHOAL_STATUS_FAILED;
@@ -109,7 +117,15 @@ void PipelineOracle::take_outcome(const Step& reply, std::string_view text) {
   at(reply.ask).outcomes.push_back({status, std::string(text.substr(1))});
 }
 
+void PipelineOracle::take_request_id(std::string_view text) {
+  const StepNumber ask = first_of(take_number(text));
+  at(ask).request_ids.emplace(text);
+  if (asks_by_request_id_.emplace(text, ask).first->second != ask)
+    breach(one_request_id, ask, "has the request id of another ask");
+}
+
 void PipelineOracle::logged(std::string_view turn) {
+  if (turn.starts_with("id ")) return take_request_id(turn);
   Seen& seen = at(take_number(turn));
   take_number(turn);
   ++seen.turns;
@@ -238,13 +254,15 @@ std::string PipelineOracle::unfinished() const {
   return "";
 }
 
-// Only a record without a log is read again. A client's repeat runs again where no log has its key.
+// Only a record without a log is read again. A client's repeat, or an attempt of a retrying ask, runs again
+// where no log has its key.
 void PipelineOracle::check_repeats(StepNumber number) const {
   const Step& step = at(number).step;
-  StepNumber first = number;
-  while (at(first).step.cause == Cause::forward) first = at(first).step.parent;
+  const StepNumber first = first_of(number);
   std::size_t most = step.parent == 0 ? 1 : effects(step.parent);
-  if (step.cause == Cause::record && !step.is_durable()) return;
+  if (const std::size_t ids = at(number).request_ids.size(); ids > most)
+    breach(one_request_id, number, "has " + std::to_string(ids) + " ids, and was committed " + times(most));
+  if ((step.cause == Cause::record || at(first).step.retry_for_ms != 0) && !step.is_durable()) return;
   if (at(first).step.has_key) most = most == 0 ? 0 : step.is_durable() ? 1 : at(first).attempts;
   const std::size_t count = completions(number);
   if (count > most) {
@@ -262,7 +280,9 @@ void PipelineOracle::check_outcomes(StepNumber ask) const {
   const StepNumber answerer = answerer_of(ask);
   const Seen& last = at(answerer);
   const bool is_request = seen.step.cause == Cause::request;
-  const bool must_succeed = !is_request && is_retried(ask) && seen.step.timeout_ms == unlimited_ms;
+  const bool is_retrying = seen.step.retry_for_ms != 0;
+  const bool must_succeed =
+      is_retrying || (!is_request && is_retried(ask) && seen.step.timeout_ms == unlimited_ms);
   std::size_t may_have_run = is_request ? seen.attempts : effects(seen.step.parent);
   std::size_t successes = 0;
   for (const auto& [status, reply] : seen.outcomes) {
@@ -270,7 +290,7 @@ void PipelineOracle::check_outcomes(StepNumber ask) const {
     if (status == expected_status(ask)) {
       ++successes;
     } else if (must_succeed && at(seen.step.parent).step.is_durable()) {
-      breach(one_effect, ask, "ends with status " + std::to_string(status));
+      breach(is_retrying ? retry_for : one_effect, ask, "ends with status " + std::to_string(status));
     }
     if (status != SHOAL_STATUS_OK || seen.step.wants_receipt) continue;
     std::string_view text = reply;
@@ -280,8 +300,10 @@ void PipelineOracle::check_outcomes(StepNumber ask) const {
     if (!is_own || (has_log && std::ranges::none_of(last.places, has_place)))
       breach(one_reply, ask, "gets the reply " + reply + ", which no committed turn of it gave");
   }
-  if (effects(ask) > may_have_run) breach(honest_status, ask, "has run, and its status says that it has not");
-  const bool has_effect = last.step.ending != Ending::read && last.step.ending != Ending::fail;
+  if (effects(ask) > may_have_run && (seen.step.is_durable() || !is_retrying))
+    breach(honest_status, ask, "has run, and its status says that it has not");
+  const bool has_effect =
+      last.step.ending != Ending::read && last.step.ending != Ending::fail && !seen.step.is_down;
   if (has_effect && effects(answerer) < (is_request ? std::min<std::size_t>(successes, 1) : successes))
     breach(honest_status, ask, "is answered, and has not run");
   if (must_succeed && holds_record(seen.step.parent) && effects(seen.step.parent) > 0 && successes == 0)

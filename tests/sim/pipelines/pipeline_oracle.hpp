@@ -73,6 +73,7 @@ class PipelineOracle {
     std::set<std::string> letters{};              // the emit ids of its dead letters
     std::vector<Outcome> outcomes{};              // of an ask or a request
     std::size_t attempts = 0;                     // of a request
+    std::set<std::string> request_ids{};          // under which a retrying ask has arrived
   };
 
   Seen& at(StepNumber number) { return seen_.at(number - 1); }
@@ -81,6 +82,9 @@ class PipelineOracle {
   void breach(const char* guarantee, StepNumber number, const std::string& what) const;
   void take_outcome(const Step& reply, std::string_view text);
   void take_letter(const SunkRecord& letter);
+  void take_request_id(std::string_view text);
+  // The ask or request of which the step is a forward, or else the step itself.
+  StepNumber first_of(StepNumber number) const;
 
   std::size_t effects(StepNumber number) const;
   std::size_t completions(StepNumber number) const;
@@ -96,6 +100,7 @@ class PipelineOracle {
 
   Options options_;
   std::deque<Seen> seen_;
+  std::map<std::string, StepNumber> asks_by_request_id_;
   bool has_crashes_ = false;
 };
 

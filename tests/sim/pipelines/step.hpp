@@ -34,6 +34,8 @@ struct Step {
   std::int64_t timeout_ms = unlimited_ms;  // of an ask or a request
   std::vector<StepNumber> children{};      // a forward is the last
   std::string body{};
+  std::int64_t retry_for_ms = 0;  // of an ask; unless this is 0, `timeout_ms` is that of each attempt
+  bool is_down = false;           // of such an ask: its receiver refuses all attempts
 };
 
 }  // namespace shoal::sim::pipelines

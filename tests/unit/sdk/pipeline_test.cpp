@@ -42,6 +42,7 @@ struct Client {
     if (how == "ask" || how == "leave") ctx.ask(to, "do", message);
     if (how == "ordered") ctx.ask(to, "do", message, {.parallelism = 2});
     if (how == "unbounded") ctx.ask(to, "do", message, {.parallelism = 1'000'000});
+    if (how == "retry") ctx.ask(to, "do", message, {.timeout = 1s, .retry_for = 1min});
     if (how == "leave") ctx.passivate();
     if (how == "probe") ctx.ask(to, "do", message, {.activation = shoal::Activation::only_if_active});
     if (how == "processed") ctx.tell(to, "do", message, {}, shoal::ReceiptOptions{});
@@ -53,7 +54,8 @@ struct Client {
     const bool has_body = reply.ok() && !reply.body().empty();
     const std::string outcome = has_body ? reply.as<Do>().what : std::string(to_string(reply.status()));
     const std::string offset = ctx.record() ? std::to_string(ctx.record()->offset()) + " " : "";
-    ctx.emit("out", ctx.id(), shoal::Raw{offset + outcome});
+    const bool has_detail = reply.error().find("last error") != std::string_view::npos;
+    ctx.emit("out", ctx.id(), shoal::Raw{has_detail ? std::string(reply.error()) : offset + outcome});
   }
 };
 
@@ -69,6 +71,8 @@ struct Server {
     if (message.what == "gate" && !is_open) return ctx.stash();
     if (message.what == "ping" || message.what == "gate")
       ctx.reply(Do{ctx.settings<std::vector<std::string>>().back()});
+    if (message.what == "key" && !is_open) return ctx.reply_error("closed", shoal::Status::unavailable);
+    if (message.what == "key") ctx.reply(Do{std::string(ctx.request_id().value_or("none"))});
     if (message.what == "fail") throw std::runtime_error("told to fail");
     if (message.what == "loop") ctx.tell({"server", "s"}, "do", message);
     if (message.what == "open") {
@@ -105,6 +109,40 @@ TEST_F(PipelineTest, OrderedAsksHoldBackLaterRepliesAndRecords) {
   ASSERT_EQ(third.steps.size(), 1U);
   EXPECT_TRUE(third.steps[0].turn.waits);
   EXPECT_THAT(outcomes(pipeline_.advance(5s)), ElementsAre("0 the deadline passed", "1 pong", "2 pong"));
+}
+
+TEST_F(PipelineTest, AnAskWithRetryForIsRepeatedUntilItIsAnswered) {
+  const Ask ask = send("retry server key").steps.at(0).turn.asks.at(0);
+  EXPECT_EQ(pipeline_.advance(2s).steps.size(), 3U);  // after 250, 750 and 1750 ms
+  send("tell server open");
+  EXPECT_THAT(outcomes(pipeline_.advance(1h)), ElementsAre(ask.request_id.value()));
+}
+
+TEST_F(PipelineTest, AnAskWithRetryForEndsWithTheLastError) {
+  const Ask ask = send("retry http get").external_asks.at(0);
+  EXPECT_THAT(pipeline_.refuse(ask, shoal::Status::overloaded, "busy").steps, IsEmpty());
+  EXPECT_EQ(pipeline_.advance(59s).external_asks.at(0).request_id, ask.request_id);
+  EXPECT_THAT(outcomes(pipeline_.advance(1s)), ElementsAre("the deadline passed; the last error was: busy"));
+}
+
+TEST(RetryingAsks, StayPendingInAKitUntilAFinalReply) {
+  Kit kit("client");
+  const Ask first = kit.tell("c", "text", "retry server a").asks.at(0);
+  const Ask second = kit.tell("c", "text", "retry server b").asks.at(0);
+  EXPECT_EQ(first.retry_for, 1min);
+  EXPECT_NE(first.request_id, second.request_id);
+  kit.stop("c", shoal::StopReason::passivated);
+  EXPECT_TRUE(kit.refuse(first, shoal::Status::unavailable, "down").waits);
+  EXPECT_THAT(kit.advance(59s), IsEmpty());
+  EXPECT_EQ(kit.refuse(second, shoal::Status::failed, "no").emits.at(0).value, "failed");
+  EXPECT_THAT(kit.advance(1s).at(0).emits.at(0).value.value(), HasSubstr("the last error was: down"));
+}
+
+TEST(RetryingAsks, ATestChoosesTheRequestIdOfItsAsk) {
+  Kit kit("server");
+  kit.tell("s", "do", R"({"what":"open"})");
+  EXPECT_EQ(kit.ask("s", "do", R"({"what":"key"})", {}, "k1").reply.value().body, R"({"what":"k1"})");
+  EXPECT_EQ(kit.ask("s", "do", R"({"what":"key"})").reply.value().body, R"({"what":"none"})");
 }
 
 TEST(OrderedAsks, OutliveTheirEntityInAKit) {
@@ -250,6 +288,23 @@ TEST(Mistakes, AnOrderedAskOnAnOlderHostAsksForAnUpgrade) {
                 Context(turn, type).ask({"server", "s"}, "do", Do{}, {.parallelism = 1});
               }),
               HasSubstr("upgrade the host"));
+}
+
+TEST(Mistakes, RetryForNeedsANewerHostAndALog) {
+  shoal_effects effects{};
+  effects.size = offsetof(shoal_effects, retrying_ask);
+  effects.retrying_ask = [](auto...) -> shoal_status { return SHOAL_STATUS_UNSUPPORTED; };
+  shoal_turn turn{};
+  turn.effects = &effects;
+  shoal::detail::TypeInfo type;
+  type.name = "cart";
+  type.codec = &shoal::json;
+  type.hooks.on_reply = true;
+  const auto ask = [&] { Context(turn, type).ask({"server", "s"}, "do", Do{}, {.retry_for = 1s}); };
+  EXPECT_THAT(error_of(ask), HasSubstr("upgrade the host"));
+  EXPECT_FALSE(Context(turn, type).request_id());
+  effects.size = sizeof effects;
+  EXPECT_THAT(error_of(ask), HasSubstr("set types.cart.durability"));
 }
 
 TEST(Mistakes, PersistWithoutEventsNamesTheKey) {

@@ -18,6 +18,7 @@ extern "C" {
 #define SHOAL_ENTITY_ID_BYTES_MAX 1024u
 #define SHOAL_REPLY_TOKEN_BYTES_MAX 64u
 #define SHOAL_PARALLELISM_MAX 16384u
+#define SHOAL_RETRY_FOR_MS_MAX 604800000u /* 7 days */
 
 /* The life-cycle phase of a call. abi/phases.h defines which effects each phase allows. */
 typedef uint32_t shoal_phase;
@@ -207,6 +208,17 @@ typedef struct shoal_effects {
    * if a turn's copies exceed 16 MiB. */
   shoal_status (*ordered_ask)(const struct shoal_turn* turn, const shoal_message* message,
                               const shoal_continuation* continuation, uint32_t parallelism);
+  /* Like `ask`, but the host repeats the ask with one request id and growing pauses, also after a crash or a
+   * shard move, while attempts time out, are lost, or end with OVERLOADED or UNAVAILABLE. The message's
+   * timeout applies to each attempt. After `retry_for_ms` (1..SHOAL_RETRY_FOR_MS_MAX), `on_reply` gets
+   * DEADLINE and the last error. `parallelism` is 0, or as in `ordered_ask`. Receipt flags are invalid.
+   * Returns UNSUPPORTED if the asking type is not durable. */
+  shoal_status (*retrying_ask)(const struct shoal_turn* turn, const shoal_message* message,
+                               const shoal_continuation* continuation, uint32_t parallelism,
+                               uint64_t retry_for_ms);
+  /* Gets the request id of this turn's message: the one that its sender chose, or else the one that all
+   * attempts of a retrying ask share. Returns NOT_FOUND if there is none. Allowed in every phase. */
+  shoal_status (*request_id)(const struct shoal_turn* turn, shoal_bytes* value);
 } shoal_effects;
 
 /* One call into a behaviour. */

@@ -1,7 +1,7 @@
 /* Shoal module ABI: the effects that each life-cycle phase allows.
  *
  * Both hosts and the testkit enforce this table. An effect that is called in any other phase returns
- * SHOAL_STATUS_WRONG_PHASE. `set_error` and `traceparent` are allowed in every phase. */
+ * SHOAL_STATUS_WRONG_PHASE. `set_error`, `traceparent` and `request_id` are allowed in every phase. */
 #ifndef SHOAL_ABI_PHASES_H
 #define SHOAL_ABI_PHASES_H
 

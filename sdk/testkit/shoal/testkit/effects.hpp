@@ -55,6 +55,9 @@ struct Ask : Message {
   ContinuationData continuation;
   Receipt receipt = Receipt::none;
   std::uint32_t parallelism = 0;  // 0 unless the ask is ordered
+  // Unless it is 0, the ask has a request id, stays pending after `overloaded` and `unavailable`, and times
+  // out after this duration instead of `timeout`.
+  Milliseconds retry_for{};
 };
 
 struct ReplyData {
@@ -98,6 +101,7 @@ struct Turn {
   std::vector<Event> events;
   // The behaviour has not been called yet, because of the entity's ordered asks: this is a reply that has
   // come early, or a record beyond their parallelism. Its turn will be in `caused` of an earlier ask's reply.
+  // It is also set for an error after which an ask with `retry_for` stays pending.
   bool waits = false;
   bool stashed = false;
   bool unstashed = false;

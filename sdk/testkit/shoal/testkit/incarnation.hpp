@@ -20,6 +20,7 @@ struct Delivery {
   std::optional<std::uint64_t> ask_number;
   std::optional<std::uint64_t> receipt_number;  // of the Ask that waits for this tell to be processed
   std::optional<std::string> traceparent;
+  std::optional<std::string> request_id;
   std::optional<Timestamp> event_time;  // for a record, its timestamp
   bool from_record = false;
   // The remaining members apply to records only.

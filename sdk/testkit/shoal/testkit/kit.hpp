@@ -91,13 +91,13 @@ class Kit {
   Turn tell(std::string_view id, std::string_view message, Body body = {},
             std::optional<Timestamp> event_time = {});
   Turn ask(std::string_view id, std::string_view message, Body body = {},
-           std::optional<Timestamp> event_time = {});
+           std::optional<Timestamp> event_time = {}, std::optional<std::string> request_id = {});
 
   // The reply to an earlier Kit::ask, even if a later turn sent it; std::nullopt while it is pending.
   std::optional<ReplyData> reply_to(const Turn& ask) const;
 
-  // Completes an ask that an entity under test sent, and returns its `on_reply` turn. For an ordered ask, see
-  // Turn::waits.
+  // Completes an ask that an entity under test sent, and returns its `on_reply` turn. For an ordered ask and
+  // one with `retry_for`, see Turn::waits.
   Turn answer(const Ask& ask, std::string_view body, const Codec& codec);
   Turn refuse(const Ask& ask, Status status, std::string_view reason);
 
@@ -161,6 +161,28 @@ class Kit {
     std::string name;
     std::uint64_t ask_number = 0;
   };
+  // An entity's ask that has not ended.
+  struct OpenAsk {
+    OpenAsk(const Ask& made, std::int64_t now_ms)
+        : ask(made), deadline_ms(now_ms + (retries() ? made.retry_for : made.timeout).count()) {}
+
+    bool retries() const { return ask.retry_for != Milliseconds::zero(); }
+    // Returns true, and notes the error, if a host would repeat the ask after this reply.
+    bool stays_open(const ReplyData& reply) {
+      if (!retries() || (reply.status != Status::overloaded && reply.status != Status::unavailable))
+        return false;
+      last_error = reply.body;
+      return true;
+    }
+    ReplyData timeout_reply() const {
+      const std::string detail = last_error.empty() ? "" : "; the last error was: " + last_error;
+      return {Status::deadline, SHOAL_CODEC_BYTES, "the deadline passed" + detail};
+    }
+
+    Ask ask;
+    std::int64_t deadline_ms;
+    std::string last_error;
+  };
   struct OrderedAsk {
     Ask ask;
     std::optional<Delivery> record;
@@ -222,7 +244,7 @@ class Kit {
   std::int64_t now_ns_;
   std::uint64_t random_state_;
   std::int64_t next_offset_ = 0;
-  std::map<std::uint64_t, std::pair<Ask, std::int64_t>> asking_;  // pending outgoing asks and their deadlines
+  std::map<std::uint64_t, OpenAsk> asking_;  // by ask number
   std::map<std::string, AskQueue> ask_queues_;
   std::map<std::string, std::unique_ptr<Incarnation>> entities_;
   std::map<std::string, std::vector<Event>> events_;

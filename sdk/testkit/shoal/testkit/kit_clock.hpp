@@ -22,7 +22,7 @@ inline std::optional<Kit::Due> Kit::next_due() const {
     consider({alarm.due_ms, DueKind::reminder, place.first, place.second});
   }
   for (const auto& [number, asking] : asking_) {
-    consider({asking.second, DueKind::deadline, asking.first.asker, {}, number});
+    consider({asking.deadline_ms, DueKind::deadline, asking.ask.asker, {}, number});
   }
   return first;
 }
@@ -57,8 +57,8 @@ Alarm take_alarm(Alarms& alarms, const Key& key) {
 inline Turn Kit::fire(const Due& due) {
   const std::string& id = due.entity_id;
   if (due.kind == DueKind::deadline) {
-    const Ask ask = asking_.at(due.ask_number).first;
-    return resume(ask, {Status::deadline, SHOAL_CODEC_BYTES, "the deadline passed"});
+    const OpenAsk open = asking_.at(due.ask_number);
+    return resume(open.ask, open.timeout_reply());
   }
   shoal_phase phase = SHOAL_PHASE_RECEIVE_TIMEOUT;
   Alarm alarm;
@@ -89,9 +89,11 @@ inline Turn Kit::fire(const Due& due) {
 }
 
 inline Turn Kit::resume(const Ask& ask, const ReplyData& reply) {
-  require(asking_.erase(ask.number) == 1,
+  require(asking_.contains(ask.number),
           "ask '" + ask.message +
               "' is no longer pending: it was answered, it timed out, or its entity left memory");
+  if (asking_.at(ask.number).stays_open(reply)) return waiting_turn(SHOAL_PHASE_REPLY, ask.asker);
+  asking_.erase(ask.number);
   return run_reply(ask, reply);
 }
 

@@ -124,6 +124,7 @@ inline Turn Kit::run(Incarnation& entity, TurnStart start, const Call& call, con
   if (delivery != nullptr) {
     start.ask_number = delivery->ask_number;
     start.traceparent = delivery->traceparent;
+    start.request_id = delivery->request_id;
     start.event_time = delivery->event_time;
   }
   recorders_.push_back(std::make_unique<TurnRecorder>(std::move(start), environments_.back()));
@@ -173,7 +174,7 @@ inline void Kit::commit(TurnRecorder& recorder, Incarnation& entity, const Deliv
     entity.last_message_ms = now_ms();
   }
   for (const Ask& ask : turn.asks) {
-    asking_.emplace(ask.number, std::pair(ask, now_ms() + ask.timeout.count()));
+    asking_.emplace(ask.number, OpenAsk(ask, now_ms()));
     if (ask.parallelism == 0) continue;
     const bool has_record = delivery != nullptr && delivery->from_record;
     ask_queues_[turn.entity_id].asks.push_back(
@@ -254,7 +255,8 @@ inline void Kit::discard(const std::string& id) {
   type_->destroy(type_instance_, found->second->slot.memory());
   entities_.erase(found);
   std::erase_if(asking_, [&](const auto& asking) {
-    return asking.second.first.asker == id && asking.second.first.parallelism == 0;
+    const OpenAsk& open = asking.second;
+    return open.ask.asker == id && open.ask.parallelism == 0 && !open.retries();
   });
 }
 
@@ -351,12 +353,13 @@ inline Turn Kit::tell(std::string_view id, std::string_view message, Body body,
 }
 
 inline Turn Kit::ask(std::string_view id, std::string_view message, Body body,
-                     std::optional<Timestamp> event_time) {
+                     std::optional<Timestamp> event_time, std::optional<std::string> request_id) {
   require(!id.empty() && id.size() <= SHOAL_ENTITY_ID_BYTES_MAX, "an entity id must be 1 to 1024 bytes long");
   Delivery delivery;
   delivery.message_index = message_index(message);
   delivery.body = body;
   delivery.event_time = event_time;
+  delivery.request_id = std::move(request_id);
   delivery.ask_number = ++shared_->last_ask_number;
   shared_->replies[shared_->last_ask_number] = std::nullopt;
   return deliver(std::string(id), delivery);

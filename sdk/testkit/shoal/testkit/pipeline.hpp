@@ -131,8 +131,10 @@ class Pipeline {
   // An entity's ask. The pipeline takes it over from the Kit, so that it outlives its entity as in a host.
   struct PendingAsk {
     Kit* asker;
-    Ask ask;
-    std::int64_t deadline_ms;
+    Kit::OpenAsk open;
+    // An ask with `retry_for` is repeated after the same pauses as in a host, but without jitter.
+    std::int64_t pause_ms = 250;
+    std::int64_t retry_at_ms = INT64_MAX;
   };
   struct Outgoing {
     Message message;
@@ -165,6 +167,11 @@ class Pipeline {
     queue_.emplace_back(LateReply{ask_number, std::move(reply)});
   }
 
+  void send(const Ask& ask) {
+    shared_->replies[ask.number] = std::nullopt;
+    queue_.emplace_back(Outgoing{static_cast<const Message&>(ask), ask.number, ask.receipt});
+  }
+
   // Adds a turn and the turns that it caused to the trace, and queues what they sent.
   void collect(Kit& source, Turn turn, Trace& trace) {
     require(trace.steps.size() < turns_max, "the module's entities send messages without end");
@@ -172,9 +179,8 @@ class Pipeline {
     for (const Message& tell : turn.tells) queue_.emplace_back(Outgoing{tell, std::nullopt});
     for (const Ask& ask : turn.asks) {
       source.asking_.erase(ask.number);
-      pending_.emplace(ask.number, PendingAsk{&source, ask, source.now_ms() + ask.timeout.count()});
-      shared_->replies[ask.number] = std::nullopt;
-      queue_.emplace_back(Outgoing{static_cast<const Message&>(ask), ask.number, ask.receipt});
+      pending_.emplace(ask.number, PendingAsk{&source, {ask, source.now_ms()}});
+      send(ask);
     }
     for (const Message& forward : turn.forwards) queue_.emplace_back(Outgoing{forward, turn.ask_number});
     for (const LateReply& late : turn.late_replies) complete(late.ask_number, late.reply);
@@ -205,10 +211,16 @@ class Pipeline {
 
   // Asks of the test itself, and asks that have timed out, have no entity waiting.
   void deliver(const LateReply& reply, Trace& trace) {
-    const auto node = pending_.extract(reply.ask_number);
-    if (node.empty()) return;
+    const auto found = pending_.find(reply.ask_number);
+    if (found == pending_.end()) return;
+    if (PendingAsk& pending = found->second; pending.open.stays_open(reply.reply)) {
+      pending.retry_at_ms = pending.asker->now_ms() + pending.pause_ms;
+      pending.pause_ms = std::min<std::int64_t>(2 * pending.pause_ms, 60'000);
+      return;
+    }
+    const auto node = pending_.extract(found);
     Kit& asker = *node.mapped().asker;
-    collect(asker, asker.run_reply(node.mapped().ask, reply.reply), trace);
+    collect(asker, asker.run_reply(node.mapped().open.ask, reply.reply), trace);
   }
 
   void deliver(const Outgoing& outgoing, Trace& trace) {
@@ -220,6 +232,7 @@ class Pipeline {
     delivery.message_index = target.message_index(message.message);
     delivery.body = message.body;
     delivery.event_time = message.event_time;
+    delivery.request_id = message.request_id;
     if (message.activation == Activation::only_if_active && !target.active(message.id)) {
       if (outgoing.ask_number) {
         complete(*outgoing.ask_number, {Status::not_active, SHOAL_CODEC_BYTES, "the entity is not active"});
@@ -239,13 +252,14 @@ class Pipeline {
   void add_external(const Outgoing& outgoing, Trace& trace) const {
     if (!outgoing.ask_number) return trace.external_tells.push_back(outgoing.message);
     const auto pending = pending_.find(*outgoing.ask_number);
-    Ask ask = pending != pending_.end() ? pending->second.ask : Ask{};
+    Ask ask = pending != pending_.end() ? pending->second.open.ask : Ask{};
     static_cast<Message&>(ask) = outgoing.message;
     ask.number = *outgoing.ask_number;
     trace.external_asks.push_back(std::move(ask));
   }
 
-  // Fires the earliest timer, reminder or timeout that is due by `until_ms`. Returns false if there is none.
+  // Fires the earliest timer, reminder, retry or timeout that is due by `until_ms`. Returns false if there is
+  // none.
   bool fire_next(std::int64_t until_ms, Trace& trace) {
     Kit* owner = nullptr;
     Kit::Due first{until_ms + 1, Kit::DueKind::deadline, {}, {}};
@@ -256,18 +270,21 @@ class Pipeline {
       owner = one.get();
     }
     for (const auto& [number, pending] : pending_) {
-      if (pending.deadline_ms >= first.at_ms) continue;
-      first = {pending.deadline_ms, Kit::DueKind::deadline, {}, {}, number};
+      const std::int64_t at_ms = std::min(pending.open.deadline_ms, pending.retry_at_ms);
+      if (at_ms >= first.at_ms) continue;
+      first = {at_ms, Kit::DueKind::deadline, {}, {}, number};
       owner = nullptr;
     }
     if (first.at_ms > until_ms) return false;
     set_time(first.at_ms);
     if (owner != nullptr) {
       collect(*owner, owner->fire(first), trace);
+    } else if (PendingAsk& pending = pending_.at(first.ask_number); first.at_ms < pending.open.deadline_ms) {
+      pending.retry_at_ms = INT64_MAX;
+      send(pending.open.ask);
     } else {
       // As in a host, the receiver may still reply. That reply is dropped.
-      queue_.emplace_back(
-          LateReply{first.ask_number, {Status::deadline, SHOAL_CODEC_BYTES, "the deadline passed"}});
+      queue_.emplace_back(LateReply{first.ask_number, pending.open.timeout_reply()});
     }
     return true;
   }

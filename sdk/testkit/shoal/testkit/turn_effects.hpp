@@ -216,6 +216,27 @@ struct TurnEffects {
     return status;
   }
 
+  static shoal_status retrying_ask(const shoal_turn* turn, const shoal_message* message,
+                                   const shoal_continuation* continuation, std::uint32_t parallelism,
+                                   std::uint64_t retry_for_ms) {
+    const bool has_receipt = message != nullptr && (message->flags & SHOAL_MESSAGE_RECEIPT) != 0;
+    if (retry_for_ms < 1 || retry_for_ms > SHOAL_RETRY_FOR_MS_MAX || has_receipt)
+      return SHOAL_STATUS_INVALID_ARGUMENT;
+    const shoal_status status = parallelism == 0 ? ask(turn, message, continuation)
+                                                 : ordered_ask(turn, message, continuation, parallelism);
+    if (status != SHOAL_STATUS_OK) return status;
+    Ask& made = of(turn).turn.asks.back();
+    made.retry_for = Milliseconds{static_cast<std::int64_t>(retry_for_ms)};
+    if (!made.request_id) made.request_id = "ask-" + std::to_string(made.number);
+    return SHOAL_STATUS_OK;
+  }
+
+  static shoal_status request_id(const shoal_turn* turn, shoal_bytes* value) {
+    if (!of(turn).request_id_) return SHOAL_STATUS_NOT_FOUND;
+    *value = detail::to_abi(*of(turn).request_id_);
+    return SHOAL_STATUS_OK;
+  }
+
   static shoal_status forward(const shoal_turn* turn, const shoal_message* message) {
     if (const auto status = start(turn, SHOAL_EFFECT_FORWARD); status != SHOAL_STATUS_OK) return status;
     if (const auto status = checked(turn, message); status != SHOAL_STATUS_OK) return status;
@@ -225,7 +246,8 @@ struct TurnEffects {
       return SHOAL_STATUS_INVALID_ARGUMENT;
     }
     recorder.forwarded_ = true;
-    recorder.turn.forwards.push_back(copy(turn, *message));
+    Message& forwarded = recorder.turn.forwards.emplace_back(copy(turn, *message));
+    if (!forwarded.request_id) forwarded.request_id = recorder.request_id_;
     return SHOAL_STATUS_OK;
   }
 
@@ -381,13 +403,17 @@ struct TurnEffects {
                                            &stop,
                                            &erase,
                                            &read,
-                                           &ordered_ask};
+                                           &ordered_ask,
+                                           &retrying_ask,
+                                           &request_id};
     return &effects;
   }
 };
 
 inline TurnRecorder::TurnRecorder(TurnStart start, const TurnEnvironment& environment)
-    : environment_(environment), traceparent_(std::move(start.traceparent)) {
+    : environment_(environment),
+      traceparent_(std::move(start.traceparent)),
+      request_id_(std::move(start.request_id)) {
   turn.phase = start.phase;
   turn.entity_id = start.entity_id;
   turn.ask_number = start.ask_number;

@@ -58,6 +58,7 @@ struct TurnStart {
   std::uint32_t shard = 0;
   std::uint32_t shard_count = 1;
   std::optional<Timestamp> event_time = {};
+  std::optional<std::string> request_id = {};
 };
 
 inline std::int64_t abi_time(std::optional<Timestamp> time) {
@@ -118,6 +119,7 @@ class TurnRecorder {
   const TurnEnvironment& environment_;
   shoal_turn abi_{};
   std::optional<std::string> traceparent_;
+  std::optional<std::string> request_id_;
   std::vector<std::unique_ptr<std::uint8_t[]>> loans_;
   std::vector<std::unique_ptr<void, void (*)(void*)>> decoded_;
   bool forwarded_ = false;

@@ -88,6 +88,7 @@ shoal_test(unit_host_lanes LABEL unit PARTS 24
     run/record_run_test.cpp
     run/reliable_tells_test.cpp
     run/reply_run_test.cpp
+    run/retrying_asks_test.cpp
     context/shard_table_test.cpp
     context/time_slice_test.cpp
     context/turn_lease_test.cpp

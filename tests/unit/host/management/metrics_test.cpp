@@ -37,6 +37,7 @@ Status full_status() {
   status.sources.push_back(source);
   status.sinks.push_back({"alerts", "out", 5, 3, 1, 1, 90});
   status.types.push_back({"aircraft", "flying", 2, 8, 12, 3, 70, 6, 4, 11, 5, 17, 19, 900, {}, 3});
+  status.types.back().retrying_asks = {2, 7, 1.5, "HTTP status 503"};
   status.types.push_back({"invoice", "invoices", 3, 4, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0,
                           BlockingStatus{16, 2, 700, 9, 4'096, 61.5, {}}});
   status.record_latency.buckets = {{1e-06, 4}, {10, 9}};
@@ -145,6 +146,9 @@ TEST(Metrics, SinksTypesAndLanes) {
   EXPECT_EQ(sample_value(page, "shoal_type_remembered_entities_to_start", type), 5);
   EXPECT_EQ(sample_value(page, "shoal_type_reminders", type), 17);
   EXPECT_EQ(sample_value(page, "shoal_type_reminders_run_total", type), 19);
+  EXPECT_EQ(sample_value(page, "shoal_retrying_asks", type), 2);
+  EXPECT_EQ(sample_value(page, "shoal_retrying_asks_retries_total", type), 7);
+  EXPECT_EQ(sample_value(page, "shoal_retrying_asks_oldest_seconds", type), 1.5);
   const Labels blocking = {{"type", "invoice"}};
   EXPECT_EQ(sample_value(page, "shoal_blocking_threads", blocking), 16);
   EXPECT_EQ(sample_value(page, "shoal_blocking_turns_running", blocking), 2);

@@ -72,6 +72,7 @@ Status a_status(std::uint64_t polls) {
   status.sources[0].in_total = status.sources[0].done_total = 1'000 * polls;
   status.sinks.push_back({"alerts", "out", 5, 3, 1, 1, 90});
   status.types.push_back({"aircraft", "flying", 2, 8, 12, 3});
+  status.types.back().retrying_asks = {2, 7, 1.5, "HTTP status 503"};
   const StuckTurn stuck{"invoice", "a b", 3, "invoices", "1.0", 7};
   status.types.push_back({"invoice", "invoices", 3, 4, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0,
                           BlockingStatus{16, 2, 700, 9, 4'096, 61.5, {stuck}}});
