@@ -15,8 +15,7 @@ add_subdirectory(command)
 
 # No record and no message passes through these. With less optimization a user's first build is shorter.
 foreach(library app cluster command command_text config control deployment deployment_core host_sharding
-                management management_routes module_input node process sharding sources strategies
-                transport_keys)
+                module_input node process sharding sources strategies transport_keys)
   target_compile_options(shoal_${library} PRIVATE $<$<CONFIG:Release>:-O1>)
 endforeach()
 

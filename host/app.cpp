@@ -18,6 +18,7 @@
 #include "host/control/api/host_control.hpp"
 #include "host/control/api/replica_monitor.hpp"
 #include "host/control/control_loop.hpp"
+#include "host/control/http_ports.hpp"
 #include "host/control/loading/module_loading.hpp"
 #include "host/control/loading/type_policies.hpp"
 #include "host/control/memory/memory_limit.hpp"
@@ -33,7 +34,6 @@
 #include "host/lanes/group/lane_group.hpp"
 #include "host/lanes/group/turn_watchdog.hpp"
 #include "host/lanes/turns/crash_report.hpp"
-#include "host/management/server.hpp"
 #include "host/modules/registry.hpp"
 #include "host/node/cluster_options.hpp"
 #include "host/node/cluster_settings.hpp"
@@ -107,7 +107,6 @@ class Host {
   void make_loading();
   Result<void> join();
   Result<void> make_cluster();
-  Result<void> make_management();
   bool has_joined() const { return cluster_ && !cluster_->view()->members.empty(); }
   bool has_left() const { return cluster_ && cluster_->ended().has_value(); }
   bool awaits_table() const;
@@ -120,6 +119,8 @@ class Host {
   void publish_load();
   void reload();
   int stop();
+  void drain_ingress();
+  void close_ingress(steady_clock::time_point deadline);
   void leave(steady_clock::time_point deadline);
   std::string leave_blocker() const;
   void wait_for(const std::function<std::string()>& what, const std::function<bool()>& is_over,
@@ -172,15 +173,16 @@ class Host {
   node::FormerMembers former_members_{config_.node.data_dir};
   std::optional<control::ClusterPeers> peers_;  // empty on a standalone host
   std::optional<control::ModuleLoading> loading_;
+  control::HttpPorts ports_{config_};
   std::unique_ptr<control::HostControl> host_control_;
   std::optional<control::OtherMembers> other_members_;
   std::optional<control::CrashNotifier> crash_notifier_;
-  std::optional<management::Server> server_;
 };
 
 Result<void> Host::start() {
   guard_signals();
   SHOAL_TRYV(budget_.check());
+  SHOAL_TRYV(ports_.read_credentials());
   SHOAL_TRYV(process::check_directories(config_));
   SHOAL_TRY(data, process::DataDirectory::lock(config_.node.data_dir));
   data_.emplace(std::move(data));
@@ -226,14 +228,14 @@ Result<void> Host::start() {
   host_control_ = std::make_unique<control::HostControl>(control::HostControl::Options{
       &config_, &control_, lanes_.get(), &types_, sources_.get(), &*watchdog_, &*shedder_, &*dead_letters_,
       stores_.get(), kafka_logs_.get(), journal_claim_ ? &*journal_claim_ : nullptr, &*loading_,
-      sharding_.get(), &crashes_->board(), &replicas_});
+      sharding_.get(), &crashes_->board(), &replicas_, &ports_});
   lanes_->hold_workers();
   lanes_->start();
   loading_->load_configured(config_.modules);
   join_due_ = steady_clock::now() + join_timeout;
-  SHOAL_TRYV(make_management());
+  SHOAL_TRYV(ports_.start(*host_control_, types_, memory_limit_));
   spdlog::info("host {} {} runs with {} lanes; management on 127.0.0.1:{}", config_.node.name,
-               process::version, lanes_->count(), server_->port());
+               process::version, lanes_->count(), ports_.management_port());
   return success();
 }
 
@@ -532,15 +534,6 @@ Result<void> Host::start_sharding() {
   return success();
 }
 
-Result<void> Host::make_management() {
-  management::ServerOptions options;
-  options.audit = process::log_audit;
-  options.port = config_.node.management_port;
-  SHOAL_TRY(server, management::Server::start(options, *host_control_));
-  server_.emplace(std::move(server));
-  return success();
-}
-
 // A configuration that cannot be read changes nothing. A new module that fails to load makes the host
 // unready, as it does at startup.
 void Host::reload() {
@@ -601,6 +594,7 @@ void Host::poll_parts() {
   loading_->poll(steady_clock::now());
   crashes_->poll(*loading_, steady_clock::now());
   host_control_->poll(steady_clock::now());
+  ports_.poll(steady_clock::now());
   if (cluster_ && !has_durable_types(config_)) former_members_.follow(*cluster_->view());
   if (cluster_) replicas_.follow(cluster_->view());
   if ((cluster_ || (!sharding_ && replicas_.board() != nullptr)) && load_.is_due(steady_clock::now()))
@@ -653,7 +647,7 @@ int Host::wait(const MoveShards& move_shards) {
 }
 
 // Shuts down in this order:
-//   1. Stop accepting commands.
+//   1. Fail the readiness probe, drain and close the ingress, and stop accepting commands.
 //   2. Hand over the shards and leave the cluster.
 //   3. Stop accepting asks and source records.
 //   4. Finish, acknowledge and commit the work in flight.
@@ -662,12 +656,14 @@ int Host::wait(const MoveShards& move_shards) {
 //   7. Stop the threads.
 int Host::stop() {
   end_if_downed();
-  spdlog::info("stopping: no longer accepting input, draining in-flight work for at most {} ms",
-               config_.node.shutdown_grace_ms);
-  const auto deadline = steady_clock::now() + std::chrono::milliseconds(config_.node.shutdown_grace_ms);
   notifier_.stopping();
   control_.on_hangup([] { spdlog::info("stopping: ignoring the request to reload the configuration"); });
   host_control_->shut_down();
+  drain_ingress();
+  spdlog::info("stopping: no longer accepting input, draining in-flight work for at most {} ms",
+               config_.node.shutdown_grace_ms);
+  const auto deadline = steady_clock::now() + std::chrono::milliseconds(config_.node.shutdown_grace_ms);
+  close_ingress(deadline);
   loading_->shut_down();
   leave(deadline);
   host_control_->refuse_messages();
@@ -702,6 +698,30 @@ int Host::stop() {
   if (stop_ != control::ControlLoop::End::condition) force_stop(late_step_);
   const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - steady_clock::now());
   return end_parts(std::max(left, end_timeout_min));
+}
+
+// Load balancers need time to notice the failed readiness probe. The host stays a full member meanwhile,
+// because it cannot route calls once it has left its cluster.
+void Host::drain_ingress() {
+  if (ports_.ingress() == nullptr) return;
+  ports_.ingress()->drain();
+  spdlog::info("stopping: the ingress keeps serving for {} ms", config_.ingress.drain_ms);
+  const auto has_to_end = [this] {
+    poll_parts();
+    return has_left();
+  };
+  stop_ = control_.run_until(has_to_end,
+                             steady_clock::now() + std::chrono::milliseconds(config_.ingress.drain_ms));
+  if (stop_ == control::ControlLoop::End::signal) force_stop("the ingress to drain");
+  stop_ = control::ControlLoop::End::condition;
+}
+
+void Host::close_ingress(steady_clock::time_point deadline) {
+  if (ports_.ingress() == nullptr) return;
+  ports_.ingress()->begin_stop();
+  wait_for([] { return std::string("the last calls on the ingress"); },
+           [this] { return ports_.ingress()->has_stopped(); }, deadline);
+  if (stop_ != control::ControlLoop::End::condition) force_stop(late_step_);
 }
 
 // Waits for a shutdown step, unless an earlier step did not complete. A slow step is logged with the
@@ -765,7 +785,8 @@ int Host::end_parts(std::chrono::milliseconds timeout) {
     guard_->enter(name);
     part.reset();
   };
-  end("the management server", server_);
+  guard_->enter("an HTTP server");
+  ports_.stop();
   end("the sender of crash notices", crash_notifier_);
   end("the handler of requests from other members", other_members_);
   const std::string module = loading_->current();

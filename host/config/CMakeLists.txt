@@ -7,6 +7,7 @@ shoal_library(shoal_config
     consistency.cpp
     duration.cpp
     explain.cpp
+    ingress_consistency.cpp
     key_value.cpp
     layers.cpp
     loader.cpp

@@ -23,6 +23,7 @@ struct Node {
   std::filesystem::path data_dir;        // only one host at a time can use it
   std::uint32_t lanes = 0;               // the number of worker threads; at least 1 after loading
   std::uint16_t management_port = 8558;  // 0 selects any free port
+  std::string management_auth = "none";  // none or token
   std::uint32_t shutdown_grace_ms = 20'000;
   // How long an idle lane (worker thread) busy-polls before it sleeps.
   std::uint32_t lane_spin_us = 0;
@@ -40,6 +41,19 @@ struct Node {
   std::vector<std::filesystem::path> module_directories;  // where POST /v1/modules may load from
   // How long after a module is replaced a crash in the new version still causes a rollback.
   std::uint32_t module_trial_ms = 600'000;
+};
+
+struct Ingress {
+  std::string bind = {};  // IP:PORT; empty if the host has no ingress
+  bool tls = true;
+  std::filesystem::path certificate_file = {};
+  std::filesystem::path key_file = {};
+  std::filesystem::path token_file = {};  // also used by node.management_auth = "token"
+  std::uint32_t threads = 1;
+  std::uint32_t connections_max = 10'000;
+  std::uint32_t drain_ms = 5'000;  // how long the ingress keeps serving after a stop signal
+
+  bool is_on() const { return !bind.empty(); }
 };
 
 struct Log {
@@ -240,6 +254,7 @@ struct Sink {
 
 struct Config {
   Node node;
+  Ingress ingress;
   Log log;
   Kafka kafka;
   Journal journal;

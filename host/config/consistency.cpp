@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "host/config/cluster_consistency.hpp"
+#include "host/config/ingress_consistency.hpp"
 #include "host/config/replica_consistency.hpp"
 #include "host/config/source_consistency.hpp"
 #include "host/config/strategy_consistency.hpp"
@@ -102,6 +103,7 @@ void check_consistency(const Config& config, const Places& places, std::vector<P
       config.sinks, "sinks", "sink", [](const Sink& sink) { return sink.name; }, places, problems);
   check_sources(config, places, problems);
   check_memory(config.node, problems);
+  check_ingress(config, problems);
   check_cluster(config, problems);
   check_remembered(config, problems);
   check_replicas(config, problems);

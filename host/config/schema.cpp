@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "host/config/cluster_values.hpp"
+#include "host/config/ingress_consistency.hpp"
 #include "host/config/key_value.hpp"
 #include "host/config/names.hpp"
 #include "host/config/source_values.hpp"
@@ -108,6 +109,8 @@ constexpr auto copy_log = &copy<&Config::log, member>;
 template <auto member>
 constexpr auto to_node = &store_in<&Target::config, &Config::node, member>;
 template <auto member>
+constexpr auto to_ingress = &store_in<&Target::config, &Config::ingress, member>;
+template <auto member>
 constexpr auto to_log = &store_in<&Target::config, &Config::log, member>;
 template <auto member>
 constexpr auto to_kafka = &store_in<&Target::config, &Config::kafka, member>;
@@ -128,6 +131,7 @@ constexpr auto to_sink = &store_in<&Target::sink, member>;
 
 constexpr std::uint64_t day_ms = 24 * 60 * 60 * 1'000;
 constexpr std::uint64_t memory_bytes_max = std::uint64_t{1} << 50;
+constexpr std::array<std::string_view, 2> authentications = {"none", "token"};
 constexpr std::array<std::string_view, 4> log_levels = {"debug", "info", "warning", "error"};
 constexpr std::array<std::string_view, 2> log_formats = {"text", "json"};
 constexpr std::array<std::string_view, 3> failure_answers = {"stop", "restart", "park"};
@@ -152,8 +156,9 @@ constexpr std::array<std::string_view, 3> durabilities = {"none", "state", "even
 constexpr std::array<std::string_view, 1> worker_counts = {"partitions"};
 constexpr std::array<std::string_view, 2> output_guarantees = {"at_least_once", "exactly_once"};
 
-constexpr std::array<Section, 10> all_sections = {{
+constexpr std::array<Section, 11> all_sections = {{
     {"node", SectionKind::table, "this host"},
+    {"ingress", SectionKind::table, "the HTTP port for callers on other machines"},
     {"log", SectionKind::table, "the host's log, written to stderr"},
     {"kafka", SectionKind::table, "the Kafka cluster of sources and sinks"},
     {"journal", SectionKind::table, "the shard logs"},
@@ -210,6 +215,16 @@ constexpr Key cluster_text(std::string_view name, std::string_view literal,
              .doc = doc};
 }
 
+template <auto member>
+constexpr Key ingress_file(std::string_view name, std::string_view doc) {
+  return Key{.section = "ingress",
+             .name = name,
+             .kind = Kind::path,
+             .default_rule = Default::absent,
+             .store = to_ingress<member>,
+             .doc = doc};
+}
+
 // Declares an integer key of a type. If `literal` is empty, the key has no default.
 template <auto member>
 constexpr Key type_integer(std::string_view name, std::string_view literal, std::uint64_t min,
@@ -258,6 +273,12 @@ constexpr std::array all_keys = {
         .max = 65'535,
         .store = to_node<&Node::management_port>,
         .doc = "The HTTP port of the management API, on the loopback address; 0 picks a free port."},
+    Key{.section = "node",
+        .name = "management_auth",
+        .literal = "\"none\"",
+        .choices = authentications,
+        .store = to_node<&Node::management_auth>,
+        .doc = "Whether the management port requires a token from ingress.token_file."},
     live_node_integer<&Node::shutdown_grace_ms>("shutdown_grace_ms", "20_000", 0, day_ms, "ms",
                                                 "How long a graceful shutdown may take before it is forced."),
     live_node_integer<&Node::lane_spin_us>("lane_spin_us", "0", 0, 1'000'000, "us",
@@ -292,6 +313,29 @@ constexpr std::array all_keys = {
     node_integer<&Node::module_trial_ms>(
         "module_trial_ms", "600_000", 0, day_ms, "ms",
         "How long after a completed replacement a crash in the new module version still causes a rollback."),
+
+    Key{.section = "ingress",
+        .name = "bind",
+        .literal = "\"\"",
+        .problem = ingress_bind_problem,
+        .store = to_ingress<&Ingress::bind>,
+        .doc = "The IP:PORT on which the ingress listens; empty: no ingress."},
+    Key{.section = "ingress",
+        .name = "tls",
+        .kind = Kind::boolean,
+        .literal = "true",
+        .store = to_ingress<&Ingress::tls>,
+        .doc = "Whether the ingress uses TLS. Turn it off only behind a proxy that terminates TLS."},
+    ingress_file<&Ingress::certificate_file>(
+        "certificate_file", "The PEM file with the host's certificate, followed by the intermediate ones."),
+    ingress_file<&Ingress::key_file>("key_file", "The PEM file with the certificate's private key."),
+    ingress_file<&Ingress::token_file>("token_file", "The file with the accepted tokens and their rights."),
+    integer("ingress", to_ingress<&Ingress::threads>, "threads", "1", 1, 64, "threads",
+            "The number of threads that serve the ingress's connections."),
+    integer("ingress", to_ingress<&Ingress::connections_max>, "connections_max", "10_000", 1, 1'000'000,
+            "connections", "The maximum number of open connections."),
+    integer("ingress", to_ingress<&Ingress::drain_ms>, "drain_ms", "5_000", 0, day_ms, "ms",
+            "How long the ingress keeps serving after SIGTERM, while /readyz already fails."),
 
     Key{.section = "log",
         .name = "level",

@@ -10,6 +10,7 @@ shoal_library(shoal_control
     api/foreign_types.cpp
     api/host_control.cpp
     api/host_status.cpp
+    http_ports.cpp
     storage/journal_claim.cpp
     storage/journal_lock.cpp
     api/journal_text.cpp

@@ -10,6 +10,7 @@
 #include "host/config/memory_budget.hpp"
 #include "host/config/topic_pattern.hpp"
 #include "host/config/type_settings.hpp"
+#include "host/control/http_ports.hpp"
 #include "host/control/loading/type_policies.hpp"
 #include "host/control/memory/memory_limit.hpp"
 #include "host/control/storage/journal_lock.hpp"
@@ -19,8 +20,6 @@
 #include "host/kafka/group_member.hpp"
 #include "host/kafka/lane_consumer.hpp"
 #include "host/kafka/producer.hpp"
-#include "host/management/http/management_port.hpp"
-#include "host/management/server.hpp"
 #include "host/modules/noexec.hpp"
 #include "host/modules/registry.hpp"
 #include "host/modules/temporary_directory.hpp"
@@ -93,7 +92,7 @@ void check_type(const config::Config& config, const modules::EntityType& type, p
 // the journal.
 void check_port_and_journal(const config::Config& config, process::Problems& problems) {
   if (process::DataDirectory::is_locked(config.node.data_dir)) return;
-  problems.add(management::check_port(management::ServerOptions().address, config.node.management_port));
+  problems.add(HttpPorts(config).check_addresses());
   if (has_file_logs(config)) problems.add(JournalLock::check(process::journal_directory(config), config));
 }
 
@@ -142,6 +141,7 @@ Result<void> check_start(const config::Config& config) {
   problems.add(process::check_directories(config));
   if (!config.modules.empty())
     problems.add(modules::check_executable(process::module_copies_directory(config), "node.data_dir"));
+  problems.add(HttpPorts(config).read_credentials());
   check_port_and_journal(config, problems);
   check_cluster(config, problems);
   check_modules(config, problems);

@@ -1,4 +1,5 @@
 find_package(Boost 1.74 REQUIRED)
+find_package(OpenSSL 3 REQUIRED)
 find_package(nlohmann_json 3.11 REQUIRED)
 pkg_check_modules(libsodium REQUIRED IMPORTED_TARGET libsodium)
 # Newer packages have the header one folder deeper.
@@ -24,6 +25,7 @@ shoal_library(shoal_management_routes
     http/problem.cpp
     http/request_guard.cpp
     http/request_parser.cpp
+    http/request_reader.cpp
     http/rights.cpp
     http/route_call.cpp
     http/router.cpp
@@ -42,19 +44,25 @@ shoal_library(shoal_management_routes
     routes/types.cpp
   LINKS shoal_transport_keys
 )
-target_link_libraries(shoal_management_routes PRIVATE nlohmann_json::nlohmann_json PkgConfig::libsodium)
+target_link_libraries(shoal_management_routes
+  PRIVATE Boost::headers nlohmann_json::nlohmann_json PkgConfig::libsodium)
 
 shoal_library(shoal_management
   SOURCES
+    connection.cpp
+    event_loop.cpp
     http/answer_queue.cpp
+    http/call_counter.cpp
+    http/client_socket.cpp
     http/http_client.cpp
-    http/management_port.cpp
+    http/listener.cpp
     http/member_calls.cpp
     http/peer.cpp
+    http/server_certificate.cpp
     server.cpp
   LINKS shoal_management_routes Threads::Threads)
 target_include_directories(shoal_management SYSTEM PRIVATE ${MOODYCAMEL_INCLUDE_DIR})
-target_link_libraries(shoal_management PRIVATE Boost::headers)
+target_link_libraries(shoal_management PRIVATE Boost::headers OpenSSL::SSL)
 if(SHOAL_SANITIZER STREQUAL "thread")
   # ThreadSanitizer does not know fences: Asio does without them.
   target_compile_definitions(shoal_management PRIVATE BOOST_ASIO_DISABLE_FENCED_BLOCK)

@@ -47,3 +47,12 @@ target_link_libraries(bench_plan PRIVATE mimalloc shoal_sharding shoal_strategie
 add_executable(bench_transport transport_rows.cpp)
 target_link_options(bench_transport PRIVATE "LINKER:--no-as-needed")
 target_link_libraries(bench_transport PRIVATE mimalloc shoal_transport PkgConfig::CPPZMQ shoal_options)
+
+find_package(Boost 1.74 REQUIRED)
+find_package(OpenSSL 3 REQUIRED)
+foreach(program https_load raw_https)
+  add_executable(bench_${program} ${program}.cpp)
+  target_link_options(bench_${program} PRIVATE "LINKER:--no-as-needed")
+  target_link_libraries(bench_${program}
+    PRIVATE mimalloc Boost::headers OpenSSL::SSL Threads::Threads shoal_options)
+endforeach()

@@ -2,9 +2,9 @@
 
     bench.py --build DIR [GROUP] [--json FILE] [--long] [--row ID]… [--runs N] [--against DIR]
 
-Groups: cluster, journal, kafka, local, replicas, sharding, strategies, streams, swap. The figures are
-medians; no speed fails a run. The JSON is an array of {id, value, unit, floor, ratio, command}; the ratio is
-value by floor, over variants of a row (1 and 2 lanes) the worst counts.
+Groups: cluster, ingress, journal, kafka, local, replicas, sharding, strategies, streams, swap. The figures
+are medians; no speed fails a run. The JSON is an array of {id, value, unit, floor, ratio, command}; the ratio
+is value by floor, over variants of a row (1 and 2 lanes) the worst counts.
 """
 
 import argparse
@@ -16,6 +16,7 @@ import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "kafka"))
 
 import cluster_rows  # noqa: E402  (needs the path above)
+import ingress_rows  # noqa: E402
 import journal_rows  # noqa: E402
 import kafka_rows  # noqa: E402
 import local_rows  # noqa: E402
@@ -28,6 +29,7 @@ import swap_rows  # noqa: E402
 
 GROUPS = {
     "cluster": cluster_rows.measure,
+    "ingress": ingress_rows.measure,
     "journal": journal_rows.measure,
     "kafka": kafka_rows.measure,
     "local": local_rows.measure,
@@ -39,6 +41,7 @@ GROUPS = {
 }
 # The rows that can run alone.
 SINGLE_ROWS = {
+    "ingress": ingress_rows.ROWS,
     "kafka": kafka_rows.ROWS,
     "replicas": replica_rows.ROWS,
     "sharding": sharding_rows.ROWS,
@@ -68,11 +71,11 @@ def main():
     parser.add_argument("--long", action="store_true", help="more records and runs")
     parser.add_argument("--row", action="append", help=f"of {', '.join(SINGLE_ROWS)}: only these")
     parser.add_argument("--runs", type=int, help=f"of {', '.join(SINGLE_ROWS)}: so many of each row")
-    parser.add_argument("--against", type=pathlib.Path, help="of strategies, swap: an earlier release build")
+    parser.add_argument("--against", type=pathlib.Path, help="of ingress, strategies, swap: an earlier build")
     options = parser.parse_args()
     groups = dict(GROUPS)
     if options.against:
-        for name in ("strategies", "swap"):
+        for name in ("ingress", "strategies", "swap"):
             groups[name] = functools.partial(groups[name], against=options.against.resolve())
     if options.row or options.runs is not None:
         if options.group not in SINGLE_ROWS or (options.runs is not None and options.runs < 1):

@@ -28,6 +28,10 @@ struct Work {
   std::int64_t us = 0;
   SHOAL_FIELDS(Work, us)
 };
+struct Add {
+  std::uint64_t by = 0;
+  SHOAL_FIELDS(Add, by)
+};
 
 // Adds one for a message with a body, and answers with its count in decimal digits.
 struct Target {
@@ -44,6 +48,11 @@ struct Target {
     const std::int64_t end_ns = steady_ns() + work.us * 1'000;
     while (steady_ns() < end_ns) {
     }
+  }
+
+  void on(shoal::Context& ctx, const Add& add) {
+    count += add.by;
+    ctx.reply(*this);
   }
 
   // Answers with the process id of its host.
@@ -167,6 +176,7 @@ SHOAL_MODULE("sharding_bench", "1.0.0",
                  .state(shoal::msgpack)
                  .on<shoal::Raw>("count", shoal::raw)
                  .on<Work>("work", shoal::json)
+                 .on<Add>("add", shoal::json)
                  .on<Locate>("locate", shoal::json),
              shoal::entity<Driver>("driver")
                  .on<Start>("start", shoal::json)

@@ -86,15 +86,16 @@ def three(tables):
 
 
 @contextlib.contextmanager
-def remote_driver(build):
-    """A driver on one host, and all targets on another; a lane each."""
+def remote_driver(build, driver_tables=None):
+    """A driver on one host, and all targets on another; a lane each. Only the first has `driver_tables`."""
     tables = tables_of(build, {"role": "drives"}, {"role": "counts"})
     ports = free_ports(2)
     with contextlib.ExitStack() as stack:
         hosts = []
         for role, port in zip(("drives", "counts"), ports):
             cluster = {**DEFAULTS, "roles": [role], "members_min": 2}
-            member = Member(role, port, [f"127.0.0.1:{ports[0]}"], cluster, tables)
+            own = {**tables, **(driver_tables or {})} if role == "drives" else tables
+            member = Member(role, port, [f"127.0.0.1:{ports[0]}"], cluster, own)
             hosts.append(stack.enter_context(member).start())
         for host in hosts:
             host.wait(lambda host=host: host.get("/healthz")[0] == 200, "it is ready")

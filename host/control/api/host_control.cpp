@@ -122,10 +122,13 @@ std::vector<Check> HostControl::health() {
   if (const std::string issue = suspension_issue(*options_.crashes, *options_.types); !issue.empty())
     checks.push_back(Check{"types"}.add(Severity::unhealthy, issue));
   options_.replicas->add_check(checks);
+  options_.ports->add_check(checks);
   std::move(of_sources.begin(), of_sources.end(), std::back_inserter(checks));
   if (management::is_ready(checks)) has_been_ready_ = true;
   for (Check& check : checks) {
     if (check.severity == Severity::starting && has_been_ready_) check.severity = Severity::unhealthy;
+    // A bad module that SIGHUP has added on all hosts must not take them all out of a load balancer.
+    check.spares_ingress = has_been_ready_ && check.name == "modules";
   }
   return checks;
 }
@@ -281,7 +284,7 @@ void HostControl::ask(management::EntityMessage message, management::Callback<ma
     asked.receipt = message.receipt == "accepted" ? lanes::Receipt::accepted : lanes::Receipt::processed;
   }
   asked.deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(message.timeout_ms);
-  asked.on_reply = [done](Result<lanes::Reply> reply) {
+  asked.on_reply = [done = std::move(done)](Result<lanes::Reply> reply) {
     if (!reply) return done(reply.error());
     lanes::Reply& turn = reply.value();
     if (turn.status == SHOAL_STATUS_OK)
@@ -289,7 +292,7 @@ void HostControl::ask(management::EntityMessage message, management::Callback<ma
     done(management::Reply{turn.status, turn.codec, "", std::move(turn.body)});
   };
   if (!options_.lanes->put(*made.value().type.placement, asked))
-    done(error(ErrorCode::overloaded, "the inbox of the entity's lane is full: try again later"));
+    asked.on_reply(error(ErrorCode::overloaded, "the inbox of the entity's lane is full: try again later"));
 }
 
 void HostControl::tell(management::EntityMessage message, management::Callback<void> done) {

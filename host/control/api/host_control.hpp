@@ -1,7 +1,7 @@
 #pragma once
 // HostControl implements the management API by delegating to the parts of this host.
 //
-// The application owns this object. It is called on the management thread, and completes calls on a lane
+// The application owns this object. It is called on the HTTP servers' threads, and completes calls on a lane
 // (worker thread) or on the control thread. Module commands run on the control thread; asks, tells and entity
 // queries go to the lane that owns the shard. In a cluster, an entity query that arrives here has already
 // been forwarded by the HTTP routes to the host that runs the entity. Asks and tells are not forwarded in
@@ -24,6 +24,7 @@
 #include "host/control/api/replica_monitor.hpp"
 #include "host/control/api/source_operations.hpp"
 #include "host/control/control_loop.hpp"
+#include "host/control/http_ports.hpp"
 #include "host/control/loading/module_loading.hpp"
 #include "host/control/memory/memory_shedder.hpp"
 #include "host/control/storage/journal_claim.hpp"
@@ -57,6 +58,7 @@ class HostControl : public management::HostApi {
     const host_sharding::ShardingThread* sharding = nullptr;  // null on a standalone host
     lanes::CrashBoard* crashes = nullptr;
     const ReplicaMonitor* replicas = nullptr;
+    const HttpPorts* ports = nullptr;
   };
 
   explicit HostControl(Options options) : options_(options) {}

@@ -91,6 +91,7 @@ management::Status HostControl::status() {
     status.types.push_back(std::move(one));
   }
   options_.replicas->add_status(status);
+  options_.ports->add_status(status);
   if (options_.sources != nullptr) status.sources = options_.sources->status();
   status.sinks = sink_status();
   status.record_latency = latency();

@@ -33,6 +33,7 @@ struct Check {
   bool ok = true;
   std::string reason{};                     // the causes, and what the operator should do
   Severity severity = Severity::unhealthy;  // of the worst problem
+  bool spares_ingress = false;              // the host still routes calls, so its ingress stays ready
 };
 
 inline bool is_ready(const std::vector<Check>& checks) {

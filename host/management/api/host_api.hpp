@@ -71,10 +71,10 @@ inline Error runs_alone() {
       "this host runs alone: start it with --seed HOST:PORT, or set cluster.seeds, to have a cluster");
 }
 
-// The functions are called on the management thread and, for requests from other cluster members, on the
-// thread of MemberCalls. They never wait for a lane. Only asks and tells leave this host. A callback that
-// arrives after the caller's timeout, or after the server has stopped, is ignored. The implementation must
-// outlive the server, and fails with `overloaded` when its queues are full. [management]
+// The functions are called concurrently, on the threads of both HTTP ports and, for requests from other
+// cluster members, on the thread of MemberCalls. They never wait for a lane. Only asks and tells leave this
+// host. A callback that arrives after the caller's timeout, or after the server has stopped, is ignored. The
+// implementation must outlive the server, and fails with `overloaded` when its queues are full. [management]
 class HostApi {
  public:
   virtual ~HostApi() = default;

@@ -15,6 +15,7 @@
 #include "host/management/api/cluster_status.hpp"
 #include "host/management/api/fields.hpp"
 #include "host/management/api/health_issue.hpp"
+#include "host/management/api/ingress_status.hpp"
 #include "host/management/api/kafka_status.hpp"
 #include "host/management/api/lane_status.hpp"
 #include "host/management/api/replicas.hpp"
@@ -206,6 +207,7 @@ struct Status {
   std::optional<StateStoreStatus> state_store;
   std::optional<ClusterStatus> cluster;
   std::optional<ShardingStatus> sharding;
+  std::optional<IngressStatus> ingress;
   ConfigStatus config;
   std::vector<DeploymentStatus> deployments;
   std::vector<ModuleMetric> module_metrics;
@@ -216,10 +218,11 @@ inline void describe(Fields& fields, Status& status) {
   fields.add("ready", status.ready, "Whether the host can do its part, as in /readyz.").gauge("shoal_ready");
   fields.add("healthy", status.healthy, "Whether all checks pass, as in /healthz.").gauge("shoal_healthy");
   fields.add("reasons", status.reasons, "The name and the message of each failed check.");
-  fields.add("warnings", status.warnings,
-             "Problems that fail no check. The code parked_entities reports a type with parked entities, "
-             "failing_workers a type whose workers have failed recently, and replica_stale a replica that "
-             "has not been updated for 10 s.");
+  fields.add(
+      "warnings", status.warnings,
+      "Problems that fail no check. The code parked_entities reports a type with parked entities, "
+      "failing_workers a type whose workers have failed recently, replica_stale a replica that "
+      "has not been updated for 10 s, and certificate_expiring a certificate that expires within 14 days.");
   fields.add("node", status.node, "The name of the host (node.name).");
   fields.add("version", status.version, "The version of Shoal.");
   fields.add("entities", status.entities, "Entities active in memory.");
@@ -254,6 +257,7 @@ inline void describe(Fields& fields, Status& status) {
   fields.add("cluster", status.cluster, "Null on a standalone host.");
   fields.add("sharding", status.sharding,
              "Null on a standalone host, and until the host has joined its cluster.");
+  fields.add("ingress", status.ingress, "Null if the host has no ingress.");
   fields.add("config", status.config, "The state of the configuration.");
   fields.add_metric_only(status.deployments);
 }

@@ -50,6 +50,7 @@ Deliver AnswerQueue::ticket(RequestId request) {
 
 void AnswerQueue::push(Answer answer) {
   answers_.enqueue(std::move(answer));
+  if (is_signaled_.exchange(true, std::memory_order_acq_rel)) return;
   const std::uint64_t one = 1;
   // The write fails only if the eventfd counter is full, and then the reader has already been woken.
   [[maybe_unused]] const auto written = ::write(event_fd_, &one, sizeof(one));
@@ -61,9 +62,10 @@ std::optional<Answer> AnswerQueue::take() {
   return answer;
 }
 
-void AnswerQueue::clear_event() const {
+void AnswerQueue::clear_event() {
   std::uint64_t count = 0;
   [[maybe_unused]] const auto read_bytes = ::read(event_fd_, &count, sizeof(count));
+  is_signaled_.exchange(false, std::memory_order_acq_rel);
 }
 
 }  // namespace shoal::management

@@ -47,7 +47,8 @@ class AnswerQueue : public std::enable_shared_from_this<AnswerQueue> {
   // Returns a descriptor that becomes readable when an answer may be available. The queue owns the
   // descriptor.
   int event_fd() const { return event_fd_; }
-  void clear_event() const;
+  // Call it before taking the answers. Only the first answer after this call costs a system call.
+  void clear_event();
 
  private:
   class Ticket;
@@ -56,6 +57,7 @@ class AnswerQueue : public std::enable_shared_from_this<AnswerQueue> {
   const std::size_t tickets_max_;
   const int event_fd_;
   std::atomic<std::size_t> tickets_out_{0};
+  std::atomic<bool> is_signaled_{false};
   moodycamel::ConcurrentQueue<Answer> answers_;
 };
 

@@ -108,6 +108,7 @@ class Router {
   // Handles a request that another member has forwarded.
   Handling handle(const MemberRequest& request, const Deliver& deliver) const;
 
+  const RouteOptions& options() const { return options_; }
   std::span<const Route> routes() const { return routes_; }
 
  private:

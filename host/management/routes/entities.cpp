@@ -53,9 +53,10 @@ Handling handle_ask(HostApi& host, AskRequest request, const RouteCall& call) {
   Result<EntityMessage> message = message_of(std::move(request), call);
   if (!message) return call.refuse(message.error());
   if (!call.context.deliver) return call.no_capacity();
-  host.ask(std::move(message).value(), [context = call.context](Result<Reply> result) {
-    context.deliver(
-        [result = std::move(result), target = context.target] { return reply_response(result, target); });
+  host.ask(std::move(message).value(), [context = call.context](Result<Reply> result) mutable {
+    context.deliver([result = std::move(result), target = std::move(context.target)] {
+      return reply_response(result, target);
+    });
   });
   return wait_for(timeout);
 }

@@ -5,6 +5,7 @@ shoal_test(test_unit_host_management LABEL unit
     access_test.cpp
     body_codec_test.cpp
     call_routes_test.cpp
+    call_counter_test.cpp
     cluster_routes_test.cpp
     coordinator_routes_test.cpp
     history_test.cpp

@@ -63,6 +63,8 @@ Status full_status() {
   status.process = {1.5, 4'096, 8'192, 1'384'000'000.25, 7, 1'024, 3};
   status.log_lines_lost = 5;
   status.journal_foreign_records = 4;
+  status.ingress =
+      IngressStatus{"0.0.0.0:8443", 3, 10'000, 2, 1, 1'900'000'000, {{"aircraft", "shop", 200, 7}}};
   return status;
 }
 
@@ -285,7 +287,7 @@ TEST(Metrics, NamesKeepPrometheusRules) {
       for (const auto& [label, value] : sample.labels) {
         EXPECT_THAT(label, testing::AnyOf("source", "type", "topic", "partition", "sink", "lane", "reason",
                                           "le", "version", "abi", "status", "channel", "phase", "cause",
-                                          "strategy", "fault", "module"))
+                                          "strategy", "fault", "module", "token"))
             << name;
       }
     }

@@ -40,6 +40,7 @@ TEST_F(ServerAccessTest, TheBodyOfARefusedRequestIsNotTakenForARequest) {
   RawConnection connection = connect();
   connection.send(post_text(ask_target, get_text("/livez")));
   expect_problem(connection.read_response(), 401);
+  connection.close_sending();
   EXPECT_EQ(connection.read_response(), "");
 }
 

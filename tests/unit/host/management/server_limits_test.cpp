@@ -6,6 +6,7 @@
 
 #include "host/management/server.hpp"
 #include "server_fixture.hpp"
+#include "tests/waiting.hpp"
 
 namespace shoal::management {
 namespace {
@@ -90,6 +91,9 @@ TEST_F(ServerLimitsTest, BytesThatAreNoRequest) {
       "GET / HTTP/9.9\r\n\r\n",
       "GET / HTTP/1.1\r\nbad header\r\n\r\n",
       "GET / HTTP/1.1\r\nContent-Length: x\r\n\r\n",
+      "POST / HTTP/1.1\r\nTransfer-Encoding: gzip\r\nContent-Length: 0\r\n\r\n",
+      "POST / HTTP/1.1\r\nTransfer-Encoding: chunked\r\nContent-Length: 5\r\n\r\n0\r\n\r\n",
+      "POST / HTTP/1.1\r\nContent-Length: 5\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n",
       "GET / HTTP/1.1\r\nContent-Length: 1\r\nContent-Length: 2\r\n\r\n",
       std::string("\0\0\0\0\r\n\r\n", 8),
       "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"};
@@ -213,8 +217,94 @@ TEST_F(ServerLimitsTest, ManyMoreClientsThanPlacesAreAllServed) {
   }
 }
 
-TEST_F(ServerLimitsTest, TooManyOpenCallsAreOverload) {
+TEST_F(ServerLimitsTest, StrangersLoseTheirPlacesBeforeAnIdleCaller) {
+  for (const std::size_t threads : {1U, 3U}) {
+    ServerOptions options;
+    options.connections_max = 4;
+    options.threads = threads;
+    start(options);
+    RawConnection caller = connect();
+    ASSERT_TRUE(caller.send(get_text("/livez")));
+    EXPECT_THAT(caller.read_response(), EndsWith("ok"));
+    std::vector<RawConnection> strangers;
+    for (int client = 0; client < 6; ++client) {
+      strangers.push_back(connect());
+      strangers.back().send("GET /livez HTTP/1.1\r\nX: ");
+    }
+    EXPECT_EQ(call("GET", "/livez").value().status, 200U);
+    EXPECT_GT(server_->status().evictions_total, 0U);
+    ASSERT_TRUE(caller.send(get_text("/livez")));
+    EXPECT_THAT(caller.read_response(), EndsWith("ok"));
+  }
+}
+
+TEST_F(ServerLimitsTest, StrangersHaveALimitOfTheirOwn) {
+  ServerOptions options;
+  options.strangers_max = 1;
+  start(options);
+  const RawConnection silent = connect();
+  EXPECT_EQ(call("GET", "/livez").value().status, 200U);
+  EXPECT_EQ(server_->status().evictions_total, 1U);
+}
+
+TEST_F(ServerLimitsTest, AFullServerAnnouncesThatItClosesAConnection) {
+  ServerOptions options;
+  options.connections_max = 1;
+  start(options);
+  std::optional<RawConnection> active = connect();
+  ASSERT_TRUE(active->send(get_text("/livez")));
+  EXPECT_THAT(active->read_response(), EndsWith("ok"));
+  host_.keeps_asks = true;
+  ASSERT_TRUE(active->send(post_text(ask_target, R"({"message":"m"})")));
+  auto callbacks = host_.wait_for_asks(1);
+  RawConnection waiting = connect();
+  ASSERT_TRUE(waiting.send(get_text("/livez")));
+  // The next request is always pipelined, so that the connection is never idle, however slow this test is.
+  for (std::string response; response.find("Connection: close") == std::string::npos;) {
+    ASSERT_EQ(callbacks.size(), 1U);
+    ASSERT_TRUE(active->send(post_text(ask_target, R"({"message":"m"})")));
+    callbacks[0](Reply{SHOAL_STATUS_OK, SHOAL_CODEC_JSON, "5", ""});
+    response = active->read_response();
+    ASSERT_THAT(response, EndsWith("\r\n\r\n5"));
+    if (response.find("Connection: close") == std::string::npos) callbacks = host_.wait_for_asks(1);
+  }
+  active.reset();
+  EXPECT_THAT(waiting.read_response(), EndsWith("ok"));
+}
+
+TEST_F(ServerLimitsTest, LargeBodiesShareABudgetThatSparesSmallOnes) {
+  ServerOptions options;
+  options.buffered_bytes_max = 2 * 1024 * 1024;
+  start(options);
+  const std::string large = "POST " + ask_target + " HTTP/1.1\r\n" + host_header() +
+                            "Expect: 100-continue\r\nContent-Length: 1000000\r\n\r\n";
+  const auto begin_upload = [&] {
+    RawConnection connection = connect();
+    connection.send(large);
+    return status_line(connection.read_response());
+  };
+  {
+    RawConnection first = connect();
+    ASSERT_TRUE(first.send(large));
+    EXPECT_EQ(status_line(first.read_response()), "HTTP/1.1 100 Continue");
+    EXPECT_EQ(begin_upload(), "HTTP/1.1 503 Service Unavailable");
+    EXPECT_EQ(call("POST", ask_target, R"({"message":"m"})").value().status, 200U);
+  }
+  EXPECT_TRUE(comes_true([&] { return begin_upload() == "HTTP/1.1 100 Continue"; }));
+}
+
+TEST_F(ServerLimitsTest, AChunkHeaderWithoutEnd) {
   start({});
+  RawConnection connection = connect();
+  connection.send("POST " + ask_target + " HTTP/1.1\r\n" + host_header() +
+                  "Transfer-Encoding: chunked\r\n\r\n1;" + std::string(100'000, 'x'));
+  expect_problem(connection.read_response(), 431);
+}
+
+TEST_F(ServerLimitsTest, TooManyOpenCallsAreOverload) {
+  ServerOptions options;
+  options.connections_max = 512;
+  start(options);
   host_.keeps_asks = true;
   std::vector<Callback<Reply>> open;
   RawConnection connection = connect();

@@ -153,7 +153,7 @@ TEST(ServiceUnit, FitsTheHost) {
   EXPECT_EQ(unit_value("RestartPreventExitStatus"), "2 78");
   const std::string stop = unit_value("TimeoutStopSec");
   ASSERT_TRUE(std::regex_match(stop, std::regex("[0-9]+s"))) << stop;
-  EXPECT_GT(std::stoul(stop) * 1'000, config::Node{}.shutdown_grace_ms);
+  EXPECT_GT(std::stoul(stop) * 1'000, config::Ingress{}.drain_ms + config::Node{}.shutdown_grace_ms);
 }
 
 }  // namespace
