@@ -1,6 +1,7 @@
 #include "endpoint.hpp"
 
 #include <curl/curl.h>
+#include <dlfcn.h>
 
 #include <algorithm>
 #include <array>
@@ -110,10 +111,12 @@ struct Download {
 
 }  // namespace
 
-// libcurl counts its initializations, so two versions of the module can be loaded at once.
+// libcurl counts its initializations, so two versions of the module can be loaded at once. It must stay
+// mapped when the module is unloaded, because its resolver threads may outlive their requests.
 class Endpoint::Library {
  public:
   Library() {
+    if (void* library = dlopen("libcurl.so.4", RTLD_NOW | RTLD_NOLOAD | RTLD_NODELETE)) dlclose(library);
     if (curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK)
       throw std::runtime_error("cannot initialize libcurl");
   }

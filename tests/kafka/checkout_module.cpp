@@ -1,6 +1,5 @@
 // The module "checkout": each order is an entity that has a payment service charge it, through the module
 // `http`, and emits the outcome as "REPLIES STATUS" or "REPLIES ERROR".
-#include <chrono>
 #include <cstdint>
 #include <stdexcept>
 #include <string>
@@ -11,16 +10,15 @@
 
 namespace {
 
-using namespace std::chrono_literals;
-
 struct Place {
   std::string endpoint = "payments";
   std::string path = "/charges";
   std::uint32_t padding_bytes = 0;
+  std::int64_t timeout_ms = 2'000;
   std::int64_t retry_for_ms = 3'600'000;
   bool fails = false;  // the turn fails after its ask
-  SHOAL_FIELDS(Place, endpoint, path, padding_bytes, retry_for_ms, fails)
-  SHOAL_DEFAULTED(Place, endpoint, path, padding_bytes, retry_for_ms, fails)
+  SHOAL_FIELDS(Place, endpoint, path, padding_bytes, timeout_ms, retry_for_ms, fails)
+  SHOAL_DEFAULTED(Place, endpoint, path, padding_bytes, timeout_ms, retry_for_ms, fails)
 };
 
 struct Order {
@@ -30,7 +28,8 @@ struct Order {
   void on(shoal::Context& ctx, const Place& place) const {
     const std::string body = std::string(ctx.id()) + std::string(place.padding_bytes, ' ');
     ctx.ask({"http", ctx.id()}, "request", shoal::HttpRequest{place.endpoint, "POST", place.path, body},
-            {.timeout = 2s, .retry_for = shoal::Milliseconds{place.retry_for_ms}});
+            {.timeout = shoal::Milliseconds{place.timeout_ms},
+             .retry_for = shoal::Milliseconds{place.retry_for_ms}});
     if (place.fails) throw std::runtime_error("told to fail");
   }
   void on_reply(shoal::Context& ctx, const shoal::Reply& reply) {

@@ -21,7 +21,6 @@ from fake_service import DROP, HANG, HTTP_MODULE, Response, Service, tables_of  
 from host_case import LONG, HostCase  # noqa: E402
 from shoal_host import Host  # noqa: E402
 
-SHARDS = 3
 KILLS = 8 if LONG else 2
 ORDERS_OF_A_KILL = 150
 
@@ -31,15 +30,15 @@ def order_of(request):
 
 
 class Services(HostCase):
-    def tables(self, service, **endpoint):
+    def tables(self, service, shards=1, **endpoint):
         self.orders, self.outcomes = f"{self._testMethodName}.orders", f"{self._testMethodName}.outcomes"
-        topics.create(self.bootstrap, {self.orders: SHARDS, self.outcomes: 1})
+        topics.create(self.bootstrap, {self.orders: shards, self.outcomes: 1})
         source = {"name": "orders", "topics": [self.orders], "group": self.orders}
         endpoints = {"payments": {"url": service.url, **endpoint}}
         return {
             **tables_of(endpoints, [os.environ["SHOAL_CHECKOUT_MODULE"]]),
             "kafka": {"bootstrap_servers": self.bootstrap},
-            "types.order": {"durability": "state", "shards": SHARDS},
+            "types.order": {"durability": "state", "shards": shards},
             "sources": [{**source, "type": "order", "message": "place"}],
             "sinks": [{"name": "outcomes", "topic": self.outcomes}],
         }
@@ -82,7 +81,7 @@ class Services(HostCase):
             return chance.choice([Response(201), Response(201), *faults])
 
         service = self.enterContext(Service(respond))
-        tables = self.tables(service, timeout_ms=300)
+        tables = self.tables(service, shards=3, timeout_ms=300)
         tables["journal"] = {"directory": self.enterContext(tempfile.TemporaryDirectory())}
         tables["sharding"] = {"quiet_ms": 0}
         cluster = Cluster("abc", cluster={**PATIENT, "members_min": 3}, tables=tables)
@@ -107,8 +106,8 @@ class Services(HostCase):
         service = self.enterContext(Service(lambda _: Response(503)))
         builds = self.enterContext(tempfile.TemporaryDirectory())
         host = self.enterContext(Host(self.tables(service), 2, module_directories=[builds])).start_ready()
-        # 8 MiB of retrying asks pause a shard; that is about 130 of these.
-        names = self.place([b"order-%d" % number for number in range(1_500)], padding_bytes=32_000)
+        # 8 MiB of retrying asks pause a shard; that is about 130 of these, and one more batch of 512 may run.
+        names = self.place([b"order-%d" % number for number in range(700)], padding_bytes=32_000)
 
         def has_retried_all():
             asks = self.retrying_asks(host)
@@ -119,18 +118,32 @@ class Services(HostCase):
         line = r"type order: open asks with retry_for: \d+, oldest: [\d.]+ s, its last error: "
         self.assertRegex(host.shoal("status")[1], line + "(.*HTTP status 503|.*deadline)")
         self.assertRegex(host.get("/metrics")[1], r'shoal_retrying_asks\{type="order"\} [1-9]')
-        # The asks outlive the module, and libcurl with it.
+        # The asks outlive the module, and so must libcurl.
         replacement = pathlib.Path(builds) / "http.so"
         replacement.write_bytes(pathlib.Path(HTTP_MODULE).read_bytes() + b"\0")
         for command in (["load", str(replacement)], ["unload", "http"], ["load", str(replacement)]):
             code, _, error = host.shoal("module", *command)
             self.assertEqual(0, code, error)
+            self.assertIn("libcurl", pathlib.Path(f"/proc/{host.process.pid}/maps").read_text())
         service.respond = lambda _: Response(201)
         self.check_charged_once(host, service, names)
         status = host.status()
         self.assertEqual(0, sum(status["record_dead_letters"].values()))
         self.assertEqual([0, 0], [lane["message_dead_letters_total"] for lane in status["lanes"]])
         self.assertEqual(0, host.stop())
+
+    def test_a_shutdown_does_not_wait_for_the_attempts_that_are_queued(self):
+        service = self.enterContext(Service(lambda _: HANG))
+        tables = self.tables(service, timeout_ms=300)
+        tables["types.http"]["blocking_threads"] = 1
+        host = self.enterContext(Host(tables)).start_ready()
+        names = self.place([b"order-%d" % number for number in range(200)], timeout_ms=600_000)
+        host.wait(lambda: self.retrying_asks(host).get("open") == len(names), "all asks are open")
+        before = len(service.requests)
+        self.assertEqual(0, host.stop())
+        self.assertLess(len(service.requests) - before, len(names) // 2)
+        service.respond = lambda _: Response(201)
+        self.check_charged_once(host.start_ready(), service, names)
 
     def test_errors_reach_on_reply(self):
         responses = {"/down": Response(503), "/large": Response(200, b"x" * (1 << 21)), "/no": Response(402)}

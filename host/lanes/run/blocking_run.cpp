@@ -105,6 +105,11 @@ void BlockingRun::send_retained(Shard& shard, const EntityRef& ready, Retained& 
   if (const AskReply* reply = retained.reply())
     return messages_.replies().settle(shard, *reply, shard.pool_turns().start(ctx_.turn, ready, retained));
   if (outflow_.messages().refuse_late(retained.envelope())) return shard.refused(retained);
+  // Its asker repeats it anyway, and a service that hangs must not delay the shutdown.
+  if (ctx_.is_draining() && retained.envelope().is_retrying()) {
+    shard.refused(retained);
+    return outflow_.messages().refuse(retained, DeadLetterReason::no_shard, "the host is shutting down");
+  }
   const TurnResult result = shard.pool_turns().start(ctx_.turn, ready, retained);
   if (result.retained) return;
   shard.refused(retained);
