@@ -14,7 +14,9 @@
 #include "host/command/output/text_table.hpp"
 #include "host/config/type_settings.hpp"
 #include "host/management/api/json_codec.hpp"
+#include "host/management/http/call_openapi.hpp"
 #include "host/modules/check.hpp"
+#include "host/modules/module_interface.hpp"
 #include "host/process/version.hpp"
 
 namespace shoal::command {
@@ -51,6 +53,26 @@ void add_module_check(const Command& command) {
                                management::write_json(management::value_of(checked.text)));
     }
     return checked.exit_code();
+  });
+}
+
+void add_module_openapi(const Command& command) {
+  auto& file = command.state<std::filesystem::path>();
+  command.option("file", file, "The shared library").required();
+  const ConfigSource& source = add_config(command);
+  command.footer("Runs the module's initialization, with its settings from the configuration.");
+  command.action([&, command]() -> Exit {
+    SHOAL_TRY(loaded, load_configuration(source, command.process()));
+    modules::InterfaceOptions options;
+    options.host_version = process::version;
+    options.module_config = module_table(loaded.config, command.process().working_directory / file);
+    options.log = [](shoal_log_level level, std::string_view module, std::string_view text) {
+      if (level >= SHOAL_LOG_WARNING) report(fmt::format("{}: {}", module, text));
+    };
+    SHOAL_TRY(api, modules::read_module_interface(file, options));
+    SHOAL_TRY(document, management::call_openapi_document(api));
+    std::cout << document;
+    return process::exit_ok;
   });
 }
 
@@ -203,6 +225,7 @@ void add_module_list(const Command& command) {
 void add_module_commands(const Command& root) {
   const Command group = root.group("module", "Check, load, replace and roll back modules");
   add_module_check(group.add("check", "Load a module locally, as a host would, and report the result"));
+  add_module_openapi(group.add("openapi", "Print the OpenAPI document for calls to a module's entities"));
   add_module_load(group.add("load", "Load a module, or replace its running version, on all hosts"));
   add_module_share(group.add("share", "Change the new generation's share of the entities"));
   add_module_rollback(group.add("rollback", "Roll back to the version before the last load"));

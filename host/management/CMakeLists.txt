@@ -18,6 +18,7 @@ shoal_library(shoal_management_routes
     api/percent.cpp
     api/types.cpp
     http/audit.cpp
+    http/call_openapi.cpp
     http/forwarding.cpp
     http/idempotency_key.cpp
     http/member_wire.cpp

@@ -7,7 +7,7 @@ target_link_libraries(shoal_module_input PRIVATE PkgConfig::SODIUM nlohmann_json
 
 shoal_library(shoal_modules
   SOURCES behaviour.cpp bounded_writer.cpp check.cpp decoded_objects.cpp entity_type.cpp event_table.cpp
-          generation.cpp handshake.cpp host_table.cpp known_type.cpp loader.cpp logged_error.cpp noexec.cpp
-          registry.cpp temporary_directory.cpp
+          generation.cpp handshake.cpp host_table.cpp known_type.cpp loader.cpp logged_error.cpp
+          module_interface.cpp noexec.cpp registry.cpp temporary_directory.cpp
   LINKS shoal_module_input)
 target_link_libraries(shoal_modules PRIVATE ${CMAKE_DL_LIBS})

@@ -55,6 +55,7 @@ struct Caller {
 }  // namespace
 }  // namespace shoal::http
 
-SHOAL_MODULE(
-    "http", "1.0.0", shoal::shared<shoal::http::Endpoints>(),
-    shoal::entity<shoal::http::Caller>("http").on<shoal::HttpRequest>("request", shoal::json).blocking())
+SHOAL_MODULE("http", "1.0.0", shoal::shared<shoal::http::Endpoints>(),
+             shoal::entity<shoal::http::Caller>("http")
+                 .on<shoal::HttpRequest, shoal::HttpResponse>("request", shoal::json)
+                 .blocking())

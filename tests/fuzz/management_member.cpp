@@ -45,7 +45,7 @@ void merge(const MemberAnswer& answer) {
   const Request change{
       "POST", "/v1/types/t", "localhost", {}, "application/json", {}, R"({"active_entities_max":1})"};
   routes.handle(change, check);
-  const auto messages = read_messages(answer.body);
+  const auto messages = read_type_description(answer.body);
   require(messages || !messages.error().message.empty(), "what is refused is refused with a reason");
 }
 

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "host/management/api/types.hpp"
+#include "host/management/api/json_codec.hpp"
 #include "host/sharding/conversion.hpp"
 #include "host/sources/cluster_type.hpp"
 
@@ -28,15 +28,34 @@ std::vector<cluster::Uid> owners_of(const sharding::HomeTable::Type& type) {
   return {owners.begin(), owners.end()};
 }
 
-Result<lanes::Catalogue::Entry> entry_of(const sharding::TypeSpec& spec,
-                                         const Result<management::MemberAnswer>& answer) {
+// Has the messages of both versions while the module is being replaced. Requires: there is a version.
+management::TypeDescription description_of(const modules::Rollout& rollout) {
+  const modules::EntityType& newest = *rollout.newest();
+  management::TypeDescription type{{newest.name, {}}, newest.module_version};
+  if (newest.generation) type.schemas = newest.generation->schemas();
+  for (const auto* generation : {rollout.old_type.get(), rollout.new_type.get()}) {
+    if (generation == nullptr) continue;
+    for (const modules::MessageType& message : generation->messages()) {
+      if (std::ranges::count(type.messages, message.name, &management::MessageInfo::name) == 0)
+        type.messages.push_back({message.name, message.codec, message.flags});
+    }
+  }
+  return type;
+}
+
+Result<management::TypeDescription> description_in(const Result<management::MemberAnswer>& answer) {
   if (!answer) return answer.error();
   if (answer.value().status != 200) return error(ErrorCode::unavailable, answer.value().body);
-  SHOAL_TRY(read, management::read_messages(answer.value().body));
+  return management::read_type_description(answer.value().body);
+}
+
+Result<lanes::Catalogue::Entry> entry_of(const sharding::TypeSpec& spec,
+                                         const Result<management::TypeDescription>& type) {
+  if (!type) return type.error();
   SHOAL_TRY(placement, lanes::Placement::of(spec.shards, spec.partitioner));
   std::vector<modules::MessageType> messages;
-  messages.reserve(read.size());
-  for (const management::MessageInfo& one : read) messages.push_back({one.name, one.codec, one.flags});
+  for (const management::MessageInfo& one : type.value().messages)
+    messages.push_back({one.name, one.codec, one.flags});
   return lanes::Catalogue::Entry{std::make_shared<const modules::KnownType>(spec.name, messages),
                                  std::move(placement), spec.has_log()};
 }
@@ -61,15 +80,22 @@ Result<std::string> ForeignTypes::messages_for(const management::MemberRequest& 
   if (table->version().number < OtherMembers::number_in(request.body).value_or(0) ||
       table->is_ahead_of(host_sharding::deployment_of(*rollout), type))
     return error(ErrorCode::unavailable, "that member has not applied the module's deployment yet");
-  std::vector<management::MessageInfo> messages;
-  for (const auto* generation : {rollout->old_type.get(), rollout->new_type.get()}) {
-    if (generation == nullptr) continue;
-    for (const modules::MessageType& message : generation->messages()) {
-      if (std::ranges::count(messages, message.name, &management::MessageInfo::name) == 0)
-        messages.push_back({message.name, message.codec, message.flags});
-    }
+  return management::write_json(management::value_of(description_of(*rollout)));
+}
+
+Result<management::TypeDescription> ForeignTypes::description(const std::string& type) const {
+  if (const auto open = types_.find(type)) {
+    if (const auto rollout = open->rollout->current(); rollout->newest() != nullptr)
+      return description_of(*rollout);
   }
-  return management::messages_json(type, messages);
+  const auto view = shards_.view();
+  const sharding::HomeTable::Type* of = view ? sources::find_in_table(*view, type) : nullptr;
+  if (of == nullptr) return shards_.why_not_open(type);
+  const std::lock_guard lock(mutex_);
+  const auto asked = questions_.find(type);
+  if (asked == questions_.end() || asked->second.learnt != subject_of(*view->table, *of))
+    return error(ErrorCode::unavailable, "this host is fetching the messages of type {}: try again", type);
+  return asked->second.description;
 }
 
 bool ForeignTypes::has_module_of(const std::string& type) const {
@@ -118,7 +144,8 @@ void ForeignTypes::poll(Clock::time_point now) {
 void ForeignTypes::learn(const Subject& subject, const management::MemberName& home,
                          const Result<management::MemberAnswer>& answer) {
   const sharding::TypeSpec& spec = subject.spec;
-  Result<lanes::Catalogue::Entry> entry = entry_of(spec, answer);
+  Result<management::TypeDescription> description = description_in(answer);
+  Result<lanes::Catalogue::Entry> entry = entry_of(spec, description);
   if (entry) {
     // The lanes keep using the placement of a type that was open here.
     if (const auto open = types_.find(spec.name)) entry.value().placement = open->placement;
@@ -129,7 +156,10 @@ void ForeignTypes::learn(const Subject& subject, const management::MemberName& h
   const std::lock_guard lock(mutex_);
   Question& question = questions_[spec.name];
   question.due = Clock::now() + question_pause;
-  if (entry) question.learnt = subject;
+  if (entry) {
+    question.learnt = subject;
+    question.description = std::move(description).value();
+  }
   question.failure = entry ? "" : " (" + home.text() + ": " + entry.error().message + ")";
 }
 

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "host/control/api/shard_directory.hpp"
+#include "host/management/api/types.hpp"
 
 namespace shoal::control {
 
@@ -28,6 +29,9 @@ class ForeignTypes {
   // Fetches the message lists of the missing types. A failed fetch is retried with another member after a
   // short delay. [control]
   void poll(Clock::time_point now);
+  // Describes a type by this host's module if it has one, and otherwise as fetched. Fails as
+  // HostApi::describe_type does. [any-thread]
+  Result<management::TypeDescription> description(const std::string& type) const;
   // Describes the types that run in the cluster but are not known here yet. An empty `type` checks all types.
   // [any-thread]
   std::string issue(const std::string& type = {}) const;
@@ -44,6 +48,7 @@ class ForeignTypes {
   };
   struct Question {
     Subject learnt;  // what is known so far; has 0 shards until the first reply
+    management::TypeDescription description;
     Clock::time_point due{};
     std::size_t count = 0;
     std::string failure;  // the most recent error

@@ -349,6 +349,11 @@ void HostControl::erase_entity(std::string type, std::string id, management::Cal
             done = std::move(done)](lanes::Lane& lane) { lane.erase_entity(number, shard, id, done); });
 }
 
+Result<management::TypeDescription> HostControl::describe_type(const std::string& type) {
+  SHOAL_TRYV(shards_.check_runs(type));
+  return foreign_types_.description(type);
+}
+
 void HostControl::resume_type(std::string type, management::Callback<void> done) {
   const auto known = options_.types->known(type);
   if (!known) return done(shards_.why_not_open(type));

@@ -106,6 +106,7 @@ class HostControl : public management::HostApi {
                    management::Callback<std::vector<management::ParkedEntity>> done) override;
   void unpark_entity(std::string type, std::string id, management::Callback<void> done) override;
   void erase_entity(std::string type, std::string id, management::Callback<void> done) override;
+  Result<management::TypeDescription> describe_type(const std::string& type) override;
   void resume_type(std::string type, management::Callback<void> done) override;
   void change_type(std::string type, management::TypeChange change,
                    management::Callback<management::TypeChange> done) override;

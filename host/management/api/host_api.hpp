@@ -134,6 +134,9 @@ class HostApi {
   // not durable. After `unreachable`, the entity may have been erased.
   virtual void erase_entity(std::string type, std::string id, Callback<void> done) = 0;
 
+  // Describes the newest version of a type, even if only other members have its module. Fails with
+  // `not_found` for an unknown type, and with `unavailable` until this host has fetched the description.
+  virtual Result<TypeDescription> describe_type(const std::string& type) = 0;
   // Changes a type's settings in all its shards until the host restarts, and returns the settings in effect.
   // Fails with `not_found` for an unknown type.
   virtual void change_type(std::string type, TypeChange change, Callback<TypeChange> done) = 0;

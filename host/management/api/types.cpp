@@ -3,20 +3,22 @@
 #include <set>
 
 #include "host/management/api/json_codec.hpp"
+#include "shoal/detail/names.hpp"
 #include "shoal/event_number.hpp"
 
 namespace shoal::management {
 
-std::string messages_json(const std::string& type, const std::vector<MessageInfo>& messages) {
-  return write_json(value_of(TypeMessages{type, messages}));
-}
-
-Result<std::vector<MessageInfo>> read_messages(std::string_view text) {
-  SHOAL_TRY(type, read_reply<TypeMessages>(text));
-  if (type.type.empty())
-    return error(ErrorCode::invalid_argument, "the description of the entity type has no name");
+Result<TypeDescription> read_type_description(std::string_view text) {
+  constexpr std::size_t messages_max = 2 * 4'096;  // of the two versions of a module that is being replaced
+  SHOAL_TRY(type, read_reply<TypeDescription>(text));
+  if (!shoal::detail::is_type_name(type.type))
+    return error(ErrorCode::invalid_argument, "the description of the entity type has no valid name");
+  if (type.messages.size() > messages_max)
+    return error(ErrorCode::invalid_argument, "type {} has more than {} messages", type.type, messages_max);
   std::set<std::uint32_t> numbers;
   for (const MessageInfo& message : type.messages) {
+    if (!shoal::detail::is_message_name(message.name))
+      return error(ErrorCode::invalid_argument, "type {} has a message with an invalid name", type.type);
     if (message.codec > SHOAL_CODEC_MSGPACK)
       return error(ErrorCode::invalid_argument, "message {} has an unknown codec", message.name);
     if (!numbers.insert(event_number(message.name)).second)
@@ -25,7 +27,7 @@ Result<std::vector<MessageInfo>> read_messages(std::string_view text) {
           "the description of the entity type gives message {} the same numeric id as another message",
           message.name);
   }
-  return std::move(type.messages);
+  return type;
 }
 
 }  // namespace shoal::management

@@ -36,12 +36,22 @@ inline void describe(Fields& fields, TypeMessages& type) {
   fields.add("messages", type.messages, "The messages that it accepts.");
 }
 
-// Returns the TypeMessages document. Members send each other this document too, so that a host can send
-// messages to a type whose module it lacks.
-std::string messages_json(const std::string& type, const std::vector<MessageInfo>& messages);
-// Returns invalid_argument for a malformed document, an unknown codec, or two messages whose names have the
-// same hash.
-Result<std::vector<MessageInfo>> read_messages(std::string_view text);
+// Members send each other this document, so that a host can serve the callers of a type whose module it
+// lacks.
+struct TypeDescription : TypeMessages {
+  std::string version{};  // of the module
+  std::string schemas{};  // the module's unvalidated `shoal.schema/1` document; may be empty
+};
+
+inline void describe(Fields& fields, TypeDescription& type) {
+  describe(fields, static_cast<TypeMessages&>(type));
+  fields.add("version", type.version);
+  fields.add("schemas", type.schemas);
+}
+
+// Returns invalid_argument for a malformed document, too many messages, an invalid name, an unknown codec, or
+// two messages whose names have the same hash.
+Result<TypeDescription> read_type_description(std::string_view text);
 
 struct TypeChange {
   std::uint32_t active_entities_max = 0;  // 0 means unlimited
@@ -83,6 +93,17 @@ inline constexpr Endpoint<TypePath, TypeMessages> list_messages{{
     .right = Right::monitor,
     .served_by = ServedBy::any_member,
     .errors = {503},
+}};
+
+inline constexpr Endpoint<TypePath, std::string> show_type_openapi{{
+    .method = Method::get,
+    .path = "/v1/call/{type}/openapi.json",
+    .id = "typeOpenapi",
+    .summary = "Get the OpenAPI document for calls to a type",
+    .access = Access::read,
+    .right = Right::call,
+    .responses = {{{200, "An OpenAPI 3.1 document with one operation for each message."}}},
+    .errors = {500, 503},
 }};
 
 inline constexpr Endpoint<ChangeType, TypeSettings> change_type{{

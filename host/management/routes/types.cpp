@@ -2,14 +2,28 @@
 
 #include "host/management/api/types.hpp"
 
+#include "host/management/http/call_openapi.hpp"
 #include "host/management/routes/routes.hpp"
 
 namespace shoal::management {
+namespace {
+
+Result<std::string> openapi_of_type(HostApi& host, const std::string& name) {
+  SHOAL_TRY(type, host.describe_type(name));
+  return call_openapi_document(
+      {name, std::move(type.version), {{name, std::move(type.messages)}}, std::move(type.schemas)});
+}
+
+}  // namespace
 
 void add_type_routes(Router& router, HostApi& host) {
   router.add(endpoints::list_messages, [&host](const TypePath& path) -> Result<TypeMessages> {
     SHOAL_TRY(messages, host.shards().messages(path.type));
     return TypeMessages{path.type, std::move(messages)};
+  });
+  router.add_plain(endpoints::show_type_openapi, [&host](const TypePath& path, const RouteCall& call) {
+    Result<std::string> document = openapi_of_type(host, path.type);
+    return document ? answer(json_response(200, std::move(document).value())) : call.refuse(document.error());
   });
   router.add(endpoints::change_type, [&host](const ChangeType& request,
                                              const Responder<TypeSettings>& respond) {

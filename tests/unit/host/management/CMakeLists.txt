@@ -6,6 +6,7 @@ shoal_test(test_unit_host_management LABEL unit
     body_codec_test.cpp
     call_routes_test.cpp
     call_counter_test.cpp
+    call_openapi_test.cpp
     cluster_routes_test.cpp
     coordinator_routes_test.cpp
     history_test.cpp

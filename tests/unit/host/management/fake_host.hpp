@@ -215,6 +215,9 @@ class FakeHost : public HostApi {
     return std::exchange(dead_letter_page, DeadLetterPage{{}, dead_letter_page.last, 0});
   }
 
+  Result<TypeDescription> describe_type(const std::string& type) override {
+    return TypeDescription{{type, fake_shards.message_list}};
+  }
   void resume_type(std::string, Callback<void> done) override { done(success()); }
   void change_type(std::string type, TypeChange change, Callback<TypeChange> done) override {
     changed_type = std::move(type);

@@ -282,6 +282,9 @@ class ScriptedHost : public HostApi {
   void change_type(std::string type, TypeChange change, Callback<TypeChange> done) override {
     done(answer_to(type, change));
   }
+  Result<TypeDescription> describe_type(const std::string& type) override {
+    return answer_to(type, TypeDescription{{type, {{"flight", SHOAL_CODEC_JSON}}}});
+  }
   void resume_type(std::string type, Callback<void> done) override {
     unpark_entity(std::move(type), "", std::move(done));
   }

@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "fake_host.hpp"
+#include "host/management/api/json_codec.hpp"
 #include "host/management/api/types.hpp"
 #include "host/management/routes/routes.hpp"
 
@@ -164,13 +165,22 @@ TEST_F(ShardRoutesTest, AChangeOfATypeGoesToAllMembersOnceItIsChecked) {
 
 TEST_F(ShardRoutesTest, TheMessagesOfATypeAreReadAsTheyWereWritten) {
   shards_.message_list = {{"m", SHOAL_CODEC_MSGPACK, 1}};
-  const auto read = read_messages(call("GET", "/v1/types/t").body);
+  const auto read = read_type_description(call("GET", "/v1/types/t").body);  // as from an older member
   ASSERT_TRUE(read);
-  const MessageInfo& message = read.value().at(0);
+  const MessageInfo& message = read.value().messages.at(0);
   EXPECT_EQ(std::tuple(message.name, message.codec, message.flags), std::tuple("m", 2U, 1U));
-  EXPECT_FALSE(read_messages(messages_json("t", {{"m"}, {"m"}})));
-  EXPECT_FALSE(read_messages(messages_json("t", {{"m", 3}})));
-  EXPECT_FALSE(read_messages(R"({"messages": [{"name": "m", "codec": -1e300, "flags": 0}]})"));
+  const auto is_read = [](const std::vector<MessageInfo>& messages) {
+    return read_type_description(write_json(value_of(TypeDescription{{"t", messages}}))).has_value();
+  };
+  EXPECT_FALSE(is_read({{"m"}, {"m"}}));
+  EXPECT_FALSE(is_read({{"m", 3}}));
+  EXPECT_FALSE(is_read({{"m/{id}"}}));
+  std::vector<MessageInfo> many(8'192);
+  for (std::size_t index = 0; index < many.size(); ++index) many[index].name = fmt::format("m{}", index);
+  EXPECT_TRUE(is_read(many));
+  many.push_back({"more"});
+  EXPECT_FALSE(is_read(many));
+  EXPECT_FALSE(read_type_description(R"({"type": "t", "messages": [{"name": "m", "codec": -1e300}]})"));
 }
 
 }  // namespace
