@@ -49,6 +49,11 @@ if(SHOAL_FUZZ)
   add_compile_definitions(_GLIBCXX_ASSERTIONS)
 endif()
 
+include(sdk/cmake/hardening.cmake)
+_shoal_hardening_options(hardening_compile_options hardening_link_options)
+add_compile_options(${hardening_compile_options})
+add_link_options(${hardening_link_options})
+
 # Assertions name a file as the project does, wherever it is built.
 add_compile_options(-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)
 

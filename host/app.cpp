@@ -34,6 +34,7 @@
 #include "host/lanes/group/lane_group.hpp"
 #include "host/lanes/group/turn_watchdog.hpp"
 #include "host/lanes/turns/crash_report.hpp"
+#include "host/modules/module_directories.hpp"
 #include "host/modules/registry.hpp"
 #include "host/node/cluster_options.hpp"
 #include "host/node/cluster_settings.hpp"
@@ -184,6 +185,7 @@ Result<void> Host::start() {
   SHOAL_TRYV(budget_.check());
   SHOAL_TRYV(ports_.read_credentials());
   SHOAL_TRYV(process::check_directories(config_));
+  SHOAL_TRYV(modules::check_module_directories(config_.node.module_directories));
   SHOAL_TRY(data, process::DataDirectory::lock(config_.node.data_dir));
   data_.emplace(std::move(data));
   crashes_.emplace(control::CrashMonitor::Options{process::crashes_file(config_), config_.node.name, &types_,
@@ -862,7 +864,9 @@ int Host::exit_code_of_cluster() const {
 
 int run(config::Loaded loaded, const ReadAgain& read_again, const MoveShards& move_shards) {
   process::raise_open_files_limit();
+  process::create_private_files();
   for (const std::string& warning : loaded.warnings) spdlog::warn("{}", warning);
+  for (const std::string& warning : process::permission_warnings(loaded.config)) spdlog::warn("{}", warning);
   Host host(std::move(loaded), read_again);
   if (const auto started = host.start(); !started) end_at_start(started.error());
   return host.wait(move_shards);

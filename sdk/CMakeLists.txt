@@ -57,5 +57,5 @@ write_basic_package_version_file(${CMAKE_CURRENT_BINARY_DIR}/shoal-config-versio
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/shoal-config.cmake
               ${CMAKE_CURRENT_BINARY_DIR}/shoal-config-version.cmake
               cmake/shoal_add_module.cmake cmake/find_msgpack.cmake cmake/module_exports.map
-              cmake/json_codec.cpp cmake/msgpack_codec.cpp
+              cmake/hardening.cmake cmake/json_codec.cpp cmake/msgpack_codec.cpp
         DESTINATION ${SHOAL_SDK_PACKAGE_DIRECTORY} COMPONENT sdk)

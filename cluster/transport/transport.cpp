@@ -5,6 +5,7 @@
 
 #include "cluster/transport/transport_loop.hpp"
 #include "shoal/base/assert.hpp"
+#include "shoal/base/trusted_path.hpp"
 
 namespace shoal::transport {
 
@@ -41,6 +42,10 @@ Result<AllowList> read_allow_list(const Options& options) {
   const Security& security = *options.security;
   auto read = AllowList::read(security.allow_list);
   if (!read) return error(ErrorCode::bad_config, "the allow list {}", read.error().message);
+  if (const Result<void> trusted = check_trusted_path(security.allow_list); !trusted) {
+    return error(ErrorCode::bad_config, "the allow list {} is refused: {}", security.allow_list.string(),
+                 trusted.error().message);
+  }
   AllowList list = std::move(read).value();
   const AllowedNode* self = list.find(security.own.public_key);
 
@@ -62,8 +67,8 @@ Result<AllowList> read_allow_list(const Options& options) {
 Result<AllowList> check_options(const Options& options) {
   if (!options.security && !is_local(options.bind)) {
     return error(ErrorCode::bad_config,
-                 "{} can be reached from other machines and needs keys: create one for each node with shoal "
-                 "key generate and allow each with shoal key allow, or bind 127.0.0.1",
+                 "{} can be reached from other machines and needs keys: create one for each node with 'shoal "
+                 "key generate' and allow each with 'shoal key allow', or bind 127.0.0.1",
                  options.bind);
   }
   if (options.self.address.empty() && binds_all_addresses(options.bind)) {

@@ -1,5 +1,6 @@
 #include "host/command/arguments.hpp"
 
+#include <algorithm>
 #include <charconv>
 #include <cmath>
 #include <nlohmann/json.hpp>
@@ -13,6 +14,8 @@ namespace shoal::command {
 namespace {
 
 constexpr std::chrono::hours timeout_max{24};
+constexpr std::uint16_t http_port = 80;
+constexpr std::uint16_t https_port = 443;
 constexpr int partitions_max = 1'000;
 constexpr double interval_seconds_min = 0.1;
 constexpr double interval_seconds_max = 86'400;
@@ -29,30 +32,63 @@ std::optional<T> number_of(std::string_view text) {
   return number;
 }
 
+struct Authority {
+  std::string_view host;
+  std::uint16_t port = 0;
+};
+
+std::optional<Authority> authority_of(std::string_view text, std::uint16_t default_port) {
+  std::string_view host = text.substr(0, text.find(':'));
+  std::string_view rest = text.substr(host.size());
+  if (text.starts_with('[')) {
+    const std::size_t bracket = text.find(']');
+    if (bracket == std::string_view::npos) return std::nullopt;
+    host = text.substr(1, bracket - 1);
+    rest = text.substr(bracket + 1);
+  }
+  if (host.empty()) return std::nullopt;
+  if (rest.empty()) return Authority{host, default_port};
+  const auto port = number_of<std::uint16_t>(rest.substr(1));
+  if (rest.front() != ':' || !port || *port == 0) return std::nullopt;
+  return Authority{host, *port};
+}
+
 }  // namespace
 
 Result<void> read_management(std::string_view text, Client& client) {
-  constexpr const char* expected = "a host: write HOST:PORT, such as 127.0.0.1:8558 or [::1]:8558";
-  std::string_view host = text;
-  std::optional<std::string_view> port;
-  const std::size_t bracket = text.starts_with('[') ? text.find(']') : std::string_view::npos;
-  if (text.starts_with('[')) {
-    if (bracket == std::string_view::npos) return wrong(text, expected);
-    host = text.substr(1, bracket - 1);
-    const std::string_view rest = text.substr(bracket + 1);
-    if (!rest.empty() && rest.front() != ':') return wrong(text, expected);
-    if (!rest.empty()) port = rest.substr(1);
-  } else if (const std::size_t colon = text.find(':'); colon != std::string_view::npos) {
-    host = text.substr(0, colon);
-    port = text.substr(colon + 1);
-  }
-  if (host.empty()) return wrong(text, expected);
-  if (port) {
-    const auto number = number_of<std::uint16_t>(*port);
-    if (!number || *number == 0) return wrong(text, expected);
-    client.port = *number;
-  }
-  client.host = host;
+  if (text.find("://") != std::string_view::npos) return wrong(text, "HOST:PORT: pass a URL with --url");
+  const auto authority = authority_of(text, management_port_default);
+  if (!authority) return wrong(text, "a host: write HOST:PORT, such as 127.0.0.1:8558 or [::1]:8558");
+  client.host = authority->host;
+  client.port = authority->port;
+  client.uses_tls = false;
+  return success();
+}
+
+Result<void> read_url(std::string_view text, Client& client) {
+  if (text.find('@') != std::string_view::npos)
+    return error(ErrorCode::invalid_argument,
+                 "the URL must not contain credentials: set SHOAL_TOKEN instead");
+  constexpr const char* expected = "a host's URL without a path, such as https://shoal.example:8443";
+  const bool uses_tls = text.starts_with("https://");
+  if (!uses_tls && !text.starts_with("http://")) return wrong(text, expected);
+  std::string_view address = text.substr(text.find("//") + 2);
+  if (address.ends_with('/')) address.remove_suffix(1);
+  const auto authority = authority_of(address, uses_tls ? https_port : http_port);
+  if (!authority || address.find_first_of("/?#") != std::string_view::npos) return wrong(text, expected);
+  client.host = authority->host;
+  client.port = authority->port;
+  client.uses_tls = uses_tls;
+  return success();
+}
+
+Result<void> read_token(std::string_view text, Client& client) {
+  constexpr std::string_view blanks = " \t\r\n";
+  text.remove_prefix(std::min(text.find_first_not_of(blanks), text.size()));
+  text = text.substr(0, text.find_last_not_of(blanks) + 1);
+  if (text.empty() || !std::ranges::all_of(text, [](char symbol) { return symbol > ' ' && symbol < 0x7f; }))
+    return error(ErrorCode::invalid_argument, "a token is one word, as 'shoal token add' prints it");
+  client.token = text;
   return success();
 }
 

@@ -14,8 +14,14 @@
 
 namespace shoal::command {
 
-// Parses HOST:PORT, HOST or [IPv6]:PORT into `client.host` and `client.port`.
+// Parses HOST:PORT, HOST or [IPv6]:PORT, and replaces the client's whole address.
 Result<void> read_management(std::string_view text, Client& client);
+
+// Like `read_management`, for http:// or https:// followed by an address.
+Result<void> read_url(std::string_view text, Client& client);
+
+// Sets the client's token. Surrounding whitespace is ignored. The error does not contain the text.
+Result<void> read_token(std::string_view text, Client& client);
 
 // Accepts a duration from 1ms to 24h.
 Result<std::chrono::milliseconds> read_timeout(std::string_view text);

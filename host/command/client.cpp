@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "host/command/output/json_line.hpp"
+#include "host/command/output/report.hpp"
 #include "host/management/api/json_codec.hpp"
 #include "host/management/api/problem_document.hpp"
 #include "host/management/http/http_client.hpp"
@@ -29,6 +30,13 @@ std::string refusal_text(const management::HttpReply& response) {
                      response.status);
 }
 
+std::string_view token_advice(const Client& client, unsigned status) {
+  if (status != 401) return "";
+  return client.token.empty()
+             ? "\nno token was sent: set SHOAL_TOKEN to one from 'shoal token add'"
+             : "\nthe host does not know the token: check SHOAL_TOKEN, and 'shoal token list'";
+}
+
 bool expects_body(const management::Operation& operation, unsigned status) {
   return std::ranges::none_of(operation.responses, [status](const management::ResponseSpec& response) {
     return response.status == status && response.body == management::ResponseSpec::Body::none;
@@ -41,8 +49,15 @@ CallResult<std::string> Client::exchange(const management::Operation& operation,
                                          management::Value reply) const {
   const management::EncodedRequest encoded = management::encode_request(operation, request);
   bool has_connected = false;
-  const management::ClientOptions options{host, port, timeout + answer_margin, idempotency_key,
-                                          [&has_connected] { has_connected = true; }};
+  const management::ClientOptions options{.host = host,
+                                          .port = port,
+                                          .timeout = timeout + answer_margin,
+                                          .idempotency_key = idempotency_key,
+                                          .on_connected = [&has_connected] { has_connected = true; },
+                                          .uses_tls = uses_tls,
+                                          .ca_file = ca_file,
+                                          .token = token,
+                                          .on_exposed_token = [this] { warn_of_clear_text(); }};
   const auto sent = management::http_call(options, encoded.method, encoded.target, encoded.body);
   if (!sent && has_connected && !in_doubt_advice.empty() && operation.access == management::Access::change)
     return CallError{error(ErrorCode::failed, "{}\n{}", sent.error().message, in_doubt_advice)};
@@ -52,7 +67,8 @@ CallResult<std::string> Client::exchange(const management::Operation& operation,
   }
   const management::HttpReply& response = sent.value();
   if (response.status < 200 || response.status > 299) {
-    return CallError{error(ErrorCode::failed, "host {}: {}", address_of(*this), refusal_text(response)),
+    return CallError{error(ErrorCode::failed, "host {}: {}{}", address_of(*this), refusal_text(response),
+                           token_advice(*this, response.status)),
                      response.status};
   }
   if (reply.kind() == management::Value::Kind::object && expects_body(operation, response.status)) {
@@ -64,6 +80,11 @@ CallResult<std::string> Client::exchange(const management::Operation& operation,
     }
   }
   return operation.content_type == "application/json" ? on_one_line(response.body) : response.body;
+}
+
+void Client::warn_of_clear_text() const {
+  if (std::exchange(has_warned_of_clear_text_, true)) return;
+  report(fmt::format("warning: the token is sent to {} in clear text: use an https URL", address_of(*this)));
 }
 
 Frame Client::in_format(Frame text, const std::string& json) const {

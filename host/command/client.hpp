@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <filesystem>
 #include <string>
 #include <type_traits>
 #include <utility>
@@ -18,6 +19,7 @@ namespace shoal::command {
 namespace endpoints = management::endpoints;
 
 inline constexpr std::chrono::seconds client_timeout_default{5};
+inline constexpr std::uint16_t management_port_default = 8558;
 
 // The error's message names the host. The code is `unreachable` if the host did not reply in time, and
 // otherwise `failed`.
@@ -61,7 +63,10 @@ struct Client {
   Frame in_format(Frame text, const std::string& json) const;
 
   std::string host = "127.0.0.1";
-  std::uint16_t port = 8558;
+  std::uint16_t port = management_port_default;
+  bool uses_tls = false;
+  std::filesystem::path ca_file{};  // if empty, the system's certificate authorities are trusted
+  std::string token{};              // empty if requests have no token
   std::chrono::milliseconds timeout = client_timeout_default;
   Format format = Format::text;
   std::string idempotency_key{};  // empty if the request has no key
@@ -75,6 +80,9 @@ struct Client {
   // with a `describe` function (see fields.hpp).
   CallResult<std::string> exchange(const management::Operation& operation, management::Value request,
                                    management::Value reply) const;
+  void warn_of_clear_text() const;
+
+  mutable bool has_warned_of_clear_text_ = false;
 };
 
 }  // namespace shoal::command

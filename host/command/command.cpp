@@ -180,12 +180,11 @@ void Command::action(std::function<Exit()> run) const {
 
 const Process& Command::process() const { return tree_->process; }
 
-void Command::environment(const std::string& variable, const Parser& parse) const {
-  for (const auto& [name, text] : process().environment) {
-    if (name != variable || text.empty()) continue;
-    app_->preparse_callback(
-        [variable, parse, value = text](std::size_t) { parse_or_throw(variable, parse, value); });
-  }
+void Command::before_options(std::function<Result<void>()> prepare) const {
+  app_->preparse_callback([prepare = std::move(prepare)](std::size_t) {
+    if (const Result<void> prepared = prepare(); !prepared)
+      throw CLI::ValidationError(prepared.error().message);
+  });
 }
 
 CommandDescription Command::description() const { return description_of(*app_); }

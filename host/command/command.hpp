@@ -118,9 +118,9 @@ class Command {
         name, range, [&slot](std::uint64_t value) { slot = static_cast<T>(value); }, doc);
   }
   void flag(const std::string& name, bool& slot, const std::string& doc) const;
-  // If this command is chosen and the environment variable is set, the variable's value is parsed before the
-  // options, so the options override that value. Requires: at most one call per command.
-  void environment(const std::string& variable, const Parser& parse) const;
+  // If this command is chosen, calls `prepare` before the options are parsed, so the options override what it
+  // takes from the environment. An error is a usage error. Requires: at most one call per command.
+  void before_options(std::function<Result<void>()> prepare) const;
 
   void footer(const std::string& text) const;
   // Sets the function that runs if this command is chosen, after the whole command line has been parsed.

@@ -1,25 +1,59 @@
 #include "host/command/command_options.hpp"
 
 #include "host/command/arguments.hpp"
+#include "host/config/secret_files.hpp"
 
 namespace shoal::command {
+namespace {
+
+// Does nothing if the variable is not set, or is empty.
+Result<void> parse_variable(const Process& process, std::string_view variable, const Parser& parse) {
+  for (const auto& [name, text] : process.environment) {
+    if (name != variable || text.empty()) continue;
+    if (const Result<void> parsed = parse(text); !parsed)
+      return error(ErrorCode::invalid_argument, "{}: {}", variable, parsed.error().message);
+  }
+  return success();
+}
+
+}  // namespace
+
+Result<void> take_token(const Process& process, Client& client) {
+  SHOAL_TRYV(parse_variable(process, "SHOAL_TOKEN",
+                            [&client](const std::string& text) { return read_token(text, client); }));
+  return parse_variable(process, "SHOAL_TOKEN_FILE", [&](const std::string& path) -> Result<void> {
+    if (!client.token.empty())
+      return error(ErrorCode::invalid_argument, "SHOAL_TOKEN is also set: unset one");
+    SHOAL_TRY(text, config::read_secret_file(process.working_directory / path));
+    return read_token(text, client);
+  });
+}
 
 Client& add_connection(const Command& command, std::chrono::seconds timeout) {
   auto& client = command.state<Client>();
   client.timeout = timeout;
-  const auto parse = [&client](const std::string& text) -> Result<void> {
-    // The option replaces the variable's whole address, even if it names only a host.
-    Client named;
-    SHOAL_TRYV(read_management(text, named));
-    client.host = named.host;
-    client.port = named.port;
+  const Parser management = [&client](const std::string& text) { return read_management(text, client); };
+  const Parser url = [&client](const std::string& text) { return read_url(text, client); };
+  const Parser ca_file = [&client](const std::string& text) -> Result<void> {
+    SHOAL_TRY(path, read_path(text));
+    client.ca_file = std::move(path);
     return success();
   };
-  command.environment("SHOAL_MANAGEMENT", parse);
+  command.before_options([=, &client]() -> Result<void> {
+    SHOAL_TRYV(parse_variable(command.process(), "SHOAL_MANAGEMENT", management));
+    SHOAL_TRYV(parse_variable(command.process(), "SHOAL_URL", url));
+    SHOAL_TRYV(parse_variable(command.process(), "SHOAL_CA_FILE", ca_file));
+    return take_token(command.process(), client);
+  });
   command
-      .parsed("--management", parse,
+      .parsed("--management", management,
               "The host's management address (default $SHOAL_MANAGEMENT, or 127.0.0.1:8558)")
       .form("HOST:PORT");
+  command.parsed("--url", url, "The host's ingress (default $SHOAL_URL); the token comes from $SHOAL_TOKEN")
+      .form("URL")
+      .excludes("--management");
+  command.parsed("--ca-file", ca_file, "The certificates to trust (default $SHOAL_CA_FILE, or the system's)")
+      .form("FILE");
   command
       .option("--timeout", client.timeout, read_timeout,
               fmt::format("How long to wait for the reply (default {}s)", timeout.count()))

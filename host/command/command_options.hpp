@@ -18,9 +18,12 @@ namespace shoal::command {
 // the host reports whether a change may have been applied.
 inline constexpr std::chrono::seconds coordinator_timeout{40};
 
-// Adds --management and --timeout.
+// Sets the client's token from SHOAL_TOKEN or SHOAL_TOKEN_FILE, if one of them is set.
+Result<void> take_token(const Process& process, Client& client);
+
+// Adds --management, --url, --ca-file and --timeout, and takes the token from the environment.
 Client& add_connection(const Command& command, std::chrono::seconds timeout = client_timeout_default);
-// Adds --management, --timeout and --format.
+// Like `add_connection`, and adds --format.
 Client& add_client(const Command& command, std::chrono::seconds timeout = client_timeout_default);
 void add_format(const Command& command, Format& format);
 // Adds --config and --set.

@@ -2,7 +2,9 @@
 
 #include <spdlog/spdlog.h>
 
+#include <algorithm>
 #include <iostream>
+#include <iterator>
 #include <utility>
 
 #include "host/app.hpp"
@@ -13,6 +15,7 @@
 #include "host/kafka/client_config.hpp"
 #include "host/kafka/group_member.hpp"
 #include "host/management/api/json_codec.hpp"
+#include "host/process/data_directory.hpp"
 #include "host/process/exit_code.hpp"
 #include "host/process/logging.hpp"
 
@@ -28,6 +31,7 @@ Result<config::Loaded> read_configuration(const ConfigSource& source, const Proc
   options.working_directory = process.working_directory;
   options.host_name = process.host_name;
   options.hardware_threads = process.hardware_threads;
+  options.secret_files = source.secret_files;
   return config::load(options);
 }
 
@@ -52,6 +56,7 @@ void add_check_config(const Command& command) {
   const ConfigSource& source = add_config(command);
   command.action([&, command]() -> Exit {
     SHOAL_TRY(loaded, read_configuration(source, command.process()));
+    std::ranges::move(process::permission_warnings(loaded.config), std::back_inserter(loaded.warnings));
     // Only the errors of the host's components are of interest, not their log.
     for (const std::string& warning : loaded.warnings) std::cerr << "shoal: warning: " << warning << "\n";
     spdlog::set_level(spdlog::level::off);
@@ -62,7 +67,8 @@ void add_check_config(const Command& command) {
 }
 
 void add_print_config(const Command& command) {
-  const ConfigSource& source = add_config(command);
+  ConfigSource& source = add_config(command);
+  source.secret_files = config::SecretFiles::skip;
   auto& key = command.state<std::string>();
   command.option("--explain", key, "Describe one key and its values, without reading a file")
       .not_empty()

@@ -15,6 +15,7 @@ struct ConfigSource {
   std::optional<std::filesystem::path> file;
   // The arguments of --set, such as "node.lanes=4".
   std::vector<std::string> sets;
+  config::SecretFiles secret_files = config::SecretFiles::read;
 };
 
 // Merges the file, the environment and --set, and validates the result, including librdkafka's properties.

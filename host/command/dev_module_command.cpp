@@ -10,6 +10,7 @@
 
 #include "host/command/arguments.hpp"
 #include "host/command/command_line.hpp"
+#include "host/command/command_options.hpp"
 #include "host/command/configuration.hpp"
 #include "host/command/dev_processes.hpp"
 #include "host/command/module_calls.hpp"
@@ -55,11 +56,12 @@ class EditLoop {
  public:
   // `source` is where `config` comes from.
   EditLoop(const DevModule& request, const ModuleProject& project, ConfigSource source, config::Config config,
-           SourceWatcher watcher)
+           SourceWatcher watcher, Client client)
       : resets_(request.reset),
         project_(project),
         source_(std::move(source)),
         config_(std::move(config)),
+        client_(std::move(client)),
         processes_(std::move(watcher)) {
     client_.port = config_.node.management_port;
     client_.timeout = deployment_timeout;
@@ -309,10 +311,12 @@ int run_edit_loop(const DevModule& request, const Process& process) {
   if (!loaded) return fail(loaded.error());
   if (loaded.value().config.node.management_port == 0)
     return fail(error(ErrorCode::bad_config, "node.management_port is 0: this command needs a fixed port"));
+  Client client;
+  if (const Result<void> taken = take_token(process, client); !taken) return fail(taken.error());
   auto watcher = SourceWatcher::start(project.directory());
   if (!watcher) return fail(watcher.error());
   return EditLoop(request, project, std::move(source), std::move(loaded).value().config,
-                  std::move(watcher).value())
+                  std::move(watcher).value(), std::move(client))
       .run();
 }
 

@@ -10,6 +10,7 @@
 #include "host/command/command_options.hpp"
 #include "host/command/output/text_table.hpp"
 #include "host/config/names.hpp"
+#include "host/config/secret_files.hpp"
 #include "host/control/storage/kafka_requirements.hpp"
 #include "host/kafka/feed/feed_csv.hpp"
 #include "host/kafka/feed/mock_cluster.hpp"
@@ -24,7 +25,23 @@ Result<void> check_brokers(const std::string& text) {
   return error(ErrorCode::invalid_argument, problem);
 }
 
-Exit run_feed(const kafka::FeedOptions& options) {
+Result<Assignments> with_secrets(const Assignments& properties) {
+  Assignments resolved;
+  for (const auto& [key, value] : properties) {
+    const std::string name{config::secret_of_file_key(key)};
+    if (name.empty()) {
+      resolved.emplace(key, value);
+    } else {
+      SHOAL_TRY(secret, config::read_secret_file(value));
+      resolved[name] = std::move(secret);
+    }
+  }
+  return resolved;
+}
+
+Exit run_feed(kafka::FeedOptions options) {
+  SHOAL_TRY(client, with_secrets(options.client));
+  options.client = std::move(client);
   SHOAL_TRY(totals, kafka::feed_csv(options));
   const double per_second = totals.seconds > 0 ? static_cast<double>(totals.records) / totals.seconds : 0;
   std::cout << fmt::format("{}{} records to {} in {:.1f} s ({:.0f}/s, {:.1f} MB, {} with a null key)\n",
@@ -80,7 +97,8 @@ void add_kafka_commands(const Command& root) {
   const Command command =
       root.group("kafka", "Prepare a Kafka cluster for Shoal")
           .add("requirements", "List the topics, settings and ACLs that a configuration needs");
-  const ConfigSource& source = add_config(command);
+  ConfigSource& source = add_config(command);
+  source.secret_files = config::SecretFiles::skip;
   auto& format = command.state<Format>();
   add_format(command, format);
   command.action([&, command]() -> Exit {
@@ -126,7 +144,8 @@ void add_feed_commands(const Command& root) {
   command.option("--rate", options.rate_per_second, read_rate, "Records per second (default: unlimited)")
       .form("N");
   command.number("--limit", options.limit, {}, "The maximum number of rows");
-  add_assignments(command, "--client", options.client, "A librdkafka property; repeatable");
+  add_assignments(command, "--client", options.client,
+                  "A librdkafka property, or a secret's file as in sasl.password_file=PATH; repeatable");
   command.action([&] { return run_feed(options); });
 }
 

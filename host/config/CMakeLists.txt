@@ -16,6 +16,7 @@ shoal_library(shoal_config
     reload.cpp
     replica_consistency.cpp
     schema.cpp
+    secret_files.cpp
     secrets.cpp
     settings.cpp
     source_consistency.cpp

@@ -151,6 +151,7 @@ class Reader {
       const auto found = element.members.find(key.name);
       const std::size_t settings_before = loaded.settings.size();
       if (found != element.members.end()) {
+        if (key.holds_secrets) resolve_secret_files(found->second, base_, options_.secret_files, problems);
         read_value(element, key, found->second);
       } else {
         read_default(element, key);

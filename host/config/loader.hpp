@@ -1,6 +1,7 @@
 #pragma once
 // `load` builds a host's configuration, with the precedence defaults < file < environment < --set. It reads
-// only the named file; the environment and the machine's properties are arguments.
+// only the named file and the files of its secrets; the environment and the machine's properties are
+// arguments.
 
 #include <cstdint>
 #include <filesystem>
@@ -11,6 +12,7 @@
 
 #include "host/config/config.hpp"
 #include "host/config/layers.hpp"
+#include "host/config/secret_files.hpp"
 #include "shoal/base/result.hpp"
 
 namespace shoal::config {
@@ -22,6 +24,7 @@ struct LoadOptions {
   std::filesystem::path working_directory;  // absolute; the base of relative paths if there is no file
   std::string host_name;                    // the default for node.name
   std::uint32_t hardware_threads = 1;       // the default for node.lanes
+  SecretFiles secret_files = SecretFiles::skip;
 };
 
 // An effective value, ready for display, with secrets masked.
@@ -46,7 +49,7 @@ struct Loaded {
 // "FILE:LINE:COLUMN: unknown key 'node.lane': did you mean 'node.lanes'?".
 Result<Loaded> load(const LoadOptions& options);
 
-// Like `load`, but parses `text` as the content of `options.file`, and does no I/O.
+// Like `load`, but parses `text` as the content of `options.file`.
 Result<Loaded> load_text(std::string_view text, const LoadOptions& options);
 
 // Formats the settings as a TOML document, with the origin of each setting in a comment.

@@ -371,6 +371,7 @@ constexpr std::array all_keys = {
         .name = "client",
         .kind = Kind::text_map,
         .literal = "{}",
+        .holds_secrets = true,
         .store = to_kafka<&Kafka::client>,
         .doc = "Configuration properties that are passed to librdkafka."},
 
@@ -532,6 +533,7 @@ constexpr std::array all_keys = {
         .name = "config",
         .kind = Kind::json_table,
         .literal = "{}",
+        .holds_secrets = true,
         .store = to_module<&Module::config>,
         .doc = "The module's own settings."},
 
@@ -729,6 +731,7 @@ constexpr std::array all_keys = {
         .name = "config",
         .kind = Kind::json_table,
         .literal = "{}",
+        .holds_secrets = true,
         .store = to_type<&EntityType::config>,
         .doc = "The type's own settings."},
 

@@ -81,6 +81,7 @@ struct Key {
   std::span<const std::string_view> choices = {};
   // Validates a string, or each element of a list of strings. Returns the error text, or an empty string.
   std::string_view (*problem)(std::string_view text) = nullptr;
+  bool holds_secrets = false;  // for a table: its secrets may come from files (secret_files.hpp)
   void (*store)(const Target&, Parsed&&) = nullptr;  // if null, the value is only validated
   // Copies the new value into a running host on SIGHUP. If this is null, a change requires a restart.
   void (*apply)(Config& running, const Config& next) = nullptr;

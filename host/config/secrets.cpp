@@ -13,21 +13,45 @@ constexpr std::array<std::string_view, 12> secret_parts = {
 // The name of librdkafka's in-memory private key is a prefix of harmless keys, so it must match exactly.
 constexpr std::string_view secret_whole = "ssl.key";
 
-char normalized(char c) {
-  if (c == '_' || c == '-') return '.';
-  return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+// Managed Kafka services use an API key as the user name.
+constexpr std::array<std::string_view, 14> credential_endings = {"password",
+                                                                 "passwd",
+                                                                 "passphrase",
+                                                                 "secret",
+                                                                 "token",
+                                                                 "credentials",
+                                                                 "apikey",
+                                                                 "api.key",
+                                                                 "private.key",
+                                                                 "secret.key",
+                                                                 "secret.access.key",
+                                                                 "key.pem",
+                                                                 "oauthbearer.config",
+                                                                 "sasl.username"};
+
+std::string normalized(std::string_view key) {
+  std::string name{key};
+  std::ranges::transform(name, name.begin(), [](char c) {
+    if (c == '_' || c == '-') return '.';
+    return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+  });
+  return name;
 }
 
 }  // namespace
 
 bool is_secret_key(std::string_view key) {
-  std::string name{key};
-  std::ranges::transform(name, name.begin(), normalized);
+  const std::string name = normalized(key);
   // The location of a secret is a file name, which operators need to see.
-  if (name.ends_with(".location")) return false;
+  if (name.ends_with(".location") || name.ends_with(".file")) return false;
   return name == secret_whole || std::ranges::any_of(secret_parts, [&](std::string_view part) {
            return name.find(part) != std::string::npos;
          });
+}
+
+bool is_credential_key(std::string_view key) {
+  const std::string name = normalized(key);
+  return std::ranges::any_of(credential_endings, [&](std::string_view end) { return name.ends_with(end); });
 }
 
 std::string mask_urls(std::string_view text) {

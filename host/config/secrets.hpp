@@ -14,6 +14,10 @@ inline constexpr std::string_view secret_mask = "********";
 // case and treats `.`, `_` and `-` alike.
 bool is_secret_key(std::string_view key);
 
+// True for keys that end in the name of a credential, such as `db_password`. This is stricter than
+// `is_secret_key`, which prefers to mask too much, as it does for `tokenizer`.
+bool is_credential_key(std::string_view key);
+
 // Masks the user information of every URL (`scheme://user:password@host`) in the text.
 std::string mask_urls(std::string_view text);
 

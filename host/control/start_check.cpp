@@ -20,6 +20,7 @@
 #include "host/kafka/group_member.hpp"
 #include "host/kafka/lane_consumer.hpp"
 #include "host/kafka/producer.hpp"
+#include "host/modules/module_directories.hpp"
 #include "host/modules/noexec.hpp"
 #include "host/modules/registry.hpp"
 #include "host/modules/temporary_directory.hpp"
@@ -139,6 +140,7 @@ Result<void> check_start(const config::Config& config) {
   problems.add(config::MemoryBudget(config, memory_limit(config.node)).check());
   problems.add(sources::output_topics(config));
   problems.add(process::check_directories(config));
+  problems.add(modules::check_module_directories(config.node.module_directories));
   if (!config.modules.empty())
     problems.add(modules::check_executable(process::module_copies_directory(config), "node.data_dir"));
   problems.add(HttpPorts(config).read_credentials());

@@ -2,7 +2,7 @@ pkg_check_modules(SODIUM REQUIRED IMPORTED_TARGET libsodium)
 find_package(nlohmann_json REQUIRED)
 
 # What reads a module's file and settings and loads nothing.
-shoal_library(shoal_module_input SOURCES config_view.cpp elf_check.cpp module_file.cpp)
+shoal_library(shoal_module_input SOURCES config_view.cpp elf_check.cpp module_directories.cpp module_file.cpp)
 target_link_libraries(shoal_module_input PRIVATE PkgConfig::SODIUM nlohmann_json::nlohmann_json)
 
 shoal_library(shoal_modules

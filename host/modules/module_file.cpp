@@ -14,6 +14,7 @@
 
 #include "shoal/base/assert.hpp"
 #include "shoal/base/descriptor.hpp"
+#include "shoal/base/trusted_path.hpp"
 
 namespace shoal::modules {
 
@@ -122,7 +123,7 @@ fs::path resolve_module_path(const fs::path& path) {
   return resolved;
 }
 
-Result<ModuleFile> read_module_file(const fs::path& path) {
+Result<ModuleFile> read_module_copy(const fs::path& path) {
   ModuleFile file;
   file.source = resolve_module_path(path);
   SHOAL_TRY(bytes, read_bytes(file.source));
@@ -133,6 +134,13 @@ Result<ModuleFile> read_module_file(const fs::path& path) {
   file.elf = std::move(elf).value();
   file.sha256 = sha256_of(bytes);
   file.bytes = std::move(bytes);
+  return file;
+}
+
+Result<ModuleFile> read_module_file(const fs::path& path) {
+  SHOAL_TRY(file, read_module_copy(path));
+  if (const Result<void> trusted = check_trusted_path(path); !trusted)
+    return failed(file.source, trusted.error().message);
   return file;
 }
 

@@ -34,8 +34,11 @@ std::filesystem::path resolve_module_path(const std::filesystem::path& path);
 // Returns the hash as 64 hexadecimal digits.
 std::string sha256_of(std::span<const std::byte> bytes);
 
-// Reads the whole file and checks it. Errors name the file.
+// Reads the whole file and checks it. A file that any local user could have written is refused
+// (trusted_path.hpp). Errors name the file.
 Result<ModuleFile> read_module_file(const std::filesystem::path& path);
+// Like `read_module_file`, for a copy that the host has made. Its permissions are not checked.
+Result<ModuleFile> read_module_copy(const std::filesystem::path& path);
 
 // Returns `<copies_dir>/<sha256>.so`. The dynamic linker maps a name only once, so further loads of the same
 // file use copies with an `ordinal` from 2 on, such as `<sha256>.2.so`.

@@ -104,6 +104,23 @@ Result<void> check_directories(const config::Config& config) {
   return problems.result();
 }
 
+void create_private_files() { ::umask(S_IRWXG | S_IRWXO); }
+
+// The default locations of the journal and the state store are protected by the data directory.
+std::vector<std::string> permission_warnings(const config::Config& config) {
+  std::vector<std::string> warnings;
+  for (const auto& [key, directory] :
+       {std::pair{"node.data_dir", config.node.data_dir},
+        {"journal.directory", config.journal.directory},
+        {"journal.state_store_directory", config.journal.state_store_directory}}) {
+    struct stat status {};
+    if (::stat(directory.c_str(), &status) != 0 || (status.st_mode & (S_IRWXG | S_IRWXO)) == 0) continue;
+    warnings.push_back(fmt::format("{0} {1} is accessible to other users (mode {2:04o}): run 'chmod 700 {1}'",
+                                   key, directory.string(), status.st_mode & ALLPERMS));
+  }
+  return warnings;
+}
+
 Result<DataDirectory> DataDirectory::lock(const fs::path& path) {
   std::error_code failed;
   fs::create_directories(path, failed);
@@ -112,7 +129,7 @@ Result<DataDirectory> DataDirectory::lock(const fs::path& path) {
                  failed.message());
   }
   const fs::path lock_path = path / lock_name;
-  const int fd = open(lock_path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644);
+  const int fd = open(lock_path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
   if (fd < 0) {
     return error(ErrorCode::failed, "node.data_dir: {} cannot be opened: {}", lock_path.string(),
                  std::strerror(errno));

@@ -3,7 +3,9 @@
 // that two hosts never share a directory. The kernel releases the lock however the process ends. [control]
 
 #include <filesystem>
+#include <string>
 #include <string_view>
+#include <vector>
 
 #include "host/config/config.hpp"
 #include "shoal/base/result.hpp"
@@ -31,6 +33,13 @@ std::string data_directory_id(const config::Config& config);
 // Checks that all required directories can be created and written, without creating them. The error is
 // bad_config, with one line per directory that names the directory's configuration key.
 Result<void> check_directories(const config::Config& config);
+
+// Sets the umask, so that only this user can access what the process creates from now on. Unlike a mode for
+// each file, this also covers the files of libraries such as RocksDB.
+void create_private_files();
+
+// Returns a warning for each of the configured directories that exists and is accessible to other users.
+std::vector<std::string> permission_warnings(const config::Config& config);
 
 class DataDirectory {
  public:

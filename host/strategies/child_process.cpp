@@ -12,6 +12,7 @@
 #include <cstdlib>
 #include <cstring>
 #include <fstream>
+#include <string_view>
 #include <system_error>
 
 #include "host/process/clock.hpp"
@@ -53,9 +54,20 @@ Result<Ends> make_pipe(OurEnd ours) {
   return ends_of(Descriptor(numbers[ours]), Descriptor(numbers[1 - ours]));
 }
 
-std::vector<std::string> environment_of_child() {
+bool is_needed_to_run(std::string_view entry) {
+  const std::string_view name = entry.substr(0, entry.find('='));
+#ifdef SHOAL_SANITIZED
+  if (name.ends_with("SAN_OPTIONS")) return true;
+#endif
+  return name == "LD_LIBRARY_PATH";
+}
+
+std::vector<std::string> environment_of_child(ChildProcess::Environment environment) {
   std::vector<std::string> entries;
-  for (char** entry = environ; *entry != nullptr; ++entry) entries.emplace_back(*entry);
+  for (char** entry = environ; *entry != nullptr; ++entry) {
+    if (environment == ChildProcess::Environment::inherited || is_needed_to_run(*entry))
+      entries.emplace_back(*entry);
+  }
 #ifdef __SANITIZE_ADDRESS__
   // By default, AddressSanitizer quarantines 256 MiB of freed memory, which would count towards the child's
   // usage.
@@ -99,11 +111,11 @@ class Spawning {
     note(::posix_spawn_file_actions_adddup2(&actions_, ends.theirs.number(), number));
   }
 
-  Result<pid_t> spawn(const std::filesystem::path& program, std::vector<std::string> arguments) {
+  Result<pid_t> spawn(const std::filesystem::path& program, std::vector<std::string> arguments,
+                      std::vector<std::string> environment) {
     note(::posix_spawn_file_actions_addopen(&actions_, STDIN_FILENO, "/dev/null", O_RDONLY, 0));
     note(::posix_spawn_file_actions_addclosefrom_np(&actions_, lifeline_in_child + 1));
     if (failure_ != 0) return not_started(failure_);
-    std::vector<std::string> environment = environment_of_child();
     pid_t id = 0;
     note(::posix_spawn(&id, program.c_str(), &actions_, &attributes_, pointers_to(arguments).data(),
                        pointers_to(environment).data()));
@@ -130,7 +142,8 @@ void keep_ended_children() {
 }  // namespace
 
 Result<std::unique_ptr<ChildProcess>> ChildProcess::start(const std::filesystem::path& program,
-                                                          std::vector<std::string> arguments) {
+                                                          std::vector<std::string> arguments,
+                                                          Environment environment) {
   keep_ended_children();
   SHOAL_TRY(channel, make_sockets());
   SHOAL_TRY(output, make_pipe(reading_end));
@@ -141,7 +154,7 @@ Result<std::unique_ptr<ChildProcess>> ChildProcess::start(const std::filesystem:
   spawning.give(channel, channel_in_child);
   spawning.give(lifeline, lifeline_in_child);
   std::unique_ptr<ChildProcess> child(new ChildProcess());
-  SHOAL_TRY(id, spawning.spawn(program, std::move(arguments)));
+  SHOAL_TRY(id, spawning.spawn(program, std::move(arguments), environment_of_child(environment)));
   child->id_ = id;
   child->channel_ = std::move(channel.ours);
   child->output_ = std::move(output.ours);

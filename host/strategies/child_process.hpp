@@ -2,9 +2,9 @@
 // ChildProcess owns a child process and all of its descendants. These processes are killed when the object is
 // destroyed, or when the parent process ends for any reason. The class is not thread-safe.
 //
-// The child has its own session, so Ctrl-C does not reach it. The child inherits the environment, but no
-// signal mask, ignored signals or descriptors. Its stdin is empty, its stdout and stderr go to `output`, and
-// its descriptor `channel_in_child` is connected to `channel`.
+// The child has its own session, so Ctrl-C does not reach it. The child inherits no signal mask, ignored
+// signals or descriptors. Its stdin is empty, its stdout and stderr go to `output`, and its descriptor
+// `channel_in_child` is connected to `channel`.
 
 #include <sys/types.h>
 
@@ -24,9 +24,15 @@ inline constexpr int channel_in_child = 3;
 
 class ChildProcess {
  public:
+  enum class Environment {
+    inherited,
+    empty,  // except for LD_LIBRARY_PATH, without which the program may not find its libraries
+  };
+
   // The first element of `arguments` is the name that `ps` shows. The error contains only the cause.
   static Result<std::unique_ptr<ChildProcess>> start(const std::filesystem::path& program,
-                                                     std::vector<std::string> arguments);
+                                                     std::vector<std::string> arguments,
+                                                     Environment environment = Environment::inherited);
   // Kills the process group, and waits up to 2 s for it to exit.
   ~ChildProcess();
   ChildProcess(const ChildProcess&) = delete;

@@ -92,7 +92,7 @@ Result<Served> load_strategy(HostChannel& channel, std::string_view name) {
   const std::string source = channel.receive();
   const std::filesystem::path copy = channel.receive();
   const config::ModuleTable module_config{channel.receive()};
-  SHOAL_TRY(file, modules::read_module_file(copy));
+  SHOAL_TRY(file, modules::read_module_copy(copy));
   file.source = source;
   SHOAL_TRY(generation, modules::Generation::open(file, {modules::GenerationNumber{1}, copy.parent_path(),
                                                          process::version, print_log_line, "TMPDIR"}));
@@ -132,7 +132,8 @@ AllocationAnswer answer_of(const Served& served, const std::string& settings, co
 void serve_if_asked(int argument_count, char** arguments) {
   if (argument_count != 3 || std::string_view(arguments[1]) != serve_word) return;
   if (::fcntl(channel_in_child, F_SETFD, FD_CLOEXEC) != 0) {
-    std::fputs("this command is internal to the host: try 'shoal strategy plan --module FILE'\n", stderr);
+    std::fputs("this command is internal to the host: try 'shoal strategy plan TYPE --module FILE'\n",
+               stderr);
     std::_Exit(process::exit_usage);
   }
   prepare_process();

@@ -165,7 +165,7 @@ Error PosixStorage::failed(const char* what, const std::string& path) const {
 }
 
 Result<std::unique_ptr<File>> PosixStorage::open_with(const std::string& path, int flags) {
-  Descriptor fd(::openat(fd_, path.c_str(), flags | O_CLOEXEC, 0644));
+  Descriptor fd(::openat(fd_, path.c_str(), flags | O_CLOEXEC, 0600));
   if (fd.number() < 0) return failed((flags & O_CREAT) != 0 ? "cannot be created" : "cannot be opened", path);
   return std::unique_ptr<File>(
       std::make_unique<PosixFile>(fd_, std::move(fd), path, directory_ + "/" + path));
@@ -209,7 +209,7 @@ Result<std::vector<std::string>> PosixStorage::list(const std::string& path) {
 }
 
 Result<void> PosixStorage::make_directory(const std::string& path) {
-  if (::mkdirat(fd_, path.c_str(), 0755) == 0 || errno == EEXIST) return success();
+  if (::mkdirat(fd_, path.c_str(), 0700) == 0 || errno == EEXIST) return success();
   return failed("cannot be created", path);
 }
 

@@ -15,6 +15,10 @@
 #   -fno-gnu-unique (g++; clang has no such symbols)   no STB_GNU_UNIQUE symbol, which prevents unloading
 #   -z defs   an undefined symbol fails the build, instead of failing when a host loads the module
 #   no RUNPATH unless the author sets INSTALL_RPATH: a module is copied by the host before it is loaded
+#
+# Optimized builds also get the flags of hardening.cmake.
+include(${CMAKE_CURRENT_LIST_DIR}/hardening.cmake)
+
 function(shoal_add_module name)
   cmake_parse_arguments(PARSE_ARGV 1 ARG "" "" "SOURCES;LINKS")
   if(NOT ARG_SOURCES OR ARG_UNPARSED_ARGUMENTS)
@@ -53,7 +57,8 @@ function(shoal_add_module name)
     LIBRARY_OUTPUT_DIRECTORY ${CMAKE_LIBRARY_OUTPUT_DIRECTORY}
     BUILD_WITH_INSTALL_RPATH ON
     LINK_DEPENDS ${exports_map})
-  target_link_options(${name} PRIVATE -Wl,--version-script=${exports_map})
+  _shoal_hardening_options(compile_options link_options)
+  target_link_options(${name} PRIVATE -Wl,--version-script=${exports_map} ${link_options})
 
   if(SHOAL_DEV_MODULE)
     _shoal_list_for_edit_loop(${name})
@@ -78,7 +83,9 @@ function(_shoal_list_for_edit_loop name)
 endfunction()
 
 function(_shoal_compile_for_module target)
-  target_compile_options(${target} PRIVATE $<$<COMPILE_LANG_AND_ID:CXX,GNU>:-fno-gnu-unique>)
+  _shoal_hardening_options(compile_options link_options)
+  target_compile_options(${target} PRIVATE $<$<COMPILE_LANG_AND_ID:CXX,GNU>:-fno-gnu-unique>
+                                           ${compile_options})
   set_target_properties(${target} PROPERTIES
     POSITION_INDEPENDENT_CODE ON
     C_VISIBILITY_PRESET hidden

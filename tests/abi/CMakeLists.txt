@@ -72,3 +72,8 @@ add_test(NAME abi.exports
          COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check_exports.sh ${CMAKE_LIBRARY_OUTPUT_DIRECTORY}
                  ${CMAKE_BINARY_DIR}/modules)
 set_tests_properties(abi.exports PROPERTIES LABELS abi TIMEOUT 60)
+
+if(CMAKE_BUILD_TYPE STREQUAL "Release")
+  add_test(NAME abi.hardening COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check_hardening.sh $<TARGET_FILE:shoal>)
+  set_tests_properties(abi.hardening PROPERTIES LABELS abi TIMEOUT 60)
+endif()

@@ -3,11 +3,10 @@
 import json
 import os
 import pathlib
-import tempfile
 import time
 
-# What a host needs to load such files.
-NODE = {"module_directories": [tempfile.gettempdir()]}
+# What a host needs to load such files, which are in the folder of its configuration.
+NODE = {"module_directories": ["."]}
 
 
 def run(host, module):

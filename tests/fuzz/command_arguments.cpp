@@ -12,6 +12,9 @@ void run(std::string_view input) {
     case 0: {
       command::Client client;
       if (command::read_management(input, client)) require(!client.host.empty(), "a host has a name");
+      if (command::read_url(input, client)) require(!client.host.empty(), "a URL has a host");
+      if (command::read_token(input, client))
+        require(client.token.find_first_of(" \r\n") == std::string::npos, "a token cannot add a header");
       return;
     }
     case 1: {

@@ -118,7 +118,7 @@ class Flows(HostCase):
         tables["sharding"] = {"quiet_ms": 100}
         ports = free_ports(3)
         seeds = [f"127.0.0.1:{port}" for port in ports]
-        node = {"module_directories": [tempfile.gettempdir()]}
+        node = {"module_directories": ["."]}
         cluster = {**PATIENT, "members_min": 3}
         hosts = [Member(name, port, seeds, cluster, tables, **node) for name, port in zip("abc", ports)]
         for host in hosts:

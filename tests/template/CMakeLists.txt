@@ -26,3 +26,4 @@ out_of_tree(unknown_component_is_named refusal "component yaml: unknown componen
 out_of_tree(undefined_symbol_fails_the_build undefined_symbol)
 out_of_tree(msgpack_has_two_names newer_msgpack)
 out_of_tree(target_settings_apply target_settings)
+out_of_tree(optimized_modules_are_hardened hardening)

@@ -13,6 +13,8 @@
 #       msgpack-c is found by the names it has from version 6 on
 #   out_of_tree.sh BUILD target_settings
 #       what a project sets on a module's target reaches its sources and its test program
+#   out_of_tree.sh BUILD hardening
+#       an optimized module gets the hardening flags, unless the project turns them off
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 build=$1
@@ -155,6 +157,30 @@ TEXT
   cmake --build build
   "$here/../abi/check_exports.sh" build
   build/program
+}
+
+hardening() {
+  write_project <<'TEXT'
+find_package(shoal CONFIG REQUIRED COMPONENTS sdk)
+shoal_add_module(hardened SOURCES hardened.cpp)
+TEXT
+  cd "$work/project"
+  cat >hardened.cpp <<'TEXT'
+#include <cstdio>
+#include "shoal/abi/module.h"
+const shoal_module* shoal_module_entry() {
+  char name[16];
+  if (std::fgets(name, sizeof(name), stdin) != nullptr) std::fprintf(stderr, "hello %s\n", name);
+  return nullptr;
+}
+TEXT
+  cmake -S . -B build -DCMAKE_PREFIX_PATH="$work/sdk" -DCMAKE_DISABLE_PRECOMPILE_HEADERS=ON \
+    -DCMAKE_BUILD_TYPE=RelWithDebInfo -DCMAKE_CXX_FLAGS="-Werror -U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=0"
+  cmake --build build
+  "$here/../abi/check_hardening.sh" build/hardened.so
+  cmake -S . -B build -DSHOAL_HARDENING=OFF
+  cmake --build build
+  must_fail "lacks.*_chk" "$here/../abi/check_hardening.sh" build/hardened.so
 }
 
 "$action" "$@"

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "host/config/type_settings.hpp"
+#include "host/modules/module_directories.hpp"
 #include "host/process/clock.hpp"
 
 namespace shoal::control {
@@ -177,10 +178,11 @@ void ModuleLoading::command(const management::ModuleCommand& command,
   if (is_shut_down_) return done(error(ErrorCode::unavailable, "the host is shutting down"));
   if (command.kind != management::ModuleCommand::Kind::load)
     return commands_.add(command, std::nullopt, done);
-  if (const auto allowed = check_directory(command.path); !allowed) return done(allowed.error());
+  const auto confined = modules::confine_module_path(command.path, config_.node.module_directories);
+  if (!confined) return done(confined.error());
   if (thread_.job_count() >= module_jobs_max)
     return done(error(ErrorCode::unavailable, "too many modules are waiting to be loaded: retry later"));
-  const std::filesystem::path path = modules::resolve_module_path(command.path);
+  const std::filesystem::path& path = confined.value();
   runtime_.inspect(path, [this, command, path, done](const Result<ModuleRuntime::Inspected>& inspected) {
     if (!inspected) return done(inspected.error());
     management::ModuleCommand named = command;
@@ -266,21 +268,6 @@ void ModuleLoading::retry_configured(Clock::time_point now) {
   // An operator may have loaded some of these modules manually.
   std::erase_if(modules, [this](const auto& one) { return configured_[one.path].failure.empty(); });
   load_configured(modules);
-}
-
-Result<void> ModuleLoading::check_directory(const std::string& path) const {
-  std::error_code failed;
-  const std::filesystem::path file = std::filesystem::canonical(path, failed);
-  if (failed) return error(ErrorCode::not_found, modules::about_file(path) + failed.message());
-  for (const std::filesystem::path& directory : config_.node.module_directories) {
-    const std::filesystem::path allowed = std::filesystem::canonical(directory, failed);
-    if (failed) continue;
-    const auto [end, unused] = std::mismatch(allowed.begin(), allowed.end(), file.begin(), file.end());
-    if (end == allowed.end()) return success();
-  }
-  return error(ErrorCode::refused,
-               "module file {} is outside of node.module_directories: add its directory to that setting",
-               file.string());
 }
 
 management::Check ModuleLoading::check() const {

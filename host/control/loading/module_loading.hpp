@@ -112,7 +112,6 @@ class ModuleLoading : public deployment::PeerService {
   void follow(Clock::time_point now);
   std::set<std::string> deployed_types() const;
   ModuleRuntime::Settings settings_of_module(const std::string& module) const;
-  Result<void> check_directory(const std::string& path) const;
   std::string late_module() const;
 
   Options options_;

@@ -104,7 +104,7 @@ void ModuleRuntime::store_copy(const deployment::File& file, std::vector<std::by
 Result<Begun> ModuleRuntime::begin(const std::string& module, const deployment::File& file, Trial trial,
                                    const Settings& settings, const std::string& tried) const {
   trial.copy = modules::copy_path(copies_, file.sha256);
-  auto read = modules::read_module_file(trial.copy);
+  auto read = modules::read_module_copy(trial.copy);
   if (!read || read.value().sha256 != file.sha256) {
     std::error_code ignored;
     fs::rename(trial.copy, fs::path(trial.copy).replace_extension("damaged"), ignored);

@@ -40,7 +40,7 @@ Result<std::string> map_in_child(std::span<char*> arguments) {
   // Errors are ignored, because a copy that has been deleted cannot conflict in this trial.
   for (const char* loaded : arguments.subspan(trial_arguments_min))
     std::ignore = modules::Library::open(loaded);
-  SHOAL_TRY(file, modules::read_module_file(copy));
+  SHOAL_TRY(file, modules::read_module_copy(copy));
   file.source = arguments[3];
   const modules::Generation::Options options{
       modules::GenerationNumber{1}, copy.parent_path(), process::version, {}};

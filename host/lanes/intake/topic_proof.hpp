@@ -15,8 +15,7 @@ namespace shoal::lanes {
 // Advice for the operator if the topic is not the same topic that the journal knows.
 inline constexpr std::string_view other_topic_step =
     "restore the old topic and restart the host; or, to start over with empty states, run 'shoal source "
-    "pause', "
-    "'shoal source seek --to earliest --reset-state' and 'shoal source resume'";
+    "pause SOURCE', 'shoal source seek SOURCE --to earliest --reset-state' and 'shoal source resume SOURCE'";
 
 // Before a durable shard resumes, the reader verifies that the topic is still the one that the shard's log
 // was written from, by re-reading the last record that the log knows. These are the steps of that check. If

@@ -218,7 +218,7 @@ void report_crashes(const CrashReporting& reporting) {
   await_log_lines = reporting.await_log;
   own_process = reporting.process;
   reporting.member.copy(own_member.data(), crash_name_bytes_max);
-  crash_file = ::open(reporting.file.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
+  crash_file = ::open(reporting.file.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
   for (const int signal : {SIGSEGV, SIGABRT, SIGFPE, SIGBUS, SIGILL, SIGTRAP}) {
     struct sigaction action {};
     ::sigaction(signal, nullptr, &action);
@@ -234,7 +234,7 @@ void send_crash_notice_to(int socket) { notice_socket = socket; }
 void report_crashed_modules(const std::filesystem::path& file) {
   void* frame = nullptr;
   ::backtrace(&frame, 1);  // its first call loads the unwinder, which a signal handler must not do
-  crashed_modules_file = ::open(file.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
+  crashed_modules_file = ::open(file.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
 }
 
 CrashWitness::CrashWitness(const TurnWatch& watch) {

@@ -6,6 +6,7 @@
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/ssl.hpp>
 #include <boost/beast/core/flat_buffer.hpp>
 #include <boost/beast/core/tcp_stream.hpp>
 #include <boost/beast/http.hpp>
@@ -30,60 +31,141 @@ bool is_token_text(std::string_view text) {
          std::all_of(text.begin(), text.end(), [](char symbol) { return symbol > 0x20 && symbol < 0x7f; });
 }
 
+bool is_loopback_peer(const asio::ip::address& address) {
+  if (!address.is_v6() || !address.to_v6().is_v4_mapped()) return address.is_loopback();
+  return asio::ip::make_address_v4(asio::ip::v4_mapped, address.to_v6()).is_loopback();
+}
+
+Result<asio::ssl::context> client_tls_context(const std::filesystem::path& ca_file) {
+  asio::ssl::context context(asio::ssl::context::tls_client);
+  SSL_CTX_set_min_proto_version(context.native_handle(), TLS1_2_VERSION);
+  context.set_verify_mode(asio::ssl::verify_peer);
+  // The file may hold an intermediate authority, or the host's own certificate, instead of a root.
+  ::X509_VERIFY_PARAM_set_flags(::SSL_CTX_get0_param(context.native_handle()), X509_V_FLAG_PARTIAL_CHAIN);
+  if (ca_file.empty()) {
+    context.set_default_verify_paths();
+  } else if (::SSL_CTX_load_verify_locations(context.native_handle(), ca_file.c_str(), nullptr) != 1) {
+    return error(ErrorCode::failed,
+                 "no certificates can be read from {}: --ca-file must name a readable PEM file",
+                 ca_file.string());
+  }
+  return context;
+}
+
+// An address is matched against the certificate's IP addresses, and is not sent as SNI (RFC 6066, section 3).
+bool expect_certificate_for(SSL* session, std::string name) {
+  name = name.substr(0, name.find('%'));  // an IPv6 zone is not part of the address
+  error_code is_no_address;
+  asio::ip::make_address(name, is_no_address);
+  if (!is_no_address) return ::X509_VERIFY_PARAM_set1_ip_asc(::SSL_get0_param(session), name.c_str()) == 1;
+  if (name.ends_with('.')) name.pop_back();
+  ::SSL_set_hostflags(session, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS);
+  // OpenSSL would take an empty name as "any host", and a leading dot as "any subdomain".
+  return !name.empty() && name.front() != '.' && ::SSL_set1_host(session, name.c_str()) == 1 &&
+         SSL_set_tlsext_host_name(session, name.data()) == 1;
+}
+
+const char* certificate_advice(long verdict) {
+  switch (verdict) {
+    case X509_V_ERR_HOSTNAME_MISMATCH:
+    case X509_V_ERR_IP_ADDRESS_MISMATCH:
+      return "use a name or address in --url that the certificate lists";
+    case X509_V_ERR_CERT_HAS_EXPIRED:
+    case X509_V_ERR_CERT_NOT_YET_VALID:
+      return "renew the certificate, or correct this machine's clock";
+    default:
+      return "pass the certificate of its authority with --ca-file";
+  }
+}
+
 // One HTTP call. It runs the I/O context on the caller's thread, so it needs no locks.
 class Call {
  public:
-  explicit Call(const ClientOptions& options)
-      : name_(options.host),
-        port_(options.port),
-        timeout_(options.timeout),
-        key_(options.idempotency_key),
-        on_connected_(options.on_connected) {
+  explicit Call(const ClientOptions& options) : options_(options), name_(options.host) {
     if (name_.size() > 2 && name_.front() == '[' && name_.back() == ']')
       name_ = name_.substr(1, name_.size() - 2);
-    place_ = (name_.find(':') == std::string::npos ? name_ : "[" + name_ + "]") + ":" + std::to_string(port_);
-    stream_.expires_after(timeout_);
+    place_ = (name_.find(':') == std::string::npos ? name_ : "[" + name_ + "]") + ":" +
+             std::to_string(options_.port);
   }
 
   Result<HttpReply> run(std::string_view method, std::string_view target, std::string_view body) {
-    SHOAL_TRYV(connect());
-    if (on_connected_) on_connected_();
-    const error_code write_failure = write(method, target, body);
-    // A server that rejects a large body responds and closes the connection before it has read the whole
-    // request. That response must still be read.
-    if (write_failure && write_failure != asio::error::broken_pipe &&
-        write_failure != asio::error::connection_reset) {
-      return broken(write_failure);
+    const http::request<http::string_body> request = request_of(method, target, body);
+    if (!options_.uses_tls) {
+      SHOAL_TRYV(connect());
+      if (!options_.token.empty() && options_.on_exposed_token &&
+          !is_loopback_peer(stream_.socket().remote_endpoint().address()))
+        options_.on_exposed_token();
+      return exchange(stream_, request);
     }
-    return read(method == "HEAD");
+    SHOAL_TRY(tls_context, client_tls_context(options_.ca_file));
+    SHOAL_TRYV(connect());
+    TlsStream tls(stream_, tls_context);
+    SHOAL_TRYV(handshake(tls));
+    return exchange(tls, request);
   }
 
  private:
+  using TlsStream = asio::ssl::stream<beast::tcp_stream&>;
+
   Result<void> connect() {
+    stream_.expires_after(options_.timeout);
     error_code failure;
     const auto address = asio::ip::make_address(name_, failure);
     if (!failure) {
-      stream_.async_connect(tcp::endpoint(address, port_),
+      stream_.async_connect(tcp::endpoint(address, options_.port),
                             [&failure](error_code result) { failure = result; });
       context_.run();
     } else {
       tcp::resolver resolver(context_);
-      const auto found = resolver.resolve(name_, std::to_string(port_), failure);
+      const auto found = resolver.resolve(name_, std::to_string(options_.port), failure);
       if (failure) {
         return error(ErrorCode::unreachable,
-                     "the host {} could not be found: {}; check the name given with --management", place_,
-                     failure.message());
+                     "the host {} could not be found: {}; check the name given with --management or --url",
+                     place_, failure.message());
       }
       stream_.async_connect(found, [&failure](error_code result, const tcp::endpoint&) { failure = result; });
       context_.run();
     }
     if (!failure) return success();
     return error(ErrorCode::unreachable,
-                 "could not reach the host at {}: {}; is it running, and is this its node.management_port?",
+                 "could not reach the host at {}: {}; is it running, and is this its {}?", place_,
+                 failure.message(), options_.uses_tls ? "ingress.bind" : "node.management_port");
+  }
+
+  Result<void> handshake(TlsStream& tls) {
+    if (!expect_certificate_for(tls.native_handle(), name_))
+      return error(ErrorCode::invalid_argument, "'{}' is not a valid host name for TLS", name_);
+    error_code failure;
+    tls.async_handshake(TlsStream::client, [&failure](error_code result) { failure = result; });
+    context_.restart();
+    context_.run();
+    if (!failure) return success();
+    if (failure == beast::error::timeout) return broken(failure);
+    if (const long verdict = ::SSL_get_verify_result(tls.native_handle()); verdict != X509_V_OK) {
+      return error(ErrorCode::failed, "the certificate of the host at {} is rejected: {}; {}", place_,
+                   ::X509_verify_cert_error_string(verdict), certificate_advice(verdict));
+    }
+    return error(ErrorCode::unreachable,
+                 "the TLS handshake with the host at {} failed: {}; if that port has no TLS, use http://",
                  place_, failure.message());
   }
 
-  error_code write(std::string_view method, std::string_view target, std::string_view body) {
+  template <class Stream>
+  Result<HttpReply> exchange(Stream& stream, const http::request<http::string_body>& request) {
+    if (options_.on_connected) options_.on_connected();
+    error_code failure;
+    http::async_write(stream, request, [&failure](error_code result, std::size_t) { failure = result; });
+    context_.restart();
+    context_.run();
+    // A server that rejects a large body responds and closes the connection before it has read the whole
+    // request. That response must still be read.
+    if (failure && failure != asio::error::broken_pipe && failure != asio::error::connection_reset)
+      return broken(failure);
+    return read(stream, request.method() == http::verb::head);
+  }
+
+  http::request<http::string_body> request_of(std::string_view method, std::string_view target,
+                                              std::string_view body) const {
     http::request<http::string_body> request;
     request.version(11);
     request.method_string({method.data(), method.size()});
@@ -92,24 +174,23 @@ class Call {
     request.set(http::field::user_agent, "shoal");
     request.keep_alive(false);
     if (method == "POST" || method == "PUT") request.set(http::field::content_type, "application/json");
-    if (!key_.empty()) request.set(idempotency_key_header, quote_idempotency_key(key_));
+    if (!options_.idempotency_key.empty())
+      request.set(idempotency_key_header, quote_idempotency_key(options_.idempotency_key));
+    if (!options_.token.empty()) request.set(http::field::authorization, "Bearer " + options_.token);
     request.body() = std::string(body);
     request.prepare_payload();
-    error_code failure;
-    http::async_write(stream_, request, [&failure](error_code result, std::size_t) { failure = result; });
-    context_.restart();
-    context_.run();
-    return failure;
+    return request;
   }
 
-  Result<HttpReply> read(bool has_no_body) {
+  template <class Stream>
+  Result<HttpReply> read(Stream& stream, bool has_no_body) {
     http::response_parser<http::string_body> parser;
     parser.header_limit(answer_header_bytes_max);
     parser.body_limit(answer_body_bytes_max);
     parser.skip(has_no_body);
     beast::flat_buffer buffer;
     error_code failure;
-    http::async_read(stream_, buffer, parser,
+    http::async_read(stream, buffer, parser,
                      [&failure](error_code result, std::size_t) { failure = result; });
     context_.restart();
     context_.run();
@@ -123,27 +204,27 @@ class Call {
   Error broken(error_code failure) const {
     if (failure == beast::error::timeout) {
       return error(ErrorCode::deadline, "the host at {} did not answer within {} ms; raise --timeout", place_,
-                   timeout_.count());
+                   options_.timeout.count());
     }
-    if (failure == http::error::end_of_stream || failure == http::error::partial_message) {
+    const char* const needs_tls = options_.uses_tls ? "" : " (a port with TLS needs --url https://...)";
+    if (failure == http::error::end_of_stream || failure == http::error::partial_message ||
+        failure == asio::ssl::error::stream_truncated) {
       return error(ErrorCode::unreachable,
-                   "the host at {} closed the connection before it answered; it may be stopping", place_);
+                   "the host at {} closed the connection before it answered; it may be stopping{}", place_,
+                   needs_tls);
     }
     if (failure == http::error::body_limit) {
       return error(ErrorCode::failed, "the answer of the host at {} is larger than 64 MiB; ask for less",
                    place_);
     }
     return error(ErrorCode::unreachable,
-                 "the connection to the host at {} broke: {}; is it a management port?", place_,
-                 failure.message());
+                 "the connection to the host at {} broke: {}; is it a management port?{}", place_,
+                 failure.message(), needs_tls);
   }
 
-  std::string name_;
-  std::uint16_t port_;
+  const ClientOptions& options_;
+  std::string name_;   // without brackets
   std::string place_;  // host:port, as in messages and in the Host header
-  std::chrono::milliseconds timeout_;
-  std::string key_;
-  std::function<void()> on_connected_;
   asio::io_context context_{1};
   beast::tcp_stream stream_{context_};
 };
@@ -152,9 +233,10 @@ class Call {
 
 Result<HttpReply> http_call(const ClientOptions& options, std::string_view method, std::string_view target,
                             std::string_view body) {
-  if (!is_token_text(method) || !is_token_text(target) || !is_token_text(options.host)) {
+  if (!is_token_text(method) || !is_token_text(target) || !is_token_text(options.host) ||
+      (!options.token.empty() && !is_token_text(options.token))) {
     return error(ErrorCode::invalid_argument,
-                 "the method, target and host of a request must be printable ASCII without spaces");
+                 "the method, target, host and token of a request must be printable ASCII without spaces");
   }
   if (!options.idempotency_key.empty()) SHOAL_TRYV(check_idempotency_key(options.idempotency_key));
   try {

@@ -1,9 +1,10 @@
 #pragma once
-// http_call is a synchronous HTTP client for a host's management port. It has no state, and may be used from
-// any thread. A response may have up to 16 KiB of headers and a body of up to 64 MiB.
+// http_call is a synchronous HTTP client for a host's management port or ingress. It has no state, and may be
+// used from any thread. A response may have up to 16 KiB of headers and a body of up to 64 MiB.
 
 #include <chrono>
 #include <cstdint>
+#include <filesystem>
 #include <functional>
 #include <string>
 #include <string_view>
@@ -18,6 +19,13 @@ struct ClientOptions {
   std::chrono::milliseconds timeout{10'000};  // the time limit for the whole call
   std::string idempotency_key = {};           // empty if the request has no key
   std::function<void()> on_connected = {};    // once this is called, the host may have received the request
+  // With TLS 1.2 or newer. The host's certificate must be valid for `host`, and signed by a certificate in
+  // the PEM file `ca_file` or, if that is empty, by one that the system trusts.
+  bool uses_tls = false;
+  std::filesystem::path ca_file = {};
+  std::string token = {};  // a bearer token; empty if the request has none
+  // Called before the token is sent without TLS to an address that is not loopback.
+  std::function<void()> on_exposed_token = {};
 };
 
 struct HttpReply {
@@ -27,7 +35,8 @@ struct HttpReply {
 
 // Sends `body` as application/json for POST and PUT. An HTTP error status is returned as a normal reply.
 // Fails with `unreachable` if the connection failed or broke, and with `deadline` if the call timed out. Both
-// error messages include host:port.
+// error messages include host:port. Fails with `failed` if the certificate is rejected; nothing was sent
+// then.
 Result<HttpReply> http_call(const ClientOptions& options, std::string_view method, std::string_view target,
                             std::string_view body = {});
 

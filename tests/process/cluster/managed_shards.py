@@ -206,7 +206,7 @@ class ManagedCase(unittest.TestCase):
         tables = {**tables, "sharding": {**SHARDING, "plan_interval_ms": 100, **sharding}}
         tables["journal"] = {"directory": cls.journal, "lease_ms": 200, "state_store": "memory"}
         names = [f"host-{number}" for number in (1, 2, 3)]
-        node = {**NODE, "module_directories": [tempfile.gettempdir(), str(TEST_MODULES)]}
+        node = {**NODE, "module_directories": [".", str(TEST_MODULES)]}
         cluster = Cluster(names, seeds=3, cluster=CLUSTER, tables=tables, **node)
         cls.addClassCleanup(cluster.close)
         cls.shards = ManagedShards(cluster, count).start()

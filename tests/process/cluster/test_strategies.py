@@ -51,7 +51,7 @@ class Strategies(ManagedCase):
         plan = shards.shoal("strategy plan aircraft --module build/mine.so --plan-timeout 60s")
         self.assertRegex(plan, r"host-1 +2 +18 -> 6 ")
         self.assertEqual(12, plan.count("its host had more shards than others"), plan)
-        shards.shoal("module load build/mine.so")
+        shards.shoal("module load build/mine.so", self.hosts["host-1"])
         loaded = "mine .* host-1,host-2,host-3"
         shards.wait(lambda: re.search(loaded, shards.shoal("strategy list")), "it is listed")
         shards.shoal("strategy use aircraft mine")

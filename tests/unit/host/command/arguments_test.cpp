@@ -5,6 +5,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <tuple>
+
 namespace shoal::command {
 namespace {
 
@@ -35,6 +37,29 @@ TEST(ReadManagement, RefusesEverythingElse) {
     EXPECT_THAT(read.error().message, HasSubstr("write HOST:PORT")) << text;
     EXPECT_EQ(client.host, "127.0.0.1") << "what was refused changed something";
   }
+}
+
+TEST(ReadUrl, ReplacesTheWholeAddress) {
+  using Address = std::tuple<std::string, int, bool>;
+  Client client;
+  const auto read = [&client](auto parse, const char* text) {
+    EXPECT_TRUE(parse(text, client)) << text;
+    return Address{client.host, client.port, client.uses_tls};
+  };
+  EXPECT_EQ(read(read_url, "https://a.example:8443/"), Address("a.example", 8'443, true));
+  EXPECT_EQ(read(read_url, "http://10.0.0.1"), Address("10.0.0.1", 80, false));
+  EXPECT_EQ(read(read_url, "https://[::1]"), Address("::1", 443, true));
+  EXPECT_EQ(read(read_management, "localhost"), Address("localhost", 8'558, false));
+}
+
+TEST(ReadUrl, RefusesEverythingElse) {
+  Client client;
+  for (const char* text : {"", "a:8443", "ftp://a", "https://", "https:///", "https://a/v1", "https://a?b",
+                           "https://a:0", "https://::1", "https://[::1"})
+    EXPECT_THAT(read_url(text, client).error().message, HasSubstr("such as https://")) << text;
+  EXPECT_EQ(read_url("https://joe:hunter2@a", client).error().message,
+            "the URL must not contain credentials: set SHOAL_TOKEN instead");
+  EXPECT_THAT(read_management("https://a", client).error().message, HasSubstr("--url"));
 }
 
 TEST(ReadTypeSetting, TakesALimitOrNone) {

@@ -9,6 +9,7 @@ shoal_test(test_unit_host_config LABEL unit
     reference_test.cpp
     reload_test.cpp
     replica_consistency_test.cpp
+    secret_files_test.cpp
     secrets_test.cpp
     source_consistency_test.cpp
     source_values_test.cpp

@@ -20,7 +20,7 @@ TEST(SecretKeys, AreRecognizedWhateverTheirSpelling) {
 
 TEST(SecretKeys, LeaveOthersVisible) {
   for (const char* key : {"sasl.username", "ssl.ca.location", "ssl.key.location", "ssl.certificate.pem",
-                          "bootstrap_servers", "key", "name", "linger.ms"}) {
+                          "bootstrap_servers", "key", "name", "linger.ms", "token_file"}) {
     EXPECT_FALSE(is_secret_key(key)) << key;
   }
 }

@@ -8,6 +8,9 @@
 #include <signal.h>
 #include <sys/prctl.h>
 
+#include <cstdlib>
+#include <fstream>
+
 #include "host/strategies/ask_file.hpp"
 #include "tests/unit/host/strategies/asked.hpp"
 
@@ -155,6 +158,20 @@ TEST_F(StrategyProcessTest, ItInheritsNothingAndOutlivesSignalsForTheHost) {
   EXPECT_EQ(ask().reasons[0], id);
   ::kill(number, SIGUSR1);
   EXPECT_THAT(ask().failure, HasSubstr("its process ended by SIGUSR1"));
+}
+
+TEST_F(StrategyProcessTest, ItsEnvironmentHasOnlyTheLibraryPath) {
+  ::setenv("SHOAL_KAFKA__CLIENT__SASL__PASSWORD", "hunter2", 1);
+  ::setenv("LD_LIBRARY_PATH", "/nowhere", 0);
+  start("unruly", "unruly");
+  ::unsetenv("SHOAL_KAFKA__CLIENT__SASL__PASSWORD");
+  std::ifstream environment("/proc/" + ask().reasons[0] + "/environ");
+  std::vector<std::string> names;
+  for (std::string entry; std::getline(environment, entry, '\0');) {
+    const std::string name = entry.substr(0, entry.find('='));
+    if (!name.ends_with("SAN_OPTIONS")) names.push_back(name);
+  }
+  EXPECT_THAT(names, ElementsAre("LD_LIBRARY_PATH"));
 }
 
 TEST_F(StrategyProcessTest, ItStartsFromADeletedProgramAndEndsWithAHostThatIsKilled) {

@@ -1,0 +1,90 @@
+#include "host/config/secret_files.hpp"
+
+#include <fcntl.h>
+#include <fmt/core.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstring>
+#include <utility>
+
+#include "host/config/secrets.hpp"
+#include "shoal/base/descriptor.hpp"
+#include "shoal/detail/utf8.hpp"
+
+namespace shoal::config {
+namespace {
+
+constexpr std::string_view secret_file_suffix = "_file";
+constexpr off_t secret_bytes_max = 1024 * 1024;
+
+Error bad_secret_file(const std::filesystem::path& path, std::string_view problem) {
+  return error(ErrorCode::bad_config, "{} {}", path.string(), problem);
+}
+
+Error unreadable_secret_file(const std::filesystem::path& path) {
+  const char* const reason = std::strerror(errno);
+  return bad_secret_file(path, fmt::format("cannot be read: {}: check the path and its permissions", reason));
+}
+
+Result<std::string> secret_named_by(const Value& value, const std::filesystem::path& base,
+                                    SecretFiles files) {
+  const auto* path = std::get_if<std::string>(&value.data);
+  if (path == nullptr || path->empty()) return error(ErrorCode::bad_config, "it must be the path of a file");
+  if (files == SecretFiles::skip) return std::string{secret_mask};
+  return read_secret_file((base / *path).lexically_normal());
+}
+
+}  // namespace
+
+std::string_view secret_of_file_key(std::string_view key) {
+  if (!key.ends_with(secret_file_suffix)) return {};
+  key.remove_suffix(secret_file_suffix.size());
+  return is_credential_key(key) ? key : std::string_view{};
+}
+
+Result<std::string> read_secret_file(const std::filesystem::path& path) {
+  // Without O_NONBLOCK, opening a named pipe would block until it has a writer.
+  const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
+  struct stat status {};
+  if (file.number() < 0 || ::fstat(file.number(), &status) != 0) return unreadable_secret_file(path);
+  if (!S_ISREG(status.st_mode)) return bad_secret_file(path, "is not a regular file");
+  if (status.st_size > secret_bytes_max) return bad_secret_file(path, "is larger than 1 MiB");
+  std::string text(static_cast<std::size_t>(status.st_size), '\0');
+  const ssize_t size = ::read(file.number(), text.data(), text.size());
+  if (size < 0) return unreadable_secret_file(path);
+  text.resize(static_cast<std::size_t>(size));
+  text.erase(text.find_last_not_of("\r\n") + 1);
+  if (text.empty()) return bad_secret_file(path, "is empty: write the secret into it");
+  if (!detail::is_utf8(text) || text.find('\0') != std::string::npos)
+    return bad_secret_file(path, "is not UTF-8 text: encode a binary secret, for example in Base64");
+  return text;
+}
+
+void resolve_secret_files(Value& value, const std::filesystem::path& base, SecretFiles files,
+                          std::vector<Problem>& problems) {
+  if (auto* list = std::get_if<List>(&value.data)) {
+    for (Value& element : *list) resolve_secret_files(element, base, files, problems);
+  }
+  auto* table = std::get_if<Table>(&value.data);
+  if (table == nullptr) return;
+  Table resolved;
+  for (auto& [key, member] : *table) {
+    const std::string name{secret_of_file_key(key)};
+    if (name.empty()) {
+      resolve_secret_files(member, base, files, problems);
+      resolved.emplace(key, std::move(member));
+    } else if (table->contains(name)) {
+      problems.push_back(
+          {member.key_origin, fmt::format("'{}' and '{}' are both set: remove one", name, key)});
+    } else if (auto secret = secret_named_by(member, base, files)) {
+      resolved.emplace(name, Value{std::move(secret).value(), member.origin, member.key_origin, {}});
+    } else {
+      problems.push_back({member.origin, fmt::format("'{}': {}", key, secret.error().message)});
+    }
+  }
+  *table = std::move(resolved);
+}
+
+}  // namespace shoal::config

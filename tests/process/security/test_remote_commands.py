@@ -1,0 +1,188 @@
+"""Goal: a client command sends its token only to the host that the URL names, and says why a host refuses it.
+Method: the commands call Python's HTTP server, which records each request, with certificates by openssl."""
+
+import http.server
+import os
+import pathlib
+import socket
+import ssl
+import subprocess
+import sys
+import tempfile
+import threading
+import unittest
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "kafka"))
+
+from certificates import authority, openssl  # noqa: E402
+from shoal_host import SHOAL  # noqa: E402
+
+TOKEN = "a-secret-token"
+TELL = ("tell", "account", "17", "deposit")
+
+
+class Handler(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        self.server.authorizations.append(self.headers.get("Authorization"))
+        status, body = self.server.answer
+        self.send_response(status)
+        self.send_header("Content-Length", str(len(body)))
+        self.end_headers()
+        self.wfile.write(body)
+
+    do_POST = do_GET
+
+    def log_message(self, *_):
+        pass
+
+
+class Server(http.server.HTTPServer):
+    answer = (401, b'{"type": "about:blank", "title": "Unauthorized", "status": 401, "detail": "no entry"}')
+
+    def __init__(self, address, certificate):
+        self.address_family = socket.AF_INET6 if ":" in address else socket.AF_INET
+        super().__init__((address, 0), Handler)
+        self.authorizations = []
+        self.names = []  # by SNI
+        if certificate:
+            context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+            context.load_cert_chain(certificate, certificate.with_suffix(".key"))
+            context.sni_callback = lambda _socket, name, _context: self.names.append(name)
+            self.socket = context.wrap_socket(self.socket, server_side=True)
+
+    def server_bind(self):
+        self.socket.bind(self.server_address)  # the base class would also look up the address's name
+        self.port = self.socket.getsockname()[1]
+
+
+class RemoteCommands(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.folder = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="shoal-tls-")))
+        cls.authority = authority(cls.folder, "ca")
+
+    def certificate(self, names):
+        path = self.folder / "host.pem"
+        key = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes"]
+        signer = ["-CA", self.authority, "-CAkey", self.authority.with_suffix(".key")]
+        content = ["-subj", "/CN=host", "-addext", f"subjectAltName={names}"]
+        openssl("req", "-x509", *key, *signer, *content, "-keyout", path.with_suffix(".key"), "-out", path)
+        return path
+
+    def serve(self, names=None, address="127.0.0.1"):
+        """With TLS, if the certificate's `names` are given."""
+        server = self.enterContext(Server(address, names and self.certificate(names)))
+        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+        self.addCleanup(server.shutdown)
+        return server
+
+    def shoal(self, *words, **variables):
+        """(exit code, stderr)"""
+        environment = {**os.environ, "SHOAL_TOKEN": TOKEN, **variables}
+        options = {"env": environment, "capture_output": True, "text": True}
+        done = subprocess.run([SHOAL, *words], timeout=60, check=False, **options)
+        self.assertNotIn(TOKEN, done.stdout + done.stderr)
+        return done.returncode, done.stderr
+
+    def expect(self, outcome, code, *texts):
+        self.assertEqual(code, outcome[0], outcome[1])
+        for text in texts:
+            self.assertIn(text, outcome[1])
+
+    def tell(self, host, server, **variables):
+        url = f"https://{host}:{server.port}"
+        return self.shoal(*TELL, "--url", url, "--ca-file", self.authority, "--timeout", "50s", **variables)
+
+    def test_every_command_that_calls_a_host_has_the_options(self):
+        reference = subprocess.run([SHOAL, "dev", "reference", "commands"], capture_output=True, text=True)
+        counts = [reference.stdout.count(f"| `--{name} ") for name in ("management", "url", "ca-file")]
+        self.assertEqual([counts[0]] * 3, counts)
+        self.assertGreater(counts[0], 30)
+
+    def test_the_variables_serve_commands_that_poll(self):
+        server = self.serve("DNS:localhost")
+        variables = {"SHOAL_URL": f"https://localhost:{server.port}", "SHOAL_CA_FILE": str(self.authority)}
+        commands = (["top"], ["status", "--watch"], ["dead-letters", "-f"], ["cluster", "events", "-f"])
+        for command in commands:
+            self.expect(self.shoal(*command, SHOAL_MANAGEMENT="127.0.0.1:1", **variables), 1, "HTTP 401")
+        self.assertEqual([f"Bearer {TOKEN}"] * len(commands), server.authorizations)
+        self.expect(self.shoal("status", "--management", "127.0.0.1:1", **variables), 69, "127.0.0.1:1")
+
+    def test_a_name_is_sent_as_sni_and_an_address_is_not(self):
+        server = self.serve("DNS:localhost,IP:127.0.0.1")
+        for host in ("localhost", "127.0.0.1"):
+            self.expect(self.tell(host, server), 1, "HTTP 401")
+        self.assertEqual(["localhost", None], server.names)
+
+    def test_an_ipv6_address_is_verified(self):
+        try:
+            server = self.serve("IP:::1", "::1")
+        except OSError:
+            self.skipTest("this machine has no IPv6")
+        self.expect(self.tell("[::1]", server), 1, "HTTP 401")
+        self.expect(self.tell("[::1]", self.serve("IP:::2", "::1")), 1, "IP address mismatch")
+
+    def test_nothing_is_sent_to_a_host_with_another_certificate(self):
+        server = self.serve("DNS:other.example,DNS:127.0.0.1,IP:127.0.0.2")
+        self.expect(self.tell("localhost", server), 1, "hostname mismatch", "--url")
+        self.expect(self.tell("127.0.0.1", server), 1, "IP address mismatch", "--url")
+        self.assertEqual([], server.authorizations)
+
+    def test_only_the_given_authorities_are_trusted(self):
+        server = self.serve("IP:127.0.0.1")
+        tell = (*TELL, "--url", f"https://127.0.0.1:{server.port}")
+        system = {"SSL_CERT_FILE": str(self.authority)}
+        self.expect(self.shoal(*tell), 1, "is rejected", "--ca-file")
+        other = authority(self.folder, "other")
+        self.expect(self.shoal(*tell, "--ca-file", other, **system), 1, "is rejected")
+        self.expect(self.shoal(*tell, "--ca-file", __file__), 1, "no certificates can be read")
+        self.assertEqual([], server.authorizations)
+        self.expect(self.shoal(*tell, **system), 1, "HTTP 401")
+        self.expect(self.shoal(*tell, "--ca-file", self.folder / "host.pem"), 1, "HTTP 401")
+
+    def test_the_wrong_scheme_is_named(self):
+        plain = self.serve()
+        plain.finish_request = lambda connection, _: connection.sendall(b"HTTP/1.1 400 Bad Request\r\n\r\n")
+        self.expect(self.tell("127.0.0.1", plain), 69, "use http://")
+        url = f"http://127.0.0.1:{self.serve('IP:127.0.0.1').port}"
+        self.expect(self.shoal("status", "--url", url), 69, "https://")
+
+    def test_a_silent_host_times_out_in_the_handshake(self):
+        silent = self.enterContext(socket.create_server(("127.0.0.1", 0)))
+        url = f"https://127.0.0.1:{silent.getsockname()[1]}"
+        self.expect(self.shoal("status", "--url", url, "--timeout", "1ms"), 69, "did not answer")
+
+    def test_a_refusal_says_what_to_do(self):
+        server = self.serve()
+        status = ("status", "--management", f"127.0.0.1:{server.port}")
+        self.expect(self.shoal(*status, SHOAL_TOKEN=""), 1, "no entry (HTTP 401)", "no token was sent")
+        self.expect(self.shoal(*status), 1, "does not know the token")
+        self.assertEqual([None, f"Bearer {TOKEN}"], server.authorizations)
+
+    def test_the_token_may_come_from_a_file(self):
+        server = self.serve()
+        file = self.folder / "token"
+        status = ("status", "--url", f"http://localhost:{server.port}")
+        self.expect(self.shoal(*status, SHOAL_TOKEN="", SHOAL_TOKEN_FILE=str(file)), 2, "cannot be read")
+        file.write_text(f"{TOKEN}\n", encoding="ascii")
+        self.expect(self.shoal(*status, SHOAL_TOKEN_FILE=str(file)), 2, "unset one")
+        self.expect(self.shoal(*status, SHOAL_TOKEN=f"{TOKEN}\r\nOrigin: a"), 2, "SHOAL_TOKEN: a token is")
+        self.assertNotIn("clear text", self.shoal(*status, SHOAL_TOKEN="", SHOAL_TOKEN_FILE=str(file))[1])
+        self.assertEqual([f"Bearer {TOKEN}"], server.authorizations)
+
+    def test_a_token_in_clear_text_beyond_loopback_gets_one_warning(self):
+        with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as probe:
+            if probe.connect_ex(("198.51.100.1", 1)) != 0:
+                self.skipTest("this machine has only a loopback address")
+            address = probe.getsockname()[0]
+        server = self.serve(address=address)
+        server.answer = (200, b"{}")
+        top = ("top", "--once", "--interval", "0.1", "--url", f"http://{address}:{server.port}")
+        self.assertEqual(1, self.shoal(*top)[1].count("clear text"))
+        self.assertEqual(2, len(server.authorizations))
+        self.assertNotIn("clear text", self.shoal(*top, SHOAL_TOKEN="")[1])
+
+
+if __name__ == "__main__":
+    unittest.main()
