@@ -13,6 +13,7 @@
 
 #include "cluster/transport/key_file.hpp"
 #include "shoal/base/descriptor.hpp"
+#include "shoal/base/trusted_path.hpp"
 #include "shoal/detail/names.hpp"
 
 namespace shoal::management {
@@ -115,9 +116,9 @@ Result<std::vector<TokenEntry>> read_tokens(const std::filesystem::path& path) {
                  path.string());
   }
   if (!file) return error(ErrorCode::bad_config, "the token file {}", file.error().message);
-  if ((file.value().mode & S_IWOTH) != 0) {
-    return error(ErrorCode::bad_config, "the token file {0} is world-writable: run 'chmod o-w {0}'",
-                 path.string());
+  if (const Result<void> trusted = check_trusted_path(path); !trusted) {
+    return error(ErrorCode::bad_config, "the token file {} is refused: {}", path.string(),
+                 trusted.error().message);
   }
   return parse_tokens(file.value().text, path);
 }
