@@ -1,7 +1,6 @@
 find_package(Boost 1.74 REQUIRED)
 find_package(OpenSSL 3 REQUIRED)
 find_package(nlohmann_json 3.11 REQUIRED)
-find_package(OpenSSL 3 REQUIRED)
 pkg_check_modules(libsodium REQUIRED IMPORTED_TARGET libsodium)
 # Newer packages have the header one folder deeper.
 find_path(MOODYCAMEL_INCLUDE_DIR concurrentqueue.h

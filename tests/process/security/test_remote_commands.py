@@ -1,5 +1,5 @@
 """Goal: a client command sends its token only to the host that the URL names, and says why a host refuses it.
-Method: the commands call Python's HTTP server, which records each request, with certificates by openssl."""
+Method: the commands call a real host, and Python's HTTP server, which records each request."""
 
 import http.server
 import os
@@ -12,10 +12,12 @@ import tempfile
 import threading
 import unittest
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "kafka"))
+TESTS = pathlib.Path(__file__).resolve().parents[2]
+sys.path[:0] = [str(TESTS / "kafka"), str(TESTS / "process" / "ingress")]
 
 from certificates import authority, openssl  # noqa: E402
-from shoal_host import SHOAL  # noqa: E402
+from ingress_host import Credentials, Ingress  # noqa: E402
+from shoal_host import SHOAL, Host  # noqa: E402
 
 TOKEN = "a-secret-token"
 TELL = ("tell", "account", "17", "deposit")
@@ -94,6 +96,24 @@ class RemoteCommands(unittest.TestCase):
         url = f"https://{host}:{server.port}"
         return self.shoal(*TELL, "--url", url, "--ca-file", self.authority, "--timeout", "50s", **variables)
 
+    def test_a_real_host_serves_what_the_token_allows_on_both_ports(self):
+        credentials = self.enterContext(Credentials())
+        monitor = credentials.add_token("dashboard", "monitor")
+        ingress = Ingress(credentials, drain_ms=0)
+        module = {"path": os.path.join(os.environ["SHOAL_TEST_MODULES"], "tally.so")}
+        tables = {"ingress": ingress.table, "modules": [module]}
+        host = self.enterContext(Host(tables, management_auth="token"))
+        host.start().wait(lambda: ingress.request("GET", "/readyz")[0] == 200, "the host is ready")
+        remote = ("--url", ingress.url, "--ca-file", credentials.certificate_file, "--timeout", "50s")
+        for port in (remote, ("--management", f"127.0.0.1:{host.port}", "--timeout", "50s")):
+            ask = ("ask", "tally", "a", "add", '{"by": 1}', *port)
+            self.expect(self.shoal(*ask, SHOAL_TOKEN=credentials.admin), 0)
+            self.expect(self.shoal(*ask, SHOAL_TOKEN=monitor), 1, "lacks the right call:tally", "HTTP 403")
+            self.expect(self.shoal(*ask), 1, "HTTP 401", "does not know the token")
+            self.expect(self.shoal("top", "--once", "--interval", "0.1", *port, SHOAL_TOKEN=monitor), 0)
+        self.expect(self.shoal("status", "--management", f"127.0.0.1:{ingress.port}"), 69, "--url https://")
+        self.expect(self.shoal("status", "--url", f"https://127.0.0.1:{host.port}"), 69, "use http://")
+
     def test_every_command_that_calls_a_host_has_the_options(self):
         reference = subprocess.run([SHOAL, "dev", "reference", "commands"], capture_output=True, text=True)
         counts = [reference.stdout.count(f"| `--{name} ") for name in ("management", "url", "ca-file")]
@@ -140,13 +160,6 @@ class RemoteCommands(unittest.TestCase):
         self.assertEqual([], server.authorizations)
         self.expect(self.shoal(*tell, **system), 1, "HTTP 401")
         self.expect(self.shoal(*tell, "--ca-file", self.folder / "host.pem"), 1, "HTTP 401")
-
-    def test_the_wrong_scheme_is_named(self):
-        plain = self.serve()
-        plain.finish_request = lambda connection, _: connection.sendall(b"HTTP/1.1 400 Bad Request\r\n\r\n")
-        self.expect(self.tell("127.0.0.1", plain), 69, "use http://")
-        url = f"http://127.0.0.1:{self.serve('IP:127.0.0.1').port}"
-        self.expect(self.shoal("status", "--url", url), 69, "https://")
 
     def test_a_silent_host_times_out_in_the_handshake(self):
         silent = self.enterContext(socket.create_server(("127.0.0.1", 0)))
