@@ -80,7 +80,7 @@ class Exchange:
 class OpenApi(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        with tempfile.NamedTemporaryFile("w") as tokens:
+        with tempfile.TemporaryDirectory() as folder, open(f"{folder}/tokens", "w") as tokens:
             for name, right in TOKENS.items():
                 digest = hashlib.blake2b(name.encode(), digest_size=32).hexdigest()
                 print(name, digest, right, file=tokens, flush=True)
