@@ -127,4 +127,4 @@ SHOAL_MODULE("shopping-cart", "1.0.0", shoal::shared<ReadModel>(),
                  .on<Get, Cart>("get", shoal::json)
                  .event<Adjusted>("adjusted", shoal::json)
                  .event<CheckedOut>("checked-out", shoal::json),
-             shoal::entity<Popularity>("popularity").on<shoal::Raw>("event", shoal::raw).blocking())
+             shoal::entity<Popularity>("popularity").on<shoal::Raw, void>("event", shoal::raw).blocking())

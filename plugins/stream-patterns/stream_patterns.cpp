@@ -78,10 +78,10 @@ class Listener {
 }  // namespace
 
 SHOAL_MODULE("stream-patterns", "1.0.0", shoal::shared<Listener>(),
-             shoal::entity<Copy>("copy").on<shoal::Raw>("text", shoal::raw).state(shoal::json),
-             shoal::entity<Split>("split").on<shoal::Raw>("text", shoal::raw),
+             shoal::entity<Copy>("copy").on<shoal::Raw, void>("text", shoal::raw).state(shoal::json),
+             shoal::entity<Split>("split").on<shoal::Raw, void>("text", shoal::raw),
              shoal::entity<Deduplicate>("deduplicate")
-                 .on<shoal::Raw>("text", shoal::raw)
+                 .on<shoal::Raw, void>("text", shoal::raw)
                  .sends(shoal::json)
                  .state(shoal::json),
              shoal::entity<Seen>("seen").on<See, bool>("see", shoal::json))

@@ -60,5 +60,5 @@ struct Word {
 }  // namespace
 
 SHOAL_MODULE("word-count", "1.0.0",
-             shoal::entity<Line>("line").state(shoal::json).on<shoal::Raw>("text", shoal::raw),
+             shoal::entity<Line>("line").state(shoal::json).on<shoal::Raw, void>("text", shoal::raw),
              shoal::entity<Word>("word").on<Add, void>("add", shoal::json).on<Get, Word>("get", shoal::json))

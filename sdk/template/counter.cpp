@@ -27,7 +27,7 @@ struct Counter {
 
 }  // namespace
 
-// The second type of `on` names the reply, for `shoal module openapi`.
-SHOAL_MODULE(
-    "counter", "1.0.0",
-    shoal::entity<Counter>("counter").on<Add, void>("add", shoal::json).on<Get, Counter>("get", shoal::json))
+SHOAL_MODULE("counter", "1.0.0",
+             shoal::entity<Counter>("counter")
+                 .on<Add, void>("add", shoal::json)  // the message's struct, and that of its reply
+                 .on<Get, Counter>("get", shoal::json))

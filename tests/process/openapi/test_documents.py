@@ -148,6 +148,10 @@ class Gateway(unittest.TestCase):
         code, out, err = home.shoal("module", "rollback", "aircraft", seconds=120)
         self.assertEqual(0, code, out + err)
         assert_served(first)
+        code, out, err = home.shoal("module", "unload", "aircraft", seconds=120)
+        self.assertEqual(0, code, out + err)
+        for host in (home, gateway):
+            host.wait_equal(404, lambda: host.get("/v1/call/aircraft/openapi.json")[0], "the type is gone")
 
 
 def needs():

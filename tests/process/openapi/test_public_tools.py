@@ -43,7 +43,7 @@ for operation in (shapes_json, shapes_msgpack):
     assert isinstance(reply, Everything) and reply.to_dict() == sent, reply
 assert shapes_numbers.sync("1", client=client, body=[1, 2]) == [1, 2]
 refusal = shapes_numbers.sync("1", client=client, body=[40_000])
-assert isinstance(refusal, Problem) and refusal.code == "undecodable", refusal
+assert isinstance(refusal, Problem) and refusal.status == 400, refusal
 refusal = shapes_numbers.sync("1", client=AuthenticatedClient(url, "wrong"), body=[])
 assert isinstance(refusal, Problem) and refusal.status == 401, refusal
 """
@@ -125,16 +125,26 @@ class PublicTools(unittest.TestCase):
     def test_a_client_can_be_generated_for_a_module_without_schemas(self):
         self.generate("good", MODULES / "good.so")
 
-    def test_schemathesis_finds_no_response_outside_the_document(self):
+    def run_schemathesis(self, ingress, path, token, examples):
+        report = self.run_tool(
+            *("schemathesis", "run", ingress.url + path, "--url", ingress.url),
+            *("--header", f"Authorization: Bearer {token}", "--checks", ",".join(CONFORMANCE)),
+            *("--phases", "coverage,fuzzing", "--max-examples", str(examples)),
+            *("--request-timeout", "120", "--suppress-health-check", "all"),
+        )
+        self.assertRegex(report, r"\d{3,} generated")
+        self.assertNotIn("Authentication failed", report)
+
+    def test_schemathesis_finds_no_response_outside_the_document_of_a_type(self):
         for entity_type in ("aircraft", "shapes"):
             with self.subTest(entity_type):
-                checks = ",".join(CONFORMANCE)
-                report = self.run_tool(
-                    *("schemathesis", "run", f"{self.ingress.url}/v1/call/{entity_type}/openapi.json"),
-                    *("--header", f"Authorization: Bearer {self.token}", "--checks", checks),
-                    *("--max-examples", "100", "--request-timeout", "120", "--suppress-health-check", "all"),
-                )
-                print(report)
+                self.run_schemathesis(self.ingress, f"/v1/call/{entity_type}/openapi.json", self.token, 100)
+
+    def test_schemathesis_finds_no_response_outside_the_document_of_the_host(self):
+        ingress = Ingress(self.credentials)
+        with Host({"ingress": ingress.table, "modules": [{"path": AIRCRAFT_MODULE}]}) as administered:
+            administered.start_ready()
+            self.run_schemathesis(ingress, "/v1/openapi.json", self.credentials.admin, 10)
 
 
 if __name__ == "__main__":
