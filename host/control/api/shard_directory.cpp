@@ -147,6 +147,9 @@ Result<void> ShardDirectory::check_runs(const std::string& type) const {
     return !home.owner.exists() && !home.former.exists() && !home.text.empty();
   };
   if (of == nullptr || !std::ranges::all_of(of->homes, is_hopeless)) return success();
+  // Callers do not retry after `not_found`, but the hosts that ran the type may just be restarting.
+  if (const auto known = options_.types->known(type); known && !known->is_loaded)
+    return error(ErrorCode::unavailable, of->homes.front().text);
   return runs_nowhere(type, of->homes.front().text);
 }
 

@@ -45,7 +45,8 @@ class ShardDirectory : public management::ShardsApi, public management::Coordina
   // Returns the reason why this host runs no shards of the type.
   Error why_not_open(const std::string& type) const;
   // Fails with `not_found` if the type is unloaded, or if the shard table shows that no member can run it.
-  // The error is `unavailable` instead while the type's module is still expected to load.
+  // The error is `unavailable` instead while the type's module is still expected to load, and if this host
+  // has seen the type run on other members.
   Result<void> check_runs(const std::string& type) const;
   // Returns how many of the type's shards are open on this host.
   std::uint32_t open_here(const lanes::OpenType& type) const;

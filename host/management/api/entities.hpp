@@ -38,7 +38,7 @@ struct CallRequest : AskRequest {};
 inline void describe(Fields& fields, CallRequest& request) {
   describe(fields, static_cast<EntityPath&>(request));
   fields.add("message", request.message, "The message's name.");
-  fields.add("body", request.body, "The message: any JSON value. An empty body is an empty message.")
+  fields.add("body", request.body, "The message, as any JSON value. An empty body is an empty message.")
       .json()
       .optional();
   add_timeout(fields, request.timeout_ms);

@@ -1,6 +1,10 @@
 # Applications that call entities over HTTP.
 math(EXPR timeout "600 * ${SHOAL_TEST_TIME}")
-foreach(subject gateway statuses)
+set(subjects gateway retry_loops statuses)
+if(SHOAL_TEST_TIME GREATER 1)  # the long run, for which ./dev installs HAProxy
+  list(APPEND subjects balancer)
+endif()
+foreach(subject ${subjects})
   add_test(NAME process_calls_${subject}
            COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_${subject}.py)
   set_tests_properties(process_calls_${subject} PROPERTIES

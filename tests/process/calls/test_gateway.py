@@ -49,12 +49,21 @@ class Gateway(TallyCase):
             self.assertEqual(total, self.call("look", entity).body["changes"], f"{entity}; {shards}")
         self.wait_annotate(200)
 
-    def test_a_hot_load_changes_the_messages(self):
+    def test_a_hot_load_changes_the_messages_and_an_outage_can_be_retried(self):
         self.wait_annotate(404)
         self.load(self.shards.homes[0], "2 note")
         self.wait_annotate(200)
         self.assertEqual("annotated", self.call("look").body["note"])
         self.assertEqual([], self.gateway.status()["types"])
+
+        for host in self.shards.homes:
+            self.assertEqual(0, host.stop())
+
+        def outcome():
+            response = calls.call(self.gateway.connect(), ("tally", "a", "look"), timeout_ms=500)
+            return response.status, "no member can run type tally" in response.body["detail"]
+
+        self.gateway.wait_equal((503, True), outcome, "the gateway reports the outage")
 
 
 if __name__ == "__main__":

@@ -1,5 +1,5 @@
 """Goal: each outcome of a call has the status that the guide promises, and only a call that has not run is
-told to come back. Method: calls to a real host, whose entities behave as their messages say."""
+told to come back. Method: calls to a real host's ingress, whose entities behave as their messages say."""
 
 import json
 import pathlib
@@ -8,8 +8,9 @@ import unittest
 
 import calls
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "kafka"))
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "ingress"))
 
+from ingress_host import Credentials, Ingress  # noqa: E402
 from shoal_host import DURABLE_MODULE, SCRIPT_MODULE, Host  # noqa: E402
 
 ADD = ("account", "a", "add")
@@ -18,7 +19,12 @@ SCRIPT = ("script", "s", "do")
 
 class Statuses(unittest.TestCase):
     def setUp(self):
+        self.credentials = self.enterContext(Credentials())
+        self.token = self.credentials.admin
+        self.shop_tokens = [self.credentials.add_token("shop", "call:account") for _ in range(2)]
+        self.ingress = Ingress(self.credentials, drain_ms=0)
         tables = {
+            "ingress": self.ingress.table,
             "modules": [{"path": DURABLE_MODULE}, {"path": SCRIPT_MODULE}],
             "journal": {"lease_ms": 100},
             "types.account": {"durability": "events", "shards": 2},
@@ -29,7 +35,8 @@ class Statuses(unittest.TestCase):
 
     def call(self, *request, **options):
         """(HTTP status, the reply or the problem's code)"""
-        response = self.last = calls.call(self.host.connect(), *request, **options)
+        connection = self.ingress.client().connection
+        response = self.last = calls.call(connection, *request, **{"token": self.token, **options})
         self.assertEqual(response.status == 503, response.retry_after is not None, response)
         return response.status, response.body["code"] if response.status >= 400 else response.body
 
@@ -54,6 +61,13 @@ class Statuses(unittest.TestCase):
         large = {"by": 1, "then": "long reply"}
         self.assertEqual(200, self.call(ADD, large, "large")[0])
         self.assertEqual((410, "reply_not_kept"), self.call(ADD, large, "large"))
+
+    def test_a_key_belongs_to_the_name_of_its_token_across_a_crash(self):
+        for shop in self.shop_tokens:
+            self.assertEqual((200, {"sum": 1, "changes": 1}), self.call(ADD, {"by": 1}, "k"))
+            self.assertEqual((200, {"sum": 3, "changes": 2}), self.call(ADD, {"by": 2}, "k", token=shop))
+            self.host.kill()
+            self.host.start_ready()
 
     def test_a_call_that_times_out_has_its_reply_later(self):
         def attempt():
