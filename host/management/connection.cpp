@@ -219,7 +219,8 @@ void Connection::respond(Response response) {
   append_head(output_, response);
   output_.append(keeps_alive_ ? "\r\n" : "Connection: close\r\n\r\n");
   if (!is_head) output_.append(response.body);
-  set_buffered(output_.size());
+  // A stranger's response is small, and must not use up the callers' budget.
+  set_buffered(is_stranger_ ? 0 : output_.size());
   stream_ = std::move(response.next);
   state_ = stream_ ? State::streaming : State::writing;
   wait_for_client(server_.options.request_timeout);
