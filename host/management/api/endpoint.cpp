@@ -26,16 +26,17 @@ void append_query(std::string& query, std::string_view name, Value value) {
 RequestFields locate_fields(const Operation& operation, Value request) {
   std::vector<Field> rest = request.fields().all;
   RequestFields located;
+  located.path.reserve(static_cast<std::size_t>(std::ranges::count(operation.path, '{')));
   for (const std::string_view segment : split_path(operation.path)) {
     const std::string_view name = parameter_name(segment);
     if (name.empty()) continue;
     const auto field = std::ranges::find(rest, name, &Field::name);
     SHOAL_ASSERT(field != rest.end());
-    located.path.push_back(*field);
+    located.path.push_back(std::move(*field));
     rest.erase(field);
   }
   if (const auto body = std::ranges::find(rest, operation.body_field, &Field::name); body != rest.end()) {
-    located.body.push_back(*body);
+    located.body.push_back(std::move(*body));
     rest.erase(body);
   }
   (has_body(operation) && located.body.empty() ? located.body : located.query) = std::move(rest);
@@ -48,6 +49,7 @@ bool has_body(const Operation& operation) {
 
 std::vector<std::string_view> split_path(std::string_view path) {
   std::vector<std::string_view> segments;
+  segments.reserve(static_cast<std::size_t>(std::ranges::count(path, '/')));
   while (!path.empty()) {
     path.remove_prefix(1);
     segments.push_back(path.substr(0, path.find('/')));

@@ -88,6 +88,8 @@ void Fields::name(std::string_view new_name, std::string_view description) {
 }
 
 Field& Fields::add_value(std::string_view field_name, Value value, std::string_view description) {
+  constexpr std::size_t usual_count = 8;  // every request is described once, so growing would add up
+  all.reserve(usual_count);
   return all.emplace_back(Field{field_name, description, value});
 }
 
