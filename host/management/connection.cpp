@@ -283,6 +283,12 @@ void Connection::stop() {
   if (state_ == State::idle && input_.empty() && !socket_.has_input()) close();
 }
 
+void Connection::cut_off() {
+  if (state_ == State::waiting)
+    refuse(problem(504, "in_doubt", "the host shut down before it replied", reader_.request().target));
+  close();
+}
+
 void Connection::close() {
   if (state_ == State::closed) return;
   state_ = State::closed;

@@ -32,6 +32,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void take_answer(const Answer& answer);
   // Closes the connection unless that would lose a request or a response.
   void stop();
+  // Closes the connection. A request that still waits for the host gets 504 first.
+  void cut_off();
   void close();
 
  private:

@@ -162,7 +162,7 @@ void EventLoop::stop() {
   for_each_connection(&Connection::stop);
   if (connections_.empty()) return context_.stop();
   timer_.expires_after(server_.options.stop_grace);
-  timer_.async_wait([this](boost::system::error_code) { for_each_connection(&Connection::close); });
+  timer_.async_wait([this](boost::system::error_code) { for_each_connection(&Connection::cut_off); });
 }
 
 // `action` may remove the connection.

@@ -79,6 +79,7 @@ TEST_F(ServerStopTest, ARequestThatIsNeverAnsweredIsCutOff) {
   ASSERT_EQ(callbacks.size(), 1U);
   server_->stop();
   EXPECT_TRUE(half.is_ended());
+  EXPECT_THAT(waiting.read_response(), testing::AllOf(HasSubstr("HTTP/1.1 504"), HasSubstr("in_doubt")));
   EXPECT_TRUE(waiting.is_ended());
   server_.reset();
   // The host answers a server that is gone.
