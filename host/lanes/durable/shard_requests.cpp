@@ -112,7 +112,7 @@ const RequestEntry* latest_entry(const RequestWindow& window, const auto& name) 
   const RequestEntry* ended = window.find(name.key);
   // Such a reply is stored if its turn was logged, or if it was deferred.
   if (ended != nullptr && name.may_run_again && asks_for_retry(ended->outcome.status) &&
-      (!name.is_ask_id || ended->check == name.check))
+      ended->check == name.check)
     ended = nullptr;
   const RequestEntry* running = name.is_ask_id ? window.find(running_key_of(name)) : nullptr;
   return running != nullptr && (ended == nullptr || running->check > ended->check) ? running : ended;
@@ -144,7 +144,7 @@ ShardRequests::Names ShardRequests::names_of(const Envelope& request, std::int64
                                 XXH3_64bits_withSeed(body.data, body.size, request.message().value),
                                 request.inherits_key() ? window_.forwarded_window_ms() : window_.window_ms(),
                                 false,
-                                true};
+                                request.is_retrying()};
   }
   return names;
 }
@@ -160,12 +160,14 @@ bool ShardRequests::is_superseded(const Name& name) const {
 std::optional<DeadLetterReason> ShardRequests::admit(Turn& turn) {
   const Envelope& request = *turn.message();
   window_.set_time(turn.steady_now_ns() / ns_per_ms);
+  // An entity's other messages are duplicates by their key alone: a turn that runs again may vary the body.
+  const bool compares_content = request.is_external() || request.is_retrying();
   bool is_full = false;
   for (const Name& name : names_of(request, turn.steady_now_ns())) {
     const RequestEntry* known = latest_entry(window_, name);
     if (known == nullptr) {
       is_full = is_full || window_.is_full(name.is_ask_id ? ask_id_budget_factor : 1);
-    } else if (known->check == name.check || (!name.is_ask_id && !request.is_external())) {
+    } else if (known->check == name.check || (!name.is_ask_id && !compares_content)) {
       return answer_repeat(turn, known->outcome);
     } else if (!name.is_ask_id) {
       turn.set_error("the key was first used with another message or body: choose a new key");

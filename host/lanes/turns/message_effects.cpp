@@ -47,6 +47,12 @@ Receipt receipt_of(std::uint32_t flags) {
   return refusal.code == ErrorCode::not_found ? SHOAL_STATUS_NOT_FOUND : SHOAL_STATUS_INVALID_ARGUMENT;
 }
 
+[[gnu::noinline]] shoal_status refuse_request_id(Turn& turn, std::uint64_t bytes) {
+  turn.explain_refusal(
+      fmt::format("request_id has {} bytes, but the limit is {}", bytes, request_id_bytes_max));
+  return SHOAL_STATUS_INVALID_ARGUMENT;
+}
+
 // Both return their parts directly. For a variable, GCC first zeroes all bytes with `rep stos`, which is
 // slow.
 EnvelopeParts parts_of(const ReplyAddress& address, const shoal_reply& reply) {
@@ -159,9 +165,10 @@ shoal_status MessageEffects::address(const shoal_turn* abi, const shoal_message*
                                      const Use& use) {
   Turn& turn = of(abi);
   const bool is_valid = message->size == sizeof(shoal_message) && message->id.size >= 1 &&
-                        message->id.size <= SHOAL_ENTITY_ID_BYTES_MAX &&
-                        message->request_id.size <= request_id_bytes_max && (message->flags & ~flags) == 0;
+                        message->id.size <= SHOAL_ENTITY_ID_BYTES_MAX && (message->flags & ~flags) == 0;
   if (!is_valid) return SHOAL_STATUS_INVALID_ARGUMENT;
+  if (message->request_id.size > request_id_bytes_max) [[unlikely]]
+    return refuse_request_id(turn, message->request_id.size);
   if (message->body.size > body_bytes_max) return SHOAL_STATUS_TOO_LARGE;
   const Catalogue::Entry* entry = turn.options_.catalogue->find(to_view(message->type));
   if (entry == nullptr) return SHOAL_STATUS_NOT_FOUND;

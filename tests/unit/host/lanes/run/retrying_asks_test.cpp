@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <memory>
 #include <set>
+#include <sstream>
 #include <string>
 #include <utility>
 #include <vector>
@@ -17,6 +18,7 @@ namespace {
 
 // The fake type, and the non-durable type "service", learn these commands:
 //   call TYPE MS [KIB]   asks "b1" of that type to `serve`, for so long; emits the status if that is refused
+//   keyed TYPE ID BODY   asks likewise with that request id and body; fails if that is refused
 //   relay COMMAND        tells "b1" the command
 //   serve                changes the state, and answers as `service` says
 //   give                 answers the first attempt that `serve` has left unanswered
@@ -90,6 +92,17 @@ class RetryingAskPart : public DeliveryPart {
     return status == SHOAL_STATUS_OK ? status : emit(turn, std::to_string(status));
   }
 
+  static shoal_status call_with_id(const shoal_turn* turn, const std::string& arguments) {
+    std::string type, id, body;
+    std::istringstream(arguments) >> type >> id >> body;
+    shoal_message ask = message_to(type, 1'000, body);
+    ask.request_id = to_bytes(id);
+    const shoal_continuation continuation{7, 0, null_bytes};
+    const shoal_status status = turn->effects->retrying_ask(turn, &ask, &continuation, 0, 60'000);
+    if (status != SHOAL_STATUS_OK) turn->effects->set_error(turn, to_bytes("refused"));
+    return status;
+  }
+
   static shoal_status serve(const shoal_turn* turn, void* slot) {
     shoal_bytes id{};
     EXPECT_EQ(turn->effects->request_id(turn, &id), SHOAL_STATUS_OK);
@@ -108,6 +121,7 @@ class RetryingAskPart : public DeliveryPart {
                               shoal_bytes body) {
     const std::string_view command = to_view(body);
     if (command.starts_with("call ")) return call(turn, std::string(command.substr(5)));
+    if (command.starts_with("keyed ")) return call_with_id(turn, std::string(command.substr(6)));
     if (command.starts_with("serve")) return serve(turn, slot);
     if (command == "erase") return turn->effects->erase(turn);
     if (command == "give") {
@@ -226,15 +240,53 @@ TEST_F(RetryingAskPart, ALoggedRefusalDoesNotAnswerLaterAttempts) {
   EXPECT_EQ(producer_.values, Lines{"0 done"});
 }
 
-TEST_F(RetryingAskPart, ALoggedRefusalDoesNotAnswerARepeatedKey) {
+TEST_F(RetryingAskPart, ALoggedRefusalAnswersTheRepeatsOfAnOrdinaryRequest) {
   open_durable();
-  for (const Service next : {Service::down, Service::up, Service::down}) {
-    service = next;
-    ask("b1", "serve", "key");
-    run_for_ms(100);
+  ask("b1", "serve", "key");
+  run_for_ms(100);
+  service = Service::up;
+  ask("b1", "serve", "key");
+  run_for_ms(100);
+  reopen_from_checkpoint(1);
+  ask("b1", "serve", "key");
+  run_for_ms(100);
+  EXPECT_EQ(answers_, Lines(3, "HTTP 503"));
+  ASSERT_EQ(attempts.size(), 1U);
+  EXPECT_EQ(attempts[0].request_id, "key");
+}
+
+TEST_F(RetryingAskPart, ARequestIdThatIsTooLongIsNamed) {
+  open_all();
+  ask("a0", "keyed service " + std::string(65, 'x') + " serve", "key");
+  run_for_ms(100);
+  EXPECT_THAT(answers_,
+              testing::ElementsAre(testing::HasSubstr("request_id has 65 bytes, but the limit is 64")));
+}
+
+// The receiver is not durable, or durable.
+class RetryingAskWithId : public RetryingAskPart, public testing::WithParamInterface<std::string> {};
+INSTANTIATE_TEST_SUITE_P(All, RetryingAskWithId, testing::Values("service", "fake"));
+
+TEST_P(RetryingAskWithId, RunsAgainAfterARefusal) {
+  open_all();
+  feed({"keyed " + GetParam() + " order-1 serve"});
+  run_for_ms(1'000);
+  service = Service::up;
+  run_for_ms(5'000);
+  EXPECT_EQ(producer_.values, Lines{"0 done"});
+}
+
+TEST_P(RetryingAskWithId, AnotherRequestUnderTheSameIdIsRejected) {
+  open_all();
+  service = Service::up;
+  for (const char* body : {"serve-charge", "serve-parcel", "serve-charge"}) {
+    tell("a0", "keyed " + GetParam() + " order-1 " + body);
+    run_for_ms(1'000);
   }
-  EXPECT_EQ(answers_, (Lines{"HTTP 503", "done", "done"}));
-  EXPECT_EQ(attempts.at(0).request_id, "key");
+  const std::string key_reused = std::to_string(SHOAL_STATUS_KEY_REUSED) + " ";
+  EXPECT_THAT(producer_.values, testing::ElementsAre("0 done", testing::StartsWith(key_reused), "0 done"));
+  EXPECT_EQ(attempts.size(), 1U);
+  EXPECT_EQ(type_counters().ask_retries, 0U);
 }
 
 TEST_F(RetryingAskPart, ADurableReceiverRunsItOnceThoughAttemptsTimeOut) {
