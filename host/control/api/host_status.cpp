@@ -35,6 +35,17 @@ std::optional<management::HealthIssue> worker_warning(const lanes::OpenType& typ
   return std::nullopt;
 }
 
+std::optional<management::HealthIssue> blocked_warning(const lanes::OpenType& type) {
+  const std::uint64_t blocked = type.sum(&lanes::TypeCounters::shards_blocked);
+  if (blocked == 0) return std::nullopt;
+  return management::HealthIssue{
+      "retrying_asks_full",
+      fmt::format(
+          "type {}: messages to {} of its shards wait, because the memory for open asks with retry_for "
+          "is used up: repair the service that they call",
+          type.name, blocked)};
+}
+
 std::optional<management::RetryingAsksStatus> retrying_asks_status(const lanes::OpenType& type) {
   management::RetryingAsksStatus asks{type.sum(&lanes::TypeCounters::retrying_asks),
                                       type.sum(&lanes::TypeCounters::ask_retries)};
@@ -88,6 +99,7 @@ management::Status HostControl::status() {
     status.entities += one.entities;
     if (one.parked > 0) status.warnings.push_back(parked_warning(one));
     if (auto warning = worker_warning(*type)) status.warnings.push_back(std::move(*warning));
+    if (auto warning = blocked_warning(*type)) status.warnings.push_back(std::move(*warning));
     status.types.push_back(std::move(one));
   }
   options_.replicas->add_status(status);

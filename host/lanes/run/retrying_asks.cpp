@@ -151,10 +151,12 @@ void RetryingAsks::tick() {
 
 void RetryingAsks::show(const LaneType& type) const {
   std::uint64_t open = 0;
+  std::uint64_t blocked = 0;
   const OpenAsks::Retrying* oldest = nullptr;
   type.for_each_shard([&](const Shard& shard) {
     const auto& asks = shard.journal()->asks().retrying();
     open += asks.size();
+    if (shard.journal()->asks().is_blocked()) ++blocked;
     if (!asks.empty() && (oldest == nullptr || asks.begin()->second.asked_ms < oldest->asked_ms))
       oldest = &asks.begin()->second;
   });
@@ -164,6 +166,7 @@ void RetryingAsks::show(const LaneType& type) const {
   counters.retrying_ask_error.show(oldest == nullptr ? "" : oldest->last_error);
   counters.retrying_ask_age_ms.store(oldest == nullptr ? 0 : now_ms - oldest->asked_ms,
                                      std::memory_order_relaxed);
+  counters.shards_blocked.store(blocked, std::memory_order_relaxed);
   counters.retrying_asks.store(open, std::memory_order_relaxed);
 }
 

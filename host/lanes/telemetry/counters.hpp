@@ -106,7 +106,8 @@ struct TypeCounters {
   std::atomic<std::uint64_t> retrying_asks{0};
   std::atomic<std::int64_t> retrying_ask_age_ms{0};
   ShownText retrying_ask_error;
-  std::atomic<std::uint64_t> ask_retries{0};  // their attempts, except for the first of each
+  std::atomic<std::uint64_t> shards_blocked{0};  // the shards that these asks block
+  std::atomic<std::uint64_t> ask_retries{0};     // their attempts, except for the first of each
 };
 
 // What a durable shard has been waiting for without any progress, and for how many ticks.

@@ -221,7 +221,8 @@ inline void describe(Fields& fields, Status& status) {
   fields.add(
       "warnings", status.warnings,
       "Problems that fail no check. The code parked_entities reports a type with parked entities, "
-      "failing_workers a type whose workers have failed recently, replica_stale a replica that "
+      "failing_workers a type whose workers have failed recently, retrying_asks_full a type with shards "
+      "that are blocked by their open asks with retry_for, replica_stale a replica that "
       "has not been updated for 10 s, and certificate_expiring a certificate that expires within 14 days.");
   fields.add("node", status.node, "The name of the host (node.name).");
   fields.add("version", status.version, "The version of Shoal.");

@@ -334,6 +334,19 @@ TEST_P(RetryingAskFlood, AServiceThatIsDownPausesTheSource) {
   expect_no_dead_letters();
 }
 
+TEST_F(RetryingAskPart, CountsTheShardsThatItBlocks) {
+  open_all();
+  for (std::size_t bytes = 0; bytes < shard_retrying_bytes_max; bytes += 2 * 256 * 1024) {
+    EXPECT_EQ(type_counters().shards_blocked, 0U);
+    tell("a0", "call service 600000 256");
+    run_for_ms(100);
+  }
+  EXPECT_EQ(type_counters().shards_blocked, 1U);
+  service = Service::up;
+  run_for_ms(10'000);
+  EXPECT_EQ(type_counters().shards_blocked, 0U);
+}
+
 TEST_F(RetryingAskPart, PausedAsksLeaveTheAskWindow) {
   open_all();
   feed(Lines(3 * AskWindow::size_min, "call service 60000"));
