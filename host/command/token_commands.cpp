@@ -36,7 +36,11 @@ void add_token_add(const Command& command) {
   command.footer(token_file_footer);
   command.action([&, command]() -> Exit {
     SHOAL_TRY(token, management::add_token(command.process().working_directory / file, caller));
-    std::cout << token << '\n';
+    if (!(std::cout << token << '\n' << std::flush)) {
+      return error(ErrorCode::failed,
+                   "the token was added, but cannot be written to stdout: delete the last line of {}",
+                   file.string());
+    }
     report("store this token now: the file has only its hash");
     return process::exit_ok;
   });

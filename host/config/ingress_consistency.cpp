@@ -31,6 +31,13 @@ void check_ingress(const Config& config, std::vector<Problem>& problems) {
   if (!ingress.is_on()) return;
   if (!is_loopback(read_host_port(ingress.bind)->host))
     needs_tokens(fmt::format("ingress.bind {} is reachable from other machines, which", ingress.bind));
+  if (const HostPort bind = *read_host_port(ingress.bind);
+      bind.port != 0 && bind.port == config.node.management_port &&
+      (bind.host == "127.0.0.1" || bind.host == "localhost" || bind.host == "0.0.0.0")) {
+    problems.push_back(
+        {Origin{},
+         fmt::format("ingress.bind and node.management_port both use port {}: change one", bind.port)});
+  }
   if (ingress.tls && (ingress.certificate_file.empty() || ingress.key_file.empty())) {
     problems.push_back({Origin{},
                         "the ingress needs a certificate: set ingress.certificate_file and ingress.key_file, "

@@ -16,6 +16,7 @@
 #include "host/config/suggestion.hpp"
 #include "host/config/toml_text.hpp"
 #include "host/config/type_placement.hpp"
+#include "shoal/base/trusted_path.hpp"
 
 namespace shoal::config {
 namespace {
@@ -315,7 +316,10 @@ Error all_problems(std::vector<Problem> problems) {
 Result<Loaded> load(const LoadOptions& options) {
   if (!options.file) return load_text("", options);
   SHOAL_TRY(text, read_file(options.working_directory / *options.file));
-  return load_text(text, options);
+  SHOAL_TRY(loaded, load_text(text, options));
+  if (const auto checked = check_not_world_writable(options.working_directory / *options.file); !checked)
+    loaded.warnings.push_back("the configuration " + checked.error().message);
+  return loaded;
 }
 
 Result<Loaded> load_text(std::string_view text, const LoadOptions& options) {

@@ -42,7 +42,7 @@ struct Setting {
 struct Loaded {
   Config config;
   std::vector<Setting> settings;        // every key, in the order of the schema
-  std::vector<std::string> warnings{};  // one warning for each deprecated key that is set
+  std::vector<std::string> warnings{};  // about deprecated keys, and about a world-writable file
 };
 
 // The error is bad_config. Its message has one line for every problem, each with its location:

@@ -56,7 +56,7 @@ void log_issue_change(const std::string& before, const std::string& now, std::st
 Result<void> HttpPorts::read_credentials() {
   const config::Ingress& ingress = config_.ingress;
   process::Problems problems;
-  if (!ingress.token_file.empty() && (ingress.is_on() || config_.node.management_auth == "token")) {
+  if (!ingress.token_file.empty()) {
     const auto tokens = management::TokenFile::open(ingress.token_file);
     problems.add(tokens);
     if (tokens) tokens_ = tokens.value();
@@ -122,7 +122,7 @@ Result<void> HttpPorts::start(management::HostApi& host, const lanes::TypeDirect
   options.port = config_.node.management_port;
   options.connections_max =
       std::min(options.connections_max, process::read_process_status().max_fds / management_files_share);
-  if (config_.node.management_auth == "token") options.tokens = tokens_;
+  (config_.node.management_auth == "token" ? options.tokens : options.optional_tokens) = tokens_;
   SHOAL_TRY(server, management::Server::start(std::move(options), host));
   management_.emplace(std::move(server));
   return success();

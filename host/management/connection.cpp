@@ -133,6 +133,9 @@ std::optional<Response> Connection::admit() {
   if (!request.caller && body_bytes == 0) return std::nullopt;  // probes work however full the buffers are
   if (!request.caller && server_.options.tokens)
     return problem(413, "body_too_large", "a request without a token must not have a body", request.target);
+  // Otherwise a token that may only read could use up the buffers of those that call.
+  if (server_.options.tokens && !request.takes_body && body_bytes > small_buffer_bytes)
+    return problem(413, "body_too_large", "this endpoint takes no body", request.target);
   // Large bodies get only half of the buffers, so that they cannot block the small ones.
   const std::size_t bytes_max =
       server_.options.buffered_bytes_max / (body_bytes > small_buffer_bytes ? 2 : 1);

@@ -49,7 +49,8 @@ Result<Server> Server::start(ServerOptions options, HostApi& host) {
   SHOAL_TRY(listener, listen_on({options.address, options.port,
                                  options.is_ingress ? PortRole::ingress : PortRole::management}));
   const std::size_t threads = options.threads;
-  const RouteOptions routes{listener.port, options.answer_timeout, options.tokens, is_public, options.audit};
+  const RouteOptions routes{listener.port, options.answer_timeout, options.tokens,
+                            is_public,     options.audit,          options.optional_tokens};
   auto impl = std::make_unique<Impl>(std::move(options), host, routes);
   auto& loops = impl->loops;
   try {

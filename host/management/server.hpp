@@ -36,6 +36,7 @@ struct ServerOptions {
   std::shared_ptr<const ServerCertificate> certificate{};  // null for plain HTTP
   bool is_ingress = false;
   AuditSink audit{};
+  std::shared_ptr<const TokenFile> optional_tokens{};  // see RouteOptions
   // Tells whether an entity type exists. If it is set, the server counts its responses. [any-thread]
   std::function<bool(std::string_view name)> is_type{};
 };

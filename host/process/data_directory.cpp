@@ -16,6 +16,7 @@
 #include "host/process/problems.hpp"
 #include "host/process/random_number.hpp"
 #include "journal/file/posix_storage.hpp"
+#include "shoal/base/trusted_path.hpp"
 
 namespace shoal::process {
 
@@ -117,6 +118,16 @@ std::vector<std::string> permission_warnings(const config::Config& config) {
     if (::stat(directory.c_str(), &status) != 0 || (status.st_mode & (S_IRWXG | S_IRWXO)) == 0) continue;
     warnings.push_back(fmt::format("{0} {1} is accessible to other users (mode {2:04o}): run 'chmod 700 {1}'",
                                    key, directory.string(), status.st_mode & ALLPERMS));
+  }
+  for (const fs::path& file : {config.ingress.certificate_file, config.ingress.key_file}) {
+    if (const auto checked = check_not_world_writable(file); !checked)
+      warnings.push_back(checked.error().message);
+  }
+  if (config.node.management_auth == "token" && config.cluster.is_on() && config.cluster.key_file.empty()) {
+    warnings.emplace_back(
+        "the management port requires tokens, but the cluster has no keys, so any local user can join a host "
+        "to "
+        "it and administer it: set cluster.key_file and cluster.allow_list");
   }
   return warnings;
 }

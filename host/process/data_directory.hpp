@@ -38,7 +38,8 @@ Result<void> check_directories(const config::Config& config);
 // each file, this also covers the files of libraries such as RocksDB.
 void create_private_files();
 
-// Returns a warning for each of the configured directories that exists and is accessible to other users.
+// Returns a warning for each configured directory, TLS file or cluster port that is open to other local
+// users.
 std::vector<std::string> permission_warnings(const config::Config& config);
 
 class DataDirectory {

@@ -31,8 +31,9 @@ struct Request {
   std::string authorization{};                     // empty if the header is absent or repeated
   std::string peer{};                              // the client's address, for the audit log
 
-  // `Router::admit` sets these two.
-  std::shared_ptr<const Caller> caller{};  // null without a valid token, and on a port without tokens
+  // `Router::admit` sets the remaining fields.
+  bool takes_body = false;                 // whether the endpoint has a request body
+  std::shared_ptr<const Caller> caller{};  // null without a valid token
   std::shared_ptr<AuditEntry> audit{};     // null unless the request needs the right `admin`
 };
 

@@ -103,11 +103,20 @@ void Router::add_route(Route route) {
 }
 
 std::optional<Response> Router::admit(Request& request) const {
-  if (options_.tokens) request.caller = options_.tokens->authenticate(request.authorization);
+  if (options_.tokens) {
+    request.caller = options_.tokens->authenticate(request.authorization);
+  } else if (options_.optional_tokens) {
+    if (const auto known = options_.optional_tokens->authenticate(request.authorization))
+      request.caller = std::make_shared<const Caller>(Caller{known->name, {{Right::admin}}});
+  }
   const std::vector<std::string_view> segments = segments_of(request.target);
-  const Route* route = route_of_method(routes_of_path(routes_, segments), request.method);
+  const RoutesByMethod routes = routes_of_path(routes_, segments);
+  const Route* route = route_of_method(routes, request.method);
   if (auto refusal = authorize(request, route, segments)) return refusal;
-  if (route != nullptr && route->operation->right == Right::admin)
+  if (route == nullptr)
+    return options_.tokens ? std::optional(no_route(routes, request.target)) : std::nullopt;
+  request.takes_body = has_body(*route->operation);
+  if (route->operation->right == Right::admin)
     request.audit = std::make_shared<AuditEntry>(options_.audit, describe_caller(request), request);
   return std::nullopt;
 }

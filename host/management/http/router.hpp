@@ -27,6 +27,8 @@ struct RouteOptions {
   std::shared_ptr<const TokenFile> tokens{};         // null if the port needs no tokens
   bool is_ingress = false;                           // accept any name in the Host header
   AuditSink audit{};
+  // On a port that needs no tokens, these only name the caller, for idempotency keys and the audit log.
+  std::shared_ptr<const TokenFile> optional_tokens{};
 };
 
 // An endpoint and its handler, type-erased.
@@ -94,7 +96,7 @@ class Router {
   }
 
   // Authenticates and authorizes a client's request by its header, before the body is read. Sets `caller` and
-  // `audit`, and returns 401 or 403 if the request is refused.
+  // `audit`, and returns the response if the request is refused.
   std::optional<Response> admit(Request& request) const;
   // Writes the audit line if the request needs the right `admin` or was refused. Call it once for each of a
   // client's requests, with the final status. It does not use the request's body.

@@ -9,6 +9,7 @@
 #include <array>
 #include <cstring>
 #include <set>
+#include <span>
 #include <utility>
 
 #include "cluster/transport/key_file.hpp"
@@ -164,11 +165,14 @@ Result<std::size_t> remove_tokens(const std::filesystem::path& path, std::string
   return removed.size();
 }
 
+// Digits without a prefix are kept, because many entity ids are hashes.
 std::string mask_tokens(std::string text) {
-  for (std::size_t at = text.find(token_prefix); at != std::string::npos; at = text.find(token_prefix, at)) {
-    at += token_prefix.size();
-    const std::size_t digits = std::min(text.find_first_not_of(token_digits, at), text.size()) - at;
-    if (digits >= masked_digits_min) text.replace(at, digits, "***");
+  for (const std::string_view prefix : {token_prefix, {"shoal%5F"}, {"shoal%5f"}}) {
+    for (std::size_t at = text.find(prefix); at != std::string::npos; at = text.find(prefix, at)) {
+      at += prefix.size();
+      const std::size_t digits = std::min(text.find_first_not_of(token_digits, at), text.size()) - at;
+      if (digits >= masked_digits_min) text.replace(at, digits, "***");
+    }
   }
   return text;
 }

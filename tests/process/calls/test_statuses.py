@@ -1,6 +1,7 @@
 """Goal: each outcome of a call has the status that the guide promises, and only a call that has not run is
 told to come back. Method: calls to a real host's ingress, whose entities behave as their messages say."""
 
+import http.client
 import json
 import pathlib
 import sys
@@ -68,6 +69,12 @@ class Statuses(unittest.TestCase):
             self.assertEqual((200, {"sum": 3, "changes": 2}), self.call(ADD, {"by": 2}, "k", token=shop))
             self.host.kill()
             self.host.start_ready()
+
+    def test_a_key_also_belongs_to_its_token_on_the_open_management_port(self):
+        self.assertEqual((200, {"sum": 1, "changes": 1}), self.call(ADD, {"by": 1}, "k"))
+        for token, total in ((self.token, 1), (self.shop_tokens[0], 2)):
+            connection = http.client.HTTPConnection("127.0.0.1", self.host.port, timeout=60)
+            self.assertEqual(total, calls.call(connection, ADD, {"by": 1}, "k", token).body["sum"])
 
     def test_a_call_that_times_out_has_its_reply_later(self):
         def attempt():

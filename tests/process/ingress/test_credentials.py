@@ -61,6 +61,26 @@ class Start(Case):
         self.expect_refusal("must be IP:PORT", bind="127.example.org:8443")
         self.expect_refusal("choose another ingress.bind", bind="203.0.113.7:8443")
 
+    def test_the_two_ports_must_differ(self):
+        self.expect_refusal("both use port 18558", node={"management_port": 18558}, bind="0.0.0.0:18558")
+
+    def test_other_ways_in_for_local_users_get_warnings(self):
+        tables = {"ingress": Ingress(self.credentials).table, "cluster": {"bind": "127.0.0.1:18559"}}
+        with Host(tables, management_auth="token") as host:
+            config = host.folder / "shoal.toml"
+            for file in (config, self.credentials.key_file):
+                file.chmod(0o666)
+            line = [SHOAL, "check-config", "--config", str(config)]
+            text = subprocess.run(line, capture_output=True, text=True, timeout=60, check=False).stderr
+        for words in (f"o-w {config}", f"o-w {self.credentials.key_file}", "the cluster has no keys"):
+            self.assertIn(words, text)
+
+    def test_a_token_that_cannot_be_printed_is_an_error(self):
+        line = [SHOAL, "token", "add", "shop", "--file", self.credentials.token_file, "--allow", "monitor"]
+        with open("/dev/full", "wb") as full:
+            done = subprocess.run(line, stdout=full, stderr=subprocess.PIPE, timeout=60, check=False)
+        self.assertEqual(1, done.returncode, done.stderr)
+
     def test_without_tls_tokens_are_still_needed(self):
         self.start(tls=False)
         self.assertEqual((401, 200), (self.status_of(None), self.status_of(self.credentials.admin)))

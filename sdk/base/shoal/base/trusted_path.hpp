@@ -62,6 +62,15 @@ inline Result<void> check_entry(const Entry& directory, const Entry& entry) {
 
 }  // namespace trusted_path
 
+// Checks only the regular file to which the path leads. Fails with `refused` and the remedy.
+inline Result<void> check_not_world_writable(const std::filesystem::path& path) {
+  trusted_path::Entry entry{path, {}};
+  if (::stat(path.c_str(), &entry.status) != 0 || !S_ISREG(entry.status.st_mode) ||
+      !entry.is_world_writable())
+    return success();
+  return trusted_path::world_writable(entry);
+}
+
 // Fails with `refused`, in which case the message names the offending file or directory and the remedy, with
 // not_found, or with `failed` if the path cannot be resolved.
 inline Result<void> check_trusted_path(const std::filesystem::path& path) {

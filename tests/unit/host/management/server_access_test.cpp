@@ -44,6 +44,15 @@ TEST_F(ServerAccessTest, TheBodyOfARefusedRequestIsNotTakenForARequest) {
   EXPECT_EQ(connection.read_response(), "");
 }
 
+TEST_F(ServerAccessTest, OnlyAnEndpointWithABodyWaitsForALargeOne) {
+  const std::string headers = admin_ + "Content-Length: 1000000\r\n";
+  for (const auto& [target, status] : {std::pair{"/livez", 413U}, {"/no/such/path", 404U}}) {
+    RawConnection connection = connect();
+    connection.send(get_text(target, headers));
+    expect_problem(connection.read_response(), status);
+  }
+}
+
 TEST_F(ServerAccessTest, ATokenDoesNotCarryOverToTheNextRequest) {
   RawConnection connection = connect();
   connection.send(get_text("/v1/status", admin_) + get_text("/v1/status"));

@@ -29,6 +29,13 @@ TEST(Grant, ParsesOnlyTheDocumentedForms) {
     EXPECT_FALSE(Grant::parse(text)) << text;
 }
 
+TEST(MaskTokens, MasksEncodedAndPartialTokensButNoOtherHashes) {
+  const std::string digits(64, 'c');
+  EXPECT_EQ(mask_tokens("?a=shoal%5F" + digits + "&c=shoal_" + digits.substr(40)),
+            "?a=shoal%5F***&c=shoal_***");
+  EXPECT_EQ(mask_tokens("/shoal_data/" + digits), "/shoal_data/" + digits);
+}
+
 TEST_F(TokenFileTest, AcceptsOnlyTheExactTokenAndDoesNotStoreIt) {
   const std::string header = tokens_.add("shop", {"call:account"});
   const std::string token = header.substr(7);
