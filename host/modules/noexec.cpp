@@ -13,7 +13,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-bool is_within(const fs::path& path, const fs::path& mount) {
+bool is_on_mount(const fs::path& path, const fs::path& mount) {
   if (mount == "/") return true;
   return std::mismatch(mount.begin(), mount.end(), path.begin(), path.end()).first == mount.end();
 }
@@ -34,7 +34,7 @@ Result<void> check_executable(const fs::path& directory, const std::string& key,
   bool is_noexec = false;
   while (const mntent* entry = ::getmntent(table.get())) {
     const std::string mount = entry->mnt_dir;
-    if (mount.size() < nearest.size() || !is_within(path, mount)) continue;
+    if (mount.size() < nearest.size() || !is_on_mount(path, mount)) continue;
     nearest = mount;
     is_noexec = ::hasmntopt(entry, "noexec") != nullptr;
   }

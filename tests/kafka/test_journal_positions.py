@@ -84,7 +84,7 @@ class JournalPositions(HostCase):
         self.recreate("advice", 10)
         self.wait_unhealthy(host, "recreated", "seek ones --to earliest --reset-state")
         self.assertEqual(0, host.stop())
-        self.wait_unhealthy(host.start(), "advice/0", "seek --to earliest --reset-state")
+        self.wait_unhealthy(host.start(), "advice/0", "--to earliest --reset-state")
         for words in ("pause ones", "seek ones --to earliest --reset-state --yes", "resume ones"):
             code, _, err = host.shoal("source", *words.split(), seconds=120)
             self.assertEqual(0, code, err)

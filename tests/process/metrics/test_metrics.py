@@ -26,6 +26,8 @@ BLOCKING_MODULE = os.environ["SHOAL_BLOCKING_MODULE"]  # has a type whose turns 
 TOPICS = ("flights", "alerts", "flights.dead-letters")
 RECORDS = 500
 ASKS = 3
+# This host has no ingress and no retrying ask. The tests of those features read their metrics.
+UNUSED_HERE = ("shoal_ingress_", "shoal_retrying_asks")
 SAMPLE = re.compile(r'(\w+)(?:\{((?:\w+="(?:[^"\\]|\\.)*",?)*)\})? (\S+)')
 
 
@@ -145,7 +147,7 @@ class Metrics(unittest.TestCase):
         page = (ROOT / "docs" / "reference" / "metrics.md").read_text(encoding="utf-8")
         described = set(re.findall(r"^\| `(\w+)`", page, re.M))
         served = {re.sub(r"(?<=_seconds)_(bucket|sum|count)$", "", name) for name in samples}
-        self.assertEqual(described, served)
+        self.assertEqual({name for name in described if not name.startswith(UNUSED_HERE)}, served)
 
 
 if __name__ == "__main__":

@@ -15,7 +15,7 @@ HERE = pathlib.Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE.parent / "ingress"))
 
 from ingress_host import Credentials, Ingress  # noqa: E402
-from requirements import SKIPPED, fetched, main_guard  # noqa: E402
+from requirements import fetched, main_guard  # noqa: E402
 from shoal_host import AIRCRAFT_MODULE, SHOAL, Host  # noqa: E402
 
 GUIDE = HERE.parents[2] / "docs/guide/openapi.md"
@@ -148,7 +148,4 @@ class PublicTools(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    if os.environ.get("SHOAL_TEST_LONG") != "1":
-        print("skipped: only a long run installs the tools (./dev test --long)")
-        sys.exit(SKIPPED)
     main_guard(unittest.main, tools)
