@@ -170,6 +170,11 @@ inline void describe(Fields& fields, ParkedList& list) {
 
 namespace endpoints {
 
+inline constexpr decltype(Operation::responses) reply_responses{
+    {{200, "The entity's reply: any JSON value."},
+     {204, "The turn succeeded without a reply.", ResponseSpec::Body::none}}};
+inline constexpr decltype(Operation::errors) message_errors{409, 410, 422, 500, 501, 503, 504};
+
 inline constexpr Endpoint<CallRequest, std::string> call_entity{{
     .method = Method::post,
     .path = "/v1/call/{type}/{id}/{message}",
@@ -177,9 +182,8 @@ inline constexpr Endpoint<CallRequest, std::string> call_entity{{
     .summary = "Call an entity: the body is the message, and the response is the reply",
     .access = Access::change,
     .right = Right::call,
-    .responses = {{{200, "The entity's reply: any JSON value."},
-                   {204, "The turn succeeded without a reply.", ResponseSpec::Body::none}}},
-    .errors = {409, 410, 422, 500, 501, 503, 504},
+    .responses = reply_responses,
+    .errors = message_errors,
     .accepts_idempotency_key = true,
     .body_field = "body",
 }};
@@ -191,9 +195,8 @@ inline constexpr Endpoint<AskRequest, std::string> ask_entity{{
     .summary = "Send a message and wait for the reply",
     .access = Access::change,
     .right = Right::call,
-    .responses = {{{200, "The entity's reply: any JSON value."},
-                   {204, "The turn succeeded without a reply.", ResponseSpec::Body::none}}},
-    .errors = {409, 410, 422, 500, 501, 503, 504},
+    .responses = reply_responses,
+    .errors = message_errors,
     .accepts_idempotency_key = true,
 }};
 
@@ -209,7 +212,7 @@ inline constexpr Endpoint<TellRequest, Receipt> tell_entity{{
                     "No receipt was requested. The message has been queued, or processed if it has an "
                     "Idempotency-Key.",
                     ResponseSpec::Body::none}}},
-    .errors = {409, 410, 422, 500, 501, 503, 504},
+    .errors = message_errors,
     .accepts_idempotency_key = true,
 }};
 

@@ -13,6 +13,7 @@
 #include <cstring>
 #include <optional>
 
+#include "host/management/http/listener.hpp"
 #include "shoal/base/descriptor.hpp"
 
 namespace shoal::management {
@@ -76,8 +77,7 @@ std::string describe_peer(int socket, bool names_user) {
   if (!client) return "a closed connection";
   std::array<char, INET6_ADDRSTRLEN> address{};
   ::inet_ntop(client->family, client->address.data(), address.data(), address.size());
-  std::string text = client->family == AF_INET6 ? fmt::format("[{}]", address.data()) : address.data();
-  text += fmt::format(":{}", ntohs(client->port));
+  const std::string text = host_and_port(address.data(), ntohs(client->port));
   const std::optional<SocketEnd> server = names_user ? socket_end(socket, ::getsockname) : std::nullopt;
   const std::optional<std::uint32_t> uid = server ? socket_owner(*client, *server) : std::nullopt;
   return uid ? fmt::format("{} (uid {})", text, *uid) : text;
