@@ -198,6 +198,7 @@ TEST_P(ReplacementTest, WhatTheNewGenerationHasNoHandlerForIsCountedAndHarmsNobo
   const Tally& one = make({.name = "a", .has_extra = true});
   const Tally& two = make({.name = "bb", .has_handlers = false});
   start({one.type});
+  ask("echo1");  // Its shard may open late, and only the first generation sets a daily timer.
   ask("x0", "+x");
   ask("x0", "ask");
   auto stashed = start_ask("x0", "stash", "extra");
@@ -208,7 +209,8 @@ TEST_P(ReplacementTest, WhatTheNewGenerationHasNoHandlerForIsCountedAndHarmsNobo
   ask("echo1", "unstash");
   EXPECT_TRUE(comes_true([&] { return unknown_messages() == 2; }));
   pass_hours(25);
-  EXPECT_TRUE(comes_true([&] { return unknown_messages() == 4; })) << "the daily timers of both";
+  EXPECT_TRUE(comes_true([&] { return unknown_messages() == 4; }))
+      << "with the daily timers of both, not " << unknown_messages();
   EXPECT_EQ(ask("x0"), "bb:xu");
   EXPECT_EQ(type_->known().type->find_message("extra"), nullptr);
 }
