@@ -27,27 +27,29 @@ def outputs(text):
     return found
 
 
-def summary(preset, names, printed):
-    """The lines that say what failed in a preset: each test's name after the end of its output."""
+def summary(build):
+    """The last lines of a build's failed tests, and one line for each that names it."""
+    try:
+        names = failed_names((build / FOLDER / "LastTestsFailed.log").read_text(encoding="utf-8"))
+        printed = outputs((build / FOLDER / "LastTest.log").read_text(encoding="utf-8", errors="replace"))
+    except FileNotFoundError:
+        return [], [f"dev: {build.name} was not built"]
     lines = []
-    for number, name in enumerate(names):
-        if number < TESTS:
-            lines += [f"  {line}" for line in printed.get(name, "").splitlines()[-LINES:]]
-        lines.append(f"dev: failed in {preset}: {name}")
-    return lines
+    for name in names[:TESTS]:
+        lines.append(f"{name} in {build.name}:")
+        lines += [f"  {line}" for line in printed.get(name, "").splitlines()[-LINES:]]
+    return lines, [f"dev: failed in {build.name}: {name}" for name in names]
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("build", type=pathlib.Path, help="the build folder, which is named after its preset")
-    build = parser.parse_args().build
-    try:
-        names = failed_names((build / FOLDER / "LastTestsFailed.log").read_text(encoding="utf-8"))
-        log = (build / FOLDER / "LastTest.log").read_text(encoding="utf-8", errors="replace")
-    except FileNotFoundError:
-        print(f"dev: {build.name} was not built")
-        return
-    print("\n".join(summary(build.name, names, outputs(log))))
+    parser.add_argument("builds", nargs="+", type=pathlib.Path, help="folders named after their presets")
+    summaries = [summary(build) for build in parser.parse_args().builds]
+    # The names of all presets come last, so that they survive when only the end of a log is kept.
+    for part in zip(*summaries):
+        for lines in part:
+            for line in lines:
+                print(line)
 
 
 if __name__ == "__main__":

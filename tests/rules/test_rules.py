@@ -245,12 +245,12 @@ class WhatFailed(unittest.TestCase):
         self.addCleanup(shutil.rmtree, self.build.parent)
         self.build.mkdir()
 
-    def said(self):
-        """What failed.py prints of the build folder."""
-        command = [sys.executable, "-B", failed.__file__, str(self.build)]
+    def said(self, *earlier):
+        """What failed.py prints of the given folders and the build folder."""
+        command = [sys.executable, "-B", failed.__file__, *earlier, str(self.build)]
         return subprocess.run(command, capture_output=True, text=True, check=True).stdout.splitlines()
 
-    def test_the_end_of_each_failed_test_is_printed_before_its_name(self):
+    def test_the_end_of_each_failed_test_is_printed_before_the_names_of_all_presets(self):
         """A real ctest runs tests of which more fail than are printed."""
         tests = 'add_test(fine echo "all is well")\n'
         names = [f"bad.{number}" for number in range(failed.TESTS + 1)]
@@ -260,9 +260,10 @@ class WhatFailed(unittest.TestCase):
         subprocess.run(["ctest", "-j", "2", "--test-dir", str(self.build)], capture_output=True)
         wanted = []
         for name in names[: failed.TESTS]:
+            wanted.append(f"{name} in dev:")
             wanted += [f"  {name} says {number}" for number in range(101 - failed.LINES, 101)]
-            wanted.append(f"dev: failed in dev: {name}")
-        self.assertEqual([*wanted, f"dev: failed in dev: {names[-1]}"], self.said())
+        wanted += ["dev: asan was not built", *(f"dev: failed in dev: {name}" for name in names)]
+        self.assertEqual(wanted, self.said(self.build.with_name("asan")))
 
     def test_a_build_that_never_ran_is_named(self):
         self.assertEqual(["dev: dev was not built"], self.said())
