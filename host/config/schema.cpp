@@ -292,6 +292,9 @@ constexpr std::array all_keys = {
     node_integer<&Node::progress_warning_ms>(
         "progress_warning_ms", "60_000", 100, day_ms, "ms",
         "The host becomes unhealthy if a partition or a reliable tell makes no progress for this long."),
+    node_integer<&Node::lag_warning_ms>(
+        "lag_warning_ms", "5_000", 0, day_ms, "ms",
+        "A partition is reported as late once a record has waited this long; 0 disables the warning."),
     node_integer<&Node::memory_limit_bytes>(
         "memory_limit_bytes", "0", 0, memory_bytes_max, "bytes",
         "The memory limit, which sizes all buffers; 0 uses the cgroup's limit, or the machine's memory."),

@@ -182,7 +182,7 @@ void HttpPorts::add_check(std::vector<management::Check>& checks) const {
 void HttpPorts::add_status(management::Status& status) const {
   const std::lock_guard lock(mutex_);
   if (ingress_) status.ingress = ingress_->status();
-  if (!issues_.expiry.empty()) status.warnings.push_back({"certificate_expiring", issues_.expiry});
+  if (!issues_.expiry.empty()) status.issues.push_back({"certificate_expiring", issues_.expiry});
 }
 
 }  // namespace shoal::control

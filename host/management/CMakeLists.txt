@@ -13,6 +13,7 @@ shoal_library(shoal_management_routes
     api/endpoint.cpp
     api/entities.cpp
     api/fields.cpp
+    api/health_issue.cpp
     api/json_codec.cpp
     api/json_text.cpp
     api/percent.cpp

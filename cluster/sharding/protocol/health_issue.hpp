@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace shoal::sharding {
 
@@ -42,7 +43,10 @@ struct HealthIssue {
   bool operator==(const HealthIssue&) const = default;
 
   Kind kind = Kind::not_joined;
-  std::string message;  // names the cause, and what the operator should do
+  std::string message;
+  std::string next_step{};              // what the operator should do, if that depends on more than the kind
+  std::string type{};                   // the entity type, if the issue concerns only one
+  std::vector<std::uint32_t> shards{};  // the type's shards, if the issue concerns only some
 };
 
 }  // namespace shoal::sharding

@@ -65,7 +65,7 @@ std::string headline_text(const Json& status) {
   if (const auto reasons = status.find("reasons"); reasons != status.end() && reasons->is_array()) {
     for (const Json& reason : *reasons) text += "  " + cell_of(reason) + "\n";
   }
-  for (const Json& warning : list_of(status, "warnings"))
+  for (const Json& warning : list_of(status, "issues"))
     text += "  warning: " + cell_of(warning, "message") + "\n";
   if (const Json::json_pointer at("/sharding/differences"); status.contains(at) && status.at(at).is_array()) {
     for (const Json& difference : status.at(at)) text += "  " + cell_of(difference) + "\n";

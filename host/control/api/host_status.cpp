@@ -97,9 +97,9 @@ management::Status HostControl::status() {
     one.blocking = blocking_status(*type);
     one.retrying_asks = retrying_asks_status(*type);
     status.entities += one.entities;
-    if (one.parked > 0) status.warnings.push_back(parked_warning(one));
-    if (auto warning = worker_warning(*type)) status.warnings.push_back(std::move(*warning));
-    if (auto warning = blocked_warning(*type)) status.warnings.push_back(std::move(*warning));
+    if (one.parked > 0) status.issues.push_back(parked_warning(one));
+    if (auto warning = worker_warning(*type)) status.issues.push_back(std::move(*warning));
+    if (auto warning = blocked_warning(*type)) status.issues.push_back(std::move(*warning));
     status.types.push_back(std::move(one));
   }
   options_.replicas->add_status(status);

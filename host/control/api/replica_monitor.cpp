@@ -122,7 +122,7 @@ void ReplicaMonitor::add_status(management::Status& status) const {
   status.replicas = statuses();
   for (const management::ReplicaStatus& replica : status.replicas) {
     if (replica.age_seconds.value_or(0) < stale_after_seconds) continue;
-    status.warnings.push_back(
+    status.issues.push_back(
         {"replica_stale", fmt::format("the replica of {} is {:.0f} s old, and its readers continue with it{}",
                                       replica.type, *replica.age_seconds, after_colon(replica.obstacle))});
   }

@@ -9,6 +9,7 @@
 #include <array>
 #include <atomic>
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <vector>
 
@@ -39,6 +40,19 @@ enum class PauseReason : std::uint8_t {
   join,        // another partition of the shard has older records, or may have some
 };
 
+// What a partition's records are waiting for, if it has any that are unfinished.
+enum class Bottleneck : std::uint8_t {
+  turns,     // the lane, or the pool of a blocking type, is busy with other turns
+  recovery,  // the partition's shard is not open yet
+  broker,    // the consumer has no records for the lane
+  journal,   // the shard's log or the state store
+  sink,      // acknowledgements of emitted records
+  receiver,  // the entities to which the shard has sent tells or asks
+  stash,     // an entity has stashed a record
+  join,      // another partition of the shard
+};
+inline constexpr std::size_t bottleneck_count = 8;
+
 // Whether this host consumes a partition. A host without a cluster consumes all partitions.
 enum class Reading : std::uint8_t {
   here,
@@ -66,8 +80,11 @@ struct PartitionCounters {
   std::atomic<std::int64_t> next_commit{unknown_offset};     // the offset that may be committed
   std::atomic<std::int64_t> high_watermark{unknown_offset};
   // The partition's end according to the last probe, or `unanswered_offset` if that failed. The
-  // SourceController writes it, for durable types in a cluster.
+  // SourceController writes it.
   std::atomic<std::int64_t> probed_end{unknown_offset};
+  // The lane sets this at each tick, and its one reader resets it to `turns`. A lane that is too busy to tick
+  // therefore never shows a stale value.
+  std::atomic<Bottleneck> bottleneck{Bottleneck::turns};
   // Offsets that Kafka deleted before they were read.
   std::atomic<std::uint64_t> lost{0};
   // The timestamp of the last consumed record, in ms.

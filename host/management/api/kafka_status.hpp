@@ -18,6 +18,7 @@ struct PartitionStatus {
   std::optional<std::int64_t> position;
   std::optional<std::int64_t> high_watermark;
   std::optional<std::int64_t> lag;
+  std::optional<double> lag_seconds{};
 };
 
 inline void describe(Fields& fields, PartitionStatus& partition) {
@@ -34,6 +35,8 @@ inline void describe(Fields& fields, PartitionStatus& partition) {
       .gauge("shoal_source_partition_high_watermark_offset");
   fields.add("lag", partition.lag, "The high watermark minus the next offset to commit.")
       .gauge("shoal_source_partition_lag_records");
+  fields.add("lag_seconds", partition.lag_seconds, "The age of the oldest unfinished record, or 0.")
+      .gauge("shoal_partition_lag_seconds");
 }
 
 struct SourceStatus {

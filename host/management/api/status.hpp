@@ -188,7 +188,7 @@ struct Status {
   bool ready = false;
   bool healthy = false;
   std::vector<std::string> reasons;
-  std::vector<HealthIssue> warnings;
+  std::vector<HealthIssue> issues;
   std::string node;
   std::string version;
   std::uint64_t entities = 0;
@@ -218,12 +218,7 @@ inline void describe(Fields& fields, Status& status) {
   fields.add("ready", status.ready, "Whether the host can do its part, as in /readyz.").gauge("shoal_ready");
   fields.add("healthy", status.healthy, "Whether all checks pass, as in /healthz.").gauge("shoal_healthy");
   fields.add("reasons", status.reasons, "The name and the message of each failed check.");
-  fields.add(
-      "warnings", status.warnings,
-      "Problems that fail no check. The code parked_entities reports a type with parked entities, "
-      "failing_workers a type whose workers have failed recently, retrying_asks_full a type with shards "
-      "that are blocked by their open asks with retry_for, replica_stale a replica that "
-      "has not been updated for 10 s, and certificate_expiring a certificate that expires within 14 days.");
+  fields.add("issues", status.issues, "The health issues that this host reports, worst first.");
   fields.add("node", status.node, "The name of the host (node.name).");
   fields.add("version", status.version, "The version of Shoal.");
   fields.add("entities", status.entities, "Entities active in memory.");

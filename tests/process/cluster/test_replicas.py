@@ -195,7 +195,7 @@ class InACluster(ReplicasCase):
         self.append(a, "a", 1)
         self.wait_read(b, "a", [1])
         self.assertEqual(0, c.stop())
-        b.wait(lambda: "replica_stale" in [one["code"] for one in b.status()["warnings"]], "b warns")
+        b.wait(lambda: "replica_stale" in [one["code"] for one in b.status()["issues"]], "b warns")
         self.wait_read(b, "a", [1])
         # A host that restarts now has no replica, so it must not get the readers' shards back.
         self.assertEqual(0, b.stop())

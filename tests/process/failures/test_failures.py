@@ -57,7 +57,7 @@ class Failures(unittest.TestCase):
         self.assertEqual({1}, {one["failures"] for one in parked["parked"]})
         self.assertFalse(parked["truncated"])
         self.assertEqual(4, host.status()["types"][0]["parked"])
-        self.assertEqual(["parked_entities"], [warning["code"] for warning in host.status()["warnings"]])
+        self.assertEqual(["parked_entities"], [warning["code"] for warning in host.status()["issues"]])
         code, out, _ = host.shoal("status")
         self.assertEqual(0, code)
         self.assertIn("warning: type trouble has 4 parked entities: run 'shoal entity parked trouble'", out)

@@ -149,7 +149,7 @@ class Reload(Case):
         self.start()
         opened_before = self.enterContext(self.ingress.client(self.credentials.admin))
         self.assertEqual(200, opened_before.get("/livez")[0])
-        self.assertEqual([], self.host.status()["warnings"])
+        self.assertEqual([], self.host.status()["issues"])
         certificate, key = self.credentials.folder / "new.pem", self.credentials.folder / "new.key"
         make_certificate(certificate, key, days=13)
         certificate.replace(self.credentials.certificate_file)
@@ -161,7 +161,7 @@ class Reload(Case):
         self.host.wait(lambda: self.status_of(None, "/livez") == 200, "the new certificate is in use")
         self.assertEqual(200, opened_before.get("/livez")[0])
         self.host.wait(lambda: self.reasons() == "", "the host is healthy again")
-        self.assertEqual(["certificate_expiring"], [one["code"] for one in self.host.status()["warnings"]])
+        self.assertEqual(["certificate_expiring"], [one["code"] for one in self.host.status()["issues"]])
         self.host.says("the ingress's certificate expires on")
         metric = "shoal_ingress_certificate_expiry_seconds "
         line = next(line for line in self.host.get("/metrics")[1].splitlines() if line.startswith(metric))

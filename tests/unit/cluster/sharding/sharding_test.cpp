@@ -14,7 +14,7 @@ using testing::Contains;
 using testing::HasSubstr;
 
 auto has_issue(HealthIssue::Kind kind, const testing::Matcher<std::string>& message) {
-  return Contains(testing::FieldsAre(kind, message));
+  return Contains(testing::FieldsAre(kind, message, testing::_, testing::_, testing::_));
 }
 
 class ShardingTest : public testing::Test {

@@ -34,7 +34,7 @@ SourceStatus source_of_flights() {
 Status status_with_every_member() {
   Status status;
   status.ready = status.healthy = true;
-  status.warnings = {{"parked_entities", "3 are parked"}};
+  status.issues = {{"parked_entities", "3 are parked"}};
   status.replicas = {{"carrier", true, 16, 640, 0.5}};
   status.node = "host-1";
   status.version = "0.1.0";
@@ -63,7 +63,8 @@ Status status_with_every_member() {
 TEST(StatusJson, HasEveryMember) {
   const Status status = status_with_every_member();
   EXPECT_EQ(Json::parse(status_json(status)), Json::parse(R"({
-    "warnings": [{"code": "parked_entities", "message": "3 are parked"}],
+    "issues": [{"code": "parked_entities", "severity": "warning", "about": "", "host": "",
+                "message": "3 are parked", "cause": "", "next_step": "", "command": "", "since": ""}],
     "replicas": [{"type": "carrier", "complete": true, "entities": 16, "bytes": 640, "age_seconds": 0.5,
                   "obstacle": null}],
     "ready": true, "healthy": true, "reasons": [], "node": "host-1", "version": "0.1.0", "entities": 12,
@@ -72,7 +73,7 @@ TEST(StatusJson, HasEveryMember) {
       "reason": null, "warnings": ["host b reads, too"], "lag": 7,
       "in_total": 10, "done_total": 6, "dead_letters_total": 1, "in_flight": 3,
       "lost_total": 2, "partitions": [{"topic": "flights", "partition": 0, "committed": null, "position": 10,
-                      "high_watermark": 17, "lag": 7}]}],
+                      "high_watermark": 17, "lag": 7, "lag_seconds": null}]}],
     "sinks": [{"name": "alerts", "topic": "alerts", "emitted_total": 5, "acknowledged_total": 3,
                "failed_total": 1, "in_flight": 1, "in_flight_bytes": 90}],
     "types": [{"name": "aircraft", "module": "aircraft", "generation": 2, "shards": 8, "entities": 12,

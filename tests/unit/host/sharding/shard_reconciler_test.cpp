@@ -191,7 +191,8 @@ TEST_F(ShardReconcilerTest, TheViewIsMadeAnewOnlyWhenSomethingInItHasChanged) {
   step();
   EXPECT_THAT(reconciler_.view()->issues,
               testing::ElementsAre(testing::FieldsAre(sharding::HealthIssue::Kind::no_coordinator,
-                                                      testing::HasSubstr("no coordinator"))));
+                                                      testing::HasSubstr("no coordinator"), testing::_,
+                                                      testing::_, testing::_)));
 }
 
 TEST_F(ShardReconcilerTest, AShardWithoutALogThatStaysTakesTheMessagesOfItsNewDecision) {
@@ -282,7 +283,8 @@ TEST_F(ShardReconcilerTest, ATypeWithTooManyShardsIsNamedAndOthersAreOffered) {
   EXPECT_EQ(report_.offers.front().spec.name, "cars");
   EXPECT_THAT(reconciler_.view()->issues,
               testing::ElementsAre(testing::FieldsAre(sharding::HealthIssue::Kind::type_rejected,
-                                                      testing::HasSubstr("trucks has 16385 shards"))));
+                                                      testing::HasSubstr("trucks has 16385 shards"),
+                                                      testing::_, testing::_, testing::_)));
 }
 
 TEST_F(ShardReconcilerTest, TheLanesGetNoSectionOfAHostThatWasDowned) {
