@@ -29,3 +29,19 @@ if(NOT SHOAL_SANITIZER)
   target_link_options(shoal PRIVATE "LINKER:--no-as-needed")
   target_link_libraries(shoal PRIVATE mimalloc)
 endif()
+
+# The program finds these files relative to itself (command/installation.hpp): in the build folder through
+# links, and in an installed tree below share/shoal.
+set(demo_files ${PROJECT_SOURCE_DIR}/configs/aircraft.toml
+               ${PROJECT_SOURCE_DIR}/tests/data/flights-2013.csv.gz)
+file(MAKE_DIRECTORY ${CMAKE_BINARY_DIR}/share/demo)
+foreach(file ${demo_files})
+  cmake_path(GET file FILENAME name)
+  file(CREATE_LINK ${file} ${CMAKE_BINARY_DIR}/share/demo/${name} SYMBOLIC)
+endforeach()
+file(CREATE_LINK ${PROJECT_SOURCE_DIR}/sdk/template ${CMAKE_BINARY_DIR}/share/template SYMBOLIC)
+
+install(TARGETS shoal DESTINATION bin COMPONENT program)
+install(FILES ${demo_files} DESTINATION share/shoal/demo COMPONENT program)
+install(DIRECTORY ${PROJECT_SOURCE_DIR}/sdk/template DESTINATION share/shoal COMPONENT program
+        REGEX "/sdk/template/(build|data)$" EXCLUDE)

@@ -30,12 +30,14 @@ shoal_library(shoal_command
     dev_processes.cpp
     entity_commands.cpp
     history_command.cpp
+    installation.cpp
     journal_commands.cpp
     kafka_commands.cpp
     key_commands.cpp
     module_calls.cpp
     module_commands.cpp
     module_project.cpp
+    new_command.cpp
     open_journal.cpp
     reference_pages.cpp
     output/report.cpp
@@ -51,6 +53,12 @@ shoal_library(shoal_command
     token_commands.cpp
     top_command.cpp
     type_commands.cpp
+    demo/demo_cluster.cpp
+    demo/demo_command.cpp
+    demo/flight_feed.cpp
+    demo/progress.cpp
+    demo/script.cpp
+    demo/supervisor.cpp
   LINKS shoal_app shoal_command_text shoal_config shoal_control shoal_feed shoal_journal shoal_management
         shoal_modules shoal_process shoal_strategies shoal_transport_keys
 )

@@ -43,6 +43,8 @@ void add_all_commands(const Command& root) {
   root.footer(
       "Exit codes: 0 ok, 1 failed, 2 usage, 10 unhealthy, 69 host unreachable, 78 bad configuration.");
   add_host_commands(root);
+  add_demo_command(root);
+  add_new_command(root);
   const Command dev = root.group("dev", "Tools for development");
   add_dev_module(dev);
   add_dev_kafka(dev);

@@ -7,6 +7,8 @@
 #include <sstream>
 #include <system_error>
 
+#include "host/command/installation.hpp"
+
 namespace shoal::command {
 namespace {
 
@@ -32,14 +34,11 @@ std::string ModuleProject::variable(const std::string& name) const {
   return "";
 }
 
-// Returns the user's prefixes, followed by the SDK that belongs to this program, either in Shoal's build
-// directory or in the installation prefix.
+// Returns the user's prefixes, followed by the SDK that belongs to this program.
 std::string ModuleProject::prefix_path() const {
-  std::error_code ignored;
-  const auto prefix = std::filesystem::read_symlink("/proc/self/exe", ignored).parent_path().parent_path();
   std::string path;
   for (const std::string& part :
-       {variable("CMAKE_PREFIX_PATH"), variable("SHOAL_SDK"), (prefix / "sdk").string(), prefix.string()}) {
+       {variable("CMAKE_PREFIX_PATH"), variable("SHOAL_SDK"), Installation::of_this_program().sdk.string()}) {
     if (!part.empty()) path.append(path.empty() ? "" : ":").append(part);
   }
   return "CMAKE_PREFIX_PATH=" + path;

@@ -1,8 +1,8 @@
 cmake_minimum_required(VERSION 3.22)
 project(counter VERSION 1.0.0 LANGUAGES CXX)
 
-# Pass the location of the SDK on the command line: -DCMAKE_PREFIX_PATH=<shoal>/build/sdk
-find_package(shoal CONFIG REQUIRED COMPONENTS sdk json testkit)
+# `shoal new` sets the hint to the location of its SDK. To use another SDK, pass -DCMAKE_PREFIX_PATH=DIR.
+find_package(shoal CONFIG REQUIRED COMPONENTS sdk json testkit HINTS "")
 
 if(NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE RelWithDebInfo)

@@ -2,9 +2,9 @@
 
     bench.py --build DIR [GROUP] [--json FILE] [--long] [--row ID]… [--runs N] [--against DIR]
 
-Groups: cluster, ingress, journal, kafka, local, replicas, sharding, strategies, streams, swap. The figures
-are medians; no speed fails a run. The JSON is an array of {id, value, unit, floor, ratio, command}; the ratio
-is value by floor, over variants of a row (1 and 2 lanes) the worst counts.
+Groups: cluster, dashboard, ingress, journal, kafka, local, replicas, sharding, strategies, streams, swap.
+The figures are medians; no speed fails a run. The JSON is an array of {id, value, unit, floor, ratio,
+command}; the ratio is value by floor, over variants of a row (1 and 2 lanes) the worst counts.
 """
 
 import argparse
@@ -16,6 +16,7 @@ import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "kafka"))
 
 import cluster_rows  # noqa: E402  (needs the path above)
+import dashboard_rows  # noqa: E402
 import ingress_rows  # noqa: E402
 import journal_rows  # noqa: E402
 import kafka_rows  # noqa: E402
@@ -29,6 +30,7 @@ import swap_rows  # noqa: E402
 
 GROUPS = {
     "cluster": cluster_rows.measure,
+    "dashboard": dashboard_rows.measure,
     "ingress": ingress_rows.measure,
     "journal": journal_rows.measure,
     "kafka": kafka_rows.measure,
@@ -41,6 +43,7 @@ GROUPS = {
 }
 # The rows that can run alone.
 SINGLE_ROWS = {
+    "dashboard": dashboard_rows.ROWS,
     "ingress": ingress_rows.ROWS,
     "kafka": kafka_rows.ROWS,
     "replicas": replica_rows.ROWS,

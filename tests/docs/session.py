@@ -18,13 +18,13 @@ def environment(home):
     return {**inherited, "HOME": str(home), "CCACHE_DIR": cache}
 
 
-def run(steps, checkout, home):
+def run(steps, checkout, home, launcher):
     """The output of each step that has succeeded. Prints the transcript, and kills what is left running."""
     script = "set -e\n" + "".join(f"{step.commands}\necho '{END_OF_STEP}'\n" for step in steps)
     transcript = home / "transcript"
     with open(transcript, "wb") as output:
         shell = subprocess.Popen(
-            ["bash", "-c", script],
+            [*launcher, "bash", "-c", script],
             cwd=checkout,
             env=environment(home),
             stdin=subprocess.DEVNULL,
@@ -44,9 +44,12 @@ def run(steps, checkout, home):
     return text.split(END_OF_STEP)[:-1]
 
 
-def check(steps, folder, home):
-    """Runs the steps, and asserts that each succeeds and prints what its page shows."""
-    outputs = run(steps, folder, home)
+def check(steps, folder, home, launcher=()):
+    """Runs the steps, and asserts that each succeeds and prints what its page shows.
+
+    `launcher` is a command that runs the shell elsewhere, such as in a chroot.
+    """
+    outputs = run(steps, folder, home, launcher)
     for step, output in zip(steps, outputs):
         line = missing(output, step.prints)
         assert line is None, f"{line!r} is not printed by:\n{step.commands}{output}"

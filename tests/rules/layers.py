@@ -66,6 +66,7 @@ INNER_LAYERS = {
     "cluster/sharding/arbitration": ("protocol",),
     "cluster/sharding/health": ("protocol",),
     "host/command": ("output",),
+    "host/command/demo": ("", "output"),
     "host/control": ("loading", "storage", "memory"),
     "host/control/api": ("", "loading", "storage", "memory"),
     "host/kafka/feed": ("",),

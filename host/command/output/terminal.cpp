@@ -38,27 +38,40 @@ TerminalSize terminal_size() {
   return {size.ws_row, size.ws_col};
 }
 
-LiveScreen::LiveScreen() : is_on_(writes_to_terminal()) {
-  if (!is_on_) return;
+KeyInput::KeyInput() {
   termios keys{};
-  if (::tcgetattr(STDIN_FILENO, &keys) == 0) {
-    keys_before_ = keys;
-    keys.c_lflag &= ~static_cast<tcflag_t>(ICANON | ECHO);
-    keys.c_cc[VMIN] = 0;
-    keys.c_cc[VTIME] = 0;
-    // Ctrl-Z is disabled, because a suspended program would not restore the terminal.
-    keys.c_cc[VSUSP] = _POSIX_VDISABLE;
-    ::tcsetattr(STDIN_FILENO, TCSANOW, &keys);
-  }
+  if (::tcgetattr(STDIN_FILENO, &keys) != 0) return;
+  settings_before_ = keys;
+  keys.c_lflag &= ~static_cast<tcflag_t>(ICANON | ECHO);
+  keys.c_cc[VMIN] = 0;
+  keys.c_cc[VTIME] = 0;
+  // Ctrl-Z is disabled, because a suspended program would not restore the terminal.
+  keys.c_cc[VSUSP] = _POSIX_VDISABLE;
+  ::tcsetattr(STDIN_FILENO, TCSANOW, &keys);
+}
+
+std::optional<char> KeyInput::take() const {
+  char key = 0;
+  if (settings_before_ && ::read(STDIN_FILENO, &key, 1) == 1) return key;
+  return std::nullopt;
+}
+
+void KeyInput::restore() const {
+  if (settings_before_) ::tcsetattr(STDIN_FILENO, TCSANOW, &*settings_before_);
+}
+
+LiveScreen::LiveScreen() {
+  if (!writes_to_terminal()) return;
+  keys_.emplace();
   std::cout << enter_screen << std::flush;
 }
 
 LiveScreen::~LiveScreen() { leave(); }
 
 void LiveScreen::leave() const {
-  if (!is_on_) return;
+  if (!keys_) return;
   [[maybe_unused]] const ssize_t written = ::write(STDOUT_FILENO, leave_screen.data(), leave_screen.size());
-  if (keys_before_) ::tcsetattr(STDIN_FILENO, TCSANOW, &*keys_before_);
+  keys_->restore();
 }
 
 void draw(std::string_view page) {

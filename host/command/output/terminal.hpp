@@ -21,6 +21,24 @@ struct TerminalSize {
 bool writes_to_terminal();
 TerminalSize terminal_size();
 
+// Turns off the terminal's line buffering and echo, so that single keys can be read. The destructor restores
+// the terminal. Does nothing if stdin is not a terminal.
+class KeyInput {
+ public:
+  KeyInput();
+  ~KeyInput() { restore(); }
+  KeyInput(const KeyInput&) = delete;
+  KeyInput& operator=(const KeyInput&) = delete;
+
+  // Returns the next key that was pressed, if any. Never blocks.
+  std::optional<char> take() const;
+  // [any-thread]
+  void restore() const;
+
+ private:
+  std::optional<termios> settings_before_;
+};
+
 // Switches the terminal to its alternate screen, hides the cursor, and turns off line buffering and echo. The
 // destructor restores the terminal. Does nothing if stdout is not a terminal.
 class LiveScreen {
@@ -34,8 +52,7 @@ class LiveScreen {
   void leave() const;
 
  private:
-  bool is_on_ = false;
-  std::optional<termios> keys_before_;
+  std::optional<KeyInput> keys_;  // set if stdout is a terminal
 };
 
 // Draws a page from the top of the screen, and cuts off what does not fit.

@@ -2,5 +2,4 @@
 add_test(NAME process_demo COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_demo.py)
 set_tests_properties(process_demo PROPERTIES
   LABELS process TIMEOUT 600 RESOURCE_LOCK port_8558
-  ENVIRONMENT "SHOAL_BINARY=$<TARGET_FILE:shoal>;SHOAL_AIRCRAFT_MODULE=$<TARGET_FILE:aircraft>;\
-SHOAL_REPLACEMENT_MODULE=$<TARGET_FILE:aircraft-1.1>")
+  ENVIRONMENT "SHOAL_BINARY=$<TARGET_FILE:shoal>")

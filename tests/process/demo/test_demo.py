@@ -13,20 +13,18 @@ import itertools
 import json
 import os
 import pathlib
-import pty
 import re
 import select
 import signal
 import subprocess
-import sys
 import tempfile
 import unittest
 import uuid
 
+from terminal import Terminal
+
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 SHOAL = os.environ["SHOAL_BINARY"]
-MODULE = os.environ["SHOAL_AIRCRAFT_MODULE"]
-REPLACEMENT = os.environ["SHOAL_REPLACEMENT_MODULE"]
 FLIGHTS = ROOT / "tests" / "data" / "flights-2013.csv.gz"
 MARK = "SHOAL_DEMO_TEST_MARK"
 JANUARY = 27_004
@@ -95,14 +93,11 @@ class DemoTest(unittest.TestCase):
         self.mark = uuid.uuid4().hex
         self.temporary = tempfile.TemporaryDirectory(prefix="demo-test-")
         self.addCleanup(self.temporary.cleanup)
+        self.environment = {**os.environ, "TMPDIR": self.temporary.name, MARK: self.mark}
 
     def start(self, *arguments, **options):
-        command = [sys.executable, str(ROOT / "host" / "demo" / "demo.py"), "--shoal", SHOAL]
-        command += ["--set", "modules=[{path=%s}]" % json.dumps(MODULE), "--replacement", REPLACEMENT]
-        command += arguments
-        environment = {**os.environ, "TMPDIR": self.temporary.name, MARK: self.mark}
         options = {"stdout": subprocess.PIPE, "stderr": subprocess.PIPE, "text": True, **options}
-        process = subprocess.Popen(command, env=environment, **options)
+        process = subprocess.Popen([SHOAL, "demo", *arguments], env=self.environment, **options)
         self.addCleanup(process.wait)
         self.addCleanup(process.kill)
         return process
@@ -148,7 +143,7 @@ class DemoTest(unittest.TestCase):
         self.assertEqual(code, 0, output + errors)
         self.check_numbers(output, JANUARY)
         for step in (
-            r"they share the 8 shards of type aircraft: a has [23], b has [23], c has [23]",
+            r"they share the shards of type aircraft: a has [23], b has [23], c has [23]",
             r"version 1.1.0 runs on all hosts after [\d.]+ s: [\d,]+ aircraft have the new field last_flight",
             r"its shards are open again after [\d.]+ s: a has \d, c has \d",
             r"it has its share after [\d.]+ s: a has [23], c has [23], d has [23]",
@@ -171,7 +166,7 @@ class DemoTest(unittest.TestCase):
         code, output, errors = self.finish(self.start(*arguments))
         self.assertEqual(code, 0, output + errors)
         flown = calculate(5000)["N14228"]["flights"] + 1
-        self.assertIn(f'N14228, asked at a: {{"flights": {flown},', output)
+        self.assertIn(f'N14228, asked at a: {{"flights":{flown},', output)
 
     def test_flights_that_count_twice_are_found(self):
         kafka = self.start_kafka(TOPICS)
@@ -217,7 +212,7 @@ class DemoTest(unittest.TestCase):
         process.send_signal(signal.SIGCONT)
         code, output, errors = self.finish(process)
         self.assertEqual(code, 1, output + errors)
-        self.assertIn("host a ended with exit code -9", errors)
+        self.assertIn("host a ended by SIGKILL", errors)
 
     def test_stop_signals(self):
         for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
@@ -227,7 +222,14 @@ class DemoTest(unittest.TestCase):
                 process.send_signal(number)
                 code, output, errors = self.finish(process)
                 self.assertEqual(code, 128 + number, output + errors)
-                self.assertNotIn("Traceback", errors)
+                self.assertEqual(errors, "")
+
+    def test_a_closed_pipe(self):
+        process = self.start()
+        process.stdout.close()
+        self.assertEqual(process.wait(), 128 + signal.SIGPIPE)
+        process.stderr.close()
+        self.check_nothing_left()
 
     def test_a_demo_that_is_killed_leaves_no_process(self):
         process = self.start("--rate", "500")
@@ -250,26 +252,55 @@ class DemoTest(unittest.TestCase):
         code, output, errors = self.finish(process)
         self.assertEqual(code, 130, output + errors)
 
-    def test_in_a_terminal_the_line_is_written_over_itself(self):
-        ours, theirs = pty.openpty()
-        process = self.start("--records", "5000", "--rate", "750", stdout=theirs, text=False)
-        os.close(theirs)
-        shown = b""
-        while True:
-            try:
-                piece = os.read(ours, 4096)
-            except OSError:
-                piece = b""  # the last program that held the terminal has ended
-            if not piece:
-                break
-            shown += piece
-        os.close(ours)
-        self.assertEqual(process.wait(), 0, shown + process.stderr.read())
-        process.stderr.close()
+    def in_terminal(self, *arguments):
+        terminal = Terminal([SHOAL, "demo", *arguments], self.environment)
+        self.addCleanup(terminal.close)
+        port = terminal.expect(r"dashboard: http://127\.0\.0\.1:(\d+)/ui/\r\n")[1]
+        return terminal, ["--management", f"127.0.0.1:{port}"]
+
+    def test_keys_in_a_terminal(self):
+        terminal, _ = self.in_terminal("--rate", "500")
+        terminal.expect(r"\rdone [1-9][^\n]*\rdone ")  # the line is written over itself
+        for key, answer in (
+            ("u", r"version 1\.1\.0 runs on all hosts"),
+            ("k", r"open again after .*: a has \d, c has \d\r"),
+            ("j", r"its share after .*: a has [23], c has [23], d has [23]\r"),
+            ("u", r"version 1\.0\.0 runs on all hosts"),
+            ("k", r"open again after .*: a has \d, d has \d\r"),
+            ("?", r"keys: k kills a host"),
+        ):
+            terminal.type(key)
+            terminal.expect(answer)
+        (directory,) = pathlib.Path(self.temporary.name).iterdir()
+        self.assertEqual(set(os.listdir(directory)), {"a", "d", "bootstrap", "journal"})
+        (host,) = [number for number, words in processes_with(self.mark).items() if "node.name=d" in words]
+        os.kill(host, signal.SIGKILL)
+        terminal.expect("host d ended by SIGKILL")
+        terminal.type("k")
+        terminal.expect("the last host serves the dashboard")
+        terminal.type("j")
+        terminal.expect(r"its share after .*: a has 4, e has 4\r")
+        self.assertFalse(terminal.echoes())
+        terminal.type("\x03")
+        terminal.expect("stopped, nothing is left behind")
+        self.assertEqual(terminal.process.wait(), 0)
+        self.assertTrue(terminal.echoes())
         self.check_nothing_left()
-        self.assertGreaterEqual(shown.count(b"\rdone "), 3, shown)
-        self.assertEqual(shown.count(b"\n") - shown.count(b"\r\n"), 0)
-        self.assertIn(b"none lost, none twice", shown)
+
+    def test_the_feed_waits_for_the_hosts(self):
+        """At this rate, a feed without back-pressure would overrun the embedded Kafka within seconds."""
+        terminal, host = self.in_terminal("--rate", "100000")
+        subprocess.run([SHOAL, "source", "pause", "flights", *host], check=True, capture_output=True)
+        lag = terminal.expect(r"\rdone 0/s  lag ([1-9][\d,]*) [^\r]*(\rdone 0/s  lag \1 [^\r]*){2}")[1]
+        self.assertLessEqual(int(lag.replace(",", "")), 10_000)
+        subprocess.run([SHOAL, "source", "resume", "flights", *host], check=True, capture_output=True)
+        # A long run goes on into the second year. This aircraft has 111 flights in one.
+        flights_min = 112 if os.environ.get("SHOAL_TEST_LONG") else calculate(20_000)["N14228"]["flights"]
+        ask = [SHOAL, "ask", "aircraft", "N14228", "summary", "--timeout", "60s", *host]
+        while json.loads(subprocess.check_output(ask))["flights"] < flights_min:
+            terminal.expect(r"\rdone [1-9]")
+        terminal.type("q")
+        terminal.expect("stopped, nothing is left behind")
 
     @staticmethod
     def wait_for_line(process):

@@ -17,6 +17,8 @@ using testing::StartsWith;
 const std::vector<std::vector<std::string>> commands = {{"run"},
                                                         {"check-config"},
                                                         {"print-config"},
+                                                        {"demo"},
+                                                        {"new"},
                                                         {"dev", "kafka"},
                                                         {"feed", "csv"},
                                                         {"kafka", "requirements"},

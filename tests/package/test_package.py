@@ -1,0 +1,145 @@
+"""Goal: the archive, the .deb and the Containerfile work on a Debian 12 that has nothing else installed.
+
+Method: the build is packed once. Each test copies a system that debootstrap has made, and types a user's
+commands in a chroot.
+"""
+
+import json
+import os
+import pathlib
+import re
+import shutil
+import sys
+import tempfile
+import unittest
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+sys.path[:0] = [str(ROOT / "tests/kafka"), str(ROOT / "tests/docs")]
+
+import bare_debian  # noqa: E402
+import requirements  # noqa: E402
+import session  # noqa: E402
+from bare_debian import USER, BareDebian  # noqa: E402
+from pages import section, steps  # noqa: E402
+
+CHECKED = "26,849 flights, none lost, none twice"
+INSTALL = "apt-get update && apt-get install -y ./shoal_*.deb"
+CHECK_MODULES = 'for module in /usr/lib/shoal/modules/*.so; do shoal module check "$module"; done'
+
+
+def read(file):
+    return file.read_text(encoding="utf-8")
+
+
+class Package(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.packages = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
+        cls.archive, cls.deb = bare_debian.pack(os.environ["SHOAL_BUILD"], cls.packages)
+
+    def setUp(self):
+        self.system = self.enterContext(BareDebian())
+        for file in (self.archive, self.deb):
+            shutil.copy(file, self.system.home)
+
+    def follow(self, text):
+        """Follows a page, except for the step that builds Shoal from source."""
+        with_package = [step for step in steps(text) if "./dev build" not in step.commands]
+        session.check(with_package, "/", self.system.home, self.system.launcher(USER))
+
+    def files_of_shoal(self):
+        return self.system.run("find / -xdev -path /home -prune -o -iname '*shoal*' -print -prune").split()
+
+    def check_service(self):
+        """Runs the unit's commands as its user, with the default configuration."""
+        unit = read(self.system.root / "usr/lib/systemd/system/shoal.service")
+        start, reload = (re.search(f"(?m)^{key}=(.*)", unit)[1] for key in ("ExecStart", "ExecReload"))
+        environment = " ".join(re.findall("(?m)^Environment=(.*)", unit))
+        token = self.system.run("shoal token add ops --file /etc/shoal/tokens --allow admin 2>/dev/null")
+        script = f"""
+            export {environment} SHOAL_TOKEN={token.strip()}
+            {start} & host=$!
+            until shoal status; do kill -0 $host; sleep 0.2; done
+            env -u SHOAL_TOKEN shoal status 2>&1 | grep 'HTTP 401'
+            MAINPID=$host {reload.replace("$$", "$")}
+            until shoal status --format json | grep '"result":"applied"'; do sleep 0.2; done
+            kill $host && wait $host
+        """
+        self.system.run(script, user="shoal:shoal")
+
+    def test_deb_from_installation_to_removal(self):
+        run = self.system.run
+        run(INSTALL)
+        self.assertIn(CHECKED, run("shoal demo", user=USER))
+        run(CHECK_MODULES, user=USER)
+        self.assertRegex(run("ldd /usr/bin/shoal"), r"libssl\.so\.3 => (/usr)?/lib/\w+-linux-gnu/")
+        self.assertEqual(run("dpkg --verify shoal"), "")
+        run("source /usr/share/bash-completion/completions/shoal && complete -p shoal")
+        self.check_service()
+
+        tutorial = read(ROOT / "docs/tutorial.md")
+        tools = re.search(r"\$ sudo apt-get install (.*kcat.*)", tutorial)[1]
+        run(f"apt-get install -y --no-install-recommends systemd {tools}")
+        self.assertEqual(run("systemd-analyze verify shoal.service"), "")
+        self.follow(section(read(ROOT / "README.md"), "Your first module"))
+        self.follow(tutorial)
+
+        run("systemctl enable shoal && echo '# edited' >>/etc/shoal/shoal.toml && dpkg -i shoal_*.deb")
+        run("systemctl is-enabled shoal && grep edited /etc/shoal/shoal.toml && grep ops /etc/shoal/tokens")
+        run("apt-get remove -y shoal && test -s /etc/shoal/tokens && apt-get purge -y shoal")
+        self.assertEqual(self.files_of_shoal(), ["/var/lib/shoal"])
+
+    def test_archive_without_any_other_package(self):
+        def run(script):
+            return self.system.run(script, user=USER)
+
+        run("tar -xf shoal-*.tar.gz && mv shoal-*/ 'my tools' && ln -s 'my tools/bin/shoal' .")
+        self.assertRegex(run("ldd 'my tools/bin/shoal'"), r"libssl\.so\.3 => .*/fallback/")
+        self.assertIn(CHECKED, run("./shoal demo"))
+        self.assertIn("my tools", run("./shoal new counter && cat counter/CMakeLists.txt"))
+        self.assertEqual(run("find 'my tools' -name 'libstdc++*' -o -name 'libc.*' -o -name 'libgcc*'"), "")
+        licences = read(self.system.home / "my tools/share/doc/shoal/copyright")
+        for title in ("Shoal", "librocksdb", "libssl3", "nlohmann", "/usr/share/common-licenses/LGPL"):
+            self.assertIn(f"===== {title}", licences)
+        http = "./shoal module check 'my tools/lib/shoal/modules/http.so'"
+        self.assertIn("libcurl.so.4", self.system.run(http, succeeds=False, user=USER))
+
+        self.system.run("apt-get update && apt-get install -y libssl3")
+        self.assertRegex(run("ldd 'my tools/bin/shoal'"), r"libssl\.so\.3 => (/usr)?/lib/\w+-linux-gnu/")
+
+    def test_a_system_that_is_too_old_is_told_what_it_lacks(self):
+        """The system pretends to have the C++ library of Debian 11, in its package list and in the file."""
+        self.system.run("tar -xf shoal-*.tar.gz")
+        older = "/^Package: libstdc++6$/,/^$/s/^Version: .*/Version: 10.2.1-6/"
+        self.system.run(f"sed -i '{older}' /var/lib/dpkg/status")
+        refusal = self.system.run("dpkg -i shoal_*.deb", succeeds=False)
+        self.assertRegex(refusal, r"shoal depends on libstdc\+\+6 \(>= 1\d")
+        (library,) = self.system.root.glob("usr/lib/*/libstdc++.so.6.*")
+        library.write_bytes(library.read_bytes().replace(b"GLIBCXX_3.4.30", b"GLIBCXX_0.0.00"))
+        refusal = self.system.run("shoal-*/bin/shoal --version", succeeds=False)
+        self.assertIn("libstdc++.so.6: version `GLIBCXX_3.4.30' not found", refusal)
+
+    def test_containerfile(self):
+        text = read(ROOT / "deploy/Containerfile").replace("\\\n", "")
+        image = {}
+        for instruction, rest in re.findall(r"(?m)^([A-Z]+) (.*)", text):
+            image[instruction] = rest
+            if mount := re.match(r"--mount=type=bind,target=/(\S+)(.*)", rest):
+                shutil.copytree(self.packages, self.system.root / mount[1])
+                rest = mount[2]
+            if instruction == "RUN":
+                self.system.run(rest, directory="/")
+        self.assertEqual(set(image), {"FROM", "RUN", "USER", "WORKDIR", "ENTRYPOINT", "CMD"})
+        self.assertEqual(image["USER"], "65532:65532")
+        command = " ".join(json.loads(image["ENTRYPOINT"]) + json.loads(image["CMD"]))
+        script = f"""
+            {CHECK_MODULES}
+            {command} & host=$!
+            until shoal status; do kill -0 $host; sleep 0.2; done
+            kill $host && wait $host
+        """
+        self.system.run(script, user=image["USER"], directory=image["WORKDIR"])
+
+
+if __name__ == "__main__":
+    requirements.main_guard(lambda: unittest.main(verbosity=2), needs=bare_debian.pristine)
