@@ -138,17 +138,22 @@ Result<void> DemoCluster::start_host() {
   host.client.port = management_port;
   const std::vector<std::string> module_directories{installation_.modules.string()};
   std::vector<std::string> sets{
-      "node.name=" + host.name, "node.data_dir=" + (directory_ / host.name).string(),
+      "node.name=" + host.name,
+      // Each lane preallocates its own journal segments, which adds up on a machine with many cores.
+      "node.lanes=2",
+      "node.data_dir=" + (directory_ / host.name).string(),
       fmt::format("node.management_port={}", management_port),
       "node.module_directories=" + management::write_json(management::value_of(module_directories)),
       "modules.0.path=" + (installation_.modules / "aircraft.so").string(),
       fmt::format("cluster.bind=127.0.0.1:{}", cluster_port),
-      fmt::format("cluster.members_min={}", initial_hosts), "kafka.bootstrap_servers=" + bootstrap_servers_,
+      fmt::format("cluster.members_min={}", initial_hosts),
+      "kafka.bootstrap_servers=" + bootstrap_servers_,
       "journal.directory=" + (directory_ / "journal").string(),
       // The journal of an earlier run was deleted with its directory.
       "sources.0.lost_journal=continue",
       // The embedded Kafka has no real transactions.
-      fmt::format("types.aircraft.outputs={}", runs_kafka_ ? "at_least_once" : "exactly_once")};
+      fmt::format("types.aircraft.outputs={}", runs_kafka_ ? "at_least_once" : "exactly_once"),
+  };
   sets.insert(sets.end(), options_.sets.begin(), options_.sets.end());
   const std::uint16_t seed_port = hosts_.empty() ? cluster_port : hosts_.front().cluster_port;
   std::vector<std::string> arguments{"run", "--config", (installation_.data / "demo/aircraft.toml").string(),
