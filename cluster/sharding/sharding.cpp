@@ -379,9 +379,9 @@ void Sharding::add_issues_of_coordination(std::int64_t now_ms, std::vector<Healt
                      fmt::format("members are unreachable, and may have taken over this host's shards: {}",
                                  arbiter_->blocker())});
   } else if (!member_list_.would_go_on()) {
-    found.push_back(
-        {Kind::minority,
-         "this host is on the losing side of a network partition, so no shard moves: restore the network"});
+    found.push_back({Kind::minority,
+                     "this host is on the losing side of a network partition, so no shard moves",
+                     "restore the network"});
   } else if (!election_.has_holder(now_ms)) {
     found.push_back(
         {Kind::no_coordinator,
@@ -397,9 +397,9 @@ void Sharding::add_issues_of_coordination(std::int64_t now_ms, std::vector<Healt
     return type != nullptr && !type->spec.has_log();
   };
   if (lease && now_ms >= lease->ms && std::ranges::any_of(region_.entries(), needs_lease)) {
-    found.push_back({Kind::lease_expired,
-                     "this host's lease has expired, so its non-durable shards are paused: restore its "
-                     "connection to the coordinator, or the coordinator's connection to the journal"});
+    found.push_back(
+        {Kind::lease_expired, "this host's lease has expired, so its non-durable shards are paused",
+         "restore its connection to the coordinator, or the coordinator's connection to the journal"});
   }
 }
 
@@ -420,7 +420,8 @@ std::vector<HealthIssue> Sharding::issues(std::int64_t now_ms) const {
   if (has_broken_journal_) {
     found.push_back({Kind::journal_broken,
                      "this host cannot write its journal, so other members take over its durable shards if "
-                     "they can: check its disk and restart it"});
+                     "they can",
+                     "check its disk and restart it"});
   }
   add_issues_of_links(member_list_, links_, found);
   add_issues_of_clocks(member_list_, clocks_, found);

@@ -14,6 +14,7 @@ shoal_library(shoal_command_text
     output/status_text.cpp
     output/strategy_text.cpp
     output/text_table.cpp
+    output/why_text.cpp
   LINKS shoal_config shoal_management_routes nlohmann_json::nlohmann_json
 )
 
@@ -59,6 +60,7 @@ shoal_library(shoal_command
     demo/progress.cpp
     demo/script.cpp
     demo/supervisor.cpp
+    why_command.cpp
   LINKS shoal_app shoal_command_text shoal_config shoal_control shoal_feed shoal_journal shoal_management
         shoal_modules shoal_process shoal_strategies shoal_transport_keys
 )

@@ -62,6 +62,7 @@ void add_all_commands(const Command& root) {
   add_token_commands(root);
   add_journal_commands(root);
   add_kafka_commands(root);
+  add_why_command(root);
   add_status_command(root);
   add_top_command(root);
   add_completion(root);

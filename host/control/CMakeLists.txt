@@ -7,9 +7,17 @@ shoal_library(shoal_control
     api/crash_notifier.cpp
     api/entity_history.cpp
     api/entity_queries.cpp
+    api/explainer.cpp
     api/foreign_types.cpp
     api/host_control.cpp
+    api/host_issues.cpp
     api/host_status.cpp
+    health/arrival_times.cpp
+    health/issue_log.cpp
+    health/lag_cause.cpp
+    health/lag_monitor.cpp
+    health/partition_lag.cpp
+    health/turn_sampler.cpp
     http_ports.cpp
     storage/journal_claim.cpp
     storage/journal_lock.cpp

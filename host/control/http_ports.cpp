@@ -150,9 +150,11 @@ HttpPorts::Issues HttpPorts::refresh() const {
   const auto now = std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now());
   issues.has_expired = now > expiry;
   if (now + expiry_notice >= expiry) {
-    issues.expiry = fmt::format("the ingress's certificate {} on {}: replace {} and its key",
-                                issues.has_expired ? "expired" : "expires", date,
-                                config_.ingress.certificate_file.string());
+    issues.expiry = {
+        .code = "certificate_expiring",
+        .message = fmt::format("the ingress's certificate {} on {}",
+                               issues.has_expired ? "expired" : "expires", date),
+        .next_step = fmt::format("replace {} and its key", config_.ingress.certificate_file.string())};
   }
   return issues;
 }
@@ -163,7 +165,8 @@ void HttpPorts::poll(Clock::time_point now) {
   Issues issues = refresh();
   log_issue_change(issues_.tokens, issues.tokens, "the token file is usable again");
   log_issue_change(issues_.certificate, issues.certificate, "the certificate's files are usable again");
-  log_issue_change(issues_.expiry, issues.expiry, "the ingress's certificate is no longer about to expire");
+  log_issue_change(issue_line(issues_.expiry), issue_line(issues.expiry),
+                   "the ingress's certificate is no longer about to expire");
   const std::lock_guard lock(mutex_);
   issues_ = std::move(issues);
 }
@@ -173,16 +176,21 @@ void HttpPorts::add_check(std::vector<management::Check>& checks) const {
   using management::Severity;
   if (!tokens_ && !certificate_) return;
   const std::lock_guard lock(mutex_);
-  checks.push_back(management::Check{"credentials"}
-                       .add(Severity::unhealthy, issues_.tokens)
-                       .add(Severity::unhealthy, issues_.certificate)
-                       .add(Severity::unhealthy, issues_.has_expired ? issues_.expiry : ""));
+  management::Check check{"credentials"};
+  check.add(Severity::unhealthy, {.code = "credentials_invalid", .cause = issues_.tokens});
+  check.add(Severity::unhealthy, {.code = "credentials_invalid", .cause = issues_.certificate});
+  if (issues_.has_expired) check.add(Severity::unhealthy, issues_.expiry);
+  checks.push_back(std::move(check));
 }
 
 void HttpPorts::add_status(management::Status& status) const {
   const std::lock_guard lock(mutex_);
   if (ingress_) status.ingress = ingress_->status();
-  if (!issues_.expiry.empty()) status.issues.push_back({"certificate_expiring", issues_.expiry});
+}
+
+void HttpPorts::add_warnings(std::vector<management::HealthIssue>& issues) const {
+  const std::lock_guard lock(mutex_);
+  if (!issues_.expiry.message.empty() && !issues_.has_expired) issues.push_back(issues_.expiry);
 }
 
 }  // namespace shoal::control

@@ -41,14 +41,16 @@ class HttpPorts {
 
   // Adds the check `credentials`, if the host has any. [any-thread]
   void add_check(std::vector<management::Check>& checks) const;
-  // Adds the ingress, and a warning if its certificate expires soon. [any-thread]
+  // Adds the ingress. [any-thread]
   void add_status(management::Status& status) const;
+  // Adds a warning if the certificate expires soon. [any-thread]
+  void add_warnings(std::vector<management::HealthIssue>& issues) const;
 
  private:
   struct Issues {
-    std::string tokens;       // why the token file was not reloaded
-    std::string certificate;  // why the certificate was not reloaded
-    std::string expiry;       // the certificate expires soon, or has expired
+    std::string tokens;              // why the token file was not reloaded
+    std::string certificate;         // why the certificate was not reloaded
+    management::HealthIssue expiry;  // the certificate expires soon, or has expired
     bool has_expired = false;
   };
 

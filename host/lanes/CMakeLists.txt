@@ -11,6 +11,7 @@ shoal_library(shoal_lanes
     send/ask_table.cpp
     send/asks_away.cpp
     run/blocking_run.cpp
+    run/bottlenecks.cpp
     run/closing_shards.cpp
     run/crash_run.cpp
     send/dead_letters.cpp

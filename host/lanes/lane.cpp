@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "host/lanes/run/bottlenecks.hpp"
 #include "host/lanes/run/lane_checkpoints.hpp"
 #include "host/lanes/run/shard_waits.hpp"
 #include "host/lanes/turns/crash_report.hpp"
@@ -164,6 +165,7 @@ void Lane::tick() {
   due_.show();
   ctx_.shards.show_loads();
   if (remote_ != nullptr) show_shard_waits(ctx_, sources_, outflow_.backlog(), durable_.recovery_steps());
+  show_bottlenecks(sources_, outflow_);
   show_waiting();
   messages_.replica_homes().tick();  // after the gauges, which would count its answers as a backlog
   if (now >= rotate_due_) {

@@ -14,6 +14,8 @@ shoal_library(shoal_management_routes
     api/entities.cpp
     api/fields.cpp
     api/health_issue.cpp
+    api/issue_codes.cpp
+    api/issue_text.cpp
     api/json_codec.cpp
     api/json_text.cpp
     api/percent.cpp
@@ -44,6 +46,7 @@ shoal_library(shoal_management_routes
     routes/sources.cpp
     routes/strategies.cpp
     routes/types.cpp
+    routes/why.cpp
   LINKS shoal_transport_keys
 )
 target_link_libraries(shoal_management_routes

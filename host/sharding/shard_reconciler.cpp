@@ -42,7 +42,8 @@ void warn_of_new(const std::vector<sharding::HealthIssue>& issues,
     const bool is_logged = issue.kind == Kind::shards_stalled || issue.kind == Kind::host_stalled ||
                            issue.kind == Kind::link_broken || issue.kind == Kind::sidelined ||
                            issue.kind == Kind::clock_skew;
-    if (is_logged && std::ranges::count(before, issue) == 0) spdlog::warn("sharding: {}", issue.message);
+    if (is_logged && std::ranges::count(before, issue) == 0)
+      spdlog::warn("sharding: {}: {}", issue.message, issue.next_step);
   }
 }
 

@@ -114,9 +114,16 @@ management::Check OutputWatch::check() const {
   management::Check outputs{"outputs"};
   const auto fatal = ctx_.producer->fatal_error();
   const std::lock_guard lock(mutex_);
-  outputs.add(fatal ? Severity::fatal : Severity::unhealthy, fatal ? fatal->message : reason_);
-  for (std::uint32_t lane = 0; lane < ctx_.lanes->count(); ++lane)
-    outputs.add(Severity::unhealthy, ctx_.lanes->lane(LaneIndex{lane}).counters().retained_letters.text());
+  if (fatal) {
+    outputs.add(Severity::fatal, {.code = "producer_failed", .cause = fatal->message});
+  } else {
+    outputs.add(Severity::unhealthy, {.code = "slow_sink", .cause = reason_});
+  }
+  for (std::uint32_t lane = 0; lane < ctx_.lanes->count(); ++lane) {
+    const lanes::LaneCounters& counters = ctx_.lanes->lane(LaneIndex{lane}).counters();
+    outputs.add(Severity::unhealthy,
+                {.code = "dead_letters_rejected", .cause = counters.retained_letters.text()});
+  }
   return outputs;
 }
 

@@ -35,9 +35,10 @@ Source::Source(const SourceContext& context, lanes::SourceIndex number, std::uin
   const auto is_member = [this](std::uint64_t other) {
     return ctx.is_in_cluster() && ctx.sharding()->find(cluster::Uid{other}) != nullptr;
   };
-  progress = std::make_unique<SourceProgress>(SourceProgress::Options{
-      config, ctx.config->kafka.bootstrap_servers, ctx.is_durable(config->type), run,
-      std::chrono::milliseconds(ctx.config->node.progress_warning_ms), request_timeout, is_member});
+  progress = std::make_unique<SourceProgress>(
+      SourceProgress::Options{config, ctx.config->kafka.bootstrap_servers, ctx.is_durable(config->type), run,
+                              std::chrono::milliseconds(ctx.config->node.progress_warning_ms),
+                              request_timeout, is_member, ctx.is_in_cluster()});
   for (const std::string& topic : config->topics) {
     if (config::is_topic_pattern(topic)) {
       patterns.emplace_back(topic);

@@ -94,6 +94,13 @@ std::vector<kafka::TopicPartition> SourceController::partitions_of(lanes::Source
   return partitions;
 }
 
+std::vector<lanes::PartitionPlan> SourceController::plans_of(lanes::SourceIndex source,
+                                                             std::size_t first) const {
+  const Source& found = *sources_[source.value];
+  const std::lock_guard lock(found.mutex);
+  return {found.partitions.begin() + static_cast<std::ptrdiff_t>(first), found.partitions.end()};
+}
+
 void SourceController::forget_issues(lanes::SourceIndex source, const kafka::TopicPartition& partition) {
   sources_[source.value]->forget(
       {lanes::Issue::Kind::left, source, partition.topic, partition.partition, {}, ""});
@@ -161,7 +168,7 @@ void SourceController::check_sinks() {
 
 void SourceController::check_progress(const Source& source) const {
   if (ctx_.lanes->is_withdrawn(*source.type)) return source.progress->stop_probing();
-  if (ctx_.is_in_cluster()) source.progress->probe(*ctx_.topics, source.partitions);
+  if (!wakeup_.is_stopping()) source.progress->probe(*ctx_.topics, source.partitions);
   if (!source.progress->check(*ctx_.topics, source.partitions, Clock::now())) return;
   for (std::uint32_t index = 0; index < ctx_.lanes->count(); ++index) {
     ctx_.lanes->lane(LaneIndex{index}).put([number = source.index](lanes::Lane& lane) {
@@ -195,11 +202,22 @@ std::int64_t SourceController::silence_ms() const {
 std::vector<management::Check> SourceController::checks() const {
   using management::Severity;
   std::vector<management::Check> checks;
-  checks.push_back(management::Check{"kafka"}.add(has_tried_ ? Severity::unhealthy : Severity::starting,
-                                                  finder_.kafka_reason()));
+  checks.push_back(
+      management::Check{"kafka"}.add(has_tried_ ? Severity::unhealthy : Severity::starting,
+                                     {.code = "kafka_unreachable", .cause = finder_.kafka_reason()}));
   checks.push_back(outputs_.check());
   for (const auto& source : sources_) checks.push_back(report_.check(*source));
   return checks;
+}
+
+void SourceController::add_warnings(std::vector<management::HealthIssue>& issues) const {
+  for (const auto& source : sources_) {
+    for (const std::string& warning : source->progress->warnings()) {
+      issues.push_back({.code = "group_conflict",
+                        .message = fmt::format("source {}: {}", source->config->name, warning),
+                        .type = source->config->type});
+    }
+  }
 }
 
 std::vector<management::SourceStatus> SourceController::status() const {

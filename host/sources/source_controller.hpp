@@ -7,6 +7,7 @@
 // of this folder, runs them in a loop, and is their interface to the rest of the host.
 
 #include <atomic>
+#include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <random>
@@ -62,6 +63,9 @@ class SourceController {
   std::vector<std::string> topics_of(std::string_view type) const;
   // Returns the partitions that this or another host consumes, or none while the source waits. [any-thread]
   std::vector<kafka::TopicPartition> partitions_of(lanes::SourceIndex source) const;
+  // Returns the plans of the same partitions, whose list only grows, from index `first` on.
+  // Requires: the list has at least `first` entries. [any-thread]
+  std::vector<lanes::PartitionPlan> plans_of(lanes::SourceIndex source, std::size_t first) const;
   // Drops the issues of a partition that an operator has moved to another offset. [any-thread]
   void forget_issues(lanes::SourceIndex source, const kafka::TopicPartition& partition);
 
@@ -80,6 +84,8 @@ class SourceController {
   std::int64_t silence_ms() const;
   std::vector<management::Check> checks() const;         // [any-thread]
   std::vector<management::SourceStatus> status() const;  // [any-thread]
+  // Adds the issues that fail no check. [any-thread]
+  void add_warnings(std::vector<management::HealthIssue>& issues) const;
 
  private:
   void loop();

@@ -17,6 +17,8 @@ namespace {
 // of their checks.
 constexpr int checks_per_timeout = 10;
 constexpr std::chrono::seconds probe_interval{1};
+// A probe that times out delays the other work of its thread.
+constexpr std::chrono::seconds failed_probe_interval{15};
 
 // The timeout is shortened by one check interval, so that a condition is reported before `timeout` has
 // passed.
@@ -78,7 +80,7 @@ bool SourceProgress::check(kafka::TopicClient& topics, const Partitions& partiti
 }
 
 void SourceProgress::probe(kafka::TopicClient& topics, const Partitions& partitions) {
-  if (!options_.is_durable || partitions.empty()) return;
+  if (partitions.empty()) return;
   if (probe_due_.load() == Clock::time_point::max()) probe_due_ = Clock::now();
   if (Clock::now() < probe_due_.load()) return;
   std::vector<kafka::TopicPartition> asked;
@@ -89,10 +91,15 @@ void SourceProgress::probe(kafka::TopicClient& topics, const Partitions& partiti
     partitions[i].counters->probed_end =
         ends ? ends.value()[i].value_or(Offset{lanes::unknown_offset}).value : lanes::unanswered_offset;
   }
-  if (ends) probe_due_ = Clock::now() + probe_interval;
+  if (ends) {
+    probe_due_ = Clock::now() + probe_interval;
+  } else if (!reports_silence()) {
+    probe_due_ = Clock::now() + failed_probe_interval;
+  }
 }
 
 std::chrono::milliseconds SourceProgress::silence() const {
+  if (!reports_silence()) return std::chrono::milliseconds(0);
   const Clock::time_point now = Clock::now();
   return std::chrono::duration_cast<std::chrono::milliseconds>(now - std::min(now, probe_due_.load()));
 }

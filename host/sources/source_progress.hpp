@@ -37,12 +37,12 @@ class SourceProgress {
   struct Options {
     const config::Source* source = nullptr;
     std::string bootstrap_servers;
-    // Whether the source's entity type has a journal. If not, `probe` does nothing.
-    bool is_durable = false;
-    std::uint64_t run = 0;  // this host's CommitNote::run
+    bool is_durable = false;  // the source's entity type has a journal
+    std::uint64_t run = 0;    // this host's CommitNote::run
     std::chrono::milliseconds timeout{60'000};
     std::chrono::milliseconds request_timeout{3'000};
     GroupWatch::IsMember is_member = {};
+    bool is_in_cluster = false;
   };
 
   explicit SourceProgress(Options options);
@@ -60,11 +60,12 @@ class SourceProgress {
   // lanes must commit their offsets again. [sources]
   bool check(kafka::TopicClient& topics, const Partitions& partitions, Clock::time_point now);
 
-  // Asks the brokers for the end offsets, at most once a second, so that the lanes can tell a stalled fetch
+  // Asks the brokers for the end offsets, at most once a second, so that a stalled fetch or lane can be told
   // from an idle partition. It includes the partitions of other hosts, so that a problem of the topic looks
   // the same on every host. [sources]
   void probe(kafka::TopicClient& topics, const Partitions& partitions);
-  // Returns for how long an answer to `probe` has been overdue. [any-thread]
+  // Returns for how long an answer to `probe` has been overdue. It is always 0 unless the source feeds a
+  // durable type in a cluster, whose shards another member could take over. [any-thread]
   std::chrono::milliseconds silence() const;
   // Called when the source is no longer probed. [sources]
   void stop_probing() { probe_due_ = Clock::time_point::max(); }
@@ -82,6 +83,7 @@ class SourceProgress {
   };
   using Failures = std::map<std::string, Failure>;  // keyed by partition name
 
+  bool reports_silence() const { return options_.is_durable && options_.is_in_cluster; }
   void find_stalled(kafka::TopicClient& topics, const Partitions& partitions, Clock::time_point now);
   static std::vector<bool> find_behind(kafka::TopicClient& topics, const Partitions& partitions,
                                        std::chrono::milliseconds timeout);

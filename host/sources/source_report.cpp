@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "host/sources/source_message.hpp"
 
@@ -91,8 +92,14 @@ management::Check SourceReport::check(const Source& source) const {
   const std::lock_guard lock(source.mutex);
   const bool is_starting = source.state == Source::State::waiting && !source.is_misconfigured &&
                            (!ctx_.is_in_cluster() || types_.is_loaded(source.config->type));
+  const bool is_blocked = source.state == Source::State::held || source.is_misconfigured ||
+                          !source.issues.empty() || !source.refused.empty() ||
+                          !source.progress->reason().empty();
+  management::HealthIssue issue{
+      .code = "source_waiting", .cause = whole_reason(source), .type = source.config->type};
+  if (is_blocked) issue.code = "source_blocked";
   return management::Check{"source-" + source.config->name}.add(
-      is_starting ? Severity::starting : Severity::unhealthy, whole_reason(source));
+      is_starting ? Severity::starting : Severity::unhealthy, std::move(issue));
 }
 
 management::SourceStatus SourceReport::status(const Source& source) const {

@@ -19,6 +19,7 @@ shoal_add_module(sharding_bench SOURCES sharding_module.cpp LINKS shoal::json sh
 # The same source as in the test, so that the rows and the test are of one overload.
 shoal_add_module(overload_bench SOURCES ${PROJECT_SOURCE_DIR}/tests/kafka/overload_module.cpp
                  LINKS shoal::json)
+shoal_add_module(planted_bench SOURCES ${PROJECT_SOURCE_DIR}/tests/kafka/planted_module.cpp LINKS shoal::json)
 
 # The host as it is, but with the C library's allocator.
 add_executable(bench_shoal_glibc ${PROJECT_SOURCE_DIR}/host/main.cpp)

@@ -1,8 +1,9 @@
 """The group `dashboard`. Each part is a module with ROWS and measure(build, long, names, runs)."""
 
 import package_rows
+import why_rows
 
-PARTS = (package_rows,)
+PARTS = (package_rows, why_rows)
 ROWS = tuple(name for part in PARTS for name in part.ROWS)
 
 

@@ -1,6 +1,7 @@
 """All links between pages resolve, quoted code matches its file, and pages are parsed as documented."""
 
 import pathlib
+import re
 import tempfile
 import unittest
 
@@ -59,6 +60,18 @@ class Tree(unittest.TestCase):
 
     def test_all_links_resolve(self):
         self.assertEqual([], links.broken(ROOT))
+
+    def test_each_code_of_a_health_issue_is_listed_and_has_a_heading(self):
+        def found(pattern, *paths):
+            texts = (path.read_text(encoding="utf-8") for path in paths)
+            return {name for text in texts for name in re.findall(pattern, text, re.M)}
+
+        table = ROOT / "host/management/api/issue_codes.cpp"
+        listed = found(r'\.code = "(\w+)"', table)
+        used = found(r'\.code = "(\w+)"', *(path for path in ROOT.glob("host/**/*.cpp") if path != table))
+        used |= found(r'"([a-z_]+)"', ROOT / "cluster/sharding/protocol/health_issue.hpp")
+        self.assertEqual(listed, used)
+        self.assertEqual(listed, found(r"^### (\w+)$", ROOT / "docs/operations/why.md"))
 
     def test_quoted_code_matches_its_file(self):
         quoted = [

@@ -7,6 +7,7 @@ shoal_add_module(flows SOURCES flows_module.cpp LINKS shoal::json)
 shoal_add_module(checkout SOURCES checkout_module.cpp LINKS shoal::json)
 shoal_add_module(clicks SOURCES clicks_module.cpp LINKS shoal::json)
 shoal_add_module(overload SOURCES overload_module.cpp LINKS shoal::json)
+shoal_add_module(planted SOURCES planted_module.cpp LINKS shoal::json)
 shoal_add_module(logbook SOURCES logbook_module.cpp LINKS shoal::json)
 target_compile_options(logbook PRIVATE $<$<CONFIG:Release>:-O2>)  # it decodes whole years
 shoal_add_module(enrich SOURCES enrich_module.cpp LINKS shoal::json)
@@ -29,7 +30,7 @@ set(environment SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_AIRCRAFT_MODULE=$<TARGET
     SHOAL_DURABLE_MODULE=$<TARGET_FILE:test_module_durable> SHOAL_LOGBOOK_MODULE=$<TARGET_FILE:logbook>
     SHOAL_SCRIPT_MODULE=$<TARGET_FILE:test_module_script> SHOAL_MOVING_HOST=$<TARGET_FILE:moving_host>
     SHOAL_OFFSET_STORE_MODULE=$<TARGET_FILE:test_module_offset_store>
-    SHOAL_ENRICH_MODULE=$<TARGET_FILE:enrich>
+    SHOAL_ENRICH_MODULE=$<TARGET_FILE:enrich> SHOAL_PLANTED_MODULE=$<TARGET_FILE:planted>
     SHOAL_BANK_MODULE=$<TARGET_FILE:test_module_bank> SHOAL_FLOWS_MODULE=$<TARGET_FILE:flows>
     SHOAL_CLICKS_MODULE=$<TARGET_FILE:clicks> SHOAL_CHECKOUT_MODULE=$<TARGET_FILE:checkout>
     SHOAL_TEST_MODULES=$<TARGET_FILE_DIR:test_module_placing>
@@ -90,6 +91,7 @@ shoal_kafka_test(silent_broker TIMEOUT 900 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/t
 shoal_kafka_test(source_commands TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_source_commands.py)
 shoal_kafka_test(source_topics TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_source_topics.py)
 shoal_kafka_test(topic_faults TIMEOUT 300 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_topic_faults.py)
+shoal_kafka_test(why TIMEOUT 900 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_why.py)
 shoal_kafka_test(workers TIMEOUT 600 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test_workers.py)
 # The same program as against the mock cluster: among others the storm of held and re-assigned partitions.
 shoal_kafka_test(storm TIMEOUT 300

@@ -4,8 +4,10 @@
 
 #include <array>
 #include <cstddef>
+#include <cstdint>
 #include <cstdlib>
 #include <map>
+#include <tuple>
 #include <utility>
 
 namespace shoal::sharding {
@@ -15,17 +17,19 @@ namespace {
 constexpr std::size_t shards_named_max = 8;
 
 using IssueKind = HealthIssue::Kind;
-using ShardsByCause = std::map<std::pair<IssueKind, std::string>, std::vector<ShardId>>;
+// The keys are the kind, the cause and the next step.
+using ShardsByCause = std::map<std::tuple<IssueKind, std::string, std::string>, std::vector<std::uint32_t>>;
 
 void add_issues_of_type(const std::string& type, const ShardsByCause& found,
                         std::vector<HealthIssue>& issues) {
-  for (const auto& [cause, shards] : found) {
+  for (const auto& [key, shards] : found) {
+    const auto& [kind, cause, next_step] = key;
     std::string list = shards.size() == 1 ? "shard " : "shards ";
     for (std::size_t index = 0; index < shards.size() && index < shards_named_max; ++index)
-      list += (index == 0 ? "" : ", ") + std::to_string(shards[index].value);
+      list += (index == 0 ? "" : ", ") + std::to_string(shards[index]);
     if (shards.size() > shards_named_max)
       list += fmt::format(" and {} more", shards.size() - shards_named_max);
-    issues.push_back({cause.first, fmt::format("type {}, {}: {}", type, list, cause.second)});
+    issues.push_back({kind, fmt::format("type {}, {}: {}", type, list, cause), next_step, type, shards});
   }
 }
 
@@ -35,19 +39,24 @@ std::string text_of(const TypeSpec& spec) {
                      durabilities[static_cast<std::size_t>(spec.durability)], spec.partitioner);
 }
 
-const char* advice_for(Stall stall) {
+struct StallText {
+  const char* cause;
+  const char* next_step;
+};
+
+StallText text_of(Stall stall) {
   switch (stall) {
     case Stall::journal:
-      return "the journal or the state store does not respond: check this host's disks and its connection to "
-             "Kafka";
+      return {"the journal or the state store does not respond",
+              "check this host's disks and its connection to Kafka"};
     case Stall::source:
-      return "Kafka records are not fetched: check the brokers, and this host's connection to them";
+      return {"Kafka records are not fetched", "check the brokers, and this host's connection to them"};
     case Stall::lane:
-      return "a lane hangs: see the host's log, and restart the host";
+      return {"a lane hangs", "see the host's log, and restart the host"};
     case Stall::pool:
-      return "all threads of the blocking type hang: check what they call, or restart the host";
+      return {"all threads of the blocking type hang", "check what they call, or restart the host"};
     default:
-      return "its own turn hangs or its log is unusable, so it is not moved: see the host's log";
+      return {"its own turn hangs or its log is unusable, so it is not moved", "see the host's log"};
   }
 }
 
@@ -60,16 +69,19 @@ void add_issues_of_offers(const HomeTable& table, const std::vector<Offer>& offe
     if (type != nullptr && type->spec == offer.spec) continue;
     if (type != nullptr) {
       issues.push_back({IssueKind::type_mismatch,
-                        fmt::format("this host has type {}, but the cluster has {}: use the same settings",
-                                    text_of(offer.spec), text_of(type->spec))});
+                        fmt::format("this host has type {}, but the cluster has {}", text_of(offer.spec),
+                                    text_of(type->spec)),
+                        "use the same settings", offer.spec.name});
     } else if (table.types().size() >= types_max || table.shard_count() + offer.spec.shards > shards_max) {
       issues.push_back({IssueKind::type_rejected,
                         fmt::format("type {} has no homes: a cluster supports {} types and {} shards at most",
-                                    offer.spec.name, types_max, shards_max)});
+                                    offer.spec.name, types_max, shards_max),
+                        "", offer.spec.name});
     } else {
       issues.push_back(
           {IssueKind::no_home,
-           fmt::format("type {} has no homes yet: the coordinator is waiting for members", offer.spec.name)});
+           fmt::format("type {} has no homes yet: the coordinator is waiting for members", offer.spec.name),
+           "", offer.spec.name});
     }
   }
 }
@@ -77,8 +89,9 @@ void add_issues_of_offers(const HomeTable& table, const std::vector<Offer>& offe
 void add_issues_of_homes(const HomeTable& table, const MemberList& member_list,
                          std::vector<HealthIssue>& issues) {
   const auto unreachable = [&member_list](Uid member) {
-    return std::pair(IssueKind::home_unreachable,
-                     fmt::format("{} is unreachable and may still run it", member_list.name_of(member)));
+    return ShardsByCause::key_type(
+        IssueKind::home_unreachable,
+        fmt::format("{} is unreachable and may still run it", member_list.name_of(member)), "");
   };
   for (const auto& [number, type] : table.types()) {
     ShardsByCause found;
@@ -88,7 +101,8 @@ void add_issues_of_homes(const HomeTable& table, const MemberList& member_list,
         found[unreachable(home.former.member)].emplace_back(shard);
       } else if (!home.owner.exists() || home.is_overdue) {
         const IssueKind kind = home.is_overdue ? IssueKind::handover_overdue : IssueKind::no_home;
-        found[{kind, home.text.empty() ? "no home has been assigned yet" : home.text}].emplace_back(shard);
+        found[{kind, home.text.empty() ? "no home has been assigned yet" : home.text, ""}].emplace_back(
+            shard);
       } else if (member_list.presence(home.owner.member) == Presence::unreachable) {
         found[unreachable(home.owner.member)].emplace_back(shard);
       }
@@ -103,9 +117,9 @@ void add_issues_of_region(const HomeTable& table, const Region& region, std::int
   for (const auto& [key, entry] : region.entries()) {
     const Phase phase = entry.shard.phase;
     if (phase == Phase::open || phase == Phase::closed || entry.since_ms > late_before_ms) continue;
-    const char* cause = phase == Phase::closing ? "this host has not closed it in time: check the host's log"
-                                                : "this host has not opened it in time: check the host's log";
-    found[key.type][{IssueKind::handover_overdue, cause}].push_back(key.shard);
+    const char* cause = phase == Phase::closing ? "this host has not closed it in time"
+                                                : "this host has not opened it in time";
+    found[key.type][{IssueKind::handover_overdue, cause, "check the host's log"}].push_back(key.shard.value);
   }
   for (const auto& [number, type] : table.types()) {
     const DeploymentVersion* outdated = region.outdated_deployment(number);
@@ -113,9 +127,9 @@ void add_issues_of_region(const HomeTable& table, const Region& region, std::int
       if (type.homes[shard].owner.member != region.self() ||
           region.entries().contains({number, ShardId{shard}}))
         continue;
-      const std::string cause = fmt::format(
-          "it opens when this host has applied the deployment: see 'shoal module show {}'", outdated->module);
-      found[number][{IssueKind::deployment_outdated, cause}].emplace_back(shard);
+      found[number][{IssueKind::deployment_outdated, "it opens when this host has applied the deployment",
+                     fmt::format("see 'shoal module show {}'", outdated->module)}]
+          .push_back(shard);
     }
   }
   for (const auto& [number, shards] : found) {
@@ -128,8 +142,8 @@ void add_issues_of_stalls(const HomeTable& table, const StallWatch& stalls,
                           std::vector<HealthIssue>& issues) {
   std::map<TypeNumber, ShardsByCause> found;
   for (const auto& [key, stall] : stalls.stalled()) {
-    const std::string cause = fmt::format("no progress, because {}", advice_for(stall));
-    found[key.type][{IssueKind::shards_stalled, cause}].push_back(key.shard);
+    const std::string cause = fmt::format("no progress, because {}", text_of(stall).cause);
+    found[key.type][{IssueKind::shards_stalled, cause, text_of(stall).next_step}].push_back(key.shard.value);
   }
   for (const auto& [number, shards] : found) {
     if (const HomeTable::Type* type = table.find(number)) add_issues_of_type(type->spec.name, shards, issues);
@@ -138,7 +152,8 @@ void add_issues_of_stalls(const HomeTable& table, const StallWatch& stalls,
     if (!stalls.fitness().is_on_probation || !stalls.fitness().stalled.has(stall)) continue;
     issues.push_back(
         {IssueKind::host_stalled,
-         fmt::format("other members have taken over shards of this host, because {}", advice_for(stall))});
+         fmt::format("other members have taken over shards of this host, because {}", text_of(stall).cause),
+         text_of(stall).next_step});
   }
 }
 
@@ -148,10 +163,10 @@ void add_issues_of_links(const MemberList& member_list, const LinkWatch& links,
     const MemberList::Entry* entry = member_list.find(member);
     if (entry == nullptr) continue;
     issues.push_back({links.is_sidelined() ? IssueKind::sidelined : IssueKind::link_broken,
-                      fmt::format("the link between this host and {} ({}) is broken{}: check the firewalls "
-                                  "and routes between them",
+                      fmt::format("the link between this host and {} ({}) is broken{}",
                                   member_list.name_of(member), entry->profile->address,
-                                  links.is_sidelined() ? ", so this host gives up its shards" : "")});
+                                  links.is_sidelined() ? ", so this host gives up its shards" : ""),
+                      "check the firewalls and routes between them"});
   }
 }
 
@@ -160,9 +175,10 @@ void add_issues_of_clocks(const MemberList& member_list, const ClockWatch& clock
   for (const auto& [member, skew_ms] : clocks.skewed()) {
     issues.push_back({IssueKind::clock_skew,
                       fmt::format("the clock of {} is {} s {} the cluster's, so it gets only the shards that "
-                                  "no other member can run: synchronize the clocks with NTP",
+                                  "no other member can run",
                                   member_list.name_of(member), (std::abs(skew_ms) + 500) / 1'000,
-                                  skew_ms > 0 ? "ahead of" : "behind")});
+                                  skew_ms > 0 ? "ahead of" : "behind"),
+                      "synchronize the clocks with NTP"});
   }
 }
 

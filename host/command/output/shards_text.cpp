@@ -6,6 +6,7 @@
 #include "host/command/output/strategy_text.hpp"
 #include "host/command/output/text_table.hpp"
 #include "host/command/output/utc_text.hpp"
+#include "host/management/api/issue_text.hpp"
 
 namespace shoal::command {
 namespace {
@@ -51,7 +52,9 @@ std::string shard_facts_text(const Explanation& shard) {
 Frame shards_frame(const management::ShardList& list) {
   std::string text;
   if (list.coordinator) text = fmt::format("coordinator: {}\n", host_text(*list.coordinator));
-  for (const management::HealthIssue& issue : list.issues) text += fmt::format("  {}\n", cell(issue.message));
+  for (const management::HealthIssue& issue : list.issues)
+    text += fmt::format(
+        "  {}\n", cell(management::issue_line({.message = issue.message, .next_step = issue.next_step})));
   Rows rows{{"TYPE", "SHARD", "HOME", "ADDRESS", "PHASE", "SINCE", "ENTITIES", "PIN", "REASON"}};
   for (const management::ShardRow& shard : list.shards) {
     const management::MemberName home = shard.home.value_or(management::MemberName{});

@@ -16,17 +16,12 @@ std::string latency_text(const Json& document) {
          " us\n";
 }
 
-// The sources' warnings and lost records, which are too rare to have columns.
+// The sources' lost records, which are too rare to have a column.
 std::string rare_text(const Json& status) {
   std::string text;
   const auto sources = status.find("sources");
   if (sources == status.end() || !sources->is_array()) return text;
   for (const Json& source : *sources) {
-    const auto warnings = source.find("warnings");
-    if (warnings != source.end() && warnings->is_array()) {
-      for (const Json& warning : *warnings)
-        text += "  source " + cell_of(source, "name") + ": " + cell_of(warning) + "\n";
-    }
     const std::string lost = cell_of(source, "lost_total");
     if (lost == "-" || lost == "0") continue;
     text += "  source " + cell_of(source, "name") + ": at most " + lost +
@@ -65,10 +60,12 @@ std::string headline_text(const Json& status) {
   if (const auto reasons = status.find("reasons"); reasons != status.end() && reasons->is_array()) {
     for (const Json& reason : *reasons) text += "  " + cell_of(reason) + "\n";
   }
-  for (const Json& warning : list_of(status, "issues"))
-    text += "  warning: " + cell_of(warning, "message") + "\n";
-  if (const Json::json_pointer at("/sharding/differences"); status.contains(at) && status.at(at).is_array()) {
-    for (const Json& difference : status.at(at)) text += "  " + cell_of(difference) + "\n";
+  // The errors are among the reasons.
+  for (const Json& issue : list_of(status, "issues")) {
+    if (cell_of(issue, "severity") != "warning") continue;
+    const std::string command = cell_of(issue, "command");
+    text += "  warning: " + cell_of(issue, "message") + ": " + cell_of(issue, "cause") + ": " +
+            (command.starts_with("shoal") ? "run '" + command + "'" : cell_of(issue, "next_step")) + "\n";
   }
   text += rare_text(status);
   return text;

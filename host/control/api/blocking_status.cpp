@@ -28,14 +28,18 @@ std::optional<management::BlockingStatus> blocking_status(const lanes::OpenType&
   return status;
 }
 
-std::string blocking_issue(const lanes::OpenType& type) {
+management::HealthIssue blocking_issue(const lanes::OpenType& type) {
   const auto status = blocking_status(type);
-  if (!status || status->stuck.size() < status->threads) return "";
-  return fmt::format(
-      "each of the {0} threads of type {1} has been running one turn for longer than "
-      "types.{1}.blocking_warning_ms: check what blocks them (`shoal status`), or raise "
-      "types.{1}.blocking_threads and restart the host",
-      status->threads, type.name);
+  if (!status || status->stuck.size() < status->threads) return {};
+  return {
+      .code = "pool_stuck",
+      .message = fmt::format("each of the {0} threads of type {1} has been running one turn for longer than "
+                             "types.{1}.blocking_warning_ms",
+                             status->threads, type.name),
+      .next_step = fmt::format(
+          "check what blocks them (`shoal status`), or raise types.{}.blocking_threads and restart the host",
+          type.name),
+      .type = type.name};
 }
 
 std::vector<std::string> running_entities(const lanes::OpenType& type) {

@@ -15,8 +15,8 @@ namespace shoal::control {
 // Returns nullopt for a type whose turns are not allowed to block.
 std::optional<management::BlockingStatus> blocking_status(const lanes::OpenType& type);
 
-// Returns the reason why no turn of the type can start, or an empty string if a turn can start.
-std::string blocking_issue(const lanes::OpenType& type);
+// Returns the reason why no turn of the type can start, or an issue without text if a turn can start.
+management::HealthIssue blocking_issue(const lanes::OpenType& type);
 
 // The percent-encoded ids of the entities whose turns are running.
 std::vector<std::string> running_entities(const lanes::OpenType& type);

@@ -128,18 +128,20 @@ void CrashMonitor::replicate(Clock::time_point now) {
   }
 }
 
-std::string suspension_issue(const lanes::CrashBoard& board, const lanes::TypeDirectory& types) {
+management::Check check_suspensions(const lanes::CrashBoard& board, const lanes::TypeDirectory& types) {
   const auto crashes = board.list();
-  std::string text;
+  management::Check check{"types"};
   for (const auto& type : types.all()) {
     const auto rollout = type->rollout->current();
     const auto is_suspended = [&](const std::shared_ptr<const modules::EntityType>& generation) {
       return generation != nullptr && crashes->suspends(type->number, lanes::module_file_of(*generation));
     };
-    if (is_suspended(rollout->old_type) || is_suspended(rollout->new_type))
-      text += (text.empty() ? "" : "; ") + lanes::why_suspended(type->name);
+    if (is_suspended(rollout->old_type) || is_suspended(rollout->new_type)) {
+      check.add(management::Severity::unhealthy,
+                {.code = "type_suspended", .cause = lanes::why_suspended(type->name), .type = type->name});
+    }
   }
-  return text;
+  return check;
 }
 
 }  // namespace shoal::control

@@ -17,6 +17,7 @@
 #include "host/control/api/other_members.hpp"
 #include "host/control/loading/module_loading.hpp"
 #include "host/lanes/turns/crash_board.hpp"
+#include "host/management/api/check.hpp"
 
 namespace shoal::control {
 
@@ -59,7 +60,7 @@ class CrashMonitor {
   std::map<cluster::Uid, std::shared_ptr<Member>> members_;
 };
 
-// Describes the suspended types, or returns an empty text. [any-thread]
-std::string suspension_issue(const lanes::CrashBoard& board, const lanes::TypeDirectory& types);
+// Returns the check that fails while types are suspended. [any-thread]
+management::Check check_suspensions(const lanes::CrashBoard& board, const lanes::TypeDirectory& types);
 
 }  // namespace shoal::control

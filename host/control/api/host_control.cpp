@@ -11,6 +11,7 @@
 #include "host/control/api/blocking_status.hpp"
 #include "host/control/api/crash_monitor.hpp"
 #include "host/control/api/entity_history.hpp"
+#include "host/control/api/host_issues.hpp"
 #include "host/control/api/parked_entities.hpp"
 #include "host/control/loading/type_policies.hpp"
 #include "host/control/storage/shard_logs.hpp"
@@ -26,6 +27,9 @@ namespace {
 
 using management::Check;
 using management::Severity;
+
+// An issue's start time is known to within this interval, even if nobody asks.
+constexpr std::chrono::seconds issues_interval{1};
 
 static_assert(management::body_bytes_max == lanes::body_bytes_max, "the lanes get what management takes");
 
@@ -79,6 +83,12 @@ void HostControl::poll(ForeignTypes::Clock::time_point now) {
   foreign_types_.poll(now);
   differences_.poll(now);
   if (!has_been_ready_) health();  // notices the end of startup even if nobody probes the host
+  lag_.poll(shards_.view().get(), process::steady_ms(), process::unix_ms());
+  explainer_.poll(process::steady_ms());
+  if (now >= issues_due_) {
+    issues_due_ = now + issues_interval;
+    issues(health());
+  }
   const auto& hosts = options_.lanes->lane(LaneIndex{0}).options().hosts;
   if (!hosts) return;
   knows_sinks_ = differences_.has_tried_all();  // read first, because a reply may arrive meanwhile
@@ -96,7 +106,8 @@ std::vector<Check> HostControl::health() {
   std::vector<Check> of_sources;
   if (options_.sources != nullptr) of_sources = options_.sources->checks();
   std::vector<Check> checks;
-  checks.push_back(options_.loading->check().add(Severity::starting, foreign_types_.issue()));
+  checks.push_back(options_.loading->check().add(Severity::starting,
+                                                 {.code = "type_loading", .cause = foreign_types_.issue()}));
   checks.push_back(check_lanes());
   if (needs_journal(*options_.config)) {
     // Shards that are still opening are excluded, because otherwise every handover would make the receiving
@@ -112,15 +123,19 @@ std::vector<Check> HostControl::health() {
         *options_.lanes,
         options_.kafka_logs == nullptr ? std::nullopt : std::optional(options_.kafka_logs->issue()), coming);
     const std::string loss = options_.journal_claim == nullptr ? "" : options_.journal_claim->loss();
-    checks.push_back(Check{"journal"}.add(Severity::fatal, loss).add(severity, issue));
+    checks.push_back(Check{"journal"}
+                         .add(Severity::fatal, {.code = "journal_lost", .cause = loss})
+                         .add(severity, {.code = "journal_unavailable", .cause = issue}));
   }
-  if (options_.stores != nullptr)
-    checks.push_back(Check{"state_store"}.add(Severity::unready, options_.stores->issue(*options_.lanes)));
+  if (options_.stores != nullptr) {
+    checks.push_back(Check{"state_store"}.add(
+        Severity::unready, {.code = "state_store_failed", .cause = options_.stores->issue(*options_.lanes)}));
+  }
   if (options_.config->cluster.is_on())
     checks.push_back(Check{"cluster"}.add(Severity::unready, cluster_issue()));
   if (options_.sharding != nullptr) checks.push_back(check_sharding());
-  if (const std::string issue = suspension_issue(*options_.crashes, *options_.types); !issue.empty())
-    checks.push_back(Check{"types"}.add(Severity::unhealthy, issue));
+  if (Check types = check_suspensions(*options_.crashes, *options_.types); !types.ok)
+    checks.push_back(std::move(types));
   options_.replicas->add_check(checks);
   options_.ports->add_check(checks);
   std::move(of_sources.begin(), of_sources.end(), std::back_inserter(checks));
@@ -133,23 +148,46 @@ std::vector<Check> HostControl::health() {
   return checks;
 }
 
+std::vector<management::HealthIssue> HostControl::issues(const std::vector<Check>& checks) {
+  std::vector<management::HealthIssue> all = lag_.issues();
+  for (const Check& check : checks) all.insert(all.end(), check.issues.begin(), check.issues.end());
+  for (const auto& type : options_.types->all()) add_type_warnings(*type, all);
+  options_.replicas->add_warnings(all);
+  options_.ports->add_warnings(all);
+  if (options_.sources != nullptr) options_.sources->add_warnings(all);
+  for (std::string& difference : differences_.messages())
+    all.push_back({.code = "members_differ", .message = std::move(difference)});
+  return issue_log_.update(std::move(all), process::unix_ms());
+}
+
+void HostControl::why(const std::string& about, management::Callback<management::Why> done) {
+  explainer_.explain(about, status(), std::move(done));
+}
+
 Result<management::ClusterApi*> HostControl::cluster() {
   if (node::ClusterNode* cluster = cluster_) return cluster;
   if (options_.config->cluster.is_on()) return error(ErrorCode::unavailable, std::string(joins_later));
   return management::runs_alone();
 }
 
-// Empty if this host is Up or WeaklyUp.
-std::string HostControl::cluster_issue() const {
-  if (cluster_ == nullptr) return std::string(joins_later);
+// The issue has no text if this host is Up or WeaklyUp.
+management::HealthIssue HostControl::cluster_issue() const {
+  if (cluster_ == nullptr) return {.code = "not_joined", .cause = joins_later};
   const auto view = cluster_.load()->view();
-  if (view->is_up()) return "";
-  if (view->self.status != "Joining")
-    return fmt::format("this host is leaving the cluster: its status is {}", view->self.status);
-  if (!view->members.empty())
-    return "this host is joining: it is waiting for the members to converge and, in a new cluster, for "
-           "cluster.members_min and cluster.role_members_min";
-  return "this host is not a member yet: " + cluster_.load()->join_status();
+  if (view->is_up()) return {};
+  if (view->self.status != "Joining") {
+    return {.code = "shutting_down",
+            .message = fmt::format("this host is leaving the cluster: its status is {}", view->self.status)};
+  }
+  if (view->members.empty())
+    return {.code = "not_joined",
+            .message = "this host is not a member yet",
+            .cause = cluster_.load()->join_status()};
+  return {.code = "not_joined",
+          .message = "this host is joining",
+          .cause =
+              "it is waiting for the members to converge and, in a new cluster, for cluster.members_min and "
+              "cluster.role_members_min"};
 }
 
 // A starting host waits for its initial shards, but not for those that are overdue or held by an unreachable
@@ -160,18 +198,23 @@ Check HostControl::check_sharding() const {
   bool awaits_shards = !has_been_ready_;
   for (const sharding::HealthIssue& issue : view->issues) {
     using Kind = sharding::HealthIssue::Kind;
-    check.add(severity_of(issue.kind), issue.message);
+    check.add(severity_of(issue.kind), api_issue(issue));
     if (issue.kind == Kind::handover_overdue || issue.kind == Kind::home_unreachable) awaits_shards = false;
   }
   if (check.fails(Severity::starting)) return check;
   if (!options_.loading->opens_types())
-    return check.add(Severity::starting, "this host is waiting for the table of homes");
+    return check.add(Severity::starting,
+                     {.code = "no_table", .message = "this host is waiting for the table of homes"});
   for (const auto& type : options_.types->all()) {
     if (!type->is_local && view->table->find(sharding::TypeNumber{type->number.value}) == nullptr)
-      return check.add(Severity::starting, fmt::format("type {} has no homes yet", type->name));
+      return check.add(Severity::starting, {.code = "no_home",
+                                            .message = fmt::format("type {} has no homes yet", type->name),
+                                            .type = type->name});
   }
   if (const std::size_t coming = awaits_shards ? view->coming() : 0; coming > 0)
-    check.add(Severity::starting, fmt::format("{} shards of this host are not open yet", coming));
+    check.add(Severity::starting,
+              {.code = "shards_opening",
+               .message = fmt::format("{} shards of this host are not open yet", coming)});
   return check;
 }
 
@@ -180,15 +223,19 @@ Check HostControl::check_sharding() const {
 Check HostControl::check_lanes() const {
   Check check{"lanes"};
   const std::lock_guard lock(mutex_);
-  if (shutting_down_) return check.add(Severity::unready, "the host is shutting down");
-  if (options_.lanes->is_opening()) check.add(Severity::starting, "the shards of a type are being created");
+  if (shutting_down_)
+    return check.add(Severity::unready, {.code = "shutting_down", .message = "the host is shutting down"});
+  if (options_.lanes->is_opening())
+    check.add(Severity::starting,
+              {.code = "shards_opening", .message = "the shards of a type are being created"});
   const std::chrono::milliseconds hung_after(options_.config->node.progress_warning_ms);
   for (std::uint32_t index = 0; index < options_.lanes->count(); ++index) {
     const LaneIndex lane{index};
     const auto turn = options_.watchdog->state(lane, lanes::TurnWatchdog::Clock::now());
     const bool is_hung = std::chrono::duration<double>(turn.seconds) >= hung_after;
-    if (turn.stuck) check.add(is_hung ? Severity::fatal : Severity::unready, text_of(lane, turn));
-    check.add(Severity::unhealthy, options_.lanes->lane(lane).counters().stalled_tells.text());
+    if (turn.stuck) check.add(is_hung ? Severity::fatal : Severity::unready, stuck_lane_issue(lane, turn));
+    check.add(Severity::unhealthy,
+              {.code = "slow_receiver", .cause = options_.lanes->lane(lane).counters().stalled_tells.text()});
   }
   for (const auto& type : options_.types->all()) check.add(Severity::unhealthy, blocking_issue(*type));
   return check;

@@ -19,11 +19,14 @@
 
 #include "host/config/reload.hpp"
 #include "host/control/api/entity_queries.hpp"
+#include "host/control/api/explainer.hpp"
 #include "host/control/api/foreign_types.hpp"
 #include "host/control/api/member_differences.hpp"
 #include "host/control/api/replica_monitor.hpp"
 #include "host/control/api/source_operations.hpp"
 #include "host/control/control_loop.hpp"
+#include "host/control/health/issue_log.hpp"
+#include "host/control/health/lag_monitor.hpp"
 #include "host/control/http_ports.hpp"
 #include "host/control/loading/module_loading.hpp"
 #include "host/control/memory/memory_shedder.hpp"
@@ -76,7 +79,8 @@ class HostControl : public management::HostApi {
     foreign_types_.take_part(others);
   }
   // Fetches the cluster's entity types whose modules are not loaded here, and the members' sources (input
-  // topics) and sinks (output topics). Call it periodically. [control]
+  // topics) and sinks (output topics), and follows the lag and the health issues. Call it every 50 ms.
+  // [control]
   void poll(ForeignTypes::Clock::time_point now);
   // Whether the lanes have been given the sinks of all responding members. [control]
   bool knows_sinks() const { return knows_sinks_; }
@@ -91,6 +95,7 @@ class HostControl : public management::HostApi {
   management::ShardsApi& shards() override { return shards_; }
   management::SourcesApi& sources() override { return source_operations_; }
   management::Status status() override;
+  void why(const std::string& about, management::Callback<management::Why> done) override;
   std::vector<management::ModuleInfo> modules() override;
   management::DeadLetterPage dead_letters(std::optional<std::uint64_t> after, std::size_t limit) override;
   void command_module(management::ModuleCommand command,
@@ -127,15 +132,21 @@ class HostControl : public management::HostApi {
   std::vector<management::SinkStatus> sink_status() const;
   management::LatencyStatus latency() const;
   management::Check check_lanes() const;
-  std::string cluster_issue() const;
+  management::HealthIssue cluster_issue() const;
+  // Returns the issues of the checks, and all warnings.
+  std::vector<management::HealthIssue> issues(const std::vector<management::Check>& checks);
   management::Check check_sharding() const;
   std::vector<management::LaneStatus> lane_status() const;
   using CountsOfReasons = std::array<std::atomic<std::uint64_t>, lanes::dead_letter_reasons>;
   std::map<std::string, std::uint64_t> count_reasons(CountsOfReasons lanes::LaneCounters::*counts) const;
 
   Options options_;
+  IssueLog issue_log_{options_.config->node.name};
   ShardDirectory shards_{
-      {options_.config, options_.lanes, options_.types, options_.loading, options_.sharding}};
+      {options_.config, options_.lanes, options_.types, options_.loading, options_.sharding, &issue_log_}};
+  LagMonitor lag_{{options_.config, options_.lanes, options_.types, options_.sources}};
+  Explainer explainer_{{options_.config, options_.lanes, options_.types, &shards_, &lag_}};
+  ForeignTypes::Clock::time_point issues_due_{};
   EntityQueries entities_{options_.lanes, options_.control,
                           options_.stores == nullptr ? nullptr : &options_.stores->store()};
   SourceOperations source_operations_{

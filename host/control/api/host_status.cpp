@@ -15,37 +15,6 @@ namespace {
 
 constexpr double nanoseconds_per_second = 1e9;
 
-management::HealthIssue parked_warning(const management::TypeStatus& type) {
-  return {"parked_entities",
-          fmt::format("type {0} has {1} parked {2}: run 'shoal entity parked {0}' to see why", type.name,
-                      type.parked, type.parked == 1 ? "entity" : "entities")};
-}
-
-// Names one of the type's failing workers, if there are any.
-std::optional<management::HealthIssue> worker_warning(const lanes::OpenType& type) {
-  for (const auto& counters : type.counters) {
-    const std::string failure = counters->worker_failure.text();
-    if (failure.empty()) continue;
-    const std::uint64_t failing = type.sum(&lanes::TypeCounters::failing_workers);
-    return management::HealthIssue{
-        "failing_workers",
-        fmt::format("type {}: {}{}: see 'shoal dead-letters'", type.name, failure,
-                    failing > 1 ? fmt::format(", and {} more workers have failed", failing - 1) : "")};
-  }
-  return std::nullopt;
-}
-
-std::optional<management::HealthIssue> blocked_warning(const lanes::OpenType& type) {
-  const std::uint64_t blocked = type.sum(&lanes::TypeCounters::shards_blocked);
-  if (blocked == 0) return std::nullopt;
-  return management::HealthIssue{
-      "retrying_asks_full",
-      fmt::format(
-          "type {}: messages to {} of its shards wait, because the memory for open asks with retry_for "
-          "is used up: repair the service that they call",
-          type.name, blocked)};
-}
-
 std::optional<management::RetryingAsksStatus> retrying_asks_status(const lanes::OpenType& type) {
   management::RetryingAsksStatus asks{type.sum(&lanes::TypeCounters::retrying_asks),
                                       type.sum(&lanes::TypeCounters::ask_retries)};
@@ -97,14 +66,13 @@ management::Status HostControl::status() {
     one.blocking = blocking_status(*type);
     one.retrying_asks = retrying_asks_status(*type);
     status.entities += one.entities;
-    if (one.parked > 0) status.issues.push_back(parked_warning(one));
-    if (auto warning = worker_warning(*type)) status.issues.push_back(std::move(*warning));
-    if (auto warning = blocked_warning(*type)) status.issues.push_back(std::move(*warning));
     status.types.push_back(std::move(one));
   }
-  options_.replicas->add_status(status);
+  status.issues = issues(checks);
+  status.replicas = options_.replicas->statuses();
   options_.ports->add_status(status);
   if (options_.sources != nullptr) status.sources = options_.sources->status();
+  lag_.add_status(status.sources);
   status.sinks = sink_status();
   status.record_latency = latency();
   status.lanes = lane_status();

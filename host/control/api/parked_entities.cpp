@@ -57,6 +57,16 @@ void list_parked(lanes::LaneGroup& lanes, const lanes::OpenType& type, std::size
       });
 }
 
+void check_parked(lanes::LaneGroup& lanes, const lanes::OpenType& type, ShardId shard, std::string id,
+                  std::function<void(bool is_parked)> done) {
+  lanes.lane(type, shard)
+      .put([number = type.number, shard, id = std::move(id), done = std::move(done)](lanes::Lane& lane) {
+        const lanes::Shard* const home = lane.find_shard(number, shard);
+        done(home != nullptr && (home->guard().is_parked(id) || home->unrecovered().all().contains(id) ||
+                                 lane.find_memory(number)->failures.is_parked(id)));
+      });
+}
+
 void unpark_entity(lanes::LaneGroup& lanes, const lanes::OpenType& type, ShardId shard, std::string id,
                    const Callback<void>& done) {
   lanes.lane(type, shard)

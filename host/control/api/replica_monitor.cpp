@@ -43,8 +43,6 @@ std::string load_json(const management::MemberLoad& load) {
       MemberLoad{load.cpu_percent, load.lanes_percent, load.resident_memory_bytes, load.shards, load.lag});
 }
 
-std::string after_colon(const std::string& text) { return text.empty() ? "" : ": " + text; }
-
 }  // namespace
 
 ReplicaMonitor::ReplicaMonitor(const config::Config& config, std::function<void()> wake_lanes)
@@ -112,19 +110,23 @@ void ReplicaMonitor::add_check(std::vector<management::Check>& checks) const {
       if (std::ranges::count(type.reads, replica.type) > 0) readers.push_back(type.name);
     }
     check.add(management::Severity::starting,
-              fmt::format("the shards of {} are waiting for the replica of {}{}", fmt::join(readers, ", "),
-                          replica.type, after_colon(replica.obstacle)));
+              {.code = "replica_incomplete",
+               .message = fmt::format("the shards of {} are waiting for the replica of {}",
+                                      fmt::join(readers, ", "), replica.type),
+               .cause = replica.obstacle});
   }
   if (!check.ok) checks.push_back(std::move(check));
 }
 
-void ReplicaMonitor::add_status(management::Status& status) const {
-  status.replicas = statuses();
-  for (const management::ReplicaStatus& replica : status.replicas) {
+void ReplicaMonitor::add_warnings(std::vector<management::HealthIssue>& issues) const {
+  for (const management::ReplicaStatus& replica : statuses()) {
     if (replica.age_seconds.value_or(0) < stale_after_seconds) continue;
-    status.issues.push_back(
-        {"replica_stale", fmt::format("the replica of {} is {:.0f} s old, and its readers continue with it{}",
-                                      replica.type, *replica.age_seconds, after_colon(replica.obstacle))});
+    issues.push_back(
+        {.code = "replica_stale",
+         .message = fmt::format("the replica of {} is {:.0f} s old, and its readers continue with it",
+                                replica.type, *replica.age_seconds),
+         .cause = replica.obstacle,
+         .type = replica.type});
   }
 }
 

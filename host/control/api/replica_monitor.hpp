@@ -34,14 +34,14 @@ class ReplicaMonitor {
 
   // Adds a failed check if readers are waiting for a replica. [any-thread]
   void add_check(std::vector<management::Check>& checks) const;
-  // Adds the replicas, and a warning for each that is stale. [any-thread]
-  void add_status(management::Status& status) const;
+  std::vector<management::ReplicaStatus> statuses() const;  // [any-thread]
+  // Adds a warning for each replica that is stale. [any-thread]
+  void add_warnings(std::vector<management::HealthIssue>& issues) const;
 
  private:
   using Documents = std::map<std::string, std::string, std::less<>>;  // JSON by entity id
 
   void publish(std::string_view type, const Documents& entities);
-  std::vector<management::ReplicaStatus> statuses() const;
 
   const config::Config& config_;
   lanes::ReplicaBoard board_;

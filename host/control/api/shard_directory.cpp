@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "host/config/type_settings.hpp"
+#include "host/control/api/host_issues.hpp"
 #include "host/control/api/lane_gathering.hpp"
 #include "host/lanes/turns/id_format.hpp"
 #include "host/process/clock.hpp"
@@ -213,8 +214,8 @@ Result<management::ShardTable> ShardDirectory::table(const std::string& type) {
   management::ShardTable shown;
   if (const auto now = view()) {
     if (now->coordinator != cluster::Uid{}) shown.coordinator = name_in(*now, now->coordinator);
-    for (const sharding::HealthIssue& issue : now->issues)
-      shown.issues.push_back({std::string(issue.code()), issue.message});
+    for (const sharding::HealthIssue& issue : now->issues) shown.issues.push_back(api_issue(issue));
+    options_.issues->complete(shown.issues, process::unix_ms());
     for (const auto& [number, of] : now->table->types()) {
       if (!type.empty() && of.spec.name != type) continue;
       const std::size_t first = shown.shards.size();

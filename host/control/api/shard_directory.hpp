@@ -12,6 +12,7 @@
 
 #include "host/config/config.hpp"
 #include "host/control/api/other_members.hpp"
+#include "host/control/health/issue_log.hpp"
 #include "host/control/loading/module_loading.hpp"
 #include "host/lanes/group/lane_group.hpp"
 #include "host/management/api/cluster_status.hpp"
@@ -31,6 +32,7 @@ class ShardDirectory : public management::ShardsApi, public management::Coordina
     const lanes::TypeDirectory* types = nullptr;
     const ModuleLoading* loading = nullptr;
     const host_sharding::ShardingThread* sharding = nullptr;  // null on a standalone host
+    IssueLog* issues = nullptr;
   };
 
   explicit ShardDirectory(Options options) : options_(options) {}

@@ -220,11 +220,15 @@ void ModuleLoading::follow(Clock::time_point now) {
   adopt_known_files();
   management::Check issues;
   for (const auto& [path, configured] : configured_)
-    issues.add(management::Severity::unready, configured.failure);
+    issues.add(management::Severity::unready, {.code = "module_failed", .cause = configured.failure});
   // All members load a newly deployed module at the same time.
-  const auto severity =
-      deployer_.is_loading_first_file() ? management::Severity::starting : management::Severity::unready;
-  for (const std::string& issue : deployer_.health_issues()) issues.add(severity, issue);
+  for (const std::string& issue : deployer_.health_issues()) {
+    if (deployer_.is_loading_first_file()) {
+      issues.add(management::Severity::starting, {.code = "module_loading", .message = issue});
+    } else {
+      issues.add(management::Severity::unready, {.code = "module_failed", .cause = issue});
+    }
+  }
   std::map<std::string, deployment::Report> reports = deployer_.reports();
   std::vector<management::DeploymentStatus> deployments;
   for (const auto& [module, report] : reports) {
@@ -280,9 +284,9 @@ management::Check ModuleLoading::check() const {
   const management::Check of_types = types_.check();
   const std::lock_guard lock(mutex_);
   return management::Check{"modules"}
-      .add(management::Severity::starting, text)
-      .add(issues_.severity, issues_.reason)
-      .add(of_types.severity, of_types.reason);
+      .add(management::Severity::starting, {.code = "module_loading", .message = text})
+      .add(issues_)
+      .add(of_types);
 }
 
 // Returns an empty string unless the module that is initializing has exceeded the timeout.

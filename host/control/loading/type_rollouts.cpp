@@ -128,7 +128,9 @@ void TypeRollouts::poll() {
 void TypeRollouts::open(const std::string& name, Type& type, management::Check& issues) {
   const modules::EntityType& loaded = *type.wanted.old_type;
   if (awaits_spec(loaded)) {
-    issues.add(management::Severity::unhealthy, sources::no_member_can_run(*options_.config, name));
+    issues.add(management::Severity::unhealthy, {.code = "type_unavailable",
+                                                 .cause = sources::no_member_can_run(*options_.config, name),
+                                                 .type = name});
     return;
   }
   if (type.refusal.empty()) {
@@ -136,7 +138,7 @@ void TypeRollouts::open(const std::string& name, Type& type, management::Check& 
     if (!admitted) type.refusal = admitted.error().message;
     if (!admitted) spdlog::error("{}", type.refusal);
   }
-  issues.add(management::Severity::unready, type.refusal);
+  issues.add(management::Severity::unready, {.code = "type_rejected", .message = type.refusal, .type = name});
   if (!type.refusal.empty()) return;
   const std::string agreed = sources::agreed_spec(*options_.config, options_.sharding, name).partitioner;
   const std::string function = shard_function_of(

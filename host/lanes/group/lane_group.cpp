@@ -34,7 +34,7 @@ void make_pool(OpenType& opened, const TypePolicy& policy, std::uint32_t lanes) 
                              : TurnWatchdog::Names{name, newest->module_id, current->versions_text()};
   };
   options.warn = [](const std::string& text) { spdlog::warn("{}", text); };
-  options.text = blocking_text_of;
+  options.issue = stuck_pool_issue;
   opened.watchdog = std::make_unique<TurnWatchdog>(std::move(options));
 }
 

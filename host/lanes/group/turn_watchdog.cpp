@@ -5,6 +5,7 @@
 
 #include <fmt/core.h>
 
+#include "host/management/api/issue_text.hpp"
 #include "host/management/api/percent.hpp"
 
 namespace shoal::lanes {
@@ -39,7 +40,9 @@ void TurnWatchdog::check_lane(LaneIndex lane, Clock::time_point now, std::int64_
     seen.warn_due = now + warn_interval;
   }
   const State found = state(lane, now);
-  if (found.stuck) options_.warn(options_.text ? options_.text(lane, found) : text_of(lane, found));
+  if (!found.stuck) return;
+  options_.warn(
+      management::issue_line(options_.issue ? options_.issue(lane, found) : stuck_lane_issue(lane, found)));
 }
 
 TurnWatchdog::State TurnWatchdog::state(LaneIndex lane, Clock::time_point now) const {
@@ -57,33 +60,40 @@ TurnWatchdog::State TurnWatchdog::state(LaneIndex lane, Clock::time_point now) c
   state.stuck = management::StuckTurn{std::move(names.type),   std::string(running->id()), running->id_bytes,
                                       std::move(names.module), std::move(names.version),   seen.since_ms,
                                       running->is_last};
+  state.shard = running->shard;
   return state;
 }
 
 namespace {
 
-std::string names_of(const TurnWatchdog::State& state) {
+management::HealthIssue stuck_issue(const std::string& thread, const TurnWatchdog::State& state) {
   const management::StuckTurn& stuck = *state.stuck;
   std::string id = management::percent_encode(stuck.id);
   if (stuck.id.size() < stuck.id_bytes) id += fmt::format("... ({} bytes)", stuck.id_bytes);
-  return fmt::format("one turn{} for {} s: type {}, entity {}, module {} {}",
-                     stuck.is_last ? ", now in on_stop," : "", static_cast<std::uint64_t>(state.seconds),
-                     stuck.type, id, stuck.module, stuck.version);
+  return {.code = "turn_stuck",
+          .message =
+              fmt::format("{} has been running one turn{} for {} s: type {}, entity {}, module {} {}", thread,
+                          stuck.is_last ? ", now in on_stop," : "", static_cast<std::uint64_t>(state.seconds),
+                          stuck.type, id, stuck.module, stuck.version),
+          .about = management::entity_subject(stuck.type, state.shard.value, stuck.id, stuck.id_bytes),
+          .since = management::utc_text(stuck.since_ms),
+          .type = stuck.type,
+          .shards = {state.shard.value}};
 }
 
 }  // namespace
 
-std::string text_of(LaneIndex lane, const TurnWatchdog::State& state) {
-  return fmt::format(
-      "lane {} has been running {}: if the turn does not end, fix the module and restart the host",
-      lane.value, names_of(state));
+management::HealthIssue stuck_lane_issue(LaneIndex lane, const TurnWatchdog::State& state) {
+  management::HealthIssue issue = stuck_issue(fmt::format("lane {}", lane.value), state);
+  issue.next_step = "if the turn does not end, fix the module and restart the host";
+  issue.lane = lane.value;
+  return issue;
 }
 
-std::string blocking_text_of(LaneIndex thread, const TurnWatchdog::State& state) {
-  return fmt::format(
-      "blocking thread {} has been running {}: the turn occupies the thread and its entity; check what it is "
-      "waiting for",
-      thread.value, names_of(state));
+management::HealthIssue stuck_pool_issue(LaneIndex thread, const TurnWatchdog::State& state) {
+  management::HealthIssue issue = stuck_issue(fmt::format("blocking thread {}", thread.value), state);
+  issue.next_step = "the turn occupies the thread and its entity; check what it is waiting for";
+  return issue;
 }
 
 }  // namespace shoal::lanes

@@ -33,13 +33,15 @@ class TurnWatchdog {
     // The duration of the current turn, if a check has seen that turn.
     double seconds = 0;
     std::optional<management::StuckTurn> stuck;  // set if the duration exceeds `warn_after`
+    ShardId shard{};                             // of the stuck turn
   };
   struct Options {
     std::vector<const TurnWatch*> watches;    // one for each watched thread; they must outlive the watchdog
     std::chrono::milliseconds warn_after{0};  // 0 disables the warnings
     std::function<Names(TypeNumber)> names_of;
     std::function<void(const std::string&)> warn;
-    std::function<std::string(LaneIndex, const State&)> text;  // formats a warning; if empty, text_of is used
+    // Describes a stuck turn for the warning. If it is empty, `stuck_lane_issue` is used.
+    std::function<management::HealthIssue(LaneIndex, const State&)> issue;
   };
 
   explicit TurnWatchdog(Options options);
@@ -68,9 +70,9 @@ class TurnWatchdog {
   std::vector<Seen> seen_;  // indexed by lane
 };
 
-// Describes the stuck turn, and what the operator should do next.
-std::string text_of(LaneIndex lane, const TurnWatchdog::State& state);
-// Like `text_of`, for a pool thread of a blocking type.
-std::string blocking_text_of(LaneIndex thread, const TurnWatchdog::State& state);
+// These two functions describe the stuck turn of a lane, or of a blocking type's pool thread.
+// Requires: `state.stuck` is set.
+management::HealthIssue stuck_lane_issue(LaneIndex lane, const TurnWatchdog::State& state);
+management::HealthIssue stuck_pool_issue(LaneIndex thread, const TurnWatchdog::State& state);
 
 }  // namespace shoal::lanes

@@ -188,6 +188,7 @@ struct LanePartition {
   std::uint64_t awaited_messages = 0;
   bool was_empty = false;      // the consumer has had no record for the lane at some time since the last tick
   Offset ticked_position{-1};  // `position` at the last tick
+  Offset ticked_committable{-1};    // the same for the committable offset
   std::uint32_t starved_ticks = 0;  // see `show_shard_waits`
   bool is_joined = false;           // the partition is read through ShardJoins
   bool yields = false;              // its records wait for another partition of the join

@@ -13,12 +13,11 @@ constexpr std::uint32_t failed_claims_max = 2;
 
 // Whether the lane has asked for the partition's records in vain, although Kafka has some or does not answer.
 bool is_starved(LanePartition& partition) {
-  const bool was_empty = std::exchange(partition.was_empty, false);
   const bool has_advanced =
       std::exchange(partition.ticked_position, partition.position) != partition.position;
   const std::int64_t end = partition.plan.counters->probed_end.load(std::memory_order_relaxed);
   if (!partition.is_assigned()) return end == unanswered_offset;
-  return was_empty && !has_advanced && end > partition.position.value;
+  return partition.was_empty && !has_advanced && end > partition.position.value;
 }
 
 // Returns a number that changes with the shard's progress, or nullopt if the shard does not wait for storage.

@@ -4,8 +4,11 @@
 #include <algorithm>
 #include <cstdint>
 #include <string>
-#include <string_view>
+#include <utility>
 #include <vector>
+
+#include "host/management/api/health_issue.hpp"
+#include "host/management/api/issue_text.hpp"
 
 namespace shoal::management {
 
@@ -19,11 +22,19 @@ enum class Severity : std::uint8_t {
 };
 
 struct Check {
-  // Adds a problem, unless its text is empty.
-  Check& add(Severity of_problem, std::string_view problem) {
-    if (problem.empty()) return *this;
-    severity = ok ? of_problem : std::max(severity, of_problem);
-    reason.append(ok ? "" : "; ").append(problem);
+  // Adds an issue, unless it has no text. The texts that it has become part of `reason`.
+  Check& add(Severity of_issue, HealthIssue issue) {
+    const std::string line = issue_line(issue);
+    if (line.empty()) return *this;
+    issue.severity = HealthIssue::Level::error;
+    return add({"", false, line, of_issue, false, {std::move(issue)}});
+  }
+  // Adds the issues of another check.
+  Check& add(const Check& other) {
+    if (other.ok) return *this;
+    severity = ok ? other.severity : std::max(severity, other.severity);
+    reason.append(ok ? "" : "; ").append(other.reason);
+    issues.insert(issues.end(), other.issues.begin(), other.issues.end());
     ok = false;
     return *this;
   }
@@ -34,6 +45,7 @@ struct Check {
   std::string reason{};                     // the causes, and what the operator should do
   Severity severity = Severity::unhealthy;  // of the worst problem
   bool spares_ingress = false;              // the host still routes calls, so its ingress stays ready
+  std::vector<HealthIssue> issues{};
 };
 
 inline bool is_ready(const std::vector<Check>& checks) {

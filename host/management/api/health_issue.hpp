@@ -2,9 +2,11 @@
 // A HealthIssue is a condition that needs an operator's attention. The probes, the status, `shoal why` and
 // the dashboard all report the same issues. issue_codes.hpp lists the kinds.
 
+#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "host/management/api/fields.hpp"
@@ -32,11 +34,13 @@ struct HealthIssue {
   std::optional<std::uint32_t> lane{};  // set if it affects all shards on a lane
 };
 
+inline constexpr std::array<std::string_view, 2> level_names{"warning", "error"};
+
 inline void describe(Fields& fields, HealthIssue& issue) {
   fields.name("HealthIssue", "A condition that needs an operator's attention. The wording may change.");
   fields.add("code", issue.code, "The kind of issue, for programs. Codes are stable; new ones may be added.");
   fields.add("severity", issue.severity, "An error fails /healthz. A warning fails no probe.")
-      .one_of({"warning", "error"});
+      .one_of(level_names);
   fields.add("about", issue.about, "The host, type, shard, partition or entity, as /v1/why takes it.");
   fields.add("host", issue.host, "The host that reports the issue.");
   fields.add("message", issue.message, "What is wrong.");

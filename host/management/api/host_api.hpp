@@ -20,6 +20,7 @@
 #include "host/management/api/sources.hpp"
 #include "host/management/api/status.hpp"
 #include "host/management/api/types.hpp"
+#include "host/management/api/why.hpp"
 #include "shoal/abi/base.h"
 #include "shoal/base/result.hpp"
 
@@ -88,6 +89,9 @@ class HostApi {
   virtual ShardsApi& shards() = 0;
   virtual SourcesApi& sources() = 0;
   virtual Status status() = 0;
+  // Returns this host's facts and issues about a subject, without a summary, within half a second. Fails with
+  // `not_found` for an unknown subject.
+  virtual void why(const std::string& about, Callback<Why> done) = 0;
   virtual std::vector<ModuleInfo> modules() = 0;
   // Returns the first `limit` dead letters with numbers above `after`. Without `after`, returns the latest
   // `limit` dead letters.

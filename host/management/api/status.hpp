@@ -10,6 +10,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "host/management/api/cluster_status.hpp"
@@ -184,6 +185,29 @@ struct ModuleMetric {
   std::int64_t value = 0;
 };
 
+struct IssueCount {
+  std::string code;
+  std::string severity;
+  std::uint64_t count = 0;
+};
+
+inline void describe(Fields& fields, IssueCount& issues) {
+  fields.name("HealthIssues", "The issues that `shoal why` shows. A code has a sample only while it occurs.");
+  fields.add_metric_only(issues.code).label("code");
+  fields.add_metric_only(issues.severity).label("severity");
+  fields.add_metric_only(issues.count, "The health issues that this host reports.")
+      .gauge("shoal_health_issues");
+}
+
+inline std::vector<IssueCount> count_issues(const std::vector<HealthIssue>& issues) {
+  std::map<std::pair<std::string, HealthIssue::Level>, std::uint64_t> counts;
+  for (const HealthIssue& issue : issues) ++counts[{issue.code, issue.severity}];
+  std::vector<IssueCount> all;
+  all.reserve(counts.size());
+  for (const auto& [key, count] : counts) all.push_back({key.first, name_of(level_names, key.second), count});
+  return all;
+}
+
 struct Status {
   bool ready = false;
   bool healthy = false;
@@ -256,6 +280,7 @@ inline void describe(Fields& fields, Status& status) {
   fields.add("ingress", status.ingress, "Null if the host has no ingress.");
   fields.add("config", status.config, "The state of the configuration.");
   fields.add_metric_only(status.deployments);
+  fields.add_metric_only(count_issues(status.issues));
 }
 
 }  // namespace shoal::management

@@ -60,7 +60,7 @@ class Failures(unittest.TestCase):
         self.assertEqual(["parked_entities"], [warning["code"] for warning in host.status()["issues"]])
         code, out, _ = host.shoal("status")
         self.assertEqual(0, code)
-        self.assertIn("warning: type trouble has 4 parked entities: run 'shoal entity parked trouble'", out)
+        self.assertRegex(out, "warning: type trouble has 4 parked .*: run 'shoal entity parked trouble'")
         self.assertEqual(4, self.metric(host, 'shoal_type_parked_entities{type="trouble"}'))
 
         code, out, err = host.shoal("ask", "trouble", "a b", "ping")

@@ -18,6 +18,10 @@ shoal_test(unit_host LABEL unit
     control/api/crash_monitor_test.cpp
     control/api/journal_text_test.cpp
     control/api/member_differences_test.cpp
+    control/health/issue_log_test.cpp
+    control/health/lag_cause_test.cpp
+    control/health/partition_lag_test.cpp
+    control/health/turn_sampler_test.cpp
     control/memory/memory_limit_test.cpp
     control/memory/memory_pressure_test.cpp
     control/memory/memory_shedder_test.cpp

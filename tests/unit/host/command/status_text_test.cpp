@@ -57,9 +57,11 @@ TEST(StatusText, SaysHowMuchWasLost) {
 }
 
 TEST(StatusText, SaysWhatPeopleShouldKnow) {
-  const std::string text = status_text(Json::parse(
-      R"({"ready": true, "sources": [{"name": "a", "warnings": ["host b reads, too", "more"]}]})"));
-  EXPECT_THAT(text, HasSubstr("\n  source a: host b reads, too\n  source a: more\n"));
+  const std::string text = status_text(Json::parse(R"({"ready": true, "issues": [
+      {"severity": "error", "message": "among the reasons"},
+      {"severity": "warning", "message": "a", "cause": "b", "next_step": "c", "command": ""},
+      {"severity": "warning", "message": "d", "cause": "e", "next_step": "f", "command": "shoal top"}]})"));
+  EXPECT_THAT(text, testing::EndsWith("active\n  warning: a: b: c\n  warning: d: e: run 'shoal top'\n"));
 }
 
 TEST(StatusText, TakesAnyDocument) {

@@ -54,6 +54,7 @@ const std::vector<std::vector<std::string>> commands = {{"run"},
                                                         {"module", "show"},
                                                         {"dev", "module"},
                                                         {"module", "list"},
+                                                        {"why"},
                                                         {"status"},
                                                         {"top"},
                                                         {"completion"}};

@@ -24,6 +24,7 @@ shoal_test(test_unit_host_management LABEL unit
     shard_routes_test.cpp
     status_json_test.cpp
     token_file_test.cpp
+    why_route_test.cpp
   THREADED
     answer_queue_test.cpp
     event_stream_test.cpp

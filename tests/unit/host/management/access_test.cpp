@@ -25,6 +25,7 @@ const std::set<std::string> open_to_read{"GET /v1/entities/{type}", "GET /v1/ent
 const std::set<std::string> open_to_monitor{"GET /healthz",
                                             "GET /metrics",
                                             "GET /v1/status",
+                                            "GET /v1/why",
                                             "GET /v1/openapi.json",
                                             "GET /v1/dead-letters",
                                             "GET /v1/modules",

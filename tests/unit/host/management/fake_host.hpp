@@ -143,6 +143,10 @@ class FakeHost : public HostApi {
   }
   std::vector<Check> health() override { return checks; }
   Status status() override { return status_value; }
+  void why(const std::string& about, Callback<Why> done) override {
+    if (about == "nothing") return done(error(ErrorCode::not_found, "did you mean something?"));
+    done(Why{about, Why::Kind::cluster, "", {}, status_value.issues});
+  }
   std::vector<ModuleInfo> modules() override { return module_list; }
 
   void command_module(ModuleCommand command, Callback<ModuleAnswer> done) override {

@@ -215,6 +215,11 @@ class ScriptedHost : public HostApi {
     return {{"modules", true, ""}, {"lanes", is_ready_, is_ready_ ? "" : "a turn hangs", Severity::fatal}};
   }
   Status status() override { return a_status(++polls_); }
+  void why(const std::string& about, Callback<Why> done) override {
+    HealthIssue late{"overloaded", "flights/1 is 9 s late", "its lane is busy", "add hosts", "shoal top"};
+    late.lag_ms = 9'000;
+    done(answer_to(about, Why{about, Why::Kind::partition, "", {{"home", "a"}}, {late}}));
+  }
   std::vector<ModuleInfo> modules() override { return {a_module("/m/a.so")}; }
   void command_module(ModuleCommand command, Callback<ModuleAnswer> done) override {
     using Outcome = ModuleAnswer::Outcome;

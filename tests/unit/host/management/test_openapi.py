@@ -185,6 +185,8 @@ class OpenApi(unittest.TestCase):
                 if path in OF_COORDINATOR:
                     self.ask_for("/v1/shards/{type}/{shard}/move", "POST", body=json.dumps({"host": name}))
                     yield self.ask_for(path, method)
+                elif path == "/v1/why":
+                    yield self.ask_for(path, method, query=f"?about={name}")
                 elif "{type}" in path and by_type:
                     yield self.ask_for(path, method, entity_type=name)
                 elif method == "POST" or "{node}" in path or path == "/v1/modules/{id}":

@@ -1,0 +1,12 @@
+#pragma once
+// `why_frame` formats the output of `shoal why`.
+
+#include "host/command/output/watch.hpp"
+#include "host/management/api/why.hpp"
+
+namespace shoal::command {
+
+// The exit code is `exit_unhealthy` if there is an issue, or if a member has not answered.
+Frame why_frame(const management::Why& why);
+
+}  // namespace shoal::command

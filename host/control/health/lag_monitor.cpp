@@ -1,0 +1,242 @@
+#include "host/control/health/lag_monitor.hpp"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <functional>
+#include <string_view>
+#include <tuple>
+#include <utility>
+
+#include "host/management/api/issue_text.hpp"
+#include "host/management/api/percent.hpp"
+#include "host/sources/cluster_type.hpp"
+#include "host/sources/partition_name.hpp"
+
+namespace shoal::control {
+
+namespace {
+
+constexpr std::int64_t turn_sample_interval_ms = 40;
+
+struct ShardCondition {
+  LagEvidence::ShardState state = LagEvidence::ShardState::settled;
+  std::string detail{};
+};
+
+ShardCondition condition_of(const host_sharding::ShardingView& view, const lanes::OpenType& type,
+                            ShardId shard) {
+  using State = LagEvidence::ShardState;
+  const sharding::TypeNumber number{type.number.value};
+  const sharding::HomeTable::Type* of = view.table->find(number);
+  if (of == nullptr || shard.value >= of->homes.size()) return {};
+  const sharding::Home& home = of->homes[shard.value];
+  if (!home.owner.exists())
+    return {State::unassigned, "has no home" + (home.text.empty() ? "" : ": " + home.text)};
+  const auto* owner = view.find(home.owner.member);
+  if (owner == nullptr) return {State::unassigned, "is assigned to a former member"};
+  if (owner->presence != sharding::Presence::reachable)
+    return {State::unassigned, fmt::format("is assigned to {}, which is unreachable", owner->name)};
+  if (home.former.exists()) {
+    const auto* former = view.find(home.former.member);
+    return {State::moving, fmt::format("is moving to {}, and {} has not released it yet", owner->name,
+                                       former == nullptr ? "a former member" : former->name)};
+  }
+  const auto here = view.shards.find({number, shard});
+  const bool is_open = here != view.shards.end() && here->second.phase == sharding::Phase::open;
+  if (owner->uid != view.self || is_open) return {};
+  return {State::moving, fmt::format("has moved to {}, and is not open yet", owner->name)};
+}
+
+// The consumer's high watermark is only a fallback. It is stale while fetches or the lane hang, and includes
+// the records of open transactions, which cannot be read yet.
+PartitionLag::Sample sample_counters(lanes::PartitionCounters& counters, std::int64_t unix_ms) {
+  PartitionLag::Sample sample;
+  const std::int64_t next = counters.next_commit.load(std::memory_order_relaxed);
+  const std::int64_t position = counters.position.load(std::memory_order_relaxed);
+  const std::int64_t probed = counters.probed_end.load(std::memory_order_relaxed);
+  const bool has_probe = probed != lanes::unanswered_offset && probed != lanes::unknown_offset;
+  sample.end = has_probe ? probed : counters.high_watermark.load(std::memory_order_relaxed);
+  sample.is_end_stale = !has_probe;
+  sample.bottleneck = counters.bottleneck.exchange(lanes::Bottleneck::turns, std::memory_order_relaxed);
+  if (counters.reading != lanes::Reading::here || next < 0) return sample;
+  sample.next = next;
+  sample.end = std::max(sample.end, position);
+  sample.is_paused = counters.pause_reason == lanes::PauseReason::held;
+  const std::int64_t timestamp_ms = counters.last_timestamp.load(std::memory_order_relaxed);
+  if (position > next && timestamp_ms > 0) sample.record_age_ms = unix_ms - timestamp_ms;
+  return sample;
+}
+
+std::string fullest_output(const config::Config& config, const lanes::LaneCounters& counters) {
+  std::string topic;
+  std::uint64_t most = 0;
+  for (std::size_t sink = 0; sink < std::min(config.sinks.size(), counters.outputs.size()); ++sink) {
+    const lanes::OutputCounters& output = counters.outputs[sink];
+    const std::uint64_t reported = output.acknowledged + output.failed;  // read before the starts
+    const std::uint64_t in_flight = output.emitted - reported;
+    if (in_flight <= most) continue;
+    most = in_flight;
+    topic = config.sinks[sink].topic;
+  }
+  return topic;
+}
+
+}  // namespace
+
+LagMonitor::LagMonitor(Options options) : options_(options), watched_(options.config->sources.size()) {
+  for (std::uint32_t lane = 0; lane < options_.lanes->count(); ++lane)
+    lanes_.emplace_back(std::vector{&options_.lanes->lane(LaneIndex{lane}).turn_watch()}, evidence_window_ms);
+}
+
+void LagMonitor::poll(const host_sharding::ShardingView* view, std::int64_t now_ms, std::int64_t unix_ms) {
+  if (now_ms < turns_due_ms_) return;
+  turns_due_ms_ = now_ms + turn_sample_interval_ms;
+  sample_turns(now_ms);
+  if (now_ms < partitions_due_ms_ || options_.sources == nullptr) return;
+  partitions_due_ms_ = now_ms + lag_sample_interval_ms;
+  Round round{view, now_ms, unix_ms};
+  auto reports = std::make_shared<Reports>();
+  for (std::uint32_t source = 0; source < watched_.size(); ++source)
+    sample_source(lanes::SourceIndex{source}, round, *reports);
+  const std::lock_guard lock(mutex_);
+  reports_ = std::move(reports);
+}
+
+void LagMonitor::sample_turns(std::int64_t now_ms) {
+  const auto types = options_.types->all();
+  const std::lock_guard lock(mutex_);
+  for (const auto& type : types) {
+    if (!type->pool || pools_.contains(type->number)) continue;
+    std::vector<const lanes::TurnWatch*> watches;
+    for (std::uint32_t thread = 0; thread < type->pool->threads(); ++thread)
+      watches.push_back(&type->pool->watch(thread));
+    pools_.try_emplace(type->number, std::move(watches), evidence_window_ms);
+  }
+  for (TurnSampler& lane : lanes_) lane.sample(now_ms);
+  for (auto& [type, pool] : pools_) pool.sample(now_ms);
+}
+
+void LagMonitor::sample_source(lanes::SourceIndex source, Round& round, Reports& reports) {
+  const config::Source& settings = options_.config->sources[source.value];
+  const auto type = options_.types->find(settings.type);
+  if (type == nullptr) return;
+  std::vector<Watched>& watched = watched_[source.value];
+  for (lanes::PartitionPlan& plan : options_.sources->plans_of(source, watched.size()))
+    watched.push_back({std::move(plan), PartitionLag(options_.config->node.lag_warning_ms)});
+  const bool is_paused =
+      options_.lanes->paused_sources().contains(settings.name) || options_.lanes->is_withdrawn(*type);
+  for (auto& [plan, lag] : watched) {
+    const ShardId shard = type->placement->shard_of(plan.partition);
+    ShardCondition condition =
+        round.view == nullptr ? ShardCondition{} : condition_of(*round.view, *type, shard);
+    PartitionLag::Sample sample = sample_counters(*plan.counters, round.unix_ms);
+    sample.now_ms = round.now_ms;
+    sample.is_unserved = condition.state != LagEvidence::ShardState::settled;
+    sample.is_paused = is_paused || (sample.is_paused && !sample.is_unserved);
+    lag.add(sample);
+    LagEvidence evidence = lag.evidence();
+    PartitionReport& report = reports.emplace_back(
+        PartitionReport{settings.name, type->name, plan.topic, plan.partition.value, shard.value,
+                        sample.next.has_value(), evidence.lag_ms, evidence.lag_records});
+    if (!lag.late_since_ms()) continue;
+    evidence.partition = sources::name_of(plan.topic, plan.partition);
+    evidence.shard = condition.state;
+    evidence.shard_detail = std::move(condition.detail);
+    if (report.is_read_here) add_lane_evidence(evidence, *type, shard, round);
+    management::HealthIssue issue = explain_lag(evidence);
+    issue.since = management::utc_text(round.unix_ms - (round.now_ms - *lag.late_since_ms()));
+    issue.type = type->name;
+    issue.shards = {shard.value};
+    report.issue = std::make_shared<const management::HealthIssue>(std::move(issue));
+  }
+}
+
+// Every turn on a lane holds up all of the lane's shards. A turn in a pool holds up only its own shard.
+void LagMonitor::add_lane_evidence(LagEvidence& evidence, const lanes::OpenType& type, ShardId shard,
+                                   Round& round) const {
+  const LaneIndex lane = type.placement->lane_of(shard);
+  const lanes::LaneCounters& counters = options_.lanes->lane(lane).counters();
+  evidence.journal_delay_ms = static_cast<std::int64_t>(counters.log_delay_ms.load());
+  evidence.fullest_output = fullest_output(*options_.config, counters);
+  const auto profile_in_round = [&round](const TurnSampler& sampler) -> const TurnSampler::Profile& {
+    const auto [entry, is_new] = round.profiles.try_emplace(&sampler);
+    if (is_new) entry->second = sampler.profile();
+    return entry->second;
+  };
+  const TurnSampler::Profile& of_lane = profile_in_round(lanes_[lane.value]);
+  const auto pool = pools_.find(type.number);
+  const bool is_pooled = pool != pools_.end() && of_lane.busy < 0.5;
+  const TurnSampler::Profile& profile = is_pooled ? profile_in_round(pool->second) : of_lane;
+  const auto holds_up = [&](const TurnSampler::Turn& turn) { return !is_pooled || turn.shard == shard; };
+  evidence.thread = is_pooled ? "the thread pool of type " + type.name
+                              : fmt::format("lane {} of {}", lane.value, options_.config->node.name);
+  evidence.busy_share = profile.busy;
+  if (const auto running = std::ranges::find_if(profile.running, holds_up, &TurnSampler::RunningTurn::turn);
+      running != profile.running.end()) {
+    evidence.running = entity_of(running->turn);
+    evidence.running_ms = round.now_ms - running->since_ms;
+  }
+  if (const auto hottest =
+          std::ranges::find_if(profile.entities, holds_up, &TurnSampler::EntityShare::entity);
+      hottest != profile.entities.end()) {
+    evidence.hottest = entity_of(hottest->entity);
+    evidence.hottest_share = hottest->share;
+  }
+}
+
+LagEvidence::Entity LagMonitor::entity_of(const TurnSampler::Turn& turn) const {
+  std::string type;
+  for (const auto& open : options_.types->all()) {
+    if (open->number == turn.type) type = open->name;
+  }
+  const char* ellipsis = turn.id().size() < turn.id_bytes ? "..." : "";
+  return {fmt::format("{} {}{}", type, management::percent_encode(turn.id()), ellipsis),
+          management::entity_subject(type, turn.shard.value, turn.id(), turn.id_bytes)};
+}
+
+std::shared_ptr<const LagMonitor::Reports> LagMonitor::partitions() const {
+  const std::lock_guard lock(mutex_);
+  return reports_;
+}
+
+std::vector<management::HealthIssue> LagMonitor::issues() const {
+  const auto reports = partitions();
+  std::vector<const PartitionReport*> late;
+  for (const PartitionReport& report : *reports) {
+    if (report.issue) late.push_back(&report);
+  }
+  std::ranges::stable_sort(late, std::greater(), &PartitionReport::lag_ms);
+  late.resize(std::min(late.size(), late_partitions_max));
+  std::vector<management::HealthIssue> issues;
+  for (const PartitionReport* report : late) issues.push_back(*report->issue);
+  return issues;
+}
+
+void LagMonitor::add_status(std::vector<management::SourceStatus>& sources) const {
+  const auto reports = partitions();
+  std::map<std::tuple<std::string_view, std::string_view, std::int32_t>, std::int64_t> lags_ms;
+  for (const PartitionReport& report : *reports) {
+    if (report.is_read_here) lags_ms[{report.source, report.topic, report.partition}] = report.lag_ms;
+  }
+  for (management::SourceStatus& source : sources) {
+    for (management::PartitionStatus& partition : source.partitions) {
+      const auto found = lags_ms.find({source.name, partition.topic, partition.partition});
+      if (partition.lag)
+        partition.lag_seconds = found == lags_ms.end() ? 0 : static_cast<double>(found->second) / 1'000;
+    }
+  }
+}
+
+TurnSampler::Profile LagMonitor::profile_of(LaneIndex lane) const {
+  const std::lock_guard lock(mutex_);
+  return lanes_[lane.value].profile();
+}
+
+TurnSampler::Profile LagMonitor::profile_of_pool(const lanes::OpenType& type) const {
+  const std::lock_guard lock(mutex_);
+  const auto pool = pools_.find(type.number);
+  return pool == pools_.end() ? TurnSampler::Profile{} : pool->second.profile();
+}
+
+}  // namespace shoal::control

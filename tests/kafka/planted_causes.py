@@ -1,0 +1,249 @@
+"""A cluster of three hosts in which each cause of a late partition can be planted, for tests and benchmarks.
+
+The hosts reach the broker through a proxy that can hold requests. Each type of planted_module.cpp has a topic
+of its name with one partition per host, and `joined` has a second one. Not thread safe.
+"""
+
+import contextlib
+import fcntl
+import itertools
+import json
+import pathlib
+import sys
+import tempfile
+import urllib.parse
+import zlib
+
+import topics
+from broker import free_ports
+from silent_proxy import Request, SilentProxy
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "process" / "cluster"))
+
+from cluster_hosts import Cluster  # noqa: E402
+from shared_shards import CLUSTER, NODE, SHARDING, SharedShards, homes_of  # noqa: E402
+
+PARTITIONS = 3
+TYPES = {
+    "plain": {"on_failure": "park"},
+    "ledger": {"durability": "state"},
+    "pooled": {"blocking_threads": 4},
+    "joined": {},
+}
+TYPE_OF_TOPIC = {**{name: name for name in TYPES}, "other": "joined"}
+IN_MODULE = ("turn_stuck", "hot_entity", "overloaded", "slow_receiver", "records_stashed")
+IN_KAFKA = ("slow_sink", "slow_journal", "slow_broker", "join_waiting", "shard_moving")
+CAUSES = (*IN_MODULE, *IN_KAFKA, "shard_unassigned")
+BACKLOG = 1_500  # of slow records: more than a minute's work for a lane, or ten seconds' for a pool
+PROXY_PORT, PROXIED_PORT = free_ports(2)
+BROKER_SETTINGS = {
+    "listeners": "PLAINTEXT://127.0.0.1:{port},CONTROLLER://127.0.0.1:{controller},"
+    f"PROXIED://127.0.0.1:{PROXIED_PORT}",
+    "advertised.listeners": "PLAINTEXT://127.0.0.1:{port}," f"PROXIED://127.0.0.1:{PROXY_PORT}",
+    "listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,PROXIED:PLAINTEXT",
+}
+
+
+def why(host, about=""):
+    code, text = host.get("/v1/why?" + urllib.parse.urlencode({"about": about}, quote_via=urllib.parse.quote))
+    assert code == 200, (code, text)
+    return json.loads(text)
+
+
+def late_partitions(host, about=""):
+    """The issue of each, by its name."""
+    return {issue["about"]: issue for issue in why(host, about)["issues"] if "lag_ms" in issue}
+
+
+def keys_of(partition, count=1):
+    names = (f"key-{number}" for number in itertools.count())
+    keys = (name for name in names if zlib.crc32(name.encode()) % PARTITIONS == partition)
+    return list(itertools.islice(keys, count))
+
+
+class PlantedCauses:
+    """Each method that is named after a cause is a context manager. It plants the cause on a host, and yields
+    the name of the partition that becomes late. Leaving it removes the cause."""
+
+    def __init__(self, bootstrap, module, **node):
+        self.exits = contextlib.ExitStack()
+        self.folder = pathlib.Path(self.exits.enter_context(tempfile.TemporaryDirectory()))
+        self.gates = itertools.count()
+        topics.create(bootstrap, {**dict.fromkeys(TYPE_OF_TOPIC, PARTITIONS), "results": 1})
+        self.producer = topics.producer(bootstrap, "consistent_random")
+        self.proxy = SilentProxy(PROXY_PORT, PROXIED_PORT)
+        self.exits.callback(self.proxy.close)
+        common = {"message": "record", "dead_letter_topic": ""}
+        tables = {
+            "kafka": {"bootstrap_servers": self.proxy.address},
+            "modules": [{"path": module}],
+            "sources": [
+                {"name": topic, "topics": [topic], "group": topic, "type": kind, **common}
+                for topic, kind in TYPE_OF_TOPIC.items()
+            ],
+            "sinks": [{"name": "out", "topic": "results"}],
+            "journal": {"log": "kafka"},
+            "sharding": SHARDING,
+            **{f"types.{name}": {"partitioner": "crc32", **own} for name, own in TYPES.items()},
+        }
+        cluster = Cluster(["a", "b", "c"], cluster=CLUSTER, tables=tables, **{**NODE, "lanes": 1, **node})
+        self.exits.callback(cluster.close)
+        self.hosts = cluster.hosts
+        self.shards = SharedShards(cluster, len(TYPES) * PARTITIONS)
+
+    def __enter__(self):
+        with self.exits:
+            self.shards.start()
+            self.exits = self.exits.pop_all()
+        return self
+
+    def __exit__(self, *_):
+        self.exits.close()
+
+    # Tools
+
+    def send(self, topic, keys, value="pass", **options):
+        for key in keys:
+            self.producer.produce(topic, key=key, value=value, **options)
+        assert self.producer.flush(60) == 0
+
+    def partition_on(self, host, kind):
+        def shard():
+            homes = homes_of(host).items()
+            return [number for (of, number), home in homes if (of, home) == (kind, host.name)]
+
+        return self.shards.wait(shard, f"{host.name} has a shard of {kind}")[0]
+
+    def wait_quiet(self):
+        """Until every record has finished, and no host reports an issue."""
+
+        def is_quiet():
+            if any(source["lag"] for host in self.hosts for source in host.status()["sources"]):
+                return False
+            answer = why(self.hosts[0])
+            return not answer["issues"] and not answer["unanswered"]
+
+        self.shards.wait_settled().wait(is_quiet, "nothing is wrong")
+
+    @contextlib.contextmanager
+    def commanded(self, host, topic, verb, records=1, keys=1):
+        """Sends records whose misbehaviour lasts until this ends."""
+        partition = self.partition_on(host, topic)
+        with open(self.folder / f"gate-{next(self.gates)}", "wb") as gate:
+            fcntl.flock(gate, fcntl.LOCK_EX)
+            cycle = itertools.cycle(keys_of(partition, keys))
+            self.send(topic, itertools.islice(cycle, records), f"{verb} {gate.name}")
+            yield f"{topic}/{partition}"
+
+    @contextlib.contextmanager
+    def holding(self, request, topic):
+        self.proxy.hold(request, naming=topic)
+        try:
+            yield
+        finally:
+            self.proxy.let_go()
+
+    @contextlib.contextmanager
+    def unfetched(self, partition, held, sent):
+        """A fetch that is already at the broker may still return records, so they come in several rounds."""
+        with self.holding(Request.FETCH, held):
+            rounds = itertools.count()
+
+            def is_behind():
+                for topic in sent:
+                    self.send(topic, keys_of(partition), timestamp=1_000_000 + next(rounds))
+                return all(self.lag_seconds(f"{topic}/{partition}") > 0.5 for topic in sent)
+
+            self.shards.wait(is_behind, f"the fetches of {held} are held")
+            yield
+
+    def lag_seconds(self, name):
+        sources = (source for host in self.hosts for source in host.status()["sources"])
+        found = (one for source in sources for one in source["partitions"])
+        lags = {f"{one['topic']}/{one['partition']}": one["lag_seconds"] for one in found}
+        return lags.get(name) or 0
+
+    # Causes
+
+    def turn_stuck(self, host, topic="plain"):
+        return self.commanded(host, topic, "hang")
+
+    def hot_entity(self, host, topic="plain"):
+        return self.commanded(host, topic, "slow", BACKLOG)
+
+    def overloaded(self, host, topic="plain"):
+        return self.commanded(host, topic, "slow", BACKLOG * (4 if topic == "pooled" else 1), keys=100)
+
+    def slow_receiver(self, host):
+        return self.commanded(host, "plain", "ask")
+
+    @contextlib.contextmanager
+    def records_stashed(self, host):
+        with self.commanded(host, "plain", "stash") as name:
+            yield name
+        self.send("plain", keys_of(int(name.split("/")[1])), "unstash")
+
+    @contextlib.contextmanager
+    def slow_sink(self, host):
+        with self.holding(Request.PRODUCE, "results"), self.commanded(host, "plain", "emit") as name:
+            yield name
+
+    @contextlib.contextmanager
+    def slow_journal(self, host):
+        with self.holding(Request.PRODUCE, "journal-ledger"), self.commanded(host, "ledger", "pass") as name:
+            yield name
+
+    @contextlib.contextmanager
+    def slow_broker(self, host):
+        partition = self.partition_on(host, "pooled")
+        with self.unfetched(partition, "pooled", ["pooled"]):
+            yield f"pooled/{partition}"
+
+    @contextlib.contextmanager
+    def join_waiting(self, host):
+        """The partition of `other` has a backlog that cannot be fetched, so that of `joined` must wait."""
+        partition = self.partition_on(host, "joined")
+        with self.unfetched(partition, "other", ["other", "joined"]):
+            yield f"joined/{partition}"
+
+    @contextlib.contextmanager
+    def shard_moving(self, host):
+        """A durable shard moves to the host, which cannot read its log."""
+        former = self.shards.others(host)[0]
+        partition = self.partition_on(former, "ledger")
+        with self.holding(Request.FETCH, "journal-ledger"):
+            host.call("POST", f"/v1/shards/ledger/{partition}/move", {"host": host.name})
+
+            def is_behind():
+                self.send("ledger", keys_of(partition))
+                return f"ledger/{partition}" in late_partitions(host)
+
+            self.shards.wait(is_behind, "the shard has left its former home")
+            yield f"ledger/{partition}"
+        self.move("ledger", partition, former)
+
+    @contextlib.contextmanager
+    def shard_unassigned(self, host):
+        """The host freezes, and nobody marks it as down."""
+        partition = self.partition_on(host, "plain")
+        host.pause()
+        try:
+            other = self.shards.others(host)[0]
+
+            def is_behind():
+                self.send("plain", keys_of(partition))
+                return f"plain/{partition}" in late_partitions(other)
+
+            self.shards.wait(is_behind, "the others miss the host")
+            yield f"plain/{partition}"
+        finally:
+            host.resume()
+
+    def move(self, kind, shard, host):
+        def has_moved():
+            if homes_of(host)[kind, shard] == host.name:
+                return True
+            host.request("POST", f"/v1/shards/{kind}/{shard}/move", {"host": host.name})
+            return False
+
+        self.shards.wait(has_moved, f"{kind}/{shard} is open on {host.name}")
