@@ -2,8 +2,8 @@
 find_package(spdlog REQUIRED)
 find_package(nlohmann_json 3.11 REQUIRED)
 
-foreach(folder config process modules strategies kafka lanes transactions management node sharding sources
-               deployment control)
+foreach(folder config process modules strategies kafka lanes transactions dashboard management node sharding
+               sources deployment control)
   add_subdirectory(${folder})
 endforeach()
 

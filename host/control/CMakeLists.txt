@@ -1,5 +1,6 @@
 shoal_library(shoal_control
   SOURCES
+    api/activity_monitor.cpp
     api/blocking_status.cpp
     api/cluster_peers.cpp
     control_loop.cpp

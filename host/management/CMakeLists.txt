@@ -22,6 +22,7 @@ shoal_library(shoal_management_routes
     api/types.cpp
     http/audit.cpp
     http/call_openapi.cpp
+    http/dashboard_files.cpp
     http/forwarding.cpp
     http/idempotency_key.cpp
     http/member_wire.cpp
@@ -34,6 +35,11 @@ shoal_library(shoal_management_routes
     http/route_call.cpp
     http/router.cpp
     http/token_file.cpp
+    overview/activity_meter.cpp
+    overview/cluster_activity.cpp
+    overview/gathering.cpp
+    overview/report_wire.cpp
+    overview/timeline.cpp
     routes/akka.cpp
     routes/cluster.cpp
     routes/entities.cpp
@@ -41,13 +47,14 @@ shoal_library(shoal_management_routes
     routes/metrics.cpp
     routes/metrics_text.cpp
     routes/modules.cpp
+    routes/overview.cpp
     routes/routes.cpp
     routes/shards.cpp
     routes/sources.cpp
     routes/strategies.cpp
     routes/types.cpp
     routes/why.cpp
-  LINKS shoal_transport_keys
+  LINKS shoal_dashboard shoal_transport_keys
 )
 target_link_libraries(shoal_management_routes
   PRIVATE Boost::headers nlohmann_json::nlohmann_json PkgConfig::libsodium)

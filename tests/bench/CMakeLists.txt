@@ -45,6 +45,10 @@ add_executable(bench_plan plan_rows.cpp)
 target_link_options(bench_plan PRIVATE "LINKER:--no-as-needed")
 target_link_libraries(bench_plan PRIVATE mimalloc shoal_sharding shoal_strategies shoal_options)
 
+add_executable(bench_overview overview.cpp)
+target_link_options(bench_overview PRIVATE "LINKER:--no-as-needed")
+target_link_libraries(bench_overview PRIVATE mimalloc shoal_management_routes shoal_options)
+
 add_executable(bench_transport transport_rows.cpp)
 target_link_options(bench_transport PRIVATE "LINKER:--no-as-needed")
 target_link_libraries(bench_transport PRIVATE mimalloc shoal_transport PkgConfig::CPPZMQ shoal_options)

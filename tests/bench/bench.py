@@ -74,11 +74,11 @@ def main():
     parser.add_argument("--long", action="store_true", help="more records and runs")
     parser.add_argument("--row", action="append", help=f"of {', '.join(SINGLE_ROWS)}: only these")
     parser.add_argument("--runs", type=int, help=f"of {', '.join(SINGLE_ROWS)}: so many of each row")
-    parser.add_argument("--against", type=pathlib.Path, help="of ingress, strategies, swap: an earlier build")
+    parser.add_argument("--against", type=pathlib.Path, help="an earlier build, for the rows that compare")
     options = parser.parse_args()
     groups = dict(GROUPS)
     if options.against:
-        for name in ("ingress", "strategies", "swap"):
+        for name in ("dashboard", "ingress", "strategies", "swap"):
             groups[name] = functools.partial(groups[name], against=options.against.resolve())
     if options.row or options.runs is not None:
         if options.group not in SINGLE_ROWS or (options.runs is not None and options.runs < 1):

@@ -1,5 +1,6 @@
 # Tests of the built programs as a user meets them. A folder a subject.
 add_subdirectory(calls)
+add_subdirectory(dashboard)
 add_subdirectory(cluster)
 if(NOT SHOAL_SANITIZER)  # which has its own words for a crash
   add_subdirectory(crash)

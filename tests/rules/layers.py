@@ -84,7 +84,8 @@ INNER_LAYERS = {
     "host/lanes/ledgers": ("telemetry", "messages"),
     "host/lanes/telemetry": ("messages",),
     "host/management": ("routes", "http", "api"),
-    "host/management/routes": ("http", "api"),
+    "host/management/routes": ("overview", "http", "api"),
+    "host/management/overview": ("api",),
     "host/management/http": ("api",),
 }
 # Inside cluster/ and journal/: the folders beside it that a folder may include; none where it is not named.

@@ -5,13 +5,13 @@ A folder's README lists what is longer, and why."""
 import ast
 import re
 
-from tree import CPP_ENDINGS, Violation, blanked
+from tree import CPP_ENDINGS, WEB_ENDINGS, Violation, blanked
 
 LINE_COLUMNS_MAX = 110
 FILE_LINES_MAX = 500
 FUNCTION_LINES_MAX = 70
 
-MEASURED = CPP_ENDINGS + (".py", ".cmake", "CMakeLists.txt", ".sh", "dev", ".ci/run")
+MEASURED = CPP_ENDINGS + WEB_ENDINGS + (".py", ".cmake", "CMakeLists.txt", ".sh", "dev", ".ci/run")
 NOT_A_FUNCTION = re.compile(
     r"^\s*(namespace|class|struct|union|enum|extern|if|for|while|switch|do|else|try|catch)\b"
 )

@@ -7,9 +7,12 @@ import re
 OWN_FOLDERS = ("sdk", "cluster", "journal", "host", "plugins", "configs", "tests", ".ci")
 # Inputs of fuzz targets are bytes that nobody wrote.
 CORPUS = "tests/fuzz/corpus"
+THIRD_PARTY = "host/dashboard/vendor"
 TOP_FILES = ("dev", "CMakeLists.txt", "README.md", "CHANGELOG.md")
 CPP_ENDINGS = (".cpp", ".hpp", ".h", ".c")
+WEB_ENDINGS = (".js", ".css", ".html")
 TEXT_ENDINGS = CPP_ENDINGS + (".py", ".cmake", ".txt", ".md", ".toml", ".map", ".in", ".sh", ".json", ".xml")
+TEXT_ENDINGS += WEB_ENDINGS
 
 
 @dataclasses.dataclass(frozen=True)
@@ -35,7 +38,9 @@ class Tree:
         candidates = [root / name for name in TOP_FILES]
         for folder in OWN_FOLDERS:
             candidates += sorted(
-                path for path in (root / folder).rglob("*") if not path.is_relative_to(root / CORPUS)
+                path
+                for path in (root / folder).rglob("*")
+                if not any(path.is_relative_to(root / exempt) for exempt in (CORPUS, THIRD_PARTY))
             )
         files = {}
         for path in candidates:

@@ -1,129 +1,120 @@
 #include "host/command/output/top_view.hpp"
 
+#include <fmt/format.h>
+
+#include <algorithm>
 #include <array>
-#include <cstdio>
-#include <optional>
+#include <cmath>
+#include <cstdint>
+#include <string_view>
 #include <vector>
 
-#include "host/command/output/json_table.hpp"
-#include "host/command/output/status_text.hpp"
+#include "host/command/output/text_table.hpp"
 
 namespace shoal::command {
 namespace {
 
-using Json = nlohmann::ordered_json;
+using management::Overview;
 
-std::string number_text(double number) {
-  std::array<char, 64> text{};
-  std::snprintf(text.data(), text.size(), number < 10 && number > 0 ? "%.1f" : "%.0f", number);
-  return text.data();
+constexpr std::array<std::string_view, 5> level_bars{"▁", "▂", "▄", "▆", "█"};
+constexpr std::size_t sparkline_columns = 12;
+
+std::string rate_text(double rate) { return fmt::format("{:.{}f}", rate, rate > 0 && rate < 10 ? 1 : 0); }
+
+std::string lag_text(std::uint64_t lag_ms) {
+  if (lag_ms < 120'000) return fmt::format("{} s", lag_ms / 1'000);
+  return lag_ms < 7'200'000 ? fmt::format("{} min", lag_ms / 60'000)
+                            : fmt::format("{} h", lag_ms / 3'600'000);
 }
 
-std::optional<double> number_of(const Json& object, const char* member) {
-  if (!object.is_object()) return std::nullopt;
-  const auto found = object.find(member);
-  return found != object.end() && found->is_number() ? std::optional(found->get<double>()) : std::nullopt;
-}
-
-std::optional<double> rate_of(const Json& before, const Json& now, const char* member, double seconds) {
-  const auto from = number_of(before, member);
-  const auto to = number_of(now, member);
-  if (!from || !to || *to < *from || !(seconds > 0)) return std::nullopt;
-  return (*to - *from) / seconds;
-}
-
-// Returns the element of the document's list that has the same key as `element`, or null if no element does.
-Json same_element(const Json& document, const char* list, const char* key, const Json& element) {
-  if (!document.is_object() || !document.contains(list) || !document[list].is_array()) return nullptr;
-  for (const Json& candidate : document[list]) {
-    if (candidate.is_object() && candidate.contains(key) && candidate[key] == element[key]) return candidate;
+// Each bar is the largest value in its part of the history.
+template <class Number>
+std::string sparkline(const std::vector<Number>& values) {
+  std::vector<double> parts(std::min(values.size(), sparkline_columns));
+  double largest = 1;
+  for (std::size_t index = 0; index < values.size(); ++index) {
+    double& part = parts[index * parts.size() / values.size()];
+    part = std::max(part, static_cast<double>(values[index]));
+    largest = std::max(largest, part);
   }
-  return nullptr;
+  std::string line;
+  for (const double part : parts)
+    line += level_bars.at(static_cast<std::size_t>(std::lround(part / largest * 4)));
+  return line;
 }
 
-struct Rate {
-  const char* counter;
-  const char* name;  // the name of the JSON member to add
-};
+std::string top_headline(const Overview& overview) {
+  const auto answering =
+      std::ranges::count_if(overview.hosts, [](const auto& host) { return host.busy_percent.has_value(); });
+  std::uint64_t shards = 0;
+  std::uint64_t entities = 0;
+  for (const management::TypeActivity& type : overview.types) {
+    shards += type.shards;
+    entities += type.entities;
+  }
+  std::string text =
+      fmt::format("host {}{}: {} of {} hosts, {} shards, {} entities\n", printable(overview.host),
+                  overview.cluster.empty() ? "" : " of cluster " + printable(overview.cluster), answering,
+                  overview.hosts.size(), shards, entities);
+  for (const management::UnansweredMember& member : overview.unanswered)
+    text += printable(fmt::format("! no reply from {}: {}", member.name, member.reason)) + "\n";
+  for (const management::HealthIssue& issue : overview.issues) text += "! " + printable(issue.message) + "\n";
+  if (overview.issues_omitted > 0) text += "! there are more issues: run 'shoal why'\n";
+  return text;
+}
 
-// Adds one member per rate to each element of the list in `now`.
-void add_rates(Json& now, const Json& before, const char* list, const char* key,
-               const std::vector<Rate>& rates, double seconds) {
-  if (!now.contains(list) || !now[list].is_array()) return;
-  for (Json& element : now[list]) {
-    if (!element.is_object() || !element.contains(key)) continue;
-    const Json last = same_element(before, list, key, element);
-    for (const Rate& rate : rates) {
-      const auto per_second = rate_of(last, element, rate.counter, seconds);
-      element[rate.name] = per_second ? Json(number_text(*per_second)) : Json(nullptr);
+Rows totals_rows(const management::Totals& now, const management::TotalsHistory& history) {
+  return {{"TOTAL", "NOW", "LAST HOUR"},
+          {"records in", rate_text(now.records_in) + "/s", sparkline(history.records_in)},
+          {"records done", rate_text(now.records_done) + "/s", sparkline(history.records_done)},
+          {"messages", rate_text(now.messages) + "/s", sparkline(history.messages)},
+          {"dead letters", rate_text(now.dead_letters) + "/s", sparkline(history.dead_letters)},
+          {"lag", lag_text(now.lag_ms), sparkline(history.lag_ms)},
+          {"p99 latency", fmt::format("{} us", now.p99_us), sparkline(history.p99_us)}};
+}
+
+std::string pipeline_tables(const Overview& overview) {
+  Rows sources{{"SOURCE", "TYPE", "STATE", "IN/S", "LAG", "LATE BY"}};
+  for (const management::SourceActivity& source : overview.sources) {
+    sources.push_back({source.name, source.type, source.state, rate_text(source.records_in),
+                       std::to_string(source.lag), lag_text(source.lag_ms)});
+  }
+  Rows types{{"TYPE", "VERSION", "SHARDS", "NO HOME", "ENTITIES", "PARKED"}};
+  for (const management::TypeActivity& type : overview.types) {
+    const std::string next = fmt::format("{} ({} %) | ", type.next_version, type.share);
+    types.push_back({type.name, (type.next_version.empty() ? "" : next) + cell(type.version),
+                     std::to_string(type.shards), std::to_string(type.unassigned),
+                     std::to_string(type.entities), std::to_string(type.parked)});
+  }
+  Rows sinks{{"SINK", "TOPIC", "EMITTED/S"}};
+  for (const management::SinkActivity& sink : overview.sinks)
+    sinks.push_back({sink.name, sink.topic, rate_text(sink.emitted)});
+  return table_below(sources) + table_below(types) + table_below(sinks);
+}
+
+Rows host_rows(const Overview& overview) {
+  Rows rows{{"HOST", "STATUS", "BUSY", "TURNS/S", "ENTITIES", "SHARDS"}};
+  for (const management::HostActivity& host : overview.hosts) {
+    std::string cells;
+    for (const char symbol : host.cells) {
+      const auto level = static_cast<std::size_t>(symbol - '0');
+      level < level_bars.size() ? cells += level_bars.at(level) : cells += symbol;
+    }
+    if (host.busy_percent) {
+      rows.push_back({host.name, host.status, fmt::format("{} %", *host.busy_percent), rate_text(host.turns),
+                      std::to_string(host.entities), cell(cells)});
+    } else {
+      rows.push_back({host.name, host.status, "-", "-", "-", cell(cells)});
     }
   }
-}
-
-std::string process_text(const Json& before, const Json& now, double seconds) {
-  const auto found = now.find("process");
-  if (found == now.end()) return "";
-  constexpr double mebibyte = 1024.0 * 1024.0;
-  const Json last = before.is_object() && before.contains("process") ? before["process"] : Json(nullptr);
-  const auto processor = rate_of(last, *found, "cpu_seconds_total", seconds);
-  const auto memory = number_of(*found, "resident_memory_bytes");
-  return "process: processor " + (processor ? number_text(*processor * 100) + " %" : "-") + ", memory " +
-         (memory ? number_text(*memory / mebibyte) + " MiB" : "-") + ", threads " +
-         cell_of(*found, "threads") + ", files " + cell_of(*found, "open_fds") + "\n";
-}
-
-std::string latency_line(const Json& now) {
-  const auto found = now.find("record_latency");
-  if (found == now.end() || !found->is_object()) return "";
-  const auto p50 = number_of(*found, "p50_us");
-  const auto p99 = number_of(*found, "p99_us");
-  return "record latency: p50 " + (p50 ? number_text(*p50) : "-") + " us, p99 " +
-         (p99 ? number_text(*p99) : "-") + " us\n";
+  return rows;
 }
 
 }  // namespace
 
-std::string top_page(const Json& before, const Json& document, double seconds) {
-  Json now = document.is_object() ? document : Json::object();
-  add_rates(now, before, "sources", "name",
-            {{"in_total", "in"}, {"done_total", "done"}, {"dead_letters_total", "dead_letters"}}, seconds);
-  add_rates(now, before, "sinks", "name",
-            {{"emitted_total", "emitted"}, {"acknowledged_total", "acknowledged"}}, seconds);
-  add_rates(now, before, "lanes", "lane", {{"records_total", "records"}, {"messages_total", "messages"}},
-            seconds);
-  std::string page = headline_text(now) + latency_line(now) + process_text(before, now, seconds);
-  const std::vector<std::string> tables = {
-      table_of(now, "sources",
-               {{"SOURCE", "name"},
-                {"TYPE", "type"},
-                {"STATE", "state"},
-                {"LAG", "lag"},
-                {"IN/S", "in"},
-                {"DONE/S", "done"},
-                {"DEAD LETTERS/S", "dead_letters"},
-                {"IN FLIGHT", "in_flight"}}),
-      table_of(now, "types",
-               {{"TYPE", "name"},
-                {"MODULE", "module"},
-                {"GENERATION", "generation"},
-                {"SHARDS", "shards"},
-                {"ENTITIES", "entities"}}),
-      table_of(now, "sinks",
-               {{"SINK", "name"},
-                {"TOPIC", "topic"},
-                {"EMITTED/S", "emitted"},
-                {"ACKNOWLEDGED/S", "acknowledged"},
-                {"FAILED", "failed_total"},
-                {"IN FLIGHT", "in_flight"}}),
-      table_of(now, "lanes",
-               {{"LANE", "lane"},
-                {"RECORDS/S", "records"},
-                {"MESSAGES/S", "messages"},
-                {"MESSAGE DEAD LETTERS", "message_dead_letters_total"}})};
-  for (const std::string& table : tables) {
-    if (!table.empty()) page += "\n" + table;
-  }
-  return page;
+std::string top_page(const Overview& overview, const management::TotalsHistory& history) {
+  return top_headline(overview) + table_below(totals_rows(overview.totals, history)) +
+         pipeline_tables(overview) + table_below(host_rows(overview));
 }
 
 }  // namespace shoal::command

@@ -1,13 +1,12 @@
 #pragma once
-// top_page formats the screen of `shoal top`, which shows a host's status with rates since the previous poll.
+// top_page formats the screen of `shoal top`, which shows what the dashboard's overview shows.
 
-#include <nlohmann/json.hpp>
 #include <string>
+
+#include "host/management/api/overview.hpp"
 
 namespace shoal::command {
 
-// `before` and `now` are two documents from GET /v1/status that are `seconds` apart. A rate is shown as "-"
-// if `before` is null, if the row is new, or if the counter has decreased because the host restarted.
-std::string top_page(const nlohmann::ordered_json& before, const nlohmann::ordered_json& now, double seconds);
+std::string top_page(const management::Overview& overview, const management::TotalsHistory& history);
 
 }  // namespace shoal::command

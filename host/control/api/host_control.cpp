@@ -82,6 +82,7 @@ void HostControl::reload_refused(const std::string& reason) {
 void HostControl::poll(ForeignTypes::Clock::time_point now) {
   foreign_types_.poll(now);
   differences_.poll(now);
+  activity_.poll();
   if (!has_been_ready_) health();  // notices the end of startup even if nobody probes the host
   lag_.poll(shards_.view().get(), process::steady_ms(), process::unix_ms());
   explainer_.poll(process::steady_ms());

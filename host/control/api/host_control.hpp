@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "host/config/reload.hpp"
+#include "host/control/api/activity_monitor.hpp"
 #include "host/control/api/entity_queries.hpp"
 #include "host/control/api/explainer.hpp"
 #include "host/control/api/foreign_types.hpp"
@@ -93,6 +94,7 @@ class HostControl : public management::HostApi {
   std::vector<management::Check> health() override;
   Result<management::ClusterApi*> cluster() override;
   management::ShardsApi& shards() override { return shards_; }
+  management::ActivityApi& activity() override { return activity_; }
   management::SourcesApi& sources() override { return source_operations_; }
   management::Status status() override;
   void why(const std::string& about, management::Callback<management::Why> done) override;
@@ -155,6 +157,8 @@ class HostControl : public management::HostApi {
   ForeignTypes foreign_types_{shards_, *options_.lanes, *options_.types};
   const std::vector<management::TopicBinding> sources_and_sinks_ = sources_and_sinks(*options_.config);
   MemberDifferences differences_{shards_};
+  ActivityMonitor activity_{
+      {options_.config, this, options_.lanes, options_.types, options_.loading, &shards_}};
   bool knows_sinks_ = false;
   std::atomic<node::ClusterNode*> cluster_{nullptr};  // null until the host has joined a cluster
   std::atomic<bool> refuses_messages_{false};

@@ -234,8 +234,10 @@ void ModuleLoading::follow(Clock::time_point now) {
   for (const auto& [module, report] : reports) {
     const deployment::Deployment one = deployer_.deployment(module);
     const deployment::Progress& progress = report.progress;
-    deployments.push_back(
-        {one.module, one.number, progress.generations.size(), one.share, progress.stuck_count});
+    const bool is_switching = one.step == deployment::Deployment::Step::switching && one.new_file;
+    deployments.push_back({one.module, one.number, progress.generations.size(), one.share,
+                           progress.stuck_count, one.old_file ? one.old_file->version : "",
+                           is_switching ? one.new_file->version : "", one.note});
   }
   std::set<std::string> types = deployed_types();
   {

@@ -100,6 +100,7 @@ void ShardTable::show_loads() const {
     type.for_each_shard([&loads = *type.plan.loads](Shard& shard) {
       ShardLoad& load = loads[shard.id().value];
       count(load.work_ns, shard.work().take_ns());
+      load.entities.store(shard.entity_count(), std::memory_order_relaxed);
       load.memory_bytes.store(shard.memory_bytes(), std::memory_order_relaxed);
       load.log_bytes.store(shard.is_durable() ? shard.journal()->checkpoint().log_bytes() : 0,
                            std::memory_order_relaxed);

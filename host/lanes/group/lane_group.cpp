@@ -291,7 +291,7 @@ std::shared_ptr<const OpenType> LaneGroup::open_type(modules::Rollout rollout,
   opened->rollout = std::make_shared<TypeRollout>(count());
   opened->rollout->set(first, known_type_of(*first, nullptr));
   opened->active_max = limits_.of(type->name);
-  if (is_in_cluster()) opened->loads = std::make_shared<ShardLoads>(opened->shard_count);
+  opened->loads = std::make_shared<ShardLoads>(opened->shard_count);
   if (type->behaviour.may_block()) make_pool(*opened, policy, count());
   for (const auto& lane : lanes_) {
     opened->counters.push_back(std::make_shared<TypeCounters>());

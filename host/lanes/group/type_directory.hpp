@@ -37,7 +37,7 @@ struct OpenType {
   std::shared_ptr<TypeRollout> rollout;
   std::vector<std::shared_ptr<TypeCounters>> counters;     // one for each lane (worker thread)
   std::shared_ptr<std::atomic<std::uint32_t>> active_max;  // the limit of active entities; 0 means no limit
-  std::shared_ptr<ShardLoads> loads;                       // null without a cluster
+  std::shared_ptr<ShardLoads> loads;                       // what each shard costs
   // These two members are set only for a blocking type.
   std::shared_ptr<BlockingPool> pool;
   std::unique_ptr<TurnWatchdog> watchdog;

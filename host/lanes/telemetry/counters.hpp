@@ -139,13 +139,14 @@ struct alignas(8) ShardWait {
   std::uint32_t ticks = 0;
 };
 
-// The load that one shard puts on a cluster member, as of the last tick of the lane that has or had the
+// The load that one shard puts on a host, as of the last tick of the lane that has or had the
 // shard.
 struct ShardLoad {
   std::atomic<std::uint64_t> work_ns{0};  // the total time spent on the shard on this host
   std::atomic<std::uint64_t> memory_bytes{0};
   std::atomic<std::uint64_t> log_bytes{0};  // how much of the log the shard's next host would have to replay
   std::atomic<ShardWait> wait{};
+  std::atomic<std::uint64_t> entities{0};  // the active ones
 };
 using ShardLoads = std::vector<ShardLoad>;  // the loads of one type, indexed by shard
 

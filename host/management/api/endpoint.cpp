@@ -13,11 +13,13 @@ std::string parameter_text(Value value) {
   return value.kind() == Value::Kind::string ? percent_encode(value.string()) : write_json(value);
 }
 
-void append_query(std::string& query, std::string_view name, Value value) {
+void append_query(std::string& query, const Field& field, Value value) {
   if (value.kind() == Value::Kind::optional || value.kind() == Value::Kind::list) {
-    for (const Element& element : value.elements()) append_query(query, name, element.value);
+    for (const Element& element : value.elements()) append_query(query, field, element.value);
   } else if (value.kind() != Value::Kind::boolean || value.boolean()) {
-    query.append(query.empty() ? "?" : "&").append(name).append("=").append(parameter_text(value));
+    const bool is_enum = value.kind() == Value::Kind::integer && !field.names.empty();
+    query.append(query.empty() ? "?" : "&").append(field.name).append("=");
+    query.append(is_enum ? name_of(field.names, value.integer()) : parameter_text(value));
   }
 }
 
@@ -73,7 +75,7 @@ EncodedRequest encode_request(const Operation& operation, Value request) {
   }
   std::string query;
   for (const Field& field : fields.query) {
-    if (!is_omitted(field)) append_query(query, field.name, field.value);
+    if (!is_omitted(field)) append_query(query, field, field.value);
   }
   std::string body;
   if (has_body(operation))

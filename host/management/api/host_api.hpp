@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "host/management/api/activity_api.hpp"
 #include "host/management/api/callback.hpp"
 #include "host/management/api/check.hpp"
 #include "host/management/api/cluster_api.hpp"
@@ -87,6 +88,7 @@ class HostApi {
   virtual Result<ClusterApi*> cluster() = 0;
   // The result lives as long as the host.
   virtual ShardsApi& shards() = 0;
+  virtual ActivityApi& activity() = 0;
   virtual SourcesApi& sources() = 0;
   virtual Status status() = 0;
   // Returns this host's facts and issues about a subject, without a summary, within half a second. Fails with

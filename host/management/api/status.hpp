@@ -159,6 +159,10 @@ struct DeploymentStatus {
   std::uint64_t generations = 0;
   std::uint32_t share = 100;
   std::uint64_t stuck_entities = 0;
+  // Only the overview shows the remaining members.
+  std::string version{};       // empty if the module is unloaded
+  std::string next_version{};  // empty unless entities are switching to it
+  std::string note{};
 };
 
 inline void describe(Fields& fields, DeploymentStatus& deployment) {

@@ -45,6 +45,7 @@ struct Response {
   // If set, the body is streamed. The function returns the next chunk, an empty string if no chunk is
   // available yet, or nullopt at the end of the stream.
   std::function<std::optional<std::string>()> next = {};
+  std::string headers{};  // further header lines, each ending with CRLF
 };
 
 // Hands the management thread a function that builds the response, so that the lanes (worker threads) never

@@ -4,6 +4,7 @@
 #include <array>
 
 #include "host/management/api/percent.hpp"
+#include "host/management/http/dashboard_files.hpp"
 #include "host/management/http/forwarding.hpp"
 #include "host/management/http/problem.hpp"
 #include "host/management/http/request_guard.hpp"
@@ -109,6 +110,7 @@ std::optional<Response> Router::admit(Request& request) const {
     if (const auto known = options_.optional_tokens->authenticate(request.authorization))
       request.caller = std::make_shared<const Caller>(Caller{known->name, {{Right::admin}}});
   }
+  if (is_for_dashboard(request)) return std::nullopt;
   const std::vector<std::string_view> segments = segments_of(request.target);
   const RoutesByMethod routes = routes_of_path(routes_, segments);
   const Route* route = route_of_method(routes, request.method);
@@ -179,6 +181,7 @@ Handling Router::dispatch(const Request& request, Asker asker, const Deliver& de
   if (!options_.is_ingress) {
     if (auto refusal = refuse_foreign_host(request, options_.port)) return answer(std::move(*refusal));
   }
+  if (asker == Asker::client && is_for_dashboard(request)) return answer(dashboard_response(request));
   const std::vector<std::string_view> segments = segments_of(target);
   const RoutesByMethod routes = routes_of_path(routes_, segments);
   const Route* route = route_of_method(routes, request.method);

@@ -16,6 +16,7 @@ Routes::Routes(HostApi& host, RouteOptions options) : Router(host, std::move(opt
   add_section("Shards", add_shard_routes);
   add_section("Strategies", add_strategy_routes);
   add_section("Cluster", add_cluster_routes);
+  add_section("Overview", add_overview_routes);
   add_section("Akka Management", add_akka_routes);
 }
 

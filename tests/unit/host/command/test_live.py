@@ -135,8 +135,8 @@ class Live(unittest.TestCase):
         self.assertEqual(1, text.count("host host-1"))
         self.assertNotIn("\x1b", text)
         row = next(line for line in text.splitlines() if line.startswith("flights"))
-        self.assertGreater(float(row.split()[4]), 0, row)
-        for heading in ("SOURCE", "TYPE", "SINK", "LANE", "record latency"):
+        self.assertGreater(float(row.split()[3]), 0, row)
+        for heading in ("SOURCE", "TYPE", "SINK", "HOST", "p99 latency"):
             self.assertIn(heading, text)
 
     def test_blocks_follow_each_other_until_a_signal(self):
@@ -187,7 +187,7 @@ class Live(unittest.TestCase):
             ("ask", "aircraft", "N1", "summary"): (0, by_signal),
             ("status",): (0, by_signal),
             ("top",): (0, by_signal),
-            ("top", "--interval", "0.1"): (1, 69),
+            ("top", "--interval", "0.1"): (2, 69),
             ("status", "--watch", "0.1"): (1, 69),
             ("dead-letters", "-f", "0.1"): (1, 69),
             ("cluster", "events", "-f", "0.1"): (1, 69),
@@ -240,7 +240,7 @@ class Live(unittest.TestCase):
         self.check_terminal(lambda process, _: process.send_signal(signal.SIGTERM))
 
     def test_a_silent_host_leaves_the_terminal_as_it_was(self):
-        server = SilentServer(self.server.name, 1)
+        server = SilentServer(self.server.name, 2)
         self.addCleanup(server.stop)
         master, terminal = pty.openpty()
         self.addCleanup(os.close, master)
@@ -269,7 +269,7 @@ class Live(unittest.TestCase):
         os.write(master, b"q")
         self.assertEqual(0, process.wait(SECONDS))
         os.close(terminal)
-        self.assertIn("host host-1: not rea\x1b[K\r\n", reader.rest())
+        self.assertIn("host host-1 of clust\x1b[K\r\n", reader.rest())
         self.assertNotIn("SOURCE", reader.text)
 
 

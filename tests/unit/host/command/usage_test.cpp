@@ -104,6 +104,7 @@ TEST(Usage, MistakesEndWithTwo) {
       {"entity", "show", "aircraft", "N1", "--watch", "often"},
       {"top", "--interval", "0"},
       {"top", "--format", "json"},
+      {"top", "--by", "colour"},
       {"completion"},
       {"completion", "tcsh"},
       {"entity", "list", "aircraft", "--limit", "0"},

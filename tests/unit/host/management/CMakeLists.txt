@@ -3,6 +3,7 @@ find_package(nlohmann_json 3.11 REQUIRED)
 shoal_test(test_unit_host_management LABEL unit
   SOURCES
     access_test.cpp
+    activity_meter_test.cpp
     body_codec_test.cpp
     call_routes_test.cpp
     call_counter_test.cpp
@@ -17,12 +18,14 @@ shoal_test(test_unit_host_management LABEL unit
     metrics_text_test.cpp
     module_routes_test.cpp
     openapi_test.cpp
+    overview_routes_test.cpp
     percent_test.cpp
     problem_test.cpp
     request_guard_test.cpp
     routes_test.cpp
     shard_routes_test.cpp
     status_json_test.cpp
+    timeline_test.cpp
     token_file_test.cpp
     why_route_test.cpp
   THREADED

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "host/management/api/host_api.hpp"
+#include "tests/unit/host/management/fake_activity.hpp"
 #include "tests/unit/host/management/fake_sources.hpp"
 
 namespace shoal::management {
@@ -136,6 +137,7 @@ class FakeShards : public ShardsApi {
 class FakeHost : public HostApi {
  public:
   ShardsApi& shards() override { return fake_shards; }
+  ActivityApi& activity() override { return fake_activity; }
   SourcesApi& sources() override { return fake_sources; }
   Result<ClusterApi*> cluster() override {
     if (is_alone) return runs_alone();
@@ -237,6 +239,7 @@ class FakeHost : public HostApi {
     return came ? std::exchange(kept_asks_, {}) : std::vector<Callback<Reply>>{};
   }
 
+  FakeActivity fake_activity;
   FakeCluster fake_cluster;
   FakeShards fake_shards;
   FakeSources fake_sources;

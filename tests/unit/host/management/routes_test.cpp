@@ -22,7 +22,7 @@ TEST_F(RoutesTest, Readiness) {
 
 TEST_F(RoutesTest, TheWorstProblemDecidesWhichProbesFail) {
   const auto probes_after = [this](Severity severity, const char* problem) {
-    host_.checks[0].add(severity, problem);
+    host_.checks[0].add(severity, HealthIssue{.message = problem});
     return fmt::format("{} {} {}", get("/healthz").status, get("/readyz").status, get("/livez").status);
   };
   EXPECT_EQ(probes_after(Severity::fatal, ""), "200 200 200");
@@ -341,9 +341,9 @@ TEST_F(RoutesTest, RefusesBadIdsAndTypes) {
 }
 
 TEST_F(RoutesTest, UnknownPaths) {
-  for (const char* target : {"/", "//", "/nothing", "/livez/", "/v1", "/v1/", "/v1/entities", "/v1/status/",
-                             "/v1/entities/aircraft/N1/asks", "/v1/entities/aircraft/N1/ask/", "/v2/status",
-                             "/LIVEZ", "/v1/%73tatus", "/metrics/"}) {
+  for (const char* target : {"/ui/x", "//", "/nothing", "/livez/", "/v1", "/v1/", "/v1/entities",
+                             "/v1/status/", "/v1/entities/aircraft/N1/asks", "/v1/entities/aircraft/N1/ask/",
+                             "/v2/status", "/LIVEZ", "/v1/%73tatus", "/metrics/"}) {
     expect_problem(get(target), 404, "not_found");
   }
 }

@@ -11,6 +11,7 @@
 #include <string>
 #include <utility>
 
+#include "fake_activity.hpp"
 #include "fake_coordinator.hpp"
 #include "fake_sources.hpp"
 #include "host/management/server.hpp"
@@ -203,6 +204,7 @@ class ScriptedShards : public ShardsApi {
 class ScriptedHost : public HostApi {
  public:
   ShardsApi& shards() override { return shards_; }
+  ActivityApi& activity() override { return activity_; }
   SourcesApi& sources() override { return sources_; }
   // None at the poll after `go-alone` or `go-later` was joined.
   Result<ClusterApi*> cluster() override {
@@ -305,6 +307,7 @@ class ScriptedHost : public HostApi {
  private:
   ScriptedCluster cluster_;
   ScriptedShards shards_{cluster_};
+  FakeActivity activity_;
   FakeSources sources_;
   bool is_ready_ = false;
   std::uint64_t polls_ = 0;

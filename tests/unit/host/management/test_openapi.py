@@ -212,6 +212,8 @@ class OpenApi(unittest.TestCase):
                 for name in ("m", *(f"reply-{number}" for number in REPLIES)):
                     body = json.dumps({"message": name, "receipt": "processed"})
                     exchanges.append(self.ask_for(path, method, body=body))
+            if path == "/v1/overview":
+                exchanges += [self.ask_for(path, method, query=q) for q in ("?by=work&host=host-1", "?by=x")]
             if path == "/v1/dead-letters":
                 exchanges += [self.ask_for(path, method, query=q) for q in ("?after=1&limit=2", "?after=x")]
             if path in ("/v1/cluster/events", "/cluster/domain-events"):

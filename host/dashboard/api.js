@@ -1,0 +1,95 @@
+// Reads the host's HTTP API. While a view renders, it names the documents that it needs with `use`. Only
+// those are polled, and only while the page is visible.
+
+const pollMs = 2000;
+const timeoutMs = 6000;
+const tokenKey = "shoal-token";
+
+const resources = new Map();
+let used = new Set();
+let onChange = () => {};
+
+export const hasToken = () => sessionStorage.getItem(tokenKey) !== null;
+
+// The token is kept for this tab only. Null signs out.
+export function setToken(token) {
+  if (token === null) sessionStorage.removeItem(tokenKey);
+  else sessionStorage.setItem(tokenKey, token);
+  resources.clear();
+  onChange();
+}
+
+// A template tag that percent-encodes each value.
+export const path = (texts, ...values) => String.raw(texts, ...values.map(encodeURIComponent));
+
+// Returns the latest `{data, error, receivedAt, loadedTarget}` of a document.
+// `data` survives an error. An error has the
+// HTTP `status`, which is 0 without a response. Paths with the same `key` replace each other's data, so that
+// a change of parameters does not empty the page.
+export function use(target, { key = target, everyMs = pollMs } = {}) {
+  if (!resources.has(key)) resources.set(key, {});
+  const resource = resources.get(key);
+  if (resource.target !== target) Object.assign(resource, { target, dueAt: 0 });
+  resource.everyMs = everyMs;
+  used.add(key);
+  return resource;
+}
+
+async function get(target) {
+  const headers = hasToken() ? { Authorization: `Bearer ${sessionStorage.getItem(tokenKey)}` } : {};
+  try {
+    // The path is relative, so that a reverse proxy may add a prefix.
+    const response = await fetch(`../v1/${target}`, { headers, signal: AbortSignal.timeout(timeoutMs) });
+    const text = await response.text();
+    if (response.ok) return { data: JSON.parse(text, keepDigits), error: null, receivedAt: Date.now() };
+    const isProblem = response.headers.get("Content-Type") === "application/problem+json";
+    const message = isProblem ? JSON.parse(text).detail : `the response had status ${response.status}`;
+    return { error: { status: response.status, message } };
+  } catch {
+    return { error: { status: 0, message: "the host does not answer" } };
+  }
+}
+
+// An entity's state may hold integers that a JavaScript number would round.
+function keepDigits(_, value, context) {
+  const isRounded = Number.isInteger(value) && !Number.isSafeInteger(value);
+  return isRounded && context ? JSON.rawJSON(context.source) : value;
+}
+
+export const isDenied = (error) => error?.status === 401 || error?.status === 403;
+
+async function load(resource) {
+  const { target } = resource;
+  resource.isLoading = true;
+  const startedAt = Date.now();
+  const result = await get(target);
+  resource.isLoading = false;
+  if (resource.target === target) {
+    // Each refusal is a line in the host's audit log, so it is not provoked again.
+    const waitMs = isDenied(result.error) ? Infinity : result.error ? pollMs : resource.everyMs;
+    Object.assign(resource, result, { dueAt: startedAt + waitMs });
+    if (!result.error) resource.loadedTarget = target;
+  }
+  onChange();
+}
+
+function loadDue() {
+  if (document.hidden) return;
+  for (const resource of resources.values()) {
+    if (!resource.isLoading && Date.now() >= resource.dueAt) load(resource);
+  }
+}
+
+// Calls `render` now and after each change.
+export function start(render) {
+  onChange = () => {
+    used = new Set();
+    render();
+    for (const key of resources.keys()) if (!used.has(key)) resources.delete(key);
+    loadDue();
+  };
+  setInterval(loadDue, 100);
+  onChange();
+}
+
+export const redraw = () => onChange();

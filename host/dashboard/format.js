@@ -1,0 +1,47 @@
+// Formats numbers and times for people. The page is in English, and times are in the browser's time zone.
+
+const whole = new Intl.NumberFormat("en", { maximumFractionDigits: 0 });
+const short = new Intl.NumberFormat("en", { notation: "compact", maximumSignificantDigits: 3 });
+const clock = new Intl.DateTimeFormat("en-GB", { timeStyle: "medium" });
+const calendar = new Intl.DateTimeFormat("en-GB", { dateStyle: "full" });
+const shortDate = new Intl.DateTimeFormat("en-GB", { day: "numeric", month: "short" });
+
+export const count = (number) => (number >= 1e6 ? short : whole).format(number);
+export const rate = (number, unit = "") =>
+  `${number > 0 && number < 10 ? number.toFixed(1) : count(number)}${unit && " "}${unit}/s`;
+export const plural = (number, one, many = `${one}s`) => `${count(number)} ${number === 1 ? one : many}`;
+export const time = (ms) => clock.format(ms);
+export const day = (ms) => calendar.format(ms);
+// The time, with its date unless that is today.
+export const moment = (ms) => (day(ms) === day(Date.now()) ? "" : `${shortDate.format(ms)}, `) + time(ms);
+
+export function percent(part, all) {
+  const share = all ? (100 * part) / all : 0;
+  return share > 0 && share < 0.01 ? "< 0.01 %" : `${+share.toPrecision(2)} %`;
+}
+
+export function duration(ms) {
+  if (ms < 60e3) return `${ms < 10e3 ? +(ms / 1e3).toFixed(1) : Math.floor(ms / 1e3)} s`;
+  if (ms < 7200e3) return `${Math.floor(ms / 60e3)} min`;
+  return ms < 172800e3 ? `${Math.floor(ms / 3600e3)} h` : `${Math.floor(ms / 86400e3)} days`;
+}
+
+export function latency(us) {
+  if (us < 1e3) return `${us} µs`;
+  return us < 1e6 ? `${+(us / 1e3).toPrecision(3)} ms` : duration(us / 1e3);
+}
+
+// Work is measured in microseconds of a lane's time per second.
+export const work = (us) => percent(us, 1e6);
+
+// Quotes a word for a POSIX shell, so that a copied command cannot run what an id contains.
+export const quoted = (word) => (/^[\w./:@-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
+
+// The API percent-encodes ids. One that is not UTF-8 stays encoded.
+export function decodedId(id) {
+  try {
+    return decodeURIComponent(id);
+  } catch {
+    return id;
+  }
+}

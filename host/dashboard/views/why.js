@@ -1,0 +1,196 @@
+// The view of one thing, or of the cluster's issues: its "why", and then what else is known about it.
+
+import { path, use } from "../api.js";
+import { count, decodedId, duration, moment, quoted, work } from "../format.js";
+import { badge, card, commands, loaded, note, table } from "../parts/blocks.js";
+import { eventList } from "../parts/events.js";
+import { icon } from "../parts/icons.js";
+import { fullIssue, unansweredItem } from "../parts/issues.js";
+import { whyLink } from "../route.js";
+import { html, nothing } from "../vendor/lit-html.js";
+
+const historyRead = 2000;
+const historyShown = 10;
+const eventsShown = 12;
+const once = { everyMs: Infinity };
+
+const linkTo = (about, text = about) => (about ? html`<a href=${whyLink(about)}>${text}</a>` : "–");
+
+function json(value, label) {
+  const text = JSON.stringify(value, null, 2);
+  return html`<pre class="scroll" role="region" aria-label=${label} tabindex="0">${text}</pre>`;
+}
+
+function movesCard(explanation, overview) {
+  if (!overview.cluster) return nothing;
+  const row = (move) => [
+    move.decided_at_ms ? moment(move.decided_at_ms) : "–",
+    linkTo(move.from),
+    linkTo(move.to),
+    move.reason ?? (move.cause === "first" ? "first allocation" : move.cause),
+    move.opened_at_ms && move.decided_at_ms
+      ? duration(Math.max(move.opened_at_ms - move.decided_at_ms, 0))
+      : "–",
+  ];
+  const show = ({ moves }) =>
+    moves.length === 0
+      ? note("The coordinator has seen no move of this shard.")
+      : table("Moves", ["Time", "From", "To", "Reason", "Took "], moves.map(row).reverse());
+  return card("Moves", loaded(use(explanation), show));
+}
+
+function eventsCard(name) {
+  const show = ({ events }) => {
+    const own = events.filter(
+      ({ about, message }) => about?.split(/[ /]/)[0] === name || message.split(" ").includes(name),
+    );
+    return own.length > 0 ? eventList(own.slice(0, eventsShown)) : note("Nothing has happened recently.");
+  };
+  return card("Recent events", loaded(use("timeline", { everyMs: 5000 }), show));
+}
+
+function historyCard(entity) {
+  const record = (one) =>
+    html`<details>
+      <summary>
+        <span>#${one.sequence}</span><span>${one.time_ms ? moment(one.time_ms) : "–"}</span>
+        <span>${badge(one.kind)}</span><span>version ${one.module_version}</span>
+      </summary>
+      ${json(one, `Record ${one.sequence}`)}
+    </details>`;
+  const show = ({ records, next }) => [
+    records.slice(-historyShown).reverse().map(record),
+    next ? note("The log has newer records. The command for the history lists them all.") : nothing,
+  ];
+  return card("History", loaded(use(`${entity}/history?limit=${historyRead}`, once), show));
+}
+
+function hostDetails(name, overview) {
+  const row = (shard) => [
+    linkTo(`${shard.type}/${shard.shard}`),
+    shard.state === "open" ? shard.state : badge(shard.state, "warning"),
+    ...[duration(shard.lag_ms), count(shard.lag), work(shard.work_us), count(shard.entities)].map((text) =>
+      shard.state === "open" ? text : "–",
+    ),
+  ];
+  const worstFirst = overview.shards.toSorted((left, right) => (right.lag_ms >> 11) - (left.lag_ms >> 11));
+  const shards = table(
+    "Shards",
+    ["Shard", "State", "Lag ", "Backlog ", "Work ", "Entities "],
+    worstFirst.map(row),
+  );
+  return {
+    cards: [card("Shards", worstFirst.length ? shards : note("It has no shards.")), eventsCard(name)],
+    actions: overview.cluster
+      ? [["Move its shards away and stop it", `shoal cluster leave ${quoted(name)}`]]
+      : [],
+  };
+}
+
+function typeDetails(type) {
+  const chip = (id) => html`<li>${linkTo(`${type} ${id}`, id)}</li>`;
+  const show = ({ ids }) =>
+    ids.length === 0
+      ? note("It has no entities.")
+      : html`<ul class="chips">${ids.map(decodedId).map(chip)}</ul>`;
+  return {
+    cards: [
+      card("Some entities", loaded(use(path`entities/${type}?limit=24`, once), show)),
+      eventsCard(type),
+    ],
+    actions: [["List its shards", `shoal shard list ${quoted(type)}`]],
+  };
+}
+
+function shardDetails(shard, overview) {
+  const [type, number] = shard?.split(/[/ ]/) ?? [];
+  if (!number || !overview.cluster) return {};
+  return {
+    cards: [movesCard(path`shards/${type}/${number}`, overview)],
+    actions: [["Move the shard to another host", `shoal shard move ${quoted(type)} ${quoted(number)} HOST`]],
+  };
+}
+
+function entityDetails(about, overview) {
+  const [, type, id] = /^(\S+) (.*)$/s.exec(about);
+  const entity = path`entities/${type}/${id}`;
+  const words = `${id.startsWith("-") ? "-- " : ""}${quoted(type)} ${quoted(id)}`;
+  return {
+    cards: [
+      card(
+        "State",
+        loaded(use(entity), ({ state }) => json(state, "State as JSON")),
+      ),
+      historyCard(entity),
+      movesCard(`${entity}/shard`, overview),
+    ],
+    actions: [["Show its whole history", `shoal entity history ${words}`]],
+  };
+}
+
+function details({ kind, about, facts }, overview) {
+  if (kind === "host") return hostDetails(about, overview);
+  if (kind === "type") return typeDetails(about);
+  if (kind === "shard") return shardDetails(about, overview);
+  if (kind === "partition") return shardDetails(facts.find(({ name }) => name === "shard")?.value, overview);
+  return kind === "entity" ? entityDetails(about, overview) : {};
+}
+
+// Facts are prose. Their hosts, shards and partitions become links, and their times local.
+function factList(why, { hosts }) {
+  const names = new Set(hosts.map(({ name }) => name));
+  const word = (text) => {
+    if (/^\d{4}-\S+T\S+Z$/.test(text) && Date.parse(text)) return moment(Date.parse(text));
+    return text !== why.about && (names.has(text) || /^[\w.-]+\/\d+$/.test(text)) ? linkTo(text) : text;
+  };
+  const linked = (text) => text.split(/([ ,])/).map(word);
+  const fact = ({ name, value }) => html`<dt>${linked(name)}</dt><dd>${linked(value)}</dd>`;
+  return html`<dl class="facts">${why.facts.map(fact)}</dl>`;
+}
+
+const title = (kind, name, summary) =>
+  html`<div class="title">
+    <p class="kind">${kind}</p>
+    <h1>${name}</h1>
+    ${summary ? html`<p class="lead">${summary}</p>` : nothing}
+  </div>`;
+
+function explanation(why, overview) {
+  const { cards = [], actions = [] } = details(why, overview);
+  const isCluster = why.kind === "cluster";
+  const words = /^\S+ \w\S*$/.test(why.about) ? why.about.split(" ") : [why.about];
+  const again = [
+    "Ask the same in a terminal",
+    isCluster ? "shoal why" : `shoal why ${words.map(quoted).join(" ")}`,
+  ];
+  return html`${title(why.kind, isCluster ? "Issues" : why.about)}
+    <div class="split">
+      <div class="stack">
+        <ul class="card issues" aria-label="Issues">
+          ${why.issues.map(fullIssue)}
+          ${unansweredItem(why.unanswered)}
+          ${
+            why.issues.length + why.unanswered.length === 0
+              ? html`<li class="issue ok">${icon("ok")}<p class="message">No issues</p></li>`
+              : nothing
+          }
+        </ul>
+        ${cards}
+      </div>
+      <div class="stack">
+        ${why.facts.length > 0 ? card("Facts", factList(why, overview)) : nothing}
+        ${card("Commands", commands([again, ...actions]))}
+      </div>
+    </div>`;
+}
+
+export const whyView = {
+  overviewOptions: ({ about }) => ({ host: /[ /]/.test(about) ? undefined : about }),
+
+  render({ about }, overview) {
+    const why = use(about ? path`why?about=${about}` : "why");
+    if (why.error?.status === 404) return title("Not found", about, why.error.message);
+    if (why.data) return explanation(why.data, overview);
+    return title("Why", about ?? "Issues", why.error?.message ?? "Loading…");
+  },
+};

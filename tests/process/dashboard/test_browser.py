@@ -1,0 +1,167 @@
+"""Goal: the dashboard works in a real browser, for everybody, and says the truth when hosts die.
+Method: Chromium shows a real cluster and a large made-up one. Each view is audited with axe-core and saved
+as a picture in SHOAL_PICTURES, light and dark, wide and narrow. Only a long run does this."""
+
+import os
+import pathlib
+import sys
+import unittest
+import urllib.parse
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "ingress"))
+
+import made_up_cluster  # noqa: E402
+from browser import Browser, axe_script, check_browser  # noqa: E402
+from flights_cluster import FlightsCluster  # noqa: E402
+from ingress_host import Credentials, Ingress  # noqa: E402
+from requirements import main_guard  # noqa: E402
+from waiting import wait_until  # noqa: E402
+
+PICTURES = pathlib.Path(os.environ["SHOAL_PICTURES"])
+MARKUP = "<img src=x onerror=alert(1)>'"
+ENTER, DOWN = "\ue007", "\ue015"
+
+
+def why(about):
+    return "why?about=" + urllib.parse.quote(about)
+
+
+class Dashboard(unittest.TestCase):
+    def setUp(self):
+        self.browser = self.enterContext(Browser())
+        PICTURES.mkdir(parents=True, exist_ok=True)
+
+    def inspect(self, name):
+        for width, scheme in ((400, "dark"), (400, "light"), (1280, "dark"), (1280, "light")):
+            self.browser.emulate(width, scheme)
+            (PICTURES / f"{name}-{width}-{scheme}.png").write_bytes(self.browser.picture())
+            with self.subTest(name=name, width=width, scheme=scheme):
+                self.assertEqual([], self.browser.audit())
+        self.assertEqual([], self.browser.errors(), name)
+
+    def visit(self, url, views):
+        """`views` maps a picture's name to the view and a text that it shows."""
+        for name, (view, text) in views.items():
+            self.browser.open(f"{url}/ui/#/{view}", text)
+            self.inspect(name)
+
+    def test_a_real_cluster_whose_hosts_are_killed(self):
+        credentials = self.enterContext(Credentials())
+        rights = {"watcher": ["monitor"], "reader": ["monitor", "read:aircraft"], "caller": ["call:aircraft"]}
+        tokens = {name: credentials.add_token(name, *granted) for name, granted in rights.items()}
+        ingress = Ingress(credentials)
+        cluster = self.enterContext(FlightsCluster(partitions=24, ingress=ingress.table))
+        first, _, third = cluster.start()
+        cluster.feed(rate=200)
+        url = f"http://127.0.0.1:{first.port}"
+        browser = self.browser
+
+        browser.open(url, "3 of 3 hosts", "24 shards")
+        cluster.start_canary()
+        browser.wait_for("1.1.0 (5 %) | 1.0.0")
+        self.inspect("overview")
+        self.check_pointer_and_keyboard()
+        views = {
+            "entity": (why("aircraft N14228"), '"flights"'),
+            "host": (why("host-2"), "aircraft/"),
+            "type": (why("aircraft"), "Some entities"),
+            "partition": (why("flights/17"), "Moves"),
+            "unknown": (why("flihgts/17"), "flights/17"),
+            "modules": ("modules", "1.1.0"),
+        }
+        self.visit(url, views)
+        self.check_markup(url)
+        self.check_tokens(ingress.url, tokens)
+
+        browser.open(f"{url}/ui/", "3 of 3 hosts")
+        third.kill()
+        browser.wait_for("2 of 3 hosts", "No reply from host-3", "Unreachable")
+        self.inspect("killed")
+        self.visit(url, {"issues": ("why", "host-3"), "timeline": ("timeline", "from host-3")})
+        browser.open(f"{url}/ui/", "2 of 3 hosts")
+        first.kill()
+        browser.wait_for("host-1 does not answer", "These figures are", "24 shards")
+        self.inspect("stale")
+
+    def check_pointer_and_keyboard(self):
+        browser = self.browser
+        browser.run("document.querySelector('.hosts').scrollIntoView()")
+        browser.emulate(1280, "light")
+        browser.actions().move_to_element(browser.find(".host i")).perform()
+        browser.wait_for("of a lane")
+        shard = browser.find(".tooltip strong").text
+        browser.actions().click().perform()
+        browser.wait_for("SHARD\n", shard, "Moves")
+        self.inspect("shard")
+        browser.type("/host-")
+        browser.wait_for("aircraft host-")
+        self.inspect("search")
+        browser.type(DOWN + ENTER)
+        browser.wait_for("shoal why host-2")
+        browser.driver.refresh()
+        browser.wait_for("shoal why host-2")
+
+    def check_markup(self, url):
+        self.browser.open(f"{url}/ui/#/{why('aircraft ' + MARKUP)}", MARKUP, "alert(1)>'\\'''")
+        self.assertEqual(0, self.browser.run("return document.querySelectorAll('main img').length"))
+        inject = "document.body.append(Object.assign(document.createElement('style'), {textContent: 'a{}'}))"
+        self.browser.run(inject)
+        wait_until(lambda: "Content Security Policy" in str(self.browser.errors()), "the policy blocks it")
+
+    def check_tokens(self, url, tokens):
+        browser = self.browser
+
+        def sign_in(token, *texts):
+            browser.find("#token").clear()
+            browser.find("#token").send_keys(token + ENTER)
+            browser.wait_for(*texts)
+
+        browser.open(f"{url}/ui/#/{why('aircraft N14228')}", "Sign in")
+        sign_in("wrong", "does not accept the token")
+        self.inspect("sign-in")
+        sign_in(tokens["caller"], "lacks the right monitor")
+        sign_in(tokens["watcher"], "aircraft N14228", "lacks the right read:aircraft")
+        self.assertNotIn('"flights"', browser.text())
+        browser.find("header button").click()
+        browser.wait_for("Sign in")
+        sign_in(tokens["reader"], '"flights"')
+
+    def test_a_hundred_hosts_with_ten_thousand_shards(self):
+        server = self.enterContext(made_up_cluster.Server(hosts=100, shards=10_000))
+        views = {
+            "large-overview": ("", "99 of 100 hosts"),
+            "large-work": ("?by=work", "≥ 0.4 %"),
+            "large-issues": ("why", "shoal-99"),
+            "large-host": (why("shoal-1"), "aircraft/9901"),
+            "large-modules": ("modules", "fails more often"),
+            "large-timeline": ("timeline", made_up_cluster.MARKUP),
+            "large-entity": (why("aircraft N384HA"), made_up_cluster.MARKUP),
+        }
+        self.visit(server.url, views)
+        self.assertIn(str(2**63 - 1), self.browser.text())
+        self.assertEqual(0, self.browser.run("return document.querySelectorAll('main img').length"))
+
+    def test_a_hidden_page_does_not_poll(self):
+        server = self.enterContext(made_up_cluster.Server(hosts=4, shards=48))
+        self.browser.open(f"{server.url}/ui/", "3 of 4 hosts")
+        self.browser.run(
+            "const {fetch} = window; window.calls = []; window.changes = [];"
+            "document.onvisibilitychange = () => changes.push(document.hidden);"
+            "window.fetch = (...all) => (calls.push(document.hidden), fetch(...all))"
+        )
+        driver = self.browser.driver
+        dashboard = driver.current_window_handle
+        # The dashboard in the other tab is the clock: the first one would have polled as often.
+        driver.switch_to.new_window("tab")
+        self.browser.open(f"{server.url}/ui/", "3 of 4 hosts")
+        before = server.calls
+        wait_until(lambda: server.calls >= before + 4, "the visible tab polls")
+        driver.switch_to.window(dashboard)
+        self.assertEqual([True, False], self.browser.run("return changes"))
+        calls = self.browser.run("return calls.length")
+        wait_until(lambda: self.browser.run("return calls.length") > calls, "it polls again")
+        self.assertNotIn(True, self.browser.run("return calls"))
+
+
+if __name__ == "__main__":
+    main_guard(unittest.main, lambda: (check_browser(), axe_script()))
