@@ -177,6 +177,8 @@ Result<void> Sharding::take_update(Uid from, const Update& update, std::int64_t 
   }
   if (applied == HomeTable::Applied::changed) region_.follow(update);
   stalls_.follow_table();
+  if (applied == HomeTable::Applied::changed)
+    planned_due_ms_ = std::min(planned_due_ms_, now_ms + planned_shards_timeout_ms);
   if (applied == HomeTable::Applied::changed && update.is_whole()) wants_table_ = false;
   if (applied == HomeTable::Applied::gap) wants_table_ = true;
   return success();
@@ -186,6 +188,7 @@ void Sharding::take_heartbeat(Uid from, const Heartbeat& heartbeat, std::int64_t
   if (!on_coordinator(from, heartbeat.version.epoch, now_ms)) return;
   if (heartbeat.version.number > 0 && heartbeat.version > table_.version()) wants_table_ = true;
   if (heartbeat.report_sequence != report_sequence_) owes_report_ = true;
+  if (!heartbeat.plans_shards && !supplied_at_) supplied_at_ = heartbeat.version;
   // The deployments are resent after each heartbeat, because any of them may have been lost.
   owes_deployments_ = true;
 }

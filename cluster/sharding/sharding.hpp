@@ -98,6 +98,11 @@ class Sharding {
   std::optional<Now> lease_end() const;
   // Whether this host is leaving and has no shards left, so that `Membership::release_leave` is due.
   bool may_leave() const;
+  // Whether this host has recently started, and the coordinator may still be about to assign it shards. This
+  // ends at most `planned_shards_timeout_ms` after the first table has arrived.
+  bool awaits_planned_shards(std::int64_t now_ms) const {
+    return now_ms < planned_due_ms_ && (!supplied_at_ || table_.version() < *supplied_at_);
+  }
   // Returns everything that keeps a shard from running. The result is empty if sharding is healthy.
   std::vector<HealthIssue> issues(std::int64_t now_ms) const;
 
@@ -157,6 +162,8 @@ class Sharding {
   Uid superseded_;  // a coordinator that must be told of its successor
   bool wants_table_ = false;
   std::int64_t next_table_request_ms_ = 0;
+  std::optional<Decision> supplied_at_;  // a table version that has all shards first planned for this host
+  std::int64_t planned_due_ms_ = never_ms;
 };
 
 }  // namespace shoal::sharding

@@ -73,7 +73,7 @@ Result<void> Admission::check_key(const Caller& caller, const Node& claimed) con
   const auto key = key_from_hex(caller.key);
   const AllowedNode* allowed = key ? allow_list_->find(*key) : nullptr;
   if (allowed == nullptr) return error(ErrorCode::refused, "the peer's key is not on the allow list");
-  if (allowed->name != claimed.name) {
+  if (!allowed->covers(claimed.name)) {
     return error(
         ErrorCode::refused,
         "the peer's key belongs to {}, but it identifies itself as {}: correct its name or the allow list",
@@ -89,7 +89,8 @@ Result<void> Admission::check_key(const Caller& caller, const Node& claimed) con
         admitted_, [&](const auto& admitted) { return admitted->speaker.node->address == claimed.address; });
     if (there != admitted_.end()) owner = (*there)->speaker.node->name;
   }
-  if (owner.empty() || owner == claimed.name) return success();
+  // Nodes that share a key may take over each other's addresses, as pods do.
+  if (owner.empty() || allowed->covers(owner)) return success();
   return error(ErrorCode::refused,
                "{} is the address of {}, but {} advertises it: correct its address or the allow list",
                claimed.address, in_quotes(owner), in_quotes(claimed.name));
@@ -130,7 +131,7 @@ void Admission::allow(const AllowList* allow_list) {
     const auto key = key_from_hex(admitted_[i]->caller.key);
     const AllowedNode* allowed = key ? allow_list_->find(*key) : nullptr;
     const Node& node = *admitted_[i]->speaker.node;
-    const bool is_allowed = allowed != nullptr && allowed->name == node.name &&
+    const bool is_allowed = allowed != nullptr && allowed->covers(node.name) &&
                             (allowed->address.empty() || allowed->address == node.address);
     if (!is_allowed) remove(i);
   }

@@ -2,10 +2,10 @@
 // Admission decides which node an incoming connection may represent. It does no I/O.
 //
 // A connection represents a node once its hello (its first frame) is accepted. If the cluster uses keys, the
-// connection's key determines the name that the connection may claim, and the allow list may also fix the
-// address. Any other address belongs to the first name that claims it, until `forget` is called. Each node
-// has one valid connection: a later hello replaces an earlier hello, and an incarnation (process run) that
-// was replaced is never admitted again.
+// connection's key determines the names that the connection may claim, and the allow list may also fix the
+// address. Any other address is reserved for the keys of the first name that claims it, until `forget` is
+// called. Each node has one valid connection: a later hello replaces an earlier hello, and an incarnation
+// (process run) that was replaced is never admitted again.
 
 #include <array>
 #include <cstddef>

@@ -66,9 +66,14 @@ Result<AllowList> AllowList::parse(std::string_view text, const std::filesystem:
 Result<void> AllowList::add(AllowedNode node) {
   if (!is_word(node.name)) return bad("a node's name is empty or contains whitespace");
   if (!node.address.empty() && !is_word(node.address)) return bad("an address contains whitespace");
+  if (node.name.find('*') < node.name.size() - 1)
+    return bad(fmt::format("'{}' is not a valid pattern: '*' may only be its last character", node.name));
+  if (node.is_pattern() && !node.address.empty())
+    return bad(fmt::format("the pattern '{}' stands for several nodes: omit the address", node.name));
   if (find(node.key) != nullptr) {
-    return bad(
-        fmt::format("the key already belongs to '{}': each node needs its own key", find(node.key)->name));
+    return bad(fmt::format(
+        "the key already belongs to '{}': give each node its own key, or use a pattern such as 'shoal-*'",
+        find(node.key)->name));
   }
   if (const std::string_view owner = owner_of(node.address); !owner.empty() && owner != node.name) {
     return bad(fmt::format("{} is already the address of '{}'", node.address, owner));
@@ -94,8 +99,9 @@ std::vector<PublicKey> AllowList::keys_for(std::string_view address, std::string
   std::vector<PublicKey> keys;
   for (const AllowedNode& node : nodes_) {
     // An entry with a different fixed address does not apply to this node.
-    const bool is_expected = node.name == expected && (node.address.empty() || node.address == address);
-    if (is_expected || expected == any_node) keys.push_back(node.key);
+    const bool is_expected = node.covers(expected) && (node.address.empty() || node.address == address);
+    if (is_expected || expected == any_node || (expected.empty() && node.is_pattern()))
+      keys.push_back(node.key);
   }
   std::ranges::reverse(keys);
   return keys;

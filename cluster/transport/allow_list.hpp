@@ -4,8 +4,9 @@
 //   64HEX NODE-NAME [HOST:PORT]
 //
 // The address is needed for nodes that other nodes know only by address, especially seeds. A node has two
-// lines while its key is being rotated. Empty lines and lines that begin with `#` are ignored. An AllowList
-// is not thread-safe.
+// lines while its key is being rotated. A name that ends in `*` is a pattern: it gives one key to all nodes
+// whose names have that prefix, and has no address. Empty lines and lines that begin with `#` are ignored. An
+// AllowList is not thread-safe.
 
 #include <filesystem>
 #include <string>
@@ -18,6 +19,13 @@
 namespace shoal::transport {
 
 struct AllowedNode {
+  bool is_pattern() const { return name.ends_with('*'); }
+  // Whether the holder of the key may use that name.
+  bool covers(std::string_view node_name) const {
+    return is_pattern() ? node_name.starts_with(std::string_view(name).substr(0, name.size() - 1))
+                        : node_name == name;
+  }
+
   PublicKey key;
   std::string name;
   std::string address;  // HOST:PORT; empty if the address is not fixed
@@ -33,14 +41,15 @@ class AllowList {
   // Like `read`, but parses `text`. `path` is used in error messages.
   static Result<AllowList> parse(std::string_view text, const std::filesystem::path& path);
 
-  // Fails with bad_config for a duplicate key, an address that belongs to another name, or whitespace in a
-  // name or address.
+  // Fails with bad_config for a duplicate key, an address that belongs to another name, whitespace in a
+  // name or address, or an invalid pattern.
   Result<void> add(AllowedNode node);
 
   // Returns null if the key is not allowed.
   const AllowedNode* find(const PublicKey& key) const;
   // Returns the keys of the node that is listed at `address`, or else the keys of the node `name`, which may
-  // be empty or `any_node`. Later lines come first, because a new key is appended after the old key.
+  // be empty or `any_node`. A node whose name is unknown may have the key of any pattern. Later lines come
+  // first, because a new key is appended after the old key.
   std::vector<PublicKey> keys_for(std::string_view address, std::string_view name) const;
   // Returns the name that is listed for an address, or an empty string.
   std::string_view owner_of(std::string_view address) const;

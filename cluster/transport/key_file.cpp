@@ -56,7 +56,7 @@ Result<FileText> read_file(const std::filesystem::path& path) {
   if (file.number() < 0) return system_error(path, "read");
   struct stat status {};
   if (::fstat(file.number(), &status) != 0) return system_error(path, "read");
-  FileText read{{}, status.st_mode};
+  FileText read{{}, status.st_mode, status.st_uid};
   std::array<char, 4096> part{};
   for (;;) {
     const ssize_t size = ::read(file.number(), part.data(), part.size());

@@ -17,6 +17,7 @@ inline constexpr std::size_t key_file_bytes_max = 1024 * 1024;
 struct FileText {
   std::string text;
   mode_t mode = 0;
+  uid_t owner = 0;
 };
 
 // Fails with not_found, or with `failed` and the system's reason.

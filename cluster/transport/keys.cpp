@@ -16,6 +16,7 @@ namespace {
 constexpr std::size_t hex_digits = 2 * key_bytes;
 constexpr mode_t owner_only = 0600;
 constexpr mode_t others_mode = 0077;
+constexpr mode_t group_read_mode = 0040;
 
 static_assert(crypto_box_PUBLICKEYBYTES == key_bytes && crypto_box_SECRETKEYBYTES == key_bytes);
 
@@ -74,7 +75,9 @@ Result<void> replace_key_pair(const std::filesystem::path& path, const KeyPair& 
 
 Result<KeyPair> read_key_pair(const std::filesystem::path& path) {
   SHOAL_TRY(file, read_file(path));
-  if ((file.mode & others_mode) != 0) {
+  // Root may let a group read the key, which is how Kubernetes passes a Secret to another user (fsGroup).
+  const mode_t forbidden = file.owner == 0 ? others_mode & ~group_read_mode : others_mode;
+  if ((file.mode & forbidden) != 0) {
     return error(ErrorCode::bad_config,
                  "{0} holds a secret key but is readable by others: chmod 600 {0}, and generate a new key if "
                  "it may have leaked",

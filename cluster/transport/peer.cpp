@@ -226,7 +226,7 @@ void Peer::welcome(const Welcome& welcome, std::int64_t now_ms) {
   if (connection_->welcomed) return;
   if (connection_->key) {
     const AllowedNode* allowed = shared_.allow_list.find(*connection_->key);
-    if (allowed == nullptr || allowed->name != node.name) {
+    if (allowed == nullptr || !allowed->covers(node.name)) {
       fail(now_ms, fmt::format("{} identifies itself as '{}', which does not match its key: correct its name "
                                "or the allow list",
                                link_->address(), node.name));

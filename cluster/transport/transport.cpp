@@ -54,7 +54,7 @@ Result<AllowList> read_allow_list(const Options& options) {
                  "the allow list {0} lacks this node's own key: run `shoal key allow {0} {1} {2}`",
                  security.allow_list.string(), options.self.name, to_hex(security.own.public_key));
   }
-  if (self->name != options.self.name) {
+  if (!self->covers(options.self.name)) {
     return error(
         ErrorCode::bad_config,
         "the allow list {} assigns this node's key to '{}', but this node is '{}': correct one of them",

@@ -60,7 +60,8 @@ void add_key_allow(const Command& command) {
   auto& node = command.state<transport::AllowedNode>();
   auto& text = command.state<std::string>();
   command.option("list", list, "The allow list; created if it does not exist").required();
-  command.option("name", node.name, "The host's node.name").required();
+  command.option("name", node.name, "The host's node.name, or a prefix and '*' for hosts that share the key")
+      .required();
   command.option("key", text, "Its public key, or the file of its key pair").required();
   command.option("--address", node.address, "Its address; required for a seed").form("HOST:PORT");
   command.footer(allow_list_footer);

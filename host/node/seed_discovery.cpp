@@ -58,8 +58,9 @@ cluster::Seeds SeedDiscovery::poll(const cluster::JoinConfig& config, std::int64
     const std::string address = advertised_at(contact, now_ms);
     if (silent_from_ms_.emplace(address, before[address]).second) seeds.addresses.push_back(address);
   }
-  if (former_) seeds.rule = cluster::SeedRule::by_agreement;
   const bool has_journal = config.forming != cluster::Forming::by_first_seed;
+  needs_agreement_ = former_ || (!has_journal && expanded_.size() > config.seeds.size());
+  if (needs_agreement_) seeds.rule = cluster::SeedRule::by_agreement;
   if (!has_journal && config.seeds.front() != transport_.self().address &&
       now_ms - expanded_since_ms_ < config.seed_timeout_ms)
     seeds.rule = cluster::SeedRule::not_yet;
@@ -134,12 +135,12 @@ std::string SeedDiscovery::describe(const cluster::Seeds& seeds, std::int64_t no
         asked, seeds.addresses.front());
   }
   if (silent.empty()) return "it is the first seed, and forms the cluster once the list of seeds is stable";
-  if (!former_)
+  if (!needs_agreement_)
     return fmt::format("it is the first seed, and waits up to cluster.seed_timeout_ms for {}", silent);
   return fmt::format(
-      "it is waiting for {}, where its former cluster may still be running: start those hosts, or, if that "
+      "it is waiting for {}, where {} may still be running: start those hosts, or, if that "
       "cluster has stopped, run 'shoal cluster join {}' to form a new one",
-      silent, self);
+      silent, former_ ? "its former cluster" : "a cluster", self);
 }
 
 }  // namespace shoal::node

@@ -3,7 +3,8 @@
 //
 // - A seed whose name has several addresses stands for all of them, in ascending order. DNS may still be
 //   incomplete, so a host that finds itself first in this way waits until the answers have been stable for
-//   the seed timeout.
+//   the seed timeout. All those addresses must then confirm that they are in no cluster, because a host that
+//   is added later may have the lowest address, and may not reach the others at first.
 // - A former member also asks the members that it knew, and never forms a cluster by timeout.
 // - Once a node has answered at an address, it is asked at the address that it advertises. Its replies are
 //   attributed to that address, and it accepts only one connection from this host.
@@ -52,6 +53,7 @@ class SeedDiscovery {
   std::optional<NamesByAddress> former_;
   std::vector<std::string> expanded_;  // the seeds' addresses according to DNS
   std::int64_t expanded_since_ms_ = 0;
+  bool needs_agreement_ = false;  // this host never forms a cluster by timeout
   std::string dns_issues_;
   std::map<std::string, Alias> aliases_;                // keyed by the address at which the node has answered
   std::map<std::string, std::int64_t> silent_from_ms_;  // for each address that is being asked

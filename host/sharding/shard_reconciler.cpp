@@ -254,8 +254,10 @@ void ShardReconciler::publish(sharding::Now now) {
   const sharding::HomeTable& table = sharding_.table();
   const Revisions revisions{table.version(), sharding_.coordinator(), sharding_.member_list().revision(),
                             sharding_.region().revision(), refused_messages_.load()};
+  const bool awaits_planned_shards = sharding_.awaits_planned_shards(now.ms);
   if (std::exchange(published_, revisions) == revisions && issues == view_->issues &&
-      strategies_.failures() == view_->strategy_failures)
+      strategies_.failures() == view_->strategy_failures &&
+      awaits_planned_shards == view_->awaits_planned_shards)
     return;
   auto view = std::make_shared<ShardingView>();
   view->self = options_.self;
@@ -274,6 +276,7 @@ void ShardReconciler::publish(sharding::Now now) {
   }
   warn_of_new(issues, view_->issues);
   view->issues = std::move(issues);
+  view->awaits_planned_shards = awaits_planned_shards;
   view->moves = moves_;
   view->strategy_failures = strategies_.failures();
   view->refused_messages = refused_messages_;

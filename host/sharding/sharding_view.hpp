@@ -61,6 +61,7 @@ struct ShardingView {
   std::shared_ptr<const sharding::HomeTable> table = std::make_shared<const sharding::HomeTable>();
   std::vector<Member> members;  // sorted by uid; includes this host and recently removed members
   std::map<sharding::ShardKey, Shard> shards;
+  bool awaits_planned_shards = true;  // see `Sharding::awaits_planned_shards`
   std::vector<sharding::HealthIssue> issues;
   // The number of shards that have moved to this host, indexed by `sharding::Cause`.
   std::array<std::uint64_t, sharding::cause_names.size()> moves{};

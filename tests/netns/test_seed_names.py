@@ -57,6 +57,19 @@ class SeedNames(unittest.TestCase):
             pod.start()
         wait_up()
 
+    def test_the_lowest_address_forms_no_cluster_while_another_is_silent(self):
+        """As a new pod whose network policy is not in effect yet."""
+        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="shoal-seeds-")))
+        port = free_ports(1)[0]
+        a, b = (self.enterContext(Pod(folder, name, port, "{ip}:{port}")) for name in "ab")
+        a.hosts_file.write_text(f"{IPS['b']} all.test\n")
+        b.start().wait_members({"b": "Up"})
+        b.pause()
+        a.hosts_file.write_text(f"{IPS['a']} all.test\n{IPS['b']} all.test\n")
+        a.start().wait(lambda: f"waiting for {b.address}, where a" in a.get("/readyz")[1], "a waits for b")
+        b.resume()
+        a.wait_members(dict.fromkeys("ab", "Up"))
+
     def test_hosts_that_advertise_their_bound_addresses(self):
         self.check("{ip}:{port}")
 

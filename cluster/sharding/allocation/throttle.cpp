@@ -2,6 +2,8 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
+
 namespace shoal::sharding {
 
 namespace {
@@ -58,6 +60,17 @@ DesiredMove Throttle::desired(const TypeSnapshot& snapshot, const Target& target
 const std::string& Throttle::brake(TypeNumber type) const {
   static const std::string paused = "rebalancing is paused";
   return now_.wall_ms < known_.table.policy(type).paused_until_ms ? paused : unsettled_;
+}
+
+bool Throttle::rebalances_soon(TypeNumber type) const {
+  const auto delays = [](const auto& each) {
+    const MemberList::Entry& entry = each.second;
+    return !entry.has_ended() &&
+           (entry.presence == Presence::unreachable || entry.state > cluster::MemberState::up);
+  };
+  return now_.wall_ms >= known_.table.policy(type).paused_until_ms &&
+         known_.quiet_at_ms < now_.ms + planned_shards_timeout_ms / 2 &&
+         std::ranges::none_of(known_.member_list.entries(), delays);
 }
 
 const std::string& Throttle::waits_for(const TypeSnapshot& snapshot, const Target& target,

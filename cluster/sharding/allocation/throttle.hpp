@@ -34,6 +34,8 @@ class Throttle {
   // home.
   const std::string& waits_for(const TypeSnapshot& snapshot, const Target& target, std::uint32_t shard,
                                const DesiredMove& desired) const;
+  // Whether the type may be rebalanced now, or as soon as new members have joined and `quiet_ms` has passed.
+  bool rebalances_soon(TypeNumber type) const;
   // Counts a move that has been started.
   void count(const DesiredMove& desired) {
     free_moves_ -= desired.is_with_anchor || desired.cause == Cause::group ? 0 : 1;

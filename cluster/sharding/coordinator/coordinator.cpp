@@ -300,14 +300,18 @@ void Coordinator::send_whole(const std::vector<Uid>& to, Outputs& outputs) const
 // over.
 void Coordinator::send_heartbeats(std::int64_t now_ms, Outputs& outputs) {
   const bool is_due = now_ms >= next_heartbeat_ms_;
-  if (!std::exchange(greets_, false) && !is_due) return;
+  const bool has_news = config_.hastens_readiness && supplied_ != planner_.supplied();
+  if (!std::exchange(greets_, false) && !is_due && !has_news) return;
   if (is_due) next_heartbeat_ms_ = now_ms + config_.heartbeat_interval_ms;
   if (state_ == State::appending && now_ms - appended_ms_ >= config_.heartbeat_interval_ms) return;
+  const std::set<Uid> supplied_before = std::exchange(supplied_, planner_.supplied());
   for (const Uid member : reachable()) {
     const auto report = reports_.find(member);
     const std::uint64_t sequence = report == reports_.end() ? 0 : report->second.sequence;
-    if (!is_due && sequence != 0) continue;
-    outputs.sends.push_back({{member}, Heartbeat{{epoch_, table_.version().number}, sequence}});
+    const bool is_supplied = supplied_.contains(member);
+    const bool is_news = has_news && is_supplied && !supplied_before.contains(member);
+    if (!is_due && sequence != 0 && !is_news) continue;
+    outputs.sends.push_back({{member}, Heartbeat{{epoch_, table_.version().number}, sequence, !is_supplied}});
   }
 }
 

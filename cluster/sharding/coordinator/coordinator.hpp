@@ -116,6 +116,7 @@ class Coordinator {
   AdminRequests admin_requests_{known_, asks_, targets_, history_};
   HomeTable::Deployments gathered_;  // the highest-numbered deployment of each module, while gathering
   std::set<Uid> wanting_;
+  std::set<Uid> supplied_;  // the members whose last heartbeat said that no more shards are planned for them
   std::uint64_t member_list_revision_ = 0;
   std::size_t logged_bytes_ = 0;  // the bytes logged since the last checkpoint began
   std::size_t checkpoint_bytes_ = 0;

@@ -53,6 +53,17 @@ void note_state_version(const TypeSnapshot& snapshot, const TypeSnapshot::Shard&
   }
 }
 
+// Whether the shard goes to its desired home even while the type is not being rebalanced.
+bool is_unbraked(const TypeSnapshot::Shard& shard) {
+  return shard.needs_home() || shard.hold == Hold::pinned;
+}
+
+// Whether a rebalance cannot move the shard in the near future.
+bool is_held(const TypeSnapshot::Shard& shard) {
+  return !is_unbraked(shard) && shard.hold != Hold::none && shard.hold != Hold::moving &&
+         shard.hold != Hold::restricted;
+}
+
 }  // namespace
 
 void Planner::begin(Decision base, Decision version, Now now) {
@@ -68,6 +79,7 @@ Update Planner::review(Decision version, Now now, const std::optional<MoveComman
   const HomeTable& table = known_.table;
   begin(table.version(), version, now);
   targets_.begin();
+  find_members_to_supply();
   const auto ready =
       std::ranges::count_if(member_list_.active(), [&](Uid uid) { return reports_.contains(uid); });
   has_placed_ = has_placed_ || !table.types().empty() || ready >= config_.members_min;
@@ -88,7 +100,28 @@ Update Planner::review(Decision version, Now now, const std::optional<MoveComman
   has_broken_journal_ =
       std::ranges::any_of(reports_, [](const auto& each) { return each.second.has_broken_journal; });
   for (const auto& [rank, number] : sorted) review_type(TypeSnapshot(known_, number, now), throttle, command);
+  if (!update_.types.empty()) supplied_.clear();
   return std::move(update_);
+}
+
+// Starts with all members that can be planned for. The review removes those that are to get a shard.
+void Planner::find_members_to_supply() {
+  supplied_.clear();
+  for (const auto& [uid, report] : reports_) {
+    const MemberList::Entry* entry = member_list_.find(uid);
+    if (entry != nullptr && entry->state != cluster::MemberState::joining &&
+        std::ranges::none_of(report.offers, &Offer::awaits_replicas))
+      supplied_.insert(uid);
+  }
+}
+
+// Until the strategy has run, each candidate without a shard of the type may get one.
+void Planner::await_plan(const TypeSnapshot& snapshot) {
+  std::set<Uid> owners;
+  for (const Home& home : snapshot.type().homes) owners.insert(home.owner.member);
+  for (const Candidates::Member& member : snapshot.candidates().members()) {
+    if (!owners.contains(member.uid)) supplied_.erase(member.uid);
+  }
 }
 
 Update Planner::rebuild(const HomeTable& last, Decision version, Now now) {
@@ -165,6 +198,10 @@ void Planner::review_type(const TypeSnapshot& snapshot, Throttle& throttle,
                           const std::optional<MoveCommand>& command) {
   const HomeTable::Type& type = snapshot.type();
   const Target& target = targets_.review(snapshot, throttle.brake(snapshot.number()), update_, now_);
+  const bool is_planned =
+      target.is_fresh && !target.homes.empty() && throttle.brake(snapshot.number()).empty();
+  if (!is_planned && throttle.rebalances_soon(snapshot.number()) && !targets_.failure(snapshot))
+    await_plan(snapshot);
   for (std::uint32_t shard = 0; shard < type.homes.size(); ++shard) {
     const ShardKey key{snapshot.number(), ShardId{shard}};
     const TypeSnapshot::Shard& found = snapshot.shards()[shard];
@@ -179,6 +216,8 @@ void Planner::review_type(const TypeSnapshot& snapshot, Throttle& throttle,
     const bool is_commanded = command && command->key == key;
     const DesiredMove desired = is_commanded ? DesiredMove{command->member, Cause::manual}
                                              : throttle.desired(snapshot, target, shard);
+    if (desired.member != before.owner.member && (is_planned ? !is_held(found) : is_unbraked(found)))
+      supplied_.erase(desired.member);
     const bool moves = !found.cause && desired.member != Uid{} && desired.member != before.owner.member &&
                        throttle.waits_for(snapshot, target, shard, desired).empty();
     const bool is_settled = !found.cause && !before.former.exists() && !before.is_overdue &&

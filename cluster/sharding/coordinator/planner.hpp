@@ -4,14 +4,15 @@
 // Targets, and returns an update that moves the table towards the desired state. ../README.md describes the
 // rules.
 //
-// The Planner's only state is timestamps. A change that does not fit into an update, or is never committed,
-// is found again by the next review.
+// A review depends on earlier reviews only through timestamps. A change that does not fit into an update, or
+// is never committed, is found again by the next review.
 
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "cluster/sharding/allocation/throttle.hpp"
@@ -36,8 +37,13 @@ class Planner {
   Update rebuild(const HomeTable& last, Decision version, Now now);
   // Returns the time at which a review may next have a different outcome, if nothing else changes.
   std::int64_t wakeup_ms() const { return std::min(wakeup_ms_, targets_.wakeup_ms()); }
+  // Returns the members for which the last review has planned no further shards. Moves that wait for an
+  // operator, a cooldown, a failed strategy or the end of a failure are not planned in this sense.
+  const std::set<Uid>& supplied() const { return supplied_; }
 
  private:
+  void find_members_to_supply();
+  void await_plan(const TypeSnapshot& snapshot);
   void begin(Decision base, Decision version, Now now);
   void admit_types(const HomeTable& table);
   bool is_abandoned(TypeNumber number, const HomeTable::Type& type) const;
@@ -71,6 +77,7 @@ class Planner {
   bool has_broken_journal_ = false;  // some member's journal is broken
   Update update_;
   std::size_t update_bytes_ = 0;
+  std::set<Uid> supplied_;
 };
 
 }  // namespace shoal::sharding

@@ -12,6 +12,8 @@
 namespace shoal::sharding {
 
 inline constexpr std::int64_t never_ms = std::numeric_limits<std::int64_t>::max();
+// The longest time that a starting host waits for the shards that a rebalance is to give it.
+inline constexpr std::int64_t planned_shards_timeout_ms = 60'000;
 
 struct Now {
   std::int64_t ms = 0;        // the time on a steady clock
@@ -53,6 +55,8 @@ struct Config {
   std::vector<std::string> durable_types = {};
   // If set, the coordinator's log also records the cluster's members (see Arbiter). Requires: `has_journal`.
   std::optional<HostIdentity> identity = {};
+  // A member learns at once that no more shards are planned for it, not only with its next regular heartbeat.
+  bool hastens_readiness = false;
 };
 
 }  // namespace shoal::sharding

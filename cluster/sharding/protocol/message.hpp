@@ -95,6 +95,8 @@ struct Heartbeat {
   // The version of the coordinator's table; its number is 0 if there is no table yet.
   Decision version;
   std::uint64_t report_sequence = 0;  // the sequence number of the last report from the receiving member
+  // The coordinator is about to assign more shards to the receiving member, or cannot tell yet.
+  bool plans_shards = false;
   friend bool operator==(const Heartbeat&, const Heartbeat&) = default;
 };
 

@@ -301,6 +301,7 @@ template <class Codec>
 void fields(Codec& codec, Field<Codec, Heartbeat>& heartbeat) {
   fields(codec, heartbeat.version);
   codec.number("report", heartbeat.report_sequence);
+  if (codec.has_more()) codec.choice("plans", heartbeat.plans_shards, true);
 }
 
 template <class Codec>

@@ -216,6 +216,10 @@ Check HostControl::check_sharding() const {
     check.add(Severity::starting,
               {.code = "shards_opening",
                .message = fmt::format("{} shards of this host are not open yet", coming)});
+  else if (awaits_shards && view->awaits_planned_shards)
+    check.add(Severity::starting,
+              {.code = "shards_opening",
+               .message = "this host is waiting for the shards that the coordinator plans for it"});
   return check;
 }
 

@@ -27,7 +27,8 @@ Setup of_three(Setup setup) {
 class Stage {
  public:
   Stage(Journal journal, std::uint64_t seed, ShardingBug bug)
-      : cluster(of_three(strategy_setup_of(4, journal, seed, bug))) {
+      : Stage(strategy_setup_of(4, journal, seed, bug)) {}
+  explicit Stage(Setup setup) : cluster(of_three(std::move(setup))) {
     for (std::size_t node = 0; node < 3; ++node) world.start(node);
     hosts.expect_settled(30'000, "at first");
     world.run_for(12'000);
@@ -294,6 +295,55 @@ Outcome colocated_types_move_with_their_anchors(std::uint64_t seed, ShardingBug 
   return stage.end();
 }
 
+// Starts the host, and returns how many shards the table gives it when it stops waiting for more.
+std::size_t shards_at_end_of_wait(Stage& stage, std::size_t node, std::int64_t within_ms) {
+  stage.world.start(node);
+  const auto has_waited = [&] {
+    return !stage.hosts.sharding(node).awaits_planned_shards(stage.world.clock_ms(node));
+  };
+  for (std::int64_t waited_ms = 0; waited_ms < within_ms && !has_waited(); ++waited_ms)
+    stage.world.run_for(1);
+  stage.hosts.expect(has_waited(), "the host stops waiting for shards");
+  std::size_t count = 0;
+  for (const auto& [number, type] : stage.hosts.sharding(node).table().types()) {
+    for (const sharding::Home& home : type.homes)
+      count += home.owner.member == stage.hosts.uid(node) ? 1U : 0U;
+  }
+  return count;
+}
+
+// A StatefulSet replaces the next pod as soon as the previous one is ready.
+Outcome a_new_host_awaits_its_planned_shards(std::uint64_t seed, ShardingBug bug) {
+  Setup setup = strategy_setup_of(4, journal_by(seed), seed, bug);
+  setup.sharding.hastens_readiness = true;
+  Stage stage(std::move(setup));
+  for (std::size_t node = 0; node < 3; ++node) {
+    stage.hosts.expect(!stage.hosts.sharding(node).awaits_planned_shards(stage.world.clock_ms(node)),
+                       "the first hosts do not wait");
+  }
+  if (seed % 3 == 0) stage.use("hashed");
+  if (seed % 3 == 1) stage.use("with:leader", "follower");
+  stage.cluster.expect_planned(20'000, "at first");
+  const std::size_t awaited = shards_at_end_of_wait(stage, 3, 20'000);
+  stage.cluster.expect_planned(20'000, "after a join");
+  stage.hosts.expect(awaited > 0 && awaited >= stage.hosts.shards(3).size(),
+                     "it has waited for all its shards");
+  return stage.end();
+}
+
+Outcome a_new_host_awaits_no_shards_that_will_not_come(std::uint64_t seed, ShardingBug bug) {
+  Stage stage(journal_by(seed), seed, bug);
+  if (seed % 3 == 0) {
+    stage.grant<sharding::Strategies>(sharding::PauseRequest{"", 40'000});
+  } else {
+    for (const char* type : {"plain", "leader", "follower"}) stage.use("hashed", type);
+    stage.cluster.expect_planned(20'000, "at first");
+    stage.cluster.set_conduct(seed % 3 == 1 ? Conduct::throws : Conduct::hangs);
+  }
+  stage.hosts.expect(shards_at_end_of_wait(stage, 3, 15'000) == 0, "no shard has moved");
+  return stage.cluster.outcome();
+}
+
 }  // namespace
 
 const std::vector<ShardingScenario>& strategy_stories() {
@@ -311,6 +361,8 @@ const std::vector<ShardingScenario>& strategy_stories() {
       {"files_count_when_all_agree", files_count_when_all_agree},
       {"a_later_coordinator_lacks_the_module", a_later_coordinator_lacks_the_module},
       {"colocated_types_move_with_their_anchors", colocated_types_move_with_their_anchors},
+      {"a_new_host_awaits_its_planned_shards", a_new_host_awaits_its_planned_shards},
+      {"a_new_host_awaits_no_shards_that_will_not_come", a_new_host_awaits_no_shards_that_will_not_come},
   };
   return all;
 }

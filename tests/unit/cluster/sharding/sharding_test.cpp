@@ -116,6 +116,22 @@ TEST_F(ShardingTest, AReportThatCouldNotBeSentFollowsTheNextHeartbeat) {
   EXPECT_EQ(reports_after_heartbeat(1'000), 1U);
 }
 
+TEST_F(ShardingTest, AHostAwaitsTheTableThatHasItsPlannedShards) {
+  const Update update = next_of(host_.table());
+  EXPECT_TRUE(host_.receive(Uid{2}, Heartbeat{update.version, 0, false}, 0));
+  EXPECT_TRUE(host_.awaits_planned_shards(0));
+  EXPECT_TRUE(host_.receive(Uid{2}, update, 0));
+  EXPECT_FALSE(host_.awaits_planned_shards(0));
+}
+
+TEST_F(ShardingTest, TheWaitForPlannedShardsIsBounded) {
+  const Update update = next_of(host_.table());
+  EXPECT_TRUE(host_.receive(Uid{2}, update, 1'000));
+  EXPECT_TRUE(host_.receive(Uid{2}, Heartbeat{update.version, 0, true}, 2'000));
+  EXPECT_TRUE(host_.awaits_planned_shards(999 + planned_shards_timeout_ms));
+  EXPECT_FALSE(host_.awaits_planned_shards(1'000 + planned_shards_timeout_ms));
+}
+
 TEST_F(ShardingTest, ADecisionFromTheFarFutureIsDroppedAndNamed) {
   run_until(2'000);
   const Heartbeat heartbeat{{std::uint64_t{1} << 40, 1}, 0};

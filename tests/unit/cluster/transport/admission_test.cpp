@@ -113,6 +113,25 @@ TEST(AdmissionTest, AKeyFixesNameAndAddress) {
       << "and left the address";
 }
 
+TEST(AdmissionTest, NodesThatShareAKeyMaySwapTheirAddresses) {
+  const AllowList list = list_of({{key_of('p'), "pod-*", ""}, {key_of('b'), "b", ""}});
+  Admission admission(self, "test", &list, 10);
+  EXPECT_EQ(refusal_of(admission, caller_with("1", 'p'), hello_of("pod-1", "h:1", 1)), "");
+  EXPECT_EQ(refusal_of(admission, caller_with("2", 'p'), hello_of("pod-2", "h:2", 2)), "");
+  EXPECT_EQ(refusal_of(admission, caller_with("3", 'b'), hello_of("b", "h:3", 3)), "");
+  EXPECT_EQ(refusal_of(admission, caller_with("4", 'p'), hello_of("pod-1", "h:2", 4)), "");
+  EXPECT_EQ(refusal_of(admission, caller_with("5", 'p'), hello_of("pod-2", "h:1", 5)), "");
+  EXPECT_EQ(admission.speaker(caller_with("1", 'p')), nullptr) << "it was replaced";
+  EXPECT_NE(refusal_of(admission, caller_with("6", 'p'), hello_of("b", "h:3", 6)).find("belongs to 'pod-*'"),
+            std::string::npos);
+  EXPECT_NE(refusal_of(admission, caller_with("6", 'p'), hello_of("pod-3", "h:3", 6)).find("address of 'b'"),
+            std::string::npos);
+  EXPECT_NE(refusal_of(admission, caller_with("6", 'b'), hello_of("b", "h:1", 6)).find("address of 'pod-2'"),
+            std::string::npos);
+  admission.allow(&list);
+  EXPECT_NE(admission.speaker(caller_with("4", 'p')), nullptr) << "a reload keeps it";
+}
+
 TEST(AdmissionTest, AFrameIsOfTheKeyThatSaidHello) {
   const AllowList list = list_of({{key_of('a'), "a", ""}, {key_of('b'), "b", ""}});
   Admission admission(self, "test", &list, 10);

@@ -44,6 +44,16 @@ TEST(AllowListTest, SaysWhoMayComeAndWhomToExpect) {
   EXPECT_TRUE(list.keys_for("h:9", "a").empty()) << "the list has it elsewhere";
 }
 
+TEST(AllowListTest, APatternGivesOneKeyToSeveralNames) {
+  const AllowList list = AllowList::parse(hex_of('a') + " pod-*\n" + hex_of('b') + " b h:2", "").value();
+  for (const char* name : {"pod-0", "pod-17", ""})
+    EXPECT_EQ(list.keys_for("h:1", name), std::vector<PublicKey>{key_of('a')}) << name;
+  EXPECT_TRUE(list.keys_for("h:1", "pod").empty());
+  EXPECT_EQ(list.keys_for("h:2", "pod-0"), std::vector<PublicKey>{key_of('b')});
+  EXPECT_NE(list_refusal(hex_of('a') + " *-0").find("may only be its last character"), std::string::npos);
+  EXPECT_NE(list_refusal(hex_of('a') + " pod-* h:1").find("omit the address"), std::string::npos);
+}
+
 TEST(AllowListTest, AMistakeIsNamedWithItsLine) {
   EXPECT_EQ(list_refusal("x"), "allowed:1: does not begin with a key of 64 hexadecimal digits");
   EXPECT_EQ(list_refusal("#\n" + hex_of('a')), "allowed:2: is not KEY NODE-NAME or KEY NODE-NAME HOST:PORT");

@@ -83,6 +83,13 @@ TEST_F(KeysTest, WhatIsNotThereIsSaidSo) {
 
 TEST_F(KeysTest, ASecretThatOthersMayReadIsRefused) {
   ASSERT_TRUE(write_key_pair(path_, generate_key_pair()));
+  if (::geteuid() == 0) {
+    ASSERT_EQ(::chmod(path_.c_str(), 0440), 0);
+    EXPECT_EQ(refusal(), "") << "root may share it with a group";
+    ASSERT_EQ(::chmod(path_.c_str(), 0444), 0);
+    EXPECT_NE(refusal(), "");
+    if (::chown(path_.c_str(), 1, 1) != 0) GTEST_SKIP() << "this namespace has no user but root";
+  }
   for (const mode_t mode : {0640U, 0604U, 0660U}) {
     ASSERT_EQ(::chmod(path_.c_str(), mode), 0);
     EXPECT_NE(refusal().find("chmod 600 " + path_.string()), std::string::npos);

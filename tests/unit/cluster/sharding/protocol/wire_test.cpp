@@ -95,7 +95,7 @@ TEST(ShardingWireTest, ATableWithTheLargestDeploymentsGoesInPieces) {
 
 TEST(ShardingWireTest, EachKindReadsBackAndIsRefusedWhenCutOff) {
   for (const Message& message :
-       std::vector<Message>{sample_update(), Heartbeat{{1, 2}, 3}, TableWanted{}, sample_report(),
+       std::vector<Message>{sample_update(), Heartbeat{{1, 2}, 3, true}, TableWanted{}, sample_report(),
                             Loads{1, 2, {{car_shard(1), {2, 3}, 4, 5, 6, 7}}}, sample_deployment(),
                             Ping{{Uid{1}, Uid{2}}, {Uid{2}}, {Uid{3}}, true}, ClockQuery{1}, ClockReply{1, 2},
                             ClusterRecord{Uid{1}, "bank", "7", {{Uid{1}, "a", "a:1"}}, {Uid{2}}}, Renewal{},
@@ -106,6 +106,7 @@ TEST(ShardingWireTest, EachKindReadsBackAndIsRefusedWhenCutOff) {
     for (std::size_t size = 0; size < bytes.size(); ++size) {
       if (bytes.substr(0, size) == without_deployments(message)) continue;
       if (std::holds_alternative<Report>(message) && size + fitness_bytes == bytes.size()) continue;
+      if (std::holds_alternative<Heartbeat>(message) && size + 1 == bytes.size()) continue;
       if (std::holds_alternative<Update>(message) && size + sources_bytes == bytes.size()) continue;
       EXPECT_THAT(refusal_of(bytes.substr(0, size)), testing::HasSubstr("truncated"));
     }
@@ -114,7 +115,9 @@ TEST(ShardingWireTest, EachKindReadsBackAndIsRefusedWhenCutOff) {
 
 TEST(ShardingWireTest, TheBytesOfAHeartbeatStayAsTheyAre) {
   using namespace std::string_literals;
-  EXPECT_EQ(encode(Heartbeat{{4, 5}, 6}), "\1\2\1\4\0\0\0\0\0\0\0\5\0\0\0\0\0\0\0\6\0\0\0\0\0\0\0"s);
+  const std::string of_earlier_version = "\1\2\1\4\0\0\0\0\0\0\0\5\0\0\0\0\0\0\0\6\0\0\0\0\0\0\0"s;
+  EXPECT_EQ(encode(Heartbeat{{4, 5}, 6, true}), of_earlier_version + "\1");
+  EXPECT_TRUE(decode(of_earlier_version).value() == Message(Heartbeat{{4, 5}, 6, false}));
 }
 
 TEST(ShardingWireTest, WhatALaterVersionAddsIsPassedOver) {
