@@ -36,3 +36,13 @@ foreach(group Names Splits)
     LABELS netns TIMEOUT ${timeout} SKIP_RETURN_CODE 77
     ENVIRONMENT "SHOAL_BINARY=$<TARGET_FILE:shoal>;SHOAL_GATE_MODULE=$<TARGET_FILE:test_module_gate>")
 endforeach()
+
+if(SHOAL_TEST_TIME GREATER 1)  # the long run, which installs Prometheus
+  foreach(subject pods dashboard)
+    add_test(NAME netns_kubernetes_${subject}
+             COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/kubernetes/test_${subject}.py)
+    set_tests_properties(netns_kubernetes_${subject} PROPERTIES
+      LABELS netns TIMEOUT 1800 SKIP_RETURN_CODE 77 DEPENDS kafka.jars RESOURCE_GROUPS brokers:1
+      ENVIRONMENT "SHOAL_BINARY=$<TARGET_FILE:shoal>;SHOAL_AIRCRAFT_MODULE=$<TARGET_FILE:aircraft>")
+  endforeach()
+endif()

@@ -6,6 +6,7 @@ if(NOT SHOAL_SANITIZER)  # which has its own words for a crash
   add_subdirectory(crash)
 endif()
 add_subdirectory(demo)
+add_subdirectory(deploy)
 add_subdirectory(durable)
 if(NOT SHOAL_SANITIZER)  # a user's project has none
   add_subdirectory(edit_loop)
