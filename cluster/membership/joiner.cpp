@@ -83,7 +83,8 @@ void Joiner::asked_by(const std::string& address, JoinActions& actions) {
 
 void Joiner::set_seeds(Seeds seeds, const std::string& self_address, std::int64_t now_ms) {
   rule_ = seeds.rule;
-  if (seeds.addresses == config_.seeds) return;
+  if (seeds.addresses == config_.seeds && seeds.unresolved == unresolved_) return;
+  unresolved_ = std::move(seeds.unresolved);
   config_.seeds = std::move(seeds.addresses);
   is_first_ =
       config_.forming != Forming::never && !config_.seeds.empty() && config_.seeds.front() == self_address;
@@ -109,7 +110,9 @@ bool Joiner::awaits_answer_of(const std::string& address) const {
 void Joiner::ask_all(JoinActions& actions) {
   ++round_;
   outsiders_.clear();
-  for (const std::string& seed : other_seeds_) actions.ask_seed(seed, round_);
+  for (const std::string& seed : other_seeds_) {
+    if (!unresolved_.contains(seed)) actions.ask_seed(seed, round_);
+  }
   for (const std::string& contact : contacts_) actions.ask_seed(contact, round_);
 }
 

@@ -59,6 +59,9 @@ enum class SeedRule : std::uint8_t {
 struct Seeds {
   std::vector<std::string> addresses{};
   SeedRule rule = SeedRule::by_timeout;
+  // The addresses whose names have not been resolved yet. They count as silent, and are not asked, because a
+  // name may lead to this node, or to a node that is also asked at its own address.
+  std::set<std::string> unresolved{};
 };
 
 class JoinActions {
@@ -119,6 +122,7 @@ class Joiner {
   JoinConfig config_;
   bool is_first_;
   std::set<std::string> other_seeds_;
+  std::set<std::string> unresolved_;
   std::set<std::string> contacts_;
   bool has_found_no_cluster_ = false;
   State state_ = State::idle;

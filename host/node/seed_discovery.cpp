@@ -41,6 +41,7 @@ void SeedDiscovery::on_message(const transport::Node& from, std::int64_t now_ms)
 
 cluster::Seeds SeedDiscovery::poll(const cluster::JoinConfig& config, std::int64_t now_ms) {
   dns_issues_.clear();
+  unresolved_.clear();
   std::vector<std::string> contacts;
   for (const std::string& seed : config.seeds) {
     for (std::string& address : expand(seed)) contacts.push_back(std::move(address));
@@ -52,7 +53,7 @@ cluster::Seeds SeedDiscovery::poll(const cluster::JoinConfig& config, std::int64
   }
   std::erase_if(aliases_, [&](const auto& alias) { return std::ranges::count(contacts, alias.first) == 0; });
 
-  cluster::Seeds seeds;
+  cluster::Seeds seeds{.unresolved = unresolved_};
   std::map<std::string, std::int64_t> before = std::exchange(silent_from_ms_, {});
   for (const std::string& contact : contacts) {
     const std::string address = advertised_at(contact, now_ms);
@@ -87,8 +88,11 @@ std::vector<std::string> SeedDiscovery::expand(const std::string& seed) {
   transport::Resolution resolved = transport_.resolve(seed);
   if (!resolved.issue.empty()) dns_issues_ += "; " + resolved.issue;
   std::vector<std::string> found = std::move(resolved.addresses);
-  if (found.empty()) found.push_back(seed);
-  const bool is_name = found.front() != seed || resolved.is_pending;
+  if (found.empty()) {
+    unresolved_.insert(seed);
+    return {seed};
+  }
+  const bool is_name = found.front() != seed;
   // In a dual-stack network, each host would otherwise be listed twice.
   const auto has_other_family = [&own](const std::string& address) {
     return address.starts_with('[') != own.front().starts_with('[');

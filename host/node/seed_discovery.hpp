@@ -15,6 +15,7 @@
 #include <map>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -55,6 +56,7 @@ class SeedDiscovery {
   std::int64_t expanded_since_ms_ = 0;
   bool needs_agreement_ = false;  // this host never forms a cluster by timeout
   std::string dns_issues_;
+  std::set<std::string> unresolved_;
   std::map<std::string, Alias> aliases_;                // keyed by the address at which the node has answered
   std::map<std::string, std::int64_t> silent_from_ms_;  // for each address that is being asked
 

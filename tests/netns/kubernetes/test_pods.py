@@ -120,7 +120,6 @@ class Flights(PodCase):
             self.scale_to_zero_and_back,
             self.lost_node_returns_after_its_pod_was_replaced,
             self.new_pod_reaches_only_kafka,
-            self.kafka_is_down,
         ]
         for step, portion in zip(steps, self.portions(len(steps))):
             with self.feeding("flights", portion, FEED_SECONDS):
@@ -128,7 +127,11 @@ class Flights(PodCase):
                 step()
                 self.wait_one_cluster()
                 print(f"{step.__name__}: {time.monotonic() - began:.0f} s", flush=True)
+        self.kafka_is_down()
+        self.wait_one_cluster()
         self.check_flights()
+        for log in self.set.folder.glob("*.log"):
+            self.assertNotIn("is this node itself", log.read_text(), log.name)
 
     def check_flights(self):
         bootstrap = self.broker.bootstrap

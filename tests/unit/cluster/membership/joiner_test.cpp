@@ -71,6 +71,18 @@ TEST_F(JoinerTest, NoClusterIsFormedWhileThatIsRuledOut) {
   EXPECT_FALSE(joiner.force_form(*this));
 }
 
+TEST_F(JoinerTest, ANameIsAskedOnceItIsResolvedAndThenGetsTheWholeTimeout) {
+  Joiner joiner({.seeds = {"a", "name"}}, "a");
+  joiner.set_seeds({.addresses = {"a", "name"}, .unresolved = {"name"}}, "a", 0);
+  joiner.start(0, *this);
+  run(joiner, 0, 4'900);
+  EXPECT_TRUE(asked.empty());
+  joiner.set_seeds({.addresses = {"a", "name"}}, "a", 5'000);
+  run(joiner, 5'000, 9'900);
+  EXPECT_EQ(asked, std::vector<std::string>(5, "name"));
+  EXPECT_FALSE(has_formed);
+}
+
 TEST_F(JoinerTest, NoAnswerStandsForAnotherSeed) {
   Joiner joiner({.seeds = {"a", "b", "c"}}, "a");
   joiner.start(0, *this);
