@@ -11,6 +11,7 @@ import json
 import pathlib
 import sys
 import tempfile
+import threading
 import urllib.parse
 import zlib
 
@@ -31,8 +32,8 @@ TYPES = {
     "joined": {},
 }
 TYPE_OF_TOPIC = {**{name: name for name in TYPES}, "other": "joined"}
-IN_MODULE = ("turn_stuck", "hot_entity", "overloaded", "slow_receiver", "records_stashed")
-IN_KAFKA = ("slow_sink", "slow_journal", "slow_broker", "join_waiting", "shard_moving")
+IN_MODULE = ("turn_stuck", "hot_entity", "overloaded", "slow_receiver", "records_stashed", "join_waiting")
+IN_KAFKA = ("slow_sink", "slow_journal", "slow_broker", "shard_moving")
 CAUSES = (*IN_MODULE, *IN_KAFKA, "shard_unassigned")
 BACKLOG = 1_500  # of slow records: more than a minute's work for a lane, or ten seconds' for a pool
 PROXY_PORT, PROXIED_PORT = free_ports(2)
@@ -128,7 +129,7 @@ class PlantedCauses:
     @contextlib.contextmanager
     def commanded(self, host, topic, verb, records=1, keys=1):
         """Sends records whose misbehaviour lasts until this ends."""
-        partition = self.partition_on(host, topic)
+        partition = self.partition_on(host, TYPE_OF_TOPIC[topic])
         with open(self.folder / f"gate-{next(self.gates)}", "wb") as gate:
             fcntl.flock(gate, fcntl.LOCK_EX)
             cycle = itertools.cycle(keys_of(partition, keys))
@@ -144,18 +145,21 @@ class PlantedCauses:
             self.proxy.let_go()
 
     @contextlib.contextmanager
-    def unfetched(self, partition, held, sent):
-        """A fetch that is already at the broker may still return records, so they come in several rounds."""
-        with self.holding(Request.FETCH, held):
-            rounds = itertools.count()
+    def feeding(self, topic, partition):
+        """Keeps sending, because the first records may slip through before a cause takes effect."""
+        ended = threading.Event()
 
-            def is_behind():
-                for topic in sent:
-                    self.send(topic, keys_of(partition), timestamp=1_000_000 + next(rounds))
-                return all(self.lag_seconds(f"{topic}/{partition}") > 0.5 for topic in sent)
+        def feed():
+            while not ended.wait(0.1):
+                self.send(topic, keys_of(partition))
 
-            self.shards.wait(is_behind, f"the fetches of {held} are held")
-            yield
+        thread = threading.Thread(target=feed)
+        thread.start()
+        try:
+            yield f"{topic}/{partition}"
+        finally:
+            ended.set()
+            thread.join()
 
     def lag_seconds(self, name):
         sources = (source for host in self.hosts for source in host.status()["sources"])
@@ -196,30 +200,24 @@ class PlantedCauses:
     @contextlib.contextmanager
     def slow_broker(self, host):
         partition = self.partition_on(host, "pooled")
-        with self.unfetched(partition, "pooled", ["pooled"]):
-            yield f"pooled/{partition}"
+        with self.holding(Request.FETCH, "pooled"), self.feeding("pooled", partition) as name:
+            yield name
 
     @contextlib.contextmanager
     def join_waiting(self, host):
-        """The partition of `other` has a backlog that cannot be fetched, so that of `joined` must wait."""
+        """The partition of `other` has a backlog of older records."""
         partition = self.partition_on(host, "joined")
-        with self.unfetched(partition, "other", ["other", "joined"]):
-            yield f"joined/{partition}"
+        with self.overloaded(host, "other"), self.feeding("joined", partition) as name:
+            yield name
 
     @contextlib.contextmanager
     def shard_moving(self, host):
         """A durable shard moves to the host, which cannot read its log."""
         former = self.shards.others(host)[0]
         partition = self.partition_on(former, "ledger")
-        with self.holding(Request.FETCH, "journal-ledger"):
+        with self.holding(Request.FETCH, "journal-ledger"), self.feeding("ledger", partition) as name:
             host.call("POST", f"/v1/shards/ledger/{partition}/move", {"host": host.name})
-
-            def is_behind():
-                self.send("ledger", keys_of(partition))
-                return f"ledger/{partition}" in late_partitions(host)
-
-            self.shards.wait(is_behind, "the shard has left its former home")
-            yield f"ledger/{partition}"
+            yield name
         self.move("ledger", partition, former)
 
     @contextlib.contextmanager
@@ -228,14 +226,8 @@ class PlantedCauses:
         partition = self.partition_on(host, "plain")
         host.pause()
         try:
-            other = self.shards.others(host)[0]
-
-            def is_behind():
-                self.send("plain", keys_of(partition))
-                return f"plain/{partition}" in late_partitions(other)
-
-            self.shards.wait(is_behind, "the others miss the host")
-            yield f"plain/{partition}"
+            with self.feeding("plain", partition) as name:
+                yield name
         finally:
             host.resume()
 

@@ -42,8 +42,8 @@ std::string partition_name(const LagMonitor::PartitionReport& report) {
 
 std::string backlog_text(const LagMonitor::PartitionReport& report) {
   if (report.lag_records == 0) return "no lag";
-  return fmt::format("{} unfinished records, the oldest of which has waited {}", report.lag_records,
-                     duration_text(report.lag_ms));
+  return fmt::format("{} of lag, {} unfinished record{}", duration_text(report.lag_ms), report.lag_records,
+                     report.lag_records == 1 ? "" : "s");
 }
 
 std::string host_text(const management::Status& status) {
@@ -89,7 +89,7 @@ void Explainer::explain(const std::string& about, const management::Status& stat
   if (subject.kind == Kind::cluster) {
     why.issues = status.issues;
     why.facts.push_back({status.node, host_text(status)});
-    add_busiest_lane(why);
+    add_busy_threads(why);
   } else if (subject.kind == Kind::host) {
     explain_host(subject, status, why);
   } else if (subject.kind == Kind::type) {
@@ -230,7 +230,7 @@ void Explainer::explain_type(const Subject& type, const management::Status& stat
   why.facts.push_back(
       {status.node, fmt::format("{} of {} shards, {} active entities, lag {}", here->shards_here,
                                 here->shards, here->entities, duration_text(lag_ms))});
-  add_busiest_lane(why);
+  add_busy_threads(why);
 }
 
 // Also explains a partition or an entity, which have the problems of their shard. Returns true if the shard
@@ -256,7 +256,7 @@ bool Explainer::explain_shard(const Subject& shard, const management::Status& st
     if (is_here && source.type == shard.type) why.facts.push_back({"source " + source.name, source.state});
   }
   if (is_here) add_threads(shard, *type, why);
-  add_busiest_lane(why);  // it may run the receivers of the shard's messages
+  add_busy_threads(why);  // they may run the receivers of the shard's messages
   return is_here;
 }
 
@@ -301,7 +301,8 @@ void Explainer::add_threads(const Subject& shard, const lanes::OpenType& type, W
                                                 duration_text(evidence_window_ms))});
 }
 
-void Explainer::add_busiest_lane(Why& why) const {
+// Adds this host's busiest lane and its busy pools, if there are any.
+void Explainer::add_busy_threads(Why& why) const {
   TurnSampler::Profile busiest;
   std::uint32_t index = 0;
   for (std::uint32_t lane = 0; lane < options_.lanes->count(); ++lane) {
@@ -313,20 +314,27 @@ void Explainer::add_busiest_lane(Why& why) const {
   const std::string name = fmt::format("lane {} of {}", index, options_.config->node.name);
   if (busiest.busy >= busy_share_min && std::ranges::count(why.facts, name, &management::Fact::name) == 0)
     why.facts.push_back({name, activity_text(busiest)});
+  for (const auto& type : options_.types->all()) {
+    TurnSampler::Profile pool = options_.lag->profile_of_pool(*type);
+    if (pool.busy < busy_share_min) continue;
+    pool.busy /= type->pool->threads();
+    why.facts.push_back(
+        {fmt::format("pool of {} on {}", type->name, options_.config->node.name), activity_text(pool)});
+  }
 }
 
-std::string Explainer::activity_text(const TurnSampler::Profile& lane) const {
-  if (!lane.running.empty()) {
-    const TurnSampler::RunningTurn& running = lane.running.front();
+std::string Explainer::activity_text(const TurnSampler::Profile& profile) const {
+  if (!profile.running.empty()) {
+    const TurnSampler::RunningTurn& running = profile.running.front();
     if (const std::int64_t age_ms = process::steady_ms() - running.since_ms; age_ms >= 1'000) {
       return fmt::format("has been in one turn of {} for {}", options_.lag->entity_of(running.turn).name,
                          duration_text(age_ms));
     }
   }
-  std::string text = fmt::format("in turns {:.0f} % of the time", lane.busy * 100);
-  if (!lane.entities.empty() && lane.entities.front().share >= 0.1) {
-    text += fmt::format(", {:.0f} % for {}", lane.entities.front().share * 100,
-                        options_.lag->entity_of(lane.entities.front().entity).name);
+  std::string text = fmt::format("in turns {:.0f} % of the time", profile.busy * 100);
+  if (!profile.entities.empty() && profile.entities.front().share >= 0.1) {
+    text += fmt::format(", {:.0f} % for {}", profile.entities.front().share * 100,
+                        options_.lag->entity_of(profile.entities.front().entity).name);
   }
   return text;
 }

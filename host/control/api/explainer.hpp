@@ -63,7 +63,7 @@ class Explainer {
   bool explain_shard(const Subject& shard, const management::Status& status, management::Why& why) const;
   bool add_home(const Subject& shard, management::Why& why) const;
   void add_threads(const Subject& shard, const lanes::OpenType& type, management::Why& why) const;
-  void add_busiest_lane(management::Why& why) const;
+  void add_busy_threads(management::Why& why) const;
   std::string activity_text(const TurnSampler::Profile& profile) const;
   void add_parked(const Subject& entity, management::Why why, management::Callback<management::Why> done);
 

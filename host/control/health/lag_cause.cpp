@@ -14,9 +14,18 @@ using lanes::Bottleneck;
 using management::duration_text;
 using management::HealthIssue;
 
-// A turn is stuck if it accounts for most of the lag, or of the evidence's window.
+Bottleneck main_bottleneck(const LagEvidence& evidence) {
+  return static_cast<Bottleneck>(std::ranges::max_element(evidence.bottlenecks) -
+                                 evidence.bottlenecks.begin());
+}
+
+// A turn is stuck if it accounts for most of the lag, or of the evidence's window. A long turn in a pool does
+// not matter to a partition that waits for something else.
 bool has_stuck_turn(const LagEvidence& evidence) {
-  return evidence.running && evidence.running_ms >= std::min(evidence.lag_ms, evidence_window_ms) * 4 / 5;
+  const bool matters =
+      evidence.shard == LagEvidence::ShardState::moving || main_bottleneck(evidence) == Bottleneck::turns;
+  return matters && evidence.running &&
+         evidence.running_ms >= std::min(evidence.lag_ms, evidence_window_ms) * 4 / 5;
 }
 
 // If turns are short, a lane spends much of its time between them. An entity is therefore compared with the
@@ -81,8 +90,7 @@ HealthIssue main_cause(const LagEvidence& evidence) {
   }
   if (evidence.shard == ShardState::moving)
     return {.code = "shard_moving", .cause = "its shard " + evidence.shard_detail};
-  const auto most = std::ranges::max_element(evidence.bottlenecks) - evidence.bottlenecks.begin();
-  return cause_of(static_cast<Bottleneck>(most), evidence);
+  return cause_of(main_bottleneck(evidence), evidence);
 }
 
 // The rates are noisy, so a small surplus promises nothing.

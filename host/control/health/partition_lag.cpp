@@ -9,6 +9,8 @@ namespace {
 
 // The end offset is probed only once a second, so rates need a longer window than the other evidence.
 constexpr std::size_t rate_samples = 2 * evidence_window_ms / lag_sample_interval_ms;
+// Until the next probe, the end may lack most of a burst. Its rest must not count as a rate of arrivals.
+constexpr std::size_t unsettled_samples = 3;
 
 }  // namespace
 
@@ -45,7 +47,7 @@ LagEvidence PartitionLag::evidence() const {
   if (late_since_ms_ && produced_at_ms_)
     evidence.lag_ms = std::max(evidence.lag_ms, now_ms_ - *produced_at_ms_);
   evidence.is_lag_lower_bound = !arrivals_.has_seen_arrive(next_) && !produced_at_ms_;
-  const Progress& first = recent_.front();
+  const Progress& first = recent_[std::min(unsettled_samples, recent_.size() / 2)];
   if (const double seconds = static_cast<double>(now_ms_ - first.time_ms) / 1'000; seconds > 0) {
     evidence.arrivals_per_second = static_cast<double>(arrivals_.end() - first.end) / seconds;
     evidence.finished_per_second = static_cast<double>(next_ - first.next) / seconds;

@@ -142,6 +142,28 @@ class Failures(unittest.TestCase):
         self.assertEqual((0, '"pong"\n', ""), host.shoal("ask", "trouble", "other", "ping"))
         self.assertEqual(0, host.stop())
 
+    def test_why_explains_an_entity_behind_a_lane_that_hangs(self):
+        host = self.start_host(turn_warning_ms=300, policy={"on_failure": "park"})
+        code, out, _ = host.shoal("why", "trouble", "c")
+        self.assertEqual((0, "nothing is wrong with trouble c"), (code, out.splitlines()[0]))
+        self.assertEqual(1, host.shoal("ask", "trouble", "c", "fail", '"told so"')[0])
+        fifo = host.folder / "fifo"
+        os.mkfifo(fifo)
+
+        def block():
+            self.ask_in_vain(host, "a b", "block", json.dumps(str(fifo)))
+            return os.open(fifo, os.O_WRONLY | os.O_NONBLOCK)
+
+        self.addCleanup(os.close, host.wait(block, "the turn has begun"))
+        host.wait(lambda: host.status()["lanes"][0]["stuck"], "the turn is named")
+        code, out, _ = host.shoal("why", "trouble", "c", "--json")
+        answer = json.loads(out)
+        (issue,) = answer["issues"]
+        self.assertEqual((10, "turn_stuck", "error"), (code, issue["code"], issue["severity"]))
+        self.assertEqual(("trouble a%20b", "test"), (issue["about"], issue["host"]))
+        self.assertIn({"name": "parked", "value": "unknown, because its lane is busy"}, answer["facts"])
+        self.assertIn("error [turn_stuck] lane 0 has been running", host.shoal("why", issue["about"])[1])
+
     def test_entities_that_do_not_stop_in_time_are_stopped_counted_and_named(self):
         policy = {"stop_message": "linger", "stop_timeout_ms": 50, "shards": 1}
         host = self.start_host(policy=policy)

@@ -124,6 +124,12 @@ TEST_F(PartitionLagTest, TheEvidenceCoversOnlyTheRecentBacklog) {
   EXPECT_EQ(evidence.bottlenecks.at(static_cast<std::size_t>(lanes::Bottleneck::sink)), 4U);
 }
 
+TEST_F(PartitionLagTest, ABurstIsNoRateOfArrivals) {
+  run(1, 1'000, 40);
+  run(5, 0, 40);
+  EXPECT_DOUBLE_EQ(lag_.evidence().arrivals_per_second, 0);
+}
+
 TEST_F(PartitionLagTest, OnlyAFreshEndCanShowThatThePartitionWasTruncated) {
   run(6, 100, 0);
   sample_.end = 100;
