@@ -73,7 +73,9 @@ function hostDetails(name, overview) {
       shard.state === "open" ? text : "–",
     ),
   ];
-  const worstFirst = overview.shards.toSorted((left, right) => (right.lag_ms >> 11) - (left.lag_ms >> 11));
+  // Small differences do not count, so that the rows of a healthy host keep their places.
+  const lateness = ({ lag_ms }) => Math.floor(lag_ms / 2000);
+  const worstFirst = overview.shards.toSorted((left, right) => lateness(right) - lateness(left));
   const shards = table(
     "Shards",
     ["Shard", "State", "Lag ", "Backlog ", "Work ", "Entities "],
@@ -145,7 +147,9 @@ function factList(why, { hosts }) {
   };
   const linked = (text) => text.split(/([ ,])/).map(word);
   const fact = ({ name, value }) => html`<dt>${linked(name)}</dt><dd>${linked(value)}</dd>`;
-  return html`<dl class="facts">${why.facts.map(fact)}</dl>`;
+  return html`<div class="scroll" role="region" aria-label="Facts" tabindex="0">
+    <dl class="facts">${why.facts.map(fact)}</dl>
+  </div>`;
 }
 
 const title = (kind, name, summary) =>

@@ -62,7 +62,8 @@ class MadeUpCluster:
         issues = [late | {"about": about, "message": f"{about} is 11 min late"} for about in partitions]
         lost = {"code": "home_unreachable", "severity": "error", "about": self.names[2], "command": ""}
         lost |= {"message": f"the shards of {self.names[2]} do not run", "cause": "it is unreachable"}
-        return [{**late, **lost, "lag_ms": 0, "catch_up_ms": 0}, *issues]
+        lost |= {"next_step": "restart it", "host": self.names[0], "since": since}
+        return [lost, *issues]
 
     def host(self, name, by):
         shards = self.shards[name]

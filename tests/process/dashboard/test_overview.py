@@ -21,17 +21,16 @@ class Overview(unittest.TestCase):
             return second.wait(document, lambda: f"{what}: {self.seen}", 120, every=0.2)
 
         def is_busy(overview):
-            return len(overview["hosts"]) == 3 and all(host["turns"] > 0 for host in overview["hosts"])
+            return [(len(host["cells"]), host["turns"] > 0) for host in overview["hosts"]] == [(2, True)] * 3
 
         overview = wait_for("/v1/overview", is_busy, "all hosts process flights")
-        self.assertEqual([2, 2, 2], [len(host["cells"]) for host in overview["hosts"]])
         self.assertEqual(("flights", "host-2"), (overview["cluster"], overview["host"]))
         wait_for(
             "/v1/overview?host=host-1",
             lambda seen: [bool(one["entities"] and one["work_us"]) for one in seen["shards"]] == [True, True],
             "the shards of another host are measured",
         )
-        self.assertRegex(first.shoal("top", "--once")[1], r"host-3 +Up")
+        self.assertIn("of 3 hosts, 6 shards", first.shoal("top", "--once", "--timeout", "60s")[1])
 
         cluster.start_canary()
         wait_for("/v1/overview", lambda seen: seen["types"][0]["share"] == 5, "the canary is shown")
