@@ -35,7 +35,7 @@ def main():
         cluster.start_canary()
         browser.wait_for("last 2 min", "(5 %)", "No issues")
         picture = Image.open(io.BytesIO(browser.picture())).convert("RGB")
-    picture.quantize(128, Image.Quantize.FASTOCTREE).save(ROOT / "docs/dashboard.png", optimize=True)
+    picture.quantize(256, Image.Quantize.MEDIANCUT).save(ROOT / "docs/dashboard.png", optimize=True)
 
 
 if __name__ == "__main__":
