@@ -22,12 +22,14 @@ NODE = Namespace("network", "--net", ("ip", "nft", "setpriv"), PROBE + " && setp
 class PodCase(YearCase):
     broker_ip = SERVICES_IP
     broker_port = 9092
+    name_server = None  # one for the whole program
 
     @classmethod
     def setUpClass(cls):
         open_services()
         super().setUpClass()
-        cls.name_server = NameServer(SERVICES_IP)
+        if PodCase.name_server is None:
+            PodCase.name_server = NameServer(SERVICES_IP)
         partitions = {"flights": PARTITIONS, "flights.dead-letters": 1, "flights.alerts": 2}
         topics.create(cls.broker.bootstrap, partitions)
 
