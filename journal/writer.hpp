@@ -13,6 +13,9 @@
 
 namespace shoal::journal {
 
+// Whether the type names a log of the host itself, such as the coordinator's, rather than entities.
+inline bool is_internal_type(std::string_view type) { return type.starts_with('_'); }
+
 struct Writer {
   std::string host;
   std::vector<std::string> topics;  // empty if no topic feeds the type

@@ -20,6 +20,7 @@ shoal_library(shoal_command_text
 
 shoal_library(shoal_command
   SOURCES
+    backup_commands.cpp
     client.cpp
     cluster_commands.cpp
     command.cpp
@@ -61,7 +62,7 @@ shoal_library(shoal_command
     demo/script.cpp
     demo/supervisor.cpp
     why_command.cpp
-  LINKS shoal_app shoal_command_text shoal_config shoal_control shoal_feed shoal_journal shoal_management
-        shoal_modules shoal_process shoal_strategies shoal_transport_keys
+  LINKS shoal_app shoal_backup shoal_command_text shoal_config shoal_control shoal_feed shoal_journal
+        shoal_management shoal_modules shoal_process shoal_strategies shoal_transport_keys
 )
 target_link_libraries(shoal_command PRIVATE CLI11::CLI11 spdlog::spdlog)

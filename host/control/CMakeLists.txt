@@ -41,6 +41,7 @@ shoal_library(shoal_control
     api/source_operations.cpp
     api/source_seek.cpp
     start_check.cpp
+    api/turn_pause.cpp
     loading/type_policies.cpp
     loading/type_rollouts.cpp
   LINKS shoal_deployment shoal_host_sharding shoal_journal_kafka shoal_management shoal_node shoal_sources

@@ -20,6 +20,7 @@ shoal_library(shoal_kafka
     producer.cpp
     producing.cpp
     read_ahead.cpp
+    record_scan.cpp
     topic_name.cpp
     topics.cpp
     transactional_producer.cpp

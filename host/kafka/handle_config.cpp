@@ -6,6 +6,7 @@
 
 #include "host/kafka/client_config.hpp"
 #include "host/kafka/log_bridge.hpp"
+#include "journal/kafka/fetch_queue.hpp"
 #include "journal/kafka/kafka_config.hpp"
 #include "shoal/base/assert.hpp"
 
@@ -69,6 +70,20 @@ Result<ConfHandle> make_conf(ClientKind kind, const config::Kafka& kafka, std::s
 Result<ClientHandle> make_client(ClientKind kind, ConfHandle conf) {
   const auto type = kind == ClientKind::consumer ? RD_KAFKA_CONSUMER : RD_KAFKA_PRODUCER;
   return journal::make_kafka_client(type, std::move(conf));
+}
+
+Result<ClientHandle> make_partition_reader(const config::Kafka& kafka, const std::string& client_id,
+                                           std::size_t queue_bytes, journal::KafkaConnections& connections) {
+  std::vector<Setting> defaults{{"client.id", client_id}, {"fetch.wait.max.ms", "10"}};
+  for (const auto& [key, value] : journal::fetch_queue_settings(queue_bytes, journal::FetchedRecords::any))
+    defaults.push_back({key, value});
+  const std::vector<Setting> fixed{{"enable.partition.eof", "true"},
+                                   {"enable.auto.commit", "false"},
+                                   {"auto.offset.reset", "earliest"},
+                                   {"allow.auto.create.topics", "false"}};
+  SHOAL_TRY(conf, make_conf(ClientKind::consumer, kafka, defaults, fixed));
+  connections.listen(conf.get());
+  return make_client(ClientKind::consumer, std::move(conf));
 }
 
 }  // namespace shoal::kafka

@@ -9,6 +9,7 @@
 
 #include "host/config/config.hpp"
 #include "host/kafka/handles.hpp"
+#include "journal/kafka/kafka_connections.hpp"
 #include "shoal/base/result.hpp"
 
 namespace shoal::kafka {
@@ -31,6 +32,11 @@ Result<ConfHandle> make_conf(ClientKind kind, const config::Kafka& kafka, std::s
 // Creates the client handle and starts its threads. Fails with bad_config if librdkafka rejects the
 // combination of properties.
 Result<ClientHandle> make_client(ClientKind kind, ConfHandle conf);
+
+// Creates a consumer that reads partitions without a group, and reports their ends. One of its queues takes
+// about `queue_bytes`. `connections` must outlive it.
+Result<ClientHandle> make_partition_reader(const config::Kafka& kafka, const std::string& client_id,
+                                           std::size_t queue_bytes, journal::KafkaConnections& connections);
 
 // The keys and scopes that the linked librdkafka documents.
 class KeyScopes {

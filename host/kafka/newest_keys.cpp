@@ -97,21 +97,6 @@ class Readings {
   std::vector<PlacedKey> keys_;
 };
 
-Result<ClientHandle> make_reader(const config::Kafka& kafka, const std::string& client_id,
-                                 journal::KafkaConnections& connections) {
-  std::vector<Setting> defaults{{"client.id", client_id}, {"fetch.wait.max.ms", "10"}};
-  for (const auto& [key, value] :
-       journal::fetch_queue_settings(sample_queue_bytes, journal::FetchedRecords::any))
-    defaults.push_back({key, value});
-  const std::vector<Setting> fixed{{"enable.partition.eof", "true"},
-                                   {"enable.auto.commit", "false"},
-                                   {"auto.offset.reset", "earliest"},
-                                   {"allow.auto.create.topics", "false"}};
-  SHOAL_TRY(conf, make_conf(ClientKind::consumer, kafka, defaults, fixed));
-  connections.listen(conf.get());
-  return make_client(ClientKind::consumer, std::move(conf));
-}
-
 }  // namespace
 
 Result<std::vector<PlacedKey>> newest_keys(const config::Kafka& kafka, const std::string& client_id,
@@ -119,7 +104,7 @@ Result<std::vector<PlacedKey>> newest_keys(const config::Kafka& kafka, const std
                                            std::chrono::milliseconds timeout) {
   const auto deadline = Clock::now() + timeout;
   journal::KafkaConnections connections(kafka.bootstrap_servers);
-  SHOAL_TRY(client, make_reader(kafka, client_id, connections));
+  SHOAL_TRY(client, make_partition_reader(kafka, client_id, sample_queue_bytes, connections));
   const QueueHandle queue(rd_kafka_queue_new(client.get()));
   const PartitionListHandle ends = ends_of(client.get(), topics);
   const std::span partitions(ends->elems, static_cast<std::size_t>(ends->cnt));

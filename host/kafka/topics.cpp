@@ -289,6 +289,43 @@ Result<Watermarks> TopicClient::watermarks(const std::string& topic, Partition p
   return state_->marks(topic, partition, Deadline(timeout));
 }
 
+// Fetching the offsets first waits until the group has a coordinator.
+Result<void> TopicClient::commit(const std::string& group, std::span<const TopicPartition> partitions,
+                                 std::span<const Offset> offsets, const std::string& note,
+                                 milliseconds timeout) {
+  const Deadline deadline(timeout);
+  SHOAL_TRYV(state_->committed(group, partitions, deadline));
+  const std::vector<Setting> fixed{{"group.id", group}, {"enable.auto.commit", "false"}};
+  SHOAL_TRY(conf, make_conf(ClientKind::consumer, state_->kafka, topic_defaults(state_->client_id), fixed));
+  SHOAL_TRY(member, make_client(ClientKind::consumer, std::move(conf)));
+  const PartitionListHandle list = list_of(partitions);
+  for (std::size_t i = 0; i < partitions.size(); ++i) {
+    rd_kafka_topic_partition_t& entry = list->elems[i];
+    entry.offset = offsets[i].value;
+    entry.metadata = rd_kafka_mem_malloc(member.get(), note.size() + 1);  // the list frees it
+    entry.metadata_size = note.copy(static_cast<char*>(entry.metadata), note.size());
+  }
+  const std::string what = fmt::format("group {}: committing its offsets", group);
+  const QueueHandle results(rd_kafka_queue_new(member.get()));
+  auto code = rd_kafka_commit_queue(member.get(), list.get(), results.get(), nullptr, nullptr);
+  if (code != RD_KAFKA_RESP_ERR_NO_ERROR) return broker_error(code, what);
+  const EventHandle event(rd_kafka_queue_poll(results.get(), deadline.left_ms()));
+  if (!event) return error(ErrorCode::unreachable, what + ": " + no_coordinator);
+  code = rd_kafka_event_error(event.get());
+  const rd_kafka_topic_partition_list_t* outcomes = rd_kafka_event_topic_partition_list(event.get());
+  for (int i = 0; outcomes != nullptr && i < outcomes->cnt && code == RD_KAFKA_RESP_ERR_NO_ERROR; ++i)
+    code = outcomes->elems[i].err;
+  if (code == RD_KAFKA_RESP_ERR_NO_ERROR) return success();
+  return broker_error(code, what, code == RD_KAFKA_RESP_ERR_UNKNOWN_MEMBER_ID ? "it still has members" : "");
+}
+
+std::string TopicClient::cluster_id(milliseconds timeout) {
+  char* const text = rd_kafka_clusterid(state_->client.get(), static_cast<int>(timeout.count()));
+  std::string id = text == nullptr ? "" : text;
+  rd_kafka_mem_free(state_->client.get(), text);
+  return id;
+}
+
 Result<std::vector<std::optional<Offset>>> TopicClient::first_since(const std::string& topic,
                                                                     std::span<const PartitionTime> times,
                                                                     milliseconds timeout) {

@@ -88,6 +88,15 @@ class TopicClient {
                                              std::span<const TopicPartition> partitions,
                                              std::chrono::milliseconds timeout);
 
+  // Commits one offset for each partition, with `note` as its metadata. Fails if the group has members.
+  // Requires: `partitions` is not empty.
+  Result<void> commit(const std::string& group, std::span<const TopicPartition> partitions,
+                      std::span<const Offset> offsets, const std::string& note,
+                      std::chrono::milliseconds timeout);
+
+  // Returns an empty string if the brokers report no id.
+  std::string cluster_id(std::chrono::milliseconds timeout);
+
   // The end offset of each partition, in order.
   Result<std::vector<std::optional<Offset>>> ends(std::span<const TopicPartition> partitions,
                                                   std::chrono::milliseconds timeout);

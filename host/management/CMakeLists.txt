@@ -50,6 +50,7 @@ shoal_library(shoal_management_routes
     routes/overview.cpp
     routes/routes.cpp
     routes/shards.cpp
+    routes/journal.cpp
     routes/sources.cpp
     routes/strategies.cpp
     routes/types.cpp

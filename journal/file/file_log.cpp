@@ -122,6 +122,7 @@ Result<ClaimOutcome> FileLog::seal(const ClaimRequest& request, LogShard shard, 
   Claim claim{shard,           epoch,        options_.owner, request.decision.value_or(Decision{0, 1}),
               data_->volume(), data_->end(), Sequence(1),    std::nullopt,
               request.lease_ms};
+  if (options_.first_of) claim.first = options_.first_of(shard);
   Predecessor predecessor;
   if (!chain.empty()) {
     const Claim& last = chain.back().claim;

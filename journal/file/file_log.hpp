@@ -33,6 +33,8 @@ struct FileLogOptions {
   // If set, this is called once per distinct reason when obsolete data cannot be deleted. The deletion is
   // retried.
   std::function<void(const std::string& why)> on_undeleted;
+  // If set, this returns the sequence number at which a log begins that has never been claimed.
+  std::function<Sequence(LogShard)> first_of{};
 };
 
 using ClaimOutcome = std::variant<Claimed, ClaimRefused>;

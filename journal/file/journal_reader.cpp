@@ -70,10 +70,15 @@ FindSummary JournalReader::finder(LogShard shard) {
 
 Result<std::unique_ptr<LogRead>> JournalReader::read(const ShardName& name, const ShardFound& found,
                                                      Sequence from) {
-  if (found.chain.empty()) return std::unique_ptr<LogRead>();
-  SHOAL_TRY(plan, plan_read(found.shard, name.type, found.chain, from, finder(found.shard)));
-  if (!plan) return std::unique_ptr<LogRead>();
-  return std::make_unique<LogRead>(storage_, journal_, std::vector<ReadPlan>{std::move(*plan)});
+  SHOAL_TRY(planned, plan(name, found, from));
+  if (!planned) return std::unique_ptr<LogRead>();
+  return std::make_unique<LogRead>(storage_, journal_, std::vector<ReadPlan>{std::move(*planned)});
+}
+
+Result<std::optional<ReadPlan>> JournalReader::plan(const ShardName& name, const ShardFound& found,
+                                                    Sequence from) {
+  if (found.chain.empty()) return std::optional<ReadPlan>();
+  return plan_read(found.shard, name.type, found.chain, from, finder(found.shard));
 }
 
 Result<std::vector<VolumeFound>> JournalReader::volumes() {
@@ -122,16 +127,11 @@ Result<std::uint64_t> JournalReader::bytes_of_a_segment(Volume volume,
   return 0;
 }
 
-// Each volume is scanned once, so later writes are not seen.
 Result<VolumeIndex*> JournalReader::index_of(Volume volume) {
-  const auto [at, is_new] = indexes_.try_emplace(volume, storage_, journal_, volume);
-  if (is_new) {
-    if (auto refreshed = at->second.refresh(); !refreshed) {
-      indexes_.erase(at);
-      return std::move(refreshed).error();
-    }
-  }
-  return &at->second;
+  VolumeIndex& index = indexes_.try_emplace(volume, storage_, journal_, volume).first->second;
+  if (!fresh_.contains(volume)) SHOAL_TRYV(index.refresh());
+  fresh_.insert(volume);
+  return &index;
 }
 
 }  // namespace shoal::journal

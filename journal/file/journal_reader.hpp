@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -43,6 +44,8 @@ class JournalReader {
   static Result<std::unique_ptr<JournalReader>> open(Storage& storage);
 
   const JournalId& journal() const { return journal_; }
+  // Each volume is scanned once. This lets the next calls see what has been written since.
+  void refresh() { fresh_.clear(); }
 
   // Returns the shards in order. Directories that are not named like a shard are skipped.
   Result<std::vector<ShardName>> shards();
@@ -52,6 +55,8 @@ class JournalReader {
   Result<std::optional<FoundCheckpoint>> synced_checkpoint(const ShardFound& found);
   // Reads the log records that a recovery would read, starting at `from`. Returns null if there are none.
   Result<std::unique_ptr<LogRead>> read(const ShardName& name, const ShardFound& found, Sequence from);
+  // Plans that read, so that several shards can be read in one pass.
+  Result<std::optional<ReadPlan>> plan(const ShardName& name, const ShardFound& found, Sequence from);
 
   Result<std::vector<VolumeFound>> volumes();
   // Returns where the volume's next commit would start. Fails like `find`.
@@ -68,6 +73,7 @@ class JournalReader {
   Storage& storage_;
   JournalId journal_;
   std::map<Volume, VolumeIndex> indexes_;
+  std::set<Volume> fresh_;  // the volumes that have been scanned since the last `refresh`
 };
 
 }  // namespace shoal::journal

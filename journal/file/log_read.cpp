@@ -57,8 +57,10 @@ Result<void> LogRead::take(const ScannedCommit& commit, RecordSink& sink) {
     if (header->sequence < reading.plan.first || header->sequence >= reading.plan.next) continue;
     const Sequence expected = reading.expected.value == 0 ? reading.plan.first : reading.expected;
     if (header->sequence != expected) {
-      return error(ErrorCode::refused, "record {} of shard {} is missing from the journal: restore a backup",
-                   expected.value, header->shard.shard.value);
+      return error(
+          ErrorCode::refused,
+          "record {} of shard {} is missing from the journal: restore a backup (docs/operations/backup.md)",
+          expected.value, header->shard.shard.value);
     }
     reading.expected = Sequence(expected.value + 1);
     sink.record(header->shard, *bytes);
@@ -84,7 +86,8 @@ Result<bool> LogRead::step(RecordSink& sink) {
     const Sequence reached = reading.expected.value == 0 ? reading.plan.first : reading.expected;
     if (reached >= reading.plan.next) continue;
     return error(ErrorCode::refused,
-                 "record {} of shard {} is missing at the end of the journal: restore a backup",
+                 "record {} of shard {} is missing at the end of the journal: restore a backup "
+                 "(docs/operations/backup.md)",
                  reached.value, reading.plan.shard.shard.value);
   }
   return false;

@@ -73,7 +73,7 @@ Result<LogScan> LogScan::begin(Storage& storage, const JournalId& journal, Volum
     if (found == volumes.end() || found->second.empty()) {
       return error(ErrorCode::refused,
                    "{} and all later segments are missing: restore the original directory or a backup of the "
-                   "journal",
+                   "journal (docs/operations/backup.md)",
                    segment_path(volume, 0));
     }
     const std::uint64_t first = first_of(found->second);
@@ -198,7 +198,8 @@ Result<bool> LogScan::later_head_stands() {
 
 Error LogScan::damaged() const {
   return error(ErrorCode::refused,
-               "{} is damaged at byte {}, where synced data cannot be read: restore a backup of the journal",
+               "{} is damaged at byte {}, where synced data cannot be read: restore a backup of the journal "
+               "(docs/operations/backup.md)",
                path(), offset());
 }
 

@@ -46,8 +46,12 @@ class PosixFile final : public File {
  public:
   // `root` is the descriptor of the storage's directory, which outlives the file. `path` is relative to it,
   // and `full_path` is for error messages.
-  PosixFile(int root, Descriptor fd, std::string path, std::string full_path)
-      : root_(root), fd_(std::move(fd)), name_(std::move(path)), path_(std::move(full_path)) {}
+  PosixFile(int root, Descriptor fd, std::string path, std::string full_path, bool allocates_only)
+      : root_(root),
+        fd_(std::move(fd)),
+        name_(std::move(path)),
+        path_(std::move(full_path)),
+        allocates_only_(allocates_only) {}
 
   Result<std::size_t> read_at(std::uint64_t at, std::span<char> to) override {
     std::size_t done = 0;
@@ -78,6 +82,7 @@ class PosixFile final : public File {
     static const std::string zeros(1024 * 1024, '\0');
     errno = ::posix_fallocate(fd_.number(), 0, static_cast<off_t>(bytes));
     if (errno != 0 && errno != EOPNOTSUPP && errno != EINVAL) return failure("cannot be extended", path_);
+    if (errno == 0 && allocates_only_) return success();
     for (std::uint64_t at = 0; at < bytes; at += zeros.size()) {
       const std::uint64_t size = std::min<std::uint64_t>(zeros.size(), bytes - at);
       SHOAL_TRYV(write_at(at, std::string_view(zeros).substr(0, size)));
@@ -112,6 +117,7 @@ class PosixFile final : public File {
   Descriptor fd_;
   std::string name_;
   std::string path_;
+  bool allocates_only_;
 };
 
 struct NetworkFileSystem {
@@ -168,7 +174,7 @@ Result<std::unique_ptr<File>> PosixStorage::open_with(const std::string& path, i
   Descriptor fd(::openat(fd_, path.c_str(), flags | O_CLOEXEC, 0600));
   if (fd.number() < 0) return failed((flags & O_CREAT) != 0 ? "cannot be created" : "cannot be opened", path);
   return std::unique_ptr<File>(
-      std::make_unique<PosixFile>(fd_, std::move(fd), path, directory_ + "/" + path));
+      std::make_unique<PosixFile>(fd_, std::move(fd), path, directory_ + "/" + path, allocates_only_));
 }
 
 Result<std::unique_ptr<File>> PosixStorage::create(const std::string& path) {

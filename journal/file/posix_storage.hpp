@@ -20,6 +20,10 @@ class PosixStorage final : public Storage {
   PosixStorage(const PosixStorage&) = delete;
   PosixStorage& operator=(const PosixStorage&) = delete;
 
+  // From now on, `fill_with_zeros` only allocates the space. That makes small syncs slower, but a bulk load
+  // then writes each byte once. Requires: no other thread uses the object.
+  void allocate_only() { allocates_only_ = true; }
+
   Result<std::unique_ptr<File>> create(const std::string& path) override;
   Result<std::unique_ptr<File>> open(const std::string& path, Access access) override;
   Result<bool> exists(const std::string& path) override;
@@ -37,6 +41,7 @@ class PosixStorage final : public Storage {
 
   std::string directory_;
   int fd_;
+  bool allocates_only_ = false;
 };
 
 // Fails with `refused` if the directory is on a network file system.

@@ -62,7 +62,7 @@ Result<std::optional<ReadPlan>> plan_read(LogShard shard, std::string_view type,
   } else if (chain.front().claim.predecessor) {
     return error(ErrorCode::refused,
                  "shard {} of {}: the claim of epoch {} is missing, and there is no checkpoint after it: "
-                 "restore a backup of the journal",
+                 "restore a backup of the journal (docs/operations/backup.md)",
                  shard.shard.value, type, chain.front().claim.predecessor->epoch.value);
   }
   for (std::size_t i = first; i < chain.size(); ++i) {

@@ -15,6 +15,7 @@
 #include "journal/kafka/kafka_message.hpp"
 #include "journal/kafka/kafka_requests.hpp"
 #include "journal/kafka/missing_acl.hpp"
+#include "journal/unfinished_import.hpp"
 
 namespace shoal::journal {
 namespace {
@@ -307,7 +308,10 @@ Result<void> KafkaAdmin::State::write_identity(const std::string& topic, const T
 Result<KafkaJournalTopic> KafkaAdmin::prepare(const TopicRequest& request, milliseconds timeout) {
   KafkaDeadline deadline(timeout);
   const std::string topic = state_->options.topic_prefix + request.type;
+  const std::string import_topic = state_->options.topic_prefix + import_type;
   SHOAL_TRY(found, state_->find(topic, deadline));
+  SHOAL_TRY(mark, request.is_for_import ? FoundTopic{} : state_->find(import_topic, deadline));
+  if (mark.partitions > 0) return unfinished_import(ErrorCode::refused, "the topic " + import_topic);
   if (found.partitions == 0) {
     SHOAL_TRYV(state_->make(topic, request, deadline));
     while (found.partitions == 0 && !deadline.passed()) {
@@ -418,6 +422,41 @@ Result<KafkaEnds> KafkaAdmin::ends(const std::map<std::string, std::uint32_t>& s
     }
   }
   return found;
+}
+
+Result<std::map<std::string, std::uint32_t>> KafkaAdmin::topics(milliseconds timeout) {
+  const auto metadata =
+      fetch_metadata(state_->consumer.get(), MetadataScope::all_topics, "", KafkaDeadline(timeout));
+  if (!metadata) return state_->failure(metadata.error().code, "topics");
+  const std::string& prefix = state_->options.topic_prefix;
+  std::map<std::string, std::uint32_t> found;
+  for (const rd_kafka_metadata_topic_t& topic : topics_of(*metadata.value())) {
+    const std::string_view name = topic.topic;
+    if (!name.starts_with(prefix) || name == prefix) continue;
+    if (topic.partition_cnt == 0) return state_->failure(topic.err, fmt::format("topic {}", name));
+    found.emplace(name.substr(prefix.size()), static_cast<std::uint32_t>(topic.partition_cnt));
+  }
+  return found;
+}
+
+Result<std::optional<KafkaTopicIdentity>> KafkaAdmin::identify(const std::string& type,
+                                                               milliseconds timeout) {
+  SHOAL_TRY(first, state_->first_message(state_->options.topic_prefix + type, 0, KafkaDeadline(timeout)));
+  if (!first) return std::optional<KafkaTopicIdentity>();
+  return std::optional(KafkaTopicIdentity{first->head.shard.type, first->head.journal, first->writer});
+}
+
+Result<void> KafkaAdmin::remove(const std::string& type, milliseconds timeout) {
+  const KafkaDeadline deadline(timeout);
+  const std::string topic = state_->options.topic_prefix + type;
+  const std::string what = fmt::format("topic {} cannot be deleted", topic);
+  if (const auto deleted = delete_topic(state_->consumer.get(), topic, deadline); !deleted)
+    return state_->failure(deleted.error().code, what, deleted.error().detail.c_str(), "Delete");
+  for (; !deadline.passed(); back_off(state_->consumer.get(), deadline)) {
+    SHOAL_TRY(found, state_->find(topic, deadline));
+    if (found.partitions == 0) return success();
+  }
+  return state_->failure(RD_KAFKA_RESP_ERR__TIMED_OUT, what);
 }
 
 }  // namespace shoal::journal

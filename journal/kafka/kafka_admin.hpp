@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -45,8 +46,12 @@ struct KafkaJournalTopic {
 // another journal id or none yet.
 enum class KafkaTopicState : std::uint8_t { intact, gone, recreated };
 
-// Whether the topic holds a log of the host itself, such as the coordinator's, rather than entities.
-inline bool is_internal_type(std::string_view type) { return type.starts_with('_'); }
+// What the first message of a journal topic says.
+struct KafkaTopicIdentity {
+  TypeNumber type;
+  JournalId journal{};
+  Writer writer;
+};
 
 class KafkaAdmin {
  public:
@@ -62,10 +67,11 @@ class KafkaAdmin {
     std::uint32_t replication_factor = 0;  // used for a new topic; 0 selects the brokers' default
     Writer writer = {};                    // names this host and the topics that feed the type
     OtherTopics other_topics = OtherTopics::refuse;
+    bool is_for_import = false;
   };
   // Creates or verifies the topic. The errors are unreachable, failed and refused. `refused` means that the
-  // topic is unsuitable, is a copy of a journal topic, or belongs to another service, or that the host lacks
-  // permission.
+  // topic is unsuitable, is a copy of a journal topic, or belongs to another service, that an import has not
+  // finished, or that the host lacks permission.
   Result<KafkaJournalTopic> prepare(const TopicRequest& request, std::chrono::milliseconds timeout);
   // Checks a prepared topic, and never recreates it. An error means that the topic's state is unknown.
   Result<KafkaTopicState> check(const std::string& type, const JournalId& journal,
@@ -80,6 +86,14 @@ class KafkaAdmin {
   // Returns the end offsets of all shards. `shards` has each type's shard count.
   Result<KafkaEnds> ends(const std::map<std::string, std::uint32_t>& shards,
                          std::chrono::milliseconds timeout);
+
+  // Returns the topics that begin with the prefix, without it, and their partition counts.
+  Result<std::map<std::string, std::uint32_t>> topics(std::chrono::milliseconds timeout);
+  // Returns nullopt if nothing has been written to the type's topic. Changes nothing.
+  Result<std::optional<KafkaTopicIdentity>> identify(const std::string& type,
+                                                     std::chrono::milliseconds timeout);
+  // Deletes the type's topic, and waits until it is no longer listed.
+  Result<void> remove(const std::string& type, std::chrono::milliseconds timeout);
 
  private:
   struct State;

@@ -81,6 +81,7 @@ Result<void> KafkaChain::begin(Offset offset, const KafkaHead& head, const Kafka
 
 KafkaTaken KafkaChain::take_claim(Offset offset, const KafkaHead& head) {
   if (owner_ && !may_follow(head.decision, head.owner, *owner_)) return KafkaTaken::claim_void;
+  if (!owner_) next_ = std::max(next_, head.first);  // an imported log continues its original's numbering
   owner_ = claim_of(head, epoch_at(offset), lease_ms());
   epochs_.push_back({owner_->epoch, owner_->owner, next_, next_});
   attempts_.push_back(head.attempt);

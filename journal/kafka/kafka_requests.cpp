@@ -57,6 +57,24 @@ KafkaResult<void> create_topic(rd_kafka_t* client, const NewKafkaTopic& topic,
   return success();
 }
 
+KafkaResult<void> delete_topic(rd_kafka_t* client, const std::string& topic, const KafkaDeadline& deadline) {
+  const std::unique_ptr<rd_kafka_DeleteTopic_t, KafkaHandleDeleter<rd_kafka_DeleteTopic_destroy>> wanted(
+      rd_kafka_DeleteTopic_new(topic.c_str()));
+  const KafkaQueueHandle results(rd_kafka_queue_new(client));
+  rd_kafka_DeleteTopic_t* request = wanted.get();
+  rd_kafka_DeleteTopics(client, &request, 1, nullptr, results.get());
+  SHOAL_TRY(event, await_admin_result(results.get(), deadline));
+  std::size_t count = 0;
+  const auto* const* outcomes =
+      rd_kafka_DeleteTopics_result_topics(rd_kafka_event_DeleteTopics_result(event.get()), &count);
+  for (const rd_kafka_topic_result_t* outcome : std::span(outcomes, count)) {
+    const auto code = rd_kafka_topic_result_error(outcome);
+    if (code != RD_KAFKA_RESP_ERR_NO_ERROR && code != RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART)
+      return KafkaFailure{code};
+  }
+  return success();
+}
+
 KafkaResult<KafkaEventHandle> await_admin_result(rd_kafka_queue_t* results, const KafkaDeadline& deadline) {
   KafkaEventHandle event(rd_kafka_queue_poll(results, deadline.left_ms()));
   if (!event) return KafkaFailure{RD_KAFKA_RESP_ERR__TIMED_OUT};

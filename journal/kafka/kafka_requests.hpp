@@ -70,6 +70,8 @@ struct NewKafkaTopic {
 
 // Succeeds also if the topic exists. The brokers learn of a new topic a moment after this call has returned.
 KafkaResult<void> create_topic(rd_kafka_t* client, const NewKafkaTopic& topic, const KafkaDeadline& deadline);
+// Succeeds also if the topic does not exist.
+KafkaResult<void> delete_topic(rd_kafka_t* client, const std::string& topic, const KafkaDeadline& deadline);
 
 // Waits for the result of an admin request. Each request needs its own queue, so that a late response is not
 // mistaken for that of another request.

@@ -50,6 +50,7 @@ void KafkaShard::send_claim() {
   claim_.decision = decision;
   claim_.attempt = shared_.options.random();
   claim_.lease_ms = request_.lease_ms;
+  if (shared_.options.first_of) claim_.first = shared_.options.first_of(shard_);
   // A stale claim is rejected before it is written, so that it takes no space in the log.
   if (owner && !may_follow(decision, claim_.owner, *owner)) return refuse_void();
   claim_ticket_ = KafkaTicket(shared_.next_ticket++);

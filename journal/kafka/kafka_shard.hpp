@@ -46,6 +46,8 @@ struct KafkaLogOptions {
   // Called by each poll, to get the partitions' end offsets. Returns null if no end offset has changed since
   // the last call.
   std::function<std::shared_ptr<const KafkaEnds>()> ends = [] { return nullptr; };
+  // If set, this returns the sequence number at which a log begins that has never been claimed.
+  std::function<Sequence(LogShard)> first_of{};
   std::size_t append_bytes_max = 8 * 1024 * 1024;
   std::size_t record_bytes_max = record_bytes_max_default;
   std::size_t chunk_bytes = 512 * 1024;  // a chunk may be longer by one message

@@ -16,6 +16,8 @@ endforeach()
 shoal_add_module(kafka_bench SOURCES kafka_module.cpp LINKS shoal::json shoal::msgpack)
 shoal_add_module(replica_bench SOURCES replica_module.cpp LINKS shoal::json shoal::msgpack)
 shoal_add_module(sharding_bench SOURCES sharding_module.cpp LINKS shoal::json shoal::msgpack)
+shoal_add_module(table_bench SOURCES ${PROJECT_SOURCE_DIR}/tests/process/durable/table_module.cpp
+                 LINKS shoal::json)
 # The same source as in the test, so that the rows and the test are of one overload.
 shoal_add_module(overload_bench SOURCES ${PROJECT_SOURCE_DIR}/tests/kafka/overload_module.cpp
                  LINKS shoal::json)

@@ -1,10 +1,11 @@
 """The group `dashboard`. Each part is a module with ROWS and measure(build, long, names, runs)."""
 
+import backup_rows
 import overview_rows
 import package_rows
 import why_rows
 
-PARTS = (overview_rows, package_rows, why_rows)
+PARTS = (overview_rows, package_rows, why_rows, backup_rows)
 ROWS = tuple(name for part in PARTS for name in part.ROWS)
 
 

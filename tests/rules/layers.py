@@ -44,8 +44,10 @@ HOST_LAYERS = {
         "strategies",
         "transactions",
     ),
+    "backup": ("config", "control", "kafka", "lanes", "process", "sharding", "sources"),
     "command": (
         "",
+        "backup",
         "config",
         "control",
         "kafka",

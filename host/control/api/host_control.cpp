@@ -406,6 +406,11 @@ Result<management::TypeDescription> HostControl::describe_type(const std::string
   return foreign_types_.description(type);
 }
 
+void HostControl::pause_turns(std::chrono::milliseconds duration, management::Callback<void> done) {
+  turn_pause_.set(duration);
+  done(success());
+}
+
 void HostControl::resume_type(std::string type, management::Callback<void> done) {
   const auto known = options_.types->known(type);
   if (!known) return done(shards_.why_not_open(type));

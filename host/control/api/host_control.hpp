@@ -25,6 +25,7 @@
 #include "host/control/api/member_differences.hpp"
 #include "host/control/api/replica_monitor.hpp"
 #include "host/control/api/source_operations.hpp"
+#include "host/control/api/turn_pause.hpp"
 #include "host/control/control_loop.hpp"
 #include "host/control/health/issue_log.hpp"
 #include "host/control/health/lag_monitor.hpp"
@@ -117,6 +118,7 @@ class HostControl : public management::HostApi {
   void resume_type(std::string type, management::Callback<void> done) override;
   void change_type(std::string type, management::TypeChange change,
                    management::Callback<management::TypeChange> done) override;
+  void pause_turns(std::chrono::milliseconds duration, management::Callback<void> done) override;
 
  private:
   struct Addressed {
@@ -154,6 +156,7 @@ class HostControl : public management::HostApi {
   SourceOperations source_operations_{
       {options_.config, options_.lanes, options_.types, options_.sources, entities_.store},
       *options_.control};
+  TurnPause turn_pause_{*options_.lanes};
   ForeignTypes foreign_types_{shards_, *options_.lanes, *options_.types};
   const std::vector<management::TopicBinding> sources_and_sinks_ = sources_and_sinks(*options_.config);
   MemberDifferences differences_{shards_};

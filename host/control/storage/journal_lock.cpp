@@ -6,19 +6,23 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <cstdint>
 #include <cstring>
 #include <fstream>
 #include <optional>
 #include <utility>
 
+#include "host/process/random_number.hpp"
 #include "journal/crc32c.hpp"
 #include "journal/file/posix_storage.hpp"
+#include "journal/unfinished_import.hpp"
 
 namespace shoal::control {
 
 namespace {
 
 constexpr off_t first_standalone_byte = off_t{1} << 33;
+constexpr off_t first_import_byte = off_t{1} << 34;
 
 off_t byte_of(const config::Config& config) {
   return config.cluster.is_on() ? 2 + off_t{journal::crc32c(config.cluster.name)}
@@ -45,6 +49,9 @@ std::optional<off_t> other_locked_byte(int fd, off_t own) {
 
 Result<void> check_other_users(int fd, const std::filesystem::path& directory, const config::Config& config) {
   const std::optional<off_t> other = other_locked_byte(fd, byte_of(config));
+  std::error_code ignored;
+  if (const auto mark = directory / journal::import_file; std::filesystem::exists(mark, ignored))
+    return journal::unfinished_import(ErrorCode::bad_config, mark);
   if (!other) return success();
   const char* const users =
       *other >= first_standalone_byte
@@ -65,9 +72,23 @@ std::string machine_boot_id() {
 }  // namespace
 
 Result<JournalLock> JournalLock::take(const std::filesystem::path& directory, const config::Config& config) {
+  SHOAL_TRY(lock, take_byte(directory, byte_of(config)));
+  SHOAL_TRYV(check_other_users(lock.fd_, directory, config));
+  return lock;
+}
+
+Result<JournalLock> JournalLock::take_for_import(const std::filesystem::path& directory) {
+  const off_t own = first_import_byte + static_cast<std::uint32_t>(process::random_number());
+  SHOAL_TRY(lock, take_byte(directory, own));
+  if (!other_locked_byte(lock.fd_, own)) return lock;
+  return error(ErrorCode::refused, "journal.directory {} is used by a host or by another import: stop it",
+               directory.string());
+}
+
+Result<JournalLock> JournalLock::take_byte(const std::filesystem::path& directory, off_t byte) {
   SHOAL_TRYV(journal::PosixStorage::open(directory));
   JournalLock lock(directory);
-  struct flock own = byte_range(F_RDLCK, byte_of(config), 1);
+  struct flock own = byte_range(F_RDLCK, byte, 1);
   struct stat about {};
   if (lock.fd_ < 0 || ::fcntl(lock.fd_, F_OFD_SETLK, &own) != 0 || ::fstat(lock.fd_, &about) != 0) {
     const std::string why = std::strerror(errno);
@@ -75,7 +96,6 @@ Result<JournalLock> JournalLock::take(const std::filesystem::path& directory, co
                  "cannot lock journal.directory {} ({}): choose a directory on a local disk",
                  directory.string(), why);
   }
-  SHOAL_TRYV(check_other_users(lock.fd_, directory, config));
   lock.place_ = fmt::format("inode {} of device {} on the machine with boot id {}", about.st_ino,
                             about.st_dev, machine_boot_id());
   return lock;

@@ -8,6 +8,8 @@
 // other hosts of that group can share, and then checks that no other offset is locked. This needs no lock
 // file, and the kernel releases the lock when the process ends. [control]
 
+#include <sys/types.h>
+
 #include <filesystem>
 #include <string>
 
@@ -19,8 +21,12 @@ namespace shoal::control {
 class JournalLock {
  public:
   // Takes the lock, and creates the directory if it is missing. Fails with `bad_config` if another group uses
-  // the directory. If hosts of two groups start simultaneously, both may fail.
+  // the directory, or if an import into it has not finished. If hosts of two groups start simultaneously,
+  // both may fail.
   static Result<JournalLock> take(const std::filesystem::path& directory, const config::Config& config);
+  // Takes the lock for an import, which is a group of its own. Fails with `refused` if the directory is in
+  // use.
+  static Result<JournalLock> take_for_import(const std::filesystem::path& directory);
   // Checks whether another group uses the directory, without taking the lock.
   static Result<void> check(const std::filesystem::path& directory, const config::Config& config);
   ~JournalLock();
@@ -33,6 +39,7 @@ class JournalLock {
 
  private:
   explicit JournalLock(const std::filesystem::path& directory);
+  static Result<JournalLock> take_byte(const std::filesystem::path& directory, off_t byte);
 
   int fd_;
   std::string place_;

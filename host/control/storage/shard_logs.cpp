@@ -18,7 +18,6 @@ namespace shoal::control {
 
 namespace {
 
-constexpr std::uint64_t log_segment_bytes = 16 * 1024 * 1024;
 constexpr std::uint64_t coordinator_segment_bytes = 2 * 1024 * 1024;  // large enough for the longest record
 constexpr std::uint64_t slow_log_ms = 5'000;
 

@@ -22,6 +22,8 @@
 
 namespace shoal::control {
 
+inline constexpr std::uint64_t log_segment_bytes = 16 * 1024 * 1024;
+
 class ShardLogs {
  public:
   // `owner` is a random id for this run of the host.

@@ -339,7 +339,8 @@ bool Recovery::has_found_all(Turn& turn) {
 void Recovery::park_stateless(const Turn& turn) {
   for (const std::string& id : std::exchange(stateless_, {})) {
     constexpr std::string_view why =
-        "the log has its events, but not the snapshot that precedes them: restore a backup of the journal";
+        "the log has its events, but not the snapshot that precedes them: restore a backup of the journal "
+        "(docs/operations/backup.md)";
     spdlog::error("type {} entity {}: {}", context_.type->name, id, why);
     unrecovered_.park(turn, id, why);
     unrecovered_.keep_whole_log(id);

@@ -3,6 +3,7 @@
 // dependency on the host, so tests can run them against a fake. A lane is one of the worker threads that run
 // entities.
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -149,6 +150,9 @@ class HostApi {
   // Ends the suspension of a type after repeated crashes, in the whole cluster. Fails with `not_found` for an
   // unknown type.
   virtual void resume_type(std::string type, Callback<void> done) = 0;
+
+  // Stops all lanes of this host for `duration` from now on, so 0 ends a pause.
+  virtual void pause_turns(std::chrono::milliseconds duration, Callback<void> done) = 0;
 };
 
 }  // namespace shoal::management

@@ -16,3 +16,8 @@ shoal_test(sim_kafka_journal LABEL sim TIMEOUT 300 COMPUTES
            SOURCES kafka_bugs.cpp kafka_process.cpp kafka_world.cpp kafka_world_test.cpp
            ONCE kafka_planted_bugs_test.cpp
            LINKS shoal_journal_sim)
+
+# Exports of both logs while they are being written, and imports into both.
+shoal_test(sim_backup LABEL sim TIMEOUT 300 COMPUTES
+           SOURCES backup_world.cpp backup_test.cpp ../../unit/host/backup/export_format_test.cpp
+           LINKS shoal_backup_core shoal_journal_sim)

@@ -211,7 +211,7 @@ TEST(EventNamesTest, EventsWithoutTheStateBeforeThemParkTheirEntityAlone) {
   WalletHost host(journal, 2);
   EXPECT_EQ(host.query("a"),
             "parked: the entity could not be recovered: the log has its events, but not the snapshot that "
-            "precedes them: restore a backup of the journal");
+            "precedes them: restore a backup of the journal (docs/operations/backup.md)");
   expect_no_checkpoint(journal, host);
 }
 

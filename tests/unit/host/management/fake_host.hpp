@@ -225,6 +225,7 @@ class FakeHost : public HostApi {
     return TypeDescription{{type, fake_shards.message_list}};
   }
   void resume_type(std::string, Callback<void> done) override { done(success()); }
+  void pause_turns(std::chrono::milliseconds, Callback<void> done) override { done(success()); }
   void change_type(std::string type, TypeChange change, Callback<TypeChange> done) override {
     changed_type = std::move(type);
     if (!change_result) return done(change_result.error());

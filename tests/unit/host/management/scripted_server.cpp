@@ -292,6 +292,9 @@ class ScriptedHost : public HostApi {
   Result<TypeDescription> describe_type(const std::string& type) override {
     return answer_to(type, TypeDescription{{type, {{"flight", SHOAL_CODEC_JSON}}}});
   }
+  void pause_turns(std::chrono::milliseconds duration, Callback<void> done) override {
+    done(duration.count() == 504 ? error(ErrorCode::deadline, "as scripted") : Result<void>(success()));
+  }
   void resume_type(std::string type, Callback<void> done) override {
     unpark_entity(std::move(type), "", std::move(done));
   }

@@ -152,6 +152,8 @@ class OpenApi(unittest.TestCase):
                 body = "{}"
             if path.endswith("/seek"):
                 body = '{"to": "offsets", "offsets": [{"partition": 1, "offset": 5}], "apply": true}'
+            if path == "/v1/journal/pause":
+                body = '{"duration_ms": 1}'
             if path.endswith("/share"):
                 body = '{"share": 5, "allow": ["one-way"]}'
         sent.update(headers or {})
@@ -233,7 +235,9 @@ class OpenApi(unittest.TestCase):
             if path.endswith("/seek"):
                 for body in ('{"to": "time"}', '{"to": "time", "time_ms": 504}'):
                     exchanges.append(self.ask_for(path, method, body=body))
-            if path == "/v1/replicas/{type}" or "{source}" in path:
+            if path == "/v1/journal/pause":
+                exchanges.append(self.ask_for(path, method, body='{"duration_ms": 504}'))
+            if path in ("/v1/replicas/{type}", "/v1/journal/pause") or "{source}" in path:
                 self.ask_for("/cluster/members", "POST", name="go-later")
                 exchanges.append(self.ask_for(path, method))
             if "{type}" in path:

@@ -1,0 +1,189 @@
+#include "host/backup/backup.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <memory>
+#include <optional>
+#include <utility>
+
+#include "host/backup/bookmarks.hpp"
+#include "host/backup/export_files.hpp"
+#include "host/backup/export_writer.hpp"
+#include "host/backup/journal_access.hpp"
+#include "host/backup/log_filler.hpp"
+#include "host/backup/progress_wait.hpp"
+#include "host/config/type_settings.hpp"
+#include "host/control/storage/shard_logs.hpp"
+#include "host/process/random_number.hpp"
+#include "host/sources/partition_name.hpp"
+
+namespace shoal::backup {
+namespace {
+
+constexpr std::size_t named_partitions_max = 8;
+
+Result<std::unique_ptr<JournalAccess>> access_journal(const config::Config& config) {
+  if (config.journal.log == "kafka") return access_kafka_journal(config);
+  return access_file_journal(config);
+}
+
+// Returns null if the configuration has no Kafka cluster.
+Result<std::unique_ptr<Bookmarks>> open_bookmarks(const config::Config& config) {
+  if (config.kafka.bootstrap_servers.empty()) return std::unique_ptr<Bookmarks>();
+  return Bookmarks::open(config);
+}
+
+// In a cluster, a source of another member may determine the shard count.
+Result<void> check_type(const config::Config& config, const journal::JournalType& type) {
+  if (durability_of(config, type.name) == "none") return success();
+  std::optional<std::uint32_t> shards = settings_of(config, type.name).shards;
+  if (!config.cluster.is_on() && !has_source(config, type.name))
+    shards = shards_without_source(config, type.name);
+  if (shards && *shards != type.shards) {
+    return error(ErrorCode::refused,
+                 "type {0} has {1} shards in the export, but {2} in the configuration, and an import cannot "
+                 "reshard: set types.{0}.shards = {1} (or workers, if it has them)",
+                 type.name, type.shards, *shards);
+  }
+  const std::string function = control::shard_function_settings(config, type.name);
+  if (type.writer.host.empty() || function == type.writer.shard_function) return success();
+  return error(ErrorCode::refused,
+               "type {} maps ids to shards with other settings in the export ({}) than in the configuration "
+               "({}): use those of the export",
+               type.name, type.writer.shard_function.empty() ? "the defaults" : type.writer.shard_function,
+               function.empty() ? "the defaults" : function);
+}
+
+std::string list_of_partitions(std::vector<std::string> names) {
+  const std::size_t others = names.size() - std::min(names.size(), named_partitions_max);
+  names.resize(names.size() - others);
+  return fmt::format("{}{}", fmt::join(names, ", "), others > 0 ? fmt::format(" and {} more", others) : "");
+}
+
+// Two clusters may have the same id, because it is often copied from an example.
+Result<bool> resumes_by_timestamp(Bookmarks& sources, const Manifest& manifest, Resume resume) {
+  if (resume != Resume::automatic) return resume == Resume::timestamp;
+  if (sources.cluster_id() != manifest.kafka_cluster) return true;
+  return sources.have_other_offsets(manifest.bookmarks);
+}
+
+// Moves the bookmarks to their offsets in the configuration's Kafka cluster.
+Result<Seeks> relocate(Bookmarks& sources, const ImportOptions& options, Imported& imported) {
+  std::vector<Bookmark>& bookmarks = imported.manifest.bookmarks;
+  SHOAL_TRY(found, sources.locate(bookmarks));
+  Seeks seeks;
+  std::vector<std::string> unmatched;
+  std::uint64_t repeated = 0;
+  for (std::size_t i = 0; i < bookmarks.size(); ++i) {
+    Bookmark& bookmark = bookmarks[i];
+    if (!found[i]) unmatched.push_back(sources::name_of(bookmark.topic, bookmark.partition));
+    SHOAL_TRY(next, found[i] ? Result<Offset>(*found[i]) : sources.earliest(bookmark));
+    bookmark.next = next;
+    repeated += bookmark.finished_ahead;
+    if (!bookmark.shard) continue;
+    seeks[{journal::type_number(bookmark.type), *bookmark.shard}].push_back(
+        {journal::type_number(bookmark.topic).value, bookmark.partition.value, journal::seek_offset,
+         next.value, -1});
+  }
+  if (!unmatched.empty() && !options.allows_unmatched) {
+    return error(ErrorCode::refused,
+                 "this Kafka cluster lacks the record at which the export stopped in {}: mirror those topics "
+                 "with their names, partitions and timestamps, and wait until the mirror has caught up; or "
+                 "add --allow-unmatched to read those partitions from their beginning",
+                 list_of_partitions(unmatched));
+  }
+  if (!unmatched.empty()) {
+    imported.warnings.push_back(fmt::format(
+        "these partitions are read from their beginning, so records may be processed again, and those that "
+        "only the old cluster has are lost: {}",
+        list_of_partitions(unmatched)));
+  }
+  if (repeated > 0) {
+    imported.warnings.push_back(
+        fmt::format("{} records had finished ahead of earlier ones, and will be processed again", repeated));
+  }
+  return seeks;
+}
+
+Result<void> write_journal(JournalAccess& access, const ImportOptions& options, const Manifest& manifest,
+                           const std::string& id, const Seeks& seeks) {
+  ProgressWait progress;
+  SHOAL_TRY(log, access.begin_import(manifest, id, progress.waker()));
+  return fill_logs(*log, options.directory, manifest, seeks,
+                   [&progress](std::uint64_t done) { return progress.wait(done); });
+}
+
+}  // namespace
+
+Result<Manifest> export_journal(const config::Config& config, const ExportOptions& options, Pause& pause) {
+  SHOAL_TRY(access, access_journal(config));
+  SHOAL_TRY(tail, access->open_tail());
+  auto opened = options.omits_sources ? std::unique_ptr<Bookmarks>() : open_bookmarks(config);
+  if (!opened) {
+    return error(opened.error().code, "{}; add --without-sources to export without asking Kafka",
+                 opened.error().message);
+  }
+  Bookmarks* const sources = opened.value().get();
+  SHOAL_TRY(writer, ExportWriter::create(options.directory));
+  Manifest manifest{fmt::format("{:016x}", process::random_number())};
+  CutOptions cut;
+  cut.prepare = [&manifest, sources, &files = *writer]() -> Result<void> {
+    if (!files.status()) return files.status();
+    SHOAL_TRY(bookmarks, sources != nullptr ? sources->of_groups() : std::vector<Bookmark>());
+    manifest.bookmarks = std::move(bookmarks);
+    const auto now = std::chrono::system_clock::now().time_since_epoch();
+    manifest.created_ms = std::chrono::duration_cast<std::chrono::milliseconds>(now).count();
+    return success();
+  };
+  SHOAL_TRYV(copy_cut(*tail, *writer, pause, cut));
+  manifest.types = tail->types();
+  if (sources != nullptr) {
+    SHOAL_TRY(logged, sources->of_logs(writer->positions()));
+    manifest.bookmarks.insert(manifest.bookmarks.end(), logged.begin(), logged.end());
+    SHOAL_TRYV(sources->add_anchors(manifest.bookmarks));
+    manifest.kafka_cluster = sources->cluster_id();
+  }
+  SHOAL_TRYV(writer->finish(manifest));
+  return manifest;
+}
+
+Result<Imported> import_journal(const config::Config& config, const ImportOptions& options) {
+  SHOAL_TRY(exported, read_manifest(options.directory));
+  Imported imported{std::move(exported)};
+  const Manifest& manifest = imported.manifest;
+  for (const journal::JournalType& type : manifest.types) {
+    SHOAL_TRYV(check_type(config, type));
+    if (durability_of(config, type.name) == "none")
+      imported.warnings.push_back(fmt::format("type {} is not durable in this configuration", type.name));
+  }
+  SHOAL_TRY(sources, manifest.bookmarks.empty() ? std::unique_ptr<Bookmarks>() : open_bookmarks(config));
+  if (sources) {
+    SHOAL_TRY(is_by_timestamp, resumes_by_timestamp(*sources, manifest, options.resume));
+    imported.is_by_timestamp = is_by_timestamp;
+  } else if (options.resume == Resume::timestamp) {
+    return error(
+        ErrorCode::refused,
+        "sources cannot resume by timestamp, because the {}: use another one, or omit --resume",
+        manifest.bookmarks.empty() ? "export has no source partitions" : "configuration has no Kafka");
+  }
+  // The logs of an import by timestamp end with seeks, so the other kind of import must not continue it.
+  const std::string id = manifest.id + (imported.is_by_timestamp ? "-timestamp" : "-offset");
+  SHOAL_TRY(access, access_journal(config));
+  SHOAL_TRYV(access->check_import(manifest, id));
+  for (const ExportedLog& log : manifest.logs) {
+    SHOAL_TRYV(read_log_file(options.directory / file_of(log), log,
+                             [](const journal::Record&) -> Result<void> { return success(); }));
+  }
+  SHOAL_TRY(seeks, imported.is_by_timestamp ? relocate(*sources, options, imported) : Seeks());
+  if (options.is_dry_run) return imported;
+  Result<void> done = write_journal(*access, options, manifest, id, seeks);
+  if (done && sources) done = sources->commit(manifest.bookmarks);
+  if (done) done = access->finish_import();
+  if (done) return imported;
+  return error(done.error().code, "{}; the import has not finished: fix the cause, and repeat the command",
+               done.error().message);
+}
+
+}  // namespace shoal::backup

@@ -1,0 +1,161 @@
+// `shoal journal export` and `shoal journal import`.
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <iostream>
+
+#include "host/backup/backup.hpp"
+#include "host/command/arguments.hpp"
+#include "host/command/command_line.hpp"
+#include "host/command/command_options.hpp"
+#include "host/command/output/report.hpp"
+#include "host/command/output/utc_text.hpp"
+#include "host/management/api/journal.hpp"
+#include "host/process/data_directory.hpp"
+#include "host/process/exit_code.hpp"
+#include "host/process/logging.hpp"
+
+namespace shoal::command {
+namespace {
+
+constexpr std::array<std::string_view, 3> resume_names{"auto", "offset", "timestamp"};
+
+// Pauses the cluster through one of its hosts.
+class PauseOverHttp final : public backup::Pause {
+ public:
+  PauseOverHttp(const Client& client, std::chrono::milliseconds duration)
+      : client_(client), duration_(duration) {}
+
+  Result<void> begin() override {
+    begun_ = Clock::now();
+    if (client_.port == 0) {
+      return error(ErrorCode::failed,
+                   "the journal is being written, and node.management_port is 0: name one of its hosts with "
+                   "--management or --url, so that it can pause them");
+    }
+    const auto reply =
+        client_.call(endpoints::pause_journal, {static_cast<std::uint32_t>(duration_.count())});
+    // After a timeout among the members, they may well have paused.
+    if (reply || reply.error().http_status == 504) return success();
+    return error(reply.error().code,
+                 "the journal is being written, and its hosts could not be paused: {}; name one of them with "
+                 "--management or --url",
+                 reply.error().message);
+  }
+  bool has_expired() override { return Clock::now() - begun_ > duration_; }
+  // If this request is lost, the pause expires.
+  void end() override {
+    total_ += std::min<Clock::duration>(Clock::now() - begun_, duration_);
+    static_cast<void>(client_.call(endpoints::pause_journal, {0}));
+  }
+
+  std::int64_t total_ms() const { return std::chrono::ceil<std::chrono::milliseconds>(total_).count(); }
+
+ private:
+  using Clock = std::chrono::steady_clock;
+
+  const Client& client_;
+  const std::chrono::milliseconds duration_;
+  Clock::time_point begun_;
+  Clock::duration total_{};
+};
+
+std::string contents_of(const backup::Manifest& manifest) {
+  std::string text;
+  for (const journal::JournalType& type : manifest.types) {
+    std::uint64_t records = 0;
+    std::uint64_t bytes = 0;
+    for (const backup::ExportedLog& log : manifest.logs) {
+      if (log.type != type.name) continue;
+      records += log.records;
+      bytes += log.bytes;
+    }
+    text += fmt::format("{}: {} shards, {} log records, {} bytes\n", type.name, type.shards, records, bytes);
+  }
+  return text;
+}
+
+Result<std::chrono::milliseconds> read_turn_pause(std::string_view text) {
+  SHOAL_TRY(duration, read_timeout(text));
+  if (duration.count() <= management::turn_pause_ms_max) return duration;
+  return error(ErrorCode::invalid_argument, "a pause lasts at most {} ms", management::turn_pause_ms_max);
+}
+
+Result<config::Loaded> load_for_backup(const ConfigSource& source, const Process& process) {
+  SHOAL_TRY(loaded, load_configuration(source, process));
+  process::start_logging({"warning", "text"});
+  process::create_private_files();
+  return loaded;
+}
+
+void add_export(const Command& command) {
+  const ConfigSource& source = add_config(command);
+  auto& options = command.state<backup::ExportOptions>();
+  command.option("--to", options.directory, read_path, "A new or empty directory").required().form("DIR");
+  auto& duration = command.state<std::chrono::milliseconds>() = std::chrono::seconds(1);
+  command.option("--pause", duration, read_turn_pause, "How long turns may pause at a time (default 1s)")
+      .form("DURATION");
+  command.flag("--without-sources", options.omits_sources,
+               "Do not ask Kafka for the sources' offsets, which a move to another cluster needs");
+  Client& client = add_connection(command);
+  client.port = 0;
+  command.footer(
+      "If the journal is being written, the command asks a host to pause the cluster. By default that is "
+      "the\n"
+      "host on this machine with the configuration's node.management_port.");
+  command.action([&, command]() -> Exit {
+    SHOAL_TRY(loaded, load_for_backup(source, command.process()));
+    if (client.port == 0) client.port = loaded.config.node.management_port;
+    options.directory = command.process().working_directory / options.directory;
+    PauseOverHttp pause(client, duration);
+    const Result<backup::Manifest> manifest = backup::export_journal(loaded.config, options, pause);
+    process::await_log();
+    if (!manifest) return manifest.error();
+    std::cout << contents_of(manifest.value())
+              << fmt::format("exported to {} with {} source partitions; turns paused for {} ms\n",
+                             options.directory.string(), manifest.value().bookmarks.size(), pause.total_ms());
+    return process::exit_ok;
+  });
+}
+
+void add_import(const Command& command) {
+  const ConfigSource& source = add_config(command);
+  auto& options = command.state<backup::ImportOptions>();
+  command.option("--from", options.directory, read_path, "The directory of an export").required().form("DIR");
+  auto& resume = command.state<std::string>() = resume_names.front();
+  command
+      .option("--resume", resume,
+              "How sources resume; auto (default) uses timestamps in another Kafka cluster")
+      .one_of(resume_names);
+  command.flag("--allow-unmatched", options.allows_unmatched,
+               "Read a partition from its beginning if it lacks the record at which the export stopped");
+  command.flag("--dry-run", options.is_dry_run, "Only check the export, the journal and the sources");
+  command.action([&, command]() -> Exit {
+    SHOAL_TRY(loaded, load_for_backup(source, command.process()));
+    options.directory = command.process().working_directory / options.directory;
+    options.resume =
+        static_cast<backup::Resume>(std::ranges::find(resume_names, resume) - resume_names.begin());
+    const Result<backup::Imported> imported = backup::import_journal(loaded.config, options);
+    process::await_log();
+    if (!imported) return imported.error();
+    const auto& [manifest, is_by_timestamp, warnings] = imported.value();
+    for (const std::string& warning : warnings) report("warning: " + warning);
+    std::cout << contents_of(manifest)
+              << fmt::format("{} the export of {}; {} source partitions resume by {}\n",
+                             options.is_dry_run ? "would import" : "imported", utc_text(manifest.created_ms),
+                             manifest.bookmarks.size(), is_by_timestamp ? "timestamp" : "offset");
+    return process::exit_ok;
+  });
+}
+
+}  // namespace
+
+void add_backup_commands(const Command& journal) {
+  add_export(journal.add("export", "Write a consistent backup of the journal, also while the cluster runs"));
+  add_import(journal.add("import", "Fill an empty journal of either kind from an export"));
+}
+
+}  // namespace shoal::command

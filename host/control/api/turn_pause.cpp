@@ -1,0 +1,35 @@
+#include "host/control/api/turn_pause.hpp"
+
+#include <condition_variable>
+#include <mutex>
+
+namespace shoal::control {
+
+struct TurnPause::Gate {
+  using Clock = std::chrono::steady_clock;
+
+  void pass() {
+    std::unique_lock lock(mutex);
+    for (Clock::time_point until = opens_at; Clock::now() < until; until = opens_at)
+      changed.wait_until(lock, until);
+  }
+
+  std::mutex mutex;
+  std::condition_variable changed;
+  Clock::time_point opens_at;
+};
+
+TurnPause::TurnPause(lanes::LaneGroup& lanes) : lanes_(lanes), gate_(std::make_shared<Gate>()) {}
+
+void TurnPause::set(std::chrono::milliseconds duration) {
+  {
+    const std::lock_guard lock(gate_->mutex);
+    gate_->opens_at = Gate::Clock::now() + duration;
+  }
+  gate_->changed.notify_all();
+  if (duration.count() == 0) return;
+  for (std::uint32_t index = 0; index < lanes_.count(); ++index)
+    lanes_.lane(LaneIndex{index}).put([gate = gate_](lanes::Lane&) { gate->pass(); });
+}
+
+}  // namespace shoal::control
