@@ -40,7 +40,8 @@ void merge(const MemberAnswer& answer) {
     const Response response = make();
     require(answer.status == 404 || is_json(response.body), "a merged document is JSON");
   };
-  for (const char* target : {"/v1/entities/t?limit=2", "/v1/parked/t", "/v1/shards"})
+  for (const char* target : {"/v1/entities/t?limit=2", "/v1/parked/t", "/v1/shards", "/v1/overview",
+                             "/v1/overview/history", "/v1/timeline"})
     routes.handle(Request{"GET", target, "localhost", {}, {}, {}, ""}, check);
   const Request change{
       "POST", "/v1/types/t", "localhost", {}, "application/json", {}, R"({"active_entities_max":1})"};

@@ -3,6 +3,7 @@
 #include <functional>
 #include <string>
 
+#include "host/management/http/dashboard_files.hpp"
 #include "host/management/routes/routes.hpp"
 #include "shoal/abi/entity.h"
 #include "target.hpp"
@@ -77,7 +78,8 @@ void check_without_token(Request request) {
   const std::optional<Response> refusal = routes.admit(request);
   if (!refusal) {
     const auto has = [&](const char* probe) { return request.target.find(probe) != std::string::npos; };
-    return require(has("livez") || has("readyz"), "only the probes need no token");
+    return require(has("livez") || has("readyz") || management::is_for_dashboard(request),
+                   "only the probes and the dashboard's files need no token");
   }
   check(*refusal);
   routes.audit(request, refusal->status);

@@ -393,7 +393,7 @@ TEST_F(RoutesTest, AbsoluteFormNamesItsHost) {
   absolute.host = "localhost:8558";
   expect_problem(call(absolute), 421, "foreign_host");
   absolute.target = "http://localhost:8558";
-  expect_problem(call(absolute), 404, "not_found");
+  EXPECT_EQ(call(absolute).status, 302U);
 }
 
 TEST_F(RoutesTest, ForeignHostsAreRefusedEverywhere) {
