@@ -318,8 +318,11 @@ std::map<std::string, Described> described_metrics() {
 }
 
 TEST(Metrics, TheCatalogDescribesWhatIsServed) {
+  Status status = full_status();
+  status.issues.push_back({"hot_entity"});
+  status.sources[0].partitions[0].lag_seconds = 1.5;
   std::map<std::string, Described> served;
-  for (const auto& [name, family] : MetricsParser::parse(metrics_page(full_status()))) {
+  for (const auto& [name, family] : MetricsParser::parse(metrics_page(status))) {
     Described described{family.type, {}, family.help};
     for (const auto& [label, value] : family.samples.at(0).labels) described.labels.insert(label);
     served.emplace(name, described);
