@@ -112,7 +112,7 @@ class MadeUpCluster:
     def why(self, about=""):
         kinds = {"": "cluster", "aircraft": "type", **dict.fromkeys(self.names, "host")}
         kind = kinds.get(about, "entity" if " " in about else "partition" if "flights/" in about else "shard")
-        facts = [("shard", "aircraft/1"), ("home", self.names[1]), ("lane 0", "in turns 98 % of the time")]
+        facts = [("shard", "aircraft/1"), ("home", f"{self.names[1]}, since 2026-01-05T02:47:00Z")]
         if kind == "cluster":
             facts = [(name, f"ready, {len(self.shards[name])} shards") for name in self.names]
         return {
