@@ -84,7 +84,7 @@ class PlantedCauses:
             ],
             "sinks": [{"name": "out", "topic": "results"}],
             "journal": {"log": "kafka"},
-            "sharding": SHARDING,
+            "sharding": {**SHARDING, "cooldown_ms": 0},  # the strategy evens out a test's moves at once
             **{f"types.{name}": {"partitioner": "crc32", **own} for name, own in TYPES.items()},
         }
         cluster = Cluster(["a", "b", "c"], cluster=CLUSTER, tables=tables, **{**NODE, "lanes": 1, **node})
@@ -212,13 +212,15 @@ class PlantedCauses:
 
     @contextlib.contextmanager
     def shard_moving(self, host):
-        """A durable shard moves to the host, which cannot read its log."""
+        """A durable shard moves to the host, which cannot read its log. Another one takes its place, so that
+        the strategy does not move it back."""
         former = self.shards.others(host)[0]
         partition = self.partition_on(former, "ledger")
+        swapped = self.partition_on(host, "ledger")
         with self.holding(Request.FETCH, "journal-ledger"), self.feeding("ledger", partition) as name:
             host.call("POST", f"/v1/shards/ledger/{partition}/move", {"host": host.name})
+            host.request("POST", f"/v1/shards/ledger/{swapped}/move", {"host": former.name})
             yield name
-        self.move("ledger", partition, former)
 
     @contextlib.contextmanager
     def shard_unassigned(self, host):

@@ -216,7 +216,6 @@ class Why(unittest.TestCase):
             self.causes.move("plain", shard, next(homes))
 
         self.wait_no_alarm(move, "moves")
-        self.causes.move("plain", shard, self.b)
 
     @long_only
     def test_an_open_transaction_and_its_markers_are_no_alarm(self):
