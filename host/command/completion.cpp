@@ -147,12 +147,15 @@ std::string zsh_completion(const CommandDescription& root) {
     }
     places += "      ;;\n";
   });
+  // An installed script is autoloaded as the function itself, and must complete at once.
+  const std::string ending = "if [[ $funcstack[1] == _" + name + " ]]; then _" + name +
+                             " \"$@\"; else compdef _" + name + " " + name + "; fi\n";
   return "#compdef " + name + "\n# zsh completion of " + name + ": source <(" + name + " completion zsh)\n_" +
          name + "() {\n  local place=" + name + " word\n  local -a candidates\n" +
          "  for word in \"${(@)words[2,CURRENT-1]}\"; do\n    case \"$place/$word\" in\n      " +
          place_pattern(root) + ") place=\"$place/$word\" ;;\n    esac\n  done\n" +
          "  case \"$place:${words[CURRENT-1]}\" in\n" + values + "  esac\n  case \"$place\" in\n" + places +
-         "  esac\n  _describe " + name + " candidates\n}\ncompdef _" + name + " " + name + "\n";
+         "  esac\n  _describe " + name + " candidates\n}\n" + ending;
 }
 
 std::string fish_completion(const CommandDescription& root) {

@@ -35,7 +35,8 @@ def first_look_s(deb):
         try:
             host = terminal.expect(r"dashboard: (http://\S+)/ui/")[1]
             fetch(f"{host}/ui/")
-            wait_until(lambda: json.loads(fetch(f"{host}/v1/status"))["entities"], "flights have arrived")
+            overview = f"{host}/v1/overview"
+            wait_until(lambda: json.loads(fetch(overview))["totals"]["records_done"], "flights are shown")
             seconds = time.monotonic() - began
             terminal.type("q")
             terminal.process.wait()

@@ -19,6 +19,7 @@ import signal
 import subprocess
 import tempfile
 import unittest
+import urllib.request
 import uuid
 
 from terminal import Terminal
@@ -255,8 +256,10 @@ class DemoTest(unittest.TestCase):
     def in_terminal(self, *arguments):
         terminal = Terminal([SHOAL, "demo", *arguments], self.environment)
         self.addCleanup(terminal.close)
-        port = terminal.expect(r"dashboard: http://127\.0\.0\.1:(\d+)/ui/\r\n")[1]
-        return terminal, ["--management", f"127.0.0.1:{port}"]
+        url, address = terminal.expect(r"dashboard: (http://(127\.0\.0\.1:\d+)/ui/)\r\n").groups()
+        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(url) as page:
+            self.assertEqual(page.headers.get_content_type(), "text/html")
+        return terminal, ["--management", address]
 
     def test_keys_in_a_terminal(self):
         terminal, _ = self.in_terminal("--rate", "500")
