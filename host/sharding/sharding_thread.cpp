@@ -58,7 +58,6 @@ sharding::Config sharding_config(const config::Config& config, const std::string
   made.plan_interval_ms = config.sharding.plan_interval_ms;
   made.plan_timeout_ms = config.sharding.plan_timeout_ms;
   made.cooldown_ms = config.sharding.cooldown_ms;
-  made.hastens_readiness = true;
   for (const config::EntityType& type : config.types) {
     if (type.durability != "none") made.durable_types.push_back(type.name);
   }

@@ -91,7 +91,8 @@ Outcome pauses_and_clocks(std::uint64_t seed, Bug bug) {
       // Never the same one twice in a row: two pauses that meet are one, longer than the wait.
       paused = (paused + 1 + random.below(9)) % 10;
       world.pause(paused, 1'000 + static_cast<std::int64_t>(random.below(9'000)), clock);
-      world.jump_clock(random.below(10), static_cast<std::int64_t>(random.below(10'000)));
+      const auto ahead_ms = static_cast<std::int64_t>(random.below(10'000));
+      world.jump_clock(random.below(10), ahead_ms);
       world.run_for(5'000 + static_cast<std::int64_t>(random.below(10'000)));
     }
     expect_settled(world, "after the pauses");
@@ -101,7 +102,10 @@ Outcome pauses_and_clocks(std::uint64_t seed, Bug bug) {
 
 Outcome one_way_links(std::uint64_t seed, Bug bug) {
   return after_forming(config_of(10, seed, bug), [](World& world, cluster::Random& random) {
-    for (int link = 0; link < 4; ++link) world.cut(random.below(10), random.below(10));
+    for (int link = 0; link < 4; ++link) {
+      const std::size_t to = random.below(10);
+      world.cut(random.below(10), to);
+    }
     world.run_for(minute_ms);
     world.heal();
     expect_settled(world, "after links came back");
@@ -118,7 +122,9 @@ Outcome slow_links(std::uint64_t seed, Bug bug) {
       },
       [](World& world, cluster::Random& random) {
         for (int link = 0; link < 20; ++link) {
-          world.slow(random.below(10), random.below(10), static_cast<std::int64_t>(random.below(500)));
+          const auto delay_ms = static_cast<std::int64_t>(random.below(500));
+          const std::size_t to = random.below(10);
+          world.slow(random.below(10), to, delay_ms);
         }
       });
 }

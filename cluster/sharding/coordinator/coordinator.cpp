@@ -300,7 +300,7 @@ void Coordinator::send_whole(const std::vector<Uid>& to, Outputs& outputs) const
 // over.
 void Coordinator::send_heartbeats(std::int64_t now_ms, Outputs& outputs) {
   const bool is_due = now_ms >= next_heartbeat_ms_;
-  const bool has_news = config_.hastens_readiness && supplied_ != planner_.supplied();
+  const bool has_news = supplied_ != planner_.supplied();
   if (!std::exchange(greets_, false) && !is_due && !has_news) return;
   if (is_due) next_heartbeat_ms_ = now_ms + config_.heartbeat_interval_ms;
   if (state_ == State::appending && now_ms - appended_ms_ >= config_.heartbeat_interval_ms) return;

@@ -55,8 +55,6 @@ struct Config {
   std::vector<std::string> durable_types = {};
   // If set, the coordinator's log also records the cluster's members (see Arbiter). Requires: `has_journal`.
   std::optional<HostIdentity> identity = {};
-  // A member learns at once that no more shards are planned for it, not only with its next regular heartbeat.
-  bool hastens_readiness = false;
 };
 
 }  // namespace shoal::sharding

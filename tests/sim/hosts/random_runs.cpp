@@ -87,12 +87,18 @@ class Episodes {
     const std::size_t node = draw_of(serving);
     switch (draw(6)) {
       case 0:
-      case 1:
-        return hosts_.delay_way(node, draw_other(node), draw(200));
-      case 2:
-        return hosts_.break_way(node, draw_other(node), draw(600));
-      case 3:
-        return world_.slow(node, draw_other(node), draw(100));
+      case 1: {
+        const std::int64_t delay_ms = draw(200);
+        return hosts_.delay_way(node, draw_other(node), delay_ms);
+      }
+      case 2: {
+        const std::int64_t length_ms = draw(600);
+        return hosts_.break_way(node, draw_other(node), length_ms);
+      }
+      case 3: {
+        const std::int64_t delay_ms = draw(100);
+        return world_.slow(node, draw_other(node), delay_ms);
+      }
       default:
         return stall(node, 500);
     }
@@ -118,8 +124,10 @@ class Episodes {
         if (node != 0) world_.start(node);  // the first seed would begin a second cluster beside a split
         return;
       case 2:
-      case 3:
-        return hosts_.pause(node, 500 + draw(7'000), draw(3) == 0 ? ClockWhile::stands : ClockWhile::runs);
+      case 3: {
+        const ClockWhile clock = draw(3) == 0 ? ClockWhile::stands : ClockWhile::runs;
+        return hosts_.pause(node, 500 + draw(7'000), clock);
+      }
       case 4:
         hosts_.trace(node, "is cut off");
         return world_.cut_apart(draw(2) == 0 ? std::vector{node} : std::vector{node, other});

@@ -79,7 +79,8 @@ void KafkaWorld::act() {
     return;
   }
   if (what == 97 && plan_.has_foreign_records) {
-    kafka_.append(any_shard(), chance_.once_in(2) ? "hello" : "");
+    const char* value = chance_.once_in(2) ? "hello" : "";
+    kafka_.append(any_shard(), value);
     return;
   }
   if (what < 98) return land_stray();

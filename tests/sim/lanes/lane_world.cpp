@@ -138,13 +138,14 @@ void LaneWorld::meddle() {
   Host& host = *hosts_[chance_.below(hosts_.size())];
   if (chance_.once_in(120 * plan_.calm)) {
     const auto kinds = plan_.has_frozen_clocks ? 4U : 3U;
-    return host.pause(static_cast<Host::Pause>(chance_.below(kinds)), now_ns_ + draw_pause_ns());
+    const std::int64_t until_ns = now_ns_ + draw_pause_ns();
+    return host.pause(static_cast<Host::Pause>(chance_.below(kinds)), until_ns);
   }
   if (chance_.once_in(plan_.steps_a_drain * plan_.calm) && !host.is_draining() && host.has_lane())
     return host.drain();
   if (plan_.closes_shards && chance_.once_in(40) && host.has_lane()) {
-    return host.close_or_open(static_cast<std::uint32_t>(chance_.below(types_.size())),
-                              static_cast<std::uint32_t>(chance_.below(lane_shards)));
+    const auto shard = static_cast<std::uint32_t>(chance_.below(lane_shards));
+    return host.close_or_open(static_cast<std::uint32_t>(chance_.below(types_.size())), shard);
   }
   if (plan_.has_crashes && chance_.once_in(250 * plan_.calm)) return host.kill();
   if (plan_.has_power_failures && chance_.once_in(700 * plan_.calm)) return power_failure();

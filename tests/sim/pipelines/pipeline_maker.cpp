@@ -120,14 +120,18 @@ void PipelineMaker::draw_timeout(StepNumber ask) {
         1 + static_cast<std::int64_t>(chance_.below(chance_.once_in(3) ? 30 : 2'000));
 }
 
-StepNumber PipelineMaker::record() { return draw({draw_entity()}, chance_.once_in(2) ? 1 : 2); }
+StepNumber PipelineMaker::record() {
+  const bool is_short = chance_.once_in(2);
+  return draw({draw_entity()}, is_short ? 1 : 2);
+}
 
 StepNumber PipelineMaker::request() {
+  const bool is_short = chance_.once_in(2);
   const StepNumber number = draw({.entity = draw_entity(),
                                   .cause = Cause::request,
                                   .has_key = chance_.once_in(2),
                                   .wants_receipt = chance_.once_in(5)},
-                                 chance_.once_in(2) ? 1 : 2);
+                                 is_short ? 1 : 2);
   draw_timeout(number);
   return number;
 }

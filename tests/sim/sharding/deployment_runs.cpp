@@ -153,12 +153,33 @@ Outcome run_deployments(std::uint64_t seed, ShardingBug bug) {
   return hosts.outcome();
 }
 
+// The coordinator crashes when its last deployments have reached only one member, which is the last to report
+// to the next coordinator.
+Outcome only_a_late_member_has_the_deployments(std::uint64_t seed, ShardingBug bug) {
+  cluster::Random random(seed);
+  DeploymentWorld deployments(setup_of(5, Journal::none, seed, bug), random);
+  ShardingWorld& hosts = deployments.hosts();
+  World& world = hosts.world();
+  world.start_formed();
+  hosts.expect_settled(30'000, "at first");
+  for (const std::size_t node : {1U, 2U, 3U}) world.cut(0, node);
+  for (int count = 0; count < 4; ++count) deployments.propose();
+  world.run_for(200);
+  hosts.crash(0);
+  world.cut(4, 1);
+  world.run_for(60'000);
+  world.heal();
+  hosts.expect_settled(60'000, "after the crash");
+  return hosts.outcome();
+}
+
 }  // namespace
 
 const std::vector<ShardingScenario>& deployment_runs() {
   static const std::vector<ShardingScenario> all = {
       {"deployments_with_a_journal", run_deployments<Journal::shared>},
       {"deployments_without_a_journal", run_deployments<Journal::none>},
+      {"only_a_late_member_has_the_deployments", only_a_late_member_has_the_deployments},
   };
   return all;
 }

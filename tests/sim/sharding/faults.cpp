@@ -89,9 +89,11 @@ void Faults::strike(std::size_t node) {
     case 2:
     case 3:
       return world_.leave(node);
-    case 4:
+    case 4: {
       if (hosts_.uid(node) == downed_) return;  // it would outlast the margin
-      return world_.pause(node, 1'000 + draw(9'000), draw(2) == 0 ? ClockWhile::runs : ClockWhile::stands);
+      const ClockWhile clock = draw(2) == 0 ? ClockWhile::runs : ClockWhile::stands;
+      return world_.pause(node, 1'000 + draw(9'000), clock);
+    }
     case 5:
       return world_.cut_apart(draw(2) == 0 ? std::vector{node} : std::vector{node, other});
     case 6:

@@ -128,8 +128,18 @@ void ShardingWorld::step(std::size_t node, std::span<const cluster::MemberEvent>
   const cluster::Member* self = membership.table().find(uid(node));
   const bool is_leaving = self != nullptr && self->state == cluster::MemberState::leaving;
   if (host.has_released || !is_leaving) return;
-  host.has_released = host.sharding->may_leave() || has(ShardingBug::leaves_with_its_shards);
+  host.has_released = has_parted(node) || has(ShardingBug::leaves_with_its_shards);
   if (host.has_released) world_.release_leave(node);
+}
+
+// Like ShardReconciler::part, waits for a limited time until the members have acknowledged the leave.
+bool ShardingWorld::has_parted(std::size_t node) {
+  Host& host = hosts_[node];
+  if (!host.sharding->may_leave()) return false;
+  if (host.sharding->region().closes_all() || host.sharding->member_list().is_leave_known()) return true;
+  if (!std::exchange(host.is_parting, true))
+    after(node, setup_.sharding.handover_timeout_ms, [&host](auto&) { host.is_parting_overdue = true; });
+  return host.is_parting_overdue;
 }
 
 std::int64_t ShardingWorld::wakeup_ms(std::size_t node) const {
@@ -299,7 +309,9 @@ void ShardingWorld::open(std::size_t node, const ShardCommand& command) {
     if (other == node) return oracle_.breach(text_of(key) + " opens on a host that still has it");
     const Decision claimed = shard_logs_[key].decision;
     const bool is_fenced = there->second.decision < claimed || command.decision < there->second.decision;
-    if (spec.has_log() ? !is_fenced : has_lease(other)) oracle_.opens_beside(command, spec, uid(other));
+    // Without a lease, the shard opens suspended, and `check_leases` checks it when it resumes.
+    if (spec.has_log() ? !is_fenced : has_lease(node) && has_lease(other))
+      oracle_.opens_beside(command, spec, uid(other));
   }
   oracle_.opens(uid(node), command);
   ++counts_.opens;
@@ -483,10 +495,6 @@ std::string ShardingWorld::disorder_of(TypeNumber number, const sharding::HomeTa
 void ShardingWorld::expect_settled(std::int64_t within_ms, const std::string& when) {
   if (world_.run_until(within_ms, [&] { return disorder().empty(); })) return;
   oracle_.breach(when + ": " + disorder());
-}
-
-void ShardingWorld::expect(bool holds, const std::string& text) {
-  if (!holds) oracle_.breach("expected: " + text);
 }
 
 }  // namespace shoal::sim::shards

@@ -108,7 +108,9 @@ class ShardingWorld final : private Program {
   // itself.
   std::string disorder() const;
   void expect_settled(std::int64_t within_ms, const std::string& when);
-  void expect(bool holds, const std::string& text);
+  void expect(bool holds, const std::string& text) {
+    if (!holds) oracle_.breach("expected: " + text);
+  }
   const Counts& counts() const { return counts_; }
   void reset_counts() { counts_ = {}; }
   Outcome outcome() { return {world_.oracles().breaches(), world_.trace_hash()}; }
@@ -129,6 +131,8 @@ class ShardingWorld final : private Program {
     // The hash of its members, whether its view is acknowledged, and whether it may form a cluster.
     std::tuple<std::uint64_t, bool, bool> view;
     std::optional<sharding::Now> lease_end;
+    bool is_parting = false;
+    bool is_parting_overdue = false;
     bool has_input = false;
     bool has_released = false;
     std::int64_t wakeup_ms = 0;
@@ -153,6 +157,7 @@ class ShardingWorld final : private Program {
   void read_log(std::size_t node);
   void claim_log(std::size_t node, const sharding::LogCommand& command);
   void check_leases(std::size_t node);
+  bool has_parted(std::size_t node);
   void observe(std::size_t node);
   void send(std::size_t node, sharding::Send& send);
   void decided(std::size_t node, const sharding::Update& update);

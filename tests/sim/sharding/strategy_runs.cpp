@@ -159,9 +159,11 @@ class OperatorRun {
         break;
       case 6:
         return change_all_files();
-      case 7:
+      case 7: {
         if (!has_bad_clocks_) return;
-        return cluster_.facts().set_wall_clock(node, (draw(2'001) - 1'000) * (draw(3) == 0 ? 3'600 : 2));
+        const std::int64_t offset = draw(2'001) - 1'000;
+        return cluster_.facts().set_wall_clock(node, offset * (draw(3) == 0 ? 3'600 : 2));
+      }
       default:
         return change_coordinator();
     }

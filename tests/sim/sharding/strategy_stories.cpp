@@ -27,8 +27,7 @@ Setup of_three(Setup setup) {
 class Stage {
  public:
   Stage(Journal journal, std::uint64_t seed, ShardingBug bug)
-      : Stage(strategy_setup_of(4, journal, seed, bug)) {}
-  explicit Stage(Setup setup) : cluster(of_three(std::move(setup))) {
+      : cluster(of_three(strategy_setup_of(4, journal, seed, bug))) {
     for (std::size_t node = 0; node < 3; ++node) world.start(node);
     hosts.expect_settled(30'000, "at first");
     world.run_for(12'000);
@@ -314,9 +313,7 @@ std::size_t shards_at_end_of_wait(Stage& stage, std::size_t node, std::int64_t w
 
 // A StatefulSet replaces the next pod as soon as the previous one is ready.
 Outcome a_new_host_awaits_its_planned_shards(std::uint64_t seed, ShardingBug bug) {
-  Setup setup = strategy_setup_of(4, journal_by(seed), seed, bug);
-  setup.sharding.hastens_readiness = true;
-  Stage stage(std::move(setup));
+  Stage stage(journal_by(seed), seed, bug);
   for (std::size_t node = 0; node < 3; ++node) {
     stage.hosts.expect(!stage.hosts.sharding(node).awaits_planned_shards(stage.world.clock_ms(node)),
                        "the first hosts do not wait");

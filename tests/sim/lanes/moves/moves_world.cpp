@@ -285,8 +285,8 @@ void MovesWorld::ask(const std::string& entity, const std::string& body) {
 }
 
 void MovesWorld::move_something() {
-  const ShardKey key(chance_.below(type_names.size()),
-                     static_cast<std::uint32_t>(chance_.below(shards_made)));
+  const auto shard = static_cast<std::uint32_t>(chance_.below(shards_made));
+  const ShardKey key(chance_.below(type_names.size()), shard);
   const auto away = away_.find(key);
   if (away == away_.end()) {
     close(key);
