@@ -349,6 +349,8 @@ bool DurableShards::hand_back(Shard& shard, const std::optional<journal::Decisio
       "type {} shard {}: another host has claimed its log, so the coordinator decides where it runs: {}",
       shard.type().name, shard.id().value, why);
   ctx_.shards.durable(shard).is_taken = true;
+  if (RemoteRouter* remote = outflow_.messages().remote())
+    remote->on_fenced({shard.type_number(), shard.id()}, shard.decision());
   revoke(shard, After::nothing);
   ctx_.report({ShardEvent::Kind::taken, shard.type_number(), shard.id(), standing});
   return true;

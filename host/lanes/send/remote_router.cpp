@@ -158,6 +158,10 @@ void RemoteRouter::owe_ended_tells() {
 void RemoteRouter::give_back(const Envelope& envelope, DecisionStamp decision) {
   if (envelope.has_tell_mark()) return;
   if (envelope.is_message() && leave_flushes_.has_departed(envelope.sender())) {
+    const auto fenced = fenced_.find(shard_key_of(envelope));
+    if (fenced != fenced_.end() && fenced->second == envelope.decision())
+      return refuse(envelope, DeadLetterReason::home_lost,
+                    "another host has taken the shard over, and the sender's host has left");
     ctx_.outgoing().add_copy(envelope, nullptr);
     return;
   }

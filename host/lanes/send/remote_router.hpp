@@ -87,8 +87,11 @@ class RemoteRouter {
   // Returns the shard's decision if this host is the shard's home and no former home still has to release it.
   std::optional<DecisionStamp> decision_here(const ShardKey& key) const { return routes_.decision_here(key); }
   // Returns a message to its sender, or acknowledges a flush. If the sender has left the cluster, this lane
-  // routes the message onward in the sender's place.
+  // routes the message onward in the sender's place, unless the shard was fenced.
   void give_back(const Envelope& envelope, DecisionStamp decision);
+  // Another host has claimed the log of a shard that `decision` put on this lane. The shard's senders may not
+  // have waited for this lane, and their newer messages may have run at the new home.
+  void on_fenced(const ShardKey& key, DecisionStamp decision) { fenced_[key] = decision; }
   // Acknowledges a flush for a shard that stays on this host under the newer `decision`, and that therefore
   // returns no messages.
   void acknowledge_staying(const Envelope& flush, DecisionStamp decision);
@@ -160,6 +163,7 @@ class RemoteRouter {
   Routes routes_;
   HostQueues queues_;
   LeaveFlushes leave_flushes_{*ctx_.options.hosts, members_};
+  std::map<ShardKey, DecisionStamp> fenced_;  // the last decision under which each shard was fenced
   EnvelopeBuffer local_;
   std::vector<Refusal> refused_;
   // Counts of completed tells that have not been credited yet. The key is the durable batch that must be
