@@ -86,6 +86,8 @@ Result<std::unique_ptr<ExportWriter>> ExportWriter::create(const fs::path& direc
   }
   if (failure)
     return error(ErrorCode::failed, "{}: cannot be listed: {}", directory.string(), failure.message());
+  // The root of a mounted volume may belong to another user, and then keeps its mode.
+  fs::permissions(directory, fs::perms::owner_all, failure);
   SHOAL_TRYV(append_to_file(directory / manifest_draft, "", O_CREAT | O_EXCL));
   return std::unique_ptr<ExportWriter>(new ExportWriter(directory));
 }

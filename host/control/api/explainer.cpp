@@ -175,7 +175,9 @@ Error Explainer::unknown(const std::string& about) const {
   for (const auto reports = options_.lag->partitions(); const auto& report : *reports)
     last_partitions[report.topic] = std::max(last_partitions[report.topic], report.partition);
   if (const auto topic = last_partitions.find(name); topic != last_partitions.end()) {
-    return error(ErrorCode::not_found, "'{0}' is not a partition of topic {1}, which has {1}/0 to {1}/{2}",
+    return error(ErrorCode::not_found,
+                 "'{0}' is not a partition of topic {1}, which has {1}/0 to {1}/{2}; to ask about an entity, "
+                 "name its type instead of the topic",
                  about, name, topic->second);
   }
   std::set<std::string> distinct;
@@ -183,7 +185,8 @@ Error Explainer::unknown(const std::string& about) const {
   for (const auto& [topic, last] : last_partitions) distinct.insert(topic);
   std::vector<std::string> names(distinct.begin(), distinct.end());
   if (split == about.size()) std::ranges::copy(host_names(), std::back_inserter(names));
-  const std::string problem = fmt::format("no host, type or consumed topic is named '{}'", name);
+  const std::string problem =
+      fmt::format("no {}type or consumed topic is named '{}'", split == about.size() ? "host, " : "", name);
   if (const std::string nearest = config::nearest(name, names); !nearest.empty())
     return error(ErrorCode::not_found, "{}: did you mean '{}{}'?", problem, nearest, about.substr(split));
   if (names.empty()) return error(ErrorCode::not_found, problem);

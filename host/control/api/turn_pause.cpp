@@ -24,7 +24,9 @@ TurnPause::TurnPause(lanes::LaneGroup& lanes) : lanes_(lanes), gate_(std::make_s
 void TurnPause::set(std::chrono::milliseconds duration) {
   {
     const std::lock_guard lock(gate_->mutex);
-    gate_->opens_at = Gate::Clock::now() + duration;
+    const Gate::Clock::time_point now = Gate::Clock::now();
+    if (now < gate_->opens_at && now + duration > gate_->opens_at) return;
+    gate_->opens_at = now + duration;
   }
   gate_->changed.notify_all();
   if (duration.count() == 0) return;

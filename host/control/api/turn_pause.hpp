@@ -15,7 +15,8 @@ class TurnPause {
   // `lanes` must outlive this object.
   explicit TurnPause(lanes::LaneGroup& lanes);
 
-  // Replaces the current pause, so a duration of 0 ends it. Does not wait until the lanes have stopped.
+  // Begins a pause, or shortens the current one, so a duration of 0 ends it. A pause is never extended, so
+  // that repeated requests cannot starve the lanes. Does not wait until the lanes have stopped.
   void set(std::chrono::milliseconds duration);
 
  private:

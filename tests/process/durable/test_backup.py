@@ -1,6 +1,7 @@
 """Goal: a journal exported under load is restored with every reliable tell applied once, and bad input
 changes nothing. Method: real hosts on file logs are exported, and other hosts start on the imports."""
 
+import concurrent.futures
 import json
 import os
 import pathlib
@@ -184,6 +185,26 @@ class OfHost(BackupCase):
         self.assertEqual(200, host.request("POST", "/v1/journal/pause", {"duration_ms": 300})[0])
         self.put_all(host, "first")
         self.assertGreater(time.monotonic() - began, 0.3)
+
+    def test_repeated_pauses_do_not_starve_the_lanes(self):
+        host = self.make_host().start_ready()
+
+        def pause():
+            self.assertEqual(200, host.request("POST", "/v1/journal/pause", {"duration_ms": 200})[0])
+
+        pause()
+        with concurrent.futures.ThreadPoolExecutor(1) as pool:
+            asked = pool.submit(host.ask, "row", "r0", "put", {"value": "between pauses"})
+            host.wait(lambda: pause() or asked.done(), "an answer between two pauses")
+        self.assertEqual(204, asked.result()[0])
+
+    def test_an_export_makes_an_existing_directory_private(self):
+        host = self.exported_host()
+        shared = self.folder / "shared"
+        shared.mkdir()
+        shared.chmod(0o777)
+        self.succeeds(host, "export", "--to", shared)
+        self.assertEqual(0o700, stat.S_IMODE(shared.stat().st_mode))
 
 
 if __name__ == "__main__":
