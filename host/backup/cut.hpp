@@ -24,11 +24,11 @@ class Pause {
 struct CutOptions {
   // Runs before each attempt, when most of the journal has been copied. An error ends the export.
   std::function<Result<void>()> prepare = []() -> Result<void> { return success(); };
-  std::size_t pauses_max = 5;  // that may expire before the logs stand still
+  std::size_t pauses_max = 5;  // that may expire before the logs stop growing
   std::size_t reads_max = 50;  // that may fail, because an owner has deleted what they needed
 };
 
-// Hosts are paused only if the logs keep growing. Fails with `unavailable` if they never stand still, with
+// Hosts are paused only if the logs keep growing. Fails with `unavailable` if they never stop, with
 // the error of `pause`, or with a persistent error of `tail`.
 Result<void> copy_cut(journal::JournalTail& tail, journal::TailSink& sink, Pause& pause,
                       const CutOptions& options);
