@@ -2,7 +2,8 @@
 
     bench.py --build DIR [GROUP] [--json FILE] [--long] [--row ID]… [--runs N] [--against DIR]
 
-Groups: cluster, dashboard, ingress, journal, kafka, local, replicas, sharding, strategies, streams, swap.
+Groups: cluster, dashboard, ingress, journal, kafka, large, local, replicas, sharding, strategies, streams,
+swap.
 The figures are medians; no speed fails a run. The JSON is an array of {id, value, unit, floor, ratio,
 command}; the ratio is value by floor, over variants of a row (1 and 2 lanes) the worst counts.
 """
@@ -20,6 +21,7 @@ import dashboard_rows  # noqa: E402
 import ingress_rows  # noqa: E402
 import journal_rows  # noqa: E402
 import kafka_rows  # noqa: E402
+import large_rows  # noqa: E402
 import local_rows  # noqa: E402
 import replica_rows  # noqa: E402
 import requirements  # noqa: E402
@@ -34,6 +36,7 @@ GROUPS = {
     "ingress": ingress_rows.measure,
     "journal": journal_rows.measure,
     "kafka": kafka_rows.measure,
+    "large": large_rows.measure,
     "local": local_rows.measure,
     "replicas": replica_rows.measure,
     "sharding": sharding_rows.measure,
@@ -46,6 +49,7 @@ SINGLE_ROWS = {
     "dashboard": dashboard_rows.ROWS,
     "ingress": ingress_rows.ROWS,
     "kafka": kafka_rows.ROWS,
+    "large": large_rows.ROWS,
     "replicas": replica_rows.ROWS,
     "sharding": sharding_rows.ROWS,
     "strategies": strategy_rows.ROWS,

@@ -1,0 +1,12 @@
+"""The group `large`. Each part is a module with ROWS and measure(build, long, names, runs)."""
+
+PARTS = ()
+ROWS = tuple(name for part in PARTS for name in part.ROWS)
+
+
+def measure(build, long, names=None, runs=None):
+    rows = []
+    for part in PARTS:
+        if chosen := [name for name in part.ROWS if name in (names or ROWS)]:
+            rows += part.measure(build, long, chosen, runs)
+    return rows
