@@ -317,7 +317,9 @@ Result<void> Host::make_lanes() {
     options.clock.boot = [](void*) { return lanes::boot_clock_ns(); };
     options.checkpoint_bytes = std::size_t{config_.journal.checkpoint_mib} * 1024 * 1024;
     options.held_bytes_max = std::min(options.held_bytes_max, budget_.held_bytes());
-    options.store_backlog_bytes_max = std::min(options.store_backlog_bytes_max, budget_.unwritten_bytes());
+    options.store_backlog_bytes_max =
+        std::min(options.store_backlog_bytes_max, budget_.unwritten_bytes() / 2);
+    options.recovered_backlog_bytes_max = budget_.unwritten_bytes() - options.store_backlog_bytes_max;
     options.hosts = hosts;
     if (sharding_)
       options.on_shard = [this](const lanes::ShardEvent& event) { sharding_->on_shard_event(event); };

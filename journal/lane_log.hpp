@@ -151,6 +151,9 @@ class LaneLog {
   // Requires: the shard is claimed, and has neither failed nor begun closing.
   virtual void read(LogShard shard, Sequence from) = 0;
   virtual void give_back(const ReadChunk& chunk) = 0;
+  // A hint that requests are waiting for the shard's recovery. Until the end of its next read, the shard is
+  // served before others. A log that reads all its shards in one pass ignores this.
+  virtual void prioritize(LogShard) {}
 
   // Adds a record to the next commit, and returns the record's sequence number. This does not allocate once
   // the buffers have warmed up.

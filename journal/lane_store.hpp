@@ -39,13 +39,12 @@ struct StoreShard {
   friend bool operator==(const StoreShard&, const StoreShard&) = default;
 };
 
-// A state is shared with the lane, which may need the state before it is written.
 using SharedState = std::shared_ptr<const ReadState>;
 
 struct StoreWrite {
   StoreShard of;
-  std::uint64_t number = 0;  // increases with each write of the shard
-  std::vector<SharedState> states;
+  std::uint64_t number = 0;       // increases with each write of the shard
+  std::vector<ReadState> states;  // at most one for each entity
   StoreMark mark;
   bool drops_earlier = false;  // all that the store has of the shard is deleted first
 };

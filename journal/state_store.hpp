@@ -41,6 +41,10 @@ struct ReadState {
   StoredState view() const { return {entity, revision, version, bytes}; }
 };
 
+inline ReadState copy_of(const StoredState& state) {
+  return {std::string(state.entity), state.revision, state.version, std::string(state.bytes)};
+}
+
 // Iterates over a snapshot of one shard's states, in id order. After a failed write to the store, the
 // iteration may see states that are newer than the snapshot. The object is not thread-safe, and must not
 // outlive its store.

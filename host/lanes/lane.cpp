@@ -180,7 +180,7 @@ void Lane::show_waiting() {
   ctx_.counters.waiting.outgoing_bytes = ctx_.outgoing().bytes() + outflow_.messages().router().bytes();
   ctx_.counters.waiting.asks = outflow_.messages().asks().size();
   ctx_.counters.waiting.timers = ctx_.shared_state.timers.size();
-  ctx_.counters.store_backlog_bytes = ctx_.shared_state.store_backlog;
+  ctx_.counters.store_backlog_bytes = outflow_.backlog().bytes();
   if (ctx_.log == nullptr) return;
   const journal::LogSpace space = ctx_.log->space();
   ctx_.counters.log_bytes = space.bytes;

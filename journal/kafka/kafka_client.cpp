@@ -8,6 +8,7 @@
 #include <chrono>
 #include <deque>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -113,6 +114,7 @@ struct KafkaClient::State {
   bool is_deleting = false;
   std::map<std::pair<std::string, ShardId>, KafkaPlace> known;
   std::vector<Place> places;
+  std::set<std::string> fetched_topics;  // the consumer knows their leaders
   std::vector<Refused> refused;
   std::size_t under_way = 0;
   std::chrono::steady_clock::time_point waits_since;  // for the next delivery report
@@ -326,7 +328,10 @@ void KafkaClient::fetch(KafkaPlace place, std::optional<Offset> from) {
   fetch.next = from;
   fetch.use = ++state_->uses;
   state_->wake_on(fetch.queue.get());
-  const std::int64_t offset = from ? from->value : at.beginning;
+  // librdkafka pauses for 500 ms if it must look up a log's start before it knows the topic's leaders. Offset
+  // 0 needs no lookup. If that has been deleted, the fetch is reset to the start within 100 ms.
+  const bool is_lookup_slow = at.beginning < 0 && !state_->fetched_topics.contains(at.topic);
+  const std::int64_t offset = from ? from->value : is_lookup_slow ? 0 : at.beginning;
   const int failed = rd_kafka_consume_start_queue(at.to_read.get(), at.partition, offset, fetch.queue.get());
   SHOAL_ASSERT(failed == 0);  // fails only for an invalid partition or offset
   at.fetch = std::move(fetch);
@@ -380,6 +385,7 @@ bool KafkaClient::State::serve_fetch(KafkaPlace place, KafkaEvents& events) {
     const ssize_t count =
         rd_kafka_consume_batch_queue(fetch->queue.get(), 0, messages.data(), messages.size());
     for (ssize_t i = 0; i < count; ++i) fetch->taken.emplace_back(messages[static_cast<std::size_t>(i)]);
+    if (count > 0) fetched_topics.insert(places[place.value].topic);
   }
   const std::uint64_t use = fetch->use;
   bool came = false;

@@ -2,6 +2,8 @@
 
 #include <fmt/core.h>
 
+#include <string_view>
+
 #include "journal/kafka/fetch_queue.hpp"
 #include "journal/kafka/kafka_config.hpp"
 
@@ -10,6 +12,8 @@ namespace {
 
 void log_of_kafka(const rd_kafka_t* client, int level, const char* facility, const char* text) {
   const auto* options = static_cast<const KafkaClientOptions*>(rd_kafka_opaque(client));
+  // KafkaClient::fetch tries offset 0 on purpose.
+  if (std::string_view(text).find("offset reset (at offset 0") != std::string_view::npos) return;
   options->log(kafka_log_level(level), fmt::format("journal: kafka {}: {}", facility, text));
 }
 

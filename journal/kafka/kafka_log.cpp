@@ -2,11 +2,26 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "shoal/base/assert.hpp"
 
 namespace shoal::journal {
+
+namespace {
+
+// Removes and returns the first urgent shard, or else the first one. Requires: the queue is not empty.
+template <class Queue>
+KafkaShard* take_next(Queue& queue) {
+  auto next = std::ranges::find_if(queue, &KafkaShard::is_urgent);
+  if (next == queue.end()) next = queue.begin();
+  KafkaShard* const shard = *next;
+  queue.erase(next);
+  return shard;
+}
+
+}  // namespace
 
 KafkaLog::KafkaLog(std::unique_ptr<KafkaTopics> topics, KafkaLogOptions options)
     : options_(std::move(options)), topics_(std::move(topics)), shared_(*topics_, options_) {}
@@ -67,11 +82,8 @@ void KafkaLog::give_back(const ReadChunk& chunk) {
   chunks_.erase(chunk.id);
   --shared_.chunks_out;
   const std::size_t before = shared_.outcomes.size();
-  while (!shared_.to_hand_over.empty() && shared_.chunks_out < options_.chunks_out_max) {
-    KafkaShard* const next = shared_.to_hand_over.front();
-    shared_.to_hand_over.erase(shared_.to_hand_over.begin());
-    next->hand_over();
-  }
+  while (!shared_.to_hand_over.empty() && shared_.chunks_out < options_.chunks_out_max)
+    take_next(shared_.to_hand_over)->hand_over();
   wake_for(before);
 }
 
@@ -122,11 +134,8 @@ void KafkaLog::take_ends() {
 
 // Resumes the work that was waiting for other shards.
 void KafkaLog::go_on() {
-  while (shared_.fetches < options_.fetches_max && !shared_.to_fetch.empty()) {
-    KafkaShard* const next = shared_.to_fetch.front();
-    shared_.to_fetch.pop_front();
-    next->start_fetch();
-  }
+  while (shared_.fetches < options_.fetches_max && !shared_.to_fetch.empty())
+    take_next(shared_.to_fetch)->start_fetch();
   if (!std::exchange(shared_.is_blocked, false)) return;
   for (const auto& [shard, entry] : shards_) entry.shard->send();
 }
@@ -136,6 +145,7 @@ void KafkaLog::wake_for(std::size_t outcomes_before) {
 }
 
 void KafkaLog::forget(LogShard shard) {
+  shared_.prioritized.erase(shard);
   const auto at = shards_.find(shard);
   if (at == shards_.end()) return;
   by_place_.erase(at->second.place);
@@ -159,7 +169,10 @@ void KafkaLog::deliver(KafkaOutcome& outcome, LogListener& listener) {
     out->chunk.bytes = bytes;
     return listener.read_chunk(out->chunk);
   }
-  if (const auto* end = std::get_if<ReadEnd>(&outcome)) return listener.read_end(*end);
+  if (const auto* end = std::get_if<ReadEnd>(&outcome)) {
+    shared_.prioritized.erase(end->shard);
+    return listener.read_end(*end);
+  }
   if (const auto* closed = std::get_if<KafkaShardClosed>(&outcome)) {
     forget(closed->shard);
     return listener.shard_closed(closed->shard);

@@ -33,6 +33,7 @@ class KafkaLog final : public LaneLog, private KafkaEvents {
   void claim(ClaimRequest request) override;
   void read(LogShard shard, Sequence from) override;
   void give_back(const ReadChunk& chunk) override;
+  void prioritize(LogShard shard) override { shared_.prioritized.insert(shard); }
   Sequence append(LogShard shard, const RecordBody& body) override;
   void submit() override;
   bool has_capacity() const override;

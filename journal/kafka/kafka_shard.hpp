@@ -16,6 +16,7 @@
 #include <string>
 #include <string_view>
 #include <unordered_map>
+#include <unordered_set>
 #include <variant>
 #include <vector>
 
@@ -89,7 +90,8 @@ struct KafkaShared {
   std::size_t fetches = 0;
   std::deque<KafkaShard*> to_fetch;  // shards that wait until they may start a fetch
   std::size_t chunks_out = 0;
-  std::vector<KafkaShard*> to_hand_over;  // shards that wait for the lane to return a chunk
+  std::vector<KafkaShard*> to_hand_over;     // shards that wait for the lane to return a chunk
+  std::unordered_set<LogShard> prioritized;  // these shards go first in both queues
   // How far this host has read the log of each shard that it claimed. A later claim cannot have a lower
   // offset.
   std::unordered_map<LogShard, Offset> known_ends;
@@ -112,6 +114,8 @@ class KafkaShard {
   // Tells the shard the end offset that was observed for its partition. This lets an idle owner notice
   // messages from others, and fetch them to learn whether a newer claim has fenced it.
   void ends_at(Offset end);
+  // Whether commits or requests are waiting for the shard's fetch.
+  bool is_urgent() const { return wants_read_back_ || shared_.prioritized.contains(shard_); }
   void start_fetch();
   // Hands a waiting chunk to the lane, if the limit allows.
   void hand_over();

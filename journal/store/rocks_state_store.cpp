@@ -2,12 +2,8 @@
 
 #include <fcntl.h>
 #include <fmt/core.h>
-#include <rocksdb/cache.h>
 #include <rocksdb/db.h>
-#include <rocksdb/filter_policy.h>
-#include <rocksdb/table.h>
 #include <rocksdb/write_batch.h>
-#include <rocksdb/write_buffer_manager.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -19,15 +15,12 @@
 #include <utility>
 
 #include "journal/store/rocks_disk.hpp"
+#include "journal/store/rocks_options.hpp"
 #include "journal/store/store_codec.hpp"
 
 namespace shoal::journal {
 
 namespace {
-
-constexpr int open_files_max = 256;
-constexpr int background_jobs = 2;
-constexpr int filter_bits_a_key = 10;  // a false positive rate of about 1%
 
 rocksdb::Slice slice(std::string_view bytes) { return {bytes.data(), bytes.size()}; }
 std::string_view view(const rocksdb::Slice& bytes) { return {bytes.data(), bytes.size()}; }
@@ -49,36 +42,7 @@ Error damaged(std::string_view what, LogShard shard) {
 Result<ReadState> state_from(LogShard shard, std::string_view key, std::string_view value) {
   const auto state = state_of(key, value);
   if (!state) return damaged("entity state", shard);
-  return ReadState{std::string(state->entity), state->revision, state->version, std::string(state->bytes)};
-}
-
-// RocksDB's info log is disabled, because writing it could fail, and each call returns its own errors.
-class NoLog final : public rocksdb::Logger {
- public:
-  using rocksdb::Logger::Logv;
-  void Logv(const char*, va_list) override {}
-};
-
-rocksdb::Options database_options(const StoreOptions& options, rocksdb::Env* env) {
-  const auto cache = rocksdb::NewLRUCache(options.cache_bytes);
-  rocksdb::BlockBasedTableOptions table;
-  table.block_cache = cache;
-  table.cache_index_and_filter_blocks = true;
-  table.filter_policy.reset(rocksdb::NewBloomFilterPolicy(filter_bits_a_key));
-  rocksdb::Options database;
-  database.env = env;
-  database.create_if_missing = true;
-  database.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
-  database.write_buffer_size = options.cache_bytes / 8;
-  database.write_buffer_manager =
-      std::make_shared<rocksdb::WriteBufferManager>(options.cache_bytes / 4, cache);
-  database.max_total_wal_size = options.cache_bytes;
-  database.max_open_files = open_files_max;
-  database.max_background_jobs = background_jobs;
-  database.info_log = std::make_shared<NoLog>();
-  database.stats_dump_period_sec = 0;
-  database.stats_persist_period_sec = 0;
-  return database;
+  return copy_of(*state);
 }
 
 // An open instance of the database. Its members are destroyed in reverse order.
@@ -129,8 +93,8 @@ Found inspect(const std::filesystem::path& directory) {
 Opening open_to_write(const StoreOptions& options) {
   Opening opening;
   rocksdb::DB* database = nullptr;
-  opening.status =
-      rocksdb::DB::Open(database_options(options, opening.env.get()), options.directory, &database);
+  opening.status = rocksdb::DB::Open(database_options(options.cache_bytes, opening.env.get()),
+                                     options.directory, &database);
   opening.database.reset(database);
   opening.is_writable = true;
   return opening;
@@ -158,7 +122,7 @@ void delete_remains(const StoreOptions& options, Opening& opening) {
 Opening open_to_read(const StoreOptions& options) {
   Opening opening;
   rocksdb::DB* database = nullptr;
-  opening.status = rocksdb::DB::OpenForReadOnly(database_options(options, opening.env.get()),
+  opening.status = rocksdb::DB::OpenForReadOnly(database_options(options.cache_bytes, opening.env.get()),
                                                 options.directory, &database);
   opening.database.reset(database);
   if (database != nullptr && inspect(*database).beginning != StoreBeginning::as_left)
@@ -192,7 +156,8 @@ Result<Begun> begin(const StoreOptions& options) {
   }
   // DestroyDB takes the database's lock first, so a database that another process has open is left intact.
   Opening destroying;
-  destroying.status = rocksdb::DestroyDB(options.directory, database_options(options, destroying.env.get()));
+  destroying.status =
+      rocksdb::DestroyDB(options.directory, database_options(options.cache_bytes, destroying.env.get()));
   if (destroying.disk->has_stopped()) return read_only(options, std::move(destroying), std::move(found));
   if (!destroying.status.ok()) {
     return error(ErrorCode::already_exists,
@@ -263,11 +228,10 @@ class RocksStateStore final : public StateStore {
     rocksdb::Status status;
     if (is_hidden(shard)) status = forget(shard, batch);
     if (status.ok()) status = batch.Put(slice(mark_key(shard)), slice(mark_value(shard, mark)));
-    for (auto state = states.begin(); status.ok() && state != states.end(); ++state) {
-      const std::string key = state_key(shard, state->entity);
-      status = state->revision == 0 ? batch.Delete(key) : batch.Put(key, slice(state_value(key, *state)));
-    }
-    if (status.ok()) status = opening_.database->Write({}, &batch);
+    if (status.ok()) status = add(shard, states, batch);
+    rocksdb::WriteOptions sorted;
+    sorted.memtable_insert_hint_per_batch = true;
+    if (status.ok()) status = opening_.database->Write(sorted, &batch);
     if (opening_.disk->has_stopped()) return cannot_write();
     if (!status.ok()) return failed_to("write", shard, status);
     know(shard, Known::as_stored);
@@ -399,6 +363,19 @@ class RocksStateStore final : public StateStore {
       states[i] = std::move(state);
     }
     return states;
+  }
+
+  // Adds the states in key order, so that each insertion into the memtable begins near the previous one.
+  static rocksdb::Status add(LogShard shard, std::span<const StoredState> states,
+                             rocksdb::WriteBatch& batch) {
+    std::vector<StoredState> sorted(states.begin(), states.end());
+    std::ranges::stable_sort(sorted, {}, &StoredState::entity);
+    rocksdb::Status status;
+    for (auto state = sorted.begin(); status.ok() && state != sorted.end(); ++state) {
+      const std::string key = state_key(shard, state->entity);
+      status = state->revision == 0 ? batch.Delete(key) : batch.Put(key, slice(state_value(key, *state)));
+    }
+    return status;
   }
 
   static rocksdb::Status forget(LogShard shard, rocksdb::WriteBatch& batch) {

@@ -7,6 +7,13 @@
 
 namespace shoal::journal {
 
+namespace {
+
+// A state counts as this much larger, so that a step of a scan over tiny states does not hold up the reads.
+constexpr std::size_t walked_bytes_beside = 48;
+
+}  // namespace
+
 template <class Queue, class What>
 void StoreQueue::put(Queue& queue, What what) {
   {
@@ -158,7 +165,7 @@ bool StoreQueue::do_write(const StoreWrite& command) {
   }
   std::vector<StoredState> states;
   states.reserve(command.states.size());
-  for (const SharedState& state : command.states) states.push_back(state->view());
+  for (const ReadState& state : command.states) states.push_back(state.view());
   const auto written = store_.write(command.of.shard, states, command.mark);
   if (!written && written.error().code == ErrorCode::refused) {
     fail(command.of, written.error());
@@ -182,7 +189,7 @@ void StoreQueue::do_walk(const Walk& command) {
     auto next = walk->next();
     if (!next) return fail(command.of, next.error());
     if (next.value()) {
-      bytes += next.value()->bytes.size();
+      bytes += walked_bytes_beside + next.value()->entity.size() + next.value()->bytes.size();
       walked.states.push_back(std::move(*next.value()));
     } else {
       walked.is_end = true;

@@ -104,6 +104,7 @@ class Consumer {
     return records;
   }
 
+  rd_kafka_t* client() const { return client_.get(); }
   rd_kafka_queue_t* queue() const { return queue_.get(); }
 
  private:

@@ -1,6 +1,8 @@
 """The group `large`. Each part is a module with ROWS and measure(build, long, names, runs)."""
 
-PARTS = ()
+import recovery_rows
+
+PARTS = (recovery_rows,)
 ROWS = tuple(name for part in PARTS for name in part.ROWS)
 
 

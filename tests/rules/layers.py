@@ -100,7 +100,7 @@ SIBLING_LAYERS = {
 # A library: the start of its includes, where it may be included, and by how many files at most (None: any).
 LIBRARIES = (
     ("zmq", ("cluster/transport/*",), 1),
-    ("rocksdb/", ("journal/store/rocks_*",), 2),
+    ("rocksdb/", ("journal/store/rocks_*",), 4),
     ("librdkafka/", ("host/kafka/*", "journal/kafka/*"), None),
     ("boost/dll", ("host/modules/*",), 1),
     ("boost/beast", ("host/management/*",), 3),

@@ -37,8 +37,8 @@ std::vector<ShardListing> list_in_memory(lanes::Lane& lane, journal::TypeNumber 
     }
     if (!shard.states().is_store_open()) return;
     listing.stored = shard.journal()->log_shard();
-    shard.states().ledger().for_each([&listing](const journal::ReadState& state) {
-      if (state.revision == 0) listing.erased.insert(state.entity);
+    shard.states().ledger().for_each([&listing](const journal::StoredState& state) {
+      if (state.revision == 0) listing.erased.emplace(state.entity);
     });
   });
   return listings;

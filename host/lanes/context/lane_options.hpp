@@ -81,6 +81,8 @@ struct LaneOptions {
   std::size_t held_bytes_max = 32 * 1024 * 1024;
   // It also does so when this much entity state waits for a working state store.
   std::size_t store_backlog_bytes_max = 64 * 1024 * 1024;
+  // Replays pause when this much recovered state waits for a working state store.
+  std::size_t recovered_backlog_bytes_max = 64 * 1024 * 1024;
   // The time for replaying logs in each iteration of the lane's loop.
   std::chrono::nanoseconds replay_slice{500'000};
   LaneClock clock;

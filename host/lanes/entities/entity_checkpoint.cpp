@@ -66,7 +66,7 @@ bool EntityCheckpoint::append_inactive(std::size_t bytes, const Check* check) {
     if (states_.ledger().has_store()) states_.ledger().track_erasures();
     if (check != nullptr && states_.ledger().has_store()) states_.ledger().track_puts();
     if (!states_.ledger().has_store())
-      states_.ledger().for_each([&](const auto& state) { progress_.in_memory.push_back(state.entity); });
+      states_.ledger().for_each([&](const auto& state) { progress_.in_memory.emplace_back(state.entity); });
   }
   if (!states_.ledger().has_store()) {
     for (std::size_t appended = 0; appended < bytes && !progress_.in_memory.empty();) {

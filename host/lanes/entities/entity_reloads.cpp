@@ -36,7 +36,7 @@ void EntityReloads::finish(const std::function<void(const std::string&)>& reload
   ++finished_;
   is_reading_ = false;
   for (const std::string& id : std::exchange(reloading_, {})) {
-    if (const journal::SharedState state = stored.find(id)) stored.put(state, hash_of(id), 1);
+    if (const journal::SharedState state = stored.find(id)) stored.put(state->view(), hash_of(id), 1);
     reloaded(id);
   }
   puts_ = stored.puts();

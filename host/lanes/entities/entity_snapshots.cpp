@@ -1,6 +1,5 @@
 #include "host/lanes/entities/entity_snapshots.hpp"
 
-#include <memory>
 #include <string>
 
 #include <fmt/core.h>
@@ -39,7 +38,7 @@ Side EntitySnapshots::adapt(const Turn& turn, Entity& entity, Side side) {
   const journal::SharedState stored = state_at_hand(entity);
   if (stored == nullptr) return side;
   const EntitySwitch::Adapted adapted = switches_.adapt(turn, stored, side);
-  if (adapted.state != stored && !states_.ledger().replace(adapted.state, entity.hash()))
+  if (adapted.state != stored && !states_.ledger().replace(adapted.state->view(), entity.hash()))
     entities_.attachment_of(entity)->returned = adapted.state;
   const Generations& generations = context_.generations();
   const bool must_leave = context_.is_open() && generations.is_final() && generations.resets();
@@ -56,7 +55,7 @@ std::optional<std::uint32_t> EntitySnapshots::load(Entity& entity) {
   if (status != SHOAL_STATUS_OK) return stored->version;
   ShardEntities::durable(entity) = {stored->revision, state_hash(stored->bytes, stored->version), 0};
   context_.journal->state_loaded(stored->view());
-  states_.ledger().activated(entity.id());
+  states_.ledger().activated(entity.id(), entity.hash());
   return std::nullopt;
 }
 
@@ -75,10 +74,11 @@ void EntitySnapshots::retain(Turn& turn, Entity& entity) {
   if (state.revision == 0) return;  // it has nothing in the log
   if (!states_.retains()) return;
   if (save(entity)) {
-    return states_.retain(
-        {std::string(entity.id()), state.revision, context_.type_of(entity).behaviour.state_version(),
-         std::string(snapshot_.begin(), snapshot_.end())},
-        entity.hash(), StoredStates::not_appended);
+    return states_.retain({entity.id(),
+                           state.revision,
+                           context_.type_of(entity).behaviour.state_version(),
+                           {reinterpret_cast<const char*>(snapshot_.data()), snapshot_.size()}},
+                          entity.hash(), StoredStates::not_appended);
   }
   turn.set_error("`save` failed");
   unrecovered_.park(turn, entity.id(), with_another_module("its state could not be saved when it stopped"));
@@ -88,8 +88,8 @@ bool EntitySnapshots::retain_staged(const Entity& entity) {
   const DurableState& state = ShardEntities::durable(entity);
   const auto staged = context_.journal->staged_state(state);
   if (!staged) return false;
-  states_.retain({std::string(entity.id()), state.revision, staged->version, std::string(staged->bytes)},
-                 entity.hash(), StoredStates::not_appended);
+  states_.retain({entity.id(), state.revision, staged->version, staged->bytes}, entity.hash(),
+                 StoredStates::not_appended);
   return true;
 }
 
@@ -99,13 +99,7 @@ std::size_t EntitySnapshots::append_active(const Entity& entity) {
   if (!entities_.is_active(entity) || state.revision == 0 || !save(entity)) return 0;
   const std::string_view bytes(reinterpret_cast<const char*>(snapshot_.data()), snapshot_.size());
   const std::uint32_t version = context_.type_of(entity).behaviour.state_version();
-  if (states_.ledger().has_store()) {
-    append(std::make_shared<const journal::ReadState>(
-               journal::ReadState{std::string(entity.id()), state.revision, version, std::string(bytes)}),
-           entity.hash());
-  } else {
-    append({entity.id(), state.revision, version, bytes});
-  }
+  append({entity.id(), state.revision, version, bytes}, entity.hash());
   return bytes.size();
 }
 
@@ -120,8 +114,8 @@ void EntitySnapshots::append(const journal::StoredState& state) {
 }
 
 // The state also goes to the store, once its snapshot is committed.
-void EntitySnapshots::append(const journal::SharedState& state, std::uint64_t hash) {
-  append(state->view());
+void EntitySnapshots::append(const journal::StoredState& state, std::uint64_t hash) {
+  append(state);
   if (states_.ledger().has_store()) states_.ledger().put(state, hash, context_.journal->appended());
 }
 
@@ -136,14 +130,16 @@ void EntitySnapshots::append_checked(const Turn& turn, const journal::SharedStat
   const EntitySwitch::Adapted adapted = switches_.adapt(turn, state, generations.side_of(hash));
   if (adapted.state != state) {
     // An outdated state is a valid base for the records that follow, but must not overwrite the store's.
-    if (states_.ledger().was_put(hash) && states_.ledger().find(state->entity) != state)
-      return append(adapted.state->view());
-    states_.ledger().replace(adapted.state, hash);
+    const auto newest = states_.ledger().peek(state->entity, hash);
+    const bool is_newest = newest && newest->revision == state->revision &&
+                           newest->version == state->version && newest->bytes == state->bytes;
+    if (states_.ledger().was_put(hash) && !is_newest) return append(adapted.state->view());
+    states_.ledger().replace(adapted.state->view(), hash);
     // An entity that has fetched its state may not run until the other generation is gone.
     const Entity* entity = entities_.find(state->entity, hash);
     Attachment* attachment = entity == nullptr ? nullptr : entities_.attachment_of(*entity);
     if (attachment != nullptr && attachment->returned != nullptr) attachment->returned = adapted.state;
-    return append(adapted.state, hash);
+    return append(adapted.state->view(), hash);
   }
   append(state->view());
   if (adapted.why_stuck.empty()) return;
@@ -156,7 +152,7 @@ void EntitySnapshots::append_again(Turn& turn, const Entity& entity) {
   if (!journal.checkpoint().is_under_way()) return;
   const journal::SharedState state = state_at_hand(entity);
   if (state == nullptr) return;
-  append(state, entity.hash());
+  append(state->view(), entity.hash());
   journal.add_part(turn);
   turn.set_tag(journal.number_emits());
 }

@@ -66,7 +66,7 @@ class EntitySnapshots {
  private:
   journal::SharedState state_at_hand(const Entity& entity) const;
   bool save(const Entity& entity);
-  void append(const journal::SharedState& state, std::uint64_t hash);
+  void append(const journal::StoredState& state, std::uint64_t hash);
 
   const ShardContext& context_;
   ShardEntities& entities_;

@@ -1,7 +1,6 @@
 #include "host/lanes/entities/inactive_states.hpp"
 
 #include <algorithm>
-#include <memory>
 #include <utility>
 
 #include <fmt/core.h>
@@ -10,15 +9,19 @@ namespace shoal::lanes {
 
 namespace {
 
-constexpr std::size_t write_bytes = 4 * 1024 * 1024;
+// Small writes hold up neither the lane, which copies and frees their states, nor the store's reads. With two
+// in flight, the store need not wait for the lane.
+constexpr std::size_t write_bytes = 512 * 1024;
+constexpr std::uint64_t writes_in_flight_max = 2;
 
 }  // namespace
 
 InactiveStates::InactiveStates(const ShardContext& context)
     : context_(context),
       stored_(context.shared_state->store == nullptr || context.policy.is_replicated()
-                  ? nullptr
-                  : &context.shared_state->store_backlog) {}
+                  ? StoredStates::Backlogs{}
+                  : StoredStates::Backlogs{&context.shared_state->store_backlog,
+                                           &context.shared_state->recovered_backlog}) {}
 
 journal::StoreShard InactiveStates::store_shard() const {
   return {context_.journal->log_shard(), context_.journal->ownership()};
@@ -68,8 +71,10 @@ bool InactiveStates::is_in_stored_checkpoint(const journal::Record& record) cons
          has_stored_checkpoint();
 }
 
-void InactiveStates::retain(journal::ReadState state, std::uint64_t hash, std::uint64_t needs) {
-  stored_.put(std::make_shared<const journal::ReadState>(std::move(state)), hash, needs);
+void InactiveStates::retain(const journal::StoredState& state, std::uint64_t hash, std::uint64_t needs) {
+  // An entity that leaves memory during a recovery has only committed changes.
+  if (context_.journal->is_recovering()) return stored_.put_recovered(state, hash);
+  stored_.put(state, hash, needs);
   if (needs == StoredStates::not_appended) enlist_to_stamp();
 }
 
@@ -93,8 +98,9 @@ void InactiveStates::checkpoint_appended(journal::Sequence begin) {
 }
 
 void InactiveStates::write() {
-  while (write_some()) {
-  }
+  do {
+    is_behind_ = writes_ - written_ >= writes_in_flight_max;
+  } while (!is_behind_ && write_some());
 }
 
 // The mark names a checkpoint once all of its states that the store lacked are in this write or an earlier
@@ -125,6 +131,7 @@ bool InactiveStates::write_some() {
 void InactiveStates::want(std::string_view id) {
   if (to_fetch_.empty()) context_.enlist(ShardList::to_fetch);
   to_fetch_.emplace_back(id);
+  ++awaited_;
 }
 
 void InactiveStates::fetch() {
@@ -149,6 +156,7 @@ void InactiveStates::clear() {
   written_ = writes_;
   appended_checkpoint_.reset();
   to_fetch_.clear();
+  awaited_ = 0;
   stored_.clear();
 }
 

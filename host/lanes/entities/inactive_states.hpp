@@ -7,6 +7,7 @@
 // An instance is owned by the shard and used only on the shard's lane (worker thread). It deals only with ids
 // and bytes, not with entity objects.
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -53,8 +54,8 @@ class InactiveStates {
   bool is_in_stored_checkpoint(const journal::Record& record) const;
 
   // Keeps a state, which may be written to the store once the log record with sequence number `needs` is
-  // committed.
-  void retain(journal::ReadState state, std::uint64_t hash, std::uint64_t needs);
+  // committed. During a recovery, `needs` is ignored.
+  void retain(const journal::StoredState& state, std::uint64_t hash, std::uint64_t needs);
   // Deletes the state of an entity whose erasure is in the current batch.
   void erase(std::string_view id, std::uint64_t hash);
   // Called for a closing shard. Such a shard activates no more entities, and its log has their states, so the
@@ -66,8 +67,11 @@ class InactiveStates {
   void stamp();
   // Called when the last log record of the checkpoint that began at `begin` has been appended.
   void checkpoint_appended(journal::Sequence begin);
-  // Writes the committed states to the store. Requires: is_store_open().
+  // Writes committed states to the store, as far as the limit on unfinished writes allows.
+  // Requires: is_store_open().
   void write();
+  // Whether the last `write` stopped at that limit, and should be repeated when a write has finished.
+  bool is_behind() const { return is_behind_; }
   void written(std::uint64_t number) {
     written_ = number;
     stored_.written(number);
@@ -76,6 +80,9 @@ class InactiveStates {
   // Adds the entity to the next `fetch` from the store.
   void want(std::string_view id);
   void fetch();
+  // Called when the store has answered for `count` of the wanted entities.
+  void fetched(std::size_t count) { awaited_ -= std::min(awaited_, count); }
+  bool awaits_states() const { return awaited_ > 0; }
   // Requests the states of these entities from the store immediately.
   void read(std::vector<std::string> ids) const;
   // Requests the next states from a scan of the store, about `bytes` in total.
@@ -110,8 +117,10 @@ class InactiveStates {
   std::optional<AppendedCheckpoint> appended_checkpoint_;
   std::uint64_t writes_ = 0;
   std::uint64_t written_ = 0;  // the number of completed writes
+  bool is_behind_ = false;
   bool is_to_stamp_ = false;
   std::vector<std::string> to_fetch_;
+  std::size_t awaited_ = 0;  // the wanted states that have not arrived
 };
 
 }  // namespace shoal::lanes

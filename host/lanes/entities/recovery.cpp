@@ -67,7 +67,12 @@ void Recovery::replay_entities(Turn& turn, const journal::Record& record, std::s
       replay_events(turn, *turn_record);
     }
   } else if (const auto* states = std::get_if<journal::States>(&record.body)) {
-    std::for_each(states->entities.begin(), states->entities.end(), replay_stored);
+    for (auto rest = states->entities; !rest.empty();) {
+      const auto group = rest.first(std::min(rest.size(), StoredStates::prefetched_max));
+      states_.ledger().prefetch(group);
+      std::for_each(group.begin(), group.end(), replay_stored);
+      rest = rest.subspan(group.size());
+    }
   } else if (const auto* snapshot = std::get_if<journal::Snapshot>(&record.body)) {
     // A state that has reached the store since the replay began is the same or newer.
     const std::string_view id = snapshot->state.entity;
@@ -82,7 +87,11 @@ void Recovery::replay_erasure(std::string_view id, const journal::Record& record
   const std::uint64_t hash = hash_of(id);
   if (states_.is_in_stored_checkpoint(record)) return states_.ledger().note_not_in_store(hash);
   if (context_.is_open() && !reloads_.includes(id)) return;
-  states_.ledger().put_tombstone(id, hash, context_.is_open() ? StoredStates::held : 1);
+  if (context_.is_open()) {
+    states_.ledger().put_tombstone(id, hash, StoredStates::held);
+  } else {
+    states_.ledger().put_recovered({id, 0, 0, {}}, hash);
+  }
   unrecovered_.forget(id);
   const std::string key(id);
   stateless_.erase(key);
@@ -125,7 +134,7 @@ void Recovery::replay_events(Turn& turn, const journal::TurnRecord& record) {
   const std::uint64_t hash = hash_of(record.entity);
   Entity* known = entities_.find(record.entity, hash);
   const bool has_state = known != nullptr && entities_.is_made(*known);
-  const journal::SharedState stored = has_state ? nullptr : states_.ledger().find(record.entity);
+  const auto stored = has_state ? std::nullopt : states_.ledger().peek(record.entity, hash);
   const std::uint64_t revision = has_state ? ShardEntities::durable(*known).revision
                                  : stored  ? stored->revision
                                            : 0;
@@ -207,14 +216,13 @@ void Recovery::replay_state(Turn& turn, const journal::StoredState& state) {
   const std::uint64_t hash = hash_of(state.entity);
   Entity* entity = entities_.find(state.entity, hash);
   const auto retain = [&] {
+    if (!context_.is_open()) return states_.ledger().put_recovered(state, hash);
     // Reloaded states are held until the end, because a checkpoint may have an older one after a newer one.
-    const std::uint64_t needs = context_.is_open() ? StoredStates::held : 1;
-    states_.retain({std::string(state.entity), state.revision, state.version, std::string(state.bytes)}, hash,
-                   needs);
+    states_.retain(state, hash, StoredStates::held);
   };
   if (entity == nullptr || !entities_.is_made(*entity)) {
-    const journal::SharedState known = states_.ledger().find(state.entity);
-    if (known == nullptr || state.revision > known->revision) retain();
+    const auto known = states_.ledger().peek(state.entity, hash);
+    if (!known || state.revision > known->revision) retain();
     return;
   }
   DurableState& known = ShardEntities::durable(*entity);
@@ -278,7 +286,7 @@ bool Recovery::defer(const journal::TurnRecord& record, std::string_view bytes, 
     const bool is_first = record.revision == record.events.size();
     const bool may_be_there =
         states_.ledger().is_in_store(record.entity, hash) ||
-        (states_.has_stored_checkpoint() && !is_first && !states_.ledger().find(record.entity));
+        (states_.has_stored_checkpoint() && !is_first && !states_.ledger().peek(record.entity, hash));
     if (!may_be_there || entities_.find(record.entity, hash) != nullptr) return false;
     deferred_ids_.emplace(record.entity);
   }
@@ -308,9 +316,9 @@ void Recovery::states_fetched(Turn& turn, const journal::StatesRead& outcome) {
   for (const auto& [id, state] : outcome.states) {
     deferred_ids_.erase(id);
     if (entities_.find(id, hash_of(id)) != nullptr) continue;
-    const journal::SharedState known = states_.ledger().find(id);
-    if (state != nullptr && (known == nullptr || known->revision < state->revision))
-      states_.ledger().put(state, hash_of(id), 1);
+    const auto known = states_.ledger().peek(id, hash_of(id));
+    if (state != nullptr && (!known || known->revision < state->revision))
+      states_.ledger().put_recovered(state->view(), hash_of(id));
   }
   journal::RecordDecoder decoder;
   for (; fetching_ > 0; --fetching_, deferred_.pop_front()) {

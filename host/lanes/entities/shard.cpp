@@ -358,8 +358,9 @@ void Shard::write_states() {
 }
 
 void Shard::states_fetched(Turn& turn, const journal::StatesRead& outcome) {
-  if (is_open()) return wakeups_.states_fetched(turn, outcome);
-  recovery_.states_fetched(turn, outcome);
+  if (!is_open()) return recovery_.states_fetched(turn, outcome);
+  states_.fetched(outcome.states.size());
+  wakeups_.states_fetched(turn, outcome);
 }
 
 Result<void> Shard::erase(Turn& turn, std::string_view id, std::int64_t now_ns) {

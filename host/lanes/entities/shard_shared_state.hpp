@@ -47,6 +47,7 @@ struct ShardSharedState {
   std::size_t ordered_ask_bytes = 0;    // the sum of OrderedAsks::bytes over the shards
   journal::LaneStore* store = nullptr;  // null if passivated states stay in memory
   std::size_t store_backlog = 0;        // the bytes of states that are not in the state store yet
+  std::size_t recovered_backlog = 0;    // likewise for states from recoveries, which are counted separately
   bool is_store_stuck = false;          // a write to the state store has failed, and is being retried
   // Lets other threads see which entity's handler the lane is running.
   TurnWatch turn_watch;

@@ -110,7 +110,7 @@ kafka::Preview SourceReader::peek(LanePartition& partition) {
 PauseReason SourceReader::pause_reason(const LanePartition& partition) const {
   if (is_held() || partition.failed || partition.is_leaving || partition.shard->guard().is_held())
     return PauseReason::held;
-  if (!partition.shard->takes_records()) return PauseReason::journal;
+  if (!partition.shard->takes_records() || partition.waits_for_store()) return PauseReason::journal;
   if (!partition.is_assigned() || partition.is_revoked || partition.shard->is_suspended())
     return PauseReason::held;
   if (partition.shard->waits_for_receivers() ||

@@ -121,6 +121,9 @@ using OnIssue = std::function<void(Issue)>;
 
 // A partition is paused while more than this many bytes of its records are queued at their entities.
 inline constexpr std::size_t partition_retained_bytes_max = 16 * 1024 * 1024;
+// A partition pauses when this many of its records wait for states from the state store. That keeps the store
+// busy, and more would only lengthen the wait of an ask whose entity is in the store, too.
+inline constexpr std::size_t partition_store_reads_max = 2'048;
 
 // The state of a partition that the lane consumes.
 struct LanePartition {
@@ -146,6 +149,10 @@ struct LanePartition {
   bool is_assigned() const { return slot != no_slot; }
   // Whether some of its records may be waiting for ordered asks.
   bool has_held_records() const { return retained_records > 0 && shard->ordered_asks().size() > 0; }
+  // Records that are queued for another reason are counted too, but pause the partition only during a read.
+  bool waits_for_store() const {
+    return retained_records >= partition_store_reads_max && shard->states().awaits_states();
+  }
   // The number of ordered asks that its records have caused. In a durable shard, they outlast the records.
   std::size_t open_asks() const { return shard->ordered_asks().count_from(plan.topic, plan.partition); }
   // The approximate memory of the records that are queued at their entities.

@@ -1,168 +1,198 @@
 #include "host/lanes/ledgers/stored_states.hpp"
 
-#include <iterator>
-#include <memory>
+#include <algorithm>
+#include <array>
+#include <new>
 #include <utility>
+
+#include "host/lanes/messages/entity_ref.hpp"
+#include "shoal/base/assert.hpp"
 
 namespace shoal::lanes {
 
 namespace {
 
-constexpr std::size_t state_cells_min = 64;
-// The overhead of a state: its entry, its index node and its string objects.
-constexpr std::size_t stored_bytes_beside = 160;
-
-constexpr std::uint64_t cell_of(std::uint64_t hash) { return hash == 0 ? 1 : hash; }
+// The memory of a state beside its allocation: its slot, and its cell in a table that is about half full.
+constexpr std::size_t stored_bytes_beside = 48;
+// Allocations are rounded up to this, so that most states can be overwritten by their successors.
+constexpr std::size_t stored_bytes_step = 16;
+// How many states ahead `written` prefetches.
+constexpr std::size_t freed_states_ahead = 8;
 
 }  // namespace
 
-// The middle bits are used, because the lowest ones correlate with the shard.
-std::size_t IdHashes::home_of(std::uint64_t hash) const {
-  return static_cast<std::size_t>(hash >> 16) & (cells_.size() - 1);
+std::size_t StoredStates::allocated_bytes(const journal::StoredState& state) {
+  const std::size_t bytes = sizeof(Entry) + state.entity.size() + state.bytes.size();
+  return (bytes + stored_bytes_step - 1) / stored_bytes_step * stored_bytes_step;
 }
 
-std::size_t IdHashes::place_of(std::uint64_t hash) const {
-  const std::size_t mask = cells_.size() - 1;
-  std::size_t at = home_of(hash);
-  while (cells_[at] != 0 && cells_[at] != hash) at = (at + 1) & mask;
-  return at;
-}
-
-void IdHashes::resize(std::size_t cells) {
-  for (const std::uint64_t cell : std::exchange(cells_, std::vector<std::uint64_t>(cells))) {
-    if (cell != 0) cells_[place_of(cell)] = cell;
-  }
-}
-
-void IdHashes::add(std::uint64_t hash) {
-  if (4 * (size_ + 1) > 3 * cells_.size()) resize(cells_.empty() ? state_cells_min : 2 * cells_.size());
-  std::uint64_t& cell = cells_[place_of(cell_of(hash))];
-  if (cell == 0) ++size_;
-  cell = cell_of(hash);
-}
-
-// Backward-shift deletion keeps every probe sequence unbroken.
-void IdHashes::remove(std::uint64_t hash) {
-  if (!has(hash)) return;
-  const std::size_t mask = cells_.size() - 1;
-  std::size_t hole = place_of(cell_of(hash));
-  for (std::size_t next = (hole + 1) & mask; cells_[next] != 0; next = (next + 1) & mask) {
-    if (((next - home_of(cells_[next])) & mask) < ((next - hole) & mask)) continue;
-    cells_[hole] = cells_[next];
-    hole = next;
-  }
-  cells_[hole] = 0;
-  --size_;
-  if (cells_.size() > state_cells_min && 8 * size_ < cells_.size()) resize(cells_.size() / 2);
-}
-
-bool IdHashes::has(std::uint64_t hash) const {
-  return !cells_.empty() && cells_[place_of(cell_of(hash))] != 0;
-}
-
-std::size_t StoredStates::bytes_of(const Entry& entry) {
-  return stored_bytes_beside + entry.state->entity.size() + entry.state->bytes.size();
+void StoredStates::count_in(const Entry& entry) {
+  const std::size_t bytes = stored_bytes_beside + allocated_bytes(entry.view());
+  bytes_ += bytes;
+  if (has_store()) *(entry.is_recovered ? backlogs_.recovered : backlogs_.live) += bytes;
 }
 
 void StoredStates::count_out(const Entry& entry) {
-  bytes_ -= bytes_of(entry);
-  if (backlog_ != nullptr) *backlog_ -= bytes_of(entry);
+  const std::size_t bytes = stored_bytes_beside + allocated_bytes(entry.view());
+  bytes_ -= bytes;
+  if (has_store()) *(entry.is_recovered ? backlogs_.recovered : backlogs_.live) -= bytes;
 }
 
-void StoredStates::erase(Entries::iterator entry) {
-  if (entry == next_) ++next_;
-  count_out(*entry);
-  index_.erase(entry->state->entity);
-  entries_.erase(entry);
+// Gives the empty slot an entry that has the state's id, and room for its bytes.
+void StoredStates::allocate(const journal::StoredState& state, Slot& slot, std::uint64_t position) {
+  SHOAL_ASSERT(state.entity.size() <= UINT16_MAX);
+  slot.entry.reset(new (::operator new(allocated_bytes(state))) Entry{});
+  slot.entry->position = position;
+  slot.entry->id_size = static_cast<std::uint16_t>(state.entity.size());
+  std::ranges::copy(state.entity, reinterpret_cast<char*>(slot.entry.get() + 1));
+  index_.insert({slot.hash, slot.entry.get()});
 }
 
-void StoredStates::put(journal::SharedState state, std::uint64_t hash, std::uint64_t needs) {
-  if (needs == not_appended && has_store()) unstamped_.push_back(state->entity);
-  const auto known = index_.find(state->entity);
-  auto entry = known == index_.end() ? entries_.end() : known->second;
+// Frees the slot's entry, if it has one.
+void StoredStates::release(Slot& slot) {
+  if (slot.entry == nullptr) return;
+  count_out(*slot.entry);
+  index_.erase(*index_.find(slot.hash, [&slot](const Cell& cell) { return cell.entry == slot.entry.get(); }));
+  slot.entry.reset();
+}
+
+// Returns the entry that now has the state. The caller completes it, and counts it in.
+StoredStates::Entry& StoredStates::assign(const journal::StoredState& state, std::uint64_t hash) {
+  const Cell* cell = cell_of(state.entity, hash);
+  Entry* entry = cell == nullptr ? nullptr : cell->entry;
+  const bool has_hash = entry != nullptr && entry->revision > 0;
   // A state that is not being written keeps its position, so a wait for that position covers its replacement.
-  if (entry != entries_.end() && entry->write == 0) {
-    index_.erase(known);
+  const bool stays = entry != nullptr && entry->position >= next_;
+  if (stays && allocated_bytes(entry->view()) == allocated_bytes(state)) {
     count_out(*entry);
-    entry->state = std::move(state);
-    entry->needs = needs;
   } else {
-    if (entry != entries_.end()) erase(entry);
-    entry = entries_.insert(entries_.end(), {std::move(state), needs, ++puts_, 0});
-    if (next_ == entries_.end()) next_ = entry;
+    const std::uint64_t position = stays ? entry->position : puts();
+    if (entry != nullptr) release(slot_at(entry->position));
+    Slot& slot = stays ? slot_at(position) : order_.emplace_back(Slot{nullptr, hash});
+    allocate(state, slot, position);
+    entry = slot.entry.get();
   }
-  index_.emplace(entry->state->entity, entry);
-  bytes_ += bytes_of(*entry);
-  if (backlog_ == nullptr) return;
-  *backlog_ += bytes_of(*entry);
+  entry->revision = state.revision;
+  entry->version = state.version;
+  entry->size = state.bytes.size();
+  std::ranges::copy(state.bytes, reinterpret_cast<char*>(entry + 1) + entry->id_size);
+  if (!has_store()) return *entry;
   if (tracked_) tracked_->add(hash);
-  if (entry->state->revision > 0) return hashes_.add(hash);
-  hashes_.remove(hash);
-  if (erased_) erased_->add(hash);
+  if (state.revision == 0) {
+    hashes_.remove(hash);
+    if (erased_) erased_->add(hash);
+  } else if (!has_hash) {
+    hashes_.add(hash);
+  }
+  return *entry;
+}
+
+void StoredStates::put(const journal::StoredState& state, std::uint64_t hash, std::uint64_t needs) {
+  Entry& entry = assign(state, hash);
+  entry.needs = needs;
+  entry.is_recovered = false;
+  count_in(entry);
+  if (needs == not_appended && has_store()) unstamped_.push_back(entry.position);
+}
+
+void StoredStates::put_recovered(const journal::StoredState& state, std::uint64_t hash) {
+  if (state.revision == 0 && !has_store()) return erase_unordered(state.entity, hash);
+  Entry& entry = assign(state, hash);
+  entry.needs = 1;
+  entry.is_recovered = true;
+  count_in(entry);
+}
+
+// The cache misses of all the states overlap: first those of their cells, and then those of their entries.
+void StoredStates::prefetch(std::span<const journal::StoredState> states) const {
+  std::array<std::uint64_t, prefetched_max> hashes;
+  for (std::size_t i = 0; i < states.size(); ++i) index_.prefetch(hashes[i] = hash_of(states[i].entity));
+  for (std::size_t i = 0; i < states.size(); ++i) {
+    if (const Cell* cell = index_.find(hashes[i])) {
+      __builtin_prefetch(cell->entry);
+      __builtin_prefetch(cell->entry + 1);
+    } else {
+      hashes_.prefetch(hashes[i]);
+    }
+  }
 }
 
 void StoredStates::put_tombstone(std::string_view id, std::uint64_t hash, std::uint64_t needs) {
-  if (has_store())
-    return put(std::make_shared<const journal::ReadState>(journal::ReadState{std::string(id), 0, 0, {}}),
-               hash, needs);
-  if (const auto found = index_.find(id); found != index_.end()) erase(found->second);
+  has_store() ? put({id, 0, 0, {}}, hash, needs) : erase_unordered(id, hash);
 }
 
-bool StoredStates::replace(journal::SharedState state, std::uint64_t hash) {
-  const auto found = index_.find(state->entity);
-  if (found == index_.end()) return false;
-  const std::uint64_t needs = found->second->needs;
-  put(std::move(state), hash, needs);
+// Fills the gap with the last slot. Requires: there is no store, so the order does not matter.
+void StoredStates::erase_unordered(std::string_view id, std::uint64_t hash) {
+  const Cell* cell = cell_of(id, hash);
+  if (cell == nullptr) return;
+  const std::uint64_t position = cell->entry->position;
+  order_.back().entry->position = position;
+  std::swap(slot_at(position), order_.back());
+  release(order_.back());
+  order_.pop_back();
+}
+
+bool StoredStates::replace(const journal::StoredState& state, std::uint64_t hash) {
+  const Cell* cell = cell_of(state.entity, hash);
+  if (cell == nullptr) return false;
+  put(state, hash, cell->entry->needs);
   return true;
 }
 
 journal::SharedState StoredStates::find(std::string_view id) const {
-  const auto found = index_.find(id);
-  return found == index_.end() ? nullptr : found->second->state;
+  const auto state = size() == 0 ? std::nullopt : peek(id, hash_of(id));
+  return state ? std::make_shared<const journal::ReadState>(journal::copy_of(*state)) : nullptr;
 }
 
-void StoredStates::activated(std::string_view id) {
-  const auto found = index_.find(id);
-  if (backlog_ == nullptr && found != index_.end()) erase(found->second);
+void StoredStates::activated(std::string_view id, std::uint64_t hash) {
+  if (!has_store()) erase_unordered(id, hash);
 }
 
 void StoredStates::stamp(std::uint64_t through) {
-  for (const std::string& id : unstamped_) {
-    const auto found = index_.find(id);
-    if (found != index_.end() && found->second->needs == not_appended) found->second->needs = through;
+  for (const std::uint64_t position : unstamped_) {
+    Entry* entry = position < first_ ? nullptr : slot_at(position).entry.get();
+    if (entry != nullptr && entry->needs == not_appended) entry->needs = through;
   }
   unstamped_.clear();
 }
 
 bool StoredStates::next_write(std::uint64_t committed, std::size_t bytes, std::uint64_t number,
-                              std::vector<journal::SharedState>& states) {
+                              std::vector<journal::ReadState>& states) {
   std::size_t given = 0;
-  for (; next_ != entries_.end() && given < bytes; ++next_) {
-    if (next_->needs == not_appended || next_->needs > committed) break;
-    next_->write = number;
-    states.push_back(next_->state);
-    given += bytes_of(*next_);
+  for (; next_ < puts() && given < bytes; ++next_) {
+    const Entry& entry = *slot_at(next_).entry;
+    if (entry.needs == not_appended || entry.needs > committed) break;
+    states.push_back(journal::copy_of(entry.view()));
+    given += stored_bytes_beside + allocated_bytes(entry.view());
   }
+  if (given > 0) writes_.push_back({number, next_});
   return given > 0;
 }
 
-void StoredStates::written(std::uint64_t number) {
-  while (!entries_.empty() && entries_.front().write != 0 && entries_.front().write <= number)
-    erase(entries_.begin());
+void StoredStates::pop_front() {
+  if (order_.size() > freed_states_ahead) {
+    index_.prefetch(order_[freed_states_ahead].hash);
+    __builtin_prefetch(order_[freed_states_ahead].entry.get());
+  }
+  release(order_.front());
+  order_.pop_front();
+  next_ = std::max(next_, ++first_);
 }
 
-bool StoredStates::given_out(std::uint64_t puts) const {
-  return next_ == entries_.end() || next_->put > puts;
+void StoredStates::written(std::uint64_t number) {
+  for (; !writes_.empty() && writes_.front().number <= number; writes_.erase(writes_.begin())) {
+    while (first_ < writes_.front().end) pop_front();
+  }
 }
 
 bool StoredStates::drop(std::size_t count) {
-  for (; count > 0 && !entries_.empty(); --count) erase(entries_.begin());
-  return entries_.empty();
+  for (; count > 0 && !order_.empty(); --count) pop_front();
+  return order_.empty();
 }
 
 void StoredStates::clear() {
-  drop(entries_.size());
-  next_ = entries_.end();
+  drop(order_.size());
+  writes_.clear();
   unstamped_.clear();
   hashes_ = {};
   erased_.reset();
@@ -171,8 +201,8 @@ void StoredStates::clear() {
 
 std::vector<std::string> StoredStates::ids(std::size_t limit) const {
   std::vector<std::string> found;
-  for (auto entry = entries_.begin(); entry != entries_.end() && found.size() < limit; ++entry) {
-    if (entry->state->revision > 0) found.push_back(entry->state->entity);
+  for (auto slot = order_.begin(); slot != order_.end() && found.size() < limit; ++slot) {
+    if (slot->entry != nullptr && slot->entry->revision > 0) found.emplace_back(slot->entry->id());
   }
   return found;
 }

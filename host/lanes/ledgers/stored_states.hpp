@@ -9,39 +9,25 @@
 // erased entity's state is replaced by a tombstone, a state with revision 0, which deletes it from the store.
 //
 // An instance is owned by the shard and used only on the shard's lane (worker thread). It uses memory for the
-// unwritten states, which the lane limits by watching `backlog`, and 8 to 16 bytes for each entity in the
-// store.
+// unwritten states, which the lane limits by watching its backlogs, and 11 to 22 bytes for each entity in the
+// store. An unwritten state is one allocation, and takes about 100 bytes in addition to its id and its bytes.
+// Only `clear`, `ids` and `for_each` take time in proportion to the number of states.
 
 #include <cstddef>
 #include <cstdint>
-#include <list>
+#include <deque>
+#include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 #include <vector>
 
+#include "host/lanes/ledgers/id_hashes.hpp"
+#include "host/lanes/ledgers/segmented_table.hpp"
 #include "journal/lane_store.hpp"
 
 namespace shoal::lanes {
-
-// A set of id hashes. The probability of a false positive is 2^-64 per pair of ids.
-class IdHashes {
- public:
-  void add(std::uint64_t hash);
-  void remove(std::uint64_t hash);
-  bool has(std::uint64_t hash) const;
-  std::size_t size() const { return size_; }
-  std::size_t bytes() const { return cells_.size() * sizeof(std::uint64_t); }
-
- private:
-  std::size_t place_of(std::uint64_t hash) const;
-  std::size_t home_of(std::uint64_t hash) const;
-  void resize(std::size_t cells);
-
-  std::vector<std::uint64_t> cells_;  // the size is a power of two; 0 marks a free cell
-  std::size_t size_ = 0;
-};
 
 class StoredStates {
  public:
@@ -51,27 +37,38 @@ class StoredStates {
   // again.
   static constexpr std::uint64_t held = UINT64_MAX;
 
-  // `backlog` counts the unwritten bytes of all shards of the lane. It is null if there is no store.
-  explicit StoredStates(std::size_t* backlog) : backlog_(backlog) {}
+  // The counters of the unwritten bytes of all shards of the lane. They are null if there is no store.
+  struct Backlogs {
+    std::size_t* live = nullptr;
+    std::size_t* recovered = nullptr;  // the states that were put during a recovery
+  };
+
+  explicit StoredStates(Backlogs backlogs) : backlogs_(backlogs) {}
   ~StoredStates() { clear(); }
   StoredStates(const StoredStates&) = delete;
   StoredStates& operator=(const StoredStates&) = delete;
 
-  bool has_store() const { return backlog_ != nullptr; }
+  bool has_store() const { return backlogs_.live != nullptr; }
   // The number of states in memory.
-  std::size_t size() const { return entries_.size(); }
+  std::size_t size() const { return index_.size(); }
   // The memory used by the states in memory and by the id hashes.
   std::size_t bytes() const { return bytes_ + hashes_.bytes(); }
 
-  // Adds a state. `needs` is the sequence number of the log record that must be committed before the state
-  // may be written to the store. The state replaces the entity's previous state, and takes its place in the
-  // write order unless the previous state is being written.
-  void put(journal::SharedState state, std::uint64_t hash, std::uint64_t needs);
+  // Adds a copy of a state. `needs` is the sequence number of the log record that must be committed before
+  // the state may be written to the store. The state replaces the entity's previous state, and takes its
+  // place in the write order unless the previous state is being written.
+  // Requires: `hash` is hash_of(state.entity), and `state` does not point into this object.
+  void put(const journal::StoredState& state, std::uint64_t hash, std::uint64_t needs);
+  // Like `put`, for a committed state or tombstone of a recovery. It counts toward the `recovered` backlog.
+  void put_recovered(const journal::StoredState& state, std::uint64_t hash);
+  // Prefetches what a lookup or a `put` of these states will touch. Requires: at most `prefetched_max`.
+  void prefetch(std::span<const journal::StoredState> states) const;
+  static constexpr std::size_t prefetched_max = 16;
   // Like `put`, for an erased entity. Without a store, it only frees the entity's state.
   void put_tombstone(std::string_view id, std::uint64_t hash, std::uint64_t needs);
   // Replaces the entity's state with another encoding of the same revision, which waits for the same log
   // record. Returns false if the entity has no state in memory.
-  bool replace(journal::SharedState state, std::uint64_t hash);
+  bool replace(const journal::StoredState& state, std::uint64_t hash);
   // Starts recording the entities for which `put` is called. A scan of the store returns the states as they
   // were when the scan began. The scanning code can then use `was_put` to tell whether a scanned state has
   // been superseded since.
@@ -84,11 +81,16 @@ class StoredStates {
   void stop_tracking_erasures() { erased_.reset(); }
   bool was_erased(std::uint64_t hash) const { return erased_ && erased_->has(hash); }
   std::size_t tracked_erasures() const { return erased_ ? erased_->size() : 0; }
-  // Returns null if the state is not in memory. It may still be in the store.
+  // Returns a copy of the state, or null if the state is not in memory. It may still be in the store.
   journal::SharedState find(std::string_view id) const;
+  // Like `find`, without the copy. The views are valid until this object is modified.
+  std::optional<journal::StoredState> peek(std::string_view id, std::uint64_t hash) const {
+    const Cell* cell = cell_of(id, hash);
+    return cell == nullptr ? std::nullopt : std::optional(cell->entry->view());
+  }
   // Whether only the store has the entity's state.
   bool is_in_store(std::string_view id, std::uint64_t hash) const {
-    return has_store() && hashes_.has(hash) && !index_.contains(id);
+    return has_store() && cell_of(id, hash) == nullptr && hashes_.has(hash);
   }
   // Note that the store has a state for this hash, or has none.
   void note_in_store(std::uint64_t hash) { hashes_.add(hash); }
@@ -97,58 +99,90 @@ class StoredStates {
   std::size_t in_store_min() const { return hashes_.size(); }
   // Called when the entity is active again. Its state is dropped from memory unless the state has yet to be
   // written to the store, because the store must contain everything that a checkpoint contains.
-  void activated(std::string_view id);
+  void activated(std::string_view id, std::uint64_t hash);
 
   // Called when a batch of messages has ended, and its log records up to sequence number `through` have been
   // appended.
   void stamp(std::uint64_t through);
-  // Fills `states` with about `bytes` of committed states that are not being written yet, in `put` order.
+  // Copies about `bytes` of committed states that are not being written yet to `states`, in `put` order.
   // `number` identifies this write in the later call of `written`. Returns false if there are no such states.
   bool next_write(std::uint64_t committed, std::size_t bytes, std::uint64_t number,
-                  std::vector<journal::SharedState>& states);
+                  std::vector<journal::ReadState>& states);
   // Called when the store has completed the writes up to `number`. Frees their states.
   void written(std::uint64_t number);
 
   // `puts` counts the calls of `put`. Given an earlier value of this counter, `given_out` tells whether
   // `next_write` has returned all states that were put until then, or their replacements.
-  std::uint64_t puts() const { return puts_; }
-  bool given_out(std::uint64_t puts) const;
+  std::uint64_t puts() const { return first_ + order_.size(); }
+  bool given_out(std::uint64_t puts) const { return next_ >= puts; }
 
   // The ids of at most `limit` of the states that are in memory.
   std::vector<std::string> ids(std::size_t limit) const;
   template <class Visit>
   void for_each(Visit&& visit) const {
-    for (const Entry& entry : entries_) visit(*entry.state);
+    for (const Slot& slot : order_) {
+      if (slot.entry != nullptr) visit(slot.entry->view());
+    }
   }
   // Frees up to `count` states, written or not. Returns true when no state is left.
   bool drop(std::size_t count);
   void clear();
 
  private:
+  // The id and the bytes of the state follow this header in the same allocation.
   struct Entry {
-    journal::SharedState state;
+    std::uint64_t position;  // in the write order
     std::uint64_t needs;
-    std::uint64_t put;
-    std::uint64_t write;  // the number of the write that contains this state, or 0
+    std::uint64_t revision;
+    std::size_t size;
+    std::uint32_t version;
+    std::uint16_t id_size;
+    bool is_recovered;
+
+    std::string_view id() const { return {reinterpret_cast<const char*>(this + 1), id_size}; }
+    journal::StoredState view() const { return {id(), revision, version, {id().data() + id_size, size}}; }
   };
-  using Entries = std::list<Entry>;
+  struct FreeEntry {
+    void operator()(Entry* entry) const { ::operator delete(entry); }
+  };
+  struct Slot {
+    std::unique_ptr<Entry, FreeEntry> entry;  // null if the state was replaced while it was being written
+    std::uint64_t hash = 0;
+  };
+  struct Cell {
+    std::uint64_t hash = 0;
+    Entry* entry = nullptr;
+  };
+  struct Write {
+    std::uint64_t number;
+    std::uint64_t end;  // the position after its last state
+  };
 
-  void erase(Entries::iterator entry);
+  const Cell* cell_of(std::string_view id, std::uint64_t hash) const {
+    return index_.find(hash, [id](const Cell& cell) { return cell.entry->id() == id; });
+  }
+  Slot& slot_at(std::uint64_t position) { return order_[position - first_]; }
+  Entry& assign(const journal::StoredState& state, std::uint64_t hash);
+  void allocate(const journal::StoredState& state, Slot& slot, std::uint64_t position);
+  void release(Slot& slot);
+  void erase_unordered(std::string_view id, std::uint64_t hash);
+  void pop_front();
+  void count_in(const Entry& entry);
   void count_out(const Entry& entry);
-  static std::size_t bytes_of(const Entry& entry);
+  static std::size_t allocated_bytes(const journal::StoredState& state);
 
-  std::size_t* backlog_;
+  Backlogs backlogs_;
   std::size_t bytes_ = 0;  // the total size of the entries
-  // In `put` order, so the entries that are being written come first.
-  Entries entries_;
-  std::unordered_map<std::string_view, Entries::iterator> index_;  // the keys point into the states
-  // The first entry that is not being written.
-  Entries::iterator next_ = entries_.end();
+  // In `put` order, so the entries that are being written come first. Without a store, in any order.
+  std::deque<Slot> order_;
+  std::uint64_t first_ = 0;  // the position of the first slot
+  std::uint64_t next_ = 0;   // the position of the first slot that is not being written
+  std::vector<Write> writes_;
+  SegmentedTable<Cell> index_;
   IdHashes hashes_;
   std::optional<IdHashes> tracked_;
   std::optional<IdHashes> erased_;
-  std::uint64_t puts_ = 0;
-  std::vector<std::string> unstamped_;  // ids that were put since the last stamp
+  std::vector<std::uint64_t> unstamped_;  // the positions of the states that were put since the last stamp
 };
 
 }  // namespace shoal::lanes

@@ -30,6 +30,7 @@ Bottleneck bottleneck_in_flight(const LanePartition& partition) {
 Bottleneck bottleneck_of(const SourceReader& reader, const LanePartition& partition, bool is_stuck) {
   const Shard& shard = *partition.shard;
   if (shard.is_durable() && shard.journal()->holds()) return Bottleneck::sink;
+  if (partition.waits_for_store()) return Bottleneck::journal;
   const PauseReason reason = reader.pause_reason(partition);
   if (reason == PauseReason::receivers) return Bottleneck::receiver;
   const bool is_starved = partition.was_empty && partition.is_assigned() && !reader.is_suspended(partition);

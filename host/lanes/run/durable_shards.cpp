@@ -86,6 +86,7 @@ void DurableShards::claim(Shard& shard) {
   journal.emits().set_origin(ctx_.origins.add({nullptr, nullptr, &shard}));
   ctx_.shards.durable(shard).in_log = ShardTable::InLog::claimed;
   journal.claim();
+  if (messages_.has_waiting(shard)) ctx_.log->prioritize(journal.log_shard());
 }
 
 bool DurableShards::poll() {
@@ -158,12 +159,12 @@ void DurableShards::replay() {
       end_read(shard);
     } else if (!replay_records(shard, next.rest)) {
       return unreplayed_.push_front(next);
-    } else if (outflow_.backlog().is_full() && !shard.is_open()) {
+    } else if (shard.is_open()) {
       // While an open shard reloads entities, the store's next write may be waiting for the end of that
       // reload.
-      outflow_.backlog().hold(next.chunk);
-    } else {
       ctx_.log->give_back(next.chunk);
+    } else {
+      outflow_.backlog().replayed(next.chunk);
     }
   }
 }
@@ -517,7 +518,7 @@ void DurableShards::store_opened(const journal::StoreOpened& outcome) {
 }
 
 void DurableShards::states_written(const journal::StatesWritten& outcome) {
-  if (Shard* shard = shard_in_store(outcome.of)) shard->states().written(outcome.number);
+  if (Shard* shard = shard_in_store(outcome.of)) outflow_.backlog().written(*shard, outcome.number);
   outflow_.backlog().release_chunks();
 }
 

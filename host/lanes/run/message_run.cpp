@@ -335,7 +335,12 @@ void MessageRun::route(const Envelope& message) {
 // retransmitted.
 void MessageRun::wait(const Envelope& envelope) {
   Waiting& waiting = waiting_[shard_key_of(envelope)];
-  if (waiting.envelopes.empty()) waiting.since_ns = ctx_.turn.steady_now_ns();
+  if (waiting.envelopes.empty()) {
+    waiting.since_ns = ctx_.turn.steady_now_ns();
+    const auto [type, id] = shard_key_of(envelope);
+    const Shard* shard = ctx_.shards.find(journal::LogShard{type, id});
+    if (shard != nullptr && shard->journal()->is_recovering()) ctx_.log->prioritize({type, id});
+  }
   if (envelope.is_message() && waiting.envelopes.bytes() + envelope.size() > unopened_bytes_max) {
     if (remote_ == nullptr || envelope.has_tell_mark() || waiting.envelopes.bytes() > paused_bytes_max)
       return sender_.refuse(

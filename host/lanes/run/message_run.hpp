@@ -37,6 +37,8 @@ class MessageRun {
   bool run(std::size_t batches_max = batches_at_once);
   // Whether messages that have left the inbox wait for capacity or for the next time slice.
   bool is_paused() const { return message_batch_ != nullptr || !next_.empty() || !slow_.empty(); }
+  // Whether messages are waiting for the shard to open, or to accept them again.
+  bool has_waiting(const Shard& shard) const { return waiting_.contains({shard.type_number(), shard.id()}); }
   // Whether some of the messages that `take_up_waiting` has scheduled have yet to be handled.
   bool is_taking_up() const {
     return !next_.empty() || (message_batch_ != nullptr && message_batch_->has_waited);

@@ -9,7 +9,8 @@ namespace shoal::lanes {
 namespace {
 
 constexpr std::size_t timers_at_once = 256;
-constexpr std::size_t ready_at_once = 64;
+// These turns share one commit, which matters when each has waited for a read from the state store.
+constexpr std::size_t ready_at_once = 1'024;
 constexpr std::uint32_t eviction_tries_at_once = 4'096;
 
 }  // namespace

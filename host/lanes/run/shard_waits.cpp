@@ -28,7 +28,7 @@ std::optional<std::uint64_t> storage_progress(const LaneContext& ctx, const Shar
   if (durable.shard->awaits_replicas()) return std::nullopt;
   if (!log.is_open()) return durable.claims_failed < failed_claims_max ? recovery_steps : 0;
   if (log.awaits_commit() || ctx.counters.log_full != 0) return log.committed();
-  if (backlog.is_full()) return ctx.shared_state.store_backlog;
+  if (backlog.is_full()) return backlog.bytes();
   return std::nullopt;
 }
 

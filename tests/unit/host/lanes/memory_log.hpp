@@ -49,6 +49,8 @@ struct MemoryJournal {
   std::atomic<journal::LogFailure> failure{journal::LogFailure::storage};
   std::atomic<int> checks_without_capacity{0};  // so many times there is none
   std::atomic<std::size_t> record_bytes_max{journal::record_bytes_max_default};
+  std::atomic<int> chunks_given_back{0};
+  std::vector<journal::LogShard> prioritized;
   std::function<void()> wake;
 
   std::uint64_t records_of(const journal::LogShard& shard) {
@@ -158,7 +160,11 @@ class MemoryLog final : public journal::LaneLog {
     read.push_back(journal::ReadEnd{shard, records.size()});
     wake_();
   }
-  void give_back(const journal::ReadChunk&) override {}
+  void give_back(const journal::ReadChunk&) override { ++journal_.chunks_given_back; }
+  void prioritize(journal::LogShard shard) override {
+    const std::lock_guard lock(journal_.mutex);
+    journal_.prioritized.push_back(shard);
+  }
 
   journal::Sequence append(journal::LogShard shard, const journal::RecordBody& body) override {
     Own& own = own_.at(shard);

@@ -53,6 +53,35 @@ TEST_F(KafkaLogTest, WhatWasCommittedIsReadByTheNext) {
   EXPECT_EQ(one_.through, Sequence(3));
 }
 
+TEST(KafkaLogPriority, APrioritizedShardGetsTheNextChunk) {
+  MemoryKafka kafka(2);
+  KafkaSide side(kafka, 1);
+  side.partition_count = 2;
+  const LogShard other{side.shard.type, ShardId(1)};
+  const std::string state(300, 'x');
+  for (const LogShard shard : {side.shard, other}) {
+    side.log->claim({"list", shard.shard, std::nullopt, test_lease_ms});
+    side.settle();
+    for (int i = 0; i < 6; ++i) {
+      side.log->append(shard, Snapshot{{"e", 1, 1, state}, {}});
+      side.log->submit();
+      side.settle();
+    }
+  }
+  side.gives_back = false;
+  for (const LogShard shard : {side.shard, other}) {
+    side.log->read(shard, Sequence(1));
+    side.settle();
+  }
+  side.log->prioritize(other);
+  for (std::size_t i = 0; i < 6; ++i) {
+    side.log->give_back(side.retained[i]);
+    side.settle();
+    EXPECT_EQ(side.retained.back().shard, other) << i;
+  }
+  EXPECT_THAT(side.ends, ElementsAre(6));
+}
+
 TEST_F(KafkaLogTest, OnlyShardsThatAClusterHasHadAreWatched) {
   one_.claim();
   EXPECT_THAT(one_.watched, IsEmpty());

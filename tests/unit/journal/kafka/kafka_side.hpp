@@ -62,8 +62,14 @@ class KafkaSide final : public LogListener {
 
   // Until nothing more comes; all lands.
   void settle() {
-    while (log->poll(*this) || client->land(0, sim::Landing::acknowledged)) {
+    while (log->poll(*this) || land()) {
     }
+  }
+  bool land() const {
+    for (std::uint32_t partition = 0; partition < partition_count; ++partition) {
+      if (client->land(partition, sim::Landing::acknowledged)) return true;
+    }
+    return false;
   }
   void poll() {
     while (log->poll(*this)) {
@@ -102,6 +108,7 @@ class KafkaSide final : public LogListener {
   NoChance chance_;
   sim::MemoryClient* client = nullptr;
   std::unique_ptr<KafkaLog> log;
+  std::uint32_t partition_count = 1;
   bool gives_back = true;
   int wakes = 0;
   std::vector<Claimed> claims;

@@ -24,7 +24,7 @@ class StoreSweeperTest : public testing::Test {
     start();
     for (const LogShard shard : {staying_shard, leaving_shard}) {
       open(shard);
-      const auto state = std::make_shared<const ReadState>(ReadState{"e", 1, 1, "bytes"});
+      const ReadState state{"e", 1, 1, "bytes"};
       queue_->write({{shard, 1}, 1, {state}, {Epoch(1), OwnerId(9), Sequence(5), {}, {}}});
       queue_->work();
     }

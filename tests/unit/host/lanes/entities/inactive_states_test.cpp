@@ -14,7 +14,7 @@ struct InactiveStatesPart : testing::Test, FakeContext {
 };
 
 TEST_F(InactiveStatesPart, AStateAndItsCheckpointGoToTheStoreWhenTheyCount) {
-  states.retain({"a", 1, 1, "x"}, 1, StoredStates::not_appended);
+  states.retain({"a", 1, 1, "x"}, hash_of("a"), StoredStates::not_appended);
   EXPECT_EQ(listed(ShardList::to_stamp), 1U);
   context.journal->append_snapshot({"a", 1, 1, "x"});
   states.stamp();
@@ -25,14 +25,28 @@ TEST_F(InactiveStatesPart, AStateAndItsCheckpointGoToTheStoreWhenTheyCount) {
   states.write();
   ASSERT_EQ(store.writes.size(), 1U);
   EXPECT_EQ(store.writes[0].mark.checkpoint_end.value, log.last);
-  EXPECT_FALSE(states.ledger().is_in_store("a", 1));
+  EXPECT_FALSE(states.ledger().is_in_store("a", hash_of("a")));
   states.written(store.writes[0].number);
-  EXPECT_TRUE(states.ledger().is_in_store("a", 1));
+  EXPECT_TRUE(states.ledger().is_in_store("a", hash_of("a")));
+}
+
+TEST_F(InactiveStatesPart, ALargeBacklogIsWrittenAFewWritesAtATime) {
+  const std::string large(600'000, 'x');
+  for (const char* id : {"a", "b", "c"}) states.retain({id, 1, 1, large}, hash_of(id), 1);
+  count_log();
+  states.write();
+  states.write();
+  ASSERT_EQ(store.writes.size(), 2U);
+  EXPECT_TRUE(states.is_behind());
+  states.written(store.writes[1].number);
+  states.write();
+  EXPECT_EQ(store.writes.size(), 3U);
+  EXPECT_FALSE(states.is_behind());
 }
 
 TEST_F(InactiveStatesPart, StatesAreDroppedInSlices) {
   for (std::size_t i = 0; i <= InactiveStates::dropped_at_once; ++i)
-    states.retain({std::to_string(i), 1, 1, ""}, 1, 1);
+    states.retain({std::to_string(i), 1, 1, ""}, hash_of(std::to_string(i)), 1);
   EXPECT_FALSE(states.drop_some());
   EXPECT_FALSE(states.is_store_open());
   EXPECT_TRUE(states.drop_some());

@@ -17,22 +17,22 @@ namespace {
 
 constexpr std::size_t many_bytes = 1'000'000;
 
-journal::SharedState state_of(const std::string& id, std::uint64_t revision) {
-  return std::make_shared<const journal::ReadState>(
-      journal::ReadState{id, revision, 1, std::to_string(revision)});
+// Successive revisions have different sizes.
+journal::ReadState state_of(const std::string& id, std::uint64_t revision) {
+  return {id, revision, 1, std::string(revision % 40, 'x')};
 }
 
 class StoredStatesTest : public testing::Test {
  protected:
   void put(const std::string& id, std::uint64_t revision, std::uint64_t needs = StoredStates::not_appended) {
-    states_.put(state_of(id, revision), hash_of(id), needs);
+    states_.put(state_of(id, revision).view(), hash_of(id), needs);
   }
   // The ids of a write, each with its revision.
   std::string write(std::uint64_t committed, std::uint64_t number, std::size_t bytes = many_bytes) {
-    std::vector<journal::SharedState> given;
+    std::vector<journal::ReadState> given;
     states_.next_write(committed, bytes, number, given);
     std::string text;
-    for (const journal::SharedState& state : given) text += state->entity + std::to_string(state->revision);
+    for (const journal::ReadState& state : given) text += state.entity + std::to_string(state.revision);
     return text;
   }
   bool is_in_store(const std::string& id) const { return states_.is_in_store(id, hash_of(id)); }
@@ -42,18 +42,19 @@ class StoredStatesTest : public testing::Test {
   }
 
   std::size_t backlog_ = 0;
-  StoredStates states_{&backlog_};
+  std::size_t recovered_ = 0;
+  StoredStates states_{{&backlog_, &recovered_}};
 };
 
 TEST(StoredStatesBytes, CountEachStateInMemoryOnce) {
-  StoredStates states(nullptr);
-  states.put(state_of("a", 1), hash_of("a"), 1);
+  StoredStates states({});
+  states.put(state_of("a", 1).view(), hash_of("a"), 1);
   const std::size_t of_one = states.bytes();
   EXPECT_GT(of_one, 0U);
-  states.put(state_of("a", 2), hash_of("a"), 2);
-  states.put(state_of("b", 1), hash_of("b"), 3);
+  states.put(state_of("a", 2).view(), hash_of("a"), 2);
+  states.put(state_of("b", 1).view(), hash_of("b"), 3);
   EXPECT_EQ(states.bytes(), 2 * of_one);
-  states.activated("a");
+  states.activated("a", hash_of("a"));
   EXPECT_EQ(states.bytes(), of_one);
 }
 
@@ -93,7 +94,7 @@ TEST_F(StoredStatesTest, ANewerOneTakesThePlaceOfOneOnItsWay) {
 TEST_F(StoredStatesTest, OneThatIsActiveAgainIsWrittenAllTheSame) {
   put("a", 1, 1);
   const std::uint64_t puts = states_.puts();
-  states_.activated("a");
+  states_.activated("a", hash_of("a"));
   EXPECT_FALSE(states_.given_out(puts));
   EXPECT_EQ(write(1, 1), "a1");
   EXPECT_TRUE(states_.given_out(puts));
@@ -125,12 +126,35 @@ TEST_F(StoredStatesTest, ABatchStampsWhatWasPutInIt) {
 }
 
 TEST_F(StoredStatesTest, WithoutAStoreTheyStay) {
-  StoredStates states(nullptr);
-  states.put(state_of("a", 1), hash_of("a"), 1);
+  StoredStates states({});
+  states.put(state_of("a", 1).view(), hash_of("a"), 1);
   EXPECT_FALSE(states.is_in_store("b", hash_of("b")));
   EXPECT_NE(states.find("a"), nullptr);
-  states.activated("a");
+  states.activated("a", hash_of("a"));
   EXPECT_EQ(states.find("a"), nullptr);
+}
+
+TEST_F(StoredStatesTest, WithoutAStoreAnyOfThemMayLeave) {
+  StoredStates states({});
+  for (const char* id : {"a", "b", "c", "d"}) states.put(state_of(id, 1).view(), hash_of(id), 1);
+  states.activated("a", hash_of("a"));
+  states.put(state_of("d", 39).view(), hash_of("d"), 1);
+  states.put_recovered({"c", 0, 0, {}}, hash_of("c"));
+  EXPECT_EQ(states.ids(SIZE_MAX), (std::vector<std::string>{"d", "b"}));
+  EXPECT_EQ(states.find("d")->bytes.size(), 39U);
+  EXPECT_TRUE(states.drop(2));
+  EXPECT_EQ(states.bytes(), 0U);
+}
+
+TEST_F(StoredStatesTest, ARecoveredStateHasItsOwnBacklogUntilItIsReplaced) {
+  for (const char* id : {"a", "b"}) states_.put_recovered(state_of(id, 1).view(), hash_of(id));
+  states_.put_recovered(state_of("a", 2).view(), hash_of("a"));
+  EXPECT_EQ(backlog_, 0U);
+  put("b", 2, 1);
+  EXPECT_EQ(backlog_, recovered_);
+  EXPECT_EQ(write(1, 1), "a2b2");
+  states_.written(1);
+  EXPECT_EQ(backlog_ + recovered_, 0U);
 }
 
 TEST(IdHashesTest, HasWhatWasAdded) {
@@ -153,9 +177,9 @@ TEST(IdHashesTest, HasWhatWasAdded) {
 // What is found is the newest that was put, here or in the store, whatever comes in between.
 TEST_F(StoredStatesTest, RandomStepsBesideAModel) {
   std::mt19937_64 random(11);
-  std::map<std::string, std::uint64_t> newest;                     // of those that are not active
-  std::map<std::string, std::uint64_t> store;                      // as the database has them
-  std::map<std::uint64_t, std::vector<journal::SharedState>> out;  // writes that are not done
+  std::map<std::string, std::uint64_t> newest;                   // of those that are not active
+  std::map<std::string, std::uint64_t> store;                    // as the database has them
+  std::map<std::uint64_t, std::vector<journal::ReadState>> out;  // writes that are not done
   std::uint64_t sequence = 1;
   std::uint64_t committed = 0;
   std::uint64_t number = 0;
@@ -171,19 +195,22 @@ TEST_F(StoredStatesTest, RandomStepsBesideAModel) {
         break;
       case 3:
         committed = std::max(committed, sequence - random() % 3 % sequence);
-        if (std::vector<journal::SharedState> given;
+        if (std::vector<journal::ReadState> given;
             states_.next_write(committed, random() % 2'000, number + 1, given))
           out[++number] = std::move(given);
         break;
       case 4:
         if (out.empty()) break;
-        for (const auto& state : out.begin()->second) store[state->entity] = state->revision;
+        for (const auto& state : out.begin()->second) {
+          ASSERT_EQ(state.bytes, state_of(state.entity, state.revision).bytes);
+          store[state.entity] = state.revision;
+        }
         states_.written(out.begin()->first);
         out.erase(out.begin());
         break;
       default:
         // It becomes active and leaves again later, with a newer state.
-        states_.activated(id);
+        states_.activated(id, hash_of(id));
         if (newest.contains(id) && states_.find(id) == nullptr) put(id, ++newest[id]);
     }
     for (const auto& [each, revision_of] : newest) {

@@ -75,6 +75,24 @@ TEST_F(DurableShardsPart, ALongLogIsReplayedInSlices) {
   EXPECT_EQ(shard().describe("a0").value(), "501");
 }
 
+TEST_F(DurableShardsPart, AShardIsPrioritizedIfAMessageCameBeforeItsClaim) {
+  lose_log(journal::LogFailure::storage);
+  tell("a0", "waits");
+  messages_.run();
+  pass_ms(1'000);
+  poll_log();
+  EXPECT_EQ(journal_.prioritized, std::vector{shard().journal()->log_shard()});
+}
+
+TEST_F(DurableShardsPart, AShardIsPrioritizedIfAMessageComesDuringItsRecovery) {
+  journal_.holds_reads = true;
+  open_durable();
+  EXPECT_TRUE(journal_.prioritized.empty());
+  for (int i = 0; i < 2; ++i) tell("b1", "waits");
+  messages_.run();
+  EXPECT_EQ(journal_.prioritized, std::vector{shard(1).journal()->log_shard()});
+}
+
 TEST_F(DurableShardsPart, AShardThatAnotherHostHasStaysClosed) {
   lose_log(journal::LogFailure::newer_claim);
   pass_ms(60'000);

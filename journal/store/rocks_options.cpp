@@ -1,0 +1,74 @@
+#include "journal/store/rocks_options.hpp"
+
+#include <rocksdb/cache.h>
+#include <rocksdb/convenience.h>
+#include <rocksdb/env.h>
+#include <rocksdb/filter_policy.h>
+#include <rocksdb/table.h>
+#include <rocksdb/write_buffer_manager.h>
+
+#include <algorithm>
+#include <memory>
+#include <vector>
+
+namespace shoal::journal {
+
+namespace {
+
+constexpr int open_files_max = 256;
+constexpr int background_jobs = 2;
+constexpr int filter_bits_a_key = 10;  // a false positive rate of about 1%
+constexpr double memtable_filter_share = 0.03;
+constexpr int cache_shard_bits = 4;
+// A flushed memtable is small, so the default shape of the levels would rewrite each state dozens of times.
+constexpr int level_0_files_max = 8;
+constexpr double level_size_ratio = 5;
+
+// RocksDB's info log is disabled, because writing it could fail, and each call returns its own errors.
+class NoLog final : public rocksdb::Logger {
+ public:
+  using rocksdb::Logger::Logv;
+  void Logv(const char*, va_list) override {}
+};
+
+}  // namespace
+
+rocksdb::Options database_options(std::size_t cache_bytes, rocksdb::Env* env) {
+  const auto cache = rocksdb::NewLRUCache(cache_bytes, cache_shard_bits);
+  rocksdb::BlockBasedTableOptions table;
+  table.block_cache = cache;
+  table.cache_index_and_filter_blocks = true;
+  table.filter_policy.reset(rocksdb::NewBloomFilterPolicy(filter_bits_a_key));
+  // Unpartitioned, the index or filter of a large file outgrows a shard of the cache. It would then be read
+  // from the disk again for each request.
+  table.index_type = rocksdb::BlockBasedTableOptions::kTwoLevelIndexSearch;
+  table.partition_filters = true;
+  rocksdb::Options database;
+  // Lanes read only states that exist, so a filter on the last level would never help.
+  database.optimize_filters_for_hits = true;
+  database.level_compaction_dynamic_level_bytes = true;
+  database.level0_file_num_compaction_trigger = level_0_files_max;
+  database.max_bytes_for_level_base = cache_bytes;
+  database.max_bytes_for_level_multiplier = level_size_ratio;
+  database.env = env;
+  database.create_if_missing = true;
+  database.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
+  // Most reads miss the cache, and each then decompresses a block. LZ4 does that faster than the default.
+  const std::vector<rocksdb::CompressionType> supported = rocksdb::GetSupportedCompressions();
+  if (std::ranges::count(supported, rocksdb::kLZ4Compression) > 0)
+    database.compression = rocksdb::kLZ4Compression;
+  // A filter spares most reads the search of the memtables.
+  database.memtable_whole_key_filtering = true;
+  database.memtable_prefix_bloom_size_ratio = memtable_filter_share;
+  database.write_buffer_size = cache_bytes / 8;
+  database.write_buffer_manager = std::make_shared<rocksdb::WriteBufferManager>(cache_bytes / 4, cache);
+  database.max_total_wal_size = cache_bytes;
+  database.max_open_files = open_files_max;
+  database.max_background_jobs = background_jobs;
+  database.info_log = std::make_shared<NoLog>();
+  database.stats_dump_period_sec = 0;
+  database.stats_persist_period_sec = 0;
+  return database;
+}
+
+}  // namespace shoal::journal
