@@ -8,6 +8,7 @@ shoal_library(shoal_journal
           store/store_codec.cpp store_mark.cpp store/store_queue.cpp store/store_sweeper.cpp
           store/store_thread.cpp writer.cpp file/writer_file.cpp file/file_observer.cpp
           kafka/kafka_observer.cpp file/file_tail.cpp kafka/kafka_tail.cpp
+          file/file_follower.cpp file/followed_logs.cpp kafka/kafka_follower.cpp
   LINKS Threads::Threads)
 
 # The Kafka log's side to Kafka. What includes its headers needs none of librdkafka's, but for fetch_queue,

@@ -37,6 +37,7 @@
 #include "journal/chain.hpp"
 #include "journal/claim.hpp"
 #include "journal/ids.hpp"
+#include "journal/log_follower.hpp"
 #include "journal/record.hpp"
 #include "shoal/base/result.hpp"
 
@@ -172,6 +173,8 @@ class LaneLog {
   virtual LogSpace space() const { return {}; }
   // Returns a number that grows while claims read long logs, which yields no result until the end.
   virtual std::uint64_t scan_progress() const { return 0; }
+  // Reads the logs of shards that this log has not claimed. Null if the log cannot do that.
+  virtual LogFollower* follower() { return nullptr; }
 
   // Appends a `closed` record and submits it. The result is shard_closed or failed.
   // Requires: the shard is claimed and has not failed; `earlier_lease_ms` has expired, because the next owner

@@ -32,6 +32,7 @@ shoal_library(shoal_lanes
     send/output_sender.cpp
     send/message_router.cpp
     run/ready_run.cpp
+    run/read_aheads.cpp
     run/record_run.cpp
     send/record_holds.cpp
     run/reliable_tells.cpp
@@ -54,6 +55,7 @@ shoal_library(shoal_lanes
     group/turn_watchdog.cpp
     context/type_rollout.cpp
     durable/checkpoint.cpp
+    durable/continuous_replay.cpp
     durable/crash_log.cpp
     durable/dead_letter_emits.cpp
     durable/event_recorder.cpp

@@ -102,6 +102,7 @@ bool Lane::work() {
   if (remote_ != nullptr) worked |= run_moves();
   outflow_.release();
   worked |= closing_.run();
+  worked |= read_aheads_.run();
   if (outflow_.waits_for_producer()) return worked;
   if (ctx_.shared_state.are_workers_due) due_.start_workers();
   worked |= ready_.run_timers();
@@ -161,6 +162,7 @@ void Lane::tick() {
   rollouts_.tick();
   crashes_.tick();
   replicas_.tick();
+  read_aheads_.tick();
   was_idle_ = false;  // the next round handles what the tick has queued
   due_.show();
   ctx_.shards.show_loads();
@@ -240,10 +242,11 @@ void Lane::open_type(TypePlan plan) {
 }
 
 void Lane::open_shard(TypeNumber type, ShardId shard, const std::optional<journal::Decision>& decision,
-                      std::uint32_t state_version) {
+                      std::uint32_t state_version, StoppedReaders readers) {
   if (step() != LaneStep::runs) return;
   const LaneType& of = *ctx_.shards.find(type);
-  if (of.plan.policy.durability != Durability::none) return durable_.add(of, shard, decision, state_version);
+  if (of.plan.policy.durability != Durability::none)
+    return durable_.add(of, shard, decision, state_version, std::move(readers));
   Shard& added = ctx_.shards.add(type, shard, nullptr, ctx_.steady_ns());
   if (decision) added.set_decision(stamp_of(decision->number));
   ctx_.shared_state.are_workers_due = true;
@@ -367,6 +370,7 @@ bool Lane::is_drained() {
 // Ends everything up to the entities of local types, which the other entities may still rely on.
 void Lane::begin_end() {
   durable_.stop_opening();
+  read_aheads_.stop_all();
   enter(LaneStep::commits);
   sources_.commit_last();
 

@@ -129,7 +129,14 @@ class Lane {
   // this host, and `state_version` is the newest state format version that the coordinator knows to be in the
   // shard's log. Requires: the shard is assigned to this lane, and is not here yet.
   void open_shard(TypeNumber type, ShardId shard, const std::optional<journal::Decision>& decision = {},
-                  std::uint32_t state_version = 0);
+                  std::uint32_t state_version = 0, StoppedReaders readers = {});
+  // See LaneGroup::read_ahead. Like `open_shard`, it does not touch the state store until the shard's earlier
+  // `readers` have ended.
+  void read_ahead(TypeNumber type, ShardId shard, std::shared_ptr<ReadAheadStatus> status,
+                  StoppedReaders readers = {}) {
+    read_aheads_.start({type, shard}, std::move(status), std::move(readers));
+  }
+  void stop_reading_ahead(TypeNumber type, ShardId shard) { read_aheads_.stop({type, shard}); }
   // See ClosingShards::close.
   void close_shard(TypeNumber type, ShardId shard, std::chrono::milliseconds limit, OnShardClosed done);
   // The following two functions are used only in a cluster. See LaneGroup::follow and HostQueues::credit.
@@ -196,8 +203,9 @@ class Lane {
   BlockingRun blocking_{ctx_, outflow_, records_, messages_};
   DueTurns due_{ctx_, outflow_};
   ReplicaRun replicas_{ctx_, outflow_, sources_, messages_};
-  RolloutRun rollouts_{ctx_, outflow_, blocking_};
-  DurableShards durable_{ctx_, outflow_, sources_, records_, messages_};
+  ReadAheads read_aheads_{ctx_};
+  RolloutRun rollouts_{ctx_, outflow_, blocking_, read_aheads_};
+  DurableShards durable_{ctx_, outflow_, sources_, records_, messages_, read_aheads_};
   ClosingShards closing_{ctx_, outflow_, sources_, records_, messages_.replies(), durable_};
 
   std::vector<Lane*> lanes_;  // all lanes of the host

@@ -14,11 +14,16 @@ namespace shoal::journal {
 
 Result<std::unique_ptr<FileLaneLog>> FileLaneLog::open(Storage& storage, FileLaneLogOptions options) {
   SHOAL_TRY(log, FileLog::open(storage, options.log));
-  return std::unique_ptr<FileLaneLog>(new FileLaneLog(std::move(options), std::move(log)));
+  return std::unique_ptr<FileLaneLog>(new FileLaneLog(storage, std::move(options), std::move(log)));
 }
 
-FileLaneLog::FileLaneLog(FileLaneLogOptions options, std::unique_ptr<FileLog> log)
-    : options_(std::move(options)), filling_(std::make_unique<CommitBuffer>()), log_(std::move(log)) {
+FileLaneLog::FileLaneLog(Storage& storage, FileLaneLogOptions options, std::unique_ptr<FileLog> log)
+    : options_(std::move(options)),
+      filling_(std::make_unique<CommitBuffer>()),
+      log_(std::move(log)),
+      follower_(storage, *log_, mutex_,
+                {options_.chunk_bytes, options_.chunks_out_max * options_.chunk_bytes,
+                 options_.scan_step_bytes / 4, options_.wake, [this] { on_command(); }}) {
   SHOAL_ASSERT(options_.record_bytes_max <= log_->data().commit_bytes_max());
   for (int i = 0; i < 3; ++i) spare_.push_back(std::make_unique<CommitBuffer>());
   show_end();
@@ -41,7 +46,8 @@ void FileLaneLog::read(LogShard shard, Sequence from) {
   SHOAL_ASSERT(at != shards_.end());
   {
     const std::lock_guard lock(mutex_);
-    queued_reads_.push_back({shard, at->second.epoch, from, at->second.submitted});
+    queued_reads_.push_back(
+        {shard, at->second.epoch, from, at->second.submitted, follower_.take_handed_over(shard)});
   }
   on_command();
 }
@@ -207,7 +213,7 @@ void FileLaneLog::report(Outcome outcome) {
 
 bool FileLaneLog::has_commands() const {
   return !queued_claims_.empty() || !queued_reads_.empty() || (!waiting_.empty() && writing_ == nullptr) ||
-         (reading_ != nullptr && chunks_out_ < options_.chunks_out_max);
+         (reading_ != nullptr ? chunks_out_ < options_.chunks_out_max : follower_.has_work());
 }
 
 // Takes the queued read requests and the next commit. Requires: `mutex_` is held.
@@ -247,7 +253,8 @@ bool FileLaneLog::work() {
   }
   const bool has_started = reading_ == nullptr && !reads_.empty() && start_reading();
   const bool has_read = reading_ != nullptr && read_on();
-  return has_claimed || has_written || has_started || has_read;
+  const bool has_followed = !has_claimed && !has_started && reading_ == nullptr && follower_.work();
+  return has_claimed || has_written || has_started || has_read || has_followed;
 }
 
 void FileLaneLog::idle() {
@@ -374,7 +381,7 @@ bool FileLaneLog::start_reading() {
   std::erase_if(unread_, [this](const auto& claimed) { return !log_->owns(claimed.first, claimed.second); });
   if (!claims_.empty() || !unread_.empty()) return false;
   for (const FileLog::ReadRequest& request : reads_) {
-    if (log_->owns(request.shard, request.epoch) &&
+    if (!request.cursor && log_->owns(request.shard, request.epoch) &&
         log_->scan_for_plan(request.shard, options_.scan_step_bytes))
       return true;
   }

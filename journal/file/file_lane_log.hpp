@@ -34,6 +34,7 @@
 
 #include "journal/file/chunk_filler.hpp"
 #include "journal/file/commit_buffer.hpp"
+#include "journal/file/file_follower.hpp"
 #include "journal/file/file_log.hpp"
 #include "journal/file/recent.hpp"
 #include "journal/lane_log.hpp"
@@ -77,18 +78,20 @@ class FileLaneLog : public LaneLog {
   std::size_t record_bytes_max() const override { return options_.record_bytes_max; }
   std::uint64_t retained_bytes(LogShard shard) const override;
   LogSpace space() const override { return {space_bytes_, freed_bytes_}; }
+  LogFollower* follower() override { return &follower_; }
   void close(LogShard shard) override;
   bool poll(LogListener& listener) override;
 
-  // Does one step: executes claims until a commit is waiting, then that commit, then a piece of a read.
-  // Returns false if there was nothing to do, or if the log is waiting for the lane or for disk space. [log]
+  // Does one step: executes claims until a commit is waiting, then that commit, then a piece of a read, or
+  // else of the followed logs. Returns false if there was nothing to do, or if the log is waiting for the
+  // lane or for disk space. [log]
   bool work();
   // Call this after a short idle period. It writes a mark to the file, which says that everything is synced.
   // [log]
   void idle();
 
  protected:
-  FileLaneLog(FileLaneLogOptions options, std::unique_ptr<FileLog> log);
+  FileLaneLog(Storage& storage, FileLaneLogOptions options, std::unique_ptr<FileLog> log);
 
   // Called when the lane has queued a command. [lane]
   virtual void on_command() {}
@@ -189,6 +192,8 @@ class FileLaneLog : public LaneLog {
   std::future<Result<std::unique_ptr<File>>> next_segment_;
   std::unique_ptr<ChunkFiller> reading_;
   std::uint32_t next_chunk_id_ = 0;
+
+  FileFollower follower_;  // has its own members for each side
 };
 
 }  // namespace shoal::journal

@@ -166,6 +166,11 @@ VolumeIndex& FileLog::index_of(Volume volume) {
   return indexes_.try_emplace(volume, storage_, journal_, volume).first->second;
 }
 
+void FileLog::trim_indexes() {
+  for (auto at = indexes_.begin(); at != indexes_.end();)
+    at = at->second.trim() ? std::next(at) : indexes_.erase(at);
+}
+
 bool FileLog::scan_for_claim(const ClaimRequest& request, std::uint64_t bytes) {
   const auto found = claims_.read(ClaimFiles::directory_of({request.type, request.shard}));
   if (!found || found.value().empty()) return false;
@@ -428,24 +433,47 @@ bool FileLog::scan_for_plan(LogShard shard, std::uint64_t bytes) {
   });
 }
 
-// The plan excludes everything after `through`, including checkpoints. Each volume's index is refreshed only
-// once, because a second refresh could restart the scan and invalidate what the plan has read from it. The
-// newest link is visited first, and ends last in its volume.
+// The plan excludes everything after `through`, including checkpoints.
 Result<std::optional<ReadPlan>> FileLog::plan(const ReadRequest& request) {
   const auto at = owned_.find(request.shard);
   SHOAL_ASSERT(at != owned_.end() && request.through <= committed(request.shard));
   std::vector<Link> chain = at->second.chain;
   chain.back().end_sequence = Sequence(request.through.value + 1);
+  if (request.cursor && request.cursor->next <= request.from) {
+    SHOAL_TRY(continues, may_continue(*request.cursor, chain));
+    const ReadCursor cursor{request.cursor->epoch, request.cursor->position, request.from};
+    if (continues) return plan_from(request.shard, chain, cursor);
+  }
+  return plan(request.shard, at->second.type, chain, request.from);
+}
+
+// Whether no earlier owner can have deleted records behind the cursor. This log's own volume is not scanned.
+Result<bool> FileLog::may_continue(const ReadCursor& cursor, const std::vector<Link>& chain) {
+  if (cursor.epoch < chain.front().claim.epoch) return false;
+  for (auto link = std::next(chain.rbegin()); link != chain.rend() && link->claim.epoch >= cursor.epoch;
+       ++link) {
+    VolumeIndex& index = index_of(link->claim.volume);
+    if (!index.reaches(*link->end)) SHOAL_TRYV(index.refresh());
+    const EpochSummary* summary = index.find(link->claim.shard, link->claim.epoch);
+    if (summary != nullptr && !summary->ended.empty() && summary->ended.back().begin >= cursor.next)
+      return false;
+  }
+  return true;
+}
+
+// Each volume's index is refreshed only once, because a second refresh could restart the scan and invalidate
+// what the plan has read from it. The newest link is visited first, and ends last in its volume.
+Result<std::optional<ReadPlan>> FileLog::plan(LogShard shard, const std::string& type,
+                                              const std::vector<Link>& chain, Sequence from) {
   std::map<Volume, VolumeIndex*> refreshed;
-  return plan_read(request.shard, at->second.type, chain, request.from,
-                   [&](const Link& link) -> Result<const EpochSummary*> {
-                     VolumeIndex*& index = refreshed[link.claim.volume];
-                     if (index == nullptr) {
-                       index = &index_of(link.claim.volume);
-                       if (!index->reaches(*link.end)) SHOAL_TRYV(index->refresh());
-                     }
-                     return index->find(request.shard, link.claim.epoch);
-                   });
+  return plan_read(shard, type, chain, from, [&](const Link& link) -> Result<const EpochSummary*> {
+    VolumeIndex*& index = refreshed[link.claim.volume];
+    if (index == nullptr) {
+      index = &index_of(link.claim.volume);
+      if (!index->reaches(*link.end)) SHOAL_TRYV(index->refresh());
+    }
+    return index->find(shard, link.claim.epoch);
+  });
 }
 
 std::unique_ptr<LogRead> FileLog::read(std::vector<ReadPlan> plans) const {

@@ -95,9 +95,18 @@ class FileLog {
     Epoch epoch;
     Sequence from;
     Sequence through;
+    std::optional<ReadCursor> cursor{};  // how far the shard has been followed
   };
   Result<std::optional<ReadPlan>> plan(const ReadRequest& request);
+  // Plans a read of a shard that this log need not own. See `plan_read`.
+  Result<std::optional<ReadPlan>> plan(LogShard shard, const std::string& type,
+                                       const std::vector<Link>& chain, Sequence from);
   std::unique_ptr<LogRead> read(std::vector<ReadPlan> plans) const;
+
+  // The reference is valid until the next commit, `hold` or `trim_indexes`.
+  VolumeIndex& index_of(Volume volume);
+  // Frees what the indexes have about deleted data.
+  void trim_indexes();
 
   // Replaces the set of held shards, whose log records must be kept for pending reads. Each shard maps to the
   // lowest `through` of its reads. While the shard is held, checkpoints after that record delete nothing.
@@ -149,7 +158,7 @@ class FileLog {
                             Epoch epoch, std::unique_ptr<File>& file);
   Result<Predecessor> read_predecessor(LogShard shard, const Link& link);
   Result<void> append_again(LogShard shard, Epoch epoch, std::string_view records);
-  VolumeIndex& index_of(Volume volume);
+  Result<bool> may_continue(const ReadCursor& cursor, const std::vector<Link>& chain);
 
   void settle(const CommitBuffer::Part& part, Position commit, CommitOutcome& outcome);
   void deleted(const Result<void>& outcome);

@@ -79,6 +79,7 @@ Result<bool> LogRead::step(RecordSink& sink) {
       end_scan();
       continue;
     }
+    bytes_ += commit->records.size();
     SHOAL_TRYV(take(*commit, sink));
     return true;
   }

@@ -25,6 +25,14 @@ struct ReadStretch {
   Position end;
 };
 
+// A place at which the read of a shard can continue. All of the shard's records in earlier epochs, and those
+// of `epoch` before `position`, have numbers below `next`.
+struct ReadCursor {
+  Epoch epoch;
+  Position position;
+  Sequence next;
+};
+
 struct ReadPlan {
   LogShard shard;
   std::deque<ReadStretch> stretches;  // oldest first
@@ -38,6 +46,8 @@ class LogRead {
 
   // Advances by one commit. Returns false at the end. Fails if expected data is missing or damaged.
   Result<bool> step(RecordSink& sink);
+  // The size of the commits that have been read, including the records of other shards.
+  std::uint64_t bytes() const { return bytes_; }
 
  private:
   struct Reading {
@@ -58,6 +68,7 @@ class LogRead {
   Recent<Readings> recent_;
   std::optional<LogScan> scan_;
   Position scan_end_;
+  std::uint64_t bytes_ = 0;
 };
 
 }  // namespace shoal::journal

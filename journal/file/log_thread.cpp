@@ -17,11 +17,11 @@ constexpr std::chrono::milliseconds idle_after{10};
 
 Result<std::unique_ptr<LogThread>> LogThread::start(Storage& storage, LogThreadOptions options) {
   SHOAL_TRY(log, FileLog::open(storage, options.log));
-  return std::unique_ptr<LogThread>(new LogThread(std::move(options), std::move(log)));
+  return std::unique_ptr<LogThread>(new LogThread(storage, std::move(options), std::move(log)));
 }
 
-LogThread::LogThread(LogThreadOptions options, std::unique_ptr<FileLog> log)
-    : FileLaneLog(std::move(options), std::move(log)) {
+LogThread::LogThread(Storage& storage, LogThreadOptions options, std::unique_ptr<FileLog> log)
+    : FileLaneLog(storage, std::move(options), std::move(log)) {
   thread_ = std::thread([this] { run(); });
 }
 

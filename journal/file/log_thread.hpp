@@ -20,7 +20,7 @@ class LogThread final : public FileLaneLog {
   ~LogThread() override;
 
  private:
-  LogThread(LogThreadOptions options, std::unique_ptr<FileLog> log);
+  LogThread(Storage& storage, LogThreadOptions options, std::unique_ptr<FileLog> log);
 
   void on_command() override { command_queued_.notify_one(); }
   // [log]

@@ -37,4 +37,8 @@ Result<std::optional<ReadPlan>> plan_read(LogShard shard, std::string_view type,
                                           const std::vector<Link>& chain, Sequence from,
                                           const FindSummary& find);
 
+// Plans a read from the cursor, even if a checkpoint begins later. Returns nullopt if there are no such log
+// records. Requires: the chain reaches back to the cursor's epoch, and all its links have their ends set.
+std::optional<ReadPlan> plan_from(LogShard shard, const std::vector<Link>& chain, const ReadCursor& cursor);
+
 }  // namespace shoal::journal

@@ -1,5 +1,7 @@
 #include "journal/file/volume_index.hpp"
 
+#include <algorithm>
+
 #include "journal/record_codec.hpp"
 
 namespace shoal::journal {
@@ -54,7 +56,7 @@ Result<void> VolumeIndex::scan_on() {
 }
 
 // Returns true if there may be more to scan.
-Result<bool> VolumeIndex::scan_some(std::uint64_t bytes) {
+Result<bool> VolumeIndex::take_some(std::uint64_t bytes) {
   SHOAL_TRYV(resume());
   for (const Position until(end().value + bytes); end() < until;) {
     SHOAL_TRY(commit, scan_->next_whole());
@@ -68,13 +70,41 @@ Result<bool> VolumeIndex::scan_some(std::uint64_t bytes) {
   return true;
 }
 
+Result<bool> VolumeIndex::scan_some(std::uint64_t bytes) {
+  auto has_more = take_some(bytes);
+  if (!has_more) forget();
+  return has_more;
+}
+
 bool VolumeIndex::scan_ahead(std::uint64_t bytes) {
   if (has_failed_ahead_) return false;
   const auto has_more = scan_some(bytes);
   if (has_more) return has_more.value();
-  forget();
   has_failed_ahead_ = true;
   return false;
+}
+
+Link VolumeIndex::synced_part(const Claim& claim) const {
+  Link link{claim, scan_ ? std::max(synced_end(), claim.start) : claim.start, claim.first};
+  if (const EpochSummary* summary = find(claim.shard, claim.epoch)) {
+    const Sequence last = last_commit_ < synced_end() ? summary->last : summary->last_synced;
+    link.end_sequence = std::max(summary->first, Sequence(last.value + 1));
+  }
+  return link;
+}
+
+bool VolumeIndex::trim() {
+  const auto first = LogScan::begin(storage_, journal_, volume_, Position(0));
+  if (!first) return false;
+  for (auto& [key, summary] : epochs_) {
+    Sequence deleted;
+    std::erase_if(summary.begun, [&](const CheckpointBegun& begun) {
+      if (begun.commit < first.value().position()) deleted = begun.sequence;
+      return begun.sequence == deleted;
+    });
+    std::erase_if(summary.ended, [deleted](const CheckpointEnded& ended) { return ended.begin <= deleted; });
+  }
+  return true;
 }
 
 void VolumeIndex::forget() {

@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "journal/chain.hpp"
 #include "journal/file/log_scan.hpp"
 #include "journal/file/recent.hpp"
 #include "journal/ids.hpp"
@@ -47,6 +48,12 @@ class VolumeIndex {
   // little is left, or on an error, which `refresh` will then report. Until that `refresh`, only the
   // checkpoint lists in the summaries may be used.
   bool scan_ahead(std::uint64_t bytes);
+  // Like `scan_ahead`, but reports an error.
+  Result<bool> scan_some(std::uint64_t bytes);
+  // Returns the claim's epoch as far as it is known to be synced. This needs no `refresh`.
+  Link synced_part(const Claim& claim) const;
+  // Forgets the checkpoints in deleted segments. Returns false if the volume is gone or unreadable.
+  bool trim();
   // Whether all commits before `position` are indexed.
   bool reaches(Position position) const { return scan_ && scan_->position() >= position; }
 
@@ -72,7 +79,7 @@ class VolumeIndex {
   Result<void> find_what_is_new();
   Result<void> resume();
   Result<void> scan_on();
-  Result<bool> scan_some(std::uint64_t bytes);
+  Result<bool> take_some(std::uint64_t bytes);
   Result<void> take_in(const ScannedCommit& commit);
   EpochSummary& summary_of(const RecordHeader& header);
 

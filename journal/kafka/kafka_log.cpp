@@ -61,7 +61,8 @@ void KafkaLog::start(ClaimRequest request, const JournalId& journal) {
   }
   const LogShard shard{number, request.shard};
   const KafkaPlace place = topics_->open(request.type, request.shard);
-  auto made = std::make_unique<KafkaShard>(shared_, std::move(request), place, journal);
+  auto made = std::make_unique<KafkaShard>(shared_, std::move(request), place, journal,
+                                           follower_.take_handed_over(shard));
   by_place_[place] = made.get();
   shards_[shard] = {place, std::move(made)};
 }
@@ -127,6 +128,7 @@ bool KafkaLog::poll(LogListener& listener) {
 void KafkaLog::take_ends() {
   const auto ends = options_.ends();
   if (!ends) return;
+  follower_.set_ends(ends);
   for (const auto& [shard, entry] : shards_) {
     if (const auto end = ends->find(shard); end != ends->end()) entry.shard->ends_at(end->second);
   }
@@ -136,6 +138,7 @@ void KafkaLog::take_ends() {
 void KafkaLog::go_on() {
   while (shared_.fetches < options_.fetches_max && !shared_.to_fetch.empty())
     take_next(shared_.to_fetch)->start_fetch();
+  follower_.start_fetches();
   if (!std::exchange(shared_.is_blocked, false)) return;
   for (const auto& [shard, entry] : shards_) entry.shard->send();
 }
@@ -195,18 +198,24 @@ void KafkaLog::written(const KafkaWritten& outcome) {
 }
 
 void KafkaLog::fetched(KafkaPlace place, Offset offset, std::string_view bytes) {
+  KafkaShard* const shard = shard_at(place);
+  if (shard == nullptr) return follower_.fetched(place, offset, bytes);
   ++fetched_count_;
   broker_answers();
-  if (KafkaShard* const shard = shard_at(place)) shard->fetched(offset, bytes);
+  shard->fetched(offset, bytes);
 }
 
 void KafkaLog::fetched_all(KafkaPlace place) {
+  KafkaShard* const shard = shard_at(place);
+  if (shard == nullptr) return follower_.fetched_all(place);
   broker_answers();
-  if (KafkaShard* const shard = shard_at(place)) shard->fetched_all();
+  shard->fetched_all();
 }
 
 void KafkaLog::fetch_failed(KafkaPlace place, const std::string& message) {
-  if (KafkaShard* const shard = shard_at(place)) shard->fetch_failed(message);
+  KafkaShard* const shard = shard_at(place);
+  if (shard == nullptr) return follower_.fetch_failed(place, message);
+  shard->fetch_failed(message);
 }
 
 // If no write is pending, the outage is reported at the next append instead.

@@ -17,6 +17,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "journal/kafka/kafka_follower.hpp"
 #include "journal/kafka/kafka_shard.hpp"
 #include "journal/kafka/kafka_topic.hpp"
 #include "journal/lane_log.hpp"
@@ -40,6 +41,7 @@ class KafkaLog final : public LaneLog, private KafkaEvents {
   std::size_t record_bytes_max() const override { return options_.record_bytes_max; }
   std::uint64_t retained_bytes(LogShard) const override { return 0; }
   std::uint64_t scan_progress() const override { return fetched_count_; }
+  LogFollower* follower() override { return &follower_; }
   void close(LogShard shard) override;
   bool poll(LogListener& listener) override;
 
@@ -69,6 +71,7 @@ class KafkaLog final : public LaneLog, private KafkaEvents {
   const KafkaLogOptions options_;
   std::unique_ptr<KafkaTopics> topics_;
   KafkaShared shared_;
+  KafkaFollower follower_{shared_};
   std::map<TypeNumber, std::string> types_;
   std::vector<ClaimRequest> claims_;  // the claims that wait until their topic is ready
   std::unordered_map<LogShard, Entry> shards_;

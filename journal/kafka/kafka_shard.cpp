@@ -19,13 +19,15 @@ constexpr std::size_t spare_max = 16;
 
 // --- Claiming -------------------------------------------------------------------------------------
 
-KafkaShard::KafkaShard(KafkaShared& shared, ClaimRequest request, KafkaPlace place, const JournalId& journal)
+KafkaShard::KafkaShard(KafkaShared& shared, ClaimRequest request, KafkaPlace place, const JournalId& journal,
+                       std::optional<KafkaChain> followed)
     : shared_(shared),
       request_(std::move(request)),
       place_(place),
       shard_{type_number(request_.type), request_.shard},
       journal_(journal),
-      chain_(journal, shard_),
+      chain_(followed.value_or(KafkaChain(journal, shard_))),
+      followed_(std::move(followed)),
       writer_(shared_.options.writer_of(request_.type)) {
   fetch_on();
 }
@@ -359,6 +361,10 @@ void KafkaShard::make_reads_ready() {
 void KafkaShard::begin_read() {
   const ReadCommand& command = reads_.front();
   reading_.emplace(Reading{KafkaChain(journal_, shard_), command.start, "", 0, 0});
+  const std::optional<KafkaChain> followed = std::exchange(followed_, std::nullopt);
+  if (!followed || followed->next() > command.first || *followed->next_offset() < command.start) return;
+  reading_->chain = *followed;
+  reading_->expected = *followed->next_offset();
 }
 
 void KafkaShard::take_for_read(Offset offset, const KafkaMessage& message) {

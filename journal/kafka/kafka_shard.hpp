@@ -47,6 +47,8 @@ struct KafkaLogOptions {
   // Called by each poll, to get the partitions' end offsets. Returns null if no end offset has changed since
   // the last call.
   std::function<std::shared_ptr<const KafkaEnds>()> ends = [] { return nullptr; };
+  // Whether the last result of `ends` is still being confirmed, so that it holds for the present.
+  std::function<bool()> are_ends_current = [] { return false; };
   // If set, this returns the sequence number at which a log begins that has never been claimed.
   std::function<Sequence(LogShard)> first_of{};
   std::size_t append_bytes_max = 8 * 1024 * 1024;
@@ -99,8 +101,9 @@ struct KafkaShared {
 
 class KafkaShard {
  public:
-  // Starts the claim.
-  KafkaShard(KafkaShared& shared, ClaimRequest request, KafkaPlace place, const JournalId& journal);
+  // Starts the claim. `followed` is the chain as far as the lane has read ahead, if it has.
+  KafkaShard(KafkaShared& shared, ClaimRequest request, KafkaPlace place, const JournalId& journal,
+             std::optional<KafkaChain> followed);
   ~KafkaShard();
   KafkaShard(const KafkaShard&) = delete;
   KafkaShard& operator=(const KafkaShard&) = delete;
@@ -198,6 +201,7 @@ class KafkaShard {
   LogShard shard_;
   JournalId journal_;
   KafkaChain chain_;
+  std::optional<KafkaChain> followed_;  // until the first read
   Phase phase_ = Phase::scanning;
 
   std::string writer_;      // this host's Writer, as text

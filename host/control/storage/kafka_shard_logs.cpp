@@ -87,6 +87,7 @@ Result<std::unique_ptr<journal::LaneLog>> KafkaShardLogs::make_log(std::function
   options.ends = [monitor = monitor_, revision = std::uint64_t{0}]() mutable {
     return monitor->ends_after(revision);
   };
+  options.are_ends_current = [monitor = monitor_] { return monitor->silence() < std::chrono::seconds(1); };
   options.on_foreign = [count = foreign_records_, prefix = client_.topic_prefix](
                            const std::string& type, ShardId shard, Offset offset) {
     const std::uint64_t total = count->fetch_add(1, std::memory_order_relaxed) + 1;

@@ -27,4 +27,28 @@ LaneContext::LaneContext(LaneOptions given)
   shared_state.crashes = options.crashes;
 }
 
+std::unique_ptr<ShardJournal> LaneContext::make_journal(const LaneType& type, ShardId shard) {
+  const TypePlan& plan = type.plan;
+  ShardJournal::Options made;
+  made.type = type.name;
+  made.shard = shard;
+  if (plan.policy.is_exactly_once && options.transactions != nullptr) made.transactions = &transactions;
+  made.remembers = plan.policy.remembers();
+  made.publish = plan.policy.publish;
+  made.takes_events = plan.policy.durability == Durability::events;
+  made.log = log.get();
+  made.held = &held;
+  made.turn = &durable_turn;
+  made.outputs = &output_names;
+  made.lease_ns = std::chrono::nanoseconds(options.lease).count();
+  made.checkpoint_bytes = options.checkpoint_bytes;
+  made.tell_times = options.tell_times;
+  made.requests = plan.policy.requests;
+  made.dead_letter_routes = &options.dead_letter_routes;
+  made.ownership = ++journals_made << 32U;
+  made.feed_bytes_max = plan.policy.replica_bytes_max / plan.placement->shard_count();
+  if (plan.policy.is_flow) made.keeps = StateRecorder::Keeps::last_state;
+  return std::make_unique<ShardJournal>(std::move(made));
+}
+
 }  // namespace shoal::lanes

@@ -7,6 +7,7 @@
 // may use `inbox`, `counters`, `lease` and `draining`; everything else is only for the lane's thread. [lane]
 
 #include <atomic>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -58,6 +59,12 @@ struct LaneContext {
   // Returns the input partition or durable shard that caused a record to be produced to Kafka. `tag` is the
   // number that was passed to the producer with the record, and came back in the delivery report.
   const Origin& origin_of(std::uint64_t tag) const { return origins[origin_number_of(tag)]; }
+  // Creates the journal of a shard of a durable type.
+  std::unique_ptr<ShardJournal> make_journal(const LaneType& type, ShardId shard);
+  // How many log records that wait for the state store can be replayed in one time slice.
+  std::size_t deferred_records_max() const {
+    return 1 + static_cast<std::size_t>(options.replay_slice / std::chrono::nanoseconds(500));
+  }
 
   const LaneOptions options;
   const SinkNames output_names;  // the names of the output topics, as stored in logs
@@ -87,6 +94,7 @@ struct LaneContext {
   DurableTurn durable_turn;
   // When the memory of erased entities is returned to the operating system, on the steady clock; 0 if never.
   std::int64_t release_memory_at_ns = 0;
+  std::uint64_t journals_made = 0;
 
   ShardTable shards{shared_state};
 };

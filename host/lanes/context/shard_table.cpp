@@ -41,21 +41,81 @@ LaneType& ShardTable::add_type(TypePlan plan) {
   return type;
 }
 
-Shard& ShardTable::add(TypeNumber type, ShardId shard, std::unique_ptr<ShardJournal> journal,
-                       std::int64_t now_ns) {
-  LaneType& of = *types_.find(type);
-  std::unique_ptr<Shard>& place = of.shards[shard.value];
+std::unique_ptr<Shard> ShardTable::make(TypeNumber type, ShardId shard, std::unique_ptr<ShardJournal> journal,
+                                        std::int64_t now_ns) {
+  const LaneType& of = *types_.find(type);
+  return std::make_unique<Shard>(Shard::Options{shard, type, of.name, of.plan.placement, of.plan.policy,
+                                                of.memory.get(), &shared_state_, of.blocking.get(),
+                                                std::move(journal), now_ns});
+}
+
+Shard& ShardTable::insert(std::unique_ptr<Shard> shard) {
+  std::unique_ptr<Shard>& place = types_.find(shard->type_number())->shards[shard->id().value];
   SHOAL_ASSERT(place == nullptr);
-  place = std::make_unique<Shard>(Shard::Options{shard, type, of.name, of.plan.placement, of.plan.policy,
-                                                 of.memory.get(), &shared_state_, of.blocking.get(),
-                                                 std::move(journal), now_ns});
+  place = std::move(shard);
   if (place->is_durable()) by_log_[place->journal()->log_shard()].shard = place.get();
   return *place;
 }
 
-void ShardTable::remove(const Shard& shard) {
+Shard& ShardTable::add(TypeNumber type, ShardId shard, std::unique_ptr<ShardJournal> journal,
+                       std::int64_t now_ns) {
+  return insert(make(type, shard, std::move(journal), now_ns));
+}
+
+Shard& ShardTable::add_reader(TypeNumber type, ShardId shard, std::unique_ptr<ShardJournal> journal,
+                              std::int64_t now_ns) {
+  return *(types_.find(type)->readers[shard] = make(type, shard, std::move(journal), now_ns));
+}
+
+Shard& ShardTable::promote(TypeNumber type, ShardId shard) {
+  Shard& promoted = insert(std::move(types_.find(type)->readers.extract(shard).mapped()));
+  promoted.promote();
+  return promoted;
+}
+
+void ShardTable::remove_reader(Shard& shard) {
+  retire(std::move(types_.find(shard.type_number())->readers.extract(shard.id()).mapped()));
+}
+
+void ShardTable::retire(std::unique_ptr<Shard> shard) {
+  shared_state_.lists.remove(*shard);
+  shedding_.forget(*shard);
+  shard->begin_stop(SHOAL_STOP_REASON_SHUTDOWN, [](const Retained&) { SHOAL_ASSERT(false); });
+  removed_.push_back(std::move(shard));
+}
+
+void ShardTable::free_removed(Turn& turn, const std::function<bool()>& may_go_on) {
+  for (; !removed_.empty(); removed_.pop_front()) {
+    if (!removed_.front()->stop_some(turn, may_go_on)) return;
+    while (!removed_.front()->drop_some()) {
+      if (!may_go_on()) return;
+    }
+    destroy(removed_.front());
+  }
+}
+
+void ShardTable::destroy(std::unique_ptr<Shard>& shard) {
+  shard->throw_away([](const Retained&) { SHOAL_ASSERT(false); });
+  shared_state_.lists.remove(*shard);
+  shard.reset();
+}
+
+void ShardTable::destroy_removed(TypeNumber type) {
+  for (std::unique_ptr<Shard>& shard : removed_) {
+    if (shard->type_number() == type) destroy(shard);
+  }
+  std::erase(removed_, nullptr);
+}
+
+void ShardTable::destroy_unlisted() {
+  for (LaneType& type : types_.values()) {
+    while (!type.readers.empty()) remove_reader(*type.readers.begin()->second);
+    destroy_removed(type.name->number);
+  }
+}
+
+void ShardTable::remove(Shard& shard) {
   LaneType& type = *types_.find(shard.type_number());
-  shared_state_.lists.remove(shard);
   const auto is_in_shard = [&shard](const EntityRef& entity) {
     return entity.type == shard.type_number() && entity.shard == shard.id();
   };
@@ -64,13 +124,13 @@ void ShardTable::remove(const Shard& shard) {
   std::erase_if(shared_state_.suspended_timers,
                 [&](const TimerQueue::Due& due) { return is_in_shard(due.payload.owner); });
   if (type.blocking != nullptr) type.blocking->forget(shard.id());
-  shedding_.forget(shard);
   unpark_all(type, shard.id());
   if (shard.is_durable()) by_log_.erase(shard.journal()->log_shard());
-  type.shards[shard.id().value].reset();
+  retire(std::move(type.shards[shard.id().value]));
 }
 
 void ShardTable::clear() {
+  destroy_unlisted();
   types_ = {};
   by_log_.clear();
 }
@@ -79,7 +139,7 @@ void ShardTable::apply_limits() {
   for (LaneType& type : types_.values()) {
     const auto limit = active_max_of_shard(type.plan);
     if (std::exchange(type.plan.policy.active_max, limit) == limit) continue;
-    type.for_each_shard([limit](Shard& shard) { shard.passivation().set_active_max(limit); });
+    type.for_each_with_readers([limit](Shard& shard) { shard.passivation().set_active_max(limit); });
   }
 }
 
@@ -115,9 +175,11 @@ Shard* ShardTable::find(const journal::LogShard& shard) const {
 
 std::vector<Shard*> ShardTable::sheddable() const {
   std::vector<Shard*> shards;
-  for_each([&shards](Shard& shard) {
-    if (shard.passivation().shed_candidates() != nullptr) shards.push_back(&shard);
-  });
+  for (const LaneType& type : types()) {
+    type.for_each_with_readers([&shards](Shard& shard) {
+      if (shard.passivation().shed_candidates() != nullptr) shards.push_back(&shard);
+    });
+  }
   return shards;
 }
 

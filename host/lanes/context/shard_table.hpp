@@ -4,6 +4,9 @@
 
 #include <atomic>
 #include <cstdint>
+#include <deque>
+#include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <unordered_map>
@@ -13,6 +16,7 @@
 #include "host/lanes/entities/shard.hpp"
 #include "host/lanes/entities/shedding.hpp"
 #include "host/lanes/messages/envelope.hpp"
+#include "host/lanes/telemetry/read_ahead_status.hpp"
 #include "host/modules/number_map.hpp"
 #include "journal/ids.hpp"
 #include "shoal/base/assert.hpp"
@@ -53,6 +57,12 @@ struct LaneType {
       if (shard != nullptr) visit(*shard);
     }
   }
+  // Calls `visit(Shard&)` for those shards, and for the ones that the lane reads ahead.
+  template <class Visit>
+  void for_each_with_readers(Visit&& visit) const {
+    for_each_shard(visit);
+    for (const auto& [shard, reader] : readers) visit(*reader);
+  }
 
   std::shared_ptr<const modules::NamedType> name;
   TypePlan plan;
@@ -60,6 +70,7 @@ struct LaneType {
   std::unique_ptr<BlockingPort> blocking;  // set for a blocking type
   // The shards, indexed by shard number. An entry is null if that shard is not on this lane.
   std::vector<std::unique_ptr<Shard>> shards;
+  std::map<ShardId, std::unique_ptr<Shard>> readers;  // see ReadAheads
 };
 
 class ShardTable {
@@ -78,6 +89,7 @@ class ShardTable {
     bool is_taken = false;         // another host has, or will get, the log, so the shard is about to close
     bool is_store_closed = false;  // the closing shard no longer writes to the state store
     bool is_damaged = false;       // the shard failed to open because of its log's contents
+    StoppedReaders readers{};      // the claim waits for them
     // `show_shard_waits` uses these fields to detect a stalled shard. `storage_progress` changes whenever
     // storage makes progress, and is empty unless the shard waits for storage. `waited_ticks` counts the
     // lane's periodic ticks without such a change, and `starved_ticks` those spent waiting for Kafka records.
@@ -89,14 +101,27 @@ class ShardTable {
 
   // `shared_state` has the work lists that refer to the shards.
   explicit ShardTable(ShardSharedState& shared_state) : shared_state_(shared_state) {}
+  ~ShardTable() { destroy_unlisted(); }
+  ShardTable(const ShardTable&) = delete;
+  ShardTable& operator=(const ShardTable&) = delete;
 
   // The reference is valid until the next type is added. Requires: the type was not added before.
   LaneType& add_type(TypePlan plan);
   // Creates a shard. `journal` is set for a durable type.
   // Requires: the type was added, and the shard is not on this lane yet.
   Shard& add(TypeNumber type, ShardId shard, std::unique_ptr<ShardJournal> journal, std::int64_t now_ns);
-  // Destroys the shard. Requires: the shard has no entity.
-  void remove(const Shard& shard);
+  // Like `add`, for a shard that is read ahead. Only `for_each_with_readers` visits it, until `promote`.
+  Shard& add_reader(TypeNumber type, ShardId shard, std::unique_ptr<ShardJournal> journal,
+                    std::int64_t now_ns);
+  Shard& promote(TypeNumber type, ShardId shard);
+  // These two functions leave the shard's memory to `free_removed`. Requires: the shard's log is not open,
+  // and none of its entities has a timer or a queued message.
+  void remove(Shard& shard);
+  void remove_reader(Shard& shard);
+  bool has_removed() const { return !removed_.empty(); }
+  void free_removed(Turn& turn, const std::function<bool()>& may_go_on);
+  // Frees the type's removed shards at once, so that none of their objects outlives its module.
+  void destroy_removed(TypeNumber type);
   void clear();
   // Divides each changed limit of active entities among the type's shards.
   void apply_limits();
@@ -136,9 +161,17 @@ class ShardTable {
   Shedding& shedding() { return shedding_; }
 
  private:
+  std::unique_ptr<Shard> make(TypeNumber type, ShardId shard, std::unique_ptr<ShardJournal> journal,
+                              std::int64_t now_ns);
+  Shard& insert(std::unique_ptr<Shard> shard);
+  void retire(std::unique_ptr<Shard> shard);
+  void destroy(std::unique_ptr<Shard>& shard);
+  void destroy_unlisted();
+
   ShardSharedState& shared_state_;
   modules::NumberMap<TypeNumber, LaneType> types_;
   ByLog by_log_;
+  std::deque<std::unique_ptr<Shard>> removed_;
   Shedding shedding_;
 };
 

@@ -4,10 +4,13 @@
 
 namespace shoal::lanes {
 
-void CrashLog::claimed(const journal::Claimed& outcome) {
+void CrashLog::clear() {
   logged_ = {};
   trace_ = {};
   noted_ = 0;
+}
+
+void CrashLog::claimed(const journal::Claimed& outcome) {
   lost_.reset();
   // An owner that closes the log leaves no lease behind.
   if (outcome.earlier_lease_ms == 0 || outcome.epochs.size() < 2) return;

@@ -17,7 +17,8 @@ class CrashLog {
 
   TurnTrace& trace() { return trace_; }
 
-  // Forgets everything from an earlier ownership.
+  // Forgets what has been replayed or appended.
+  void clear();
   void claimed(const journal::Claimed& outcome);
   void replay(const journal::Crashes& record);
   // See TurnTrace::open. Appends the conclusions.

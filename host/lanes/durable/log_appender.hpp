@@ -38,6 +38,8 @@ class LogAppender {
   void append_repeated(const journal::RecordBody& body) { repeated_bytes_ += write(body); }
   // Counts log records that are replayed during recovery towards the next checkpoint.
   void replayed(std::size_t bytes) { new_bytes_ += bytes; }
+  // Called when a replayed checkpoint has superseded that much of the replayed log.
+  void forget_replayed(std::size_t bytes) { new_bytes_ -= bytes; }
 
   // Called for each log record that is replayed or appended.
   void note_state_version(const journal::RecordBody& body) {

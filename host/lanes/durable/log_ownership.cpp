@@ -20,7 +20,7 @@ void LogOwnership::claim() {
 void LogOwnership::claimed(const journal::Claimed& outcome, std::int64_t now_ns) {
   SHOAL_ASSERT(phase_ == Phase::claiming);
   phase_ = Phase::recovering;
-  was_empty_ = true;
+  if (!has_read_ahead_) was_empty_ = true;
   next_ = outcome.next.value;
   committed_ = next_ - 1;
   uncommitted_from_ = next_;
@@ -37,6 +37,7 @@ void LogOwnership::recovered() {
 void LogOwnership::revoke() {
   phase_ = Phase::lost;
   is_leaving_ = false;
+  has_read_ahead_ = false;
   ++number_;
   lease_start_.reset();
   handed_over_.clear();

@@ -43,6 +43,12 @@ class LogOwnership {
   // Whether the shard's log was empty when it was claimed.
   bool was_empty() const { return was_empty_; }
 
+  // Called for each log record that is replayed before the claim. Requires: the phase is `lost`.
+  void read_ahead(journal::Sequence sequence) {
+    committed_ = sequence.value;
+    next_ = uncommitted_from_ = committed_ + 1;
+    has_read_ahead_ = true;
+  }
   // Requires: the phase is `lost`.
   void claim();
   // Requires: the phase is `claiming`.
@@ -92,6 +98,7 @@ class LogOwnership {
   Phase phase_ = Phase::lost;
   bool is_leaving_ = false;
   bool was_empty_ = true;
+  bool has_read_ahead_ = false;
   std::uint64_t number_;
   std::uint64_t next_ = 1;
   std::uint64_t committed_ = 0;

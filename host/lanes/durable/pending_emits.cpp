@@ -60,6 +60,8 @@ void PendingEmits::revoke() {
   retained_letters_.clear();
   retained_letter_bytes_ = 0;
   noted_.reset();
+  checkpoint_begin_ = {};
+  repeated_.clear();
 }
 
 std::optional<journal::EmitId> PendingEmits::done() const {
@@ -143,11 +145,23 @@ void PendingEmits::replay(const journal::EmitId& id, const journal::Emit& emit) 
   }
   const journal::EmitId own_id = emit_id_of(retained.record).value_or(id);
   if (retained.sink == dead_letters_prefix) return retain_letter(own_id, std::move(retained));
+  if (own_id.sequence < checkpoint_begin_) repeated_.insert(own_id);
   recovered_.try_emplace(own_id, RefusedEmits::Refused{std::move(retained), std::nullopt, no_sink});
 }
 
 void PendingEmits::replay_done(const std::optional<journal::EmitId>& through) {
   if (through) recovered_.erase(recovered_.begin(), recovered_.upper_bound(*through));
+}
+
+void PendingEmits::replay_checkpoint_begin(journal::Sequence begin) {
+  checkpoint_begin_ = begin;
+  repeated_.clear();
+}
+
+void PendingEmits::replay_checkpoint_end() {
+  for (auto at = recovered_.begin(); at != recovered_.end() && at->first.sequence < checkpoint_begin_;)
+    at = repeated_.contains(at->first) ? std::next(at) : recovered_.erase(at);
+  repeated_.clear();
 }
 
 // Recovered emits get their tickets before all new ones.

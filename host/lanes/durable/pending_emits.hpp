@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -85,6 +86,9 @@ class PendingEmits {
   void replay(const journal::EmitId& id, const journal::Emit& emit);
   void replay_done(const std::optional<journal::EmitId>& through);
   void recovered();
+  // For a replay that passes a checkpoint. At its end, the earlier emits that it has not repeated are done.
+  void replay_checkpoint_begin(journal::Sequence begin);
+  void replay_checkpoint_end();
   // Adds as many recovered emits to `outbox` as fit, and returns false if some are left. An emit whose
   // sink is not configured is added for `foreign_sink`.
   // Requires: the lease of the log's previous owner has expired.
@@ -111,6 +115,8 @@ class PendingEmits {
   std::map<journal::EmitId, RetainedEmit> retained_letters_;
   std::size_t retained_letter_bytes_ = 0;
   std::optional<journal::EmitId> noted_;
+  journal::Sequence checkpoint_begin_;
+  std::set<journal::EmitId> repeated_;  // the emits from before it that have been replayed since
 };
 
 }  // namespace shoal::lanes

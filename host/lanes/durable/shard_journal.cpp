@@ -2,6 +2,7 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "host/lanes/durable/event_recorder.hpp"
@@ -42,6 +43,31 @@ ShardJournal::ShardJournal(Options options)
                    requests_, reminders_, options_.remembers ? &remembered_.entities() : nullptr},
                   options_.checkpoint_bytes) {}
 
+// A reader's answers must not make the host's own shards reject requests.
+void ShardJournal::begin_reading_ahead() {
+  continuous_ = std::make_unique<ContinuousReplay>(
+      ContinuousReplay::Needs{appender_, positions_.logged(), emits_, tells_.windows(), requests_.window()});
+  requests_.window().move_to(std::make_shared<std::atomic<std::uint64_t>>(0));
+}
+
+void ShardJournal::assign(const std::optional<journal::Decision>& decision) {
+  options_.decision = decision;
+  requests_.window().move_to(options_.requests.bytes_used);
+}
+
+// The record may be in a later epoch by now, if a new owner has had to append it again.
+bool ShardJournal::can_continue(const journal::Claimed& outcome) const {
+  const journal::RecordHeader& last = continuous_->last();
+  const auto epoch = std::ranges::find(outcome.epochs, last.epoch, &journal::OwnedEpoch::epoch);
+  return epoch != outcome.epochs.end() && epoch->first.value <= last.sequence.value + 1 &&
+         last.sequence < outcome.next;
+}
+
+void ShardJournal::read() const {
+  const std::uint64_t replayed = has_read_ahead() ? continuous_->last().sequence.value : 0;
+  options_.log->read(log_shard(), journal::Sequence{replayed + 1});
+}
+
 void ShardJournal::claim() {
   ownership_.claim();
   const auto lease_ms = static_cast<std::uint32_t>(options_.lease_ns / ns_per_ms);
@@ -54,6 +80,7 @@ void ShardJournal::claimed(const journal::Claimed& outcome, std::int64_t now_ns)
   transactions_.claimed(outcome);
   asks_.claimed(outcome.next);
   checkpoint_.claimed(outcome);
+  if (!has_read_ahead()) crashes_.clear();
   crashes_.claimed(outcome);
   if (options_.feed_bytes_max > 0)
     feed_ = std::make_unique<ChangeFeed>(outcome.epoch.value, options_.feed_bytes_max);
@@ -89,6 +116,7 @@ void ShardJournal::replay(std::span<const journal::Reminder> changes) {
 
 void ShardJournal::recovered() {
   ownership_.recovered();
+  continuous_.reset();
   tells_.windows().recovered();
   asks_.recovered();
   emits_.recovered();
@@ -101,6 +129,7 @@ void ShardJournal::revoke() {
 }
 
 void ShardJournal::clear_parts() {
+  continuous_.reset();
   positions_.clear();
   emits_.revoke();
   transactions_.revoke();

@@ -16,6 +16,7 @@
 #include <string_view>
 
 #include "host/lanes/durable/checkpoint.hpp"
+#include "host/lanes/durable/continuous_replay.hpp"
 #include "host/lanes/durable/crash_log.hpp"
 #include "host/lanes/durable/dead_letter_emits.hpp"
 #include "host/lanes/durable/held_outputs.hpp"
@@ -128,14 +129,34 @@ class ShardJournal {
   void begin_deferring() { is_deferring_ = true; }
   void stop_deferring() { is_deferring_ = false; }
 
+  // --- Reading ahead (see read_ahead.md)
+  // Lets the replay start before the claim. Requires: the journal is new.
+  void begin_reading_ahead();
+  // Whether the replay began that way, and the shard has neither opened nor lost its log since.
+  bool has_read_ahead() const { return continuous_ != nullptr; }
+  bool is_reading_ahead() const { return has_read_ahead() && phase() == Phase::lost; }
+  // Called when the shard is assigned to this host. `decision` is as in Options.
+  void assign(const std::optional<journal::Decision>& decision);
+  // Whether the log that has been claimed still contains the last replayed record. Requires:
+  // `has_read_ahead()`.
+  bool can_continue(const journal::Claimed& outcome) const;
+  // Whether the log skips to a checkpoint, instead of continuing what has been read ahead.
+  bool skips_to(journal::Sequence sequence) const {
+    return has_read_ahead() && sequence.value != continuous_->last().sequence.value + 1;
+  }
+
   // --- Acquiring the log
   // Requires: the phase is `lost`.
   void claim();
   void claimed(const journal::Claimed& outcome, std::int64_t now_ns);
-  // Starts reading the log's records.
-  void read() const { options_.log->read(log_shard(), journal::Sequence{1}); }
+  // Starts reading the log's records that have not been read ahead.
+  void read() const;
   // Called for each log record that has been read, with its encoded size.
   void replayed(const journal::Record& record, std::size_t bytes) {
+    if (has_read_ahead()) {
+      if (is_reading_ahead()) ownership_.read_ahead(record.header.sequence);
+      continuous_->replay(record, bytes);
+    }
     appender_.replayed(bytes);
     appender_.note_state_version(record.body);
     ownership_.replayed(record.header.kind);
@@ -258,6 +279,7 @@ class ShardJournal {
   DeadLetterEmits dead_letters_;
   Checkpoint checkpoint_;
   CrashLog crashes_{appender_};
+  std::unique_ptr<ContinuousReplay> continuous_;
   std::unique_ptr<ChangeFeed> feed_;
   std::unique_ptr<Publisher> publisher_ =
       options_.publish.empty() ? nullptr : std::make_unique<Publisher>(options_.publish);

@@ -59,7 +59,7 @@ bool EntityLife::construct(Turn& turn, Entity& entity) {
 
 bool EntityLife::constructed(Turn& turn, Entity& entity, shoal_status status) {
   if (status == SHOAL_STATUS_OK) {
-    context_.memory->entity_made(entity.side());
+    context_.object_made(entity.side());
     activity_.add(turn, entity);
     if (Attachment* attachment = entities_.attachment_of(entity)) attachment->mode = EntityMode::replaying;
     return true;
@@ -311,7 +311,7 @@ void EntityLife::last_turn(Turn& turn, Entity& entity, shoal_stop_reason reason)
 void EntityLife::destroy_object(Entity& entity) {
   // A thread of the pool has destroyed the object of a type that blocks.
   if (!context_.blocks()) context_.type_of(entity).behaviour.destroy(ShardEntities::slot(entity));
-  context_.memory->entity_gone(entity.side());
+  context_.object_gone(entity.side());
   const Attachment* attachment = entities_.attachment_of(entity);
   if (attachment == nullptr || attachment->mode != EntityMode::stopping) activity_.remove(entity);
 }

@@ -55,12 +55,13 @@ WithoutState EntitySwitch::without_state() const {
 }
 
 Entity& EntitySwitch::finish_switch(Turn& constructed, Entity& entity) {
-  --context_.generations().usage(entity.side()).entities;
+  const Side from = entity.side();
   Entity& moved = entities_.move(entity);
-  ++context_.generations().usage(moved.side()).entities;
+  context_.object_moved(from, moved.side());
   // The state that the journal keeps for a flow may be of no use to the other generation.
   if (context_.policy.is_flow && context_.journal) ShardEntities::durable(moved).saved_hash = 0;
-  if (constructed.changed()) timers_.merge(constructed, moved, entities_.attach(moved));
+  const bool has_timers = !context_.journal || !context_.journal->is_reading_ahead();
+  if (constructed.changed() && has_timers) timers_.merge(constructed, moved, entities_.attach(moved));
   return moved;
 }
 

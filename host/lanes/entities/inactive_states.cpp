@@ -14,14 +14,17 @@ namespace {
 constexpr std::size_t write_bytes = 512 * 1024;
 constexpr std::uint64_t writes_in_flight_max = 2;
 
+StoredStates::Backlogs backlogs_of(const ShardContext& context) {
+  ShardSharedState& lane = *context.shared_state;
+  if (lane.store == nullptr || context.policy.is_replicated()) return {};
+  const bool is_reader = context.journal && context.journal->is_reading_ahead();
+  return {&lane.store_backlog, is_reader ? &lane.read_ahead_backlog : &lane.recovered_backlog};
+}
+
 }  // namespace
 
 InactiveStates::InactiveStates(const ShardContext& context)
-    : context_(context),
-      stored_(context.shared_state->store == nullptr || context.policy.is_replicated()
-                  ? StoredStates::Backlogs{}
-                  : StoredStates::Backlogs{&context.shared_state->store_backlog,
-                                           &context.shared_state->recovered_backlog}) {}
+    : context_(context), stored_(backlogs_of(context)) {}
 
 journal::StoreShard InactiveStates::store_shard() const {
   return {context_.journal->log_shard(), context_.journal->ownership()};
@@ -29,10 +32,17 @@ journal::StoreShard InactiveStates::store_shard() const {
 
 void InactiveStates::open_store(const journal::Claimed& outcome) {
   if (!stored_.has_store()) return context_.journal->read();
-  mark_ = {};
+  const bool is_open = context_.journal->has_read_ahead();
+  if (!is_open) mark_ = {};
   mark_.epoch = outcome.epoch;
   if (!outcome.epochs.empty()) mark_.owner = outcome.epochs.back().owner;
+  if (is_open) return context_.journal->read();
   context_.shared_state->store->open(store_shard(), outcome.epochs);
+}
+
+journal::StoreShard InactiveStates::open_store_ahead(std::vector<journal::OwnedEpoch> epochs) {
+  context_.shared_state->store->open(store_shard(), std::move(epochs));
+  return store_shard();
 }
 
 void InactiveStates::store_opened(const std::optional<journal::StoreMark>& mark) {
@@ -43,7 +53,8 @@ void InactiveStates::store_opened(const std::optional<journal::StoreMark>& mark)
     mark_.checkpoint_begin = mark->checkpoint_begin;
     mark_.checkpoint_end = mark->checkpoint_end;
   }
-  context_.journal->read();
+  found_mark_ = mark.value_or(journal::StoreMark{});
+  if (!context_.journal->is_reading_ahead()) context_.journal->read();
 }
 
 void InactiveStates::close_store() {
@@ -73,7 +84,8 @@ bool InactiveStates::is_in_stored_checkpoint(const journal::Record& record) cons
 
 void InactiveStates::retain(const journal::StoredState& state, std::uint64_t hash, std::uint64_t needs) {
   // An entity that leaves memory during a recovery has only committed changes.
-  if (context_.journal->is_recovering()) return stored_.put_recovered(state, hash);
+  if (context_.journal->is_recovering() || context_.journal->has_read_ahead())
+    return stored_.put_recovered(state, hash);
   stored_.put(state, hash, needs);
   if (needs == StoredStates::not_appended) enlist_to_stamp();
 }
@@ -95,6 +107,10 @@ void InactiveStates::stamp() {
 void InactiveStates::checkpoint_appended(journal::Sequence begin) {
   appended_checkpoint_ =
       AppendedCheckpoint{begin, journal::Sequence{context_.journal->appended()}, stored_.puts()};
+}
+
+void InactiveStates::checkpoint_replayed(journal::Sequence begin, journal::Sequence last) {
+  if (last > mark_.checkpoint_end) appended_checkpoint_ = AppendedCheckpoint{begin, last, stored_.puts()};
 }
 
 void InactiveStates::write() {
@@ -124,6 +140,11 @@ bool InactiveStates::write_some() {
   next.of = store_shard();
   next.number = ++writes_;
   next.mark = mark_;
+  // A reader may be behind the states that it has found in the store.
+  if (context_.journal->has_read_ahead() && mark_.committed < found_mark_.committed) {
+    next.mark = {found_mark_.epoch, found_mark_.owner, found_mark_.committed, mark_.checkpoint_begin,
+                 mark_.checkpoint_end};
+  }
   context_.shared_state->store->write(std::move(next));
   return true;
 }

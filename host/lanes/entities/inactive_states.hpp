@@ -35,6 +35,14 @@ class InactiveStates {
   // Called when the shard has taken ownership of its log. The log is read only after the store has reported
   // whether the store's content is still valid.
   void open_store(const journal::Claimed& outcome);
+  // Opens the store for a shard that is read ahead. The store is emptied unless it matches `epochs`.
+  // Requires: there is a store.
+  journal::StoreShard open_store_ahead(std::vector<journal::OwnedEpoch> epochs);
+  // Sets the epoch of the last committed log record, for the marks of the following writes.
+  void set_epoch(const journal::OwnedEpoch& epoch) {
+    mark_.epoch = epoch.epoch;
+    mark_.owner = epoch.owner;
+  }
   void store_opened(const std::optional<journal::StoreMark>& mark);
   void close_store();
   // Called when the store has lost `what`. The store and the shard are then rebuilt from the log.
@@ -67,6 +75,8 @@ class InactiveStates {
   void stamp();
   // Called when the last log record of the checkpoint that began at `begin` has been appended.
   void checkpoint_appended(journal::Sequence begin);
+  // Called when a replay has put all states of the checkpoint with these first and last log records.
+  void checkpoint_replayed(journal::Sequence begin, journal::Sequence last);
   // Writes committed states to the store, as far as the limit on unfinished writes allows.
   // Requires: is_store_open().
   void write();
@@ -114,6 +124,7 @@ class InactiveStates {
   bool is_age_unchecked_ = false;
   bool is_store_outdated_ = false;  // the next write empties the store first
   journal::StoreMark mark_;         // the mark for the next write
+  journal::StoreMark found_mark_;   // the mark with which the store was opened
   std::optional<AppendedCheckpoint> appended_checkpoint_;
   std::uint64_t writes_ = 0;
   std::uint64_t written_ = 0;  // the number of completed writes

@@ -49,6 +49,7 @@ void Recovery::replay(Turn& turn, const journal::Record& record, std::string_vie
 
 void Recovery::replay_entities(Turn& turn, const journal::Record& record, std::string_view bytes) {
   states_.note_replayed(record.header.sequence);
+  if (context_.journal->has_read_ahead()) replay_checkpoint(record);
   for (const std::string_view id : journal::erased_by(record.body)) replay_erasure(id, record);
   const bool is_in_store = states_.is_in_stored_checkpoint(record);
   const auto replay_stored = [&](const journal::StoredState& state) {
@@ -76,8 +77,39 @@ void Recovery::replay_entities(Turn& turn, const journal::Record& record, std::s
   } else if (const auto* snapshot = std::get_if<journal::Snapshot>(&record.body)) {
     // A state that has reached the store since the replay began is the same or newer.
     const std::string_view id = snapshot->state.entity;
+    if (checkpoint_ && !is_in_store) return replay_snapshot(turn, snapshot->state);
     if (context_.is_open() || !states_.ledger().is_in_store(id, hash_of(id))) replay_stored(snapshot->state);
   }
+}
+
+// A reader copies each checkpoint to the store, as the owner does, so that the store's mark advances.
+void Recovery::replay_checkpoint(const journal::Record& record) {
+  if (record.header.kind == journal::RecordKind::checkpoint_begin) {
+    checkpoint_ = record.header.sequence;
+    states_.ledger().track_puts();
+  } else if (const auto* end = std::get_if<journal::CheckpointEnd>(&record.body)) {
+    const bool is_whole = std::exchange(checkpoint_, std::nullopt) == end->begin;
+    states_.ledger().stop_tracking();
+    if (is_whole && problem().empty()) states_.checkpoint_replayed(end->begin, record.header.sequence);
+  }
+}
+
+// Only a state that has been put since the checkpoint began can be newer than the snapshot. One with the same
+// revision is replaced, because a module replacement may have changed its format.
+void Recovery::replay_snapshot(Turn& turn, const journal::StoredState& state) {
+  check_placement(state.entity);
+  if (!is_replayed(state.entity)) return;
+  StoredStates& ledger = states_.ledger();
+  const std::uint64_t hash = hash_of(state.entity);
+  if (entities_.find(state.entity, hash) != nullptr) {
+    replay_state(turn, state);
+    if (!ledger.has_store()) return;
+  } else if (ledger.was_put(hash) && ledger.is_in_store(state.entity, hash)) {
+    return;
+  }
+  if (!stateless_.empty()) stateless_.erase(std::string(state.entity));
+  const auto known = ledger.peek(state.entity, hash);
+  if (!known || known->revision <= state.revision) ledger.put_recovered(state, hash);
 }
 
 // Revisions begin at 1 again after an erasure, so they cannot tell an erased entity from its successor. All
@@ -272,8 +304,11 @@ Entity* Recovery::recover(Turn& turn, std::string_view id, Entity* entity, std::
   if (context_.is_open()) entities_.attach(*entity).mode = EntityMode::rebuilding;
   // The entity may have been evicted during the replay.
   if (!life_.load_state(turn, *entity)) return nullptr;
-  if (!context_.is_open() && turn.durable()->reminders() > 0) to_reconstruct_.emplace_back(id);
-  if (!context_.is_open() && turn.changed()) life_.apply_own(turn, *entity);
+  if (context_.is_open()) return entity;
+  // A reader has no timers.
+  const bool drops_changes = turn.changed() && context_.journal->is_reading_ahead();
+  if (drops_changes || turn.durable()->reminders() > 0) to_reconstruct_.emplace_back(id);
+  if (!drops_changes && turn.changed()) life_.apply_own(turn, *entity);
   return entity;
 }
 
@@ -326,6 +361,7 @@ void Recovery::states_fetched(Turn& turn, const journal::StatesRead& outcome) {
     SHOAL_ASSERT(record);
     replay_events(turn, std::get<journal::TurnRecord>(record.value()->body));
   }
+  if (context_.journal->is_reading_ahead()) unload_reconstructed(turn);
 }
 
 bool Recovery::has_found_all(Turn& turn) {
@@ -335,12 +371,27 @@ bool Recovery::has_found_all(Turn& turn) {
     return false;
   }
   park_stateless(turn);
-  // A constructor's reminders are logged only with a turn, so the next turn constructs these entities again.
+  unload_reconstructed(turn);
+  if (std::exchange(checkpoint_, std::nullopt)) states_.ledger().stop_tracking();
+  return true;
+}
+
+// A constructor's reminders are logged only with a turn, so the next turn constructs these entities again.
+void Recovery::unload_reconstructed(Turn& turn) {
   for (const std::string& id : std::exchange(to_reconstruct_, {})) {
     Entity* entity = entities_.find(id, hash_of(id));
     if (entity != nullptr && entities_.is_made(*entity)) life_.unload(turn, *entity);
   }
-  return true;
+}
+
+std::string Recovery::problem() const {
+  if (!misplaced_.empty()) return misplaced_;
+  if (!unrecovered_.all().empty()) {
+    const auto& [id, parked] = *unrecovered_.all().begin();
+    return fmt::format("entity {}: {}", id, parked.reason);
+  }
+  if (checkpoint_ || stateless_.empty()) return "";
+  return fmt::format("entity {} has events, but no state precedes them", *stateless_.begin());
 }
 
 // An entity without its state would otherwise silently start empty.
@@ -395,6 +446,7 @@ void Recovery::retry_parked() {
 }
 
 void Recovery::clear() {
+  checkpoint_.reset();
   stateless_.clear();
   to_reconstruct_.clear();
   deferred_.clear();

@@ -44,8 +44,9 @@ class Recovery {
   void replay(Turn& turn, const journal::Record& record, std::string_view bytes);
   // `replay` defers a log record if it changes a state that only the state store (the local RocksDB cache)
   // has. This function requests the states for the next `records_max` deferred log records, and returns false
-  // if none is left. Requires: the whole log has been read.
+  // if none is left. Requires: nothing more is replayed until it has returned false.
   bool fetch_deferred(std::size_t records_max);
+  bool is_fetching() const { return fetching_ > 0; }
   // Replays the deferred log records whose states have arrived.
   void states_fetched(Turn& turn, const journal::StatesRead& outcome);
   // Whether the shard may open. Returns false if the shard is closing. Also returns false if the store has
@@ -65,6 +66,12 @@ class Recovery {
   // If the log contains an entity that belongs to another shard, returns the reason and the remedy. Otherwise
   // returns an empty string.
   const std::string& misplaced() const { return misplaced_; }
+  // --- Reading ahead
+  // Removes the entities from memory whose constructors have effects that the replay has dropped.
+  void unload_reconstructed(Turn& turn);
+  // Says why the shard lacks something that it has replayed. Empty if it lacks nothing.
+  std::string problem() const;
+
   // Abandons the current replay.
   void clear();
 
@@ -84,6 +91,8 @@ class Recovery {
   void replay_entities(Turn& turn, const journal::Record& record, std::string_view bytes);
   void replay_events(Turn& turn, const journal::TurnRecord& record);
   void replay_state(Turn& turn, const journal::StoredState& state);
+  void replay_checkpoint(const journal::Record& record);
+  void replay_snapshot(Turn& turn, const journal::StoredState& state);
   void replay_erasure(std::string_view id, const journal::Record& record);
   Attachment& await_reload(std::string_view id);
   bool is_replayed(std::string_view id) const;
@@ -100,7 +109,8 @@ class Recovery {
   EntitySwitch& switches_;
   EntityLife& life_;
   std::string misplaced_;
-  std::unordered_set<std::string> stateless_;  // entities that have events, but no base state so far
+  std::optional<journal::Sequence> checkpoint_;  // where the checkpoint began that a reader is in
+  std::unordered_set<std::string> stateless_;    // entities that have events, but no base state so far
   // The entities that set reminders in their constructor during the replay.
   std::vector<std::string> to_reconstruct_;
   std::deque<Deferred> deferred_;

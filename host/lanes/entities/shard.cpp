@@ -351,6 +351,12 @@ std::optional<EntityRef> Shard::find_notifiable(std::string_view id) const {
   return context_.ref_of(*entity);
 }
 
+void Shard::promote() {
+  context_.show_objects();
+  if (states_.ledger().has_store()) states_.ledger().move_to(&context_.shared_state->recovered_backlog);
+  follow_crashes();
+}
+
 void Shard::write_states() {
   if (!states_.is_store_open()) return;
   states_.write();
@@ -387,6 +393,17 @@ bool Shard::stop_some(Turn& turn, const std::function<bool()>& may_go_on) {
   if (!stop_.stop_some(turn, may_go_on)) return false;
   if (!is_open()) throw_away([](const Retained&) {});
   return true;
+}
+
+bool Shard::stop_for_handover(Turn& turn, const std::function<bool()>& may_go_on) {
+  constexpr std::size_t stopped_before_handover_max = 4'096;
+  const auto takes_stops = [this](Side side) {
+    return generations().shared(side) != nullptr && generations()[side].behaviour.takes_stops();
+  };
+  const bool is_large = entities_.size() + states_.ledger().size() > stopped_before_handover_max;
+  if (is_durable() && is_large && !takes_stops(0) && !takes_stops(1))
+    return stop_.discard_attached(may_go_on);
+  return stop_some(turn, may_go_on);
 }
 
 void Shard::stop_all(Turn& turn, shoal_stop_reason reason) {

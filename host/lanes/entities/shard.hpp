@@ -220,6 +220,9 @@ class Shard {
   // Passes states from the store to the waiting entities, or to the recovery.
   void states_fetched(Turn& turn, const journal::StatesRead& outcome);
 
+  // Called when a shard that has been read ahead is assigned to this host. It then counts like any other.
+  void promote();
+
   // --- Erasing
   // Erases an entity without a turn, and without loading its state. Fails with not_found if the shard has
   // nothing of the entity, or like ShardJournal::erase. `now_ns` is the Unix time. Requires: the shard is
@@ -245,6 +248,9 @@ class Shard {
   // flight.
   // Requires: begin_stop was called.
   bool stop_some(Turn& turn, const std::function<bool()>& may_go_on);
+  // Like `stop_some`, for a shard that moves away. If a durable shard has many entities and no `on_stop`, the
+  // idle entities are left for a `stop_some` after the handover.
+  bool stop_for_handover(Turn& turn, const std::function<bool()>& may_go_on);
   // Does the work of `begin_stop` and `stop_some` in one call, when the host shuts down. Queued messages are
   // dropped. For a blocking type, the last turns still have to be submitted to the pool afterwards.
   void stop_all(Turn& turn, shoal_stop_reason reason);

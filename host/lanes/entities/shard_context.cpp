@@ -16,6 +16,17 @@ ShardContext::ShardContext(ShardOptions options, Shard* shard)
   if (policy.has_workers) worker_ = std::make_unique<Worker>(id, policy.failure);
   if (!journal) volatile_ = std::make_unique<VolatileLedgers>(*this, shared_state->tell_times);
   if (journal) journal->set_module_version(generations().old_type().module_version);
+  if (journal && journal->is_reading_ahead()) hidden_objects_.emplace();
+}
+
+void ShardContext::object_moved(Side from, Side to) const {
+  --(hidden_objects_ ? (*hidden_objects_)[from] : generations().usage(from).entities);
+  ++(hidden_objects_ ? (*hidden_objects_)[to] : generations().usage(to).entities);
+}
+
+void ShardContext::show_objects() const {
+  for (const Side side : {Side{0}, Side{1}}) memory->entity_made(side, (*hidden_objects_)[side]);
+  hidden_objects_.reset();
 }
 
 void ShardContext::defer(const DeferredTurn& turn) const {

@@ -5,8 +5,10 @@
 // The context is owned by the shard, and is constant during the shard's life. The shard's components read the
 // context, and the context refers to none of them.
 
+#include <array>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -111,6 +113,19 @@ class ShardContext : public ShardOptions {
     return guard_.is_gated() && (guard_.is_held() || journal->crashes().trace().holds_lock());
   }
 
+  // These functions count the entities that have an object. The type's counters, on which a module
+  // replacement waits, omit a shard that is read ahead until `show_objects`.
+  void object_made(Side side) const {
+    if (!hidden_objects_) return memory->entity_made(side);
+    ++(*hidden_objects_)[side];
+  }
+  void object_gone(Side side) const {
+    if (!hidden_objects_) return memory->entity_gone(side);
+    --(*hidden_objects_)[side];
+  }
+  void object_moved(Side from, Side to) const;
+  void show_objects() const;
+
   // Every call into a behaviour starts here.
   [[gnu::always_inline]] void begin(Turn& turn, const TurnStart& start) const {
     turn.begin(start);
@@ -165,6 +180,7 @@ class ShardContext : public ShardOptions {
   mutable CrashGuard guard_{type_number, id, policy.parked};
   mutable DeferredTurns deferred_;
   mutable OrderedAsks ordered_asks_{shared_state->ordered_ask_bytes};
+  mutable std::optional<std::array<std::uint64_t, 2>> hidden_objects_;  // indexed by side
 };
 
 [[gnu::always_inline]] inline void ShardContext::prepare(Turn& turn, const Entity& entity,

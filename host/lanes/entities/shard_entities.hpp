@@ -71,6 +71,7 @@ class ShardEntities : private EntityTable {
   Attachment& attach(Entity& entity);
   // Requires: the entity has an attachment, whose timers are cancelled.
   void detach(Entity& entity);
+  bool has_attachments() const { return free_attachments_.size() < attachments_.size(); }
   Attachment* attachment_of(const Entity& entity) const {
     return entity.attachment == Entity::no_attachment ? nullptr : attachments_[entity.attachment].get();
   }

@@ -48,6 +48,7 @@ struct ShardSharedState {
   journal::LaneStore* store = nullptr;  // null if passivated states stay in memory
   std::size_t store_backlog = 0;        // the bytes of states that are not in the state store yet
   std::size_t recovered_backlog = 0;    // likewise for states from recoveries, which are counted separately
+  std::size_t read_ahead_backlog = 0;   // likewise for the shards that are read ahead
   bool is_store_stuck = false;          // a write to the state store has failed, and is being retried
   // Lets other threads see which entity's handler the lane is running.
   TurnWatch turn_watch;

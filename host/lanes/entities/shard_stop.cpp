@@ -90,6 +90,17 @@ bool ShardStop::stop_on_thread(Entity& entity) {
   return true;
 }
 
+bool ShardStop::discard_attached(const std::function<bool()>& may_go_on) {
+  constexpr std::uint32_t blocks_per_check = 64;
+  for (; entities_.has_attachments(); ++next_attached_block_) {
+    if (next_attached_block_ % blocks_per_check == 0 && !may_go_on()) return false;
+    if (next_attached_block_ >= entities_.block_count()) next_attached_block_ = 0;
+    Entity* entity = entities_.in_block(next_attached_block_);
+    if (entity != nullptr && entities_.attachment_of(*entity) != nullptr) discard(*entity, drop_);
+  }
+  return true;
+}
+
 void ShardStop::discard_all(const DropWaiting& drop) {
   for (Entity* entity : entities_.all()) discard(*entity, drop);
 }

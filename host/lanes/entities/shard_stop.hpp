@@ -36,6 +36,8 @@ class ShardStop {
   // the entity has other work in the pool. Requires: the type is a blocking type, and `begin` was called.
   bool stop_on_thread(Entity& entity);
 
+  // Like `stop_some`, but runs no last turns, and ends only the entities that have timers or queued messages.
+  bool discard_attached(const std::function<bool()>& may_go_on);
   // Destroys all entities without last turns.
   void discard_all(const DropWaiting& drop);
 
@@ -50,6 +52,7 @@ class ShardStop {
   shoal_stop_reason reason_ = 0;
   DropWaiting drop_;
   std::uint32_t next_block_ = 0;
+  std::uint32_t next_attached_block_ = 0;
   // The position in the EntityTable that `send_stop_messages` has reached.
   std::uint32_t next_untold_block_ = 0;
 };

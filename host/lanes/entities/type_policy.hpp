@@ -86,9 +86,9 @@ class TypeMemory {
 
   // The number of entities that have a constructed object.
   std::uint64_t entities() const { return entities_; }
-  void entity_made(Side side) {
-    ++generations.usage(side).entities;
-    show(counters_->entities, ++entities_);
+  void entity_made(Side side, std::uint64_t count = 1) {
+    generations.usage(side).entities += count;
+    show(counters_->entities, entities_ += count);
   }
   void entity_gone(Side side) {
     --generations.usage(side).entities;

@@ -29,6 +29,30 @@ void LaneChoice::release(const Placement& placement, ShardId shard) {
   leave(type, type.shards[shard.value]);
 }
 
+// A message that overtakes the next decision goes to the shard's last lane, and so fixes that lane.
+LaneIndex LaneChoice::take_reader(const Placement& placement, ShardId shard) {
+  const std::lock_guard lock(mutex_);
+  Type& type = type_of(placement);
+  std::vector<std::int64_t> shards(of_all_.size());
+  for (const Entry& entry : type.shards) {
+    if (entry.reader) ++shards[entry.reader->value];
+  }
+  // The shards start at different lanes, so that ties do not all go to the first.
+  const auto count = static_cast<std::uint32_t>(shards.size());
+  const auto weight = [&](std::uint32_t lane) { return shards[lane] + type.by_lane[lane].shards; };
+  std::uint32_t best = shard.value % count;
+  for (std::uint32_t lane = 0; lane < count; ++lane) {
+    if (weight(lane) < weight(best)) best = lane;
+  }
+  return type.shards[shard.value].reader.emplace(placement.has_lane(shard) ? placement.lane_of(shard)
+                                                                           : LaneIndex{best});
+}
+
+void LaneChoice::release_reader(const Placement& placement, ShardId shard) {
+  const std::lock_guard lock(mutex_);
+  type_of(placement).shards[shard.value].reader.reset();
+}
+
 void LaneChoice::follow(Placement& placement, ShardId shard, std::optional<DecisionStamp> decision) {
   const std::lock_guard lock(mutex_);
   Type& type = type_of(placement);
@@ -93,13 +117,14 @@ void LaneChoice::place(Placement& placement, ShardId shard, std::optional<Decisi
   Entry& entry = type.shards[shard.value];
   const std::int64_t work_us = std::max(mean_work_us(type.by_lane), mean_work_us(of_all_));
   if (entry.presence != Presence::away) leave(type, entry);
+  const LaneIndex lane = entry.reader.value_or(lightest(type));
   if (decision) {
-    placement.give_lane(shard, *decision, lightest(type));
+    placement.give_lane(shard, *decision, lane);
   } else {
-    placement.set_lane(shard, lightest(type));
+    placement.set_lane(shard, lane);
   }
   if (decision && presence == Presence::open) placement.return_to(shard, *decision);
-  entry = {presence, placement.lane_of(shard), work_us, entry.weighed_ns};
+  entry = {presence, placement.lane_of(shard), work_us, entry.weighed_ns, entry.reader};
   add(type, entry.lane, {1, work_us});
 }
 

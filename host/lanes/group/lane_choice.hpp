@@ -27,6 +27,11 @@ class LaneChoice {
   // Called when the shard closes. Requires: `take` was called for the shard.
   void release(const Placement& placement, ShardId shard);
 
+  // Returns the lane for a shard that is read ahead. The shard opens on that lane if it can, until
+  // `release_reader`. Readers do not count as load.
+  LaneIndex take_reader(const Placement& placement, ShardId shard);
+  void release_reader(const Placement& placement, ShardId shard);
+
   // --- In a cluster
   // Called with the decision that assigns the shard to this host, or with nullopt if the shard is not
   // assigned here.
@@ -44,6 +49,7 @@ class LaneChoice {
     LaneIndex lane;
     std::int64_t work_us = 0;      // the shard's recent work per second
     std::uint64_t weighed_ns = 0;  // the shard's work counter at the last `weigh`
+    std::optional<LaneIndex> reader;
   };
   // Totals over the shards that are open or expected on this host.
   struct Sum {

@@ -114,23 +114,70 @@ void LaneGroup::close_shard(const OpenType& type, ShardId shard, std::chrono::mi
 bool LaneGroup::open_shard(const OpenType& type, ShardId shard, const ShardOpening& opening) {
   const std::lock_guard lock(mutex_);
   if (withdrawn_.contains(type.number)) return false;
-  auto away = away_.extract(ShardKey(type.number, shard));
+  const ShardKey key(type.number, shard);
+  auto away = away_.extract(key);
   SHOAL_ASSERT(!away.empty() && away.mapped().has_closed);
   const LaneIndex index =
       choice_.take(*type.placement, shard,
                    opening.decision ? std::optional(stamp_of(opening.decision->number)) : std::nullopt);
-  lane(index).put([type = type.number, shard, decision = opening.decision, version = opening.state_version](
-                      Lane& self) { self.open_shard(type, shard, decision, version); });
+  if (const auto* reader = readers_.find(key); reader != nullptr && reader->lane != index)
+    stop_reader(type, shard);
+  lane(index).put([key, decision = opening.decision, version = opening.state_version,
+                   readers = readers_.stopped(key)](Lane& self) {
+    self.open_shard(key.first, key.second, decision, version, readers);
+  });
+  if (readers_.find(key) != nullptr) readers_.remove(key);
+  choice_.release_reader(*type.placement, shard);
   if (is_allocated(type)) away.mapped().sources = shard_sources_.arrive(type.number, shard, opening.handover);
   put_sources(index, std::move(away.mapped().sources));
   for (Task& task : away.mapped().tasks) lane(index).put(std::move(task));
   return true;
 }
 
+bool LaneGroup::read_ahead(const OpenType& type, ShardId shard) {
+  const std::int64_t now_ns = lanes_.front()->options().clock.steady_ns();
+  const ShardKey key(type.number, shard);
+  const std::lock_guard lock(mutex_);
+  if (withdrawn_.contains(type.number)) return false;
+  if (readers_.find(key) != nullptr) return true;
+  SHOAL_ASSERT(type.durability != Durability::none && away_.contains(key) && away_.at(key).has_closed);
+  const LaneIndex index = choice_.take_reader(*type.placement, shard);
+  auto status = std::make_shared<ReadAheadStatus>(now_ns);
+  readers_.add(key, {index, status});
+  lane(index).put([key, status = std::move(status), earlier = readers_.stopped(key)](Lane& self) mutable {
+    self.read_ahead(key.first, key.second, std::move(status), std::move(earlier));
+  });
+  return true;
+}
+
+void LaneGroup::stop_reading_ahead(const OpenType& type, ShardId shard) {
+  const std::lock_guard lock(mutex_);
+  stop_reader(type, shard);
+}
+
+// Requires: mutex_ is held.
+void LaneGroup::stop_reader(const OpenType& type, ShardId shard) {
+  const ShardKey key(type.number, shard);
+  const ReadAheadTable::Reader* reader = readers_.find(key);
+  if (reader == nullptr) return;
+  const LaneIndex index = reader->lane;
+  readers_.remove(key);
+  choice_.release_reader(*type.placement, shard);
+  lane(index).put([key](Lane& self) { self.stop_reading_ahead(key.first, key.second); });
+}
+
+std::optional<ReadAheadProgress> LaneGroup::read_ahead_progress(const OpenType& type, ShardId shard) const {
+  const std::int64_t now_ns = lanes_.front()->options().clock.steady_ns();
+  const std::lock_guard lock(mutex_);
+  const ReadAheadTable::Reader* reader = readers_.find(ShardKey(type.number, shard));
+  return reader == nullptr ? std::nullopt : reader->status->progress(now_ns);
+}
+
 void LaneGroup::withdraw_type(const OpenType& type) {
   {
     const std::lock_guard lock(mutex_);
     if (!withdrawn_.insert(type.number).second) return;
+    for (std::uint32_t shard = 0; shard < type.shard_count; ++shard) stop_reader(type, ShardId{shard});
   }
   for (std::uint32_t shard = 0; shard < type.shard_count && !is_allocated(type); ++shard)
     close_shard(type, ShardId{shard}, withdrawal_close_limit, [](const std::string&) {});

@@ -9,6 +9,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -16,6 +17,7 @@
 
 #include "host/lanes/group/active_limits.hpp"
 #include "host/lanes/group/lane_choice.hpp"
+#include "host/lanes/group/read_ahead_table.hpp"
 #include "host/lanes/group/type_directory.hpp"
 #include "host/lanes/intake/shard_sources.hpp"
 #include "host/lanes/lane.hpp"
@@ -105,6 +107,16 @@ class LaneGroup {
   // false, and does nothing, if the type is withdrawn (see `withdraw_type`). [any-thread]
   bool open_shard(const OpenType& type, ShardId shard, const ShardOpening& opening = {});
 
+  // Starts replaying the log of a shard that another host runs (see durable/read_ahead.md). `open_shard` then
+  // continues from there. The lane retries every failure, until `stop_reading_ahead`, `open_shard`, `drain`
+  // or `withdraw_type`. Returns false, and does nothing, if the type is withdrawn. Repeated calls have no
+  // effect. Requires: the type is durable; the shard was never opened here, or its close has completed.
+  // [any-thread]
+  bool read_ahead(const OpenType& type, ShardId shard);
+  void stop_reading_ahead(const OpenType& type, ShardId shard);
+  // Returns nullopt if the shard is not read ahead. Does not wait for the lane. [any-thread]
+  std::optional<ReadAheadProgress> read_ahead_progress(const OpenType& type, ShardId shard) const;
+
   // Withdraws a type, which prevents its shards from opening. Without a cluster, the type's shards close, and
   // their sources are kept for a later reopening. In a cluster, the host stops offering the type, so the
   // coordinator moves the shards away.
@@ -184,6 +196,7 @@ class LaneGroup {
   // Whether the cluster's coordinator decides where the type's shards are.
   bool is_allocated(const OpenType& type) const { return is_in_cluster() && !type.is_local; }
   void notify_of_type();
+  void stop_reader(const OpenType& type, ShardId shard);
   void put_sources(LaneIndex lane, std::vector<SourcePlan> plans);
 
   std::vector<std::unique_ptr<Lane>> lanes_;
@@ -199,6 +212,7 @@ class LaneGroup {
   std::function<void()> type_opened_;
   std::map<ShardKey, AwayShard> away_;  // the shards that are closing, or are not on this host
   ShardSources shard_sources_;          // used only in a cluster
+  ReadAheadTable readers_;
   std::set<TypeNumber> withdrawn_;
   std::set<SourceIndex> held_sources_;
   std::set<std::string> paused_sources_;

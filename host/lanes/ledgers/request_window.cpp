@@ -85,6 +85,27 @@ void RequestWindow::clear() {
   started_ms_.reset();
   now_ms_ = 0;
   walk_from_.reset();
+  sweep_from_.reset();
+}
+
+void RequestWindow::move_to(std::shared_ptr<std::atomic<std::uint64_t>> bytes_used) {
+  options_.bytes_used->fetch_sub(bytes_, std::memory_order_relaxed);
+  options_.bytes_used = std::move(bytes_used);
+  options_.bytes_used->fetch_add(bytes_, std::memory_order_relaxed);
+}
+
+void RequestWindow::supersede_before(std::uint32_t generation) {
+  oldest_generation_ = generation;
+  if (!sweep_from_) sweep_from_.emplace();
+}
+
+void RequestWindow::sweep(std::size_t entries_max) {
+  auto next = entries_.lower_bound(*sweep_from_);
+  for (; entries_max > 0 && next != entries_.end(); --entries_max) {
+    const auto at = next++;
+    if (at->second.walk < oldest_generation_) erase(RequestKey(at->first));
+  }
+  sweep_from_ = next == entries_.end() ? std::nullopt : std::optional(next->first);
 }
 
 void RequestWindow::begin_walk() {

@@ -114,6 +114,19 @@ class RequestWindow {
   bool drop_some();
   void clear();
 
+  // Counts the window's bytes against another budget from now on.
+  void move_to(std::shared_ptr<std::atomic<std::uint64_t>> bytes_used);
+
+  // --- For a replay that passes checkpoints, while the window's clock has not started
+  // Returns the generation of the entries that are put from now on.
+  std::uint32_t begin_generation() { return ++walks_; }
+  // Lets `drop_superseded` drop the entries of earlier generations.
+  void supersede_before(std::uint32_t generation);
+  // Examines the next `entries_max` entries.
+  void drop_superseded(std::size_t entries_max) {
+    if (sweep_from_) sweep(entries_max);
+  }
+
   // Starts a walk: an iteration in steps over the logged entries, for a checkpoint. Entries that are put
   // during the walk are skipped.
   void begin_walk();
@@ -131,6 +144,7 @@ class RequestWindow {
   };
 
   void account(const RequestKey& key, const RequestEntry& entry, std::int64_t sign);
+  void sweep(std::size_t entries_max);
 
   Options options_;
   std::map<RequestKey, Stored> entries_;
@@ -141,6 +155,8 @@ class RequestWindow {
   std::int64_t now_ms_ = 0;  // the time since `started_ms_`
   std::optional<RequestKey> walk_from_;
   std::uint32_t walks_ = 0;
+  std::optional<RequestKey> sweep_from_;
+  std::uint32_t oldest_generation_ = 0;
 };
 
 }  // namespace shoal::lanes

@@ -57,6 +57,10 @@ class SourcePositions {
   // Returns null for an unknown partition. The pointer is valid until the next partition is added.
   const Position* find(std::uint32_t source, Partition partition) const;
   const std::vector<Position>& all() const { return positions_; }
+  template <class Predicate>
+  void erase_if(Predicate&& predicate) {
+    std::erase_if(positions_, predicate);
+  }
   void clear() { positions_.clear(); }
 
  private:

@@ -135,7 +135,11 @@ void StoredStates::erase_unordered(std::string_view id, std::uint64_t hash) {
 bool StoredStates::replace(const journal::StoredState& state, std::uint64_t hash) {
   const Cell* cell = cell_of(state.entity, hash);
   if (cell == nullptr) return false;
-  put(state, hash, cell->entry->needs);
+  if (cell->entry->is_recovered) {
+    put_recovered(state, hash);
+  } else {
+    put(state, hash, cell->entry->needs);
+  }
   return true;
 }
 

@@ -21,6 +21,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "host/lanes/ledgers/id_hashes.hpp"
@@ -49,6 +50,11 @@ class StoredStates {
   StoredStates& operator=(const StoredStates&) = delete;
 
   bool has_store() const { return backlogs_.live != nullptr; }
+  // Counts the states in another backlog from now on. Requires: `has_store()`, and all states are recovered.
+  void move_to(std::size_t* recovered) {
+    *std::exchange(backlogs_.recovered, recovered) -= bytes_;
+    *recovered += bytes_;
+  }
   // The number of states in memory.
   std::size_t size() const { return index_.size(); }
   // The memory used by the states in memory and by the id hashes.

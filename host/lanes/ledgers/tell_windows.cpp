@@ -214,15 +214,21 @@ bool TellWindows::replay(const journal::EmitId& id, const journal::Emit& emit) {
   return true;
 }
 
-void TellWindows::recovered() {
+void TellWindows::drop_acknowledged_replayed() {
   for (auto& [target, replayed] : replayed_) {
-    Window& window =
-        window_of(std::string_view(replayed.sink).substr(tell_sink.size()), target.shard, replayed.began_ms);
-    window.pause_ns = times_.resend_after_ns;
     const auto* known =
         positions_.find(target.sink, Partition{static_cast<std::int32_t>(target.shard.value)});
     const auto low = static_cast<std::uint64_t>(known == nullptr ? 0 : known->low.value);
     replayed.tells.erase(replayed.tells.begin(), replayed.tells.lower_bound(low));
+  }
+}
+
+void TellWindows::recovered() {
+  drop_acknowledged_replayed();
+  for (auto& [target, replayed] : replayed_) {
+    Window& window =
+        window_of(std::string_view(replayed.sink).substr(tell_sink.size()), target.shard, replayed.began_ms);
+    window.pause_ns = times_.resend_after_ns;
     if (!replayed.tells.empty()) window.first = replayed.tells.begin()->first;
     for (const auto& [number, tell] : replayed.tells) {
       SHOAL_ASSERT(number == window.next());  // a log has all of them after its last checkpoint

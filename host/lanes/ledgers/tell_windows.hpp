@@ -163,6 +163,8 @@ class TellWindows {
   // --- Recovery
   // Replays a logged output for the sink `entity:TYPE`. Returns false if it is not one of this shard's tells.
   bool replay(const journal::EmitId& id, const journal::Emit& emit);
+  // Frees the replayed tells that the log shows as acknowledged.
+  void drop_acknowledged_replayed();
   // Ends the recovery. Acknowledged tells are dropped, and the other tells become due for retransmission.
   void recovered();
   void clear();

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "shoal/base/assert.hpp"
-
 namespace shoal::lanes {
 
 namespace {
@@ -45,6 +43,7 @@ bool ClosingShards::run_slice() {
       Closing gone = std::move(*closing);
       closing_.erase(closing);
       remove(*gone.shard);
+      if (closing_.empty()) free_removed();
       gone.done(std::move(gone.closed));
       return true;
     }
@@ -53,7 +52,13 @@ bool ClosingShards::run_slice() {
       return true;
     }
   }
-  return went_on;
+  if (!ctx_.shards.has_removed()) return went_on;
+  free_removed();
+  return true;
+}
+
+void ClosingShards::free_removed() {
+  ctx_.shards.free_removed(ctx_.turn, [this] { return has_time(); });
 }
 
 // Runs the shard's current step, or a part of it. Returns true when the step is complete.
@@ -97,9 +102,7 @@ bool ClosingShards::do_step(Closing& closing) {
       if (shard.states().ledger().has_store()) shard.states().close_store();
       return true;
     case CloseStep::store:
-      while (!shard.drop_some()) {
-        if (!has_time()) return false;
-      }
+      if (shard.entity_count() > 0 && !stop_entities(shard)) return false;
       return !shard.is_durable() || !shard.states().ledger().has_store() ||
              ctx_.shards.durable(shard).is_store_closed;
     case CloseStep::asks:
@@ -129,7 +132,7 @@ bool ClosingShards::send_stop_messages(Shard& shard) {
 
 bool ClosingShards::stop_entities(Shard& shard) {
   const Outflow::Turns turns(outflow_);
-  return shard.stop_some(ctx_.turn, [this] { return may_run_turn(); });
+  return shard.stop_for_handover(ctx_.turn, [this] { return may_run_turn(); });
 }
 
 bool ClosingShards::forget_asks(Closing& closing) {
@@ -146,11 +149,10 @@ bool ClosingShards::forget_asks(Closing& closing) {
 }
 
 void ClosingShards::remove(Shard& shard) {
-  shard.throw_away([](const Retained&) { SHOAL_ASSERT(false); });
   if (ShardJournal* journal = shard.journal()) {
     ctx_.log_reads.drop(journal->log_shard());
     ctx_.origins.forget(journal->emits().origin());
-    journal->revoke();
+    journal->transactions().revoke();
   }
   ctx_.shards.remove(shard);
 }

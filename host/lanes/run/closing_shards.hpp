@@ -32,9 +32,9 @@ enum class CloseStep : std::uint8_t {
   stop,     // the entities end, each with a call of `on_stop`
   count,    // the effects of those calls are committed and sent
   log,      // the shard's log is closed
-  store,    // the shard's part of the state store is closed, and the shard's memory is freed
+  store,    // the shard's part of the state store is closed
   asks,     // the lane stops tracking the open asks, which stay in the shard's log
-  gone,
+  gone,     // the handover is reported; the shard's memory is freed afterwards
 };
 
 class ClosingShards {
@@ -60,7 +60,7 @@ class ClosingShards {
   void close(Shard& shard, std::chrono::milliseconds limit, OnShardClosed done);
   bool has(const Shard& shard) const { return std::ranges::count(closing_, &shard, &Closing::shard) > 0; }
   // Runs one time slice. Returns false if all closing shards are waiting for something other than the lane.
-  bool run() { return !closing_.empty() && run_slice(); }
+  bool run() { return (!closing_.empty() || ctx_.shards.has_removed()) && run_slice(); }
   // Called when the lane has ended all shards. Calls the pending `done` callbacks.
   void lane_ended();
 
@@ -84,6 +84,7 @@ class ClosingShards {
   bool may_run_turn() { return outflow_.prepare_own_turn() && has_time(); }
   bool forget_asks(Closing& closing);
   void remove(Shard& shard);
+  void free_removed();
   bool has_time() const { return ctx_.steady_ns() < slice_until_ns_; }
 
   LaneContext& ctx_;

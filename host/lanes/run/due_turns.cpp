@@ -73,7 +73,8 @@ void DueTurns::start_workers() {
 
 void DueTurns::passivate_idle() {
   const Outflow::Turns turns(outflow_);
-  ctx_.shards.for_each([this](Shard& shard) { shard.passivation().passivate_idle(ctx_.turn); });
+  for (const LaneType& type : ctx_.shards.types())
+    type.for_each_with_readers([this](Shard& shard) { shard.passivation().passivate_idle(ctx_.turn); });
   ctx_.shards.shedding().step(ctx_.turn, ctx_.options.clock);
 }
 

@@ -17,7 +17,6 @@ namespace shoal::lanes {
 namespace {
 
 constexpr std::size_t records_per_clock_check = 32;  // during a replay
-constexpr std::chrono::nanoseconds deferred_record_time{500};
 constexpr std::int64_t replay_slice_ns_max = 3'000'000;
 constexpr Backoff claim_pauses{1'000, 60'000};
 constexpr auto last_count_timeout = std::chrono::seconds(12);
@@ -38,37 +37,24 @@ void warn_of_newer_states(const Shard& shard) {
 }  // namespace
 
 void DurableShards::add(const LaneType& type, ShardId shard, const std::optional<journal::Decision>& decision,
-                        std::uint32_t state_version) {
+                        std::uint32_t state_version, StoppedReaders readers) {
   SHOAL_ASSERT(ctx_.log != nullptr);
-  const TypePlan& plan = type.plan;
-  ShardJournal::Options options;
-  options.type = type.name;
-  options.shard = shard;
-  if (plan.policy.is_exactly_once && ctx_.options.transactions != nullptr)
-    options.transactions = &ctx_.transactions;
-  options.decision = decision;
-  options.remembers = plan.policy.remembers();
-  options.publish = plan.policy.publish;
-  options.takes_events = plan.policy.durability == Durability::events;
-  options.log = ctx_.log.get();
-  options.held = &ctx_.held;
-  options.turn = &ctx_.durable_turn;
-  options.outputs = &ctx_.output_names;
-  options.lease_ns = std::chrono::nanoseconds(ctx_.options.lease).count();
-  options.checkpoint_bytes = ctx_.options.checkpoint_bytes;
-  options.tell_times = ctx_.options.tell_times;
-  options.requests = plan.policy.requests;
-  options.dead_letter_routes = &ctx_.options.dead_letter_routes;
-  options.ownership = ++shards_added_ << 32U;
-  options.feed_bytes_max = plan.policy.replica_bytes_max / plan.placement->shard_count();
-  if (plan.policy.is_flow) options.keeps = StateRecorder::Keeps::last_state;
-  Shard& added = ctx_.shards.add(type.name->number, shard, std::make_unique<ShardJournal>(std::move(options)),
-                                 ctx_.steady_ns());
+  const TypeNumber number = type.name->number;
+  Shard& added = read_aheads_.hand_over({number, shard})
+                     ? ctx_.shards.promote(number, shard)
+                     : ctx_.shards.add(number, shard, ctx_.make_journal(type, shard), ctx_.steady_ns());
+  added.journal()->assign(decision);
   if (decision) added.set_decision(stamp_of(decision->number));
   ctx_.shards.durable(added).state_version = state_version;
+  ctx_.shards.durable(added).readers = std::move(readers);
   show_closed(added, 1);
-  if (added.awaits_replicas()) return ctx_.shared_state.lists.add(ShardList::to_claim, added);
+  if (!may_claim(added)) return ctx_.shared_state.lists.add(ShardList::to_claim, added);
   claim(added);
+}
+
+bool DurableShards::may_claim(const Shard& shard) const {
+  return !shard.awaits_replicas() && !shard.recovery().is_fetching() &&
+         have_ended(ctx_.shards.durable(shard).readers);
 }
 
 // The shard and its partitions get new origin numbers when the shard has recovered.
@@ -94,7 +80,7 @@ bool DurableShards::poll() {
   const std::int64_t now_ns = ctx_.steady_ns();
   ctx_.begin_turns(now_ns);
   std::erase_if(ctx_.shared_state.lists[ShardList::to_claim], [this, now_ns](Shard* shard) {
-    const bool is_due = ctx_.shards.durable(*shard).claim_at_ns <= now_ns && !shard->awaits_replicas();
+    const bool is_due = ctx_.shards.durable(*shard).claim_at_ns <= now_ns && may_claim(*shard);
     if (is_due) claim(*shard);
     return is_due;
   });
@@ -118,8 +104,18 @@ bool DurableShards::poll() {
 void DurableShards::claimed(const journal::Claimed& outcome) {
   ++recovery_steps_;
   Shard& shard = ctx_.shards.at(outcome.shard);
+  if (shard.journal()->has_read_ahead() && !shard.journal()->can_continue(outcome)) forget_read_ahead(shard);
   shard.journal()->claimed(outcome, ctx_.steady_ns());
   shard.states().open_store(outcome);
+}
+
+// Makes the recovery an ordinary one. Requires: the shard has not got its log yet.
+void DurableShards::forget_read_ahead(Shard& shard) {
+  ShardJournal& journal = *shard.journal();
+  const bool is_claiming = journal.phase() == ShardJournal::Phase::claiming;
+  journal.revoke();
+  if (is_claiming) journal.log_ownership().claim();
+  throw_away(shard);
 }
 
 void DurableShards::claim_refused(const journal::ClaimRefused& outcome) {
@@ -193,6 +189,10 @@ bool DurableShards::replay_records(Shard& shard, std::string_view& bytes) {
       break;
     }
     if (!shard.is_open() && !shard.journal()->is_recovering()) break;
+    if (shard.journal()->skips_to(record.value()->header.sequence)) {
+      recreate(shard);  // the skipped records may have erased entities
+      break;
+    }
     if (!shard.is_open()) {
       shard.journal()->replayed(*record.value(), bytes_of_record->size());
       if (is_log_too_new(shard)) break;
@@ -225,8 +225,7 @@ void DurableShards::end_read(Shard& shard) {
 void DurableShards::fetch_or_open(Shard& shard) {
   if (is_ending_ || !shard.journal()->is_recovering()) return;
   ++recovery_steps_;
-  const auto records_max = 1 + static_cast<std::size_t>(ctx_.options.replay_slice / deferred_record_time);
-  if (shard.recovery().fetch_deferred(records_max)) return;
+  if (shard.recovery().fetch_deferred(ctx_.deferred_records_max())) return;
   const std::int64_t now_ns = ctx_.steady_ns();
   if (shard.journal()->feed() != nullptr && !shard.load_feed(ctx_.turn)) {
     opening_.emplace(now_ns, shard.journal()->log_shard());
@@ -501,6 +500,7 @@ void DurableShards::disk_has_space() {
 // Returns null if the result is for an earlier stay of the shard.
 Shard* DurableShards::shard_in_store(const journal::StoreShard& of) const {
   Shard* shard = ctx_.shards.find(of.shard);
+  if (shard == nullptr) shard = read_aheads_.find(of.shard);
   return shard == nullptr || shard->journal()->ownership() != of.ownership ? nullptr : shard;
 }
 
@@ -526,7 +526,8 @@ void DurableShards::states_read(const journal::StatesRead& outcome) {
   Shard* shard = shard_in_store(outcome.of);
   if (shard == nullptr) return;
   shard->states_fetched(ctx_.turn, outcome);
-  fetch_or_open(*shard);
+  if (!shard->journal()->is_reading_ahead()) return fetch_or_open(*shard);
+  shard->recovery().fetch_deferred(ctx_.deferred_records_max());
 }
 
 void DurableShards::states_walked(const journal::StatesWalked& outcome) {
@@ -534,6 +535,7 @@ void DurableShards::states_walked(const journal::StatesWalked& outcome) {
 }
 
 void DurableShards::store_closed(const journal::StoreClosed& outcome) {
+  if (read_aheads_.store_closed(outcome)) return;
   if (const Shard* shard = ctx_.shards.find(outcome.of.shard))
     ctx_.shards.durable(*shard).is_store_closed = true;
 }
@@ -545,6 +547,10 @@ void DurableShards::store_failed(const journal::StoreFailed& outcome) {
   ctx_.counters.store_rebuilds.fetch_add(1, std::memory_order_relaxed);
   spdlog::error("type {} shard {}: rebuilding the shard's state store from its log: {}", shard->type().name,
                 outcome.of.shard.shard.value, outcome.message);
+  if (read_aheads_.store_failed(outcome)) return;
+  const ShardJournal& journal = *shard->journal();
+  if (journal.is_reading_ahead() || journal.phase() == ShardJournal::Phase::claiming)
+    return forget_read_ahead(*shard);
   recreate(*shard);
 }
 

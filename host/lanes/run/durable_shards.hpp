@@ -17,6 +17,7 @@
 
 #include "host/lanes/run/lane_sources.hpp"
 #include "host/lanes/run/message_run.hpp"
+#include "host/lanes/run/read_aheads.hpp"
 #include "host/lanes/run/record_run.hpp"
 #include "journal/record_codec.hpp"
 
@@ -25,13 +26,19 @@ namespace shoal::lanes {
 class DurableShards final : private journal::LogListener, private journal::StoreListener {
  public:
   DurableShards(LaneContext& ctx, Outflow& outflow, LaneSources& sources, RecordRun& records,
-                MessageRun& messages)
-      : ctx_(ctx), outflow_(outflow), sources_(sources), records_(records), messages_(messages) {}
+                MessageRun& messages, ReadAheads& read_aheads)
+      : ctx_(ctx),
+        outflow_(outflow),
+        sources_(sources),
+        records_(records),
+        messages_(messages),
+        read_aheads_(read_aheads) {}
 
-  // Creates a shard of a durable type, and claims the shard's log. `state_version` is the newest state format
-  // version that the cluster's coordinator knows to be in that log. Requires: the lane has a log.
+  // Creates a shard of a durable type, or continues its read-ahead, and claims the shard's log.
+  // `state_version` is the newest state format version that the cluster's coordinator knows to be in that
+  // log. Requires: the lane has a log.
   void add(const LaneType& type, ShardId shard, const std::optional<journal::Decision>& decision,
-           std::uint32_t state_version = 0);
+           std::uint32_t state_version, StoppedReaders readers);
   // Makes the claims that are due, handles the results from the log and the store, and replays log records
   // for one time slice. Returns false if there was nothing to do.
   bool poll();
@@ -90,6 +97,8 @@ class DurableShards final : private journal::LogListener, private journal::Store
   void store_goes_on() override { outflow_.backlog().store_goes_on(); }
 
   void claim(Shard& shard);
+  bool may_claim(const Shard& shard) const;
+  void forget_read_ahead(Shard& shard);
   void replay();
   bool replay_records(Shard& shard, std::string_view& bytes);
   void end_read(Shard& shard);
@@ -111,13 +120,13 @@ class DurableShards final : private journal::LogListener, private journal::Store
   LaneSources& sources_;
   RecordRun& records_;
   MessageRun& messages_;
+  ReadAheads& read_aheads_;
   journal::RecordDecoder decoder_;
   std::deque<Unreplayed> unreplayed_;  // bounded, because the log limits its outstanding chunks
   // Shards that have read their logs, and are loading their feeds or waiting for the previous owner's lease.
   // They are ordered by the time of their next step.
   std::set<std::pair<std::int64_t, journal::LogShard>> opening_;
   std::int64_t replay_until_ns_ = 0;
-  std::uint64_t shards_added_ = 0;
   std::uint64_t recovery_steps_ = 0;
   std::int64_t polled_ns_ = 0;
   bool is_ending_ = false;

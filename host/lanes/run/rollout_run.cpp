@@ -53,6 +53,7 @@ void RolloutRun::apply_pending(const LaneType& type, Following& following) {
   for (; !following.pending.empty(); following.pending.pop_front()) {
     const modules::Rollout& next = *following.pending.front().rollout;
     if (const std::optional<Side> ending = ending_side(generations, next)) {
+      ctx_.shards.destroy_removed(type.name->number);
       const Generations::Usage& usage = generations.usage(*ending);
       if (usage.entities + usage.lent > 0) {
         if (std::exchange(following.is_evicting, true)) return;
@@ -61,6 +62,7 @@ void RolloutRun::apply_pending(const LaneType& type, Following& following) {
                       *ending == generations.old_side() ? modules::full_share : 0,
                       modules::Rollout::Stage::switching, modules::Rollout::OnStuck::reset});
       }
+      read_aheads_.vacate(type.name->number);
       type.for_each_shard([&](Shard& shard) { shard.remove_generation(*ending); });
       generations.follow({generations.shared(other_side(*ending))});
       following.is_evicting = false;
@@ -74,11 +76,14 @@ void RolloutRun::apply_pending(const LaneType& type, Following& following) {
 void RolloutRun::apply(const LaneType& type, const modules::Rollout& rollout) {
   Generations& generations = type.memory->generations;
   const bool had_two = generations.are_two();
+  if (const auto& old_type = generations.shared(generations.old_side());
+      old_type != rollout.old_type && old_type != rollout.new_type)
+    read_aheads_.vacate(type.name->number);
   generations.follow(rollout);
   ctx_.turn.entity().type = nullptr;
   if (generations.empty()) return ctx_.catalogue.unload(type.name->number);
   const modules::EntityType& named = generations[generations.side_of(0)];
-  type.for_each_shard([&](Shard& shard) {
+  type.for_each_with_readers([&](Shard& shard) {
     if (generations.are_two() && !had_two) shard.add_generation();
     if (shard.is_durable()) shard.journal()->set_module_version(named.module_version);
     shard.rollout().restart();

@@ -13,6 +13,7 @@
 
 #include "host/lanes/context/lane_context.hpp"
 #include "host/lanes/run/blocking_run.hpp"
+#include "host/lanes/run/read_aheads.hpp"
 #include "host/lanes/send/outflow.hpp"
 
 namespace shoal::lanes {
@@ -21,8 +22,8 @@ class RolloutRun {
  public:
   enum class LaneLoad : std::uint8_t { idle, busy };
 
-  RolloutRun(LaneContext& ctx, Outflow& outflow, BlockingRun& blocking)
-      : ctx_(ctx), outflow_(outflow), blocking_(blocking) {}
+  RolloutRun(LaneContext& ctx, Outflow& outflow, BlockingRun& blocking, ReadAheads& read_aheads)
+      : ctx_(ctx), outflow_(outflow), blocking_(blocking), read_aheads_(read_aheads) {}
 
   // See LaneGroup::roll_out. Progress is published under `number`. Requires: the type is open.
   void follow(TypeNumber type, std::shared_ptr<const modules::Rollout> rollout, std::uint64_t number);
@@ -54,6 +55,7 @@ class RolloutRun {
   LaneContext& ctx_;
   Outflow& outflow_;
   BlockingRun& blocking_;
+  ReadAheads& read_aheads_;
   std::map<TypeNumber, Following> types_;
   bool has_work_ = false;
   std::int64_t busy_slice_ns_ = 0;  // when a busy lane may run its next slice

@@ -1,6 +1,6 @@
 # A disk in memory and processes on it, for the journal's tests.
 add_library(shoal_journal_sim STATIC fiber.cpp kafka_memory.cpp log_bugs.cpp log_oracle.cpp log_process.cpp
-                                     log_scenarios.cpp
+                                     log_reader.cpp log_scenarios.cpp
                                      log_world.cpp memory_disk.cpp owner.cpp)
 target_include_directories(shoal_journal_sim PUBLIC ${PROJECT_SOURCE_DIR})
 find_package(Boost 1.74 CONFIG REQUIRED COMPONENTS context)

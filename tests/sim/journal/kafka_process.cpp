@@ -1,5 +1,6 @@
 #include "tests/sim/journal/kafka_process.hpp"
 
+#include <algorithm>
 #include <array>
 #include <ostream>
 #include <utility>
@@ -27,15 +28,6 @@ std::string in_one_state(const Texts& texts) {
   return bytes;
 }
 
-void add_state(std::string_view bytes, Texts& texts) {
-  while (!bytes.empty()) {
-    const auto sequence = load<std::uint64_t>(bytes.data());
-    const auto size = load<std::uint64_t>(bytes.data() + 8);
-    texts[sequence] = bytes.substr(16, size);
-    bytes.remove_prefix(16 + size);
-  }
-}
-
 LogShard list_shard(std::uint32_t shard) { return {type_number(type_name), ShardId(shard)}; }
 
 }  // namespace
@@ -54,6 +46,13 @@ KafkaProcess::KafkaProcess(KafkaSharedState& world, std::uint32_t number, std::u
   options.chunks_out_max = 2;
   options.fetches_max = 1;
   options.append_bytes_max = 4 * kafka_record_bytes_max;
+  options.are_ends_current = [this] { return knows_ends_; };
+  options.ends = [this]() -> std::shared_ptr<const KafkaEnds> {
+    if (!knows_ends_) return nullptr;
+    auto ends = std::make_shared<KafkaEnds>();
+    for (const auto& [shard, reader] : readers_) (*ends)[list_shard(shard)] = Offset(world_.kafka.end(shard));
+    return ends;
+  };
   options.wake = [] {};
   log_ = std::make_unique<KafkaLog>(spoiled(std::move(client), world.bug, options.owner), std::move(options));
 }
@@ -87,7 +86,7 @@ void KafkaProcess::step(KafkaStep step, std::uint32_t number) {
     case KafkaStep::read_again:
       if (shard.reads > 0) return;
       ++shard.reads;
-      shard.read.clear();
+      shard.read = {};
       return log_->read(list_shard(number), Sequence(1));
     default:
       shard.phase = Phase::closing;
@@ -95,10 +94,33 @@ void KafkaProcess::step(KafkaStep step, std::uint32_t number) {
   }
 }
 
+void KafkaProcess::read_ahead(std::uint32_t number) {
+  LogFollower& follower = *log_->follower();
+  if (readers_.try_emplace(number).second) follower.follow(type_name, ShardId(number));
+  if (world_.chance.once_in(16)) knows_ends_ = !knows_ends_;
+  if (world_.chance.once_in(2)) follower.refresh(0);
+  while (!world_.chance.once_in(6)) {
+    const std::optional<Followed> followed = follower.take();
+    if (!followed) return;
+    const std::uint32_t of = followed->shard.shard.value;
+    if (followed->problem.empty()) {
+      readers_.at(of).take(*followed, world_.oracles[of]);
+      continue;
+    }
+    write_trace("stops reading ahead: " + followed->problem);
+    readers_.erase(of);
+    // An early end may hide the end of a checkpoint.
+    if (!followed->problem.ends_with("was deleted before it was read") && !world_.has_early_ends)
+      world_.oracles[of].breach("a reader fails: " + followed->problem);
+  }
+}
+
 void KafkaProcess::claim(std::uint32_t number, KafkaStep how) {
   Shard& shard = shards_[number];
   shard = {};
   shard.phase = Phase::claiming;
+  if (const auto reader = readers_.extract(number)) shard.read = reader.mapped().read();
+  log_->follower()->hand_over(list_shard(number));
   std::vector<Decision>& decisions = world_.decisions;
   if (how == KafkaStep::claim_late && !decisions.empty()) {
     shard.decision = decisions[world_.chance.below(decisions.size())];
@@ -158,7 +180,8 @@ void KafkaProcess::claimed(const Claimed& outcome) {
               std::to_string(shard.next));
   if (!world_.is_copy) world_.oracles[number].claimed(shard.epoch, number_, shard.decision);
   shard.reads = 1;
-  log_->read(outcome.shard, Sequence(1));
+  if (shard.read.next > 0) ++world_.continued;
+  log_->read(outcome.shard, Sequence(std::max<std::uint64_t>(shard.read.next, 1)));
 }
 
 void KafkaProcess::claim_refused(const ClaimRefused& outcome) {
@@ -194,26 +217,17 @@ void KafkaProcess::failed(const Failed& outcome) {
 void KafkaProcess::read_chunk(const ReadChunk& chunk) {
   Shard& shard = shards_[chunk.shard.shard.value];
   std::string_view rest = chunk.bytes;
-  RecordDecoder decoder;
-  while (const auto bytes = take_record(rest)) {
-    const auto record = decoder.decode(*bytes);
-    SHOAL_ASSERT(record.has_value());
-    const RecordBody& body = record.value()->body;
-    if (const auto* turn = std::get_if<TurnRecord>(&body)) {
-      shard.read[record.value()->header.sequence.value] = turn->events.front().bytes;
-    }
-    if (const auto* snapshot = std::get_if<Snapshot>(&body)) add_state(snapshot->state.bytes, shard.read);
-  }
+  while (const auto bytes = take_record(rest)) shard.read.record(chunk.shard, *bytes);
   log_->give_back(chunk);
 }
 
 void KafkaProcess::read_end(const ReadEnd& outcome) {
   Shard& shard = shards_[outcome.shard.shard.value];
   --shard.reads;
-  if (!world_.is_copy) world_.oracles[outcome.shard.shard.value].read(shard.epoch, shard.read);
+  if (!world_.is_copy) world_.oracles[outcome.shard.shard.value].read(shard.epoch, shard.read.texts);
   if (shard.phase != Phase::reading) return;
   shard.phase = Phase::open;
-  shard.texts = shard.read;
+  shard.texts = shard.read.texts;
 }
 
 void KafkaProcess::shard_closed(LogShard shard) { shards_[shard.shard.value] = {}; }

@@ -13,6 +13,7 @@
 #include "tests/sim/journal/kafka_bugs.hpp"
 #include "tests/sim/journal/kafka_memory.hpp"
 #include "tests/sim/journal/log_oracle.hpp"
+#include "tests/sim/journal/log_reader.hpp"
 
 namespace shoal::sim {
 
@@ -27,7 +28,8 @@ struct KafkaSharedState {
   std::ostream* trace = nullptr;
   std::uint64_t hash = 0xcbf29ce484222325U;
   std::uint64_t owners = 0;
-  bool is_copy = false;  // epochs are no longer those that the oracles know
+  std::uint64_t continued = 0;  // claims of shards that had been read ahead
+  bool is_copy = false;         // epochs are no longer those that the oracles know
 
   void note(std::uint64_t number) { hash = (hash ^ number) * 0x100000001b3U; }
 };
@@ -51,6 +53,8 @@ class KafkaProcess final : private journal::LogListener {
 
   // Of one shard, where it makes sense.
   void step(KafkaStep step, std::uint32_t shard);
+  // Requires: `is_idle(shard)`. The next claim continues from what has been read.
+  void read_ahead(std::uint32_t shard);
   // Hears what came; false: nothing.
   bool poll() { return log_->poll(*this); }
   MemoryClient& client() { return *client_; }
@@ -73,7 +77,7 @@ class KafkaProcess final : private journal::LogListener {
     std::uint64_t epoch = 0;
     std::uint64_t next = 0;
     Texts texts;                         // with those that do not count yet
-    Texts read;                          // so far
+    ReadTexts read;                      // so far
     std::uint64_t reads = 0;             // under way
     std::optional<std::uint64_t> begun;  // a checkpoint
   };
@@ -100,6 +104,8 @@ class KafkaProcess final : private journal::LogListener {
   MemoryClient* client_;
   std::unique_ptr<journal::KafkaLog> log_;
   std::vector<Shard> shards_;
+  std::map<std::uint32_t, LogReader> readers_;
+  bool knows_ends_ = false;
   std::uint64_t texts_ = 0;
 };
 

@@ -60,6 +60,7 @@ void KafkaWorld::step(KafkaProcess& process, std::uint32_t shard) {
   using enum KafkaStep;
   if (process.is_idle(shard)) {
     constexpr std::array claims = {claim, claim_as_decided, claim_as_decided, claim_late};
+    if (plan_.has_readers) process.read_ahead(shard);
     if (chance_.once_in(40)) process.step(claims[chance_.below(claims.size())], shard);
     return;
   }
@@ -170,12 +171,14 @@ KafkaRun KafkaWorld::run() {
     run.deleted += static_cast<std::uint64_t>(kafka_.low(shard));
   }
   if (breaches_.empty() && plan_.ends_with_copy) run.copies_refused = claim_copies();
+  run.continued = shared_state_.continued;
   run.breaches = breaches_;
   return run;
 }
 
-KafkaRun run_kafka_seed(std::uint64_t seed, KafkaBug bug, std::ostream* trace) {
-  SeededChance chance(seed);
+namespace {
+
+KafkaPlan kafka_plan_of(std::uint64_t seed, std::ostream* trace) {
   KafkaPlan plan;
   plan.shards = 1 + seed % 2;
   plan.processes = 2 + seed / 2 % 2;
@@ -184,10 +187,24 @@ KafkaRun run_kafka_seed(std::uint64_t seed, KafkaBug bug, std::ostream* trace) {
   plan.has_early_ends = seed % 5 == 0;
   plan.has_foreign_records = seed % 7 < 3;
   plan.ends_with_copy = !plan.has_early_ends;  // after an early end a claim is written before all is read
-  plan.bug = bug;
   plan.trace = trace;
-  KafkaWorld world(plan, chance);
-  return world.run();
+  return plan;
+}
+
+}  // namespace
+
+KafkaRun run_kafka_seed(std::uint64_t seed, KafkaBug bug, std::ostream* trace) {
+  SeededChance chance(seed);
+  KafkaPlan plan = kafka_plan_of(seed, trace);
+  plan.bug = bug;
+  return KafkaWorld(plan, chance).run();
+}
+
+KafkaRun run_kafka_seed_with_readers(std::uint64_t seed, std::ostream* trace) {
+  SeededChance chance(seed);
+  KafkaPlan plan = kafka_plan_of(seed, trace);
+  plan.has_readers = true;
+  return KafkaWorld(plan, chance).run();
 }
 
 }  // namespace shoal::sim

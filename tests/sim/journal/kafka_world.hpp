@@ -25,6 +25,7 @@ struct KafkaPlan {
   bool has_early_ends = false;  // a fetch says that it is at the end before it is
   bool has_foreign_records = false;
   bool ends_with_copy = false;
+  bool has_readers = false;  // processes read ahead in the shards that they do not own
   KafkaBug bug = KafkaBug::none;
   std::ostream* trace = nullptr;
 };
@@ -36,6 +37,7 @@ struct KafkaRun {
   std::uint64_t owners = 0;   // claims that held
   std::uint64_t deleted = 0;  // messages below checkpoints
   std::uint64_t copies_refused = 0;
+  std::uint64_t continued = 0;  // claims of shards that had been read ahead
 };
 
 class KafkaWorld {
@@ -70,5 +72,6 @@ class KafkaWorld {
 
 // The plan of a seed. `trace` gets what happens.
 KafkaRun run_kafka_seed(std::uint64_t seed, KafkaBug bug, std::ostream* trace = nullptr);
+KafkaRun run_kafka_seed_with_readers(std::uint64_t seed, std::ostream* trace = nullptr);
 
 }  // namespace shoal::sim

@@ -37,6 +37,21 @@ TEST(KafkaWorld, HoldsOverManySeeds) {
   EXPECT_GT(all.copies_refused, seeds_of_a_run() / 2);
 }
 
+TEST(KafkaWorld, ReadersBelieveOnlyWhatLaterOwnersRecover) {
+  if (const auto seed = seed_to_trace()) {
+    const KafkaRun run = run_kafka_seed_with_readers(*seed, &std::cout);
+    ASSERT_TRUE(run.breaches.empty()) << run.breaches.front();
+    return;
+  }
+  std::uint64_t continued = 0;
+  for (const std::uint64_t seed : seed_batch(seeds_of_a_run() / 8)) {
+    const KafkaRun run = run_kafka_seed_with_readers(seed);
+    ASSERT_TRUE(run.breaches.empty()) << "seed " << seed << ": " << run.breaches.front();
+    continued += run.continued;
+  }
+  EXPECT_GT(continued, seeds_of_a_run() / 8);
+}
+
 TEST(KafkaWorld, ReplaysToTheBit) {
   for (std::uint64_t seed = 1; seed <= seeds_to_replay(); ++seed) {
     const KafkaRun once = run_kafka_seed(seed, KafkaBug::none);

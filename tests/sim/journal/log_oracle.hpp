@@ -25,6 +25,8 @@ class LogOracle {
   void read(std::uint64_t epoch, const Texts& texts);
   // It may answer for all that it tried up to there.
   void committed(std::uint64_t epoch, std::uint64_t through);
+  // From now on every owner of a later epoch has it.
+  void believe(std::uint64_t epoch, std::uint64_t sequence, const std::string& text);
   void breach(const std::string& what) { breaches_.push_back(what); }
 
   // Of the last who claimed, or wrote.
@@ -48,8 +50,6 @@ class LogOracle {
     std::uint64_t committed = 0;
   };
 
-  // From now on every owner of a later epoch has it.
-  void believe(std::uint64_t epoch, std::uint64_t sequence, const std::string& text);
   void check_order(std::uint64_t epoch, const Texts& texts);
 
   std::vector<std::string>& breaches_;

@@ -65,6 +65,7 @@ Step LogWorld::Process::draw(std::uint32_t shard) {
   Chance& chance = world_.chance_;
   if (!shards_[shard].is_owned) {
     constexpr std::array claims = {Step::claim, Step::claim, Step::claim_as_decided, Step::claim_late};
+    if (world_.plan_.has_readers && !chance.once_in(4)) return Step::read_ahead;
     return chance.once_in(3) ? claims[chance.below(claims.size())] : Step::commit;
   }
   constexpr std::array steps = {Step::append,
@@ -123,7 +124,10 @@ bool LogWorld::Process::step(Step step, std::uint32_t number) {
       return owner_->log().idle().has_value() || !world_.is_disk_sound_;
     case Step::read_again:
       // What is not committed would be read over.
-      return !may_write || !commit() || !shard.is_owned || read(number);
+      return !may_write || !commit() || !shard.is_owned || read(number, {});
+    case Step::read_ahead:
+      read_ahead(number);
+      return true;
     case Step::close:
       if (may_write) owner_->append_closed(number);
       shard.is_closing = shard.is_owned;
@@ -142,6 +146,8 @@ bool LogWorld::Process::claim(std::uint32_t number, Step how) {
     decision = decisions.back();
     world_.disk_->tell(number_, decision->coordinator_epoch);
   }
+  const auto ahead = ahead_.extract(number);
+  if (ahead) followed_->unfollow(log_shard(number));
   const bool is_asked = world_.plan_.bug != LogBug::takes_stale_decisions;
   const auto outcome = owner_->claim(number, is_asked ? decision : std::nullopt);
   if (const auto* no = std::get_if<ClaimRefused>(&outcome)) return refused(number, *no);
@@ -153,7 +159,34 @@ bool LogWorld::Process::claim(std::uint32_t number, Step how) {
   world_.trace(number_, "owns shard " + std::to_string(number) + " in epoch " + std::to_string(shard.epoch) +
                             " from " + std::to_string(claimed.next.value));
   oracle(number).claimed(claimed.epoch.value, number_, decision);
-  return read(number);
+  if (ahead && ahead.mapped().reader.read().next > 0) ++world_.continued_;
+  return read(number, ahead ? ahead.mapped() : Ahead{});
+}
+
+void LogWorld::Process::read_ahead(std::uint32_t number) {
+  if (!followed_) {
+    followed_ = std::make_unique<FollowedLogs>(
+        *disk_, owner_->log(),
+        FollowedLogs::Options{200, 1'000, [this](const auto& result) { take(result); }});
+  }
+  if (ahead_.try_emplace(number).second) followed_->follow({type_name, ShardId(number)}, 0);
+  followed_->refresh(0);
+  if (script_.empty() && world_.chance_.once_in(8)) owner_->log().trim_indexes();
+  // A claim may come in the middle of a read.
+  while (followed_->has_work() && (!script_.empty() || !world_.chance_.once_in(8))) followed_->step();
+}
+
+void LogWorld::Process::take(const FileFollowed& result) {
+  const std::uint32_t number = result.followed.shard.shard.value;
+  if (!result.followed.problem.empty()) {
+    world_.trace(number_, "stops reading ahead: " + result.followed.problem);
+    ahead_.erase(number);
+    return;
+  }
+  Ahead& ahead = ahead_.at(number);
+  ahead.reader.take(result.followed, oracle(number));
+  if (result.cursor) ahead.cursor = result.cursor;
+  world_.trace(number_, "has read ahead below " + std::to_string(ahead.reader.read().next));
 }
 
 // Whether somebody else has made a claim after this process made its own.
@@ -183,8 +216,8 @@ bool LogWorld::Process::refused(std::uint32_t number, const ClaimRefused& refuse
   return refused.reason != ClaimRefusal::storage || world_.is_disk_sound_;
 }
 
-bool LogWorld::Process::read(std::uint32_t number) {
-  const auto texts = owner_->read(number);
+bool LogWorld::Process::read(std::uint32_t number, const Ahead& ahead) {
+  const auto texts = owner_->read(number, ahead.reader.read(), ahead.cursor);
   if (!texts) return read_failed(number, texts.error());
   oracle(number).read(shards_[number].epoch, texts.value());
   return true;

@@ -6,6 +6,8 @@
 #include <memory>
 #include <vector>
 
+#include "journal/file/followed_logs.hpp"
+#include "tests/sim/journal/log_reader.hpp"
 #include "tests/sim/journal/log_world.hpp"
 
 namespace shoal::sim {
@@ -25,7 +27,10 @@ class LogWorld::Process {
   Fiber& fiber() { return fiber_; }
   bool is_alive() const { return !fiber_.has_ended(); }
   // Frees the log: what a process holds goes with it.
-  void end() { owner_.reset(); }
+  void end() {
+    followed_.reset();
+    owner_.reset();
+  }
 
  private:
   struct Shard {
@@ -34,12 +39,18 @@ class LogWorld::Process {
     std::vector<std::uint64_t> begun;  // a checkpoint, not yet ended
     bool is_closing = false;
   };
+  struct Ahead {
+    LogReader reader;
+    std::optional<journal::ReadCursor> cursor;
+  };
 
   // False: the process ends.
   bool step(Step step, std::uint32_t shard);
   bool claim(std::uint32_t shard, Step how);
   bool refused(std::uint32_t shard, const journal::ClaimRefused& refused);
-  bool read(std::uint32_t shard);
+  bool read(std::uint32_t shard, const Ahead& ahead);
+  void read_ahead(std::uint32_t shard);
+  void take(const journal::FileFollowed& result);
   bool read_failed(std::uint32_t shard, const Error& why);
   void append(std::uint32_t shard);
   bool append_twice(std::uint32_t shard);
@@ -61,6 +72,8 @@ class LogWorld::Process {
   std::mt19937_64 ids_;
   std::unique_ptr<LogDisk> disk_;
   std::unique_ptr<Owner> owner_;
+  std::unique_ptr<journal::FollowedLogs> followed_;
+  std::map<std::uint32_t, Ahead> ahead_;
   std::map<std::uint32_t, Shard> shards_;
   bool ends_checkpoint_ = false;  // the open batch does
   std::uint64_t texts_ = 0;

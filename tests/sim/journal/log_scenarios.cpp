@@ -19,8 +19,9 @@ std::optional<std::uint64_t> seed_to_trace() {
   return std::strtoull(seed, nullptr, 10);
 }
 
-LogRun run_seed(std::uint64_t seed, LogBug bug, std::ostream* trace) {
-  SeededChance chance(seed);
+namespace {
+
+LogPlan log_plan_of(std::uint64_t seed, std::ostream* trace) {
   LogPlan plan;
   plan.shards = 1 + seed % 2;
   plan.processes = 2 + seed / 2 % 2;
@@ -34,10 +35,25 @@ LogRun run_seed(std::uint64_t seed, LogBug bug, std::ostream* trace) {
   }
   plan.has_crashes = seed % 4 != 0;
   plan.has_disk_errors = seed % 5 == 0;
-  plan.bug = bug;
   plan.trace = trace;
-  LogWorld world(plan, chance, seed);
-  return world.run();
+  return plan;
+}
+
+}  // namespace
+
+LogRun run_seed(std::uint64_t seed, LogBug bug, std::ostream* trace) {
+  SeededChance chance(seed);
+  LogPlan plan = log_plan_of(seed, trace);
+  plan.bug = bug;
+  return LogWorld(plan, chance, seed).run();
+}
+
+LogRun run_seed_with_readers(std::uint64_t seed, std::ostream* trace) {
+  SeededChance chance(seed);
+  LogPlan plan = log_plan_of(seed, trace);
+  plan.processes = 3;
+  plan.has_readers = true;
+  return LogWorld(plan, chance, seed).run();
 }
 
 std::vector<ShortStory> short_stories() {
@@ -54,6 +70,9 @@ std::vector<ShortStory> short_stories() {
       {"takeover_of_a_closed_one", {{claim, append_and_commit, close}, {claim, append_and_commit, close}}},
       {"three",
        {owner, {claim, append_and_commit}, {claim, append_and_commit}},
+       wants_full_counts() ? 2U : 1U},
+      {"takeover_beside_a_reader",
+       {{claim, append_and_commit, append_and_commit, idle}, {claim, append_and_commit}, {read_ahead}},
        wants_full_counts() ? 2U : 1U},
   };
 }

@@ -21,6 +21,8 @@ std::uint64_t fewest_interleavings();
 
 // `trace` gets what happens.
 LogRun run_seed(std::uint64_t seed, LogBug bug, std::ostream* trace = nullptr);
+// Processes read ahead in the shards that they do not own.
+LogRun run_seed_with_readers(std::uint64_t seed, std::ostream* trace = nullptr);
 // SHOAL_SIM_SEED, which is run alone and traced.
 std::optional<std::uint64_t> seed_to_trace();
 

@@ -40,6 +40,7 @@ enum class Step : std::uint8_t {
   idle,
   read_again,  // up to what counts
   close,
+  read_ahead,  // as far as the log can be followed now; the next claim continues from there
 };
 
 inline constexpr std::uint64_t any_number = UINT64_MAX;
@@ -56,6 +57,7 @@ struct LogPlan {
   bool has_crashes = false;
   std::uint64_t calls_a_crash = 250;  // in the mean
   bool has_disk_errors = false;
+  bool has_readers = false;  // among the steps that are drawn
   LogBug bug = LogBug::none;
   std::ostream* trace = nullptr;  // gets a line for every call of the disk and all that came of it
 };
@@ -63,9 +65,10 @@ struct LogPlan {
 struct LogRun {
   std::vector<std::string> breaches;
   std::uint64_t hash = 0;
-  std::uint64_t calls = 0;   // of the disk
-  std::uint64_t known = 0;   // texts that counted or were read
-  std::uint64_t owners = 0;  // claims that held
+  std::uint64_t calls = 0;      // of the disk
+  std::uint64_t known = 0;      // texts that counted or were read
+  std::uint64_t owners = 0;     // claims that held
+  std::uint64_t continued = 0;  // of those, by processes that had read ahead
 };
 
 class LogWorld {
@@ -105,6 +108,7 @@ class LogWorld {
   std::uint64_t hash_ = 0xcbf29ce484222325U;
   std::uint64_t calls_ = 0;
   std::uint64_t owners_ = 0;
+  std::uint64_t continued_ = 0;
   std::uint64_t switches_ = 0;
   bool is_disk_sound_ = true;
   bool is_known_ = false;  // how it goes on has been gone through

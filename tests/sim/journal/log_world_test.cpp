@@ -32,6 +32,21 @@ TEST(LogWorld, HoldsOverManySeeds) {
   EXPECT_GT(owners, 2 * seeds_of_a_run());
 }
 
+TEST(LogWorld, ReadersBelieveOnlyWhatLaterOwnersRecover) {
+  if (const auto seed = seed_to_trace()) {
+    const LogRun run = run_seed_with_readers(*seed, &std::cout);
+    ASSERT_TRUE(run.breaches.empty()) << run.breaches.front();
+    return;
+  }
+  std::uint64_t continued = 0;
+  for (const std::uint64_t seed : seed_batch(seeds_of_a_run() / 8)) {
+    const LogRun run = run_seed_with_readers(seed);
+    ASSERT_TRUE(run.breaches.empty()) << "seed " << seed << ": " << run.breaches.front();
+    continued += run.continued;
+  }
+  EXPECT_GT(continued, seeds_of_a_run() / 8);
+}
+
 // As long as the plans of seeds are what they were.
 TEST(LogWorld, HoldsForSeedsThatFailed) {
   for (const std::uint64_t seed : {36, 160, 2040, 3040, 11666, 37224, 58234, 66614}) {

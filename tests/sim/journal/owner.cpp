@@ -38,27 +38,20 @@ Texts unpacked(std::string_view bytes) {
   return texts;
 }
 
-class TextSink final : public RecordSink {
- public:
-  void record(LogShard, std::string_view bytes) override {
-    const auto record = decoder_.decode(bytes);
-    SHOAL_ASSERT(record.has_value());
-    const RecordBody& body = record.value()->body;
-    if (const auto* turn = std::get_if<TurnRecord>(&body)) {
-      texts[record.value()->header.sequence.value] = turn->events.front().bytes;
-    }
-    if (const auto* snapshot = std::get_if<Snapshot>(&body)) {
-      Texts before = unpacked(snapshot->state.bytes);
-      for (const auto& [sequence, text] : before) texts[sequence] = text;
-    }
-  }
-  Texts texts;
-
- private:
-  RecordDecoder decoder_;
-};
-
 }  // namespace
+
+void ReadTexts::record(LogShard, std::string_view bytes) {
+  RecordDecoder decoder;
+  const auto record = decoder.decode(bytes);
+  SHOAL_ASSERT(record.has_value());
+  const std::uint64_t sequence = record.value()->header.sequence.value;
+  if (std::exchange(next, sequence + 1) != sequence) texts.clear();
+  const RecordBody& body = record.value()->body;
+  if (const auto* turn = std::get_if<TurnRecord>(&body)) texts[sequence] = turn->events.front().bytes;
+  if (const auto* snapshot = std::get_if<Snapshot>(&body)) {
+    for (const auto& [at, text] : unpacked(snapshot->state.bytes)) texts[at] = text;
+  }
+}
 
 Owner::Owner(Storage& storage, std::uint64_t segment_bytes, std::function<std::uint64_t()> random,
              std::size_t spare_segments_max)
@@ -82,22 +75,23 @@ std::variant<Claimed, ClaimRefused> Owner::claim(std::uint32_t shard, std::optio
   return outcome;
 }
 
-Result<Texts> Owner::read(std::uint32_t shard) {
-  SHOAL_TRY(texts, read_through(shard, log_->committed(log_shard(shard))));
+Result<Texts> Owner::read(std::uint32_t shard, ReadTexts ahead, std::optional<ReadCursor> cursor) {
+  SHOAL_TRY(texts, read_through(shard, log_->committed(log_shard(shard)), std::move(ahead), cursor));
   shards_[shard].texts = texts;
   return texts;
 }
 
-Result<Texts> Owner::read_through(std::uint32_t shard, Sequence through) {
-  SHOAL_TRY(plan, log_->plan({log_shard(shard), shards_.at(shard).epoch, Sequence(0), through}));
-  TextSink sink;
-  if (!plan) return sink.texts;
+Result<Texts> Owner::read_through(std::uint32_t shard, Sequence through, ReadTexts ahead,
+                                  std::optional<ReadCursor> cursor) {
+  SHOAL_TRY(plan,
+            log_->plan({log_shard(shard), shards_.at(shard).epoch, Sequence(ahead.next), through, cursor}));
+  if (!plan) return ahead.texts;
   const auto reading = log_->read({std::move(*plan)});
   for (;;) {
-    SHOAL_TRY(goes_on, reading->step(sink));
+    SHOAL_TRY(goes_on, reading->step(ahead));
     if (!goes_on) break;
   }
-  return sink.texts;
+  return ahead.texts;
 }
 
 Sequence Owner::put(Shard& shard, std::uint32_t number, const RecordBody& body) {

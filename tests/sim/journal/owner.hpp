@@ -24,6 +24,14 @@ inline journal::LogShard log_shard(std::uint32_t shard) {
 // What a shard holds: each text at its sequence.
 using Texts = std::map<std::uint64_t, std::string>;
 
+// Collects the texts of the records that it gets. After a gap it starts over, as a lane does.
+struct ReadTexts final : journal::RecordSink {
+  void record(journal::LogShard shard, std::string_view bytes) override;
+
+  Texts texts;
+  std::uint64_t next = 0;  // the sequence after the last record, or 0
+};
+
 class Owner {
  public:
   // Chance is drawn from `random`, for the numbers of owners and volumes.
@@ -35,9 +43,12 @@ class Owner {
       std::uint32_t shard, std::optional<journal::Decision> decision = std::nullopt,
       std::uint32_t lease_ms = owner_lease_ms);
   // What counts of the shard; it goes on from there. Requires: the buffer is empty.
-  Result<Texts> read(std::uint32_t shard);
+  // It continues `ahead`, of which `cursor` is the place.
+  Result<Texts> read(std::uint32_t shard, ReadTexts ahead = {},
+                     std::optional<journal::ReadCursor> cursor = {});
   // What counts up to there, beside what it goes on with.
-  Result<Texts> read_through(std::uint32_t shard, journal::Sequence through);
+  Result<Texts> read_through(std::uint32_t shard, journal::Sequence through, ReadTexts ahead = {},
+                             std::optional<journal::ReadCursor> cursor = {});
 
   // Into the buffer; gives the sequence.
   std::uint64_t append(std::uint32_t shard, const std::string& text);

@@ -31,7 +31,10 @@ const char* name_of(LaneBug bug) {
                                 "forgets_producer_id",
                                 "takes_foreign_marks",
                                 "forgets_retry_for",
-                                "changes_request_ids"};
+                                "changes_request_ids",
+                                "reads_ahead_uncommitted",
+                                "reads_ahead_voided",
+                                "reads_ahead_no_erasures"};
   return names[static_cast<std::size_t>(bug)];
 }
 

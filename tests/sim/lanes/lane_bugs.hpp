@@ -35,6 +35,9 @@ enum class LaneBug : std::uint8_t {
   takes_foreign_marks,      // the marks of another journal are used
   forgets_retry_for,        // a retrying ask that is read from a log becomes an ordinary one
   changes_request_ids,      // the log's identity, of which request ids are made, changes when it is read
+  reads_ahead_uncommitted,  // a reader gets a record as soon as its owner has appended it
+  reads_ahead_voided,       // a reader keeps a record of an epoch that the next claim has ended before it
+  reads_ahead_no_erasures,  // a reader misses erasures
 };
 
 inline constexpr std::array all_lane_bugs = {

@@ -144,6 +144,7 @@ bool LaneWorld::Host::open_log() {
   }
   SpoiledLog::Options spoiled{world_.plan_.bug,
                               &world_.void_records_,
+                              &world_.read_ahead_,
                               &world_.topics_,
                               world_.plan_.has_store ? world_.stores_[directory_].get() : nullptr,
                               [this] { maybe_stop_lane(); },
@@ -184,6 +185,7 @@ void LaneWorld::Host::make_lane() {
   options.checkpoint_bytes = world_.plan_.checkpoint_bytes;
   if (plan.has_pipelines) options.dead_letter_routes = pipelines::routes_to(1);
   if (plan.cuts_replays) options.replay_slice = {};
+  if (is_standby_) options.store_backlog_bytes_max = 16 * 1024;  // so that a reader writes often
   options.clock = {read_steady, read_wall, wait, this, read_boot};
   lane_ = std::make_unique<lanes::Lane>(std::move(options));
   log_ = opened_.get();
@@ -212,25 +214,50 @@ void LaneWorld::Host::open_types() {
       plan.policy.passivate_after = std::chrono::milliseconds(idle_ms);
     if (world_.plan_.active_max > 0)
       plan.active_max = std::make_shared<const std::atomic<std::uint32_t>>(world_.plan_.active_max);
-    lane_->put([plan](lanes::Lane& lane) { lane.open_type(plan); });
+    lane_->put([plan, is_standby = is_standby_, is_durable](lanes::Lane& lane) {
+      // A lane opens only the shards that are placed on it.
+      for (std::uint32_t shard = 0; shard < lane_shards && is_standby; ++shard)
+        plan.placement->set_lane(ShardId{shard}, LaneIndex{1});
+      lane.open_type(plan);
+      for (std::uint32_t shard = 0; shard < lane_shards && is_standby; ++shard) {
+        plan.placement->set_lane(ShardId{shard}, LaneIndex{0});
+        if (is_durable)
+          lane.read_ahead(plan.type->number, ShardId{shard}, std::make_shared<lanes::ReadAheadStatus>(0));
+      }
+    });
     if (world_.replacements_) roll_out(type);
-    lanes::SourcePlan source;
-    source.source = lanes::SourceIndex{type};
-    source.name = topic_of(type);
-    source.group = "group";
-    source.type = plan.type->number;
-    source.message = modules::message_number("do");
-    source.commit_interval = std::chrono::milliseconds(30);
-    const auto letters = world_.plan_.has_dead_letters ? std::optional<lanes::OutputIndex>(1) : std::nullopt;
-    for (std::uint32_t shard = 0; shard < lane_shards; ++shard) {
-      const auto number = static_cast<std::int32_t>(shard);
-      const Offset committed{world_.topics_.partition(topic_of(type), number).committed};
-      source.partitions.push_back({topic_of(type), Partition{number}, committed, letters,
-                                   std::make_shared<lanes::PartitionCounters>()});
-      if (is_durable && committed > Offset{0}) source.partitions.back().lost_reason = lost_log;
-    }
-    lane_->put([source](lanes::Lane& lane) { SHOAL_ASSERT(lane.open_source(source).has_value()); });
+    if (!is_standby_) open_source(type);
   }
+}
+
+void LaneWorld::Host::take_shards() {
+  world_.trace(number_, "takes the shards that it has read ahead");
+  for (std::uint32_t type = 0; type < world_.types_.size(); ++type) {
+    lane_->put([number = world_.types_[type]->number](lanes::Lane& lane) {
+      for (std::uint32_t shard = 0; shard < lane_shards; ++shard) lane.open_shard(number, ShardId{shard});
+    });
+    open_source(type);
+  }
+}
+
+void LaneWorld::Host::open_source(std::uint32_t type) {
+  const bool is_durable = type < lane_types.size();
+  lanes::SourcePlan source;
+  source.source = lanes::SourceIndex{type};
+  source.name = topic_of(type);
+  source.group = "group";
+  source.type = world_.types_[type]->number;
+  source.message = modules::message_number("do");
+  source.commit_interval = std::chrono::milliseconds(30);
+  const auto letters = world_.plan_.has_dead_letters ? std::optional<lanes::OutputIndex>(1) : std::nullopt;
+  for (std::uint32_t shard = 0; shard < lane_shards; ++shard) {
+    const auto number = static_cast<std::int32_t>(shard);
+    const Offset committed{world_.topics_.partition(topic_of(type), number).committed};
+    source.partitions.push_back({topic_of(type), Partition{number}, committed, letters,
+                                 std::make_shared<lanes::PartitionCounters>()});
+    if (is_durable && committed > Offset{0}) source.partitions.back().lost_reason = lost_log;
+  }
+  lane_->put([source](lanes::Lane& lane) { SHOAL_ASSERT(lane.open_source(source).has_value()); });
 }
 
 void LaneWorld::Host::roll_out() {

@@ -55,6 +55,10 @@ class LaneWorld::Host {
   // Calls of the disk are the log side's.
   void stop_log() { log_fiber_.stop(); }
 
+  // Makes the host read ahead instead of opening its shards. Requires: it has not run yet.
+  void stand_by() { is_standby_ = true; }
+  // Requires: it stands by, and has its lane.
+  void take_shards();
   void drain();
   void kill();
   // Closes a shard of its lane; opens it again where it is closed. Nothing while the shard closes.
@@ -101,6 +105,7 @@ class LaneWorld::Host {
   bool open_log();
   void make_lane();
   void open_types();
+  void open_source(std::uint32_t type);
   void roll_out(std::uint32_t type);
 
   LaneWorld& world_;
@@ -114,6 +119,7 @@ class LaneWorld::Host {
   std::int64_t log_paused_until_ns_ = 0;
   bool is_dead_ = false;
   bool is_draining_ = false;
+  bool is_standby_ = false;
   bool has_lane_ended_ = false;
   bool has_log_ended_ = false;
   bool is_in_lane_ = false;

@@ -64,6 +64,7 @@ struct LanePlan {
   bool has_erasures = false;            // further entities are erased and created again
   bool is_exactly_once = false;         // emits and dead letters are sent in transactions
   bool replaces_module = false;
+  std::uint32_t standbys = 0;  // further hosts that read ahead; they are the next to take the shards
   tests::BuildBug build_bug = tests::BuildBug::none;
   LaneBug bug = LaneBug::none;
   std::ostream* trace = nullptr;

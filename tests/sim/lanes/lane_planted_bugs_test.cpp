@@ -83,6 +83,31 @@ void expect_caught_in_transactions(LaneBug bug, std::string_view breach) {
   FAIL() << name_of(bug) << " was not caught";
 }
 
+void expect_caught_in_readers(LaneBug bug, std::string_view breach) {
+  for (std::uint64_t seed = 1; seed <= lane_seeds_of_a_bug; ++seed) {
+    if (seed % 5 == 0 || seed % 7 == 3) continue;  // pipelines and replacements take longer
+    const LaneRun run = run_lane_standbys(seed, bug);
+    if (run.breaches.empty() || !run.breaches.front().starts_with(breach)) continue;
+    std::cout << "caught by seed " << seed << ": " << run.breaches.front() << "\n";
+    const LaneRun without_bug = run_lane_standbys(seed, LaneBug::none);
+    EXPECT_TRUE(without_bug.breaches.empty()) << "it is not the bug: " << without_bug.breaches.front();
+    return;
+  }
+  FAIL() << name_of(bug) << " was not caught";
+}
+
+TEST(BugInReaders, AnUncommittedRecordIsCaught) {
+  expect_caught_in_readers(LaneBug::reads_ahead_uncommitted, "");
+}
+
+TEST(BugInReaders, ARecordThatALaterClaimHasVoidedIsCaught) {
+  expect_caught_in_readers(LaneBug::reads_ahead_voided, "");
+}
+
+TEST(BugInReaders, AMissedErasureIsCaught) {
+  expect_caught_in_readers(LaneBug::reads_ahead_no_erasures, "resurrected");
+}
+
 TEST(BugInTransactions, AMissingFenceIsCaught) {
   expect_caught_in_transactions(LaneBug::skips_fence, "repeated");
 }

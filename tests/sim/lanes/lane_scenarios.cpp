@@ -2,6 +2,7 @@
 
 #include <spdlog/spdlog.h>
 
+#include <algorithm>
 #include <cstdlib>
 
 #include "host/modules/registry.hpp"
@@ -247,6 +248,23 @@ LaneRun run_lane_replacements(std::uint64_t seed, LaneBug bug, tests::BuildBug b
   plan.calm += 1;
   plan.bug = bug;
   plan.build_bug = build_bug;
+  plan.trace = trace;
+  return run(plan, seed);
+}
+
+LaneRun run_lane_standbys(std::uint64_t seed, LaneBug bug, std::ostream* trace) {
+  const std::uint64_t kind = seed % 5;
+  LanePlan plan = kind == 0 ? plan_of_pipelines(seed / 5, trace) : plan_of(seed / 5, LaneBug::none);
+  if (kind == 1 && seed % 2 == 0) let_stores_age(plan);
+  plan.has_retrying_asks = kind == 0 && seed % 3 == 0;
+  plan.has_erasures = kind == 1 || kind == 2;
+  plan.is_exactly_once = kind == 3;
+  plan.replaces_module = kind != 3 && seed % 7 == 3;
+  plan.closes_shards = plan.closes_shards || seed % 11 == 1;
+  plan.standbys = 2;
+  plan.starts_max += 8;
+  plan.steps = std::max<std::uint64_t>(plan.steps, 4'000);
+  plan.bug = bug;
   plan.trace = trace;
   return run(plan, seed);
 }

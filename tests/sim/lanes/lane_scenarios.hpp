@@ -35,6 +35,8 @@ LaneRun run_lane_floods(std::uint64_t seed, std::ostream* trace = nullptr);
 // The module is replaced again and again. Every fourth seed has pipelines.
 LaneRun run_lane_replacements(std::uint64_t seed, LaneBug bug, tests::BuildBug build_bug,
                               std::ostream* trace = nullptr);
+// Hosts read ahead before they take the shards. The seeds take turns at all the kinds of run above.
+LaneRun run_lane_standbys(std::uint64_t seed, LaneBug bug, std::ostream* trace = nullptr);
 // SHOAL_SIM_SEED, which is run alone and traced.
 std::optional<std::uint64_t> lane_seed_to_trace();
 

@@ -37,7 +37,10 @@ LaneWorld::LaneWorld(const LanePlan& plan, const LaneTypes& types, Chance& chanc
   if (plan.replaces_module) replacements_.emplace(types, chance, plan.build_bug);
 }
 
-LaneWorld::~LaneWorld() { kill_all(); }
+LaneWorld::~LaneWorld() {
+  kill_all();
+  kill_standbys();
+}
 
 void LaneWorld::trace(std::uint32_t host, const std::string& what) const {
   if (plan_.trace != nullptr) *plan_.trace << now_ns_ / us << " " << host << " " << what << "\n";
@@ -50,6 +53,12 @@ void LaneWorld::note(std::string_view text) {
 std::vector<LaneWorld::Host*> LaneWorld::hosts() const {
   std::vector<Host*> all;
   for (const auto& host : hosts_) all.push_back(host.get());
+  return all;
+}
+
+std::vector<LaneWorld::Host*> LaneWorld::hosts_and_standbys() const {
+  std::vector<Host*> all = hosts();
+  for (const auto& host : standbys_) all.push_back(host.get());
   return all;
 }
 
@@ -93,9 +102,9 @@ void LaneWorld::resume(Host& host, bool is_lane) {
 
 void LaneWorld::run_somebody() {
   std::vector<std::pair<Host*, bool>> able;
-  for (const auto& host : hosts_) {
-    if (host->has_lane() && !host->is_lane_paused()) able.emplace_back(host.get(), true);
-    if (host->has_log() && !host->is_log_paused()) able.emplace_back(host.get(), false);
+  for (Host* host : hosts_and_standbys()) {
+    if (host->has_lane() && !host->is_lane_paused()) able.emplace_back(host, true);
+    if (host->has_log() && !host->is_log_paused()) able.emplace_back(host, false);
   }
   if (able.empty()) return;
   const auto [host, is_lane] = able[chance_.below(able.size())];
@@ -118,6 +127,7 @@ void LaneWorld::step() {
   }
   if (plan_.has_erasures) step_erasures();
   if (replacements_) step_replacements();
+  if (plan_.standbys > 0) step_standbys();
   meddle();
   remove_ended();
 }
@@ -153,11 +163,28 @@ void LaneWorld::meddle() {
   if (plan_.has_refusals && chance_.once_in(200)) topics_.refuses = !topics_.refuses;
 }
 
-void LaneWorld::start_host() {
+void LaneWorld::step_standbys() {
+  std::erase_if(standbys_, [this](const auto& host) {
+    if (host->has_ended()) disk_->kill(host->number());
+    return host->has_ended();
+  });
+  if (standbys_.size() < plan_.standbys) {
+    if (!chance_.once_in(20)) return;
+    standbys_.push_back(make_host());
+    return standbys_.back()->stand_by();
+  }
+  Host& host = *standbys_[chance_.below(standbys_.size())];
+  if (chance_.once_in(300))
+    return host.pause(static_cast<Host::Pause>(chance_.below(3)), now_ns_ + 2 * draw_pause_ns());
+  if (chance_.once_in(1'500) && host.has_lane()) return host.drain();
+  if (plan_.has_crashes && chance_.once_in(1'000)) host.kill();
+}
+
+std::unique_ptr<LaneWorld::Host> LaneWorld::make_host() {
   trace(next_host_, "starts");
   std::size_t directory = 0;
-  const auto is_taken = [&](const auto& host) { return host->directory() == directory; };
-  while (std::any_of(hosts_.begin(), hosts_.end(), is_taken)) ++directory;
+  const auto is_taken = [&](const Host* host) { return host->directory() == directory; };
+  while (std::ranges::any_of(hosts_and_standbys(), is_taken)) ++directory;
   if (directory == stores_.size()) {
     stores_.push_back(std::make_unique<MachineStates>(
         [this] { return plan_.has_disk_errors && !is_quiet_ && chance_.once_in(40); }, plan_.bug));
@@ -165,7 +192,18 @@ void LaneWorld::start_host() {
   // The best chance for a stale read: the former owner is suspended for as long as the takeover lasts.
   if (plan_.has_frozen_clocks && !is_quiet_ && !hosts_.empty() && chance_.once_in(2))
     hosts_.back()->pause(Host::Pause::clock_too, now_ns_ + 6 * plan_.lease_ms * 1'000 * us);
-  hosts_.push_back(std::make_unique<Host>(*this, next_host_++, directory));
+  return std::make_unique<Host>(*this, next_host_++, directory);
+}
+
+void LaneWorld::start_host() {
+  const auto standby = std::ranges::find_if(standbys_, [this](const auto& host) {
+    // A log that has met a disk error accepts no writes.
+    return host->has_lane() && !host->is_draining() && (is_disk_sound_ || !is_quiet_);
+  });
+  if (standby == standbys_.end()) return hosts_.push_back(make_host());
+  hosts_.push_back(std::move(*standby));
+  standbys_.erase(standby);
+  hosts_.back()->take_shards();
 }
 
 void LaneWorld::remove_ended() {
@@ -183,9 +221,15 @@ void LaneWorld::kill_all() {
   hosts_.clear();
 }
 
+void LaneWorld::kill_standbys() {
+  for (const auto& host : standbys_) host->kill();
+  standbys_.clear();
+}
+
 void LaneWorld::power_failure() {
   trace(0, "the power fails");
   kill_all();
+  kill_standbys();
   auto left = std::make_unique<MemoryDisk>(disk_->after_power_failure(
       MemoryDisk::Unsynced::is_drawn, [this](std::uint64_t below) { return chance_.below(below); }));
   disk_ = std::move(left);
@@ -354,7 +398,8 @@ LaneRun LaneWorld::run() {
           next_host_ - 1,
           was_blocked_,
           replacements_ ? replacements_->ended() : 0,
-          erasures_.erased_notes()};
+          erasures_.erased_notes(),
+          read_ahead_.continued};
 }
 
 }  // namespace shoal::sim

@@ -42,6 +42,7 @@ struct LaneRun {
   bool was_blocked = false;        // a shard, by its unacknowledged tells
   std::uint64_t replacements = 0;  // that have ended
   std::uint64_t erased_notes = 0;
+  std::uint64_t continued = 0;  // recoveries that began as read-aheads
 };
 
 using LaneTypes = std::vector<std::shared_ptr<const modules::EntityType>>;
@@ -65,8 +66,11 @@ class LaneWorld {
   void meddle();
   void step_transactions();
   void start_host();
+  std::unique_ptr<Host> make_host();
+  void step_standbys();
   void remove_ended();
   void kill_all();
+  void kill_standbys();
   void power_failure();
   void recreate_topic();
   std::string draw_commands(LaneOracle::Note& note, std::uint64_t number);
@@ -80,6 +84,7 @@ class LaneWorld {
   void refuse(LaneOracle::Note& note, std::string& commands, std::uint64_t number);
   void append_record(std::uint32_t type, const std::string& id, const std::string& commands);
   std::vector<Host*> hosts() const;
+  std::vector<Host*> hosts_and_standbys() const;
 
   void begin_pipelines();
   pipelines::Gateway gateway_of(Host& host);
@@ -116,10 +121,12 @@ class LaneWorld {
   std::optional<pipelines::Pipelines> pipelines_;
   std::optional<Replacements> replacements_;
   VoidRecords void_records_;
+  ReadAheadRecords read_ahead_;
   std::map<MemoryTopics::PartitionKey, std::size_t> longest_;  // of partitions made anew: that they ever were
   std::unique_ptr<MemoryDisk> disk_;
   std::vector<std::unique_ptr<MachineStates>> stores_;  // by data directory
   std::vector<std::unique_ptr<Host>> hosts_;
+  std::vector<std::unique_ptr<Host>> standbys_;
   Host* running_ = nullptr;  // whose log side runs
   std::uint32_t next_host_ = 1;
   std::uint64_t next_number_ = 1;

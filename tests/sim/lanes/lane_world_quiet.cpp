@@ -29,7 +29,7 @@ bool LaneWorld::run_quietly(const char* what, const std::function<bool()>& is_do
   for (std::uint64_t i = 0; i < quiet_steps_max; ++i) {
     if (is_done()) return true;
     pass_time();
-    for (Host* host : hosts()) {
+    for (Host* host : hosts_and_standbys()) {
       if (host->has_log()) resume(*host, false);
       if (host->has_lane()) resume(*host, true);
       host->sender().go_on();

@@ -15,7 +15,7 @@ void LaneWorld::step_replacements() {
 
 void LaneWorld::roll_out() {
   trace(0, replacements_->describe());
-  for (Host* host : hosts()) host->roll_out();
+  for (Host* host : hosts_and_standbys()) host->roll_out();
 }
 
 bool LaneWorld::end_replacement(const Host& host) {

@@ -137,6 +137,23 @@ TEST(LaneWorld, HoldsWhileTheModuleIsReplaced) {
   EXPECT_GT(replacements, seeds / 2);
 }
 
+TEST(LaneWorld, HoldsWhenStandbysTakeOver) {
+  if (const auto seed = lane_seed_to_trace()) {
+    const LaneRun run = run_lane_standbys(*seed, LaneBug::none, &std::cout);
+    ASSERT_TRUE(run.breaches.empty()) << run.breaches.front();
+    return;
+  }
+  const std::uint64_t seeds = lane_seeds_of_a_run() / 5;
+  std::uint64_t continued = 0;
+  for (const std::uint64_t seed : seed_batch(seeds)) {
+    const LaneRun run = run_lane_standbys(seed, LaneBug::none);
+    EXPECT_TRUE(run.breaches.empty()) << "seed " << seed << ": " << run.breaches.front();
+    continued += run.continued;
+  }
+  std::cout << seeds << " seeds, " << continued << " recoveries that continued a read-ahead\n";
+  EXPECT_GT(continued, 4 * seeds);
+}
+
 // Beyond those of every run.
 TEST(LaneWorld, HoldsOverSeedsThatOnceFailed) {
   for (const std::uint64_t seed : {2'947ULL, 5'673ULL, 23'929ULL, 87'591ULL}) {

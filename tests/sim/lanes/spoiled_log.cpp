@@ -90,6 +90,7 @@ void SpoiledLog::claim(ClaimRequest request) {
 }
 
 void SpoiledLog::read(LogShard shard, Sequence from) {
+  if (from.value > 1) ++options_.ahead->continued;
   if (!is_dead_) log_->read(shard, from);
 }
 
@@ -110,6 +111,8 @@ Sequence SpoiledLog::append(LogShard shard, const RecordBody& body) {
   if (options_.bug == LaneBug::recovers_uncounted && only_changes_state(body)) {
     own.turns.emplace(own.last.value, bytes_of(header, body));
   }
+  if (options_.bug >= LaneBug::reads_ahead_uncommitted && only_changes_state(body))
+    options_.ahead->appended.try_emplace({shard, own.last.value}, bytes_of(header, body));
   spoil_counting(shard, body);
   // So the look at the clock comes after it, and is late where the lane stands in between.
   if (options_.bug == LaneBug::leases_after_commit) {
@@ -159,6 +162,43 @@ bool SpoiledLog::poll(LogListener& listener) {
     if (own != own_.end()) listener.committed({shard, own->second.epoch, through});
   }
   return log_->poll(*this) || !early.empty();
+}
+
+void SpoiledLog::follow(const std::string& type, ShardId shard) {
+  followed_.erase({type_number(type), shard});
+  log_->follower()->follow(type, shard);
+}
+
+std::optional<Followed> SpoiledLog::take() {
+  std::optional<Followed> followed = is_dead_ ? std::nullopt : log_->follower()->take();
+  if (!followed) return followed;
+  if (!followed->problem.empty()) trace("stops reading ahead: " + followed->problem);
+  const std::string records = std::exchange(followed->records, {});
+  std::string_view rest = records;
+  while (const auto bytes = take_record(rest)) {
+    Record record = *decoder_.decode(*bytes).value();
+    if (options_.trace) options_.trace("reads ahead " + text_of(record));
+    followed_[followed->shard] = record.header.sequence.value;
+    if (options_.bug == LaneBug::reads_ahead_voided)
+      add_appended(*followed, record.header.sequence.value, record.header.epoch);
+    if (options_.bug == LaneBug::reads_ahead_no_erasures) {
+      if (auto* turn = std::get_if<TurnRecord>(&record.body)) turn->effects.erased = {};
+      if (auto* states = std::get_if<States>(&record.body)) states->effects.erased = {};
+    }
+    followed->records += bytes_of(record.header, record.body);
+  }
+  const auto last = followed_.find(followed->shard);
+  if (options_.bug == LaneBug::reads_ahead_uncommitted && followed->complete_at_ns && last != followed_.end())
+    add_appended(*followed, last->second + 1, Epoch(UINT64_MAX));
+  return followed;
+}
+
+// Adds the record that was first appended with this sequence, if that was before the given epoch.
+void SpoiledLog::add_appended(Followed& followed, std::uint64_t sequence, Epoch before) const {
+  const auto found = options_.ahead->appended.find({followed.shard, sequence});
+  if (found == options_.ahead->appended.end() || header_of(found->second)->epoch >= before) return;
+  followed.records += found->second;
+  followed.epochs.push_back({header_of(found->second)->epoch, {}, {}, {}});
 }
 
 void SpoiledLog::die() {

@@ -9,6 +9,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "journal/file/file_lane_log.hpp"
@@ -23,11 +24,19 @@ namespace shoal::sim {
 // The first record of each shard that was appended by somebody who had no chance to count it.
 using VoidRecords = std::map<journal::LogShard, std::string>;
 
-class SpoiledLog final : public journal::LaneLog, private journal::LogListener {
+// What the logs of a world share about reading ahead.
+struct ReadAheadRecords {
+  // For each sequence, the first record that was appended with it, if that only changes state.
+  std::map<std::pair<journal::LogShard, std::uint64_t>, std::string> appended;
+  std::uint64_t continued = 0;  // recoveries that have continued a read-ahead
+};
+
+class SpoiledLog final : public journal::LaneLog, private journal::LogListener, private journal::LogFollower {
  public:
   struct Options {
     LaneBug bug = LaneBug::none;
     VoidRecords* void_records = nullptr;
+    ReadAheadRecords* ahead = nullptr;
     MemoryTopics* topics = nullptr;
     journal::StateStore* states = nullptr;          // of the host's data directory, where it has any
     std::function<void()> at_call;                  // after each append and each commit
@@ -49,6 +58,7 @@ class SpoiledLog final : public journal::LaneLog, private journal::LogListener {
   bool has_capacity() const override { return log_->has_capacity(); }
   std::size_t record_bytes_max() const override { return log_->record_bytes_max(); }
   std::uint64_t retained_bytes(journal::LogShard shard) const override { return log_->retained_bytes(shard); }
+  journal::LogFollower* follower() override { return this; }
   void close(journal::LogShard shard) override { log_->close(shard); }
   bool poll(journal::LogListener& listener) override;
 
@@ -71,6 +81,13 @@ class SpoiledLog final : public journal::LaneLog, private journal::LogListener {
   void disk_full(const std::string& message) override { listener_->disk_full(message); }
   void disk_has_space() override { listener_->disk_has_space(); }
 
+  void follow(const std::string& type, ShardId shard) override;
+  void unfollow(journal::LogShard shard) override { log_->follower()->unfollow(shard); }
+  void hand_over(journal::LogShard shard) override { log_->follower()->hand_over(shard); }
+  void refresh(std::int64_t now_ns) override { log_->follower()->refresh(now_ns); }
+  std::optional<journal::Followed> take() override;
+  void add_appended(journal::Followed& followed, std::uint64_t sequence, journal::Epoch before) const;
+
   void trace(const std::string& what) const;
   void spoil_counting(journal::LogShard shard, const journal::RecordBody& body);
   void spoil_telling(journal::LogShard shard, const journal::Effects* effects);
@@ -87,6 +104,7 @@ class SpoiledLog final : public journal::LaneLog, private journal::LogListener {
   std::map<journal::LogShard, Own> own_;
   std::map<journal::LogShard, journal::Sequence> early_;  // taken for what counts
   std::map<journal::LogShard, journal::Sequence> told_;   // the last record that tells, and is not committed
+  std::map<journal::LogShard, std::uint64_t> followed_;   // the last record that has been read ahead
   std::map<std::uint32_t, std::string> spoiled_chunks_;
   journal::RecordDecoder decoder_;
   std::vector<journal::SourcePosition> positions_;

@@ -145,3 +145,5 @@ shoal_test(unit_host_lanes_blocking LABEL unit
 target_compile_definitions(unit_host_lanes_blocking PRIVATE SCRIPT_TYPE="blocking")
 shoal_test(unit_host_lanes_replacement LABEL unit THREADED replacement_test.cpp
            LINKS shoal_lanes shoal_module_fixtures)
+shoal_test(unit_host_lanes_read_ahead LABEL unit SOURCES read_ahead_test.cpp
+           LINKS shoal_lanes shoal_journal_sim)

@@ -99,7 +99,8 @@ class LanePartTest : public testing::Test {
   RecordRun records_{ctx_, outflow_, sources_};
   ReliableTells tells_{ctx_, outflow_};
   MessageRun messages_{ctx_, outflow_, tells_, [] {}};
-  DurableShards durable_{ctx_, outflow_, sources_, records_, messages_};
+  ReadAheads read_aheads_{ctx_};
+  DurableShards durable_{ctx_, outflow_, sources_, records_, messages_, read_aheads_};
 
  private:
   LaneOptions options();
