@@ -202,7 +202,11 @@ void KafkaFollower::reach_end(Log& log) {
 }
 
 void KafkaFollower::end_scan(Log& log) {
-  if (!log.chain->is_whole()) return fail(log, "its topic begins with an incomplete checkpoint");
+  if (!log.chain->is_whole()) {
+    if (log.is_at_end) return fail(log, "its topic begins with an incomplete checkpoint");
+    log.probe->end.reset();  // it is older than the deletion that the scan has met
+    return want_fetch(log);
+  }
   const KafkaChain scanned = std::exchange(*log.chain, KafkaChain(log.journal, log.shard));
   const KafkaCheckpoint start = scanned.checkpoint().value_or(KafkaCheckpoint{});
   log.is_scanned = true;

@@ -38,7 +38,7 @@ class DurableShards final : private journal::LogListener, private journal::Store
   // `state_version` is the newest state format version that the cluster's coordinator knows to be in that
   // log. Requires: the lane has a log.
   void add(const LaneType& type, ShardId shard, const std::optional<journal::Decision>& decision,
-           std::uint32_t state_version, StoppedReaders readers);
+           std::uint32_t state_version = 0, StoppedReaders readers = {});
   // Makes the claims that are due, handles the results from the log and the store, and replays log records
   // for one time slice. Returns false if there was nothing to do.
   bool poll();

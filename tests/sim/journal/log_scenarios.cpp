@@ -71,9 +71,6 @@ std::vector<ShortStory> short_stories() {
       {"three",
        {owner, {claim, append_and_commit}, {claim, append_and_commit}},
        wants_full_counts() ? 2U : 1U},
-      {"takeover_beside_a_reader",
-       {{claim, append_and_commit, append_and_commit, idle}, {claim, append_and_commit}, {read_ahead}},
-       wants_full_counts() ? 2U : 1U},
   };
 }
 

@@ -31,11 +31,12 @@ LaneWorld::Host::Host(LaneWorld& world, std::uint32_t number, std::size_t direct
       lane_fiber_([this] { run_lane_fiber(); }),
       log_fiber_([this] { run_log_fiber(); }) {}
 
-// A host that was killed still has its entities without a log.
+// A host that was killed still has its entities without a log, and those that it has read ahead.
 LaneWorld::Host::~Host() {
-  if (lane_ == nullptr || world_.types_.size() == lane_types.size()) return;
-  lane_->for_each_shard(world_.types_.back()->number,
-                        [](lanes::Shard& shard) { shard.throw_away([](const lanes::Retained&) {}); });
+  if (lane_ == nullptr) return;
+  for (const auto& type : world_.types_)
+    lane_->for_each_shard(type->number,
+                          [](lanes::Shard& shard) { shard.throw_away([](const lanes::Retained&) {}); });
 }
 
 std::int64_t LaneWorld::Host::steady_ns() const {
