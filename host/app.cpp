@@ -819,28 +819,30 @@ int Host::end_parts(std::chrono::milliseconds timeout) {
   return code;
 }
 
-// The shards are handed over to other members while the lanes still run. After half of the time, the
-// remaining shards are closed without a handover. The host leaves only when it has no shards, because the
-// other members then open them immediately.
+// The shards are handed over to other members while the lanes still run. Their new homes may read ahead
+// for a third of the time. After half of the time, the remaining shards are closed without a handover. The
+// host leaves only when it has no shards, because the other members then open them immediately.
 void Host::leave(steady_clock::time_point deadline) {
   using End = control::ControlLoop::End;
   if (!cluster_ || has_left()) return;
   spdlog::info("stopping: leaving the cluster");
   has_joined() ? cluster_->begin_leave() : cluster_->leave();
   const auto what = [this] { return leave_blocker(); };
-  const auto leaves_in_half_of_the_time = [&] {
+  const auto leaves_within_one_part_in = [&](int parts) {
     const auto now = steady_clock::now();
     wait_for(
-        what, [this] { return has_left(); }, now + (deadline - now) / 2);
+        what, [this] { return has_left(); }, now + (deadline - now) / parts);
     if (stop_ == End::signal) force_stop(late_step_);
     return std::exchange(stop_, End::condition) == End::condition;
   };
-  if (leaves_in_half_of_the_time()) return;
+  if (leaves_within_one_part_in(3)) return;
+  sharding_->end_warm_ups();
+  if (leaves_within_one_part_in(4)) return;  // a quarter of the remaining two thirds
   sharding_->close_all();
   wait_for(
       what, [this] { return sharding_->view()->running() == 0; }, deadline);
   if (stop_ != End::condition) force_stop(late_step_);
-  if (leaves_in_half_of_the_time()) return;
+  if (leaves_within_one_part_in(2)) return;
   spdlog::warn(
       "stopping: the cluster did not confirm the leave in time, so it will mark this host unreachable");
 }

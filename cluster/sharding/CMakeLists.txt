@@ -20,6 +20,8 @@ shoal_library(shoal_sharding
     coordinator/history.cpp
     coordinator/planner.cpp
     coordinator/plans.cpp
+    coordinator/standbys.cpp
+    coordinator/warm_ups.cpp
     coordinator/admin_requests.cpp
     coordinator/health_issues.cpp
     health/clock_watch.cpp
@@ -28,6 +30,7 @@ shoal_library(shoal_sharding
     health/stall_watch.cpp
     protocol/deployment.cpp
     protocol/home_table.cpp
+    protocol/readers.cpp
     protocol/region.cpp
     protocol/member_list.cpp
     protocol/wire.cpp

@@ -68,6 +68,10 @@ Result<void> Sharding::offer(std::vector<Offer> offers) {
       return error(ErrorCode::invalid_argument, "type {}: its name or role is too long: use at most {} bytes",
                    spec.name, name_bytes_max);
     }
+    if (offer.standbys > standbys_max) {
+      return error(ErrorCode::invalid_argument, "type {} has {} standbys: configure at most {}", spec.name,
+                   offer.standbys, standbys_max);
+    }
     if (spec.has_log() && !config_.has_journal) {
       return error(ErrorCode::invalid_argument,
                    "type {} is durable: configure a journal that all members share", spec.name);
@@ -106,6 +110,7 @@ void Sharding::offer_strategies(std::vector<StrategyOffer> strategies) {
 
 void Sharding::measure(const Measures& measures, std::int64_t now_ms) {
   loads_ = meter_.measure(measures, region_, now_ms);
+  loads_->readers = readers_.report();
   owes_loads_ = true;
 }
 
@@ -123,6 +128,10 @@ void Sharding::request(RequestId id, Request request) { requests_.emplace_back(i
 
 void Sharding::journal_broke() {
   if (!std::exchange(has_broken_journal_, true)) owes_report_ = true;
+}
+
+void Sharding::end_warm_ups() {
+  if (std::exchange(allows_warm_up_, false)) owes_report_ = true;
 }
 
 Result<void> Sharding::receive(Uid from, const Message& message, std::int64_t now_ms) {
@@ -175,7 +184,10 @@ Result<void> Sharding::take_update(Uid from, const Update& update, std::int64_t 
         "{} sent a table of homes with an invalid shard number: run compatible Shoal versions on all hosts",
         member_list_.name_of(from));
   }
-  if (applied == HomeTable::Applied::changed) region_.follow(update);
+  if (applied == HomeTable::Applied::changed) {
+    region_.follow(update);
+    readers_.follow(update);
+  }
   stalls_.follow_table();
   if (applied == HomeTable::Applied::changed)
     planned_due_ms_ = std::min(planned_due_ms_, now_ms + planned_shards_timeout_ms);
@@ -287,7 +299,9 @@ bool Sharding::wins_election(std::int64_t now_ms) {
 
 void Sharding::step_member(std::int64_t now_ms, Outputs& outputs) {
   region_.step(now_ms, outputs);
-  if (std::exchange(reported_revision_, region_.revision()) != region_.revision()) owes_report_ = true;
+  readers_.step(now_ms, outputs);
+  const std::uint64_t revision = region_.revision() + readers_.revision();
+  if (std::exchange(reported_revision_, revision) != revision) owes_report_ = true;
   if (superseded_ != Uid{}) outputs.sends.push_back({{std::exchange(superseded_, Uid{})}, make_report()});
   const Uid holder = election_.holder();
   // A report consumes a sequence number even if it is not sent, so the next heartbeat reveals that it is
@@ -335,7 +349,9 @@ Report Sharding::make_report() const {
           .files = files_,
           .strategies = strategies_,
           .deployments = std::move(deployments),
-          .fitness = stalls_.fitness()};
+          .fitness = stalls_.fitness(),
+          .readers = readers_.report(),
+          .allows_warm_up = allows_warm_up_};
 }
 
 // The coordinator's own host receives the same messages as all others, but not over the network.
@@ -351,7 +367,8 @@ bool Sharding::deliver_own(std::vector<Send>& sends, std::size_t first, std::int
 }
 
 std::int64_t Sharding::wakeup_ms() const {
-  return std::min({member_list_.wakeup_ms(), region_.wakeup_ms(), arbiter_ ? arbiter_->wakeup_ms() : never_ms,
+  return std::min({member_list_.wakeup_ms(), region_.wakeup_ms(), readers_.wakeup_ms(),
+                   arbiter_ ? arbiter_->wakeup_ms() : never_ms,
                    coordinator_ ? coordinator_->wakeup_ms() : election_due_ms_, report_due_ms(),
                    wants_table_ ? next_table_request_ms_ : never_ms});
 }
@@ -432,6 +449,13 @@ std::vector<HealthIssue> Sharding::issues(std::int64_t now_ms) const {
   add_issues_of_offers(table_, offers_, found);
   add_issues_of_homes(table_, member_list_, found);
   add_issues_of_region(table_, region_, now_ms - config_.handover_timeout_ms, found);
+  return found;
+}
+
+std::vector<HealthIssue> Sharding::warnings(std::int64_t now_ms) const {
+  std::vector<HealthIssue> found;
+  add_issues_of_standbys(table_, member_list_, offers_, found);
+  add_issues_of_readers(table_, member_list_, readers_, now_ms - config_.stall_timeout_ms(), found);
   return found;
 }
 

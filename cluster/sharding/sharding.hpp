@@ -25,6 +25,7 @@
 #include "cluster/sharding/health/link_watch.hpp"
 #include "cluster/sharding/health/stall_watch.hpp"
 #include "cluster/sharding/protocol/health_issue.hpp"
+#include "cluster/sharding/protocol/readers.hpp"
 #include "cluster/sharding/protocol/region.hpp"
 #include "shoal/base/result.hpp"
 
@@ -83,6 +84,10 @@ class Sharding {
   void request(RequestId id, Request request);
   // The region receives the results of `Outputs::shards`. A host whose leave times out calls `close_all`.
   Region& region() { return region_; }
+  // The readers receive the progress of `Outputs::readers`.
+  Readers& readers() { return readers_; }
+  // Called when this leaving host has no more time to wait for warm-ups. Its shards then move at once.
+  void end_warm_ups();
 
   void step(Now now, Outputs& outputs);
   std::int64_t wakeup_ms() const;
@@ -90,6 +95,7 @@ class Sharding {
   const HomeTable& table() const { return table_; }
   const MemberList& member_list() const { return member_list_; }
   const Region& region() const { return region_; }
+  const Readers& readers() const { return readers_; }
   const LinkWatch& links() const { return links_; }
   // Returns the coordinator that this host follows, or 0 until a coordinator is known.
   Uid coordinator() const { return election_.holder(); }
@@ -105,6 +111,8 @@ class Sharding {
   }
   // Returns everything that keeps a shard from running. The result is empty if sharding is healthy.
   std::vector<HealthIssue> issues(std::int64_t now_ms) const;
+  // Returns what would slow a failover.
+  std::vector<HealthIssue> warnings(std::int64_t now_ms) const;
 
  private:
   bool on_coordinator(Uid from, std::uint64_t epoch, std::int64_t now_ms);
@@ -130,12 +138,14 @@ class Sharding {
   HomeTable table_;
   Election election_{config_, member_list_, table_};
   Region region_;
+  Readers readers_{table_, region_};
   StallWatch stalls_{config_, table_, region_};
   LinkWatch links_{config_, member_list_, table_};
   ClockWatch clocks_{member_list_};
   bool has_observed_ = false;  // since the last step
   std::vector<Offer> offers_;
   bool has_broken_journal_ = false;
+  bool allows_warm_up_ = true;
 
   std::vector<FileChoice> files_;
   std::vector<StrategyOffer> strategies_;
@@ -154,7 +164,7 @@ class Sharding {
   std::int64_t election_due_ms_ = never_ms;
 
   std::uint64_t report_sequence_ = 0;
-  std::uint64_t reported_revision_ = 0;  // the region's revision in the last report
+  std::uint64_t reported_revision_ = 0;  // the sum of the region's and the readers' last reported revisions
   bool owes_report_ = false;
   bool owes_deployments_ = false;
   bool holds_reports_ = false;

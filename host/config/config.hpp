@@ -125,6 +125,7 @@ struct Sharding {
   std::uint32_t plan_interval_ms = 60'000;     // the time between two runs of a strategy, if nothing changes
   std::uint32_t plan_timeout_ms = 1'000;       // the time that a strategy has to return its plan
   std::uint32_t cooldown_ms = 600'000;         // the wait before a shard that has moved is rebalanced again
+  std::uint32_t warm_up_ms = 60'000;  // the longest that a planned move waits for the new host to read ahead
 };
 
 inline constexpr const char* default_strategy = "least-shards";
@@ -157,6 +158,7 @@ struct EntityType {
   std::string id_separator{};        // only the part of an id before it determines the shard; empty for none
   std::string partitioner = "auto";  // maps an id to a shard: auto, murmur2, crc32, fnv1a, number or worker
   std::string durability = "none";   // none, state or events
+  std::uint32_t standbys = 0;        // how many other hosts read ahead in each shard's log
   // Whether to refuse or accept an existing journal that was written for different source topics.
   std::string renamed_topics = "refuse";
   std::string outputs = "at_least_once";   // or exactly_once

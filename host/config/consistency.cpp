@@ -48,6 +48,15 @@ void check_remembered(const Config& config, std::vector<Problem>& problems) {
   }
 }
 
+void check_standbys(const Config& config, std::vector<Problem>& problems) {
+  for (const EntityType& type : config.types) {
+    if (type.standbys == 0 || type.durability != "none") continue;
+    problems.push_back({Origin{}, fmt::format("types.{0}.standbys requires a log to read: set "
+                                              "types.{0}.durability to \"state\" or \"events\"",
+                                              type.name)});
+  }
+}
+
 void check_published(const Config& config, const EntityType& type, std::vector<Problem>& problems) {
   if (type.publish.empty()) return;
   const auto report = [&](const std::string& text) {
@@ -106,6 +115,7 @@ void check_consistency(const Config& config, const Places& places, std::vector<P
   check_ingress(config, problems);
   check_cluster(config, problems);
   check_remembered(config, problems);
+  check_standbys(config, problems);
   check_replicas(config, problems);
   for (const EntityType& type : config.types) check_published(config, type, problems);
   check_journal(config, problems);

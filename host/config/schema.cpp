@@ -525,6 +525,9 @@ constexpr std::array all_keys = {
             "How long a module's strategy may take to return a plan."),
     integer("sharding", to_sharding<&Sharding::cooldown_ms>, "cooldown_ms", "600_000", 0, day_ms, "ms",
             "How long a shard that has moved is excluded from rebalancing."),
+    integer(
+        "sharding", to_sharding<&Sharding::warm_up_ms>, "warm_up_ms", "60_000", 0, day_ms, "ms",
+        "How long a planned move of a durable shard waits for the new home to read ahead; 0: not at all."),
 
     Key{.section = "modules",
         .name = "path",
@@ -551,6 +554,8 @@ constexpr std::array all_keys = {
         .problem = element_name_or_empty_problem,
         .store = to_type<&EntityType::role>,
         .doc = "Only members with this role run the type's shards; empty: any member."},
+    integer("types", to_type<&EntityType::standbys>, "standbys", "0", 0, 16, "hosts",
+            "How many other hosts keep reading each shard's log, so that they can take over at once."),
     Key{.section = "types",
         .name = "shards",
         .kind = Kind::integer,

@@ -2,6 +2,7 @@ shoal_library(shoal_host_sharding
   SOURCES
     coordinator_log.cpp downed_hosts.cpp
     lane_waits.cpp
+    local_readers.cpp
     local_shards.cpp
     offered_types.cpp
     record_assembler.cpp

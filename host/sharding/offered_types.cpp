@@ -23,6 +23,9 @@ bool OfferedTypes::offer(const lanes::LaneGroup& lanes, sharding::Sharding& shar
     const auto [group, shards] = lanes.group_shards(*type);
     wanted.back().group = group.substr(0, sharding::name_bytes_max);
     for (const ShardId shard : shards) wanted.back().assign(shard);
+    wanted.back().reads_ahead = wanted.back().spec.has_log();
+    if (const auto found = standbys_.find(type->name); found != standbys_.end())
+      wanted.back().standbys = found->second;
     followed[number] = deployment_of(*rollout);
   }
   sharding.region().set_followed(std::move(followed));
@@ -47,6 +50,11 @@ void OfferedTypes::replace_offers(std::vector<sharding::Offer> wanted, sharding:
   }
   const Result<void> offered = sharding.offer(std::move(offers));
   SHOAL_ASSERT(offered.has_value());
+}
+
+std::shared_ptr<const lanes::OpenType> OfferedTypes::find(sharding::TypeNumber type) const {
+  const auto found = types_.find(type);
+  return found == types_.end() ? nullptr : found->second;
 }
 
 std::shared_ptr<const lanes::OpenType> OfferedTypes::find(sharding::TypeNumber type,

@@ -6,6 +6,7 @@
 // The class is not thread-safe. Its size is bounded by the types of the loaded modules.
 
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
@@ -23,7 +24,11 @@ class OfferedTypes {
   // Returns the value of types.NAME.role. The function may be empty if no type has a role.
   using RoleOf = std::function<std::string(const std::string& type)>;
 
-  explicit OfferedTypes(RoleOf role_of) : role_of_(std::move(role_of)) {}
+  // The values of types.NAME.standbys, by type. The default is 0.
+  using Standbys = std::map<std::string, std::uint8_t>;
+
+  OfferedTypes(RoleOf role_of, Standbys standbys)
+      : role_of_(std::move(role_of)), standbys_(std::move(standbys)) {}
 
   // Offers each type that is open on the lanes (worker threads), unless it is local, or the host has
   // withdrawn it (stopped running it). Entity states are saved in versioned formats, and each offer states
@@ -33,6 +38,8 @@ class OfferedTypes {
   // This function also records, in `sharding.region()`, which deployment (numbered rollout of a module) this
   // host runs for each type. While the cluster has a later deployment, no shard of that type opens here.
   bool offer(const lanes::LaneGroup& lanes, sharding::Sharding& sharding);
+  // Returns null if the lanes don't have the type.
+  std::shared_ptr<const lanes::OpenType> find(sharding::TypeNumber type) const;
   // Returns null if the lanes don't have the type with this spec.
   std::shared_ptr<const lanes::OpenType> find(sharding::TypeNumber type,
                                               const sharding::TypeSpec& spec) const;
@@ -48,6 +55,7 @@ class OfferedTypes {
   void replace_offers(std::vector<sharding::Offer> wanted, sharding::Sharding& sharding);
 
   RoleOf role_of_;
+  Standbys standbys_;
   std::map<sharding::TypeNumber, std::shared_ptr<const lanes::OpenType>> types_;
   std::vector<sharding::Offer> wanted_;  // all offers, including those that were rejected
   std::vector<std::string> refusals_;

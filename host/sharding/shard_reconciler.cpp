@@ -52,7 +52,7 @@ void warn_of_new(const std::vector<sharding::HealthIssue>& issues,
 ShardReconciler::ShardReconciler(Options options)
     : options_(std::move(options)),
       sharding_(options_.self, options_.config),
-      types_(options_.role_of),
+      types_(options_.role_of, options_.standbys),
       // The other half of the timeout is reserved for the commit, the last turns and the log, before the
       // shard is reassigned by force.
       shards_(*options_.lanes, std::chrono::milliseconds(options_.config.handover_timeout_ms / 2),
@@ -95,6 +95,7 @@ void ShardReconciler::step(sharding::Now now) {
   shards_.answer(sharding_.region(), now.ms);
   if (shards_.has_broken_journal()) sharding_.journal_broke();
   if (log_) log_->poll(sharding_, now.ms);
+  sharding_.readers().sample(now.ms, [this](sharding::ShardKey key) { return readers_.progress_of(key); });
   measure(now.ms);
   observe(now.ms);
   strategies_.poll(sharding_);
@@ -206,6 +207,7 @@ bool ShardReconciler::carry_out(std::int64_t now_ms) {
   bool is_answered = false;
   std::size_t closed = 0;
   std::size_t opened = 0;
+  for (const sharding::ReaderCommand& command : outputs_.readers) readers_.carry_out(command);
   for (const sharding::ShardCommand& command : outputs_.shards) {
     if (command.kind == sharding::ShardCommand::Kind::close) {
       shards_.close(command.key);
@@ -251,12 +253,17 @@ void ShardReconciler::publish(sharding::Now now) {
   for (const std::string& refusal : types_.refusals())
     issues.push_back({sharding::HealthIssue::Kind::type_rejected, refusal});
   for (sharding::HealthIssue& issue : sharding_.issues(now.ms)) issues.push_back(std::move(issue));
+  std::vector<sharding::HealthIssue> warnings = sharding_.warnings(now.ms);
   const sharding::HomeTable& table = sharding_.table();
-  const Revisions revisions{table.version(), sharding_.coordinator(), sharding_.member_list().revision(),
-                            sharding_.region().revision(), refused_messages_.load()};
+  const Revisions revisions{table.version(),
+                            sharding_.coordinator(),
+                            sharding_.member_list().revision(),
+                            sharding_.region().revision(),
+                            sharding_.readers().changes(),
+                            refused_messages_.load()};
   const bool awaits_planned_shards = sharding_.awaits_planned_shards(now.ms);
   if (std::exchange(published_, revisions) == revisions && issues == view_->issues &&
-      strategies_.failures() == view_->strategy_failures &&
+      warnings == view_->warnings && strategies_.failures() == view_->strategy_failures &&
       awaits_planned_shards == view_->awaits_planned_shards)
     return;
   auto view = std::make_shared<ShardingView>();
@@ -276,6 +283,11 @@ void ShardReconciler::publish(sharding::Now now) {
   }
   warn_of_new(issues, view_->issues);
   view->issues = std::move(issues);
+  view->warnings = std::move(warnings);
+  for (const auto& [key, entry] : sharding_.readers().entries()) {
+    const sharding::LocalReader& reader = entry.reader;
+    view->readers[key] = {"", reader.state, reader.lag_bytes, reader.lag_ms, entry.problem};
+  }
   view->awaits_planned_shards = awaits_planned_shards;
   view->moves = moves_;
   view->strategy_failures = strategies_.failures();

@@ -28,6 +28,7 @@
 #include "host/sharding/coordinator_log.hpp"
 #include "host/sharding/downed_hosts.hpp"
 #include "host/sharding/lane_waits.hpp"
+#include "host/sharding/local_readers.hpp"
 #include "host/sharding/local_shards.hpp"
 #include "host/sharding/offered_types.hpp"
 #include "host/sharding/sharding_view.hpp"
@@ -63,6 +64,7 @@ class ShardReconciler {
     // These are required if `config.identity` is set. The observer reads `log`, and is null if that is.
     std::unique_ptr<journal::LogObserver> observer{};
     std::function<void(cluster::Ruling)> on_ruling{};
+    OfferedTypes::Standbys standbys{};
   };
 
   explicit ShardReconciler(Options options);
@@ -85,6 +87,8 @@ class ShardReconciler {
   Result<void> set_file_choices(std::vector<sharding::FileChoice> files) {
     return sharding_.set_file_choices(std::move(files));
   }
+  // Lets the shards of this leaving host move without waiting any longer for their new homes to read ahead.
+  void end_warm_ups() { sharding_.end_warm_ups(); }
   // Closes all shards without an orderly handover to other hosts, and opens no more shards.
   void close_all() { sharding_.region().close_all(); }
   // Submits an admin request for the coordinator; `take_replies` later returns the reply. After a `step`, the
@@ -114,8 +118,9 @@ class ShardReconciler {
   };
 
   // The values that tell whether `view_` is outdated: the table's version, the coordinator, the revisions of
-  // the member list and of the shard region, and the count of rejected messages.
-  using Revisions = std::tuple<sharding::Decision, cluster::Uid, std::uint64_t, std::uint64_t, std::uint64_t>;
+  // the member list, the shard region and the readers, and the count of rejected messages.
+  using Revisions = std::tuple<sharding::Decision, cluster::Uid, std::uint64_t, std::uint64_t, std::uint64_t,
+                               std::uint64_t>;
 
   void send(const sharding::Send& send);
   void measure(std::int64_t now_ms);
@@ -133,6 +138,7 @@ class ShardReconciler {
   std::vector<sharding::Replied> replies_;
   OfferedTypes types_;
   LocalShards shards_;
+  LocalReaders readers_{*options_.lanes, types_, sharding_.table()};
   std::optional<CoordinatorLog> log_;
   StrategyAsks strategies_{options_.strategies, options_.config.plan_timeout_ms};
   std::map<cluster::Uid, Peer> peers_;

@@ -58,6 +58,7 @@ sharding::Config sharding_config(const config::Config& config, const std::string
   made.plan_interval_ms = config.sharding.plan_interval_ms;
   made.plan_timeout_ms = config.sharding.plan_timeout_ms;
   made.cooldown_ms = config.sharding.cooldown_ms;
+  made.warm_up_ms = config.sharding.warm_up_ms;
   for (const config::EntityType& type : config.types) {
     if (type.durability != "none") made.durable_types.push_back(type.name);
   }
@@ -98,6 +99,8 @@ void ShardingThread::start(Options options) {
   for (const config::EntityType& type : options.config->types) roles[type.name] = type.role;
 
   ShardReconciler::Options made;
+  for (const config::EntityType& type : options.config->types)
+    made.standbys[type.name] = static_cast<std::uint8_t>(type.standbys);
   made.self = node_->uid();
   made.config = sharding_config(*options.config, node_->address());
   made.lanes = options.lanes;
@@ -144,6 +147,11 @@ void ShardingThread::release_reports() {
   if (!may_report_.exchange(true)) alarm_->ring();
 }
 
+void ShardingThread::end_warm_ups() {
+  ends_warm_ups_ = true;
+  alarm_->ring();
+}
+
 void ShardingThread::close_all() {
   closes_all_ = true;
   alarm_->ring();
@@ -171,6 +179,7 @@ void ShardingThread::run() {
     take_messages(now_ms);
     for (auto& [id, request] : requests_->take()) reconciler_->request(id, std::move(request));
     if (may_report_) reconciler_->release_reports();
+    if (ends_warm_ups_) reconciler_->end_warm_ups();
     if (closes_all_) reconciler_->close_all();
     reconciler_->step({now_ms, static_cast<std::uint64_t>(process::unix_ms())});
     {

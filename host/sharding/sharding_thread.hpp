@@ -78,6 +78,8 @@ class ShardingThread {
   // Until this is called, the host receives the table of shard assignments, but does not report to the
   // coordinator. [control]
   void release_reports();
+  // See ShardReconciler::end_warm_ups. [any-thread]
+  void end_warm_ups();
   // Closes all shards without an orderly handover to other hosts. [any-thread]
   void close_all();
   // Stops sending commands and shard assignments to the lanes. The lanes still receive messages as long as
@@ -100,6 +102,7 @@ class ShardingThread {
   node::ClusterNode* node_ = nullptr;
   std::unique_ptr<ShardReconciler> reconciler_;
   std::atomic<bool> may_report_{false};
+  std::atomic<bool> ends_warm_ups_{false};
   std::atomic<bool> closes_all_{false};
   std::atomic<bool> is_stopping_{false};
 

@@ -61,8 +61,11 @@ struct ShardingView {
   std::shared_ptr<const sharding::HomeTable> table = std::make_shared<const sharding::HomeTable>();
   std::vector<Member> members;  // sorted by uid; includes this host and recently removed members
   std::map<sharding::ShardKey, Shard> shards;
+  // The shards in whose logs this host reads ahead. The field `host` is empty.
+  std::map<sharding::ShardKey, sharding::ReaderStatus> readers;
   bool awaits_planned_shards = true;  // see `Sharding::awaits_planned_shards`
   std::vector<sharding::HealthIssue> issues;
+  std::vector<sharding::HealthIssue> warnings;  // these fail no probe
   // The number of shards that have moved to this host, indexed by `sharding::Cause`.
   std::array<std::uint64_t, sharding::cause_names.size()> moves{};
   StrategyFailures strategy_failures;  // plans discarded while this host was coordinator

@@ -39,6 +39,8 @@ class Balancer {
   // A move must still be an improvement if the shard's weight is multiplied by this factor. Otherwise, noise
   // in the measurements would make heavy shards oscillate between two members.
   static constexpr double caution = 1.5;
+  // Bounds the search for a warm shard, because thousands of idle shards may have the same weight.
+  static constexpr std::size_t ties_max = 16;
 
   // Tolerances, as fractions of the mean.
   struct Band {
@@ -142,7 +144,14 @@ class Balancer {
     const double beyond = mean_ * settings_.end / 2;
     const double wanted = std::min(
         {weight_max, from.weight - (mean_ - beyond) * from.lanes, (mean_ + beyond) * to.lanes - to.weight});
-    return heaviest_of(pieces, wanted);
+    const Piece piece = heaviest_of(pieces, wanted);
+    // Among pieces of that weight, one whose state the target already has is the cheapest to move.
+    auto tied = std::upper_bound(pieces.begin(), pieces.end(), piece);
+    for (std::size_t left = ties_max; left > 0 && tied != pieces.begin(); --left) {
+      if ((--tied)->weight < piece.weight) break;
+      if (draft_.is_warm(*tied, to)) return *tied;
+    }
+    return piece;
   }
 
   // The heaviest piece up to `weight_max`, or else the lightest. Ties go to the last one.

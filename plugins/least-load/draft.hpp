@@ -101,6 +101,9 @@ class Draft {
 
   // The unassigned shards, lightest first.
   std::vector<Piece> homeless() const { return pieces_of(allocation_.homeless()); }
+  bool is_warm(const Piece& piece, const Member& member) const {
+    return allocation_.is_warm(piece.shard, *member.in_view);
+  }
   std::span<const Move> moves() const { return moves_; }
 
   // The load that each member would have if work were spread evenly. A member whose core weight alone exceeds

@@ -49,6 +49,26 @@ const LocalShard* CoordinatorState::reported(Uid member, ShardKey key) const {
   return report == nullptr ? nullptr : report->find(key);
 }
 
+const LocalReader* CoordinatorState::reader(Uid member, ShardKey key) const {
+  const Report* report = report_of(member);
+  return report == nullptr ? nullptr : report->find_reader(key);
+}
+
+bool CoordinatorState::reads_ahead(Uid member, TypeNumber type) const {
+  const Report* report = report_of(member);
+  const Offer* offer = report == nullptr ? nullptr : report->find(type);
+  return offer != nullptr && offer->reads_ahead && table.find(type)->spec.has_log();
+}
+
+std::size_t CoordinatorState::standbys_of(TypeNumber type) const {
+  std::size_t highest = 0;
+  if (!table.find(type)->spec.has_log()) return highest;
+  for (const auto& [member, report] : reports) {
+    if (const Offer* offer = report.find(type)) highest = std::max<std::size_t>(highest, offer->standbys);
+  }
+  return highest;
+}
+
 bool CoordinatorState::is_open(ShardKey key, const Home& home) const {
   return is_open_at(home, reported(home.owner.member, key));
 }

@@ -2,6 +2,7 @@
 // CoordinatorState holds the inputs of all decisions that the shard coordinator makes. Only the coordinator
 // modifies it.
 
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <string>
@@ -9,6 +10,7 @@
 
 #include "cluster/sharding/allocation/load.hpp"
 #include "cluster/sharding/health/member_health.hpp"
+#include "cluster/sharding/health/reader_backoffs.hpp"
 #include "cluster/sharding/protocol/config.hpp"
 #include "cluster/sharding/protocol/home_table.hpp"
 #include "cluster/sharding/protocol/member_list.hpp"
@@ -24,6 +26,11 @@ struct CoordinatorState {
   // These return the member's latest report, and one shard's entry in it, or null if there is none.
   const Report* report_of(Uid member) const;
   const LocalShard* reported(Uid member, ShardKey key) const;
+  const LocalReader* reader(Uid member, ShardKey key) const;
+  // Whether the member has reported that it can read ahead in the logs of the type, which is in the table.
+  bool reads_ahead(Uid member, TypeNumber type) const;
+  // Returns the highest number of standbys that a member asks for. Requires: the table has the type.
+  std::size_t standbys_of(TypeNumber type) const;
   // Whether the shard's owner has reported the shard as open, under the table's current assignment.
   bool is_open(ShardKey key, const Home& home) const;
   // Returns the members that are neither downed nor known to have stopped, sorted by name.
@@ -58,6 +65,7 @@ struct CoordinatorState {
   LoadBoard loads{};
   std::int64_t quiet_at_ms = 0;
   MemberHealth health{config};
+  ReaderBackoffs backoffs{};
 };
 
 // Joins the names as "a, b, c", or returns "none". A long list is truncated.

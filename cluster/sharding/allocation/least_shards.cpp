@@ -2,6 +2,7 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <charconv>
 #include <utility>
 
@@ -16,6 +17,7 @@ struct HostLoad {
   std::uint64_t other_shards = 0;
   std::uint64_t shards = 0;
   std::vector<std::uint32_t> movable;
+  bool is_warm = false;  // for any shard
 };
 
 // Returns the host's shards per lane, first for this type and then for all types, after adding `more` shards.
@@ -31,6 +33,31 @@ std::uint32_t lightest(const std::vector<HostLoad>& hosts) {
     if (weight(hosts[index], 1, hosts[found]) < weight(hosts[found], 1, hosts[index])) found = index;
   }
   return found;
+}
+
+// Returns the host for an unassigned shard. A warm host wins a tie.
+std::uint32_t lightest_for(const std::vector<HostLoad>& hosts, const AllocationView::Shard& shard) {
+  const std::uint32_t found = lightest(hosts);
+  for (const std::uint32_t warm : shard.warm) {
+    if (weight(hosts[warm], 1, hosts[found]) == weight(hosts[found], 1, hosts[warm])) return warm;
+  }
+  return found;
+}
+
+// Removes and returns one of the host's movable shards, if possible one for which `to` is warm.
+std::uint32_t take_shard(const AllocationView& view, std::vector<HostLoad>& hosts, std::uint32_t from,
+                         std::uint32_t to) {
+  std::vector<std::uint32_t>& movable = hosts[from].movable;
+  if (hosts[to].is_warm) {
+    const auto warm = std::find_if(movable.rbegin(), movable.rend(), [&](std::uint32_t shard) {
+      return std::ranges::count(view.shards[shard].warm, to) > 0;
+    });
+    if (warm != movable.rend()) std::swap(*warm, movable.back());
+  }
+  const std::uint32_t shard = movable.back();
+  movable.pop_back();
+  --hosts[from].shards;
+  return shard;
 }
 
 // Returns the most loaded host among those that have a movable shard.
@@ -60,18 +87,18 @@ AllocationAnswer least_shards(const AllocationView& view, std::uint32_t threshol
   };
   for (std::uint32_t shard = 0; shard < view.shards.size(); ++shard) {
     if (view.shards[shard].home != no_member) give(shard, view.shards[shard].home);
+    for (const std::uint32_t warm : view.shards[shard].warm) hosts[warm].is_warm = true;
   }
   for (std::uint32_t shard = 0; shard < view.shards.size(); ++shard) {
-    if (view.shards[shard].home == no_member && !view.shards[shard].is_fixed) give(shard, lightest(hosts));
+    if (view.shards[shard].home == no_member && !view.shards[shard].is_fixed)
+      give(shard, lightest_for(hosts, view.shards[shard]));
   }
   for (std::uint32_t from = heaviest(hosts); from != no_member; from = heaviest(hosts)) {
     const std::uint32_t to = lightest(hosts);
     const auto taking = weight(hosts[to], threshold, hosts[from]);
     const auto giving = weight(hosts[from], 0, hosts[to]);
     if (threshold == 1 ? taking >= giving : taking.first >= giving.first) break;
-    const std::uint32_t shard = hosts[from].movable.back();
-    hosts[from].movable.pop_back();
-    --hosts[from].shards;
+    const std::uint32_t shard = take_shard(view, hosts, from, to);
     give(shard, to);
     answer.reasons[shard] = fmt::format("{} had more shards{} per lane", view.members[from].name,
                                         taking.first < giving.first ? "" : " of all types");

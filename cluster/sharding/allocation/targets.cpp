@@ -17,10 +17,10 @@ constexpr std::int64_t failover_timeout_ms = 50;
 constexpr std::int64_t retry_ms_min = 60'000;
 constexpr std::uint32_t retry_doublings_max = 6;
 
-// True if the shard needs a home, some member is eligible, and neither a pin nor the target assigns it.
+// True if the shard needs a home, some member is eligible, and no pin, reader or target assigns it.
 bool is_unplaced(const TypeSnapshot& snapshot, const Target& target, std::uint32_t index) {
   const TypeSnapshot::Shard& shard = snapshot.shards()[index];
-  return shard.needs_home() && shard.hold != Hold::pinned &&
+  return shard.needs_home() && shard.hold != Hold::pinned && shard.destination == Uid{} &&
          snapshot.candidates().any_may_have(shard.state_version) &&
          !snapshot.candidates().may_have(target.home_of(index), shard.state_version);
 }
@@ -38,7 +38,8 @@ std::optional<std::int64_t> timeout_ms(const TypeSnapshot& snapshot, const Targe
   return timeout;
 }
 
-// True if every movable shard is at its target.
+}  // namespace
+
 bool is_reached(const TypeSnapshot& snapshot, const Target& target) {
   for (std::uint32_t shard = 0; shard < target.homes.size(); ++shard) {
     const bool is_there =
@@ -47,8 +48,6 @@ bool is_reached(const TypeSnapshot& snapshot, const Target& target) {
   }
   return true;
 }
-
-}  // namespace
 
 std::string Target::reason_of(std::uint32_t shard) const {
   const auto found = reasons.find(shard);
@@ -308,7 +307,7 @@ const Targets::Shares& Targets::shares_of(TypeNumber number) {
   const Target& target = entries_[number].target;
   for (std::uint32_t shard = 0; shard < loads.size(); ++shard) {
     const Uid wanted = target.home_of(shard);
-    Share& share = found->second[wanted == Uid{} ? type.homes[shard].owner.member : wanted];
+    Share& share = found->second[wanted == Uid{} ? type.homes[shard].destination() : wanted];
     ++share.shards;
     share.work_us += loads[shard].work_us;
   }
@@ -319,9 +318,9 @@ Target Targets::with(const TypeSnapshot& snapshot, TypeNumber anchor, const Upda
   Target target;
   target.anchor = anchor;
   target.is_fresh = true;
-  for (const Home& home : known_.table.find(anchor)->homes) target.homes.push_back(home.owner.member);
+  for (const Home& home : known_.table.find(anchor)->homes) target.homes.push_back(home.destination());
   for (const auto& [key, home] : decided.homes) {
-    if (key.type == anchor) target.homes[key.shard.value] = home.owner.member;
+    if (key.type == anchor) target.homes[key.shard.value] = home.destination();
   }
   for (std::uint32_t shard = 0; shard < target.homes.size(); ++shard) {
     if (!snapshot.candidates().may_have(target.homes[shard], snapshot.shards()[shard].state_version)) {

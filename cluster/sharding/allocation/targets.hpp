@@ -55,8 +55,8 @@ class Targets {
   // Requires: there is a candidate.
   AllocationView view(const TypeSnapshot& snapshot);
   // Returns the target for a co-located type. Each shard's target is the home that the anchor's shard with
-  // the same number will have once `decided` is committed. If that member is not eligible for the shard, the
-  // shard gets no target.
+  // the same number will have, or will be warming up for, once `decided` is committed. If that member is not
+  // eligible for the shard, the shard gets no target.
   Target with(const TypeSnapshot& snapshot, TypeNumber anchor, const Update& decided) const;
 
   const Target& of(const TypeSnapshot& snapshot) { return current(snapshot).target; }
@@ -110,6 +110,9 @@ class Targets {
   std::vector<StrategyFailure> failures_;
   std::int64_t wakeup_ms_ = never_ms;
 };
+
+// Whether every movable shard is at its target.
+bool is_reached(const TypeSnapshot& snapshot, const Target& target);
 
 // Converts a strategy's answer into a target. `members` are the candidates in the strategy's input.
 Target target_of(const std::vector<Uid>& members, AllocationAnswer answer);

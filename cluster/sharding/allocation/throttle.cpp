@@ -25,14 +25,15 @@ std::string why_unsettled(const CoordinatorState& known, Now now) {
 
 std::string DesiredMove::reason(const Target& target, std::uint32_t shard) const {
   if (cause == Cause::manual) return "";
+  if (text) return std::string(*text);
   if (cause == Cause::group) return fmt::format("consumer group {} has assigned its partition there", group);
   return cause == Cause::pinned ? "it is pinned there" : target.reason_of(shard);
 }
 
 bool is_under_way(const CoordinatorState& known, ShardKey key, const Home& home) {
-  const bool is_throttled =
-      home.cause == Cause::balance || home.cause == Cause::pinned || home.cause == Cause::follows;
-  return is_throttled && !known.is_open(key, home);
+  const Cause cause = home.warm_up.exists() ? home.warm_up.cause : home.cause;
+  const bool is_throttled = cause == Cause::balance || cause == Cause::pinned || cause == Cause::follows;
+  return is_throttled && (home.warm_up.exists() || !known.is_open(key, home));
 }
 
 Throttle::Throttle(const CoordinatorState& known, Now now)
@@ -51,6 +52,16 @@ DesiredMove Throttle::desired(const TypeSnapshot& snapshot, const Target& target
   if (found.hold == Hold::pinned && !snapshot.group().empty())
     return {found.pin, Cause::group, false, snapshot.group()};
   if (found.hold == Hold::pinned) return {found.pin, Cause::pinned};
+  // A leaving host has the time to warm up the host to which the anchor's shard goes.
+  const WarmUp& warm_up = snapshot.type().homes[shard].warm_up;
+  const bool follows_anchor =
+      target.anchor && (found.needs_home() ? found.cause == Cause::leaving && wanted != Uid{}
+                                           : warm_up.cause == Cause::follows);
+  if (found.destination != Uid{} && !follows_anchor) {
+    if (found.destination == warm_up.member && found.cause.value_or(Cause::leaving) == Cause::leaving)
+      return {.member = found.destination, .cause = warm_up.cause, .text = warm_up.reason};
+    return {.member = found.destination, .text = "its new home has read ahead in its log"};
+  }
   if (wanted == owner && !found.needs_home()) return {owner};
   if (!snapshot.candidates().may_have(wanted, found.state_version)) return {};
   if (!target.anchor) return {wanted};
@@ -85,7 +96,11 @@ const std::string& Throttle::waits_for(const TypeSnapshot& snapshot, const Targe
   static const std::string cooling_down = "it is in its cooldown after a rebalance";
   static const std::string stale = "the strategy has to run again";
   static const std::string busy = "sharding.moves_max moves are in progress";
+  static const std::string warming_up = "its new home is reading ahead in its log";
+  static const std::string backing_off = "its new home has recently failed to read ahead";
   const Hold hold = snapshot.shards()[shard].hold;
+  if (desired.member == snapshot.type().homes[shard].warm_up.member && desired.cause != Cause::group)
+    return warming_up;
   if (snapshot.shards()[shard].owner == no_member) return away;
   if (desired.cause == Cause::group) return nothing;  // nobody reads the partition until the shard has moved
   if (hold == Hold::unassigned) return unassigned;
@@ -100,6 +115,7 @@ const std::string& Throttle::waits_for(const TypeSnapshot& snapshot, const Targe
     if (hold == Hold::cooling_down) return cooling_down;
     if (!target.is_fresh) return stale;
   }
+  if (known_.backoffs.has(desired.member, now_.ms)) return backing_off;
   return free_moves_ > 0 ? nothing : busy;
 }
 

@@ -5,6 +5,7 @@
 // An instance lives for one admin request or one review (one decision pass of the coordinator).
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -12,7 +13,7 @@
 
 namespace shoal::sharding {
 
-// Where a shard should be, according to an operator's pin or else the strategy's Target.
+// Where a shard should be, according to an operator's pin, its readers, or else the strategy's Target.
 struct DesiredMove {
   // Returns a human-readable reason, which may be empty.
   std::string reason(const Target& target, std::uint32_t shard) const;
@@ -21,6 +22,7 @@ struct DesiredMove {
   Cause cause = Cause::balance;
   bool is_with_anchor = false;  // the shard with which this one is co-located leaves the same host now
   std::string_view group{};     // for Cause::group
+  std::optional<std::string_view> text{};  // replaces the target's reason
 };
 
 class Throttle {
@@ -48,7 +50,7 @@ class Throttle {
   std::int64_t free_moves_;
 };
 
-// Whether the shard is in a move that counts against `moves_max`, and its new home has not opened it yet.
+// Whether the shard is in a move that counts against `moves_max`, and is warming up or not open yet.
 bool is_under_way(const CoordinatorState& known, ShardKey key, const Home& home);
 
 }  // namespace shoal::sharding

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <string_view>
+#include <tuple>
 
 namespace shoal::sharding {
 
@@ -20,6 +21,7 @@ TypeSnapshot::TypeSnapshot(const CoordinatorState& known, TypeNumber number, Now
   find_assignments();
   if (group_.empty()) find_pins();
   for (std::uint32_t shard = 0; shard < shards_.size(); ++shard) inspect(shard, now, what_if);
+  choose_readers(now);
 }
 
 // Reports from before and after a rebalance may list the same shard. It then stays with its owner.
@@ -81,11 +83,16 @@ void TypeSnapshot::inspect(std::uint32_t shard, Now now, const WhatIf& what_if) 
     found.cause = leaves ? Cause::leaving : cause_to_leave(home, there);
   }
   if (found.pin != Uid{} && !candidates_.may_have(found.pin, found.state_version)) found.pin = {};
+  if (found.pin == Uid{} && home.warm_up.exists() && !found.needs_home() &&
+      candidates_.may_have(home.warm_up.member, found.state_version))
+    found.destination = home.warm_up.member;
   const bool is_cooling_down = stays && is_in_cooldown(home, candidates_, now);
   if (found.pin != Uid{}) {
     found.hold = Hold::pinned;
   } else if (!stays && !found.cause) {
     found.hold = Hold::away;
+  } else if (found.destination != Uid{}) {
+    found.hold = Hold::moving;
   } else if (is_cooling_down && home.cooldown_members == 0) {
     found.hold = Hold::placed;
   } else if (stays && !group_.empty()) {
@@ -98,6 +105,63 @@ void TypeSnapshot::inspect(std::uint32_t shard, Now now, const WhatIf& what_if) 
     found.hold = Hold::cooling_down;
   } else if (!candidates_.all_may_have(found.state_version)) {
     found.hold = Hold::restricted;
+  }
+}
+
+std::vector<std::pair<std::uint32_t, const LocalReader*>> TypeSnapshot::readers_of(
+    std::uint32_t shard) const {
+  const Home& home = type_.homes[shard];
+  std::vector<std::pair<std::uint32_t, const LocalReader*>> readers;
+  const auto add = [&](Uid member) {
+    const LocalReader* reader = known_.reader(member, {number_, ShardId{shard}});
+    if (reader == nullptr || !candidates_.may_have(member, shards_[shard].state_version)) return;
+    if (reader->state == ReaderState::caught_up || reader->state == ReaderState::catching_up)
+      readers.emplace_back(candidates_.index_of(member), reader);
+  };
+  if (home.warm_up.exists() && !home.has_standby(home.warm_up.member)) add(home.warm_up.member);
+  std::ranges::for_each(home.standbys, add);
+  return readers;
+}
+
+// A leaving host's shard keeps the destination of its warm-up, while there is time and that reader works.
+bool TypeSnapshot::keeps_warming_up(ShardKey key, Now now) const {
+  const Home& home = type_.homes[key.shard.value];
+  const Shard& shard = shards_[key.shard.value];
+  if (shard.cause != Cause::leaving || !candidates_.may_have(home.warm_up.member, shard.state_version))
+    return false;
+  const Report* owner = known_.report_of(home.owner.member);
+  const LocalReader* reader = known_.reader(home.warm_up.member, key);
+  return owner != nullptr && owner->allows_warm_up && !known_.backoffs.has(home.warm_up.member, now.ms) &&
+         (reader == nullptr || reader->state != ReaderState::blocked);
+}
+
+// A shard that needs a home goes to the reader that is least behind. Among caught-up readers, it goes to the
+// one with the fewest shards per lane.
+void TypeSnapshot::choose_readers(Now now) {
+  if (std::ranges::none_of(shards_, &Shard::needs_home)) return;
+  const std::vector<Candidates::Member>& members = candidates_.members();
+  std::vector<double> counts(members.size());
+  for (const Shard& shard : shards_) {
+    if (shard.owner != no_member) ++counts[shard.owner];
+  }
+  const auto rank = [&](const std::pair<std::uint32_t, const LocalReader*>& each) {
+    const auto& [index, reader] = each;
+    const bool is_behind = reader->state != ReaderState::caught_up;
+    return std::tuple(is_behind, is_behind ? reader->lag_bytes : 0,
+                      (counts[index] + 1) / members[index].lanes);
+  };
+  for (std::uint32_t index = 0; index < shards_.size(); ++index) {
+    Shard& shard = shards_[index];
+    if (!shard.needs_home() || shard.hold == Hold::pinned) continue;
+    if (keeps_warming_up({number_, ShardId{index}}, now)) {
+      shard.destination = type_.homes[index].warm_up.member;
+    } else if (const auto readers = readers_of(index); !readers.empty()) {
+      shard.destination = members[std::ranges::min(readers, {}, rank).first].uid;
+    } else {
+      continue;
+    }
+    shard.hold = Hold::moving;
+    ++counts[candidates_.index_of(shard.destination)];
   }
 }
 
@@ -150,8 +214,12 @@ AllocationView TypeSnapshot::view() const {
   for (std::size_t index = 0; index < shards_.size(); ++index) {
     const Shard& shard = shards_[index];
     const std::uint32_t owner = shard.needs_home() ? no_member : shard.owner;
-    const std::uint32_t home = shard.hold == Hold::pinned ? candidates_.index_of(shard.pin) : owner;
+    const Uid bound_for = shard.hold == Hold::pinned ? shard.pin : shard.destination;
+    const std::uint32_t home = bound_for != Uid{} ? candidates_.index_of(bound_for) : owner;
     view.shards.push_back({home, shard.hold != Hold::none});
+    for (const auto& [member, reader] : readers_of(static_cast<std::uint32_t>(index))) {
+      if (reader->state == ReaderState::caught_up) view.shards.back().warm.push_back(member);
+    }
     if (home != no_member) ++counts[home];
   }
   for (std::size_t index = 0; index < shards_.size(); ++index) {

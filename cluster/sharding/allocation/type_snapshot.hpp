@@ -9,6 +9,7 @@
 #include <optional>
 #include <span>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "cluster/sharding/allocation/candidates.hpp"
@@ -23,7 +24,7 @@ enum class Hold : std::uint8_t {
   away,          // the shard's host is not a candidate, but the shard cannot be taken from it now
   placed,        // the shard is in its cooldown after a manual move
   unassigned,    // the type follows a consumer group, in which no candidate has the shard's partition
-  moving,        // the shard is not open yet
+  moving,        // the shard is not open yet, or has a `destination`
   stalled,       // the shard makes no progress, and might not on another host either
   cooling_down,  // the shard is in its cooldown after a rebalance
   restricted,    // only some candidates are eligible for the shard
@@ -49,6 +50,9 @@ class TypeSnapshot {
     std::uint32_t state_version = 0;
     std::uint32_t owner = no_member;  // an index into the candidates
     Uid pin;                          // the candidate that the shard is pinned to
+    // Unless the shard is pinned, the candidate that gets it regardless of the strategy: the destination of
+    // its warm-up or, if it needs a home, its best reader.
+    Uid destination;
   };
 
   // Requires: the table has the type.
@@ -72,6 +76,10 @@ class TypeSnapshot {
   void find_pins();
   const LocalShard* next_reported(std::uint32_t candidate, ShardKey key);
   void inspect(std::uint32_t shard, Now now, const WhatIf& what_if);
+  void choose_readers(Now now);
+  bool keeps_warming_up(ShardKey key, Now now) const;
+  // Returns the candidates that read ahead in the shard's log and know their lag, with their reports.
+  std::vector<std::pair<std::uint32_t, const LocalReader*>> readers_of(std::uint32_t shard) const;
   std::optional<Cause> cause_to_leave(const Home& home, const LocalShard* there) const;
   std::optional<Cause> cause_to_leave_stalled(Uid member, const LocalShard* there) const;
 

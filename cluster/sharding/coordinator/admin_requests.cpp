@@ -78,6 +78,10 @@ void AdminRequests::serve(Now now) {
   for (auto next = pending_.begin(); next != pending_.end();) {
     const RequestId id = next->first;
     const Pending& pending = next++->second;
+    if (pending.state == Pending::State::warming_up) {
+      follow_move(id, pending, now);
+      continue;
+    }
     if (pending.state != Pending::State::waiting) continue;
     const Request& request = pending.request;
     if (const auto* wanted = std::get_if<PlanRequest>(&request)) {
@@ -91,6 +95,21 @@ void AdminRequests::serve(Now now) {
       reply(id, Reply(list_strategies(known_, targets_, files_, now)));
     }
   }
+}
+
+// Replies to a manual move when its warm-up has ended, or has taken too long for a reply.
+void AdminRequests::follow_move(RequestId id, const Pending& pending, Now now) {
+  const Explanation& move = pending.move;
+  const Result<ShardKey> key = known_.find_shard(move.type, move.shard);
+  if (!key) return reply(id, key.error());
+  const Home& home = *known_.table.find(key.value());
+  if (known_.member_list.name_of(home.destination()) != move.target) {
+    return reply(
+        id, error(ErrorCode::refused, "shard {} of {} has not moved to {}: see 'shoal shard explain {} {}'",
+                  move.shard, move.type, move.target, move.type, move.shard));
+  }
+  if (!home.warm_up.exists() || now.ms >= pending.deadline_ms)
+    reply(id, Reply(explain(known_, targets_, history_, key.value(), now)));
 }
 
 // In the mode `use`, the finished plan becomes a request to apply it.
@@ -152,7 +171,18 @@ std::optional<MoveCommand> AdminRequests::review(Update& update, Now now) {
 
 void AdminRequests::committed(const Update& update, Now now) {
   if (!update.types.empty() || !update.policies.empty()) files_.request_review();
-  if (const auto written = std::exchange(writing_, std::nullopt)) reply(written->first, written->second(now));
+  const auto written = std::exchange(writing_, std::nullopt);
+  if (!written) return;
+  Reply result = written->second(now);
+  const auto pending = pending_.find(written->first);
+  auto* move = std::get_if<Explanation>(&result);
+  if (move == nullptr || pending == pending_.end()) return reply(written->first, std::move(result));
+  const WarmUp& warm_up = known_.table.find(known_.find_shard(move->type, move->shard).value())->warm_up;
+  if (!warm_up.exists()) return reply(written->first, std::move(result));
+  move->target = known_.member_list.name_of(warm_up.member);
+  pending->second.state = Pending::State::warming_up;
+  pending->second.deadline_ms = now.ms + move_reply_timeout_ms;
+  pending->second.move = std::move(*move);
 }
 
 // A pause never exceeds its requested duration, even if the clock is set back.
@@ -345,6 +375,10 @@ void AdminRequests::send(Now now, Outputs& outputs) {
   for (auto next = pending_.begin(); next != pending_.end();) {
     const auto& [id, pending] = *next++;
     if (now.ms < pending.deadline_ms) continue;
+    if (pending.state == Pending::State::warming_up) {
+      reply(id, Reply(pending.move));
+      continue;
+    }
     reply(id, pending.state == Pending::State::writing
                   ? error(ErrorCode::deadline,
                           "the coordinator's log has not committed the change yet; it may still take effect")

@@ -59,18 +59,20 @@ class AdminRequests {
 
  private:
   struct Pending {
-    enum class State : std::uint8_t { waiting, planning, writing };
+    enum class State : std::uint8_t { waiting, planning, writing, warming_up };
 
     bool waits_for_review() const;
 
     Request request;
     std::int64_t deadline_ms = 0;
     State state = State::waiting;
+    Explanation move{};  // in the state `warming_up`, the reply as of the start of the warm-up
   };
   // Produces the reply once the change is committed.
   using Then = std::function<Reply(Now)>;
 
   void plan(RequestId id, const PlanRequest& request, Now now);
+  void follow_move(RequestId id, const Pending& pending, Now now);
   void review_pauses(Update& update, Now now);
   Result<Then> apply(const ApplyRequest& request, Update& update, Now now);
   Result<Then> move(const MoveRequest& request, std::optional<MoveCommand>& command, Now now);

@@ -102,6 +102,14 @@ void Coordinator::take_loads(Uid from, const Loads& loads) {
   if (known_.loads.find(from) == nullptr) needs_review_ = true;
   known_.loads.take(from, loads);
   targets_.follow_loads();
+  const auto report = reports_.find(from);
+  if (report == reports_.end()) return;
+  // Loads are not ordered with reports, so they change no reader's state.
+  std::vector<LocalReader>& readers = report->second.readers;
+  for (const LocalReader& reader : loads.readers) {
+    const auto known = std::ranges::lower_bound(readers, reader.key, {}, &LocalReader::key);
+    if (known != readers.end() && known->key == reader.key && known->state == reader.state) *known = reader;
+  }
 }
 
 void Coordinator::take_deployment(const Deployment& deployment) {
@@ -173,6 +181,7 @@ void Coordinator::follow_member_list(std::int64_t now_ms) {
   std::erase_if(reports_,
                 [&](const auto& each) { return member_list_.presence(each.first) == Presence::gone; });
   known_.loads.forget_gone(member_list_);
+  known_.backoffs.forget_gone(member_list_);
   known_.unsettle(now_ms);
   admin_requests_.request_review();
   needs_review_ = true;

@@ -17,6 +17,7 @@ std::string why_not_open(const CoordinatorState& known, const TypeSnapshot& snap
   const Home& home = *known.table.find(key);
   const TypeSnapshot::Shard& shard = snapshot.shards()[key.shard.value];
   if (!known.member_list.may_decide() && shard.cause) return "the coordinator cannot make decisions now";
+  if (shard.cause == Cause::leaving && home.warm_up.exists()) return "";
   if (shard.needs_home()) {
     const bool is_near = snapshot.candidates().any_may_have(shard.state_version);
     return is_near ? "it is about to be assigned a home"
@@ -28,6 +29,26 @@ std::string why_not_open(const CoordinatorState& known, const TypeSnapshot& snap
   if (known.member_list.presence(home.owner.member) == Presence::unreachable)
     return fmt::format("{} is unreachable and may still be running it", owner);
   return known.is_open(key, home) ? "" : fmt::format("{} has yet to open it", owner);
+}
+
+ReaderStatus status_of_reader(const CoordinatorState& known, ShardKey key, Uid member) {
+  ReaderStatus status{known.member_list.name_of(member)};
+  if (known.member_list.presence(member) != Presence::reachable) {
+    status.state = ReaderState::blocked;
+    status.problem = "the host is unreachable";
+  } else if (const LocalReader* reader = known.reader(member, key)) {
+    status = {status.host, reader->state, reader->lag_bytes, reader->lag_ms};
+  }
+  return status;
+}
+
+void add_readers(const CoordinatorState& known, ShardKey key, Explanation& shown) {
+  const Home& home = *known.table.find(key);
+  if (home.warm_up.exists() && known.table.find(key.type)->spec.has_log())
+    shown.warming_up = status_of_reader(known, key, home.warm_up.member);
+  if (home.standbys.empty()) return;
+  std::vector<ReaderStatus>& standbys = shown.standbys.emplace();
+  for (const Uid member : home.standbys) standbys.push_back(status_of_reader(known, key, member));
 }
 
 Strategies::Type list_type(const CoordinatorState& known, Targets& targets, const Throttle& throttle,
@@ -104,6 +125,7 @@ Explanation explain(const CoordinatorState& known, Targets& targets, const Histo
         {known.member_list.name_of(member), candidates.why_not(member, found.state_version)});
   }
   shown.moves = history.of(key);
+  add_readers(known, key, shown);
   return shown;
 }
 

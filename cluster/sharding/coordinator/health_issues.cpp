@@ -2,6 +2,7 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <array>
 #include <cstddef>
 #include <cstdint>
@@ -136,6 +137,43 @@ void add_issues_of_region(const HomeTable& table, const Region& region, std::int
     const HomeTable::Type* type = table.find(number);
     add_issues_of_type(type == nullptr ? std::to_string(number.value) : type->spec.name, shards, issues);
   }
+}
+
+void add_issues_of_standbys(const HomeTable& table, const MemberList& member_list,
+                            const std::vector<Offer>& offers, std::vector<HealthIssue>& issues) {
+  const auto is_reachable = [&](Uid member) { return member_list.presence(member) == Presence::reachable; };
+  for (const Offer& offer : offers) {
+    const HomeTable::Type* type = table.find(offer.number);
+    if (offer.standbys == 0 || type == nullptr) continue;
+    ShardsByCause found;
+    for (std::uint32_t shard = 0; shard < type->homes.size(); ++shard) {
+      const Home& home = type->homes[shard];
+      const auto count = std::ranges::count_if(home.standbys, is_reachable);
+      if (!home.owner.exists() || count >= offer.standbys) continue;
+      const std::string cause = fmt::format("{} of {} standbys are available", count, offer.standbys);
+      found[{IssueKind::too_few_standbys, cause, ""}].push_back(shard);
+    }
+    add_issues_of_type(type->spec.name, found, issues);
+  }
+}
+
+void add_issues_of_readers(const HomeTable& table, const MemberList& member_list, const Readers& readers,
+                           std::int64_t late_before_ms, std::vector<HealthIssue>& issues) {
+  std::map<TypeNumber, ShardsByCause> found;
+  for (const auto& [key, entry] : readers.entries()) {
+    const Home* home = table.find(key);
+    const ReaderState state = entry.reader.state;
+    const bool is_late = state != ReaderState::caught_up && entry.behind_since_ms <= late_before_ms;
+    if ((state != ReaderState::blocked && !is_late) || home == nullptr ||
+        !home->has_standby(member_list.self()))
+      continue;
+    const std::string cause =
+        fmt::format("the standby on {} {}", member_list.name_of(member_list.self()),
+                    state == ReaderState::blocked ? "is blocked: " + entry.problem : "has not caught up");
+    found[key.type][{IssueKind::standby_behind, cause, ""}].push_back(key.shard.value);
+  }
+  for (const auto& [number, shards] : found)
+    add_issues_of_type(table.find(number)->spec.name, shards, issues);
 }
 
 void add_issues_of_stalls(const HomeTable& table, const StallWatch& stalls,

@@ -11,6 +11,7 @@
 #include "cluster/sharding/protocol/health_issue.hpp"
 #include "cluster/sharding/protocol/home_table.hpp"
 #include "cluster/sharding/protocol/member_list.hpp"
+#include "cluster/sharding/protocol/readers.hpp"
 #include "cluster/sharding/protocol/region.hpp"
 
 namespace shoal::sharding {
@@ -26,6 +27,12 @@ void add_issues_of_homes(const HomeTable& table, const MemberList& member_list,
 // to load the deployed module version.
 void add_issues_of_region(const HomeTable& table, const Region& region, std::int64_t late_before_ms,
                           std::vector<HealthIssue>& issues);
+// Reports the shards that have fewer reachable standbys than this host's offers ask for.
+void add_issues_of_standbys(const HomeTable& table, const MemberList& member_list,
+                            const std::vector<Offer>& offers, std::vector<HealthIssue>& issues);
+// Reports this host's standbys that are blocked, or have not been caught up since `late_before_ms`.
+void add_issues_of_readers(const HomeTable& table, const MemberList& member_list, const Readers& readers,
+                           std::int64_t late_before_ms, std::vector<HealthIssue>& issues);
 // Adds the issues of this host's stalled shards, and of its broken links.
 void add_issues_of_stalls(const HomeTable& table, const StallWatch& stalls, std::vector<HealthIssue>& issues);
 void add_issues_of_links(const MemberList& member_list, const LinkWatch& links,

@@ -72,6 +72,7 @@ void Planner::begin(Decision base, Decision version, Now now) {
   update_.base = base;
   update_.version = version;
   update_bytes_ = 0;
+  moved_.clear();
   wakeup_ms_ = never_ms;
 }
 
@@ -79,6 +80,8 @@ Update Planner::review(Decision version, Now now, const std::optional<MoveComman
   const HomeTable& table = known_.table;
   begin(table.version(), version, now);
   targets_.begin();
+  warm_ups_.begin(now.ms);
+  standbys_.begin(now.ms);
   find_members_to_supply();
   const auto ready =
       std::ranges::count_if(member_list_.active(), [&](Uid uid) { return reports_.contains(uid); });
@@ -202,40 +205,44 @@ void Planner::review_type(const TypeSnapshot& snapshot, Throttle& throttle,
       target.is_fresh && !target.homes.empty() && throttle.brake(snapshot.number()).empty();
   if (!is_planned && throttle.rebalances_soon(snapshot.number()) && !targets_.failure(snapshot))
     await_plan(snapshot);
+  const bool has_standbys = standbys_.begin_type(snapshot, target);
   for (std::uint32_t shard = 0; shard < type.homes.size(); ++shard) {
     const ShardKey key{snapshot.number(), ShardId{shard}};
     const TypeSnapshot::Shard& found = snapshot.shards()[shard];
     const Home& before = type.homes[shard];
-    if (before.former.exists()) {
-      const bool is_urgent = before.cause == Cause::stalled;
-      overdue_at_ms_.try_emplace(
-          key, now_.ms + (is_urgent ? config_.stalled_handover_ms() : config_.handover_timeout_ms));
-    } else {
-      overdue_at_ms_.erase(key);
-    }
+    follow_handover_deadline(key, before);
     const bool is_commanded = command && command->key == key;
     const DesiredMove desired = is_commanded ? DesiredMove{command->member, Cause::manual}
                                              : throttle.desired(snapshot, target, shard);
-    if (desired.member != before.owner.member && (is_planned ? !is_held(found) : is_unbraked(found)))
+    if (desired.member != before.owner.member && (is_planned ? !is_held(found) : is_unbraked(found)) &&
+        (found.cause || !known_.backoffs.has(desired.member, now_.ms)))
       supplied_.erase(desired.member);
+    if (before.warm_up.exists()) supplied_.erase(before.warm_up.member);
     const bool moves = !found.cause && desired.member != Uid{} && desired.member != before.owner.member &&
                        throttle.waits_for(snapshot, target, shard, desired).empty();
     const bool is_settled = !found.cause && !before.former.exists() && !before.is_overdue &&
-                            !has_broken_journal_ && found.state_version == before.state_version &&
+                            !before.warm_up.exists() && !has_standbys && !has_broken_journal_ &&
+                            found.state_version == before.state_version &&
                             before.cooldown_until_ms <= cooldown_end_ms();
     if (is_settled && !moves && !is_commanded) continue;
     Home home = before;
     home.state_version = found.state_version;
     // A cooldown never exceeds `cooldown_ms`, even if the clock is set back.
     home.cooldown_until_ms = std::min(home.cooldown_until_ms, cooldown_end_ms());
+    if (home.warm_up.exists() && !snapshot.candidates().may_have(home.warm_up.member, found.state_version))
+      cancel_warm_up(key, "is not eligible now", home);
     if (is_commanded) {
       move(snapshot, target, shard, desired, home);
     } else if (found.cause) {
       give_home(snapshot, target, shard, desired, home);
+    } else if (before.warm_up.exists()) {
+      follow_warm_up(snapshot, target, shard, desired, home);
     } else if (moves) {
       move(snapshot, target, shard, desired, home);
       throttle.count(desired);
     }
+    if (home.owner.member != before.owner.member) moved_.insert(key);
+    if (has_standbys) standbys_.review(shard, home);
     follow_former(key, home, type.spec);
     note_state_version(snapshot, found, before, home);
     if (type.spec.has_log()) name_broken_journal(before, home);
@@ -246,13 +253,26 @@ void Planner::review_type(const TypeSnapshot& snapshot, Throttle& throttle,
   }
 }
 
+void Planner::follow_handover_deadline(ShardKey key, const Home& home) {
+  if (home.former.exists()) {
+    const bool is_urgent = home.cause == Cause::stalled;
+    overdue_at_ms_.try_emplace(
+        key, now_.ms + (is_urgent ? config_.stalled_handover_ms() : config_.handover_timeout_ms));
+  } else {
+    overdue_at_ms_.erase(key);
+  }
+}
+
 // Assigns a shard that needs a new decision, unless the shard is still waiting for its strategy.
 void Planner::give_home(const TypeSnapshot& snapshot, const Target& target, std::uint32_t shard,
-                        const DesiredMove& desired, Home& home) const {
+                        const DesiredMove& desired, Home& home) {
   const TypeSnapshot::Shard& found = snapshot.shards()[shard];
   const Cause cause = found.cause.value_or(Cause::first);
   if (cause == Cause::claim_refused) return decide(home, home.owner.member, cause);
   if (desired.member != Uid{}) {
+    if (cause == Cause::leaving &&
+        awaits_warm_up({snapshot.number(), ShardId{shard}}, target, desired, cause, home))
+      return;
     decide(home, desired.member, cause, desired.reason(target, shard));
     if (cause != Cause::stalled) return;
     // The shard stays there for long enough to show whether it stalls again.
@@ -271,12 +291,60 @@ void Planner::give_home(const TypeSnapshot& snapshot, const Target& target, std:
 
 // The cooldown after a manual move applies even if the members change.
 void Planner::move(const TypeSnapshot& snapshot, const Target& target, std::uint32_t shard,
-                   const DesiredMove& desired, Home& home) const {
-  if (desired.member != home.owner.member)
+                   const DesiredMove& desired, Home& home) {
+  if (desired.member != home.owner.member) {
+    const bool is_planned = snapshot.shards()[shard].cause.value_or(Cause::leaving) == Cause::leaving;
+    if (is_planned &&
+        awaits_warm_up({snapshot.number(), ShardId{shard}}, target, desired, desired.cause, home))
+      return;
     decide(home, desired.member, desired.cause, desired.reason(target, shard));
+  }
+  home.warm_up = {};
   if (desired.cause != Cause::balance && desired.cause != Cause::manual) return;
   home.cooldown_until_ms = cooldown_end_ms();
   home.cooldown_members = desired.cause == Cause::balance ? snapshot.candidates().digest() : 0;
+}
+
+// A move that has begun to warm up is completed even if the strategy has changed its mind, like any other
+// move in progress. Only pins and the anchor's shard can call it off.
+void Planner::follow_warm_up(const TypeSnapshot& snapshot, const Target& target, std::uint32_t shard,
+                             const DesiredMove& desired, Home& home) {
+  const TypeSnapshot::Shard& found = snapshot.shards()[shard];
+  if (found.owner == no_member) return;
+  const bool is_unpinned = home.warm_up.cause == Cause::pinned && found.hold != Hold::pinned;
+  const bool is_detached = home.warm_up.cause == Cause::follows && !target.anchor;
+  if (!home.warm_up.exists() || desired.member != home.warm_up.member || is_unpinned || is_detached) {
+    home.warm_up = {};
+  } else {
+    move(snapshot, target, shard, desired, home);
+  }
+}
+
+// Starts or continues the warm-up of a planned move. Returns false if the shard moves now.
+bool Planner::awaits_warm_up(ShardKey key, const Target& target, const DesiredMove& desired, Cause cause,
+                             Home& home) {
+  // Nobody reads a partition that a consumer group has reassigned until its shard has moved.
+  if (desired.cause == Cause::group) return false;
+  if (desired.is_with_anchor && target.anchor && moved_.contains({*target.anchor, key.shard})) return false;
+  if (home.warm_up.member != desired.member) {
+    if (!warm_ups_.is_needed(key, desired.member)) return false;
+    home.warm_up = {desired.member, update_.version, cause, desired.reason(target, key.shard.value)};
+    return true;
+  }
+  if (cause != home.warm_up.cause) {
+    home.warm_up.cause = cause;
+    home.warm_up.reason = desired.reason(target, key.shard.value);
+  }
+  const WarmUps::Outcome outcome = warm_ups_.outcome_of(key);
+  if (outcome == WarmUps::Outcome::failed) cancel_warm_up(key, "has made no progress in reading ahead", home);
+  return outcome != WarmUps::Outcome::ready;
+}
+
+void Planner::cancel_warm_up(ShardKey key, const char* why, Home& home) {
+  if (home.warm_up.cause == Cause::manual) targets_.keep(key, home.owner.member);
+  home.text =
+      fmt::format("a move was cancelled, because {} {}", member_list_.name_of(home.warm_up.member), why);
+  home.warm_up = {};
 }
 
 // True if a member that could take over is still joining, or has not yet reported which types it can run.
@@ -296,6 +364,7 @@ void Planner::decide(Home& home, Uid member, Cause cause, const std::string& rea
   const bool is_steered = cause == Cause::pinned || cause == Cause::follows || cause == Cause::group;
   if (member != home.owner.member && (!is_steered || home.cooldown_members == 0))
     home.cooldown_until_ms = home.cooldown_members = 0;
+  if (member != home.owner.member) home.warm_up = {};
   if (!home.former.exists() && home.owner.exists()) home.former = home.owner;
   home.owner = {member, update_.version};
   home.cause = cause;

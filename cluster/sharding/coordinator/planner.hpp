@@ -16,6 +16,8 @@
 #include <string>
 
 #include "cluster/sharding/allocation/throttle.hpp"
+#include "cluster/sharding/coordinator/standbys.hpp"
+#include "cluster/sharding/coordinator/warm_ups.hpp"
 
 namespace shoal::sharding {
 
@@ -27,8 +29,9 @@ struct MoveCommand {
 
 class Planner {
  public:
-  // Both arguments must outlive the Planner.
-  Planner(const CoordinatorState& known, Targets& targets) : known_(known), targets_(targets) {}
+  // Both arguments must outlive the Planner, which changes only the `backoffs` of the state.
+  Planner(CoordinatorState& known, Targets& targets)
+      : known_(known), targets_(targets), warm_ups_(known), standbys_(known) {}
 
   // Returns the update that leads to `version`. The update is empty if there is nothing to do.
   Update review(Decision version, Now now, const std::optional<MoveCommand>& command = {});
@@ -36,7 +39,9 @@ class Planner {
   // Requires: every member that may run a shard has reported.
   Update rebuild(const HomeTable& last, Decision version, Now now);
   // Returns the time at which a review may next have a different outcome, if nothing else changes.
-  std::int64_t wakeup_ms() const { return std::min(wakeup_ms_, targets_.wakeup_ms()); }
+  std::int64_t wakeup_ms() const {
+    return std::min({wakeup_ms_, targets_.wakeup_ms(), warm_ups_.wakeup_ms(), standbys_.wakeup_ms()});
+  }
   // Returns the members for which the last review has planned no further shards. Moves that wait for an
   // operator, a cooldown, a failed strategy or the end of a failure are not planned in this sense.
   const std::set<Uid>& supplied() const { return supplied_; }
@@ -50,9 +55,15 @@ class Planner {
   void review_type(const TypeSnapshot& snapshot, Throttle& throttle,
                    const std::optional<MoveCommand>& command);
   void give_home(const TypeSnapshot& snapshot, const Target& target, std::uint32_t shard,
-                 const DesiredMove& desired, Home& home) const;
+                 const DesiredMove& desired, Home& home);
   void move(const TypeSnapshot& snapshot, const Target& target, std::uint32_t shard,
-            const DesiredMove& desired, Home& home) const;
+            const DesiredMove& desired, Home& home);
+  void follow_warm_up(const TypeSnapshot& snapshot, const Target& target, std::uint32_t shard,
+                      const DesiredMove& desired, Home& home);
+  bool awaits_warm_up(ShardKey key, const Target& target, const DesiredMove& desired, Cause cause,
+                      Home& home);
+  void cancel_warm_up(ShardKey key, const char* why, Home& home);
+  void follow_handover_deadline(ShardKey key, const Home& home);
   bool awaits_heir() const;
   void decide(Home& home, Uid member, Cause cause, const std::string& reason = {}) const;
   void follow_former(ShardKey key, Home& home, const TypeSpec& spec);
@@ -67,6 +78,8 @@ class Planner {
   const MemberList& member_list_ = known_.member_list;
   const std::map<Uid, Report>& reports_ = known_.reports;
   Targets& targets_;
+  WarmUps warm_ups_;
+  Standbys standbys_;
   bool has_placed_ = false;
   // The deadlines of shards that a former owner has yet to close.
   std::map<ShardKey, std::int64_t> overdue_at_ms_;
@@ -77,6 +90,7 @@ class Planner {
   bool has_broken_journal_ = false;  // some member's journal is broken
   Update update_;
   std::size_t update_bytes_ = 0;
+  std::set<ShardKey> moved_;  // the shards that get another owner
   std::set<Uid> supplied_;
 };
 

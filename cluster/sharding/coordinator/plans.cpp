@@ -141,7 +141,7 @@ void Plans::add_notes(Plan& plan, const TypeSnapshot& snapshot, Now now) const {
         {Hold::away, "on a host that is not up, reachable and healthy"},
         {Hold::placed, "in cooldown after a manual move"},
         {Hold::unassigned, "waiting for the consumer group"},
-        {Hold::moving, "not open yet"},
+        {Hold::moving, "moving, or not open yet"},
         {Hold::stalled, "stalled"},
         {Hold::cooling_down, "in cooldown after a rebalance"},
         {Hold::restricted, "in a state version that not all hosts can read"}}) {

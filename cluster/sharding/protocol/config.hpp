@@ -49,6 +49,8 @@ struct Config {
   std::int64_t plan_timeout_ms = 1'000;       // the time that a strategy has to answer
   // The minimum time between two rebalancing moves of a shard, unless the members change.
   std::int64_t cooldown_ms = 600'000;
+  // The longest time that a planned move waits for its destination to read ahead; 0 for no warm-ups.
+  std::int64_t warm_up_ms = 60'000;
   std::int64_t heartbeat_interval_ms = 1'000;
   std::int64_t silence_ms = 5'000;  // the heartbeat timeout, after which another member becomes coordinator
   // The names of the entity types that stay in the coordinator's table even while no member can run them.

@@ -1,6 +1,6 @@
 #pragma once
-// A HealthIssue is a condition that keeps shards from running. Code must look only at the kind; the message
-// is for people.
+// A HealthIssue is a condition that keeps shards from running, or that would slow their failover. Code must
+// look only at the kind; the message is for people.
 
 #include <array>
 #include <cstddef>
@@ -31,15 +31,19 @@ struct HealthIssue {
     sidelined,            // this host gives up its shards because of a broken link
     clock_skew,           // a member's wall clock differs from the others'
     lease_expired,        // this host's non-durable shards are paused
+    // The remaining kinds are warnings, because all shards keep running.
+    too_few_standbys,  // shards have fewer standbys than their type asks for
+    standby_behind,    // standbys on this host are blocked, or do not catch up
   };
   // The public names of the kinds, in the order of Kind. These names never change.
-  static constexpr std::array<std::string_view, 18> codes{
-      "not_joined",       "join_pending",        "minority",       "no_coordinator", "no_table",
-      "journal_broken",   "type_rejected",       "type_mismatch",  "no_home",        "home_unreachable",
-      "handover_overdue", "deployment_outdated", "shards_stalled", "host_stalled",   "link_broken",
-      "sidelined",        "clock_skew",          "lease_expired"};
+  static constexpr std::array<std::string_view, 20> codes{
+      "not_joined",       "join_pending",        "minority",       "no_coordinator",   "no_table",
+      "journal_broken",   "type_rejected",       "type_mismatch",  "no_home",          "home_unreachable",
+      "handover_overdue", "deployment_outdated", "shards_stalled", "host_stalled",     "link_broken",
+      "sidelined",        "clock_skew",          "lease_expired",  "too_few_standbys", "standby_behind"};
 
   std::string_view code() const { return codes.at(static_cast<std::size_t>(kind)); }
+  bool is_warning() const { return kind >= Kind::too_few_standbys; }
   bool operator==(const HealthIssue&) const = default;
 
   Kind kind = Kind::not_joined;

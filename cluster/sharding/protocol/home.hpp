@@ -2,11 +2,13 @@
 // This file defines Home, which is a shard's entry in the coordinator's table, and the value types that it
 // uses. The word "home" also means the host that the entry names, which runs the shard.
 
+#include <algorithm>
 #include <array>
 #include <compare>
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "cluster/member.hpp"
 #include "shoal/base/ids.hpp"
@@ -22,6 +24,7 @@ inline constexpr std::size_t shards_max = 16'384;  // the limit for all types to
 inline constexpr std::size_t name_bytes_max = 128;
 inline constexpr std::size_t text_bytes_max = 512;
 inline constexpr std::size_t handover_bytes_max = 1'024;
+inline constexpr std::size_t standbys_max = 16;  // per shard
 
 // The hash of a type's name. The host computes it in the same way as for the journal.
 using TypeNumber = StrongId<struct TypeTag, std::uint32_t>;
@@ -86,7 +89,23 @@ inline constexpr std::array cause_names{"first",      "balance",       "leaving"
                                         "ineligible", "claim_refused", "reported",    "manual",      "pinned",
                                         "follows",    "stalled",       "broken_link", "clock_skew",  "group"};
 
+// A planned move that waits while its destination reads ahead in the shard's log.
+struct WarmUp {
+  Uid member;         // the destination; 0 if there is no such move
+  Decision decision;  // the decision that began the warm-up
+  Cause cause = Cause::balance;
+  std::string reason;
+
+  bool exists() const { return member != Uid{}; }
+  friend bool operator==(const WarmUp&, const WarmUp&) = default;
+};
+
 struct Home {
+  bool has_standby(Uid member) const { return std::ranges::count(standbys, member) > 0; }
+  bool has_reader(Uid member) const { return warm_up.member == member || has_standby(member); }
+  // Returns the owner that the shard will have when its warm-up, if any, has ended.
+  Uid destination() const { return warm_up.exists() ? warm_up.member : owner.member; }
+
   Owner owner;
   // The previous owner, which may still run the shard. The new owner does not open the shard until this field
   // is cleared.
@@ -100,6 +119,10 @@ struct Home {
   std::uint64_t cooldown_until_ms = 0;  // the shard is not rebalanced before this Unix time
   // The Candidates::digest for which the cooldown applies. With 0, it applies to any set of members.
   std::uint64_t cooldown_members = 0;
+  WarmUp warm_up{};
+  // The members that permanently read ahead in the shard's log. While a standby is being replaced, there is
+  // one more than the type asks for.
+  std::vector<Uid> standbys{};
 
   friend bool operator==(const Home&, const Home&) = default;
 };

@@ -21,6 +21,7 @@
 #include "cluster/sharding/protocol/deployment.hpp"
 #include "cluster/sharding/protocol/home.hpp"
 #include "cluster/sharding/protocol/policy.hpp"
+#include "cluster/sharding/protocol/reader.hpp"
 #include "cluster/sharding/protocol/stall.hpp"
 
 namespace shoal::sharding {
@@ -40,7 +41,10 @@ struct HomeRecord {
   Home home;
 
   // An upper bound of this entry's size on the wire.
-  std::size_t bytes() const { return 96 + home.text.size() + home.handover.size(); }
+  std::size_t bytes() const {
+    return 128 + home.text.size() + home.handover.size() + home.warm_up.reason.size() +
+           10 * home.standbys.size();
+  }
   friend bool operator==(const HomeRecord&, const HomeRecord&) = default;
 };
 
@@ -122,7 +126,9 @@ struct Offer {
   std::uint32_t state_version = 0;  // the newest state format version that the module can read
   bool awaits_replicas = false;  // the member lacks a replica that the type reads, so its shards would wait
   std::string group{};           // the Kafka consumer group whose assignment the shards follow, if any
-  std::string assigned{};  // a bitmap of the shards whose partitions that group has assigned to the member
+  std::string assigned{};     // a bitmap of the shards whose partitions that group has assigned to the member
+  bool reads_ahead = false;   // the member can read ahead in the logs of the type's shards
+  std::uint8_t standbys = 0;  // the number of standbys per shard in the member's configuration
   friend bool operator==(const Offer&, const Offer&) = default;
 };
 
@@ -169,6 +175,9 @@ struct Report {
   // sent a table yet.
   std::vector<DeploymentVersion> deployments{};
   Fitness fitness{};
+  std::vector<LocalReader> readers{};  // sorted by key; no shard is both here and in `shards`
+  // If the member is leaving, it still has the time to run its shards while their moves warm up.
+  bool allows_warm_up = false;
 
   const Offer* find(TypeNumber type) const {
     const auto found = std::ranges::find(offers, type, &Offer::number);
@@ -177,6 +186,10 @@ struct Report {
   const LocalShard* find(ShardKey key) const {
     const auto found = std::ranges::lower_bound(shards, key, {}, &LocalShard::key);
     return found == shards.end() || found->key != key ? nullptr : &*found;
+  }
+  const LocalReader* find_reader(ShardKey key) const {
+    const auto found = std::ranges::lower_bound(readers, key, {}, &LocalReader::key);
+    return found == readers.end() || found->key != key ? nullptr : &*found;
   }
   friend bool operator==(const Report&, const Report&) = default;
 };
@@ -196,6 +209,7 @@ struct Loads {
   std::uint64_t memory_bytes = 0;
   std::uint64_t memory_bytes_max = 0;  // 0 if unknown
   std::vector<ShardLoad> shards{};
+  std::vector<LocalReader> readers{};  // refreshes the lags in the member's report
   friend bool operator==(const Loads&, const Loads&) = default;
 };
 

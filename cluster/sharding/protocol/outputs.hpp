@@ -33,6 +33,14 @@ struct ShardCommand {
   std::uint32_t state_version = 0;
 };
 
+// Starts or stops reading ahead in a shard's log. Opening the shard ends the read-ahead without a `stop`.
+struct ReaderCommand {
+  enum class Kind : std::uint8_t { start, stop };
+
+  Kind kind = Kind::start;
+  ShardKey key;
+};
+
 // Identifies one period in which this host owns the coordinator's log, so that late results can be ignored.
 using Attempt = StrongId<struct AttemptTag, std::uint64_t>;
 
@@ -94,6 +102,7 @@ struct Replied {
 
 struct Outputs {
   std::vector<Send> sends;
+  std::vector<ReaderCommand> readers;  // must be executed before `shards`
   std::vector<ShardCommand> shards;
   std::vector<LogCommand> log;
   std::vector<StrategyAsk> asks;
@@ -104,6 +113,7 @@ struct Outputs {
 
   void clear() {
     sends.clear();
+    readers.clear();
     shards.clear();
     log.clear();
     asks.clear();

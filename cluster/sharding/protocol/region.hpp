@@ -74,6 +74,7 @@ class Region {
   std::vector<LocalShard> report() const;
   const std::map<ShardKey, Entry>& entries() const { return entries_; }
   Uid self() const { return self_; }
+  bool opens() const { return opens_; }
   bool closes_all() const { return closes_all_; }
   bool has_running_shards() const;
   // If the type's shards are waiting for a later deployment, returns the deployment that this host runs now.

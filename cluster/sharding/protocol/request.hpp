@@ -21,6 +21,7 @@
 
 #include "cluster/sharding/protocol/deployment.hpp"
 #include "cluster/sharding/protocol/policy.hpp"
+#include "cluster/sharding/protocol/reader.hpp"
 #include "shoal/allocation_view.hpp"
 #include "shoal/base/ids.hpp"
 
@@ -28,6 +29,8 @@ namespace shoal::sharding {
 
 // How long a request waits for the coordinator, in addition to the time that a strategy may take.
 inline constexpr std::int64_t request_timeout_ms = 10'000;
+// How long the reply to a MoveRequest waits for the move's warm-up.
+inline constexpr std::int64_t move_reply_timeout_ms = 5'000;
 
 using RequestId = StrongId<struct RequestTag, std::uint64_t>;
 
@@ -60,7 +63,8 @@ struct ApplyRequest {
   std::uint64_t plan = 0;
 };
 
-// Moves one shard. The reply is the shard's Explanation, and is sent once the move is decided.
+// Moves one shard. The reply is the shard's Explanation, and is sent once the shard has its new home. If the
+// move is still warming up after `move_reply_timeout_ms`, the reply shows that, and the move continues.
 struct MoveRequest {
   std::string type;
   std::uint32_t shard = 0;
@@ -183,7 +187,9 @@ struct Explanation {
   std::uint64_t memory_bytes = 0;
   std::uint64_t log_bytes = 0;
   std::vector<Member> members;
-  std::vector<Move> moves;  // the last 20 moves, oldest first
+  std::vector<Move> moves;                              // the last 20 moves, oldest first
+  std::optional<std::vector<ReaderStatus>> standbys{};  // nullopt instead of an empty list
+  std::optional<ReaderStatus> warming_up{};
 };
 
 struct Strategies {

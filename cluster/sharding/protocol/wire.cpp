@@ -119,6 +119,14 @@ void fields(Codec& codec, Field<Codec, TypeRecord>& type) {
 }
 
 template <class Codec>
+void fields(Codec& codec, Field<Codec, WarmUp>& warm_up) {
+  codec.number("destination", warm_up.member.value);
+  fields(codec, warm_up.decision);
+  codec.choice("cause", warm_up.cause, Cause{0xff});
+  codec.text("reason", warm_up.reason, text_bytes_max);
+}
+
+template <class Codec>
 void fields(Codec& codec, Field<Codec, HomeRecord>& record) {
   auto& home = record.home;
   fields(codec, record.key);
@@ -134,6 +142,9 @@ void fields(Codec& codec, Field<Codec, HomeRecord>& record) {
   codec.text("handover", home.handover, handover_bytes_max);
   codec.number("cooldown", home.cooldown_until_ms);
   codec.number("cooldown's members", home.cooldown_members);
+  if (!codec.has_more()) return;
+  fields(codec, home.warm_up);
+  codec.list("standbys", home.standbys, standbys_max + 1);
 }
 
 template <class Codec>
@@ -192,10 +203,19 @@ void fields(Codec& codec, Field<Codec, ShardLoad>& load) {
 }
 
 template <class Codec>
+void fields(Codec& codec, Field<Codec, LocalReader>& reader) {
+  fields(codec, reader.key);
+  codec.choice("state", reader.state, ReaderState::blocked);
+  codec.number("lag in bytes", reader.lag_bytes);
+  codec.number("lag in time", reader.lag_ms);
+}
+
+template <class Codec>
 void fields(Codec& codec, Field<Codec, Loads>& loads) {
   codec.number("memory", loads.memory_bytes);
   codec.number("memory limit", loads.memory_bytes_max);
   codec.list("shards", loads.shards, shards_max);
+  if (codec.has_more()) codec.list("readers", loads.readers, shards_max);
 }
 
 template <class Codec>
@@ -209,6 +229,9 @@ void fields(Codec& codec, Field<Codec, Offer>& offer) {
   if (!codec.has_more()) return;
   codec.text("group", offer.group, name_bytes_max);
   codec.text("assigned shards", offer.assigned, shards_max / 8);
+  if (!codec.has_more()) return;
+  codec.choice("reads ahead", offer.reads_ahead, true);
+  codec.choice("standbys", offer.standbys, std::uint8_t{standbys_max});
 }
 
 template <class Codec>
@@ -327,6 +350,11 @@ void fields(Codec& codec, Field<Codec, Report>& report) {
   codec.list("strategies", report.strategies, strategies_max);
   if (codec.has_more()) codec.list("deployments", report.deployments, deployments_max);
   if (codec.has_more()) fields(codec, report.fitness);
+  if (!codec.has_more()) return;
+  codec.list("readers", report.readers, shards_max);
+  const auto misplaced = std::ranges::adjacent_find(report.readers, std::greater_equal{}, &LocalReader::key);
+  codec.require(misplaced == report.readers.end(), "readers", "are out of order");
+  codec.choice("allows warm-up", report.allows_warm_up, true);
 }
 
 template <class Codec>

@@ -31,6 +31,30 @@ std::string step_cell(const Explanation::Move& move, std::uint64_t time_ms) {
   return fmt::format("+{} ms", std::max(time_ms, move.decided_at_ms) - move.decided_at_ms);
 }
 
+std::string reader_text(const sharding::ReaderStatus& reader) {
+  using sharding::ReaderState;
+  const std::string host = cell(reader.host);
+  if (reader.state == ReaderState::starting) return host + " (starting)";
+  if (reader.state == ReaderState::blocked)
+    return fmt::format("{} ({})", host, with_reason("blocked", reader.problem));
+  return fmt::format("{} ({}, lag {}, {} ms)", host,
+                     reader.state == ReaderState::caught_up ? "caught up" : "catching up",
+                     size_text(reader.lag_bytes), reader.lag_ms);
+}
+
+std::string standbys_text(const std::optional<std::vector<sharding::ReaderStatus>>& standbys) {
+  std::string text;
+  if (!standbys) return text;
+  for (const sharding::ReaderStatus& reader : *standbys)
+    text += (text.empty() ? "" : ", ") + reader_text(reader);
+  return text;
+}
+
+std::string reason_cell(const management::ShardRow& shard) {
+  if (shard.former) return with_reason("waits for " + host_text(*shard.former), shard.reason);
+  return shard.warming_up ? "warming up " + reader_text(*shard.warming_up) : cell(shard.reason);
+}
+
 std::string shard_facts_text(const Explanation& shard) {
   Rows rows{{"home:", (shard.home.empty() ? "none" : shard.home) +
                           (shard.since_ms == 0 ? "" : ", since " + time_cell(shard.since_ms))}};
@@ -41,7 +65,9 @@ std::string shard_facts_text(const Explanation& shard) {
   if (shard.cooldown_until_ms != 0)
     rows.push_back({"cooldown:", "until " + time_cell(shard.cooldown_until_ms)});
   if (!shard.target.empty()) rows.push_back({"target:", with_reason(shard.target, shard.target_reason)});
+  if (shard.warming_up) rows.push_back({"warm-up:", reader_text(*shard.warming_up)});
   if (!shard.waits_for.empty()) rows.push_back({"waiting:", shard.waits_for});
+  if (shard.standbys) rows.push_back({"standbys:", standbys_text(shard.standbys)});
   rows.push_back({"load:", fmt::format("{} of a lane, {} of memory, {} of log", work_text(shard.work_us),
                                        size_text(shard.memory_bytes), size_text(shard.log_bytes))});
   return to_table(rows);
@@ -56,13 +82,16 @@ Frame shards_frame(const management::ShardList& list) {
     text += fmt::format(
         "  {}\n", cell(management::issue_line({.message = issue.message, .next_step = issue.next_step})));
   Rows rows{{"TYPE", "SHARD", "HOME", "ADDRESS", "PHASE", "SINCE", "ENTITIES", "PIN", "REASON"}};
+  const bool has_standbys = std::ranges::any_of(
+      list.shards, [](const management::ShardRow& shard) { return shard.standbys.has_value(); });
+  if (has_standbys) rows.back().insert(rows.back().end() - 1, "STANDBYS");
   for (const management::ShardRow& shard : list.shards) {
     const management::MemberName home = shard.home.value_or(management::MemberName{});
     rows.push_back({shard.type, std::to_string(shard.shard), cell(home.name), cell(home.address), shard.phase,
                     time_cell(shard.since_ms), shard.entities ? std::to_string(*shard.entities) : "-",
-                    cell(shard.pin),
-                    shard.former ? with_reason("waits for " + host_text(*shard.former), shard.reason)
-                                 : cell(shard.reason)});
+                    cell(shard.pin)});
+    if (has_standbys) rows.back().push_back(cell(standbys_text(shard.standbys)));
+    rows.back().push_back(reason_cell(shard));
   }
   if (!text.empty()) text += "\n";
   return {text + (list.shards.empty() ? "no shards\n" : to_table(rows)), 0, unanswered_text(list.unanswered)};
@@ -83,6 +112,10 @@ std::string shard_text(const Explanation& shard) {
 }
 
 std::string move_text(const Explanation& shard) {
+  if (shard.warming_up) {
+    return fmt::format("shard {} of {} moves when its new home has read ahead: {}\n", shard.shard,
+                       cell(shard.type), reader_text(*shard.warming_up));
+  }
   std::string outlook =
       fmt::format("the strategy leaves it there until {}", time_cell(shard.cooldown_until_ms));
   if (shard.cooldown_until_ms == 0)

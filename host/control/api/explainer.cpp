@@ -53,6 +53,15 @@ std::string host_text(const management::Status& status) {
                      status.entities);
 }
 
+std::string progress_text(const sharding::ReaderStatus& reader) {
+  using sharding::ReaderState;
+  if (reader.state == ReaderState::starting) return "starting";
+  if (reader.state == ReaderState::blocked) return "blocked: " + reader.problem;
+  return fmt::format("{}, {} KiB and {} of lag",
+                     reader.state == ReaderState::caught_up ? "caught up" : "catching up",
+                     reader.lag_bytes >> 10, duration_text(static_cast<std::int64_t>(reader.lag_ms)));
+}
+
 template <class Predicate>
 void add_issues_if(const management::Status& status, Why& why, Predicate affects) {
   std::ranges::copy_if(status.issues, std::back_inserter(why.issues), affects);
@@ -274,8 +283,15 @@ bool Explainer::add_home(const Subject& shard, Why& why) const {
   const management::ShardHome& home = table.value().shards[shard.shard];
   std::string text = home.home ? home.home->name : "none";
   if (home.former) text += ", moving from " + home.former->name;
+  if (home.warming_host) text += ", warming up for a move to " + home.warming_host->name;
   if (home.since_ms != 0) text += ", since " + management::utc_text(static_cast<std::int64_t>(home.since_ms));
   why.facts.push_back({"home", text});
+  for (const management::ReaderHere& reader : options_.shards->readers_here(shard.type)) {
+    if (reader.shard != shard.shard) continue;
+    const std::string& self = options_.config->node.name;
+    const bool is_standby = std::ranges::count(home.standby_hosts, self, &management::MemberName::name) > 0;
+    why.facts.push_back({(is_standby ? "standby on " : "warm-up on ") + self, progress_text(reader.status)});
+  }
   const auto is_self = [this](const auto& member) {
     return member && member->name == options_.config->node.name;
   };

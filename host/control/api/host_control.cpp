@@ -153,6 +153,12 @@ std::vector<management::HealthIssue> HostControl::issues(const std::vector<Check
   std::vector<management::HealthIssue> all = lag_.issues();
   for (const Check& check : checks) all.insert(all.end(), check.issues.begin(), check.issues.end());
   for (const auto& type : options_.types->all()) add_type_warnings(*type, all);
+  if (options_.sharding == nullptr) {
+    add_standalone_warnings(*options_.config, all);
+  } else {
+    const auto view = options_.sharding->view();
+    for (const sharding::HealthIssue& warning : view->warnings) all.push_back(api_issue(warning));
+  }
   options_.replicas->add_warnings(all);
   options_.ports->add_warnings(all);
   if (options_.sources != nullptr) options_.sources->add_warnings(all);

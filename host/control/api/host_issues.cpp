@@ -25,12 +25,24 @@ std::string worker_failure(const lanes::OpenType& type) {
 }  // namespace
 
 management::HealthIssue api_issue(const sharding::HealthIssue& issue) {
+  using Level = management::HealthIssue::Level;
   return {.code = std::string(issue.code()),
           .message = issue.message,
           .next_step = issue.next_step,
-          .severity = management::HealthIssue::Level::error,
+          .severity = issue.is_warning() ? Level::warning : Level::error,
           .type = issue.type,
           .shards = issue.shards};
+}
+
+void add_standalone_warnings(const config::Config& config, std::vector<management::HealthIssue>& issues) {
+  for (const config::EntityType& type : config.types) {
+    if (type.standbys == 0) continue;
+    issues.push_back(
+        {.code = "too_few_standbys",
+         .message = fmt::format("type {}: 0 of {} standbys are available", type.name, type.standbys),
+         .cause = "this host is standalone",
+         .type = type.name});
+  }
 }
 
 void add_type_warnings(const lanes::OpenType& type, std::vector<management::HealthIssue>& issues) {

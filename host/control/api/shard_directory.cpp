@@ -36,6 +36,8 @@ management::ShardHome shown_home(const ShardingView& view, const sharding::HomeT
   shown.since_ms = home.decided_at_ms;
   if (cause < sharding::cause_names.size()) shown.cause = sharding::cause_names.at(cause);
   shown.reason = home.text;
+  for (const cluster::Uid member : home.standbys) shown.standby_hosts.push_back(name_in(view, member));
+  if (home.warm_up.exists() && type.spec.has_log()) shown.warming_host = name_in(view, home.warm_up.member);
   return shown;
 }
 
@@ -49,6 +51,24 @@ auto failures_from_zero(const ShardingView& view) {
       failures.try_emplace({type.spec.name, strategy, static_cast<AllocationFault>(fault)}, 0);
   }
   return failures;
+}
+
+// Every durable type has an entry, so that its metrics exist before it has a standby on this host.
+std::vector<management::TypeStandbys> standbys_here(const ShardingView& view) {
+  std::vector<management::TypeStandbys> all;
+  for (const auto& [number, type] : view.table->types()) {
+    if (!type.spec.has_log()) continue;
+    management::TypeStandbys& standbys = all.emplace_back(management::TypeStandbys{type.spec.name});
+    for (const char* state : sharding::reader_state_names) standbys.shards[state] = 0;
+    for (auto next = view.readers.lower_bound({number, ShardId{0}});
+         next != view.readers.end() && next->first.type == number; ++next) {
+      const auto& [key, reader] = *next;
+      if (!type.homes[key.shard.value].has_standby(view.self)) continue;
+      ++standbys.shards[sharding::reader_state_names.at(static_cast<std::size_t>(reader.state))];
+      standbys.lag_bytes += reader.lag_bytes;
+    }
+  }
+  return all;
 }
 
 Result<std::uint32_t> shard_with(const sharding::TypeSpec& type, const std::string& id) {
@@ -182,6 +202,7 @@ std::optional<management::ShardingStatus> ShardDirectory::status() const {
     status.shards_here[phase_names.at(phase)] = now->count(static_cast<sharding::Phase>(phase));
   for (std::size_t cause = 0; cause < now->moves.size(); ++cause)
     status.moves[sharding::cause_names.at(cause)] = now->moves.at(cause);
+  status.standbys = standbys_here(*now);
   for (const auto& [key, count] : failures_from_zero(*now)) {
     const auto& [type, strategy, fault] = key;
     status.strategy_failures.push_back(
@@ -215,6 +236,7 @@ Result<management::ShardTable> ShardDirectory::table(const std::string& type) {
   if (const auto now = view()) {
     if (now->coordinator != cluster::Uid{}) shown.coordinator = name_in(*now, now->coordinator);
     for (const sharding::HealthIssue& issue : now->issues) shown.issues.push_back(api_issue(issue));
+    for (const sharding::HealthIssue& issue : now->warnings) shown.issues.push_back(api_issue(issue));
     options_.issues->complete(shown.issues, process::unix_ms());
     for (const auto& [number, of] : now->table->types()) {
       if (!type.empty() && of.spec.name != type) continue;
@@ -257,6 +279,18 @@ void ShardDirectory::shards_here(const std::string& type, management::Callback<s
         sort_shards(all);
         done(std::move(all));
       });
+}
+
+std::vector<management::ReaderHere> ShardDirectory::readers_here(const std::string& type) {
+  std::vector<management::ReaderHere> all;
+  const auto now = view();
+  if (!now) return all;
+  for (const auto& [key, reader] : now->readers) {
+    const sharding::HomeTable::Type* of = now->table->find(key.type);
+    if (of != nullptr && (type.empty() || of->spec.name == type))
+      all.push_back({of->spec.name, key.shard.value, reader});
+  }
+  return all;
 }
 
 Result<std::vector<management::MessageInfo>> ShardDirectory::messages(const std::string& type) {

@@ -57,6 +57,7 @@ class ShardDirectory : public management::ShardsApi, public management::Coordina
   Result<management::ShardTable> table(const std::string& type) override;
   void shards_here(const std::string& type,
                    management::Callback<std::vector<management::ShardHere>> done) override;
+  std::vector<management::ReaderHere> readers_here(const std::string& type) override;
   Result<std::vector<management::MessageInfo>> messages(const std::string& type) override;
   Result<std::vector<management::MemberName>> members() override;
   Result<std::optional<management::MemberName>> other_home(const std::string& type,

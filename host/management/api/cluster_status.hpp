@@ -144,6 +144,23 @@ inline void describe(Fields& fields, DroppedAnswers& dropped) {
       .counter("shoal_sharding_strategy_failures_total");
 }
 
+// The shards of a type for which this host is a standby.
+struct TypeStandbys {
+  std::string type;
+  std::map<std::string, std::uint64_t> shards{};  // by state
+  std::uint64_t lag_bytes = 0;
+};
+
+inline void describe(Fields& fields, TypeStandbys& standbys) {
+  fields.name("Standbys", "The shards of a durable type for which this host is a standby.");
+  fields.add_metric_only(standbys.type).label("type");
+  fields.add_metric_only(standbys.shards, "Shards for which this host is a standby, by the reader's state.")
+      .gauge("shoal_standby_shards")
+      .by("state");
+  fields.add_metric_only(standbys.lag_bytes, "How much of their logs this host's standbys have not read.")
+      .gauge("shoal_standby_lag_bytes");
+}
+
 // A shard's home is the host to which the coordinator has allocated the shard.
 struct ShardingStatus {
   std::string coordinator;
@@ -163,6 +180,7 @@ struct ShardingStatus {
   std::vector<std::string> differences{};
   std::vector<TypeStrategy> strategies{};
   std::vector<DroppedAnswers> strategy_failures{};
+  std::vector<TypeStandbys> standbys{};
 };
 
 inline void describe(Fields& fields, ShardingStatus& sharding) {
@@ -215,6 +233,7 @@ inline void describe(Fields& fields, ShardingStatus& sharding) {
              "A message for each source or sink that some member lacks.");
   fields.add_metric_only(sharding.strategies);
   fields.add_metric_only(sharding.strategy_failures);
+  fields.add_metric_only(sharding.standbys);
 }
 
 }  // namespace shoal::management

@@ -208,6 +208,14 @@ constexpr IssueCode all_issue_codes[] = {
     {.code = "lease_expired",
      .cause = "the coordinator has not renewed the lease",
      .command = "shoal cluster members"},
+    {.code = "too_few_standbys",
+     .cause = "too few other hosts are reachable and can run the type",
+     .next_step = "start more hosts that have the type's module and role, or lower types.{type}.standbys",
+     .command = "shoal shard list {type}"},
+    {.code = "standby_behind",
+     .cause = "the host has only begun to read the log, reads it too slowly, or cannot read or store it",
+     .next_step = "wait; if this lasts, check the host's disk, its load and its connection to the journal",
+     .command = "shoal shard list {type}"},
 };
 
 }  // namespace

@@ -20,10 +20,29 @@ inline void describe(Fields& fields, MemberName& member) {
   fields.add("address", member.address, "Null for a standalone host or a former member.").null_if_empty();
 }
 
+inline void describe(Fields& fields, sharding::ReaderStatus& reader) {
+  fields.name("Reader", "A host that reads ahead in the log of a shard that another host runs.");
+  fields.add("host", reader.host, "The host's name.");
+  fields.add("state", reader.state, "It is caught up if it is less than 1 MiB or 200 ms behind.")
+      .one_of(sharding::reader_state_names);
+  fields.add("lag_bytes", reader.lag_bytes, "How much of the log it has not read. An estimate for Kafka.");
+  fields.add("lag_ms", reader.lag_ms, "How long ago the log ended at the position that it has reached.");
+  fields.add("problem", reader.problem, "Why it is blocked, if that is known.").optional();
+}
+
+template <class Shard>
+void add_readers(Fields& fields, Shard& shard) {
+  fields.add("standbys", shard.standbys, "Its standbys. Absent if it has none.").optional();
+  fields.add("warming_up", shard.warming_up, "The host that reads ahead before a planned move, if any.")
+      .optional();
+}
+
 // A shard's entry in the coordinator's table, combined with the state that the shard's home reports.
 struct ShardRow : ShardHome {
   std::string phase{};
   std::optional<std::uint64_t> entities{};
+  std::optional<std::vector<sharding::ReaderStatus>> standbys{};
+  std::optional<sharding::ReaderStatus> warming_up{};
 };
 
 inline void describe(Fields& fields, ShardRow& shard) {
@@ -41,6 +60,7 @@ inline void describe(Fields& fields, ShardRow& shard) {
   fields.add("reason", shard.reason, "Why it has no home, what its move waits for, or why it moved.")
       .null_if_empty();
   fields.add("pin", shard.pin, "The host that it is pinned to.").null_if_empty();
+  add_readers(fields, shard);
 }
 
 struct ShardList {
@@ -54,7 +74,8 @@ inline void describe(Fields& fields, ShardList& list) {
   fields.name("Shards", "This host's table of homes, with the state that each home reports.");
   fields.add("coordinator", list.coordinator, "Null if none is known, or on a standalone host.");
   fields.add("shards", list.shards, "The shards, sorted by type and number.");
-  fields.add("issues", list.issues, "What prevents shards from running, with the next step.");
+  fields.add("issues", list.issues,
+             "What prevents shards from running or slows their failover, with the next step.");
   fields.add("unanswered", list.unanswered, "The members that did not reply.");
 }
 
@@ -135,6 +156,7 @@ inline void describe(Fields& fields, sharding::Explanation& shard) {
   add_shard_load(fields, shard);
   fields.add("members", shard.members, "Whether each member is eligible as its home.");
   fields.add("moves", shard.moves, "Its last 20 moves, oldest first.");
+  add_readers(fields, shard);
 }
 
 namespace endpoints {

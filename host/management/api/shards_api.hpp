@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "cluster/sharding/protocol/reader.hpp"
 #include "host/management/api/callback.hpp"
 #include "host/management/api/health_issue.hpp"
 #include "host/management/api/types.hpp"
@@ -33,6 +34,8 @@ struct ShardHome {
   std::string cause{};                 // why the shard was assigned to its home, in one word
   std::string reason{};                // why the shard has no home, or what its move is waiting for
   std::string pin{};                   // the name of the host to which the shard is pinned, if any
+  std::vector<MemberName> standby_hosts{};
+  std::optional<MemberName> warming_host{};  // the destination of a planned move that is warming up
 };
 
 struct ShardTable {
@@ -48,6 +51,13 @@ struct ShardHere {
   std::string phase;
   std::uint64_t since_ms = 0;  // Unix time; 0 if unknown
   std::uint64_t entities = 0;  // the number of entities that are active in memory
+};
+
+// The state of a host's reading ahead in the log of a shard that another host runs.
+struct ReaderHere {
+  std::string type;
+  std::uint32_t shard = 0;
+  sharding::ReaderStatus status{};
 };
 
 // An HTTP request that is forwarded to a member.
@@ -77,6 +87,8 @@ class ShardsApi {
   virtual Result<ShardTable> table(const std::string& type) = 0;
   // An empty `type` selects all types. A type that is not open on this host yields no shards.
   virtual void shards_here(const std::string& type, Callback<std::vector<ShardHere>> done) = 0;
+  // An empty `type` selects all types.
+  virtual std::vector<ReaderHere> readers_here(const std::string& /*type*/) { return {}; }
   // Fails with `not_found` if this host does not know the type.
   virtual Result<std::vector<MessageInfo>> messages(const std::string& type) = 0;
 

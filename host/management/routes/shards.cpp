@@ -13,7 +13,9 @@ namespace {
 // A member's reply when another member lists the shards.
 struct LocalShards {
   struct Shard : ShardHere {};
+  struct Reader : ReaderHere {};
   std::vector<Shard> shards;
+  std::optional<std::vector<Reader>> readers{};
 };
 
 void describe(Fields& fields, LocalShards::Shard& shard) {
@@ -24,10 +26,23 @@ void describe(Fields& fields, LocalShards::Shard& shard) {
   fields.add("entities", shard.entities);
 }
 
-void describe(Fields& fields, LocalShards& local) { fields.add("shards", local.shards); }
+void describe(Fields& fields, LocalShards::Reader& reader) {
+  fields.add("type", reader.type);
+  fields.add("shard", reader.shard);
+  fields.add("status", reader.status);
+}
 
-LocalShards local_shards(const std::vector<ShardHere>& shards) {
+void describe(Fields& fields, LocalShards& local) {
+  fields.add("shards", local.shards);
+  fields.add("readers", local.readers).optional();
+}
+
+LocalShards local_shards(const std::vector<ShardHere>& shards, const std::vector<ReaderHere>& readers) {
   LocalShards local;
+  if (!readers.empty()) {
+    std::vector<LocalShards::Reader>& all = local.readers.emplace();
+    for (const ReaderHere& reader : readers) all.push_back({reader});
+  }
   for (const ShardHere& shard : shards) local.shards.push_back({shard});
   return local;
 }
@@ -50,11 +65,14 @@ class ShardsMerger : public Merger {
   void add_report(const MemberName& member, const LocalShards& local) {
     auto& report = reports_[member.uid];
     for (const ShardHere& shard : local.shards) report[{shard.type, shard.shard}] = shard;
+    if (!local.readers) return;
+    for (const ReaderHere& reader : *local.readers)
+      readers_[{member.uid, reader.type, reader.shard}] = reader.status;
   }
 
   ShardList list(std::vector<UnansweredMember> unanswered) const {
     ShardList all{table_.coordinator, {}, table_.issues, std::move(unanswered)};
-    for (const ShardHome& shard : table_.shards) all.shards.push_back(row_of(shard));
+    for (const ShardHome& shard : table_.shards) add_readers_to(all.shards.emplace_back(row_of(shard)));
     return all;
   }
 
@@ -72,15 +90,36 @@ class ShardsMerger : public Merger {
     return row;
   }
 
+  // A member that does not know of its reader yet is about to start it.
+  sharding::ReaderStatus status_of(const MemberName& member, const ShardHome& shard) const {
+    if (!reports_.contains(member.uid))
+      return {member.name, sharding::ReaderState::blocked, 0, 0, "the host did not reply"};
+    const auto found = readers_.find({member.uid, shard.type, shard.shard});
+    sharding::ReaderStatus status = found == readers_.end() ? sharding::ReaderStatus{} : found->second;
+    status.host = member.name;
+    return status;
+  }
+
+  void add_readers_to(ShardRow& row) const {
+    if (row.warming_host) row.warming_up = status_of(*row.warming_host, row);
+    if (row.standby_hosts.empty()) return;
+    std::vector<sharding::ReaderStatus>& standbys = row.standbys.emplace();
+    for (const MemberName& member : row.standby_hosts) standbys.push_back(status_of(member, row));
+  }
+
   ShardTable table_;
   std::map<std::uint64_t, std::map<std::pair<std::string, std::uint32_t>, ShardHere>> reports_;  // by uid
+  std::map<std::tuple<std::uint64_t, std::string, std::uint32_t>, sharding::ReaderStatus> readers_;
 };
 
 // An empty `type` selects all types.
 Handling handle_shard_list(ShardsApi& shards, const std::string& type, const RouteCall& call) {
   if (!call.context.deliver) return call.no_capacity();
   if (call.asker == Asker::member) {
-    shards.shards_here(type, Responder<LocalShards>(call).with<std::vector<ShardHere>>(local_shards));
+    const auto convert = [readers = shards.readers_here(type)](const std::vector<ShardHere>& here) {
+      return local_shards(here, readers);
+    };
+    shards.shards_here(type, Responder<LocalShards>(call).with<std::vector<ShardHere>>(convert));
     return wait_for(call.timeout);
   }
   Result<ShardTable> table = shards.table(type);
@@ -88,7 +127,7 @@ Handling handle_shard_list(ShardsApi& shards, const std::string& type, const Rou
   const auto merger = std::make_shared<ShardsMerger>(std::move(table).value());
   return at_all_members(shards, call, merger, [&] {
     const auto convert = [merger](const std::vector<ShardHere>& here) {
-      merger->add_report({}, local_shards(here));
+      merger->add_report({}, local_shards(here, {}));
       return merger->list({});
     };
     shards.shards_here(type, Responder<ShardList>(call).with<std::vector<ShardHere>>(convert));

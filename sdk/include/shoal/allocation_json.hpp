@@ -11,7 +11,7 @@
 //     ],
 //     "shards": [
 //       {"number": 0, "home": 0, "fixed": true, "work_us": 1200, "memory_bytes": 4096, "log_bytes": 512},
-//       {"number": 1, "home": null}
+//       {"number": 1, "home": null, "warm": [0]}
 //     ]
 //   }
 //
@@ -87,6 +87,10 @@ inline void put_fields(Buffer& out, const AllocationView::Shard& shard) {
   put_unless_0(out, R"(, "work_us": )", shard.work_us);
   put_unless_0(out, R"(, "memory_bytes": )", shard.memory_bytes);
   put_unless_0(out, R"(, "log_bytes": )", shard.log_bytes);
+  for (std::size_t index = 0; index < shard.warm.size(); ++index) {
+    put(out, index == 0 ? R"(, "warm": [)" : ", ", shard.warm[index]);
+  }
+  if (!shard.warm.empty()) out.append(']');
 }
 
 template <class Rows>
@@ -137,6 +141,9 @@ inline void read_field(JsonCursor& in, std::string_view key, AllocationView::Sha
     shard.home = read_home(in);
   } else if (key == "fixed") {
     shard.is_fixed = in.boolean();
+  } else if (key == "warm") {
+    shard.warm.clear();
+    in.array(allocation_members_max, [&](std::size_t) { in.natural(shard.warm.emplace_back()); });
   } else {
     in.skip();
   }
@@ -187,10 +194,15 @@ inline std::string first_violation(const AllocationView& view) {
     return "field 'members[" + std::to_string(member) + "].lanes': a member needs at least one lane";
   }
   for (std::size_t shard = 0; shard < view.shards.size(); ++shard) {
+    const auto unknown = [&](const char* field, std::uint32_t member) {
+      return "field 'shards[" + std::to_string(shard) + "]." + field + "': there is no member " +
+             std::to_string(member) + "; the last one is " + std::to_string(view.members.size() - 1);
+    };
     const std::uint32_t home = view.shards[shard].home;
-    if (home == no_member || home < view.members.size()) continue;
-    return "field 'shards[" + std::to_string(shard) + "].home': there is no member " + std::to_string(home) +
-           "; the last one is " + std::to_string(view.members.size() - 1);
+    if (home != no_member && home >= view.members.size()) return unknown("home", home);
+    for (const std::uint32_t warm : view.shards[shard].warm) {
+      if (warm >= view.members.size()) return unknown("warm", warm);
+    }
   }
   return {};
 }

@@ -6,6 +6,7 @@
 // Work is lane (worker thread) time in microseconds per second, averaged over five minutes: 1,000,000 is one
 // fully busy lane.
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <stdexcept>
@@ -128,6 +129,14 @@ class Allocation {
   // Null if the shard is unassigned, or is fixed on a host that is not among `members()`.
   const Member* home(Shard shard) const {
     return shard.abi_->home < members_.size() ? &members_[shard.abi_->home] : nullptr;
+  }
+
+  // Whether the member has the shard's state although it does not run the shard, for example as a standby
+  // that has caught up. A move to such a member reads almost nothing. Always false on an older host.
+  bool is_warm(Shard shard, const Member& member) const {
+    const shoal_shard& its = *shard.abi_;
+    return its.size >= offsetof(shoal_shard, warm_count) + sizeof(its.warm_count) &&
+           std::count(its.warm, its.warm + its.warm_count, member.index_) > 0;
   }
 
   // Assigns the shard to `to`. Operators see the first 200 bytes of `reason` in plans and explanations. Does

@@ -36,6 +36,7 @@ struct AllocationView {
     std::uint32_t work_us = 0;
     std::uint64_t memory_bytes = 0;
     std::uint64_t log_bytes = 0;
+    std::vector<std::uint32_t> warm{};  // the other members that have the shard's state, as indexes
     friend bool operator==(const Shard&, const Shard&) = default;
   };
 

@@ -53,9 +53,11 @@ class ConfiguredStrategy {
     MemberTable members(view);
     std::vector<shoal_shard> shards;
     shards.reserve(view.shards.size());
-    for (const AllocationView::Shard& shard : view.shards) {
+    const std::vector<AllocationView::Shard> copies = view.shards;
+    for (const AllocationView::Shard& shard : copies) {
       shards.push_back({sizeof(shoal_shard), shard.is_fixed ? std::uint32_t{SHOAL_SHARD_FIXED} : 0U,
-                        shard.home, shard.work_us, shard.memory_bytes, shard.log_bytes});
+                        shard.home, shard.work_us, shard.memory_bytes, shard.log_bytes, shard.warm.data(),
+                        static_cast<std::uint32_t>(shard.warm.size()), 0});
     }
     std::string type = view.type;
     Callbacks callbacks{.shard_count = static_cast<std::uint32_t>(shards.size()),

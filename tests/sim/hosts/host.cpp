@@ -193,6 +193,7 @@ void Host::make_reconciler() {
   options.config.handover_timeout_ms = around_.plan.handover_ms;
   options.lanes = &*group_;
   options.log = logs_.open();
+  for (const char* type : {type_names[1], type_names[2]}) options.standbys[type] = around_.plan.standbys;
   options.send = [this](const cluster::Profile& to, std::string_view bytes) {
     around_.world.send(node_, to.uid, std::make_shared<const std::string>(bytes));
   };

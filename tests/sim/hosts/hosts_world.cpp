@@ -334,6 +334,25 @@ std::optional<std::size_t> HostsWorld::coordinator(std::size_t by) const {
   return node_of(hosts_[by]->reconciler().sharding().coordinator());
 }
 
+std::string HostsWorld::disorder_of_readers(const host_sharding::ShardingView& view) const {
+  const std::size_t wanted = std::min<std::size_t>(plan_.standbys, world_.running() - 1);
+  std::size_t listed = 0;
+  for (const auto& [number, type] : view.table->types()) {
+    const bool has_standbys = type.spec.name == type_names[1] || type.spec.name == type_names[2];
+    for (const sharding::Home& home : type.homes) {
+      if (home.warm_up.exists()) return "a move is warming up";
+      if (home.standbys.size() != (has_standbys ? wanted : 0))
+        return "a shard has too few or too many standbys";
+      if (home.has_standby(view.self)) ++listed;
+    }
+  }
+  for (const auto& [key, reader] : view.readers) {
+    if (reader.state != sharding::ReaderState::caught_up)
+      return "a standby has not caught up. " + reader.problem;
+  }
+  return view.readers.size() == listed ? "" : "its readers differ from the table";
+}
+
 std::string HostsWorld::disorder_of_shards() {
   const std::vector<std::size_t> nodes = serving();
   if (!world_.is_settled() || nodes.size() != world_.running()) return "the members do not agree";
@@ -346,6 +365,7 @@ std::string HostsWorld::disorder_of_shards() {
     if (!view->issues.empty()) return host + ": " + view->issues.front().message;
     if (view->count(sharding::Phase::open) != view->shards.size())
       return host + " has a shard that is not open";
+    if (const std::string found = disorder_of_readers(*view); !found.empty()) return host + ": " + found;
     for (std::size_t type = 0; type < plan_.type_count(); ++type) {
       for (std::uint32_t shard = 0; shard < shard_count; ++shard) {
         const std::string name = type_names[type] + ("/" + std::to_string(shard));

@@ -75,6 +75,7 @@ class HostsWorld final : private Program {
   std::shared_ptr<Way> way(Uid from, Uid to);
   void deliver(std::size_t node, Uid from, const std::string& section);
   std::string with_spoiled_pull_answer(const std::string& section, Uid from, std::size_t node) const;
+  std::string disorder_of_readers(const host_sharding::ShardingView& view) const;
   void check_doubts(const Host& host);
   void step_replacements();
   bool is_replacement_finished() const;

@@ -19,6 +19,7 @@ Outcome run(const Scenario& scenario, std::uint64_t seed, HostsBug bug, std::ost
   plan.has_workers = scenario.has_workers;
   plan.has_replicas = scenario.has_replicas;
   plan.handover_ms = scenario.handover_ms;
+  if (scenario.nodes == 0) plan.standbys = static_cast<std::uint8_t>(seed / 6 % 3);
   plan.bug = bug;
   plan.trace = trace;
   HostsWorld hosts(plan);

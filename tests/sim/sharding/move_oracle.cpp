@@ -16,6 +16,15 @@ std::optional<Uid> moves_from(const Change& change, ShardKey key, const Home& ho
   return before->owner.member;
 }
 
+// Whether the update plans a move, which either happens at once or begins to warm up.
+bool plans_move(const Change& change, ShardKey key, const Home& home) {
+  const Home* before = change.before.find(key);
+  return before != nullptr && home.destination() != before->destination() &&
+         home.destination() != before->owner.member;
+}
+
+Cause cause_of(const Home& home) { return home.warm_up.exists() ? home.warm_up.cause : home.cause; }
+
 }  // namespace
 
 MoveOracle::DesiredMove MoveOracle::asked(std::size_t node, const sharding::StrategyAsk& ask,
@@ -71,18 +80,18 @@ std::string MoveOracle::judge(const Change& change) {
   std::size_t under_way = 0;
   bool has_balanced = false;
   for (const auto& [key, home] : change.update.homes) {
-    if (!moves_from(change, key, home)) continue;
+    if (!moves_from(change, key, home) && !plans_move(change, key, home)) continue;
     if (const std::string found = judge(change, key, home); !found.empty()) {
-      return text_of(key) + " moves to " + facts_.name_of(home.owner.member) + " as " +
-             sharding::cause_names[static_cast<std::size_t>(home.cause)] + ", " + found;
+      return text_of(key) + " moves to " + facts_.name_of(home.destination()) + " as " +
+             sharding::cause_names[static_cast<std::size_t>(cause_of(home))] + ", " + found;
     }
-    if (home.cause != Cause::balance) continue;
+    if (cause_of(home) != Cause::balance || !plans_move(change, key, home)) continue;
     has_balanced = true;
     ++under_way;
   }
-  for (const auto& [key, owner] : under_way_) {
+  for (const auto& [key, move] : under_way_) {
     const Home* home = change.after.find(key);
-    if (home != nullptr && home->owner == owner) ++under_way;
+    if (home != nullptr && (home->owner == move || home->warm_up.decision == move.decision)) ++under_way;
   }
   if (has_balanced && under_way > facts_.config().moves_max) {
     return std::to_string(under_way) + " shards move for balance at a time";
@@ -92,10 +101,11 @@ std::string MoveOracle::judge(const Change& change) {
 
 // The cause that a record names must be true.
 std::string MoveOracle::judge(const Change& change, ShardKey key, const Home& home) const {
-  const Uid from = *moves_from(change, key, home);
-  const std::string to = facts_.name_of(home.owner.member);
+  const Home& before = *change.before.find(key);
+  const Uid from = before.owner.member;
+  const std::string to = facts_.name_of(home.destination());
   const cluster::MemberTable& members = facts_.members(change.node);
-  if (home.owner.exists() && !Facts::is_active(members.find(home.owner.member))) {
+  if (home.owner.exists() && !Facts::is_active(members.find(home.destination()))) {
     return "which leaves or is unreachable";
   }
   const bool could_stay =
@@ -106,17 +116,23 @@ std::string MoveOracle::judge(const Change& change, ShardKey key, const Home& ho
   if (is_pinned && pin->second != to && could_stay && may_have_all(change.node, pin->second)) {
     return "though it is pinned to " + pin->second;
   }
-  switch (home.cause) {
+  // The end of a warm-up needs no new reason to move, except that the pin or the anchor must still be there.
+  const bool is_planned =
+      before.warm_up.member == home.destination() && before.warm_up.cause == cause_of(home);
+  switch (cause_of(home)) {
     case Cause::balance:
+      if (is_planned) return "";
       return judge_balance(change, key, home);
     case Cause::manual:
-      return requests_.is_moved_by_hand(change.node, key, to) ? "" : "though nobody has asked for that";
+      return is_planned || requests_.is_moved_by_hand(change.node, key, to)
+                 ? ""
+                 : "though nobody has asked for that";
     case Cause::pinned:
       return is_pinned && pin->second == to ? "" : "though it is not pinned there";
     case Cause::follows:
       return follows ? "" : "though its type follows none";
     default:
-      return could_stay && home.cause != Cause::claim_refused ? "though its home is well" : "";
+      return could_stay && cause_of(home) != Cause::claim_refused ? "though its home is well" : "";
   }
 }
 
@@ -132,7 +148,7 @@ std::string MoveOracle::judge_balance(const Change& change, ShardKey key, const 
                               cooldown->second.member_events == facts_.now(change.node).member_events &&
                               facts_.is_within(change.node, cooldown->second, facts_.config().cooldown_ms);
   if (is_in_cooldown) return "before its rest is over";
-  const std::string to = facts_.name_of(home.owner.member);
+  const std::string to = facts_.name_of(home.destination());
   if (std::string promise = requests_.promise_against(change, key, to); !promise.empty()) return promise;
   return is_desired(change, key, to) ? "" : "though its strategy does not want that";
 }
@@ -161,6 +177,7 @@ std::string MoveOracle::judge_colocated(const Change& change) const {
       const ShardingOracle& oracle = facts_.hosts().oracle();
       const Home& was = type.homes[key.shard.value];
       const bool is_held = change.after.pins().contains(colocated) ||
+                           (was.warm_up.exists() && was.warm_up.cause != Cause::follows) ||
                            (was.cooldown_members == 0 && was.cooldown_until_ms > facts_.wall_ms(change.node));
       const bool may_go = !is_held && !oracle.has_withdrawn_types(home.owner.member) &&
                           !oracle.has_withdrawn_types(was.owner.member);
@@ -175,6 +192,8 @@ std::string MoveOracle::judge_colocated(const Change& change) const {
 
 void MoveOracle::on_committed(const Change& change, const Moment& decided) {
   for (const auto& [key, home] : change.update.homes) {
+    if (home.warm_up.exists() && home.warm_up.cause == Cause::balance)
+      under_way_[key] = {home.warm_up.member, home.warm_up.decision};
     if (!moves_from(change, key, home)) continue;
     cooldowns_.erase(key);
     if (home.cause == Cause::balance || home.cause == Cause::manual) cooldowns_[key] = decided;

@@ -12,6 +12,7 @@ Outcome run_episodes(std::uint64_t seed, ShardingBug bug) {
   cluster::Random random(seed);
   Setup setup = with_long_timeouts(setup_of(3 + random.below(5), journal, seed, bug));
   setup.observes = seed % 3 == 0;
+  setup.standbys = static_cast<std::uint8_t>(seed / 3 % 3);
   ShardingWorld hosts(setup);
   World& world = hosts.world();
   Faults faults(hosts, random);

@@ -99,7 +99,7 @@ bool RequestOracle::stands(const Open& open, const sharding::Reply& reply, const
   }
   if (const auto* move = std::get_if<MoveRequest>(&open.request)) {
     const sharding::Home* home = table.find({facts_.number_of(move->type), ShardId{move->shard}});
-    return home != nullptr && facts_.name_of(home->owner.member) == move->host;
+    return home != nullptr && facts_.name_of(home->destination()) == move->host;
   }
   if (const auto* pins = std::get_if<PinsRequest>(&open.request)) {
     const TypeNumber type = facts_.number_of(pins->type);
@@ -279,7 +279,7 @@ std::string RequestOracle::promise_against(const Change& change, ShardKey key, c
   const bool is_done = std::ranges::all_of(shown.plan.moves, [&](const Plan::Move& move) {
     const sharding::Home* home = change.before.find({key.type, ShardId{move.shard}});
     return home == nullptr || home->owner.decision > shown.table->version() ||
-           facts_.name_of(home->owner.member) == move.to;
+           facts_.name_of(home->destination()) == move.to;
   });
   return !is_in_force || is_done || shows(shown.plan, key, to) ? "" : "though the plan has not shown it";
 }

@@ -48,7 +48,8 @@ const char* name_of(ShardingBug bug) {
       "killed_answer_taken",
       "deployments_not_read",
       "deployments_not_awaited",
-      "opens_with_old_code"};
+      "opens_with_old_code",
+      "cold_host_chosen"};
   return names[static_cast<std::size_t>(bug)];
 }
 
@@ -127,6 +128,13 @@ void Spoiler::spoil_health(sharding::Message& message) const {
 
 void Spoiler::spoil_received(sharding::Message& message, const sharding::HomeTable& table) {
   spoil_for_strategies(message, table);
+  auto* report = std::get_if<sharding::Report>(&message);
+  if (report != nullptr && bug_ == ShardingBug::cold_host_chosen) {
+    std::erase_if(report->readers, [&](const sharding::LocalReader& reader) {
+      const sharding::Home* home = table.find(reader.key);
+      return home != nullptr && !home->warm_up.exists() && home->standbys.size() == 1;
+    });
+  }
   auto* heartbeat = std::get_if<sharding::Heartbeat>(&message);
   if (heartbeat != nullptr && bug_ == ShardingBug::reports_not_repeated) {
     heartbeat->report_sequence = last_report_;

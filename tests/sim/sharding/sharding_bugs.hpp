@@ -56,6 +56,8 @@ enum class ShardingBug : std::uint8_t {
   deployments_not_read,     // a new coordinator reads no deployments from the log
   deployments_not_awaited,  // a new coordinator without a log does not wait for the members' deployments
   opens_with_old_code,      // opens a shard before it follows the deployment
+  // This one needs standbys.
+  cold_host_chosen,  // overlooks the standbys when it places the shards of a lost host
   count
 };
 

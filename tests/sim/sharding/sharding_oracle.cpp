@@ -10,6 +10,10 @@ std::string text_of(ShardKey key) {
   return "shard " + std::to_string(key.shard.value) + " of type " + std::to_string(key.type.value);
 }
 
+bool is_update(const std::string& record) {
+  return std::holds_alternative<sharding::Update>(sharding::decode(record).value());
+}
+
 sharding::Update update_of(const std::string& record) {
   return std::get<sharding::Update>(sharding::decode(record).value());
 }

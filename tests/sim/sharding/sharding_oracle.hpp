@@ -72,6 +72,7 @@ class ShardingOracle {
 };
 
 std::string text_of(ShardKey key);
+bool is_update(const std::string& record);
 // Of a record of the coordinator's log.
 sharding::Update update_of(const std::string& record);
 

@@ -27,7 +27,10 @@ class PlantedShardingBugTest : public testing::TestWithParam<int> {};
 
 TEST_P(PlantedShardingBugTest, IsCaught) {
   const auto bug = static_cast<ShardingBug>(GetParam());
-  if (bug >= ShardingBug::moves_while_kafka_is_down && bug <= ShardingBug::broken_link_ignored) {
+  if (bug == ShardingBug::cold_host_chosen) {
+    EXPECT_TRUE(catches(reader_stories(), 2, bug));
+    EXPECT_TRUE(catches(random_runs(), 100, bug));
+  } else if (bug >= ShardingBug::moves_while_kafka_is_down && bug <= ShardingBug::broken_link_ignored) {
     EXPECT_TRUE(catches(stall_stories(), 2, bug));
   } else if (bug >= ShardingBug::both_sides_go_on && bug <= ShardingBug::lease_never_expires) {
     EXPECT_TRUE(catches(split_stories(), 2, bug));

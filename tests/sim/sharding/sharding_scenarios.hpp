@@ -25,6 +25,8 @@ const std::vector<ShardingScenario>& strategy_stories();
 inline constexpr std::uint64_t strategy_run_seeds = 40;  // of every test run
 // Hosts that run but cannot serve, and broken links.
 const std::vector<ShardingScenario>& stall_stories();
+// Standbys, and planned moves that warm up.
+const std::vector<ShardingScenario>& reader_stories();
 // Splits and starts of clusters whose journal is the arbiter.
 const std::vector<ShardingScenario>& split_stories();
 const std::vector<ShardingScenario>& split_runs();

@@ -71,6 +71,7 @@ TEST_P(StoryTest, EndsWell) { expect_to_hold(GetParam(), {.regular = 6, .sanitiz
 
 INSTANTIATE_TEST_SUITE_P(All, StoryTest, testing::ValuesIn(stories()), name_of_scenario);
 INSTANTIATE_TEST_SUITE_P(Splits, StoryTest, testing::ValuesIn(split_stories()), name_of_scenario);
+INSTANTIATE_TEST_SUITE_P(Readers, StoryTest, testing::ValuesIn(reader_stories()), name_of_scenario);
 INSTANTIATE_TEST_SUITE_P(Stalls, StoryTest, testing::ValuesIn(stall_stories()), name_of_scenario);
 INSTANTIATE_TEST_SUITE_P(Strategies, StoryTest, testing::ValuesIn(strategy_stories()), name_of_scenario);
 

@@ -13,26 +13,6 @@ using sharding::LogCommand;
 using sharding::ShardCommand;
 using sharding::TypeNumber;
 
-namespace {
-
-WorldConfig holding_leave(WorldConfig config) {
-  config.membership.holds_leave = true;
-  return config;
-}
-
-bool is_update(const std::string& record) {
-  return std::holds_alternative<sharding::Update>(sharding::decode(record).value());
-}
-
-template <class Work>
-void timed(std::chrono::nanoseconds& sum, Work work) {
-  const auto start = std::chrono::steady_clock::now();
-  work();
-  sum += std::chrono::steady_clock::now() - start;
-}
-
-}  // namespace
-
 ShardingWorld::ShardingWorld(Setup setup, Companion* companion)
     : setup_(std::move(setup)),
       companion_(companion),
@@ -73,6 +53,8 @@ void ShardingWorld::offer(std::size_t node, std::size_t types) {
   std::vector<sharding::Offer> offers;
   for (std::uint32_t type = 0; type < std::min(types, setup_.types.size()); ++type) {
     offers.push_back({TypeNumber{type}, setup_.types[type], setup_.role, host.state_version});
+    offers.back().reads_ahead = host.machine.reading.is_supported;
+    if (offers.back().reads_ahead && setup_.types[type].has_log()) offers.back().standbys = setup_.standbys;
   }
   const Result<void> offered = host.sharding->offer(std::move(offers));
   SHOAL_ASSERT(offered.has_value());
@@ -81,9 +63,10 @@ void ShardingWorld::offer(std::size_t node, std::size_t types) {
 void ShardingWorld::receive(std::size_t node, Uid from, const std::string& bytes) {
   Host& host = hosts_[node];
   host.has_input = true;
-  timed(counts_.work, [&] {
+  counts_.time([&] {
     auto message = sharding::decode(bytes);
     SHOAL_ASSERT(message.has_value());
+    if (setup_.standbys > 0) reader_oracle_.received(uid(node), from, message.value());
     host.spoiler.spoil_received(message.value(), host.sharding->table());
     const Result<void> taken = host.sharding->receive(from, message.value(), world_.clock_ms(node));
     if (!taken) oracle_.breach(taken.error().message);
@@ -98,7 +81,7 @@ void ShardingWorld::step(std::size_t node, std::span<const cluster::MemberEvent>
                         membership.may_form_cluster()};
   if (std::exchange(host.view, view) != view || !events.empty()) {
     oracle_.inspect(events);
-    timed(counts_.work, [&] { host.sharding->follow(host.spoiler.view_of(membership, events), now_ms); });
+    counts_.time([&] { host.sharding->follow(host.spoiler.view_of(membership, events), now_ms); });
     host.has_input = true;
   }
   while (!host.tasks.empty() && host.tasks.begin()->first <= now_ms) {
@@ -106,15 +89,18 @@ void ShardingWorld::step(std::size_t node, std::span<const cluster::MemberEvent>
     host.has_input = true;
   }
   if (!std::exchange(host.has_input, false) && now_ms < host.wakeup_ms) return;
+  host.sharding->readers().sample(
+      now_ms, [&](ShardKey key) { return host.readers.progress_of(key, host.machine.reading, now_ms); });
   sharding::Outputs outputs;
   const std::uint64_t wall_ms =
       companion_ == nullptr ? static_cast<std::uint64_t>(world_.now_ms() + host.machine.clock_ahead_ms)
                             : companion_->wall_ms(node);
-  timed(counts_.work, [&] { host.sharding->step({now_ms, wall_ms}, outputs); });
+  counts_.time([&] { host.sharding->step({now_ms, wall_ms}, outputs); });
   host.spoiler.spoil_outputs(outputs);
   if (outputs.reads_log) read_log(node);
   for (sharding::Send& each : outputs.sends) send(node, each);
   for (const LogCommand& command : outputs.log) obey(node, command);
+  for (const auto& command : outputs.readers) check(host.readers.obey(command, host.shards, now_ms));
   for (const ShardCommand& command : outputs.shards) {
     world_.trace(command.key.shard.value ^ command.decision.number << 20);
     command.kind == ShardCommand::Kind::open ? open(node, command) : close(node, command.key);
@@ -176,7 +162,7 @@ void ShardingWorld::send(std::size_t node, sharding::Send& send) {
   if (update != nullptr && !update->is_whole() && !setup_.sharding.has_journal) decided(node, *update);
   oracle_.sent(send.message, hosts_[node].shards);
   std::shared_ptr<const std::string> bytes;
-  timed(counts_.work, [&] { bytes = std::make_shared<const std::string>(sharding::encode(send.message)); });
+  counts_.time([&] { bytes = std::make_shared<const std::string>(sharding::encode(send.message)); });
   for (const Uid to : send.to) {
     if (++counts_.messages != lost_message_) world_.send(node, to, bytes);
   }
@@ -184,6 +170,8 @@ void ShardingWorld::send(std::size_t node, sharding::Send& send) {
 
 void ShardingWorld::decided(std::size_t node, const sharding::Update& update) {
   oracle_.decided(node, update);
+  // A host that observes may be unhealthy in ways that only the coordinator knows.
+  if (!setup_.observes) check(reader_oracle_.judge(world_.membership(node), sharding(node).table(), update));
   if (companion_ != nullptr) companion_->decided(node, update);
 }
 
@@ -315,6 +303,7 @@ void ShardingWorld::open(std::size_t node, const ShardCommand& command) {
   }
   oracle_.opens(uid(node), command);
   ++counts_.opens;
+  if (!host.readers.take_over(key) && spec.has_log()) ++counts_.cold_opens;
   if (!command.handover.empty()) ++counts_.handovers;
   host.shards[key] = {.decision = command.decision, .opening = ++openings_, .handover = command.handover};
   if (has(ShardingBug::open_before_it_is_read)) {
@@ -436,10 +425,12 @@ std::string ShardingWorld::disorder() const {
   if (!world_.is_settled()) return "the members do not agree";
   const sharding::HomeTable& table = sharding(coordinator()).table();
   std::size_t running = 0;
+  std::map<Uid, const ReaderModel*> readers;
   for (std::size_t node = 0; node < hosts_.size(); ++node) {
     if (!world_.is_running(node)) continue;
     if (sharding(node).table().version() != table.version()) return "the tables have different versions";
     running += shards(node).size();
+    if (hosts_[node].machine.reading.is_supported) readers[uid(node)] = &hosts_[node].readers;
   }
   if (table.types().size() != setup_.types.size()) return "the table lacks a type";
   for (const auto& [number, type] : table.types()) {
@@ -456,7 +447,7 @@ std::string ShardingWorld::disorder() const {
     const auto issues = sharding(node).issues(world_.clock_ms(node));
     if (!issues.empty()) return issues.front().message;
   }
-  return "";
+  return disorder_of_readers(table, readers, setup_.standbys);
 }
 
 std::string ShardingWorld::disorder_of(TypeNumber number, const sharding::HomeTable::Type& type) const {
@@ -489,7 +480,7 @@ std::string ShardingWorld::disorder_of(TypeNumber number, const sharding::HomeTa
       }
     }
   }
-  return "";
+  return companion_ != nullptr || are_standbys_even(type) ? "" : "the standbys are spread unevenly";
 }
 
 void ShardingWorld::expect_settled(std::int64_t within_ms, const std::string& when) {

@@ -16,6 +16,7 @@
 
 #include "tests/sim/scenarios.hpp"
 #include "tests/sim/sharding/ailments.hpp"
+#include "tests/sim/sharding/reader_model.hpp"
 #include "tests/sim/sharding/sharding_bugs.hpp"
 #include "tests/sim/sharding/sharding_oracle.hpp"
 
@@ -27,8 +28,14 @@ struct Setup {
   std::vector<sharding::TypeSpec> types;  // the first has number 0
   std::string role;                       // that the homes of all types need
   ShardingBug bug = ShardingBug::none;
-  bool observes = false;  // the hosts look for stalled shards and broken links
+  bool observes = false;      // the hosts look for stalled shards and broken links
+  std::uint8_t standbys = 0;  // of each shard that has a log
 };
+
+inline WorldConfig holding_leave(WorldConfig config) {
+  config.membership.holds_leave = true;
+  return config;
+}
 
 // What a machine is like. It holds for all incarnations at its address; lanes and version from the next one
 // on.
@@ -42,6 +49,7 @@ struct Machine {
   Ailments ailments{};
   std::int64_t clock_ahead_ms = 0;  // of the wall clock
   bool reaches_journal = true;
+  Reading reading{};
 };
 
 // The rest of each host, where a world has it: wall clock, measures, strategies' processes and requests.
@@ -66,7 +74,15 @@ class Companion {
 class ShardingWorld final : private Program {
  public:
   struct Counts {
+    template <class Work>
+    void time(Work run) {
+      const auto start = std::chrono::steady_clock::now();
+      run();
+      work += std::chrono::steady_clock::now() - start;
+    }
+
     std::uint64_t opens = 0;
+    std::uint64_t cold_opens = 0;  // of shards with a log that the host has not read ahead to its end
     std::uint64_t closes = 0;
     std::uint64_t handovers = 0;  // openings with one
     std::uint64_t messages = 0;
@@ -124,6 +140,7 @@ class ShardingWorld final : private Program {
     Spoiler spoiler{ShardingBug::none};
     std::multimap<std::int64_t, std::function<void()>> tasks;  // by its own clock
     RunningShards shards;
+    ReaderModel readers;
     Symptoms symptoms;
     sharding::Attempt attempt;  // of its last claim
     std::uint64_t log_epoch = 0;
@@ -171,12 +188,16 @@ class ShardingWorld final : private Program {
   void finish_closing(std::size_t node, ShardKey key);
   bool may_have(std::size_t node, ShardKey key) const;
   std::string disorder_of(sharding::TypeNumber number, const sharding::HomeTable::Type& type) const;
+  void check(const std::string& breach) {
+    if (!breach.empty()) oracle_.breach(breach);
+  }
   bool has(ShardingBug bug) const { return setup_.bug == bug; }
 
   Setup setup_;
   Companion* companion_;
   World world_;
   ShardingOracle oracle_{world_, setup_.sharding};
+  ReaderOracle reader_oracle_;
   cluster::Random random_;
   std::vector<Host> hosts_;
   std::uint64_t log_epoch_ = 0;

@@ -18,6 +18,7 @@ using sharding::PlanRequest;
 Setup drawn_setup(cluster::Random& random, Journal journal, std::uint64_t seed, ShardingBug bug) {
   Setup setup = with_long_timeouts(strategy_setup_of(3 + random.below(3), journal, seed, bug));
   setup.sharding.moves_max = 1 + static_cast<std::uint32_t>(random.below(8));
+  setup.standbys = static_cast<std::uint8_t>(seed % 3);
   if (random.below(2) == 0) setup.types[2].durability = sharding::Durability::none;
   if (random.below(3) == 0) setup.types.push_back({"third", 16, setup.types[1].durability, "crc32"});
   return setup;

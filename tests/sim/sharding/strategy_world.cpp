@@ -311,6 +311,7 @@ std::string StrategyWorld::misplaced(TypeNumber type, const sharding::Strategies
     view.shards[shard].is_fixed = is_fixed;
   }
   if (choice.follows()) return "";
+  if (!are_standbys_even(*table().find(type))) return "its standbys are spread unevenly";
   const auto threshold =
       choice.is_built_in() && !choice.settings.empty() ? std::stoul(choice.settings.front().value) : 1;
   const AllocationAnswer answer =

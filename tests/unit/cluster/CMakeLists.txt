@@ -16,6 +16,7 @@ shoal_test(unit_sharding LABEL unit
                    sharding/protocol/wire_test.cpp sharding/sharding_test.cpp
                    sharding/health/member_health_test.cpp sharding/health/stall_watch_test.cpp
                    sharding/health/clock_watch_test.cpp
+                   sharding/coordinator/standbys_test.cpp sharding/protocol/readers_test.cpp
            LINKS shoal_sharding)
 
 add_subdirectory(transport)

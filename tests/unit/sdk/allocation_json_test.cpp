@@ -79,6 +79,7 @@ TEST(AllocationJson, ErrorsOfViewsNameTheField) {
       {R"({"members": [{}]})", "field 'shards': a view needs at least one shard"},
       {R"({"members": [{}, {"lanes": 0}], "shards": [{}]})", "field 'members[1].lanes': a member needs"},
       {R"({"members": [{}], "shards": [{"home": 1}]})", "field 'shards[0].home': there is no member 1"},
+      {R"({"members": [{}], "shards": [{"warm": [1]}]})", "field 'shards[0].warm': there is no member 1"},
       {R"({"shards": [{}, {"work_us": 4294967296}]})",
        "field 'shards[1].work_us': expected an integer from 0 to 4294967295"},
       {R"({"shards": [{"home": -1}]})", "field 'shards[0].home': expected an integer"},

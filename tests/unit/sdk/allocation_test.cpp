@@ -31,9 +31,10 @@ struct Scripted {
 };
 
 AllocationView two_members() {
-  return {"aircraft",
-          {{"a", 4, {"big", "eu"}, 10, 100, 1'000, 10'000}, {"b"}},
-          {{0, false, 1, 2, 3}, {0, true, 10, 20, 30}, {0, false, 100, 200, 300}, {}, {no_member, true}}};
+  return {
+      "aircraft",
+      {{"a", 4, {"big", "eu"}, 10, 100, 1'000, 10'000}, {"b"}},
+      {{0, false, 1, 2, 3, {1}}, {0, true, 10, 20, 30}, {0, false, 100, 200, 300}, {}, {no_member, true}}};
 }
 
 AllocationAnswer scripted(std::function<void(Allocation&)> script) {
@@ -86,6 +87,17 @@ TEST(Allocation, DoesNotCallShardOfOnAnOlderHost) {
   EXPECT_THAT(answer.failure, HasSubstr("shard_of"));
 }
 
+TEST(Allocation, ShowsTheWarmMembersUnlessTheHostIsOlder) {
+  scripted([](Allocation& allocation) {
+    const Allocation::Member& b = allocation.members().at(1);
+    EXPECT_TRUE(allocation.is_warm(allocation.shards().at(0), b));
+    EXPECT_FALSE(allocation.is_warm(allocation.shards().at(0), allocation.members().at(0)));
+    EXPECT_FALSE(allocation.is_warm(allocation.shards().at(1), b));
+    allocation.abi().shards->size = offsetof(shoal_shard, warm);
+    EXPECT_FALSE(allocation.is_warm(allocation.shards().at(0), b));
+  });
+}
+
 TEST(Allocation, MovesKeepTheNumbersAndPassOverFixedShards) {
   const AllocationAnswer answer = scripted([](Allocation& allocation) {
     const Allocation::Member& a = allocation.members().at(0);
@@ -114,7 +126,8 @@ TEST(Allocation, ReadsTheLongerRowsOfANewerHost) {
   };
   const LongMember members[] = {{{sizeof(LongMember), 1, {}, nullptr, 0, 0, 0, 0, 0}},
                                 {{sizeof(LongMember), 7, {}, nullptr, 0, 0, 0, 0, 0}}};
-  LongShard shards[] = {{{sizeof(LongShard), 0, 0, 1, 0, 0}}, {{sizeof(LongShard), 0, 0, 5, 0, 0}}};
+  LongShard shards[] = {{{sizeof(LongShard), 0, 0, 1, 0, 0, nullptr, 0, 0}},
+                        {{sizeof(LongShard), 0, 0, 5, 0, 0, nullptr, 0, 0}}};
   shoal_allocation abi{sizeof(abi),
                        2,
                        &members[0].row,

@@ -45,6 +45,12 @@ typedef struct shoal_shard {
   uint32_t work_us; /* for turns and reading partitions; the type's average if unknown */
   uint64_t memory_bytes;
   uint64_t log_bytes; /* what a new home must read to recover the shard */
+  /* The members that have the shard's state although they do not run it, such as standbys that have caught
+   * up, as indexes into `members`. A move to one of them reads almost nothing. The struct of an older host
+   * ends before this field: check `size`. */
+  const uint32_t* warm;
+  uint32_t warm_count;
+  uint32_t reserved;
 } shoal_shard;
 
 /* The argument of `plan`. Valid only during that call. */

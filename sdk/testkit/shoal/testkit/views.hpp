@@ -118,6 +118,11 @@ inline AllocationView random_view(std::uint64_t seed, ViewBounds bounds = {}) {
     shard.memory_bytes = dice.below(1 << 26);
     shard.log_bytes = dice.below(1 << 28);
   }
+  const std::uint32_t warm_percent = dice.pick({0, 0, 80});
+  for (AllocationView::Shard& shard : view.shards) {
+    const std::uint32_t member = dice.below(member_count);
+    if (dice.chance(warm_percent) && member != shard.home) shard.warm.push_back(member);
+  }
   return view;
 }
 

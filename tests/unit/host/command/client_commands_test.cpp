@@ -294,6 +294,18 @@ TEST_F(ClientCommands, ShardListShowsHomesAndWhatKeepsShardsFromRunning) {
   EXPECT_EQ(shards.called.back().target, "/v1/shards");
 }
 
+TEST_F(ClientCommands, ShardListShowsStandbysAndWarmUps) {
+  management::FakeShards& shards = host_.fake_shards;
+  const auto a = shards.add_member("a", management::MemberAnswer{200, R"({"shards": [], "readers": [
+    {"type": "t", "shard": 0, "status": {"state": "caught_up", "lag_bytes": 0, "lag_ms": 4}},
+    {"type": "t", "shard": 1, "status": {"state": "blocked", "problem": "the disk is full"}}]})"});
+  shards.table_result = management::ShardTable{
+      a, {{.type = "t", .shard = 0, .standby_hosts = {a}}, {.type = "t", .shard = 1, .warming_host = a}}, {}};
+  EXPECT_THAT(run({"shard", "list", "t"}).out,
+              testing::AllOf(HasSubstr("STANDBYS"), HasSubstr("a (caught up, lag 0 B, 4 ms)"),
+                             HasSubstr("warming up a (blocked: the disk is full)")));
+}
+
 TEST_F(ClientCommands, AMemberThatDoesNotAnswerIsNamedAndFailsAChange) {
   host_.fake_shards.add_member(
       "a", management::MemberAnswer{200, R"({"type": "t", "ids": ["x"], "parked": [], "truncated": true})"});

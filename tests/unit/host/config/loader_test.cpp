@@ -334,6 +334,11 @@ TEST_F(LoaderTest, WhatNothingKeepsIsNotRemembered) {
                                     "types.a.durability to \"state\" or \"events\""));
 }
 
+TEST_F(LoaderTest, StandbysNeedALog) {
+  write("[types.a]\nstandbys = 1\n");
+  EXPECT_THAT(load_bad(), HasSubstr("types.a.standbys requires a log to read: set types.a.durability"));
+}
+
 TEST_F(LoaderTest, AJournalInKafkaNeedsBrokers) {
   write("[journal]\nlog = \"kafka\"\nkafka_topic_prefix = \"j-\"\nkafka_replication_factor = 3\n");
   options_.sets = {"kafka.bootstrap_servers=k:1", "journal.kafka_timeout_ms=5000"};

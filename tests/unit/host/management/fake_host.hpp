@@ -100,6 +100,7 @@ class FakeShards : public ShardsApi {
     return table_result;
   }
   void shards_here(const std::string&, Callback<std::vector<ShardHere>> done) override { done(here); }
+  std::vector<ReaderHere> readers_here(const std::string&) override { return readers; }
   Result<std::vector<MessageInfo>> messages(const std::string&) override { return message_list; }
   Result<std::vector<MemberName>> members() override { return member_list; }
   Result<std::optional<MemberName>> other_home(const std::string&, const std::string&) override {
@@ -123,6 +124,7 @@ class FakeShards : public ShardsApi {
   CoordinatorApi* coordinator_api = nullptr;
   Result<ShardTable> table_result = ShardTable{};
   std::vector<ShardHere> here;
+  std::vector<ReaderHere> readers;
   std::vector<MessageInfo> message_list;
   std::vector<MemberName> member_list;
   Result<std::optional<MemberName>> home = std::optional<MemberName>();

@@ -58,6 +58,7 @@ Status full_status() {
   status.sharding = ShardingStatus{"a", {{"open", 1}}, 2, 3, {{"first", 4}}, 5, 6, 7, 8, 9, 10, 11, 12};
   status.sharding->strategies = {{"aircraft", "mine", true}};
   status.sharding->strategy_failures = {{"aircraft", "mine", "timeout", 13}};
+  status.sharding->standbys = {{"aircraft", {{"caught_up", 14}}, 15}};
   status.memory = {1'000, 820, 30, true, 6};
   status.state_store = StateStoreStatus{7, 8, 9, 10, "made"};
   status.process = {1.5, 4'096, 8'192, 1'384'000'000.25, 7, 1'024, 3};
@@ -262,6 +263,8 @@ TEST(Metrics, Sharding) {
   EXPECT_EQ(sample_value(page, "shoal_sharding_strategy_failures_total",
                          {{"type", "aircraft"}, {"strategy", "mine"}, {"fault", "timeout"}}),
             13);
+  EXPECT_EQ(sample_value(page, "shoal_standby_shards", {{"type", "aircraft"}, {"state", "caught_up"}}), 14);
+  EXPECT_EQ(sample_value(page, "shoal_standby_lag_bytes", {{"type", "aircraft"}}), 15);
   int expected = 5;
   for (const std::string name :
        {"messages_sent_total", "messages_received_total", "messages_held_total", "held_bytes",

@@ -76,6 +76,23 @@ TEST_F(ShardRoutesTest, OnlyTheHomeOfAShardSaysItsPhase) {
   EXPECT_EQ(shards_.call_timeout, std::chrono::seconds(3));
 }
 
+TEST_F(ShardRoutesTest, EachReaderReportsItsOwnLag) {
+  shards_.readers = {{"t", 0, {"", sharding::ReaderState::caught_up, 3, 4}}};
+  const MemberName a =
+      shards_.add_member("a", MemberAnswer{200, respond(MemberRequest{"GET", "/v1/shards"}).body});
+  const MemberName b = shards_.add_member("b", silent_);
+  shards_.table_result = ShardTable{
+      a,
+      {{.type = "t", .shard = 0, .standby_hosts = {a, b}}, {.type = "t", .shard = 1, .warming_host = a}},
+      {}};
+  const Json shards = get("/v1/shards")["shards"];
+  EXPECT_EQ(shards[0]["standbys"], Json::parse(R"([
+    {"host": "a", "state": "caught_up", "lag_bytes": 3, "lag_ms": 4},
+    {"host": "b", "state": "blocked", "lag_bytes": 0, "lag_ms": 0, "problem": "the host did not reply"}])"));
+  EXPECT_EQ(shards[1]["warming_up"]["state"], "starting");
+  EXPECT_FALSE(shards[0].contains("warming_up") || shards[1].contains("standbys"));
+}
+
 TEST_F(ShardRoutesTest, AkkasDocumentsHaveTheTypesAndTheOpenShardsOfThisHost) {
   shards_.add_member("a", silent_);
   shards_.table_result = ShardTable{{}, {{"t", 0}, {"t", 1}, {"u", 0}}, {}};

@@ -224,6 +224,14 @@ TEST_F(LeastLoad, MovesTheShortestLogOfEqualShards) {
   }
 }
 
+TEST_F(LeastLoad, MovesAWarmOneOfEqualShards) {
+  for (const std::uint32_t warm : {0U, 1U}) {
+    AllocationView view = cluster({1, 1}, {{0, 5'000, 2}});
+    view.shards[warm].warm = {1};
+    EXPECT_THAT(kit_.plan(view).reasons, ElementsAre(testing::Key(warm)));
+  }
+}
+
 TEST_F(LeastLoad, MovesNothingForNoise) {
   EXPECT_EQ(moves_for_noise(planned(zipf_cluster(1)), 100), 0);
   // No plan brings these near the mean.
