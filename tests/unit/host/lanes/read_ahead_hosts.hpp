@@ -104,7 +104,10 @@ class ReadAheadTest : public testing::TestWithParam<Setting> {
     options.lease = std::chrono::milliseconds(20);
     options.checkpoint_bytes = SIZE_MAX / 16;
     options.store_backlog_bytes_max = 1024 * 1024;
-    const auto now = [](void* test) { return static_cast<ReadAheadTest*>(test)->now_ns_; };
+    const auto now = [](void* context) {
+      auto& test = *static_cast<ReadAheadTest*>(context);
+      return test.now_ns_ += test.ns_per_reading_;
+    };
     options.clock = {
         now, now, [](void* test, std::chrono::milliseconds) { static_cast<ReadAheadTest*>(test)->serve(); },
         this};
@@ -242,6 +245,7 @@ class ReadAheadTest : public testing::TestWithParam<Setting> {
     return policy;
   }();
   std::int64_t now_ns_ = 1'000 * ns_per_ms;
+  std::int64_t ns_per_reading_ = 0;  // lets time slices end
   std::uint64_t random_ = 0;
   sim::SeededChance chance_{1};
   sim::MemoryKafka kafka_{1};

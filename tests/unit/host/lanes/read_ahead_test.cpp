@@ -189,6 +189,30 @@ TEST_P(ReadAheadTest, DoesNotStartForAWithdrawnType) {
   EXPECT_FALSE(reader.progress());
 }
 
+TEST_P(ReadAheadTest, ALargeShardIsHandedOverBeforeItsEntitiesAreDestroyed) {
+  const Tally& quiet =
+      generations_.emplace_back(Tally::Options{.name = "quiet", .has_handlers = false, .has_on_stop = false});
+  Host& owner = start_owner(quiet);
+  ask(owner, "a", "+1");
+  for (int id = 0; id < 5'000; ++id) {
+    Message tell;
+    tell.type = owner.type->number;
+    tell.id = std::to_string(id);
+    tell.message = modules::message_number("do");
+    tell.body = "?";
+    run_until([&] { return owner.group->put(*owner.type->placement, tell); });
+  }
+  ask(owner, "a", "+2");
+  ns_per_reading_ = 1'000;
+  std::optional<int> objects;
+  owner.group->close_shard(*owner.type, the_shard, {}, [&](const std::string&) { objects = quiet.objects; });
+  run_until([&] { return objects.has_value(); });
+  EXPECT_GT(objects, 4'000);
+  open(owner);
+  EXPECT_EQ(ask(owner, "a"), "12");
+  run_until([&] { return quiet.objects == 1; });
+}
+
 using ReadAheadStoreTest = ReadAheadTest;
 
 TEST_P(ReadAheadStoreTest, ARestartedHostUsesWhatItsStoreHas) {

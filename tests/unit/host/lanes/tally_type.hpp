@@ -33,6 +33,7 @@ class Tally {
     char refused = 0;  // it can't load a text with this letter
     char refused_event = 0;
     std::uint64_t daily_ms = 24 * hour_ms;
+    bool has_on_stop = true;
   };
 
   explicit Tally(Options options) : options_(std::move(options)) {
@@ -106,6 +107,7 @@ class Tally {
       ++of(state).stops;
       return SHOAL_STATUS_OK;
     };
+    if (!options_.has_on_stop) table_.on_stop = nullptr;
     if (!options_.has_handlers) return;
     table_.on_timer = [](void* state, void* slot, const shoal_turn* turn, shoal_bytes name, auto) {
       return of(state).append(slot, turn, to_view(name));
