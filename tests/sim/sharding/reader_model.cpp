@@ -32,6 +32,11 @@ sharding::ReaderProgress ReaderModel::progress_of(ShardKey key, const Reading& r
           static_cast<std::uint64_t>(lag_ms), reading.is_blocked ? "the disk is full" : ""};
 }
 
+bool ReaderModel::is_warm(ShardKey key) const {
+  return reads(key) &&
+         (1 - readers_.at(key).share_read) * modelled_log_bytes < double{sharding::caught_up_bytes};
+}
+
 bool ReaderModel::take_over(ShardKey key) {
   const bool was_warm = is_warm(key);
   readers_.erase(key);

@@ -26,11 +26,12 @@ class ReaderModel {
   std::string obey(const sharding::ReaderCommand& command, const RunningShards& shards, std::int64_t now_ms);
   // Advances the reader to the present.
   sharding::ReaderProgress progress_of(ShardKey key, const Reading& reading, std::int64_t now_ms);
-  // Ends the read-ahead, if there is one, because the shard opens. Returns true if it had read the whole log.
+  // Ends the read-ahead, if there is one, because the shard opens. Returns true if it was warm.
   bool take_over(ShardKey key);
 
   bool reads(ShardKey key) const { return readers_.contains(key); }
-  bool is_warm(ShardKey key) const { return reads(key) && readers_.at(key).share_read >= 1; }
+  // Whether the reader is less than `caught_up_bytes` behind.
+  bool is_warm(ShardKey key) const;
   std::size_t size() const { return readers_.size(); }
 
  private:

@@ -21,6 +21,8 @@ struct ReadingCluster {
   static Setup setup(std::size_t nodes, std::uint8_t standbys, std::uint64_t seed, ShardingBug bug) {
     Setup made = setup_of(nodes, Journal::shared, seed, bug);
     made.standbys = standbys;
+    made.sharding.plan_interval_ms = 10'000;
+    made.sharding.cooldown_ms = 30'000;
     return made;
   }
   ReadingCluster(const Setup& setup, std::size_t running) : cluster(setup) {

@@ -82,7 +82,7 @@ class ShardingWorld final : private Program {
     }
 
     std::uint64_t opens = 0;
-    std::uint64_t cold_opens = 0;  // of shards with a log that the host has not read ahead to its end
+    std::uint64_t cold_opens = 0;  // of shards with a log in which the host has not caught up
     std::uint64_t closes = 0;
     std::uint64_t handovers = 0;  // openings with one
     std::uint64_t messages = 0;
