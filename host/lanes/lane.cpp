@@ -87,7 +87,10 @@ bool Lane::run_once() {
     return false;
   }
   was_idle_ = !work();
-  if (!was_idle_) sources_.limit_prefetch();
+  if (!was_idle_) {
+    sources_.limit_prefetch();
+    catch_up_checkpoints(ctx_, outflow_.backlog());
+  }
   if (ctx_.options.clock.now() >= tick_due_) tick();
   return true;
 }

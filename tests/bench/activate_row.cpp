@@ -1,10 +1,14 @@
-// The rows activate and idle_entity_bytes. Their floor is a std::unordered_map of the same ids and slots.
+// The rows activate, idle_entity_bytes and growth_pause_ms. Their floor is a std::unordered_map of the same
+// ids and slots.
 
 #include <mimalloc.h>
 #include <unistd.h>
 
+#include <algorithm>
+#include <ctime>
 #include <fstream>
 #include <unordered_map>
+#include <utility>
 
 #include "local_rows.hpp"
 
@@ -47,6 +51,20 @@ Growth measure(MakeAll&& make_all, Release&& release) {
   return {entity_count / seconds.count(), grown / entity_count - static_cast<double>(slot_bytes)};
 }
 
+// Calls `make(first, end)` for a few entities at a time, and returns the longest of these steps in ms.
+template <class Make, class CpuSeconds>
+double longest_step_ms(std::uint32_t entities, Make&& make, CpuSeconds&& cpu_seconds) {
+  constexpr std::uint32_t step_entities = 512;
+  double longest = 0;
+  double before = cpu_seconds();
+  for (std::uint32_t first = 0; first < entities; first += step_entities) {
+    make(first, first + step_entities);
+    const double now = cpu_seconds();
+    longest = std::max(longest, now - std::exchange(before, now));
+  }
+  return longest * 1e3;
+}
+
 }  // namespace
 
 ActivateFigures measure_activate(const LocalLanes::Options& options) {
@@ -71,6 +89,42 @@ ActivateFigures measure_activate(const LocalLanes::Options& options) {
   };
   const Growth value = measure(make_all, [&lanes] { lanes.release_free_memory(); });
   return {{value.per_second, floor.per_second}, {value.bytes, floor.bytes}};
+}
+
+// Processor time does not count the pauses that other programs cause.
+Figures measure_growth_pause(LocalLanes::Options options, std::uint32_t entities) {
+  Figures figures;
+  std::unordered_map<std::string, std::uint64_t> map;
+  const auto fill_map = [&map](std::uint32_t first, std::uint32_t end) {
+    for (std::uint32_t i = first; i < end; ++i) ++map[id_of(i)];
+  };
+  figures.floor =
+      longest_step_ms(entities, fill_map, [] { return static_cast<double>(std::clock()) / CLOCKS_PER_SEC; });
+  options.shards = 1;
+  options.journal = std::filesystem::temp_directory_path() / ("shoal-growth-" + std::to_string(::getpid()));
+  std::filesystem::create_directory(options.journal);
+  options.policy.durability = lanes::Durability::state;
+  options.policy.passivate_after = std::chrono::hours(1);
+  options.policy.active_max = entities + entities / 2;
+  options.policy.eviction = lanes::EvictionPolicy::tinylfu;
+  options.policy.remembered_starts_a_second = 1;
+  {
+    LocalLanes lanes(options);
+    lanes::Message message = lanes.make("counter", id_of(0), "add", "1");
+    Sender sender(lanes);
+    lanes.wait_until_run();
+    const auto activate = [&](std::uint32_t first, std::uint32_t end) {
+      for (std::uint32_t i = first; i < end; ++i) {
+        message.id = id_of(i);
+        sender.send(0, message);
+      }
+      sender.flush();
+      lanes.wait_until_run();
+    };
+    figures.value = longest_step_ms(entities, activate, [&lanes] { return lanes.cpu_seconds(0); });
+  }
+  std::filesystem::remove_all(options.journal);
+  return figures;
 }
 
 }  // namespace shoal::bench

@@ -1,8 +1,9 @@
 """The group `large`. Each part is a module with ROWS and measure(build, long, names, runs)."""
 
+import many_keys_rows
 import recovery_rows
 
-PARTS = (recovery_rows,)
+PARTS = (recovery_rows, many_keys_rows)
 ROWS = tuple(name for part in PARTS for name in part.ROWS)
 
 

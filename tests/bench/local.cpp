@@ -5,6 +5,7 @@
 //   asks          asks/s to another lane, 64 at a time
 //   ask_same      median round trip in µs on one lane; no floor
 //   activate      activations/s, and bytes an entity
+//   growth ENTITIES   the longest pause in ms while a shard grows to so many entities
 
 #include <cstdio>
 #include <string>
@@ -38,6 +39,8 @@ void run(const std::string& row, const std::string& argument, LocalLanes::Option
     const ActivateFigures figures = measure_activate(options);
     print(figures.per_second);
     print(figures.bytes);
+  } else if (row == "growth") {
+    print(measure_growth_pause(options, static_cast<std::uint32_t>(std::stoul(argument))));
   } else {
     fail("no such row: " + row);
   }

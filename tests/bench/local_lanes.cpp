@@ -100,6 +100,7 @@ void LocalLanes::open(std::string_view type) {
   for (std::uint32_t shard = 0; shard < options_.shards; ++shard)
     plan.placement->set_lane(ShardId{shard}, LaneIndex{lane_of(ShardId{shard})});
   plan.type = registry_->find_type(type);
+  plan.policy = options_.policy;
   const bool is_durable = storage_ != nullptr && plan.type->behaviour.event_count() > 0;
   if (options_.store != nullptr) plan.policy.durability = lanes::Durability::state;
   if (is_durable) plan.policy.durability = lanes::Durability::events;

@@ -45,6 +45,7 @@ class LocalLanes {
     std::chrono::microseconds spin{0};
     std::filesystem::path journal{};       // types with events are durable there; empty: none is
     journal::StateStore* store = nullptr;  // with it, the other types have durability `state`
+    lanes::TypePolicy policy{};            // of all types
   };
 
   explicit LocalLanes(const Options& options);
@@ -76,6 +77,8 @@ class LocalLanes {
   void wait_until_run();
   // Of all lanes: messages whose turns have run.
   std::uint64_t messages() const;
+  // The processor time that the lane's thread has used.
+  double cpu_seconds(std::uint32_t lane) const { return lanes_[lane]->cpu_seconds(); }
   // Gives the memory that the lanes' threads and this one have freed back to the system.
   void release_free_memory();
 

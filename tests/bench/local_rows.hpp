@@ -34,4 +34,8 @@ struct ActivateFigures {
 // A million entities that come to be by their first message; the floor are the same ids in a map.
 ActivateFigures measure_activate(const LocalLanes::Options& options);
 
+// The longest that one durable shard keeps its lane busy, in ms, while it grows to `entities`. The floor is
+// the same for a map.
+Figures measure_growth_pause(LocalLanes::Options options, std::uint32_t entities);
+
 }  // namespace shoal::bench

@@ -59,7 +59,7 @@ HOST_LAYERS = {
     ),
 }
 # The same for the subfolders of a folder. A subfolder that is not listed includes no other.
-TURN_PARTS = ("replicas", "ledgers", "telemetry", "messages")
+TURN_PARTS = ("replicas", "ledgers", "telemetry", "messages", "tables")
 LANE_CORE = ("remote", "entities", "durable", "eviction", "turns", *TURN_PARTS)
 INNER_LAYERS = {
     "cluster/sharding": ("arbitration", "coordinator", "allocation", "health", "protocol"),
@@ -83,7 +83,8 @@ INNER_LAYERS = {
     "host/lanes/remote": ("ledgers", "messages"),
     "host/lanes/turns": TURN_PARTS,
     "host/lanes/replicas": ("messages",),
-    "host/lanes/ledgers": ("telemetry", "messages"),
+    "host/lanes/eviction": ("tables",),
+    "host/lanes/ledgers": ("telemetry", "messages", "tables"),
     "host/lanes/telemetry": ("messages",),
     "host/management": ("routes", "http", "api"),
     "host/management/routes": ("overview", "http", "api"),

@@ -60,6 +60,7 @@ PURE_FILES = (
     "host/lanes/eviction/lru_eviction.*",
     "host/lanes/ledgers/offset_ledger.*",
     "host/lanes/ledgers/timer_queue.*",
+    "host/lanes/tables/*",
     "host/lanes/eviction/tinylfu_eviction.*",
     "host/management/api/body_codec.*",
     "host/management/api/json_text.*",

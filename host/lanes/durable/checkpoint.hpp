@@ -63,6 +63,7 @@ class Checkpoint {
   void request_smaller() {
     if (last_bytes_ >= interval_bytes_min_) request();
   }
+  std::size_t interval_bytes_min() const { return interval_bytes_min_; }
   // The size of the last checkpoint, or of the checkpoint under way if that is already larger.
   std::size_t bytes() const { return std::max(last_bytes_, needs_.log.repeated_bytes()); }
 
@@ -73,6 +74,12 @@ class Checkpoint {
 
   void begin();
   bool is_under_way() const { return begin_.has_value(); }
+  // How many more bytes the shard's turns have appended since the checkpoint under way began than the
+  // checkpoint itself has.
+  std::size_t lag_bytes() const {
+    return begin_ ? needs_.log.new_bytes() - std::min(needs_.log.new_bytes(), needs_.log.repeated_bytes())
+                  : 0;
+  }
   // Whether the last checkpoint is committed and no other checkpoint is under way.
   bool is_committed() const { return !begin_ && needs_.ownership.committed() >= last_end_; }
   std::optional<journal::Sequence> first_record() const { return begin_; }

@@ -32,6 +32,10 @@ class EntityActivity {
     if (idle_) idle_->touched(entity.block(), IdleSweep::tick_of(turn.steady_now_ns()));
     if (eviction_) eviction_->touched(entity.block(), entity.hash());
   }
+  // Prefetches what `touch` writes for the entity in the block.
+  [[gnu::always_inline]] void prefetch(std::uint32_t block) const {
+    if (idle_) idle_->prefetch(block);
+  }
   void remove(const Entity& entity) {
     if (idle_) idle_->removed(entity.block());
     if (eviction_) eviction_->removed(entity.block());

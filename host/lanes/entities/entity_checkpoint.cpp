@@ -8,6 +8,19 @@
 
 namespace shoal::lanes {
 
+namespace {
+
+using Target = EntitySnapshots::Target;
+
+constexpr std::size_t snapshot_bytes_beside = 48;  // about what a snapshot's record has beside id and state
+constexpr std::size_t free_block_bytes = 8;        // what skipping a free block counts for in a step
+// Copying a state to the store costs about as much processor time as the turns that write this much log.
+constexpr std::size_t log_bytes_per_copy = 128;
+// Copies are negligible while they add at most this fraction to the time of the turns.
+constexpr std::size_t negligible_copies_divisor = 8;
+
+}  // namespace
+
 bool EntityCheckpoint::write(std::size_t bytes, const Check* check) {
   ShardJournal& journal = *context_.journal;
   // A closing shard may have ended an entity that waited for its reload, whose state only the log has.
@@ -17,7 +30,7 @@ bool EntityCheckpoint::write(std::size_t bytes, const Check* check) {
   if (journal.checkpoint().is_due()) {
     journal.checkpoint().begin();
     journal.crashes().append_to_checkpoint();
-    progress_ = {};
+    begin_pass(check);
   }
   if (!journal.checkpoint().is_under_way()) return false;
   progress_.state_count_max = std::max(progress_.state_count_max, state_count());
@@ -27,18 +40,35 @@ bool EntityCheckpoint::write(std::size_t bytes, const Check* check) {
   return journal.appended() != last_record || progress_.step != step;
 }
 
-// A checkpoint copies all states to the store, so only erasures lower the count after it.
+// Copying the active entities' states to the store lets the store's mark advance, so that a restart need not
+// rebuild the store. That pays only if the copies are few, or if most states are in the store anyway. A
+// module replacement always copies, so that the store keeps no state in the old format.
+void EntityCheckpoint::begin_pass(const Check* check) {
+  progress_ = {};
+  progress_.block_end = entities_.block_count();
+  const std::size_t negligible =
+      context_.journal->checkpoint().interval_bytes_min() / log_bytes_per_copy / negligible_copies_divisor;
+  const std::size_t copies_max = std::max(negligible, states_.ledger().in_store_min() / 2);
+  if (check == nullptr && entities_.size() > copies_max) progress_.target = Target::log;
+}
+
+// After a checkpoint that has copied all states to the store, only erasures lower the count. After any other,
+// passivation can at most halve it.
 std::size_t EntityCheckpoint::state_count() const {
   const StoredStates& stored = states_.ledger();
-  return stored.has_store() ? stored.in_store_min() : entities_.size() + stored.size();
+  if (!stored.has_store()) return entities_.size() + stored.size();
+  return std::max<std::size_t>(stored.in_store_min(), progress_.target == Target::log ? entities_.size() : 0);
 }
 
 void EntityCheckpoint::append_entities(std::size_t bytes, const Check* check) {
   ShardJournal& journal = *context_.journal;
   std::size_t appended = 0;
-  for (; appended < bytes && progress_.block < entities_.block_count(); ++progress_.block) {
-    if (const Entity* entity = entities_.in_block(progress_.block))
-      appended += snapshots_.append_active(*entity);
+  const std::uint32_t block_end = std::min(progress_.block_end, entities_.block_count());
+  for (; appended < bytes && progress_.block < block_end; ++progress_.block) {
+    const Entity* entity = entities_.in_block(progress_.block);
+    appended += entity == nullptr ? free_block_bytes
+                                  : snapshots_.append_active(*entity, progress_.target) +
+                                        entity->id().size() + snapshot_bytes_beside;
   }
   if (appended >= bytes) return;
   // Entities that fail from now on are already in the checkpoint, and are appended again after their reload.
@@ -46,11 +76,12 @@ void EntityCheckpoint::append_entities(std::size_t bytes, const Check* check) {
   if (reloads_.finished() < *progress_.reloads) return;
   if (!append_inactive(bytes - appended, check) || unrecovered_.needs_whole_log()) return;
   if (progress_.starts_over) {
-    progress_ = {};
+    begin_pass(check);
     return;
   }
   const journal::Sequence begin = *journal.checkpoint().first_record();
-  if (journal.checkpoint().try_end()) states_.checkpoint_appended(begin);
+  if (journal.checkpoint().try_end() && progress_.target == Target::log_and_store)
+    states_.checkpoint_appended(begin);
 }
 
 // The store runs one scan at a time, so the current one has to finish first.
@@ -64,7 +95,8 @@ bool EntityCheckpoint::append_inactive(std::size_t bytes, const Check* check) {
     progress_.puts = states_.ledger().puts();
     progress_.in_store_min = states_.ledger().in_store_min();
     if (states_.ledger().has_store()) states_.ledger().track_erasures();
-    if (check != nullptr && states_.ledger().has_store()) states_.ledger().track_puts();
+    if ((check != nullptr || progress_.target == Target::log) && states_.ledger().has_store())
+      states_.ledger().track_puts();
     if (!states_.ledger().has_store())
       states_.ledger().for_each([&](const auto& state) { progress_.in_memory.emplace_back(state.entity); });
   }
@@ -74,7 +106,7 @@ bool EntityCheckpoint::append_inactive(std::size_t bytes, const Check* check) {
       progress_.in_memory.pop_back();
       if (state == nullptr) continue;
       append_state(state, check);
-      appended += state->bytes.size();
+      appended += state->bytes.size() + state->entity.size() + snapshot_bytes_beside;
     }
     return progress_.in_memory.empty();
   }
@@ -109,6 +141,10 @@ void EntityCheckpoint::append_chunk(const Check* check) {
     const std::uint64_t hash = hash_of(state.entity);
     const Entity* entity = entities_.find(state.entity, hash);
     if ((entity != nullptr && entities_.is_active(*entity)) || states_.ledger().was_erased(hash)) continue;
+    // An entity that has been active during the checkpoint is in the log already. Without its copy, the
+    // scan's state may be older than the checkpoint, and a reader of the log must not take that for a valid
+    // base.
+    if (progress_.target == Target::log && (states_.ledger().was_put(hash) || is_reloading(entity))) continue;
     if (check == nullptr || !states_.ledger().is_tracking()) {
       snapshots_.append(state.view());
     } else if (const journal::SharedState newer = states_.ledger().find(state.entity)) {
@@ -124,14 +160,16 @@ void EntityCheckpoint::append_chunk(const Check* check) {
   progress_.step = progress_.is_last_chunk ? Step::appended : Step::settling;
 }
 
+bool EntityCheckpoint::is_reloading(const Entity* entity) const {
+  const Attachment* attachment = entity == nullptr ? nullptr : entities_.attachment_of(*entity);
+  return attachment != nullptr &&
+         (attachment->mode == EntityMode::reloading || attachment->mode == EntityMode::rebuilding);
+}
+
 // An entity that is being reloaded has failed since the checkpoint visited it, or will be appended after the
 // reload. Its state here may be outdated, or even that of an erased entity with the same id.
 void EntityCheckpoint::append_state(const journal::SharedState& state, const Check* check) {
-  const Entity* entity = entities_.find(state->entity, hash_of(state->entity));
-  const Attachment* attachment = entity == nullptr ? nullptr : entities_.attachment_of(*entity);
-  if (attachment != nullptr &&
-      (attachment->mode == EntityMode::reloading || attachment->mode == EntityMode::rebuilding))
-    return;
+  if (is_reloading(entities_.find(state->entity, hash_of(state->entity)))) return;
   if (check == nullptr) return snapshots_.append(state->view());
   snapshots_.append_checked(check->turn, state, check->stuck);
 }

@@ -57,7 +57,10 @@ class EntityCheckpoint {
     appended,  // the last chunk is in the log
   };
   struct Progress {
+    EntitySnapshots::Target target = EntitySnapshots::Target::log_and_store;  // for active entities
     std::uint32_t block = 0;  // the EntityTable block number of the next active entity to write
+    // Entities in later blocks were activated during the checkpoint, so the log has their states already.
+    std::uint32_t block_end = 0;
     // An entity that is being reloaded from the log after a failure has no state to write yet. The checkpoint
     // therefore waits until the shard's count of finished reloads has reached this value.
     std::optional<std::uint64_t> reloads;
@@ -74,10 +77,12 @@ class EntityCheckpoint {
     std::size_t state_count_max = 0;  // the highest `state_count` while the checkpoint was under way
   };
 
+  void begin_pass(const Check* check);
   std::size_t state_count() const;
   void append_entities(std::size_t bytes, const Check* check);
   bool append_inactive(std::size_t bytes, const Check* check);
   void append_chunk(const Check* check);
+  bool is_reloading(const Entity* entity) const;
   void append_state(const journal::SharedState& state, const Check* check);
 
   const ShardContext& context_;

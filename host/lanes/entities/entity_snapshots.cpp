@@ -93,13 +93,18 @@ bool EntitySnapshots::retain_staged(const Entity& entity) {
   return true;
 }
 
-std::size_t EntitySnapshots::append_active(const Entity& entity) {
+std::size_t EntitySnapshots::append_active(const Entity& entity, Target target) {
   const WatchedState watch = context_.watched_state(entity.id());
   const DurableState& state = ShardEntities::durable(entity);
   if (!entities_.is_active(entity) || state.revision == 0 || !save(entity)) return 0;
   const std::string_view bytes(reinterpret_cast<const char*>(snapshot_.data()), snapshot_.size());
   const std::uint32_t version = context_.type_of(entity).behaviour.state_version();
-  append({entity.id(), state.revision, version, bytes}, entity.hash());
+  const journal::StoredState snapshot{entity.id(), state.revision, version, bytes};
+  if (target == Target::log) {
+    append(snapshot);
+  } else {
+    append(snapshot, entity.hash());
+  }
   return bytes.size();
 }
 

@@ -50,9 +50,10 @@ class EntitySnapshots {
   // Deletes the passivated state of an entity whose erasure is in the current batch.
   void erase(std::string_view id, std::uint64_t hash) { states_.erase(id, hash); }
 
-  // Appends a snapshot of the entity's object to the log, and returns the snapshot's size. Returns 0 if the
+  // Appends a snapshot of the entity's object to the log, and returns the size of the state. Returns 0 if the
   // entity has no object, or has never written to the log.
-  std::size_t append_active(const Entity& entity);
+  enum class Target : std::uint8_t { log, log_and_store };
+  std::size_t append_active(const Entity& entity, Target target);
   void append(const journal::StoredState& state);
   // Appends a passivated entity's state, during a module replacement, in a form that the remaining generation
   // can load. If that is not possible, adds the entity to `stuck`.

@@ -12,8 +12,7 @@ namespace shoal::lanes {
 
 namespace {
 
-constexpr std::size_t entity_cells_min = 16;
-constexpr std::uint32_t blocks_ahead = 16;
+constexpr std::uint64_t slot_prefetch_bytes = 24;
 constexpr std::uint64_t chunk_bytes = 64 * 1024;
 
 std::uint64_t round_up(std::uint64_t value, std::uint64_t alignment) {
@@ -28,6 +27,8 @@ void EntityTable::FreeChunk::operator()(std::byte* memory) const {
 
 EntityTable::Arena::Arena(const SlotLayout& layout, Side of_side, std::size_t prefix_bytes)
     : slot_offset(static_cast<std::uint32_t>(round_up(sizeof(Entity) + prefix_bytes, layout.alignment))),
+      prefetch_offset(slot_offset + static_cast<std::uint32_t>(std::min(layout.bytes, slot_prefetch_bytes)) -
+                      1),
       stride(static_cast<std::uint32_t>(
           round_up(slot_offset + layout.bytes, std::max<std::uint64_t>(layout.alignment, alignof(Entity))))),
       // Small shards should not allocate a chunk that they never fill. Large slots get one block per chunk.
@@ -66,10 +67,7 @@ void EntityTable::Arena::free_empty_chunks() {
 }
 
 EntityTable::EntityTable(const SlotLayout& layout, Side side, std::size_t prefix_bytes)
-    : cells_(entity_cells_min, Cell{0, no_block}),
-      mask_(entity_cells_min - 1),
-      first_(layout, side, prefix_bytes),
-      prefix_bytes_(prefix_bytes) {}
+    : first_(layout, side, prefix_bytes), prefix_bytes_(prefix_bytes) {}
 
 EntityTable::~EntityTable() {
   for_each([](Entity& entity) {
@@ -143,14 +141,17 @@ void EntityTable::shrink() {
   while (next_block_ > 0 && in_block(next_block_ - 1) == nullptr) first_.vacate(--next_block_);
   first_.free_empty_chunks();
   first_free_ = no_block;
+  index_ = HashIndex();
   for (std::uint32_t number = next_block_; number-- > 0;) {
-    if (in_block(number) == nullptr) block(number)->hash_ = std::exchange(first_free_, number);
+    if (const Entity* entity = in_block(number)) {
+      index_.insert(entity->hash_, number);
+    } else {
+      block(number)->hash_ = std::exchange(first_free_, number);
+    }
   }
-  rehash(std::max<std::size_t>(entity_cells_min, std::bit_ceil(2 * size_)));
 }
 
 Entity& EntityTable::insert(std::string_view id, std::uint64_t hash) {
-  if ((size_ + 1) * 5 > cells_.size() * 4) rehash(cells_.size() * 2);
   const std::uint32_t number = take_block();
   Entity* entity = block(number);
   entity->attachment = Entity::no_attachment;
@@ -164,32 +165,16 @@ Entity& EntityTable::insert(std::string_view id, std::uint64_t hash) {
     std::memcpy(heap_id, id.data(), id.size());
     std::memcpy(entity->id_, &heap_id, sizeof heap_id);
   }
-  put_cell(hash, number);
+  index_.insert(hash, number);
   ++size_;
   return *entity;
 }
 
-void EntityTable::put_cell(std::uint64_t hash, std::uint32_t block_number) {
-  std::uint64_t position = hash & mask_;
-  while (cells_[position].block != no_block) position = (position + 1) & mask_;
-  cells_[position] = Cell{tag_of(hash), block_number};
-}
-
 void EntityTable::erase(Entity& entity) {
-  std::uint64_t hole = entity.hash_ & mask_;
-  while (cells_[hole].block != entity.block_) hole = (hole + 1) & mask_;
+  index_.erase(entity.hash_, entity.block_);
   if (!entity.is_inline()) delete[] entity.heap_id();
   entity.hash_ = std::exchange(first_free_, entity.block_);
   entity.incarnation_ = 0;
-  // Backward-shift deletion keeps every probe sequence unbroken without tombstones.
-  for (std::uint64_t next = (hole + 1) & mask_; cells_[next].block != no_block; next = (next + 1) & mask_) {
-    const std::uint64_t home = block(cells_[next].block)->hash_ & mask_;
-    if (((next - home) & mask_) >= ((next - hole) & mask_)) {
-      cells_[hole] = cells_[next];
-      hole = next;
-    }
-  }
-  cells_[hole] = Cell{0, no_block};
   --size_;
 }
 
@@ -208,17 +193,7 @@ bool EntityTable::drop_some() {
 
     return left == 0;
   };
-  return drop_chunks(first_) && (second_ == nullptr || drop_chunks(second_->arena));
-}
-
-// The blocks are read in the order of their memory; in the order of the old cells each would miss the cache.
-void EntityTable::rehash(std::size_t cell_count) {
-  cells_ = std::vector<Cell>(cell_count, Cell{0, no_block});
-  mask_ = cells_.size() - 1;
-  for (std::uint32_t number = 0; number < next_block_; ++number) {
-    if (number + blocks_ahead < next_block_) prefetch_cell(block(number + blocks_ahead)->hash_);
-    if (const Entity* entity = in_block(number)) put_cell(entity->hash_, number);
-  }
+  return drop_chunks(first_) && (second_ == nullptr || drop_chunks(second_->arena)) && index_.drop_some();
 }
 
 }  // namespace shoal::lanes

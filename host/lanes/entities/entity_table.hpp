@@ -3,8 +3,7 @@
 // memory, which consists of a header (class Entity, with the id) and the slot (the memory for the module's
 // object).
 //
-// The table uses open addressing with linear probing over 8-byte cells. A cell holds half of the hash and a
-// block number, so a look-up touches one cache line of cells and one cache line of the block. Blocks are
+// A HashIndex maps hashes to block numbers, so a look-up touches one of its cells and the block. Blocks are
 // allocated in chunks that never move, so a slot keeps its address for the life of its object. Only the lane
 // (worker thread) that owns the shard uses the table.
 //
@@ -17,6 +16,8 @@
 #include <memory>
 #include <string_view>
 #include <vector>
+
+#include "host/lanes/tables/hash_index.hpp"
 
 namespace shoal::lanes {
 
@@ -83,7 +84,12 @@ class EntityTable {
                                       Entity* guess = nullptr) const {
     if (guess != nullptr && guess->incarnation_ != 0 && same(guess->id(), id)) [[likely]]
       return guess;
-    return probe(hash, [&](const Entity* entity) { return entity->hash_ == hash && same(entity->id(), id); });
+    Entity* entity = nullptr;
+    const auto has_id = [&](std::uint32_t number) __attribute__((always_inline)) {
+      entity = block(number);
+      return entity->hash_ == hash && same(entity->id(), id);
+    };
+    return index_.find(hash, has_id) == no_block ? nullptr : entity;
   }
 
   // Returns the entity in a block, or null if the given incarnation has ended.
@@ -107,15 +113,18 @@ class EntityTable {
     __builtin_prefetch(&first_.chunks);
   }
   // Prefetches the cell of `hash`.
-  void prefetch_cell(std::uint64_t hash) const { __builtin_prefetch(&cells_[hash & mask_]); }
-  // Prefetches the header and the start of the slot to which the cell of `hash` points. Returns that block as
-  // a guess for `find`. The guess is valid until `free_empty_chunks`, `shrink` or `remove_side`.
-  Entity* prefetch_entity(std::uint64_t hash) const {
-    Entity* entity = probe(hash, [](const Entity*) { return true; });
-    if (entity == nullptr) return nullptr;
+  void prefetch_cell(std::uint64_t hash) const { index_.prefetch(hash); }
+  // Prefetches the header and the start of the slot to which the cell of `hash` points, and calls
+  // `prefetch_more(entity, block_number)`. Returns that block as a guess for `find`. The guess is valid until
+  // `free_empty_chunks`, `shrink` or `remove_side`.
+  template <class PrefetchMore>
+  [[gnu::always_inline]] Entity* prefetch_entity(std::uint64_t hash, PrefetchMore&& prefetch_more) const {
+    const std::uint32_t number = index_.find(hash, [](std::uint32_t) { return true; });
+    if (number == no_block) return nullptr;
+    Entity* entity = block(number);
     __builtin_prefetch(entity, 1);
-    __builtin_prefetch(reinterpret_cast<char*>(entity) + first_.slot_offset,
-                       1);  // the slot is located without reading the header
+    __builtin_prefetch(reinterpret_cast<char*>(entity) + first_.prefetch_offset, 1);
+    prefetch_more(*entity, number);
     return entity;
   }
 
@@ -155,10 +164,10 @@ class EntityTable {
 
   std::uint64_t size() const { return size_; }
   // The memory of the cells and of the blocks in use.
-  std::uint64_t bytes() const { return cells_.size() * sizeof(Cell) + size_ * first_.stride; }
+  std::uint64_t bytes() const { return index_.bytes() + size_ * first_.stride; }
   // The memory of the free blocks.
   std::uint64_t free_bytes() const { return (next_block_ - size_) * first_.stride; }
-  // Frees up to `chunks_at_once` chunks. Returns true when no chunk is left.
+  // Frees up to `chunks_at_once` chunks, or some of the cells. Returns true when nothing is left to free.
   // Requires: the table is empty and stays empty.
   bool drop_some();
 
@@ -166,17 +175,16 @@ class EntityTable {
   // not change the table.
   template <class Visit>
   void for_each(Visit&& visit) const {
-    if (size_ == 0) return;  // a table that was emptied still has all its cells
-    for (const Cell& cell : cells_) {
-      if (cell.block != no_block && !visit(*block(cell.block))) return;
+    std::uint64_t left = size_;
+    for (std::uint32_t number = 0; left > 0; ++number) {
+      Entity* entity = in_block(number);
+      if (entity == nullptr) continue;
+      if (!visit(*entity)) return;
+      --left;
     }
   }
 
  private:
-  struct Cell {
-    std::uint32_t tag;  // the hash's upper half
-    std::uint32_t block;
-  };
   struct FreeChunk {
     std::size_t alignment;
     void operator()(std::byte* memory) const;
@@ -196,6 +204,7 @@ class EntityTable {
     void free_empty_chunks();
 
     std::uint32_t slot_offset;
+    std::uint32_t prefetch_offset;  // of the last byte of the slot that is prefetched
     std::uint32_t stride;
     std::uint32_t blocks_per_chunk_log2;
     Side side;
@@ -209,9 +218,7 @@ class EntityTable {
     std::vector<bool> has;  // for each block number, whether the block is on this side
   };
 
-  static constexpr std::uint32_t no_block = UINT32_MAX;
-
-  static std::uint32_t tag_of(std::uint64_t hash) { return static_cast<std::uint32_t>(hash >> 32); }
+  static constexpr std::uint32_t no_block = HashIndex::no_value;
 
   // Typical ids, of up to 16 bytes, are compared as two possibly overlapping words. memcmp would load 32
   // bytes, and stall on the cache line after the entity.
@@ -232,19 +239,6 @@ class EntityTable {
     return word(a.data()) == word(b.data()) && word(a.end() - sizeof(Word)) == word(b.end() - sizeof(Word));
   }
 
-  // Returns the first entity with the tag of `hash` for which `accepts` is true, or null.
-  template <class Accepts>
-  [[gnu::always_inline]] Entity* probe(std::uint64_t hash, Accepts&& accepts) const {
-    const std::uint32_t tag = tag_of(hash);
-    for (std::uint64_t position = hash & mask_;; position = (position + 1) & mask_) {
-      const Cell& cell = cells_[position];
-      if (cell.block == no_block) return nullptr;
-      if (cell.tag != tag) continue;
-      Entity* entity = block(cell.block);
-      if (accepts(entity)) return entity;
-    }
-  }
-
   Arena& arena_of(Side side) { return side == first_.side ? first_ : second_->arena; }
   Entity* block(std::uint32_t number) const {
     if (second_ != nullptr && second_->has[number]) [[unlikely]]
@@ -256,11 +250,8 @@ class EntityTable {
     return last_incarnation_;
   }
   std::uint32_t take_block();
-  void put_cell(std::uint64_t hash, std::uint32_t block);
-  void rehash(std::size_t cell_count);
 
-  std::vector<Cell> cells_;
-  std::uint64_t mask_;
+  HashIndex index_;
   std::unique_ptr<SecondSide> second_;  // null while the table has only one side
   Arena first_;                         // new blocks are allocated here
   std::uint64_t size_ = 0;

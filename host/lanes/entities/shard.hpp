@@ -135,9 +135,10 @@ class Shard {
   void prefetch() const { entities_.prefetch(); }
   void prefetch_cell(std::uint64_t hash) const { entities_.prefetch_cell(hash); }
   Entity* prefetch_entity(std::uint64_t hash) const {
-    Entity* entity = entities_.prefetch_entity(hash);
-    if (entity != nullptr && is_durable()) __builtin_prefetch(&ShardEntities::durable(*entity), 1);
-    return entity;
+    return entities_.prefetch_entity(hash, [this](const Entity& entity, std::uint32_t block) {
+      if (is_durable()) __builtin_prefetch(&ShardEntities::durable(entity), 1);
+      activity_.prefetch(block);
+    });
   }
   // Uses the keys of these Kafka records to infer which partitioner the topic's producers use.
   void sample_keys(std::span<const shoal_record> records) const {

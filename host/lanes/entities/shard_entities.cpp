@@ -45,10 +45,9 @@ Attachment& ShardEntities::attach(Entity& entity) {
   if (entity.attachment == Entity::no_attachment) {
     if (free_attachments_.empty()) {
       free_attachments_.push_back(static_cast<std::uint32_t>(attachments_.size()));
-      attachments_.emplace_back();
+      attachments_.push_back(nullptr);
     }
-    entity.attachment = free_attachments_.back();
-    free_attachments_.pop_back();
+    entity.attachment = free_attachments_.pop_back();
     attachments_[entity.attachment] = std::make_unique<Attachment>();
   }
   return *attachments_[entity.attachment];

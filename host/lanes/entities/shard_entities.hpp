@@ -13,6 +13,7 @@
 #include "host/lanes/entities/attachment.hpp"
 #include "host/lanes/entities/entity_table.hpp"
 #include "host/lanes/entities/shard_context.hpp"
+#include "host/lanes/tables/chunked_array.hpp"
 
 namespace shoal::lanes {
 
@@ -95,8 +96,8 @@ class ShardEntities : private EntityTable {
  private:
   bool is_durable_;
   // The attachments, indexed by Entity::attachment. Null entries are free.
-  std::vector<std::unique_ptr<Attachment>> attachments_;
-  std::vector<std::uint32_t> free_attachments_;
+  ChunkedArray<std::unique_ptr<Attachment>> attachments_;
+  ChunkedArray<std::uint32_t> free_attachments_;
   bool is_closing_ = false;
   std::uint64_t erasures_ = 0;  // since the table last shrank
 };

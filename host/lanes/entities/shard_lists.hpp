@@ -24,6 +24,7 @@ enum class ShardList : std::uint8_t {
   leaving,        // the shard wants to release its log, but cannot yet
   deferring,      // the shard has deferred turns (see CrashGuard)
   replying,       // the shard has replies to ordered asks that are next in their order
+  checkpointing,  // the shard had a checkpoint under way at the last tick
   to_claim,       // the shard will try again to take ownership of its log
 };
 

@@ -3,27 +3,13 @@
 // identified by its block number in the shard's EntityTable. The list's nodes are in an array that the owner
 // indexes by block number. Several lists may share the array, but a block is in only one list at a time.
 
-#include <algorithm>
 #include <cstdint>
-#include <vector>
+
+#include "host/lanes/tables/chunked_array.hpp"
 
 namespace shoal::lanes {
 
 inline constexpr std::uint32_t no_block = UINT32_MAX;
-
-// Grows the array to include `block`. Beyond the expected size, the array grows by only an eighth at a time,
-// to waste little memory.
-template <class Node>
-void reserve_node(std::vector<Node>& nodes, std::uint32_t block, std::uint64_t expected) {
-  const std::uint64_t needed = std::uint64_t{block} + 1;
-  if (needed <= nodes.size()) return;
-  if (needed > nodes.capacity()) {
-    const std::uint64_t doubled = std::max<std::uint64_t>(nodes.size() * 2, 16);
-    const std::uint64_t careful = std::max<std::uint64_t>(expected, nodes.size() + nodes.size() / 8);
-    nodes.reserve(std::max(needed, std::min(doubled, careful)));
-  }
-  nodes.resize(needed);
-}
 
 // `Node` must have the members `newer` and `older`.
 template <class Node>
@@ -34,7 +20,7 @@ class BlockList {
   std::uint32_t size() const { return size_; }
 
   // Requires: the block is in no list.
-  void push_newest(std::vector<Node>& nodes, std::uint32_t block) {
+  void push_newest(ChunkedArray<Node>& nodes, std::uint32_t block) {
     nodes[block].newer = no_block;
     nodes[block].older = newest_;
     (newest_ == no_block ? oldest_ : nodes[newest_].newer) = block;
@@ -43,7 +29,7 @@ class BlockList {
   }
 
   // Requires: the block is in this list.
-  void remove(std::vector<Node>& nodes, std::uint32_t block) {
+  void remove(ChunkedArray<Node>& nodes, std::uint32_t block) {
     const std::uint32_t newer = nodes[block].newer;
     const std::uint32_t older = nodes[block].older;
     (newer == no_block ? newest_ : nodes[newer].older) = older;
@@ -52,7 +38,7 @@ class BlockList {
   }
 
   // Requires: the block is in this list.
-  void move_to_newest(std::vector<Node>& nodes, std::uint32_t block) {
+  void move_to_newest(ChunkedArray<Node>& nodes, std::uint32_t block) {
     if (block == newest_) return;
     remove(nodes, block);
     push_newest(nodes, block);

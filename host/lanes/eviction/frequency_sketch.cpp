@@ -7,6 +7,8 @@ namespace shoal::lanes {
 namespace {
 
 constexpr std::uint64_t hashes_per_line = 16;
+constexpr std::uint64_t lines_at_resize_max = 8 * 1024;
+constexpr std::uint64_t lines_per_increment = 16;
 constexpr std::uint64_t increments_per_hash = 10;
 constexpr std::uint64_t counter_mask = 15;
 // the bits of each counter that remain after a shift
@@ -22,16 +24,17 @@ std::uint64_t spread(std::uint64_t value) {
 }  // namespace
 
 void FrequencySketch::resize(std::uint32_t expected) {
-  lines_.assign((expected + hashes_per_line - 1) / hashes_per_line, Line{});
-  lines_.shrink_to_fit();
+  line_count_ = (expected + hashes_per_line - 1) / hashes_per_line;
+  lines_ = {};
+  lines_.extend_to(std::min(line_count_, lines_at_resize_max));
   increments_ = 0;
   increments_max_ = expected * increments_per_hash;
-  next_aged_ = lines_.size();
+  next_aged_ = line_count_;
 }
 
 FrequencySketch::Place FrequencySketch::place_of(std::uint32_t hash) const {
   const std::uint64_t mixed = spread(hash);
-  Place place{((mixed >> 32) * lines_.size()) >> 32, {}, {}};
+  Place place{((mixed >> 32) * line_count_) >> 32, {}, {}};
   for (std::uint32_t row = 0; row < 4; ++row) {
     const auto counter = static_cast<std::uint32_t>(mixed >> (row * 5)) & 31;
     place.word[row] = row * 2 + (counter >> 4);
@@ -42,8 +45,11 @@ FrequencySketch::Place FrequencySketch::place_of(std::uint32_t hash) const {
 
 void FrequencySketch::increment(std::uint32_t hash) {
   if (lines_.empty()) return;
+  if (lines_.size() < line_count_)
+    lines_.extend_to(std::min(line_count_, lines_.size() + lines_per_increment));
   if (next_aged_ < lines_.size()) age();
   const Place place = place_of(hash);
+  if (place.line >= lines_.size()) return;
   auto& words = lines_[place.line].words;
   for (std::uint32_t row = 0; row < 4; ++row) {
     const std::uint64_t one = std::uint64_t{1} << place.shift[row];
@@ -57,8 +63,8 @@ void FrequencySketch::increment(std::uint32_t hash) {
 }
 
 std::uint32_t FrequencySketch::estimate(std::uint32_t hash) const {
-  if (lines_.empty()) return 0;
   const Place place = place_of(hash);
+  if (place.line >= lines_.size()) return 0;
   const auto& words = lines_[place.line].words;
   std::uint64_t least = count_max;
   for (std::uint32_t row = 0; row < 4; ++row) {

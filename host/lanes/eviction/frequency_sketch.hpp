@@ -9,7 +9,8 @@
 
 #include <array>
 #include <cstdint>
-#include <vector>
+
+#include "host/lanes/tables/chunked_array.hpp"
 
 namespace shoal::lanes {
 
@@ -17,7 +18,9 @@ class FrequencySketch {
  public:
   static constexpr std::uint32_t count_max = 15;
 
-  // Sizes the sketch for `expected` hashes, at 4 bytes each. With 0, the sketch counts nothing.
+  // Sizes the sketch for `expected` hashes, at 4 bytes each. With 0, the sketch counts nothing. A large
+  // sketch is allocated during the following increments, 1 KiB at a time, and until then it ignores the
+  // hashes whose lines are missing.
   void resize(std::uint32_t expected);
 
   void increment(std::uint32_t hash);
@@ -40,10 +43,11 @@ class FrequencySketch {
   Place place_of(std::uint32_t hash) const;
   void age();
 
-  std::vector<Line> lines_;
+  ChunkedArray<Line> lines_;
+  std::uint64_t line_count_ = 0;      // the size that `lines_` is growing to
   std::uint64_t increments_ = 0;      // the number of increments since the last ageing began
   std::uint64_t increments_max_ = 0;  // the count that triggers the next ageing
-  std::uint64_t next_aged_ = 0;       // the next line to age, or lines_.size() if no ageing is in progress
+  std::uint64_t next_aged_ = 0;       // the next line to age, or `line_count_` if no ageing is in progress
 };
 
 }  // namespace shoal::lanes

@@ -11,8 +11,8 @@
 #include <algorithm>
 #include <cstdint>
 #include <optional>
-#include <vector>
 
+#include "host/lanes/tables/chunked_array.hpp"
 #include "shoal/base/assert.hpp"
 
 namespace shoal::lanes {
@@ -32,12 +32,17 @@ class IdleSweep {
 
   // Requires: the block is not tracked.
   void added(std::uint32_t block, std::uint32_t now_tick) {
-    if (block >= stamps_.size()) stamps_.resize(std::size_t{block} + 1, absent_stamp);
+    stamps_.extend_to(std::size_t{block} + 1);
     stamps_[block] = stamp_of(now_tick);
   }
 
   // Requires: the block was added.
   void touched(std::uint32_t block, std::uint32_t now_tick) { stamps_[block] = stamp_of(now_tick); }
+
+  // Prefetches what `touched` writes. The block may be any number.
+  [[gnu::always_inline]] void prefetch(std::uint32_t block) const {
+    if (block < stamps_.size()) __builtin_prefetch(&stamps_[block], 1);
+  }
 
   // Requires: the block was added.
   void removed(std::uint32_t block) { stamps_[block] = absent_stamp; }
@@ -71,7 +76,7 @@ class IdleSweep {
   }
 
  private:
-  static constexpr std::uint32_t absent_stamp = 0;
+  static constexpr std::uint32_t absent_stamp = 0;  // which `extend_to` gives to new elements
   // A larger difference means that the timestamp is in the future, because a message's handler read the clock
   // after the sweep did.
   static constexpr std::uint32_t ahead_max = std::uint32_t{1} << 31;
@@ -89,7 +94,7 @@ class IdleSweep {
     return static_cast<std::uint32_t>(owed_ / timeout_ticks_);
   }
 
-  std::vector<std::uint32_t> stamps_;  // indexed by block number
+  ChunkedArray<std::uint32_t> stamps_;  // indexed by block number
   std::uint32_t timeout_ticks_;
   std::uint32_t swept_tick_;  // the tick of the last sweep
   std::uint32_t next_ = 0;    // the next block to examine

@@ -7,7 +7,7 @@ namespace shoal::lanes {
 LruEviction::LruEviction(std::uint32_t limit) : limit_(limit) { SHOAL_ASSERT(limit > 0); }
 
 void LruEviction::added(std::uint32_t block, std::uint64_t /*hash*/) {
-  reserve_node(nodes_, block, std::uint64_t{limit_} + 1);
+  nodes_.extend_to(std::size_t{block} + 1);
   list_.push_newest(nodes_, block);
 }
 

@@ -2,10 +2,10 @@
 // LruEviction is the Eviction policy that evicts the least recently used entity. It costs 8 bytes per entity.
 
 #include <cstdint>
-#include <vector>
 
 #include "host/lanes/eviction/block_list.hpp"
 #include "host/lanes/eviction/eviction.hpp"
+#include "host/lanes/tables/chunked_array.hpp"
 
 namespace shoal::lanes {
 
@@ -19,7 +19,7 @@ class LruEviction final : public Eviction {
   std::optional<std::uint32_t> victim() const override;
   void set_limit(std::uint32_t limit) override;
   std::uint32_t size() const override { return list_.size(); }
-  std::uint64_t bytes() const override { return nodes_.capacity() * sizeof(Node); }
+  std::uint64_t bytes() const override { return nodes_.bytes(); }
 
  private:
   struct Node {
@@ -27,7 +27,7 @@ class LruEviction final : public Eviction {
     std::uint32_t older;
   };
 
-  std::vector<Node> nodes_;
+  ChunkedArray<Node> nodes_;
   BlockList<Node> list_;
   std::uint32_t limit_;
 };

@@ -29,7 +29,7 @@ void TinyLfuEviction::move(std::uint32_t block, Segment to) {
 }
 
 void TinyLfuEviction::added(std::uint32_t block, std::uint64_t hash) {
-  reserve_node(nodes_, block, std::uint64_t{limit_} + 1);
+  nodes_.extend_to(std::size_t{block} + 1);
   nodes_[block].hash = sketched(hash) & 0x3fffffffU;
   nodes_[block].segment = static_cast<std::uint32_t>(Segment::window);
   window_.push_newest(nodes_, block);

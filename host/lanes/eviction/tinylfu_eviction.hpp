@@ -11,11 +11,11 @@
 // for the FrequencySketch, which is allocated when the shard is half full.
 
 #include <cstdint>
-#include <vector>
 
 #include "host/lanes/eviction/block_list.hpp"
 #include "host/lanes/eviction/eviction.hpp"
 #include "host/lanes/eviction/frequency_sketch.hpp"
+#include "host/lanes/tables/chunked_array.hpp"
 
 namespace shoal::lanes {
 
@@ -29,7 +29,7 @@ class TinyLfuEviction final : public Eviction {
   std::optional<std::uint32_t> victim() const override;
   void set_limit(std::uint32_t limit) override;
   std::uint32_t size() const override { return window_.size() + probation_.size() + protected_.size(); }
-  std::uint64_t bytes() const override { return nodes_.capacity() * sizeof(Node) + sketch_.bytes(); }
+  std::uint64_t bytes() const override { return nodes_.bytes() + sketch_.bytes(); }
 
  private:
   enum class Segment : std::uint32_t { window, probation, protected_main };
@@ -49,7 +49,7 @@ class TinyLfuEviction final : public Eviction {
   void divide();
   void settle();
 
-  std::vector<Node> nodes_;
+  ChunkedArray<Node> nodes_;
   BlockList<Node> window_;
   BlockList<Node> probation_;
   BlockList<Node> protected_;

@@ -1,6 +1,7 @@
 #include "host/lanes/ledgers/remembered.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <cstring>
 #include <utility>
 
@@ -11,164 +12,152 @@ namespace shoal::lanes {
 
 namespace {
 
-constexpr std::size_t remembered_cells_min = 16;
 constexpr std::size_t head_bytes = 2;
-constexpr std::size_t part_bytes = 64 * 1024;
-constexpr std::size_t packed_from_bytes = 4096;  // smaller arrays are not compacted
+constexpr std::size_t compacted_from_bytes = 4096;  // less garbage is not worth a compaction
+// A compaction reads this many bytes for each byte that becomes garbage meanwhile.
+constexpr std::size_t compaction_speed = 8;
 
-}  // namespace
-
-std::uint32_t Remembered::head(std::size_t at) const {
+std::uint32_t read_head(const char* entry) {
   std::uint16_t head = 0;
-  std::memcpy(&head, ids_.data() + at, head_bytes);
+  std::memcpy(&head, entry, head_bytes);
   return head;
 }
 
+}  // namespace
+
+std::uint32_t Remembered::head(std::size_t at) const { return read_head(entry(at)); }
+
 void Remembered::set_head(std::size_t at, std::uint32_t head) {
   const auto written = static_cast<std::uint16_t>(head);
-  std::memcpy(ids_.data() + at, &written, head_bytes);
+  std::memcpy(pages_[at / page_bytes].data() + at % page_bytes, &written, head_bytes);
 }
 
-// The hash's upper bits select the cell, and its lower bits are the tag.
-std::size_t Remembered::home_of(std::uint64_t hash) const {
-  return static_cast<std::size_t>((hash >> 32) * cells_.size() >> 32);
-}
-
-std::size_t Remembered::place_of(std::string_view id, std::uint64_t hash) const {
-  std::size_t place = home_of(hash);
-  while (cells_[place].at != no_id &&
-         (cells_[place].tag != static_cast<std::uint32_t>(hash) || id_at(cells_[place].at) != id)) {
-    place = after(place);
-  }
-  return place;
+std::size_t Remembered::entry_from(std::size_t at) const {
+  for (std::size_t page = at / page_bytes; page < pages_.size() && at >= end_of_page(page);)
+    at = ++page * page_bytes;
+  return at;
 }
 
 std::uint32_t Remembered::find(std::string_view id, std::uint64_t hash) const {
-  return cells_.empty() ? no_id : cells_[place_of(id, hash)].at;
+  return index_.find(hash, [&](std::uint32_t at) { return id_at(at) == id; });
 }
 
 bool Remembered::add(std::string_view id, std::uint64_t hash) {
-  // The load factor is at most 7/8. The table grows by half, so that it does not become too sparse.
-  if ((size_ + 1) * 8 > cells_.size() * 7) make_table(std::max(remembered_cells_min, cells_.size() * 3 / 2));
-  Cell& cell = cells_[place_of(id, hash)];
-  if (cell.at == no_id) {
-    cell = {static_cast<std::uint32_t>(hash), append(id)};
+  const std::uint32_t at = find(id, hash);
+  if (at == no_id) {
+    index_.insert(hash, append(id));
     ++size_;
     return true;
   }
-  stop_waiting(cell.at);
-  if (is_walking() || end_of(cell.at) == ids_.size()) return false;
-  mark_gone(cell.at);
-  cell.at = append(id);
-  pack_if_due();
+  stop_waiting(at);
+  if (is_walking() || end_of(at) == end()) return false;
+  index_.at(hash, at) = append(id);
+  discard(at);
   return false;
 }
 
 bool Remembered::remove(std::string_view id, std::uint64_t hash) {
-  if (cells_.empty()) return false;
-  const std::size_t place = place_of(id, hash);
-  if (cells_[place].at == no_id) return false;
-  stop_waiting(cells_[place].at);
-  mark_gone(cells_[place].at);
-  free_cell(place);
+  const std::uint32_t at = find(id, hash);
+  if (at == no_id) return false;
+  stop_waiting(at);
+  index_.erase(hash, at);
   --size_;
-  pack_if_due();
+  discard(at);
   return true;
 }
 
 void Remembered::clear() { *this = Remembered(); }
 
+// Appends the id of a running entity.
 std::uint32_t Remembered::append(std::string_view id) {
-  const std::size_t at = ids_.size();
-  const std::size_t end = at + head_bytes + id.size();
-  SHOAL_ASSERT(id.size() <= size_mask && end < no_id);
-  if (end > ids_.capacity()) ids_.reserve(std::max(end, ids_.capacity() + ids_.capacity() / 4));
-  ids_.resize(end);
-  set_head(at, static_cast<std::uint32_t>(id.size()));
-  std::memcpy(ids_.data() + at + head_bytes, id.data(), id.size());
+  SHOAL_ASSERT(id.size() <= size_mask);
+  live_bytes_ += head_bytes + id.size();
+  std::size_t page = pages_.empty() ? 0 : pages_.size() - 1;
+  return append_to(page, id, waiting_mark_ ^ start_flag);
+}
+
+// Advances `page` if the id does not fit.
+std::uint32_t Remembered::append_to(std::size_t& page, std::string_view id, std::uint32_t flags) {
+  const std::size_t entry_bytes = head_bytes + id.size();
+  if (page < pages_.size() && pages_[page].size() + entry_bytes > page_bytes) ++page;
+  if (page == pages_.size()) pages_.emplace_back();
+  const std::size_t at = end_of_page(page);
+  SHOAL_ASSERT(at + entry_bytes < no_id);
+  Page& bytes = pages_[page];
+  allocated_bytes_ -= bytes.capacity();
+  bytes.reserve(page == 0 ? std::bit_ceil(bytes.size() + entry_bytes) : page_bytes);
+  allocated_bytes_ += bytes.capacity();
+  bytes.resize(bytes.size() + head_bytes);
+  bytes.insert(bytes.end(), id.begin(), id.end());
+  set_head(at, flags | static_cast<std::uint32_t>(id.size()));
   return static_cast<std::uint32_t>(at);
 }
 
-void Remembered::mark_gone(std::size_t at) {
-  gone_bytes_ += end_of(at) - at;
-  set_head(at, head(at) | gone_flag);
-}
-
 void Remembered::stop_waiting(std::size_t at) {
-  if ((head(at) & waiting_flag) == 0) return;
-  set_head(at, head(at) & ~waiting_flag);
+  if (!is_waiting(at)) return;
+  set_head(at, head(at) ^ start_flag);
   --waiting_;
 }
 
-// Backward-shift deletion.
-void Remembered::free_cell(std::size_t place) {
-  for (std::size_t next = after(place); cells_[next].at != no_id; next = after(next)) {
-    const std::size_t home = home_of(hash_of(id_at(cells_[next].at)));
-    const bool is_between = place <= next ? place < home && home <= next : place < home || home <= next;
-    if (is_between) continue;
-    cells_[place] = cells_[next];
-    place = next;
-  }
-  cells_[place].at = no_id;
+// --- Compaction
+
+// Turns an entry into garbage. A compaction begins when there is more garbage than live entries.
+void Remembered::discard(std::size_t at) {
+  const std::size_t entry_bytes = end_of(at) - at;
+  set_head(at, head(at) | gone_flag);
+  live_bytes_ -= entry_bytes;
+  gone_bytes_ += entry_bytes;
+  if (is_walking()) return;
+  if (!compaction_ && gone_bytes_ > std::max(live_bytes_, compacted_from_bytes))
+    compaction_ = Compaction{0, 0, page_bytes};
+  if (!compaction_) return;
+  compaction_->credit_bytes += compaction_speed * entry_bytes;
+  if (compaction_->credit_bytes >= page_bytes) compact_page();
 }
 
-void Remembered::make_table(std::size_t cells) {
-  const std::vector<Cell> old = std::exchange(cells_, std::vector<Cell>(cells, Cell{0, no_id}));
-  for (const Cell& cell : old) {
-    if (cell.at == no_id) continue;
-    std::size_t place = home_of(hash_of(id_at(cell.at)));
-    while (cells_[place].at != no_id) place = after(place);
-    cells_[place] = cell;
+// Moves the live entries of one page towards the front, in their order.
+void Remembered::compact_page() {
+  compaction_->credit_bytes -= page_bytes;
+  const std::size_t from = compaction_->from++;
+  if (from >= unscanned_pages_ && !starts_.empty()) {
+    starts_.clear();
+    ++unscanned_pages_;
   }
-}
-
-// Keeps the removed ids from taking more bytes than the others.
-void Remembered::pack_if_due() {
-  if (is_walking() || gone_bytes_ * 2 <= std::max(ids_.size(), packed_from_bytes)) return;
-  std::vector<char> old;
-  old.reserve(ids_.size() - gone_bytes_);
-  old.swap(ids_);
-  gone_bytes_ = 0;
-  for (std::size_t at = 0; at < old.size();) {
-    std::uint16_t head = 0;
-    std::memcpy(&head, old.data() + at, head_bytes);
-    const std::string_view id(old.data() + at + head_bytes, head & size_mask);
-    at += head_bytes + id.size();
-    if ((head & gone_flag) != 0) continue;
-    const std::size_t to = append(id);
-    set_head(to, head);
+  const Page old = std::exchange(pages_[from], {});
+  allocated_bytes_ -= old.capacity();
+  for (std::size_t offset = 0; offset < old.size();) {
+    const auto at = static_cast<std::uint32_t>(from * page_bytes + offset);
+    const std::uint32_t old_head = read_head(old.data() + offset);
+    const std::string_view id(old.data() + offset + head_bytes, old_head & size_mask);
+    offset += head_bytes + id.size();
+    if ((old_head & gone_flag) != 0) {
+      gone_bytes_ -= head_bytes + id.size();
+    } else {
+      index_.at(hash_of(id), at) = append_to(compaction_->to, id, old_head & start_flag);
+    }
   }
-  // The order of the ids is unchanged. The table is rebuilt from them.
-  std::fill(cells_.begin(), cells_.end(), Cell{0, no_id});
-  for (std::size_t at = 0; at < ids_.size(); at = end_of(at)) {
-    const std::uint64_t hash = hash_of(id_at(at));
-    std::size_t place = home_of(hash);
-    while (cells_[place].at != no_id) place = after(place);
-    cells_[place] = {static_cast<std::uint32_t>(hash), static_cast<std::uint32_t>(at)};
-  }
-  divide_starts();
+  if (compaction_->from < pages_.size()) return;
+  pages_.resize(compaction_->to + 1);
+  unscanned_pages_ = std::min(unscanned_pages_, pages_.size());
+  compaction_.reset();
 }
 
 // --- Starting entities
 
 void Remembered::start_all() {
-  for (std::size_t at = 0; at < ids_.size(); at = end_of(at)) {
-    if ((head(at) & (gone_flag | waiting_flag)) != 0) continue;
-    set_head(at, head(at) | waiting_flag);
-    ++waiting_;
-  }
-  divide_starts();
+  stop_all_waiting();
+  waiting_mark_ ^= start_flag;
+  waiting_ = size_;
+  unscanned_pages_ = pages_.size();
+  starts_.clear();
 }
 
-// Each entity that waits is in one of the parts.
-void Remembered::divide_starts() {
-  starts_.clear();
-  parts_.clear();
-  parts_end_ = ids_.size();
-  if (waiting_ == 0) return;
-  for (std::size_t at = 0; at < ids_.size(); at = end_of(at)) {
-    if (parts_.empty() || at >= parts_.back() + part_bytes) parts_.push_back(at);
+void Remembered::stop_all_waiting() {
+  if (waiting_ == size_) {
+    waiting_mark_ ^= start_flag;
+    waiting_ = 0;
   }
+  for (std::size_t at = entry_from(0); waiting_ > 0; at = entry_from(end_of(at))) stop_waiting(at);
 }
 
 void Remembered::started(std::string_view id, std::uint64_t hash) {
@@ -181,8 +170,7 @@ void Remembered::start_again(std::string_view id, std::uint64_t hash) {
 
 void Remembered::start_none() {
   again_.clear();
-  for (std::size_t at = 0; waiting_ > 0; at = end_of(at)) stop_waiting(at);
-  divide_starts();
+  stop_all_waiting();
 }
 
 std::optional<std::string> Remembered::next_start() {
@@ -195,17 +183,15 @@ std::optional<std::string> Remembered::next_start() {
     while (!starts_.empty()) {
       const std::size_t at = starts_.back();
       starts_.pop_back();
-      if ((head(at) & waiting_flag) == 0) continue;
+      if (!is_waiting(at)) continue;
       stop_waiting(at);
       return std::string(id_at(at));
     }
-    SHOAL_ASSERT(!parts_.empty());
-    const std::size_t begin = parts_.back();
-    parts_.pop_back();
-    for (std::size_t at = begin; at < parts_end_; at = end_of(at)) {
-      if ((head(at) & waiting_flag) != 0) starts_.push_back(static_cast<std::uint32_t>(at));
+    SHOAL_ASSERT(unscanned_pages_ > 0);
+    const std::size_t page = --unscanned_pages_;
+    for (std::size_t at = page * page_bytes; at < end_of_page(page); at = end_of(at)) {
+      if (is_waiting(at)) starts_.push_back(static_cast<std::uint32_t>(at));
     }
-    parts_end_ = begin;
   }
   return std::nullopt;
 }
@@ -214,14 +200,14 @@ std::optional<std::string> Remembered::next_start() {
 
 void Remembered::begin_walk() {
   walked_ = 0;
-  walk_end_ = ids_.size();
+  walk_end_ = end();
 }
 
 std::vector<std::string_view> Remembered::walk(std::size_t bytes, std::size_t beside) {
   std::vector<std::string_view> ids;
   if (!walked_) return ids;
-  std::size_t at = *walked_;
-  for (std::size_t visited = 0; at < walk_end_; at = end_of(at)) {
+  std::size_t at = entry_from(*walked_);
+  for (std::size_t visited = 0; at < walk_end_; at = entry_from(end_of(at))) {
     if ((head(at) & gone_flag) != 0) continue;
     visited += id_at(at).size() + beside;
     if (visited > bytes && !ids.empty()) break;

@@ -4,9 +4,9 @@
 // entities the log remembers, and which entities are running.
 //
 // An instance is owned by the shard's journal and used only on the shard's lane (worker thread). An entity
-// costs the bytes of its id, 2 bytes of header and 9 to 16 bytes of hash table. Ids that were removed, or
-// moved to the end, can double that cost until they are compacted. Compaction is done all at once, after at
-// least half as many changes as there are ids. The only limit is 4 GiB of ids per shard.
+// costs the bytes of its id, 2 bytes of header and 10 to 23 bytes of hash table. Ids that were removed, or
+// moved to the end, can double the cost of the ids until they are compacted, which is done a page at a time.
+// The only limit is 4 GiB of ids per shard.
 
 #include <cstddef>
 #include <cstdint>
@@ -15,6 +15,8 @@
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include "host/lanes/tables/hash_index.hpp"
 
 namespace shoal::lanes {
 
@@ -28,7 +30,7 @@ class Remembered {
   bool has(std::string_view id, std::uint64_t hash) const { return find(id, hash) != no_id; }
   std::size_t size() const { return size_; }
   // The memory in use.
-  std::size_t bytes() const { return ids_.capacity() + cells_.capacity() * sizeof(Cell); }
+  std::size_t bytes() const { return allocated_bytes_ + index_.bytes(); }
   void clear();
 
   // --- Starting entities
@@ -55,44 +57,58 @@ class Remembered {
   std::vector<std::string_view> walk(std::size_t bytes, std::size_t beside);
 
  private:
-  // Each entry of `ids_` is a 2-byte header (the size and these flags), followed by the id.
+  // The ids are stored in pages, oldest first. Each entry is a 2-byte header (the size and these flags),
+  // followed by the id. An entry's address is its page's number times `page_bytes`, plus its offset.
   static constexpr std::uint32_t gone_flag = 0x8000;
-  static constexpr std::uint32_t waiting_flag = 0x4000;
+  static constexpr std::uint32_t start_flag = 0x4000;  // see `waiting_mark_`
   static constexpr std::uint32_t size_mask = 0x07ff;
-  struct Cell {
-    std::uint32_t tag;  // some bits of the id's hash
-    std::uint32_t at;   // the id's offset in `ids_`, or no_id
-  };
-  static constexpr std::uint32_t no_id = UINT32_MAX;
+  static constexpr std::size_t page_bytes = 16 * 1024;
+  static constexpr std::uint32_t no_id = HashIndex::no_value;
+  using Page = std::vector<char>;
 
+  // A compaction in progress. The pages between `to` and `from` are empty.
+  struct Compaction {
+    std::size_t from = 0;          // the next page to compact
+    std::size_t to = 0;            // the page that receives its ids
+    std::size_t credit_bytes = 0;  // a page is compacted for each `page_bytes` of credit
+  };
+
+  const char* entry(std::size_t at) const { return pages_[at / page_bytes].data() + at % page_bytes; }
   std::uint32_t head(std::size_t at) const;
   void set_head(std::size_t at, std::uint32_t head);
-  std::string_view id_at(std::size_t at) const { return {ids_.data() + at + 2, head(at) & size_mask}; }
+  std::string_view id_at(std::size_t at) const { return {entry(at) + 2, head(at) & size_mask}; }
   std::size_t end_of(std::size_t at) const { return at + 2 + (head(at) & size_mask); }
-  std::size_t home_of(std::uint64_t hash) const;
-  std::size_t after(std::size_t place) const { return place + 1 == cells_.size() ? 0 : place + 1; }
-  // Returns the id's cell, or the free cell that it would take. Requires: the table has cells.
-  std::size_t place_of(std::string_view id, std::uint64_t hash) const;
-  // Returns the id's offset in `ids_`, or no_id.
+  std::size_t end_of_page(std::size_t page) const { return page * page_bytes + pages_[page].size(); }
+  std::size_t end() const { return pages_.empty() ? 0 : end_of_page(pages_.size() - 1); }
+  bool is_waiting(std::size_t at) const { return (head(at) & (gone_flag | start_flag)) == waiting_mark_; }
+  // Returns the address of the first entry at or after `at`, or at least `end()` if there is none.
+  std::size_t entry_from(std::size_t at) const;
+  // Returns the id's address, or no_id.
   std::uint32_t find(std::string_view id, std::uint64_t hash) const;
   std::uint32_t append(std::string_view id);
-  void mark_gone(std::size_t at);
+  std::uint32_t append_to(std::size_t& page, std::string_view id, std::uint32_t flags);
+  void discard(std::size_t at);
   void stop_waiting(std::size_t at);
-  void free_cell(std::size_t place);
-  void make_table(std::size_t cells);
-  void pack_if_due();
-  void divide_starts();
+  void stop_all_waiting();
+  void compact_page();
 
-  std::vector<char> ids_;
-  std::size_t gone_bytes_ = 0;  // the bytes in `ids_` that belong to removed or moved ids
-  std::vector<Cell> cells_;     // a hash table with open addressing and linear probing
+  std::vector<Page> pages_;
+  std::size_t allocated_bytes_ = 0;  // of all pages
+  std::size_t live_bytes_ = 0;
+  std::size_t gone_bytes_ = 0;  // the entries of removed or moved ids
+  HashIndex index_;             // of the ids' addresses
+  std::optional<Compaction> compaction_;
   std::size_t size_ = 0;
-  std::size_t waiting_ = 0;            // the number of ids with `waiting_flag`
-  std::deque<std::string> again_;      // the entities queued by `start_again`; `waiting_` does not count them
-  std::vector<std::uint32_t> starts_;  // offsets of ids that may be waiting; the next to start is at the back
-  std::vector<std::size_t> parts_;     // start offsets of the unscanned parts of `ids_`
-  std::size_t parts_end_ = 0;
-  std::optional<std::size_t> walked_;  // the offset in `ids_` that the walk has reached
+  // An entity waits to be started if its `start_flag` has this value. Inverting it marks all entities at
+  // once.
+  std::uint32_t waiting_mark_ = start_flag;
+  std::size_t waiting_ = 0;
+  std::deque<std::string> again_;  // the entities queued by `start_again`; `waiting_` does not count them
+  // Each waiting entity is in one of the first `unscanned_pages_` pages, or in `starts_`, which lists
+  // addresses in the page after those. The next to start is at the back.
+  std::size_t unscanned_pages_ = 0;
+  std::vector<std::uint32_t> starts_;
+  std::optional<std::size_t> walked_;  // the address that the walk has reached
   std::size_t walk_end_ = 0;
 };
 

@@ -15,7 +15,7 @@ TimerQueue::TimerQueue(std::uint32_t most) : timers_max_(most) { SHOAL_ASSERT(mo
 
 std::uint32_t TimerQueue::take_slot() {
   if (free_slot_ == no_slot) {
-    slots_.emplace_back();
+    slots_.push_back({});
     return static_cast<std::uint32_t>(slots_.size() - 1);
   }
   const std::uint32_t slot = free_slot_;
@@ -41,8 +41,8 @@ bool TimerQueue::cancel(TimerId id) {
 }
 
 std::optional<TimerQueue::Due> TimerQueue::pop_due(std::int64_t now_ns) {
-  if (heap_.empty() || heap_.front().due_ns > now_ns) return std::nullopt;
-  const Node& first = heap_.front();
+  if (heap_.empty() || heap_[0].due_ns > now_ns) return std::nullopt;
+  const Node& first = heap_[0];
   const Due due{{first.sequence, first.slot}, first.due_ns, slots_[first.slot].payload};
   remove(0);
   return due;
@@ -50,7 +50,7 @@ std::optional<TimerQueue::Due> TimerQueue::pop_due(std::int64_t now_ns) {
 
 std::optional<std::int64_t> TimerQueue::next_due_ns() const {
   if (heap_.empty()) return std::nullopt;
-  return heap_.front().due_ns;
+  return heap_[0].due_ns;
 }
 
 void TimerQueue::put(std::uint32_t position, const Node& node) {
@@ -90,8 +90,7 @@ void TimerQueue::remove(std::uint32_t position) {
   slots_[slot].sequence = 0;
   slots_[slot].position = free_slot_;
   free_slot_ = slot;
-  const Node last = heap_.back();
-  heap_.pop_back();
+  const Node last = heap_.pop_back();
   if (position == heap_.size()) return;
   if (position > 0 && before(last, heap_[(position - 1) / children_max])) {
     sift_up(position, last);

@@ -8,9 +8,9 @@
 
 #include <cstdint>
 #include <optional>
-#include <vector>
 
 #include "host/lanes/messages/entity_ref.hpp"
+#include "host/lanes/tables/chunked_array.hpp"
 
 namespace shoal::lanes {
 
@@ -77,8 +77,8 @@ class TimerQueue {
   void sift_down(std::uint32_t position, const Node& node);
   void remove(std::uint32_t position);
 
-  std::vector<Node> heap_;
-  std::vector<Slot> slots_;
+  ChunkedArray<Node> heap_;
+  ChunkedArray<Slot> slots_;
   std::uint32_t free_slot_ = no_slot;
   std::uint32_t timers_max_;
   std::uint64_t next_sequence_ = 1;

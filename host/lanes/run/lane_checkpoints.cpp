@@ -44,6 +44,7 @@ void write_checkpoints(LaneContext& ctx, const StoreBacklog& backlog) {
   std::uint64_t growing = 0;
   std::uint64_t damaged = 0;
   std::uint64_t fenced = 0;
+  ctx.shared_state.lists[ShardList::checkpointing].clear();
   for (const auto& [key, durable] : ctx.shards.durable()) {
     Shard* shard = durable.shard;
     if (durable.is_damaged) ++damaged;
@@ -52,6 +53,8 @@ void write_checkpoints(LaneContext& ctx, const StoreBacklog& backlog) {
     shard->journal()->append_unlogged(now_ns);
     if (shard->free_erased()) ctx.release_memory_at_ns = now_ns + release_memory_delay_ns;
     if (!shard->rollout().writes_checkpoint()) shard->checkpoint().write(std::min(share, shard_bytes_a_tick));
+    if (shard->journal()->checkpoint().is_under_way())
+      ctx.shared_state.lists.add(ShardList::checkpointing, *shard);
     if (shard->unrecovered().needs_whole_log()) ++growing;
   }
   ctx.counters.shards_damaged.store(damaged, std::memory_order_relaxed);
@@ -61,6 +64,18 @@ void write_checkpoints(LaneContext& ctx, const StoreBacklog& backlog) {
   if (ctx.release_memory_at_ns == 0 || now_ns < ctx.release_memory_at_ns) return;
   ctx.release_memory_at_ns = 0;
   process::release_free_memory();
+}
+
+void catch_up_checkpoints(LaneContext& ctx, const StoreBacklog& backlog) {
+  bool has_written = false;
+  for (Shard* shard : ctx.shared_state.lists[ShardList::checkpointing]) {
+    if (shard->journal()->checkpoint().lag_bytes() < shard_bytes_a_tick || !shard->is_open() ||
+        shard->rollout().writes_checkpoint())
+      continue;
+    if (!ctx.log->has_capacity() || backlog.is_full()) break;
+    has_written |= shard->checkpoint().write(shard_bytes_a_tick);
+  }
+  if (has_written) commit_checkpoints(ctx);
 }
 
 void commit_checkpoints(LaneContext& ctx) {

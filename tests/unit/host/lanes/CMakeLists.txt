@@ -102,6 +102,8 @@ shoal_test(unit_host_lanes LABEL unit PARTS 24
     remote/wire_test.cpp
     replicas/replica_follower_test.cpp
     replicas/replica_table_test.cpp
+    tables/chunked_array_test.cpp
+    tables/hash_index_test.cpp
     telemetry/latency_histogram_test.cpp
     telemetry/latency_window_test.cpp
     telemetry/log_bound_test.cpp

@@ -21,8 +21,9 @@ TEST(EntitySnapshotsPart, ARetainedStateIsLoadedUnlessItsVersionIsNewer) {
 
 TEST(EntitySnapshotsPart, AStateTooLargeForARecordKeepsTheWholeLog) {
   FakeLife fake(ShardKind::durable);
-  fake.snapshots.append_active(fake.make("a", "x"));
-  fake.snapshots.append_active(fake.make("b", std::string(journal::record_bytes_max_default, 'x')));
+  fake.snapshots.append_active(fake.make("a", "x"), EntitySnapshots::Target::log_and_store);
+  fake.snapshots.append_active(fake.make("b", std::string(journal::record_bytes_max_default, 'x')),
+                               EntitySnapshots::Target::log_and_store);
   EXPECT_EQ(fake.log.snapshots, Texts{"a=x"});
   EXPECT_TRUE(fake.unrecovered.needs_whole_log());
 }

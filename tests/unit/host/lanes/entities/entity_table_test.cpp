@@ -72,11 +72,11 @@ TEST(EntityTableTest, AGuessIsOnlyBelievedWhereItIsTheEntity) {
     Entity& one = insert(table, id("one"));
     Entity& other = insert(table, id("other"));
     const std::uint64_t hash = hash_of(id("one"));
-    EXPECT_EQ(table.prefetch_entity(hash), &one);
+    EXPECT_EQ(table.prefetch_entity(hash, [](const Entity&, std::uint32_t) {}), &one);
     EXPECT_EQ(table.find(id("one"), hash, &one), &one);
     EXPECT_EQ(table.find(id("one"), hash, &other), &one);
     table.erase(one);
-    EXPECT_EQ(table.prefetch_entity(hash), nullptr);
+    EXPECT_EQ(table.prefetch_entity(hash, [](const Entity&, std::uint32_t) {}), nullptr);
     EXPECT_EQ(table.find(id("one"), hash, &one), nullptr);
     Entity& third = insert(table, id("third"));
     ASSERT_EQ(&third, &one);  // the block is used again

@@ -72,7 +72,7 @@ TEST_F(RecoveryPart, AnEntityThatIsHalfReloadedHasNoTurnAndNoSnapshot) {
   replay("a", 1, "x");
   ASSERT_EQ(object("a"), "x");
   EXPECT_FALSE(life.take_waiting(context.ref_of(entity)));
-  snapshots.append_active(entity);
+  snapshots.append_active(entity, EntitySnapshots::Target::log_and_store);
   EXPECT_EQ(log.snapshots, Texts{});
   ShardStop stop(context, entities, waiting, life);
   stop.begin(SHOAL_STOP_REASON_SHUTDOWN, [](const Retained&) {});

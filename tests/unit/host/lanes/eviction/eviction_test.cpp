@@ -14,6 +14,8 @@
 #include <unordered_map>
 #include <vector>
 
+#include "host/lanes/tables/chunked_array.hpp"
+
 #include "host/lanes/eviction/frequency_sketch.hpp"
 
 namespace shoal::lanes {
@@ -95,7 +97,7 @@ TEST_P(EvictionTest, MemoryAnEntity) {
     }
   }
   const std::uint64_t each = GetParam() == EvictionPolicy::lru ? 12 : 16;
-  EXPECT_LE(eviction->bytes(), each * active_limit + 100);
+  EXPECT_LE(eviction->bytes(), each * active_limit + array_chunk_bytes_max);
 }
 
 INSTANTIATE_TEST_SUITE_P(Policies, EvictionTest,

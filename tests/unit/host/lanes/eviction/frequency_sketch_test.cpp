@@ -48,6 +48,24 @@ TEST(FrequencySketchTest, AgesByHalves) {
   EXPECT_EQ(sketch.estimate(2), 7U);
 }
 
+TEST(FrequencySketchTest, ALargeSketchIsAllocatedInSteps) {
+  constexpr std::uint32_t expected = 1'000'000;
+  FrequencySketch sketch;
+  sketch.resize(expected);
+  EXPECT_LE(sketch.bytes(), 512U * 1024);
+  for (std::uint32_t hash = 0; sketch.bytes() < 4 * expected; ++hash) {
+    const std::uint64_t before = sketch.bytes();
+    ASSERT_LE(sketch.estimate(hash), 1U);
+    sketch.increment(hash);
+    ASSERT_GT(sketch.bytes(), before);
+    ASSERT_LE(sketch.bytes(), before + 1024);
+  }
+  for (std::uint32_t hash = expected; hash < expected + 100; ++hash) {
+    sketch.increment(hash);
+    EXPECT_GE(sketch.estimate(hash), 1U);
+  }
+}
+
 TEST(FrequencySketchTest, TakesFourBytesAHash) {
   FrequencySketch sketch;
   sketch.resize(100'000);

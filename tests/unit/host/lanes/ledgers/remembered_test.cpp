@@ -134,6 +134,31 @@ TEST(RememberedTest, MovingAndTakingAwayCostsNoMemoryInTheEnd) {
   EXPECT_LE(remembered.bytes(), 2 * before);
 }
 
+TEST(RememberedTest, IdsAreCompactedAPageAtATimeAndKeepTheirOrder) {
+  constexpr int count = 20'000;
+  const auto id_of = [](int number) { return std::to_string(number) + std::string(40, 'i'); };
+  Remembered remembered;
+  for (int number = 0; number < count; ++number) add(remembered, id_of(number));
+  const std::size_t full_bytes = remembered.bytes();
+  remembered.start_all();
+  int next = count;
+  for (int number = 0; number < count; ++number) {
+    const std::size_t before = remembered.bytes();
+    if (number % 10 != 0) remove(remembered, id_of(number));
+    ASSERT_LE(before, remembered.bytes() + 16 * 1024);
+    if (number % 20 == 0) {
+      while (!has(remembered, id_of(--next))) continue;
+      ASSERT_EQ(remembered.next_start(), id_of(next));
+    }
+  }
+  EXPECT_LT(remembered.bytes(), full_bytes / 2);
+  Ids left;
+  for (int number = 0; number < count; number += 10) left.push_back(id_of(number));
+  EXPECT_EQ(walk_all(remembered, all_bytes), left);
+  left.resize(static_cast<std::size_t>((next + 9) / 10));
+  EXPECT_EQ(all_starts(remembered), Ids(left.rbegin(), left.rend()));
+}
+
 // What README.md says of a million.
 TEST(RememberedTest, AnIdCostsFewBytesBesideItsOwn) {
   constexpr std::size_t count = 1'000'000;
@@ -209,8 +234,8 @@ struct ModelOfRemembered {
   }
 };
 
-// Long, so that ids are packed soon.
-std::string long_id(std::uint32_t number) { return std::to_string(number) + std::string(300, 'i'); }
+// Long, so that the ids fill several pages and are compacted soon.
+std::string long_id(std::uint32_t number) { return std::to_string(number) + std::string(900, 'i'); }
 
 void take_walk_step(Remembered& remembered, ModelOfRemembered& model) {
   for (const std::string_view id : remembered.walk(1'000, 2))

@@ -1,0 +1,68 @@
+// Goal: the index finds what it holds, and no operation does more than a segment's work. Method: it is filled
+// far beyond one segment. An insert moves as many cells as it allocates, so its memory shows the work.
+
+#include "host/lanes/tables/hash_index.hpp"
+
+#include <gtest/gtest.h>
+
+#include <cstdint>
+#include <random>
+#include <vector>
+
+namespace shoal::lanes {
+namespace {
+
+struct HashIndexTest : testing::Test {
+  static constexpr std::size_t segment_bytes = HashIndex::segment_cells * 8;
+
+  void insert(std::uint64_t hash) {
+    index.insert(hash, static_cast<std::uint32_t>(hashes.size()));
+    hashes.push_back(hash);
+  }
+  bool has(std::uint32_t value) const {
+    return index.find(hashes[value], [value](std::uint32_t found) { return found == value; }) == value;
+  }
+
+  std::mt19937_64 random{1};
+  HashIndex index;
+  std::vector<std::uint64_t> hashes;  // by value
+};
+
+TEST_F(HashIndexTest, GrowsAndIsFreedASegmentAtATime) {
+  constexpr std::uint32_t count = 200'000;  // some segments have been split once more than the others
+  for (std::uint32_t value = 0; value < count; ++value) {
+    const std::size_t before = index.bytes();
+    insert(random());
+    ASSERT_LE(index.bytes(), before + segment_bytes);
+  }
+  EXPECT_GT(index.bytes(), 16 * segment_bytes);
+  EXPECT_LT(index.bytes(), 32 * segment_bytes);
+  for (std::uint32_t value = 0; value < count; value += 2) index.erase(hashes[value], value);
+  for (std::uint32_t value = 0; value < count; ++value) ASSERT_EQ(has(value), value % 2 == 1) << value;
+  for (std::uint32_t value = 1; value < count; value += 2) index.erase(hashes[value], value);
+  for (bool is_done = false; !is_done;) {
+    const std::size_t before = index.bytes();
+    is_done = index.drop_some();
+    ASSERT_LE(before, index.bytes() + 9 * segment_bytes);
+    for (std::uint32_t value = 0; value < 100; ++value) ASSERT_FALSE(has(value));
+  }
+  EXPECT_EQ(index.bytes(), HashIndex().bytes());
+}
+
+TEST_F(HashIndexTest, HashesWithACommonPrefixDoNotBlowUpTheTable) {
+  for (std::uint32_t value = 0; value < 30'000; ++value) insert(random() >> 12);
+  for (std::uint32_t value = 0; value < 30'000; ++value) insert(random());
+  for (std::uint32_t value = 0; value < hashes.size(); ++value) ASSERT_TRUE(has(value)) << value;
+  EXPECT_LE(index.bytes(), 13 * segment_bytes);
+}
+
+TEST_F(HashIndexTest, AValueIsReplacedAmongOthersWithTheSameHash) {
+  for (int copy = 0; copy < 3; ++copy) insert(7);
+  hashes.push_back(7);
+  index.at(7, 1) = 3;
+  EXPECT_TRUE(has(0) && has(2) && has(3));
+  EXPECT_FALSE(has(1));
+}
+
+}  // namespace
+}  // namespace shoal::lanes
