@@ -2,8 +2,9 @@
 
 import many_keys_rows
 import recovery_rows
+import standby_rows
 
-PARTS = (recovery_rows, many_keys_rows)
+PARTS = (recovery_rows, standby_rows, many_keys_rows)
 ROWS = tuple(name for part in PARTS for name in part.ROWS)
 
 

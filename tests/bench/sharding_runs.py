@@ -137,13 +137,17 @@ def durable_host(build, targets):
 
 
 @contextlib.contextmanager
-def durable_cluster(build, targets, modules=(), shard_count=TARGET_SHARDS, bootstrap=None, workers=None):
+def durable_cluster(
+    build, targets, modules=(), shard_count=TARGET_SHARDS, bootstrap=None, workers=None, standbys=0
+):
     """Three of four hosts run, with two lanes each and one journal; each target has a count of 1. The journal
     is in Kafka if `bootstrap` names a broker. `workers` is the number of durable workers, by type."""
     with tempfile.TemporaryDirectory(prefix="shoal-journal-", dir=build) as journal:
         tables = durable_tables(build, journal)
         tables["modules"] += [{"path": str(path)} for path in modules]
         tables["types.target"]["shards"] = shard_count
+        if standbys:
+            tables["types.target"]["standbys"] = standbys
         workers = workers or {}
         for name, count in workers.items():
             tables[f"types.{name}"] = {"workers": count, "durability": "state"}
@@ -158,7 +162,7 @@ def durable_cluster(build, targets, modules=(), shard_count=TARGET_SHARDS, boots
             for host in shards.running:  # a broker can take minutes to create thousands of partitions
                 host.wait(lambda host=host: host.get("/healthz")[0] == 200, "it is healthy", 600, every=0.2)
             shards.wait_settled()
-            Driver(shards.running[0]).run(targets, targets, 256)
+            Driver(shards.running[0]).run(targets, targets, 1_024)
             yield shards
 
 

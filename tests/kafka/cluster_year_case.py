@@ -30,6 +30,8 @@ class ClusterYearCase(YearCase):
         tables = {**flights, **traffic.tables(), "sharding": shards.tables["sharding"], "journal": journal}
         tables["modules"] += flights["modules"] + shards.tables["modules"]
         tables["types.aircraft"] = {"durability": "state"}
+        for kind in shards.types_with_standbys:
+            tables[f"types.{kind}"]["standbys"] = 1
         cluster = make(cluster=CLUSTER, tables=tables, **NODE, **shards.node)
         self.addCleanup(cluster.close)
         self.topic = name

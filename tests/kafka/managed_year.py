@@ -4,8 +4,8 @@ strategy after the other, good ones and bad ones."""
 import functools
 import itertools
 
-from cluster_year_case import PARTITIONS
-from shared_shards import SHARDING, SharedShards  # cluster_year_case has put it on the path
+from cluster_year_case import PARTITIONS  # this puts the following modules on the path
+from shared_shards import SHARDING, SharedShards, caught_up_standbys
 from managed_shards import LEAST_LOAD_MODULE, TEST_MODULES, ManagedShards, modules
 
 
@@ -15,6 +15,11 @@ class ManagedYear(ManagedShards):
         "sharding": {**SHARDING, "plan_interval_ms": 200, "plan_timeout_ms": 3_000, "cooldown_ms": 500},
     }
     node = {"module_directories": [str(TEST_MODULES)]}
+    types_with_standbys = ("aircraft", "account", "purse")  # the other types recover without one
+
+    def is_settled(self):
+        standbys = caught_up_standbys(self.running[0])
+        return super().is_settled() and all(("aircraft", shard) in standbys for shard in range(PARTITIONS))
 
     def is_even(self, homes):
         """The other types keep `least-shards`."""

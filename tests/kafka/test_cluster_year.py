@@ -1,8 +1,8 @@
 """Goal: hosts that share shards lose nothing and count nothing twice, whatever happens to one of them.
 Method: under flights and clients hosts are killed, the coordinator's too, stand still past their leases, join
 and leave; with the logs in files, and in Kafka. All along the aircraft are moved, pinned and placed by
-strategies, some of which crash, hang and eat memory. At the end every aircraft and every alert is what
-oracle.py says. SHOAL_TEST_SEED repeats a run's choices."""
+strategies, some of which crash, hang and eat memory, and each of their shards has a standby. At the end every
+aircraft and every alert is what oracle.py says. SHOAL_TEST_SEED repeats a run's choices."""
 
 import functools
 import tempfile

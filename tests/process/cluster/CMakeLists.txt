@@ -44,3 +44,7 @@ add_test(NAME process_workers COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE
 set_tests_properties(process_workers PROPERTIES
   LABELS process TIMEOUT ${timeout}
   ENVIRONMENT "SHOAL_BINARY=$<TARGET_FILE:shoal>;SHOAL_TICKER_MODULE=$<TARGET_FILE:test_module_ticker>")
+
+shoal_process_tests(cluster SUBJECTS standbys TIMEOUT 600
+  ENVIRONMENT SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_DURABLE_MODULE=$<TARGET_FILE:test_module_durable>
+              SHOAL_TABLE_MODULE=$<TARGET_FILE:table>)

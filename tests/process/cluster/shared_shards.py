@@ -35,12 +35,23 @@ def homes_of(host):
     }
 
 
+def caught_up_standbys(host):
+    """{(type, shard): the names of its standbys that have caught up}, for the shards that have any."""
+    found = collections.defaultdict(list)
+    for shard in table_of(host)["shards"]:
+        for standby in shard.get("standbys", []):
+            if standby["state"] == "caught_up":
+                found[shard["type"], shard["shard"]].append(standby["host"])
+    return dict(found)
+
+
 class SharedShards:
     """`cluster` has `count` shards in all; its first three hosts are started."""
 
     # What the hosts need in their configuration for what this class does to them.
     tables = {"modules": [], "sharding": SHARDING}
     node = {}
+    types_with_standbys = ()
 
     def __init__(self, cluster, count):
         self.cluster = cluster

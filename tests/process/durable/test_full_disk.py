@@ -13,8 +13,10 @@ import threading
 import unittest
 
 TESTS = pathlib.Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(TESTS / "kafka"), str(TESTS / "netns")]
+sys.path[:0] = [str(TESTS / "kafka"), str(TESTS / "netns"), str(TESTS / "process" / "cluster")]
 
+from broker import free_ports  # noqa: E402
+from cluster_hosts import PATIENT, Member  # noqa: E402
 from namespaces import Namespace  # noqa: E402
 from shoal_host import Host  # noqa: E402
 from waiting import wait_until  # noqa: E402
@@ -192,6 +194,53 @@ class StateStore(FullDisk):
         host.start_ready()
         self.assertEqual("as_left", host.status()["state_store"]["beginning"])
         self.expect_changes(changes)
+
+
+class Standby(FullDisk):
+    """The host b is the standby of the only shard of `register`, and the home of that of `account`."""
+
+    def setUp(self):
+        super().setUp()
+        journal = {"lease_ms": 100, "directory": self.enterContext(tempfile.TemporaryDirectory())}
+        ports = free_ports(2)
+
+        def member(name, port, roles, **store):
+            tables = {
+                "modules": [{"path": MODULE}],
+                "journal": {**journal, **store},
+                "types.register": {"durability": "state", "shards": 1, "standbys": 1},
+                "types.account": {"durability": "events", "shards": 1, "role": "accounts"},
+            }
+            cluster = {**PATIENT, "roles": roles}
+            return self.enterContext(Member(name, port, [f"127.0.0.1:{ports[0]}"], cluster, tables)).start()
+
+        self.home = member("a", ports[0], [])
+        self.home.wait_shards("register", {"a": 1})
+        self.host = member("b", ports[1], ["accounts"], state_store_directory=str(self.disk / "store"))
+
+    def state(self):
+        shard = self.home.call("GET", "/v1/shards/register")["shards"][0]
+        return [standby["state"] for standby in shard.get("standbys", [])]
+
+    def test_it_is_named_and_its_own_shards_keep_running(self):
+        self.host.wait_equal(["caught_up"], self.state, "b is a standby")
+        self.fill_disk()
+        filled = []
+
+        def is_blocked():
+            filled.append(f"e{len(filled)}")
+            self.assertEqual(200, self.home.ask("register", filled[-1], "fill", {"bytes": FILL_BYTES})[0])
+            return self.state() == ["blocked"]
+
+        self.host.wait(is_blocked, "the standby is blocked")
+        self.host.wait(lambda: "standby_behind" in self.home.get("/v1/why")[1], "the standby is named")
+        self.assertEqual((200, {"sum": 1, "changes": 1}), self.host.ask("account", "a", "add", {"by": 1}))
+
+        self.free_space()
+        self.host.wait_equal(["caught_up"], self.state, "b is a standby again")
+        self.assertEqual(0, self.home.stop())
+        for name in filled:
+            self.assertEqual((200, {"sum": 0, "changes": 1}), self.host.ask("register", name, "look"))
 
 
 class DataDirectory(FullDisk):
