@@ -214,9 +214,9 @@ void Lane::sleep() {
   const bool polls = sources_.limit_prefetch() || router.blocked() || crashes_.needs_retry() ||
                      (replies_until_ && now < *replies_until_) ||
                      (remote_ != nullptr && remote_->needs_retry());
-  const bool is_full = router.full() || (remote_ != nullptr && remote_->holds_messages());
+  // Messages that the lane may not run yet would wake it at once, and make it spin.
   wait(polls ? blocked_interval : timeout,
-       outflow_.waits_for_producer() || is_full ? WakeFor::no_messages : WakeFor::messages);
+       outflow_.capacity().for_message() ? WakeFor::messages : WakeFor::no_messages);
 }
 
 // The lane sleeps here, and nowhere else.

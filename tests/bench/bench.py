@@ -11,6 +11,7 @@ command}; the ratio is value by floor, over variants of a row (1 and 2 lanes) th
 import argparse
 import functools
 import json
+import os
 import pathlib
 import sys
 
@@ -26,6 +27,7 @@ import local_rows  # noqa: E402
 import replica_rows  # noqa: E402
 import requirements  # noqa: E402
 import sharding_rows  # noqa: E402
+import shoal_host  # noqa: E402
 import strategy_rows  # noqa: E402
 import stream_rows  # noqa: E402
 import swap_rows  # noqa: E402
@@ -92,6 +94,8 @@ def main():
         groups[options.group] = functools.partial(groups[options.group], names=options.row, runs=options.runs)
     rows = []
     for name in [options.group] if options.group else sorted(GROUPS):
+        # The previous group may have chosen another program.
+        shoal_host.SHOAL = os.environ["SHOAL_BINARY"] = str(options.build.resolve() / "shoal")
         rows += groups[name](options.build.resolve(), options.long)
     rows = list({row["id"]: row for row in rows}.values())  # sim_homes_ms is of two groups
     if options.json:

@@ -31,11 +31,9 @@ class IngressRows:
     """A method for each of ROWS."""
 
     def __init__(self, build, long, runs, against, stack):
-        os.environ["SHOAL_BINARY"] = str(build / "shoal")
         import ingress_host
         import sharding_runs
 
-        ingress_host.shoal_host.SHOAL = str(build / "shoal")  # an earlier group may have chosen another
         self.ingresses, self.hosts = ingress_host, sharding_runs
         self.build, self.long, self.against = build, long, against
         self.runs = runs or (9 if long else 5)

@@ -5,7 +5,6 @@ which runs there are and what becomes of them.
 """
 
 import functools
-import os
 import sys
 
 import kafka_latency
@@ -115,7 +114,6 @@ ROWS = {"kafka_transform": transform_row, "kafka_rekey": rekey_row, "kafka_looku
 
 
 def start_broker(build):
-    os.environ["SHOAL_BINARY"] = str(build / "shoal")
     from broker import Broker
 
     # Nothing is on its way to the disk from an earlier row: the file of a deleted topic goes at once.

@@ -3,7 +3,6 @@
 Each run is a process of its own, with figure and floor one after the other.
 """
 
-import os
 import subprocess
 import sys
 import time
@@ -60,7 +59,6 @@ def with_floor(figures):
 
 
 def measure(build, long):
-    os.environ["SHOAL_BINARY"] = str(build / "shoal")
     runs = 9 if long else 5
     variants = list(dict.fromkeys(variant for row in ROWS for variant in row[3]))
     outputs = {variant: [] for variant in variants}

@@ -4,7 +4,6 @@ What a run is stands in sharding_runs.py; here is which runs there are, and thei
 """
 
 import contextlib
-import os
 import statistics
 import subprocess
 import sys
@@ -36,7 +35,6 @@ class Sharding:
     """A method for each of ROWS; it gives that row, and those that its runs measure as well."""
 
     def __init__(self, build, long, runs):
-        os.environ["SHOAL_BINARY"] = str(build / "shoal")
         import backlog_runs
         import sharding_runs
 

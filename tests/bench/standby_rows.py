@@ -17,8 +17,8 @@ FEW_TARGETS = 30_000
 MANY_TARGETS = 3_000_000
 TABLE_ROWS = 200_000
 ROW_BYTES = 1_000
-ROWS_OF_TURN = 500
-TURNS_AT_ONCE = 8
+ROWS_OF_TURN = 200
+TURNS_AT_ONCE = 20
 ASKS_AFTER_MOVE = 500
 
 
@@ -82,7 +82,8 @@ def large_shard(build, bootstrap):
 
         for turn in range(TABLE_ROWS // ROWS_OF_TURN):
             load = {"first": turn * ROWS_OF_TURN, "count": ROWS_OF_TURN, "bytes": ROW_BYTES}
-            assert hosts[0].ask("loader", "l", "load", load)[0] == 204, hosts[0].log()
+            answer = hosts[0].ask("loader", "l", "load", load)
+            assert answer[0] == 204, answer
             if (turn + 1) % TURNS_AT_ONCE == 0:
                 hosts[0].wait(are_stored, "the rows are stored")
         yield hosts

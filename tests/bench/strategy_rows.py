@@ -2,7 +2,6 @@
 when a host dies and while shards work."""
 
 import contextlib
-import os
 import statistics
 import subprocess
 import sys
@@ -24,7 +23,6 @@ class Strategies:
     """A method for each of ROWS; it gives that row, and those that its runs measure as well."""
 
     def __init__(self, build, long, runs, against):
-        os.environ["SHOAL_BINARY"] = str(build / "shoal")
         self.build = build
         self.long = long
         self.runs = runs or (9 if long else 5)

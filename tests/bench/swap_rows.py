@@ -2,7 +2,6 @@
 
 import contextlib
 import functools
-import os
 import subprocess
 import sys
 import tempfile
@@ -26,7 +25,6 @@ class Swap:
     """A method for each of ROWS; it gives that row, and those that its runs measure as well."""
 
     def __init__(self, build, long, runs, against):
-        os.environ["SHOAL_BINARY"] = str(build / "shoal")
         self.build = build
         self.runs = runs or (9 if long else 5)
         self.against = against

@@ -62,7 +62,7 @@ class Standbys(ManagedCase):
         expected = self.change_all("add", {"by": 7})
         for name in ENTITIES[::2]:
             self.ask("row", name, "erase")
-        shards.call("POST", "/v1/strategies/pause", {})
+        shards.call("POST", "/v1/strategies/pause", {"for_ms": 600_000})
         standbys, victim = self.wait_standbys(), shards.anyone()
         lost = [key for key in standbys if shards.homes(key[0])[key[1]] == victim.name]
 
