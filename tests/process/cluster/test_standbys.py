@@ -72,6 +72,7 @@ class Standbys(ManagedCase):
             self.assertEqual(expected, self.change_all("look", {}))
             rows = shards.shoal("entity list row --limit 1000").split()
             self.assertEqual(sorted(ENTITIES[1::2]), sorted(rows))
+            shards.shoal(f"cluster down {victim.name}")
             self.assertNotIn(victim.name, self.wait_standbys().values())
 
         self.assertTrue(lost)

@@ -17,6 +17,7 @@ sys.path[:0] = [str(TESTS / "kafka"), str(TESTS / "netns"), str(TESTS / "process
 
 from broker import free_ports  # noqa: E402
 from cluster_hosts import PATIENT, Member  # noqa: E402
+from host_case import Quiet  # noqa: E402
 from namespaces import Namespace  # noqa: E402
 from shoal_host import Host  # noqa: E402
 from waiting import wait_until  # noqa: E402
@@ -122,6 +123,12 @@ class Journal(FullDisk):
         self.host.kill()
         self.host.start_ready()
         self.assertEqual((200, {"sum": 3, "changes": len(answers) + 2}), self.ask("look"))
+
+    def test_a_lane_sleeps_while_its_messages_wait(self):
+        self.fill_until_full()
+        self.addCleanup(self.free_space)
+        self.addCleanup(self.host.begin_ask("register", "a", "look", {}).close)
+        Quiet(self.host).check(1)
 
     def test_what_was_answered_before_outlives_a_kill_while_it_is_full(self):
         filling, answers = self.fill_until_full()
