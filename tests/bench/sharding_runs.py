@@ -162,7 +162,7 @@ def durable_cluster(
             for host in shards.running:  # a broker can take minutes to create thousands of partitions
                 host.wait(lambda host=host: host.get("/healthz")[0] == 200, "it is healthy", 600, every=0.2)
             shards.wait_settled()
-            Driver(shards.running[0]).run(targets, targets, 1_024)
+            Driver(shards.running[0]).run(targets, targets, 256)
             yield shards
 
 

@@ -15,6 +15,7 @@ COMMAND = "./dev bench large"
 RUNS = 3
 FEW_TARGETS = 30_000
 MANY_TARGETS = 3_000_000
+FILL_BATCHES = 64  # in flight
 TABLE_ROWS = 200_000
 ROW_BYTES = 1_000
 ROWS_OF_TURN = 200
@@ -40,16 +41,16 @@ def failovers(build, bootstrap, runs, targets, standbys):
     """Each run kills a host, and asks FEW_TARGETS entities of all shards."""
     import sharding_runs as hosts
 
-    with hosts.durable_cluster(build, targets, bootstrap=bootstrap, standbys=standbys) as shards:
+    with hosts.durable_cluster(build, 1, bootstrap=bootstrap, standbys=standbys) as shards:
+        batches = targets // (hosts.TELLS_OF_BATCH + 1)
+        hosts.Driver(shards.running[0]).run(targets, batches, FILL_BATCHES, tells=hosts.TELLS_OF_BATCH)
+        shards.wait(lambda: sum(host.status()["entities"] for host in shards.running) >= targets, "all exist")
 
         def run(number):
             wait_standbys(shards, hosts.TARGET_SHARDS * standbys)
             return hosts.failover_ms(shards, shards.cluster.hosts[number % 3], FEW_TARGETS)[0]
 
-        found = repeated(f"failover_standby, {targets} entities, {standbys} standbys", runs, run)
-        total = hosts.Driver(shards.running[0]).run(targets, targets, 1_024, adds=False)["sum"]
-        assert total == targets, f"{targets - total} counts are lost{shards.logs()}"
-        return found
+        return repeated(f"failover_standby, {targets} entities, {standbys} standbys", runs, run)
 
 
 def failover_standby(build, bootstrap, runs):

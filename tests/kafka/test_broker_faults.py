@@ -60,7 +60,8 @@ class BrokerFaults(HostCase):
         # While five requests of a producer are open and more records wait, librdkafka's sending thread spins.
         quiet = Quiet(host, but="rdk:broker1")
         self.broker.pause()
-        self.wait_unhealthy(host, "kafka", "no broker answers in time")
+        # The reason depends on whether the connection has already timed out, but the advice does not.
+        self.wait_unhealthy(host, "kafka", "are running")
         quiet.check(SLOW_SECONDS)
         self.broker.resume()
         self.wait_ready(host)

@@ -35,15 +35,6 @@ std::uint32_t lightest(const std::vector<HostLoad>& hosts) {
   return found;
 }
 
-// Returns the host for an unassigned shard. A warm host wins a tie.
-std::uint32_t lightest_for(const std::vector<HostLoad>& hosts, const AllocationView::Shard& shard) {
-  const std::uint32_t found = lightest(hosts);
-  for (const std::uint32_t warm : shard.warm) {
-    if (weight(hosts[warm], 1, hosts[found]) == weight(hosts[found], 1, hosts[warm])) return warm;
-  }
-  return found;
-}
-
 // Removes and returns one of the host's movable shards, if possible one for which `to` is warm.
 std::uint32_t take_shard(const AllocationView& view, std::vector<HostLoad>& hosts, std::uint32_t from,
                          std::uint32_t to) {
@@ -90,8 +81,7 @@ AllocationAnswer least_shards(const AllocationView& view, std::uint32_t threshol
     for (const std::uint32_t warm : view.shards[shard].warm) hosts[warm].is_warm = true;
   }
   for (std::uint32_t shard = 0; shard < view.shards.size(); ++shard) {
-    if (view.shards[shard].home == no_member && !view.shards[shard].is_fixed)
-      give(shard, lightest_for(hosts, view.shards[shard]));
+    if (view.shards[shard].home == no_member && !view.shards[shard].is_fixed) give(shard, lightest(hosts));
   }
   for (std::uint32_t from = heaviest(hosts); from != no_member; from = heaviest(hosts)) {
     const std::uint32_t to = lightest(hosts);

@@ -290,7 +290,7 @@ TEST(Metrics, NamesKeepPrometheusRules) {
       for (const auto& [label, value] : sample.labels) {
         EXPECT_THAT(label, testing::AnyOf("source", "type", "topic", "partition", "sink", "lane", "reason",
                                           "le", "version", "abi", "status", "channel", "phase", "cause",
-                                          "strategy", "fault", "module", "token"))
+                                          "strategy", "fault", "module", "token", "state"))
             << name;
       }
     }

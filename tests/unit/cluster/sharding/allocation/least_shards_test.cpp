@@ -36,12 +36,9 @@ TEST(LeastShardsTest, BetweenEqualMembersTheOneWithFewerOtherShardsWins) {
   EXPECT_EQ(least_shards(view).reasons.at(0), "host had more shards of all types per lane");
 }
 
-TEST(LeastShardsTest, AWarmMemberWinsATieAndGetsTheShardsThatItHas) {
-  AllocationView view{"car", {host_with(1, 0), host_with(1, 0)}, {{.warm = {1}}}};
-  EXPECT_THAT(least_shards(view).homes, ElementsAre(1));
-  view.shards = {{.home = 1}, {.warm = {1}}};
-  EXPECT_THAT(least_shards(view).homes, ElementsAre(1, 0));
-  view.shards = {{.home = 0, .warm = {1}}, {.home = 0}};
+TEST(LeastShardsTest, AWarmMemberGetsTheShardsThatItHas) {
+  const AllocationView view{
+      "car", {host_with(1, 0), host_with(1, 0)}, {{.home = 0, .warm = {1}}, {.home = 0}}};
   EXPECT_THAT(least_shards(view).homes, ElementsAre(1, 0));
 }
 
