@@ -191,6 +191,7 @@ void Host::make_reconciler() {
   options.config.has_journal = around_.plan.log != LogKind::none;
   options.config.quiet_ms = 300;
   options.config.handover_timeout_ms = around_.plan.handover_ms;
+  if (!around_.plan.warms_up) options.config.warm_up_ms = 0;
   options.lanes = &*group_;
   options.log = logs_.open();
   for (const char* type : {type_names[1], type_names[2]}) options.standbys[type] = around_.plan.standbys;

@@ -290,6 +290,7 @@ void HostsWorld::leave(std::size_t node) {
 void HostsWorld::pause(std::size_t node, std::int64_t length_ms, ClockWhile clock) {
   trace(node, "pauses for " + std::to_string(length_ms) + " ms");
   world_.pause(node, length_ms, clock);
+  if (pipelines_) pipelines_->oracle().host_paused();
 }
 
 void HostsWorld::break_way(std::size_t from, std::size_t to, std::int64_t length_ms) {

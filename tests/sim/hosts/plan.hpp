@@ -45,6 +45,7 @@ struct Plan {
   bool has_replicas = false;  // "board" is replicated, and the other types read it; requires workers
   std::size_t link_bytes_max = 8 * 1024 * 1024;
   std::int64_t handover_ms = handover_timeout_ms;
+  bool warms_up = true;
   std::uint8_t standbys = 0;  // of each durable type
   HostsBug bug = HostsBug::none;
   std::ostream* trace = nullptr;

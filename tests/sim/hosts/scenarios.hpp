@@ -21,6 +21,7 @@ struct Scenario {
   std::int64_t handover_ms = handover_timeout_ms;
   bool has_workers = false;
   bool has_replicas = false;
+  bool warms_up = true;  // a random run does so for half of the seeds
 };
 
 const std::vector<Scenario>& random_runs();

@@ -264,7 +264,8 @@ void PipelineOracle::check_repeats(StepNumber number) const {
     breach(one_request_id, number, "has " + std::to_string(ids) + " ids, and was committed " + times(most));
   if ((step.cause == Cause::record || at(first).step.retry_for_ms != 0) && !step.is_durable()) return;
   // A non-durable sender's tell is at-least-once: after a failover, its receiver may forget a silent sender.
-  if (has_crashes_ && most > 0 && is_reliable(step) && !at(step.parent).step.is_durable()) return;
+  const bool has_silent_senders = has_crashes_ || has_pauses_;
+  if (has_silent_senders && most > 0 && is_reliable(step) && !at(step.parent).step.is_durable()) return;
   if (at(first).step.has_key) most = most == 0 ? 0 : step.is_durable() ? 1 : at(first).attempts;
   const std::size_t count = completions(number);
   if (count > most) {

@@ -51,6 +51,7 @@ class PipelineOracle {
   void committed(StepNumber record);
   // Entities without a log may have lost their open asks.
   void host_crashed() { has_crashes_ = true; }
+  void host_paused() { has_pauses_ = true; }
 
   // --- in quiet
   // What has to happen yet; empty where nothing has.
@@ -102,6 +103,7 @@ class PipelineOracle {
   std::deque<Seen> seen_;
   std::map<std::string, StepNumber> asks_by_request_id_;
   bool has_crashes_ = false;
+  bool has_pauses_ = false;
 };
 
 }  // namespace shoal::sim::pipelines
