@@ -65,6 +65,9 @@ class Standbys(ManagedCase):
         shards.call("POST", "/v1/strategies/pause", {"for_ms": 600_000})
         standbys, victim = self.wait_standbys(), shards.anyone()
         lost = [key for key in standbys if shards.homes(key[0])[key[1]] == victim.name]
+        metrics = "".join(host.get("/metrics")[1] for host in shards.running)
+        self.assertRegex(metrics, r'shoal_standby_shards\{type="row",state="caught_up"\} [1-9]')
+        self.assertIn('shoal_standby_lag_bytes{type="row"}', metrics)
 
         def check():
             taken = {key: shards.homes(key[0])[key[1]] for key in lost}

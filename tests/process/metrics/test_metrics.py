@@ -27,7 +27,7 @@ TOPICS = ("flights", "alerts", "flights.dead-letters")
 RECORDS = 500
 ASKS = 3
 # This host has no ingress and no retrying ask. The tests of those features read their metrics.
-UNUSED_HERE = ("shoal_health_issues", "shoal_ingress_", "shoal_retrying_asks")
+UNUSED_HERE = ("shoal_health_issues", "shoal_ingress_", "shoal_retrying_asks", "shoal_standby_")
 SAMPLE = re.compile(r'(\w+)(?:\{((?:\w+="(?:[^"\\]|\\.)*",?)*)\})? (\S+)')
 
 

@@ -24,6 +24,11 @@ struct Scenario {
   bool warms_up = true;  // a random run does so for half of the seeds
 };
 
+inline Scenario without_warm_ups(Scenario scenario) {
+  scenario.warms_up = false;
+  return scenario;
+}
+
 const std::vector<Scenario>& random_runs();
 const std::vector<Scenario>& stories();
 const std::vector<Scenario>& pipeline_runs();  // random ones

@@ -474,11 +474,7 @@ const std::vector<Scenario>& stories() {
   static const std::vector<Scenario> all = {
       {"messages_in_every_phase_then_silence", messages_in_every_phase_then_silence, 12, 3},
       {"away_and_back_at_once", away_and_back_at_once, 8, 4},
-      {.name = "back_to_another_lane",
-       .play = back_to_another_lane,
-       .seeds = 6,
-       .nodes = 3,
-       .warms_up = false},
+      without_warm_ups({"back_to_another_lane", back_to_another_lane, 6, 3}),
       {"tokens_outlast_their_asker", tokens_outlast_their_asker, 4, 3},
       {"asks_end_when_their_home_dies", asks_end_when_their_home_dies, 4, 3},
       {"tells_are_in_doubt_when_their_home_dies", tells_are_in_doubt_when_their_home_dies, 4, 3},
