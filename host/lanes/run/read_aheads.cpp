@@ -243,7 +243,7 @@ void ReadAheads::show(const Reader& reader, std::optional<std::int64_t> complete
   if (ctx_.shared_state.is_store_stuck) {
     progress.state = ReaderState::blocked;
     progress.problem =
-        "the state store cannot be written: free space on the disk of this host's data directory";
+        "the state store cannot be written: free space on the disk of journal.state_store_directory";
   }
   reader.status->show(std::move(progress), complete_at_ns);
 }

@@ -209,12 +209,13 @@ constexpr IssueCode all_issue_codes[] = {
      .cause = "the coordinator has not renewed the lease",
      .command = "shoal cluster members"},
     {.code = "too_few_standbys",
-     .cause = "too few other hosts are reachable and can run the type",
+     .cause = "a standby is unreachable and has not been replaced yet, or too few hosts can run the type",
      .next_step = "start more hosts that have the type's module and role, or lower types.{type}.standbys",
      .command = "shoal shard list {type}"},
     {.code = "standby_behind",
      .cause = "the host has only begun to read the log, reads it too slowly, or cannot read or store it",
-     .next_step = "wait; if this lasts, check the host's disk, its load and its connection to the journal",
+     .next_step =
+         "if it is blocked, fix the problem that it names; otherwise wait, and check the host's load",
      .command = "shoal shard list {type}"},
 };
 
