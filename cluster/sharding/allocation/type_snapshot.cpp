@@ -87,18 +87,18 @@ void TypeSnapshot::inspect(std::uint32_t shard, Now now, const WhatIf& what_if) 
       candidates_.may_have(home.warm_up.member, found.state_version))
     found.destination = home.warm_up.member;
   const bool is_cooling_down = stays && is_in_cooldown(home, candidates_, now);
+  const bool is_placed = is_cooling_down && home.cooldown_members == 0;
+  const bool is_opening = stays && !is_placed && group_.empty() && !is_open_at(home, there);
   if (found.pin != Uid{}) {
     found.hold = Hold::pinned;
   } else if (!stays && !found.cause) {
     found.hold = Hold::away;
-  } else if (found.destination != Uid{}) {
+  } else if (found.destination != Uid{} || is_opening) {
     found.hold = Hold::moving;
-  } else if (is_cooling_down && home.cooldown_members == 0) {
+  } else if (is_placed) {
     found.hold = Hold::placed;
   } else if (stays && !group_.empty()) {
     found.hold = Hold::unassigned;
-  } else if (stays && !is_open_at(home, there)) {
-    found.hold = Hold::moving;
   } else if (stays && there != nullptr && there->stall != Stall::none) {
     found.hold = Hold::stalled;
   } else if (is_cooling_down) {
