@@ -16,6 +16,7 @@ RUNS = 3
 FEW_TARGETS = 30_000
 MANY_TARGETS = 3_000_000
 FILL_BATCHES = 64  # in flight
+IDLE_CORES = 0.5
 TABLE_ROWS = 200_000
 ROW_BYTES = 1_000
 ROWS_OF_TURN = 200
@@ -37,6 +38,18 @@ def wait_standbys(shards, count):
     shards.wait(lambda: len(caught_up_standbys(shards.running[0])) == count, "all standbys have caught up")
 
 
+def wait_idle(shards):
+    """Until the checkpoints and the writes to the state stores that follow a run's moves have ended."""
+    from host_case import Quiet
+
+    def is_idle():
+        meters = [Quiet(host) for host in shards.running]
+        shards.wait(lambda: meters[0].elapsed() >= 1, "a second passes")
+        return sum(meter.cpu_seconds() - meter.cpu_began for meter in meters) < IDLE_CORES
+
+    shards.wait(is_idle, "the hosts are idle")
+
+
 def failovers(build, bootstrap, runs, targets, standbys):
     """Each run kills a host, and asks FEW_TARGETS entities of all shards."""
     import sharding_runs as hosts
@@ -48,6 +61,7 @@ def failovers(build, bootstrap, runs, targets, standbys):
 
         def run(number):
             wait_standbys(shards, hosts.TARGET_SHARDS * standbys)
+            wait_idle(shards)
             return hosts.failover_ms(shards, shards.cluster.hosts[number % 3], FEW_TARGETS)[0]
 
         return repeated(f"failover_standby, {targets} entities, {standbys} standbys", runs, run)
