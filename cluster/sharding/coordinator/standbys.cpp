@@ -47,7 +47,10 @@ void Standbys::review(std::uint32_t shard, Home& home) {
     standbys.erase(standbys.begin(),
                    standbys.end() - static_cast<std::ptrdiff_t>(wanted_) - (are_all_caught_up ? 0 : 1));
   }
-  while (standbys.size() < wanted_ && home.owner.exists()) {
+  // Just after a failure, a new standby would compete with the shards that are opening.
+  const bool is_failing_over =
+      now_ms_ < known_.quiet_at_ms && (home.cause == Cause::unreachable || home.cause == Cause::gone);
+  while (standbys.size() < wanted_ && home.owner.exists() && !is_failing_over) {
     const Uid member = best_addition(key, home);
     if (member == Uid{}) break;
     standbys.push_back(member);
