@@ -214,7 +214,7 @@ Result<void> ReadAheads::replay(Shard& shard, std::int64_t until_ns) {
   return success();
 }
 
-// An entity that a reader skipped would be missing for good, since the owner deletes the records.
+// An entity that a reader skipped would be lost permanently, since the owner deletes the records.
 Result<void> ReadAheads::check(Reader& reader) const {
   const std::string problem = reader.shard->recovery().problem();
   if (problem.empty()) return success();
