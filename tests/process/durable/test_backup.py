@@ -1,11 +1,12 @@
 """Goal: a journal exported under load is restored with every reliable tell applied once, and bad input
 changes nothing. Method: real hosts on file logs are exported, and other hosts start on the imports."""
 
-import concurrent.futures
+import contextlib
 import json
 import os
 import pathlib
 import resource
+import select
 import signal
 import stat
 import subprocess
@@ -193,10 +194,9 @@ class OfHost(BackupCase):
             self.assertEqual(200, host.request("POST", "/v1/journal/pause", {"duration_ms": 200})[0])
 
         pause()
-        with concurrent.futures.ThreadPoolExecutor(1) as pool:
-            asked = pool.submit(host.ask, "row", "r0", "put", {"value": "between pauses"})
-            host.wait(lambda: pause() or asked.done(), "an answer between two pauses")
-        self.assertEqual(204, asked.result()[0])
+        with contextlib.closing(host.begin_ask("row", "r0", "put", {"value": "between pauses"})) as ask:
+            host.wait(lambda: pause() or select.select([ask.sock], [], [], 0)[0], "an answer between pauses")
+            self.assertEqual(204, ask.getresponse().status)
 
     def test_an_export_makes_an_existing_directory_private(self):
         host = self.exported_host()
