@@ -20,7 +20,6 @@ import requirements
 from waiting import wait_until
 
 FREE_PORTS = range(10_000, 20_000)
-RESERVED = []
 CLUSTER_ID = "c2hvYWwtdGVzdC1icm9rZQ"
 HEAP = ["-Xms128m", "-Xmx768m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xshare:auto"]
 HEAP += ["-XX:+UseTransparentHugePages"]
@@ -61,7 +60,7 @@ def reserve(port):
     except OSError:
         name.close()
         return False
-    RESERVED.append(name)
+    name.detach()  # the descriptor stays open
     return True
 
 
