@@ -143,7 +143,8 @@ TEST(LaneWorld, HoldsWhenStandbysTakeOver) {
     ASSERT_TRUE(run.breaches.empty()) << run.breaches.front();
     return;
   }
-  const std::uint64_t seeds = lane_seeds_of_a_run() / 5;
+  // Five consecutive seeds share a plan, and plans differ widely in their number of takeovers.
+  const std::uint64_t seeds = seed_count({.regular = 200, .sanitized = 20});
   std::uint64_t continued = 0;
   for (const std::uint64_t seed : seed_batch(seeds)) {
     const LaneRun run = run_lane_standbys(seed, LaneBug::none);
