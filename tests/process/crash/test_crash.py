@@ -9,11 +9,13 @@ import resource
 import signal
 import subprocess
 import sys
+import tempfile
 import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
-sys.path.insert(0, str(ROOT / "tests" / "kafka"))
+sys.path[:0] = [str(ROOT / "tests" / "kafka"), str(ROOT / "tests" / "process" / "cluster")]
 
+from cluster_hosts import Cluster  # noqa: E402
 from shoal_host import SHOAL, Host  # noqa: E402
 from waiting import wait_until  # noqa: E402
 
@@ -133,6 +135,40 @@ class Crash(unittest.TestCase):
         curse.unlink()
         self.assertEqual(0, host.shoal("entity", "unpark", "fragile", "a")[0])
         self.assertEqual((200, {"count": 2}), self.add(host, "a"))
+
+    def test_an_event_that_crashes_a_standby_spares_the_next_standby(self):
+        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="shoal-journal-")))
+        tables = {
+            "modules": [{"path": FRAGILE_MODULE}],
+            "journal": {"lease_ms": 100, "directory": str(folder / "journal")},
+            "types.fragile": {"durability": "events", "shards": 1, "standbys": 1},
+        }
+        cluster = Cluster("abc", tables=tables)
+        self.addCleanup(cluster.close)
+        home, first, second = cluster.hosts
+        first.enter = CrashingHost.enter
+
+        def standbys():
+            shard = home.call("GET", "/v1/shards/fragile")["shards"][0]
+            return [standby["state"] for standby in shard.get("standbys", [])]
+
+        curse = folder / "curse"
+        home.start().wait_shards("fragile", {"a": 1})
+        self.assertEqual(200, self.add(home, "a", "curse", curse)[0])
+        curse.touch()
+        self.assertEqual(-signal.SIGABRT, first.start().wait_end())
+        self.assertIn("an entity: type fragile, entity a", first.log())
+        home.wait_members({"a": "Up"})
+        second.start().wait_equal(["blocked"], standbys, "the next standby refuses the entity")
+        self.assertEqual((200, {"count": 1}), self.add(home, "b"))
+        self.assertIn("it has crashed a host", str(self.add(home, "a")))
+
+        curse.unlink()
+        self.assertEqual(0, home.shoal("entity", "unpark", "fragile", "a")[0])
+        second.wait_equal(["caught_up"], standbys, "the standby has read the entity")
+        self.assertEqual(0, home.stop())
+        second.wait_shards("fragile", {"c": 1})
+        self.assertEqual([(200, {"count": 2})] * 2, [self.add(second, name) for name in "ab"])
 
     def test_messages_and_a_signal_from_outside(self):
         host = self.make_host({}).start_ready()

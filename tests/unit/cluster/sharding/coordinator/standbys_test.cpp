@@ -76,6 +76,17 @@ TEST_F(StandbysTest, ACaughtUpReaderTakesOverFirst) {
   EXPECT_THAT(home().standbys, ElementsAre(Uid{3}, Uid{1}));
 }
 
+TEST_F(StandbysTest, ANewStandbyIsAppointedOnlyAfterTheFailover) {
+  reads(4, ReaderState::caught_up);
+  known_.unsettle(now_ms_);
+  EXPECT_EQ(heir(), 4U);
+  EXPECT_THAT(home().standbys, ElementsAre(Uid{3}));
+  EXPECT_LE(planner_.wakeup_ms(), config_.quiet_ms);
+  now_ms_ = config_.quiet_ms;
+  review();
+  EXPECT_THAT(home().standbys, ElementsAre(Uid{3}, Uid{1}));
+}
+
 TEST_F(StandbysTest, OtherwiseTheLeastBehindTakesOver) {
   reads(3, ReaderState::catching_up, 2);
   reads(4, ReaderState::catching_up, 1);
