@@ -124,7 +124,6 @@ shoal_library(shoal_lanes
     ledgers/tell_windows.cpp
     ledgers/timer_queue.cpp
     ledgers/turn_trace.cpp
-    tables/hash_index.cpp
     messages/entity_ref.cpp
     messages/hosts.cpp
     messages/inbox.cpp

@@ -141,7 +141,7 @@ void EntityTable::shrink() {
   while (next_block_ > 0 && in_block(next_block_ - 1) == nullptr) first_.vacate(--next_block_);
   first_.free_empty_chunks();
   first_free_ = no_block;
-  index_ = HashIndex();
+  index_ = {};
   for (std::uint32_t number = next_block_; number-- > 0;) {
     if (const Entity* entity = in_block(number)) {
       index_.insert(entity->hash_, number);

@@ -218,7 +218,7 @@ class EntityTable {
     std::vector<bool> has;  // for each block number, whether the block is on this side
   };
 
-  static constexpr std::uint32_t no_block = HashIndex::no_value;
+  static constexpr std::uint32_t no_block = HashIndex<std::uint32_t>::no_value;
 
   // Typical ids, of up to 16 bytes, are compared as two possibly overlapping words. memcmp would load 32
   // bytes, and stall on the cache line after the entity.
@@ -251,7 +251,7 @@ class EntityTable {
   }
   std::uint32_t take_block();
 
-  HashIndex index_;
+  HashIndex<std::uint32_t> index_;
   std::unique_ptr<SecondSide> second_;  // null while the table has only one side
   Arena first_;                         // new blocks are allocated here
   std::uint64_t size_ = 0;

@@ -63,7 +63,7 @@ class Remembered {
   static constexpr std::uint32_t start_flag = 0x4000;  // see `waiting_mark_`
   static constexpr std::uint32_t size_mask = 0x07ff;
   static constexpr std::size_t page_bytes = 16 * 1024;
-  static constexpr std::uint32_t no_id = HashIndex::no_value;
+  static constexpr std::uint32_t no_id = HashIndex<std::uint32_t>::no_value;
   using Page = std::vector<char>;
 
   // A compaction in progress. The pages between `to` and `from` are empty.
@@ -95,8 +95,8 @@ class Remembered {
   std::vector<Page> pages_;
   std::size_t allocated_bytes_ = 0;  // of all pages
   std::size_t live_bytes_ = 0;
-  std::size_t gone_bytes_ = 0;  // the entries of removed or moved ids
-  HashIndex index_;             // of the ids' addresses
+  std::size_t gone_bytes_ = 0;      // the entries of removed or moved ids
+  HashIndex<std::uint32_t> index_;  // of the ids' addresses
   std::optional<Compaction> compaction_;
   std::size_t size_ = 0;
   // An entity waits to be started if its `start_flag` has this value. Inverting it marks all entities at

@@ -45,21 +45,21 @@ void StoredStates::allocate(const journal::StoredState& state, Slot& slot, std::
   slot.entry->position = position;
   slot.entry->id_size = static_cast<std::uint16_t>(state.entity.size());
   std::ranges::copy(state.entity, reinterpret_cast<char*>(slot.entry.get() + 1));
-  index_.insert({slot.hash, slot.entry.get()});
+  index_.insert(slot.hash, slot.entry.get());
 }
 
 // Frees the slot's entry, if it has one.
 void StoredStates::release(Slot& slot) {
   if (slot.entry == nullptr) return;
   count_out(*slot.entry);
-  index_.erase(*index_.find(slot.hash, [&slot](const Cell& cell) { return cell.entry == slot.entry.get(); }));
+  index_.erase(slot.hash, slot.entry.get());
+  index_.shrink(slot.hash);
   slot.entry.reset();
 }
 
 // Returns the entry that now has the state. The caller completes it, and counts it in.
 StoredStates::Entry& StoredStates::assign(const journal::StoredState& state, std::uint64_t hash) {
-  const Cell* cell = cell_of(state.entity, hash);
-  Entry* entry = cell == nullptr ? nullptr : cell->entry;
+  Entry* entry = entry_of(state.entity, hash);
   const bool has_hash = entry != nullptr && entry->revision > 0;
   // A state that is not being written keeps its position, so a wait for that position covers its replacement.
   const bool stays = entry != nullptr && entry->position >= next_;
@@ -108,9 +108,9 @@ void StoredStates::prefetch(std::span<const journal::StoredState> states) const 
   std::array<std::uint64_t, prefetched_max> hashes;
   for (std::size_t i = 0; i < states.size(); ++i) index_.prefetch(hashes[i] = hash_of(states[i].entity));
   for (std::size_t i = 0; i < states.size(); ++i) {
-    if (const Cell* cell = index_.find(hashes[i])) {
-      __builtin_prefetch(cell->entry);
-      __builtin_prefetch(cell->entry + 1);
+    if (const Entry* entry = index_.find(hashes[i], [](const Entry*) { return true; })) {
+      __builtin_prefetch(entry);
+      __builtin_prefetch(entry + 1);
     } else {
       hashes_.prefetch(hashes[i]);
     }
@@ -123,9 +123,9 @@ void StoredStates::put_tombstone(std::string_view id, std::uint64_t hash, std::u
 
 // Fills the gap with the last slot. Requires: there is no store, so the order does not matter.
 void StoredStates::erase_unordered(std::string_view id, std::uint64_t hash) {
-  const Cell* cell = cell_of(id, hash);
-  if (cell == nullptr) return;
-  const std::uint64_t position = cell->entry->position;
+  const Entry* entry = entry_of(id, hash);
+  if (entry == nullptr) return;
+  const std::uint64_t position = entry->position;
   order_.back().entry->position = position;
   std::swap(slot_at(position), order_.back());
   release(order_.back());
@@ -133,12 +133,12 @@ void StoredStates::erase_unordered(std::string_view id, std::uint64_t hash) {
 }
 
 bool StoredStates::replace(const journal::StoredState& state, std::uint64_t hash) {
-  const Cell* cell = cell_of(state.entity, hash);
-  if (cell == nullptr) return false;
-  if (cell->entry->is_recovered) {
+  const Entry* entry = entry_of(state.entity, hash);
+  if (entry == nullptr) return false;
+  if (entry->is_recovered) {
     put_recovered(state, hash);
   } else {
-    put(state, hash, cell->entry->needs);
+    put(state, hash, entry->needs);
   }
   return true;
 }

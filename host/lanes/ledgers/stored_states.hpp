@@ -9,7 +9,7 @@
 // erased entity's state is replaced by a tombstone, a state with revision 0, which deletes it from the store.
 //
 // An instance is owned by the shard and used only on the shard's lane (worker thread). It uses memory for the
-// unwritten states, which the lane limits by watching its backlogs, and 11 to 22 bytes for each entity in the
+// unwritten states, which the lane limits by watching its backlogs, and 10 to 23 bytes for each entity in the
 // store. An unwritten state is one allocation, and takes about 100 bytes in addition to its id and its bytes.
 // Only `clear`, `ids` and `for_each` take time in proportion to the number of states.
 
@@ -25,7 +25,7 @@
 #include <vector>
 
 #include "host/lanes/ledgers/id_hashes.hpp"
-#include "host/lanes/ledgers/segmented_table.hpp"
+#include "host/lanes/tables/hash_index.hpp"
 #include "journal/lane_store.hpp"
 
 namespace shoal::lanes {
@@ -91,12 +91,12 @@ class StoredStates {
   journal::SharedState find(std::string_view id) const;
   // Like `find`, without the copy. The views are valid until this object is modified.
   std::optional<journal::StoredState> peek(std::string_view id, std::uint64_t hash) const {
-    const Cell* cell = cell_of(id, hash);
-    return cell == nullptr ? std::nullopt : std::optional(cell->entry->view());
+    const Entry* entry = entry_of(id, hash);
+    return entry == nullptr ? std::nullopt : std::optional(entry->view());
   }
   // Whether only the store has the entity's state.
   bool is_in_store(std::string_view id, std::uint64_t hash) const {
-    return has_store() && cell_of(id, hash) == nullptr && hashes_.has(hash);
+    return has_store() && entry_of(id, hash) == nullptr && hashes_.has(hash);
   }
   // Note that the store has a state for this hash, or has none.
   void note_in_store(std::uint64_t hash) { hashes_.add(hash); }
@@ -155,17 +155,13 @@ class StoredStates {
     std::unique_ptr<Entry, FreeEntry> entry;  // null if the state was replaced while it was being written
     std::uint64_t hash = 0;
   };
-  struct Cell {
-    std::uint64_t hash = 0;
-    Entry* entry = nullptr;
-  };
   struct Write {
     std::uint64_t number;
     std::uint64_t end;  // the position after its last state
   };
 
-  const Cell* cell_of(std::string_view id, std::uint64_t hash) const {
-    return index_.find(hash, [id](const Cell& cell) { return cell.entry->id() == id; });
+  Entry* entry_of(std::string_view id, std::uint64_t hash) const {
+    return index_.find(hash, [id](const Entry* entry) { return entry->id() == id; });
   }
   Slot& slot_at(std::uint64_t position) { return order_[position - first_]; }
   Entry& assign(const journal::StoredState& state, std::uint64_t hash);
@@ -184,7 +180,7 @@ class StoredStates {
   std::uint64_t first_ = 0;  // the position of the first slot
   std::uint64_t next_ = 0;   // the position of the first slot that is not being written
   std::vector<Write> writes_;
-  SegmentedTable<Cell> index_;
+  HashIndex<Entry*> index_;
   IdHashes hashes_;
   std::optional<IdHashes> tracked_;
   std::optional<IdHashes> erased_;

@@ -64,7 +64,6 @@ shoal_test(unit_host_lanes LABEL unit PARTS 24
     ledgers/remembered_test.cpp
     ledgers/reminders_test.cpp
     ledgers/request_window_test.cpp
-    ledgers/segmented_table_test.cpp
     ledgers/source_positions_test.cpp
     ledgers/stored_states_test.cpp
     ledgers/tell_arrivals_test.cpp

@@ -48,14 +48,15 @@ class StoredStatesTest : public testing::Test {
 
 TEST(StoredStatesBytes, CountEachStateInMemoryOnce) {
   StoredStates states({});
+  const std::size_t of_none = states.bytes();
   states.put(state_of("a", 1).view(), hash_of("a"), 1);
-  const std::size_t of_one = states.bytes();
+  const std::size_t of_one = states.bytes() - of_none;
   EXPECT_GT(of_one, 0U);
   states.put(state_of("a", 2).view(), hash_of("a"), 2);
   states.put(state_of("b", 1).view(), hash_of("b"), 3);
-  EXPECT_EQ(states.bytes(), 2 * of_one);
+  EXPECT_EQ(states.bytes(), of_none + 2 * of_one);
   states.activated("a", hash_of("a"));
-  EXPECT_EQ(states.bytes(), of_one);
+  EXPECT_EQ(states.bytes(), of_none + of_one);
 }
 
 TEST_F(StoredStatesTest, IsWrittenWhenCommitted) {
@@ -143,7 +144,7 @@ TEST_F(StoredStatesTest, WithoutAStoreAnyOfThemMayLeave) {
   EXPECT_EQ(states.ids(SIZE_MAX), (std::vector<std::string>{"d", "b"}));
   EXPECT_EQ(states.find("d")->bytes.size(), 39U);
   EXPECT_TRUE(states.drop(2));
-  EXPECT_EQ(states.bytes(), 0U);
+  EXPECT_EQ(states.bytes(), IdHashes().bytes());
 }
 
 TEST_F(StoredStatesTest, ARecoveredStateHasItsOwnBacklogUntilItIsReplaced) {
@@ -163,14 +164,13 @@ TEST(IdHashesTest, HasWhatWasAdded) {
   std::mt19937_64 random(7);
   std::set<std::uint64_t> model;
   for (int i = 0; i < 10'000; ++i) {
-    const std::uint64_t hash = random() % 20'000 << 16;  // many times the same; 0, too
+    const std::uint64_t hash = random() % 20'000 << 28;  // many times the same; 0, too
     hashes.add(hash);
     model.insert(hash);
   }
   EXPECT_EQ(hashes.size(), model.size());
   for (std::uint64_t hash = 0; hash < 20'000; ++hash) {
-    if (hash == 1) continue;
-    EXPECT_EQ(hashes.has(hash << 16), model.contains(hash << 16)) << hash;
+    EXPECT_EQ(hashes.has(hash << 28), model.contains(hash << 28)) << hash;
   }
 }
 

@@ -13,7 +13,8 @@ namespace shoal::lanes {
 namespace {
 
 struct HashIndexTest : testing::Test {
-  static constexpr std::size_t segment_bytes = HashIndex::segment_cells * 8;
+  using Index = HashIndex<std::uint32_t>;
+  static constexpr std::size_t segment_bytes = Index::segment_cells * 8;
 
   void insert(std::uint64_t hash) {
     index.insert(hash, static_cast<std::uint32_t>(hashes.size()));
@@ -24,7 +25,7 @@ struct HashIndexTest : testing::Test {
   }
 
   std::mt19937_64 random{1};
-  HashIndex index;
+  Index index;
   std::vector<std::uint64_t> hashes;  // by value
 };
 
@@ -46,7 +47,32 @@ TEST_F(HashIndexTest, GrowsAndIsFreedASegmentAtATime) {
     ASSERT_LE(before, index.bytes() + 9 * segment_bytes);
     for (std::uint32_t value = 0; value < 100; ++value) ASSERT_FALSE(has(value));
   }
-  EXPECT_EQ(index.bytes(), HashIndex().bytes());
+  EXPECT_EQ(index.bytes(), Index().bytes());
+}
+
+TEST_F(HashIndexTest, ShrinksOnRequestAndGrowsAgain) {
+  constexpr std::uint32_t count = 100'000;
+  for (std::uint32_t value = 0; value < count; ++value) insert(random());
+  for (std::uint32_t value = 0; value < count; ++value) {
+    if (value % 100 == 0) continue;
+    index.erase(hashes[value], value);
+    index.shrink(hashes[value]);
+  }
+  EXPECT_EQ(index.size(), count / 100);
+  EXPECT_LE(index.bytes(), segment_bytes / 2);
+  for (std::uint32_t value = 0; value < 2 * count; ++value) insert(random());
+  for (std::uint32_t value = 0; value < 3 * count; ++value)
+    ASSERT_EQ(has(value), value >= count || value % 100 == 0) << value;
+}
+
+TEST_F(HashIndexTest, EqualValuesAreDistinguishedByTheirHashes) {
+  constexpr std::uint64_t first = 1ULL << 32, second = first | 1ULL << 63;  // with the same position
+  const auto any = [](std::uint32_t) { return true; };
+  index.insert(first, 5);
+  index.insert(second, 5);
+  index.erase(second, 5);
+  EXPECT_EQ(index.find(first, any), 5U);
+  EXPECT_EQ(index.find(second, any), Index::no_value);
 }
 
 TEST_F(HashIndexTest, HashesWithACommonPrefixDoNotBlowUpTheTable) {
