@@ -104,11 +104,15 @@ void HostControl::shut_down() {
 // The checks are read in the order in which startup passes them: sources, lanes, journal. When one check
 // stops reporting a wait, the next check already reports the following wait.
 std::vector<Check> HostControl::health() {
+  // In a cluster, the check `sharding` reports this wait.
+  const bool awaits_types = options_.sharding == nullptr && !options_.loading->opens_types();
   std::vector<Check> of_sources;
   if (options_.sources != nullptr) of_sources = options_.sources->checks();
   std::vector<Check> checks;
   checks.push_back(options_.loading->check().add(Severity::starting,
                                                  {.code = "type_loading", .cause = foreign_types_.issue()}));
+  if (awaits_types && checks.back().ok)
+    checks.back().add(Severity::starting, {.code = "module_loading", .message = "modules are being loaded"});
   checks.push_back(check_lanes());
   if (needs_journal(*options_.config)) {
     // Shards that are still opening are excluded, because otherwise every handover would make the receiving
