@@ -454,8 +454,9 @@ Result<void> Host::join() {
   const bool has_types =
       loading_->opens_types() && !loading_->awaits_deployed_file() && (!sources_ || sources_->has_tried());
   // The members' sinks must be known before the first turn, because a record emitted to another member's sink
-  // has to be held in a log or a partition.
-  if ((needs_journal(config_) || !config_.sources.empty()) && !host_control_->knows_sinks()) return success();
+  // has to be held in a log or a partition. So must their crashes, because a replay would repeat them.
+  const bool knows_members = host_control_->knows_sinks() && crashes_->has_tried_all();
+  if ((needs_journal(config_) || !config_.sources.empty()) && !knows_members) return success();
   // A coordinator without a log has no table until every member has reported.
   if (has_types || (!loading_->opens_types() && !has_durable_types(config_))) sharding_->release_reports();
   return success();

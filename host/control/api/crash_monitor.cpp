@@ -63,13 +63,13 @@ void CrashMonitor::take_part(OtherMembers& others) {
                [this](const management::MemberRequest& request, const management::Deliver& deliver) {
                  if (!board_.merge_encoded(request.body)) return OtherMembers::reject(deliver);
                  options_.wake();
-                 OtherMembers::answer(deliver, std::string());
+                 OtherMembers::answer(deliver, board_.list()->encode());
                });
 }
 
 void CrashMonitor::poll(ModuleLoading& loading, Clock::time_point now) {
   using Rollback = deployment::Deployer::Rollback;
-  if (board_.version() == 0) return;
+  if (board_.version() == 0 && others_ == nullptr) return;
   auto crashes = board_.list();
   for (const lanes::Crash& crash : crashes->all()) {
     if (crash.verdict != lanes::CrashVerdict::pending) continue;
@@ -110,21 +110,31 @@ void CrashMonitor::log_new(const lanes::CrashList& crashes) {
   }
 }
 
+void CrashMonitor::exchange(const management::MemberName& name, std::shared_ptr<Member> member) {
+  const auto on_answer = [this, member = std::move(member),
+                          version = board_.version()](const Result<management::MemberAnswer>& answer) {
+    if (answer && answer.value().status == 200) {
+      board_.merge_encoded(answer.value().body);
+      member->version = version;
+    }
+    member->is_tried = true;
+  };
+  others_->calls().call(name, {crashes_call, "", board_.list()->encode()}, crashes_call_timeout, on_answer);
+}
+
 void CrashMonitor::replicate(Clock::time_point now) {
-  const std::uint64_t version = board_.version();
   const auto view = others_->view();
   std::erase_if(members_, [&view](const auto& entry) { return view->find(entry.first) == nullptr; });
+  has_tried_all_ = view->find(view->self) != nullptr;
   for (const host_sharding::ShardingView::Member& each : view->members) {
     if (each.uid == view->self || each.presence != sharding::Presence::reachable) continue;
     std::shared_ptr<Member>& member = members_[each.uid];
     if (member == nullptr) member = std::make_shared<Member>();
-    if (member->version == version || now < member->retry_due) continue;
+    const bool is_tried = member->is_tried;
+    if (!is_tried && each.is_up_or_leaving()) has_tried_all_ = false;
+    if ((is_tried && member->version == board_.version()) || now < member->retry_due) continue;
     member->retry_due = now + crashes_retry;
-    others_->calls().call(name_in(*view, each.uid), {crashes_call, "", board_.list()->encode()},
-                          crashes_call_timeout,
-                          [member, version](const Result<management::MemberAnswer>& answer) {
-                            if (answer && answer.value().status == 200) member->version = version;
-                          });
+    exchange(name_in(*view, each.uid), member);
   }
 }
 

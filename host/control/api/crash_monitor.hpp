@@ -1,7 +1,7 @@
 #pragma once
-// CrashMonitor owns a host's list of crashes (host/lanes/crashes.md). It keeps the list in a file, sends it
-// to every member that lacks its current version, logs new crashes, and records whether they cause a
-// rollback.
+// CrashMonitor owns a host's list of crashes (host/lanes/crashes.md). It keeps the list in a file, exchanges
+// it with every member that is new or lacks its current version, logs new crashes, and records whether they
+// cause a rollback.
 //
 // This object must outlive the lanes and the OtherMembers that it was given. [control]
 
@@ -21,7 +21,7 @@
 
 namespace shoal::control {
 
-// The call between members whose body is a list of crashes.
+// The call between members whose request and response are each a list of crashes.
 inline constexpr const char* crashes_call = "crashes";
 
 class CrashMonitor {
@@ -41,15 +41,19 @@ class CrashMonitor {
   lanes::CrashBoard& board() { return board_; }
   void take_part(OtherMembers& others);
   void poll(ModuleLoading& loading, Clock::time_point now);
+  // Whether, at the last `poll`, an exchange with each reachable member had either succeeded or failed.
+  bool has_tried_all() const { return has_tried_all_; }
 
  private:
   struct Member {
     std::atomic<std::uint64_t> version{0};  // the version that it has acknowledged
+    std::atomic<bool> is_tried{false};
     Clock::time_point retry_due{};
   };
 
   void save(const lanes::CrashList& crashes);
   void log_new(const lanes::CrashList& crashes);
+  void exchange(const management::MemberName& name, std::shared_ptr<Member> member);
   void replicate(Clock::time_point now);
 
   const Options options_;
@@ -58,6 +62,7 @@ class CrashMonitor {
   lanes::CrashList logged_;
   OtherMembers* others_ = nullptr;
   std::map<cluster::Uid, std::shared_ptr<Member>> members_;
+  bool has_tried_all_ = false;
 };
 
 // Returns the check that fails while types are suspended. [any-thread]
