@@ -93,6 +93,7 @@ class Refusing(JournalTest):
         a = self.member("a", tables=tables("unused")).start()
         self.member("b", {"roles": ["home"]}, tables("journal")).start()
         self.wait_homes(a, "b")
+        a.wait(lambda: a.get("/healthz")[0] == 200, "a has fetched the messages of the types", SECONDS)
         self.earn(a)
         self.assert_refused(self.member("c", {"roles": ["home"]}, tables("other")), "than member b", ADVICE)
         a.wait_members({"a": "Up", "b": "Up"})
