@@ -7,6 +7,7 @@ import functools
 import itertools
 import json
 import os
+import re
 import time
 import unittest
 
@@ -132,7 +133,8 @@ class Why(unittest.TestCase):
         page = self.b.get("/metrics")[1]
         self.assertIn('shoal_health_issues{code="turn_stuck",severity="warning"} ', page)
         labels = f'source="plain",topic="plain",partition="{stuck.split("/")[1]}"'
-        self.assertRegex(page, rf"shoal_partition_lag_seconds{{{labels}}} [1-9]")
+        lag = re.compile(rf"shoal_partition_lag_seconds{{{labels}}} [1-9]")
+        self.b.wait(lambda: lag.search(self.b.get("/metrics")[1]), "the partition is a second late")
 
     def test_a_hot_entity_is_named_with_an_estimate(self):
         with self.causes.hot_entity(self.b) as name:
