@@ -289,20 +289,27 @@ void Planner::give_home(const TypeSnapshot& snapshot, const Target& target, std:
     home.text = snapshot.candidates().why_nobody(home.state_version);
 }
 
-// The cooldown after a manual move applies even if the members change.
+// The cooldown after a manual move applies even if the members change. That after a rebalance applies to the
+// members for which the move was planned, which may have changed during its warm-up.
 void Planner::move(const TypeSnapshot& snapshot, const Target& target, std::uint32_t shard,
                    const DesiredMove& desired, Home& home) {
+  const bool continues = home.warm_up.member == desired.member && home.cooldown_members != 0;
+  const std::uint64_t members = continues ? home.cooldown_members : snapshot.candidates().digest();
   if (desired.member != home.owner.member) {
     const bool is_planned = snapshot.shards()[shard].cause.value_or(Cause::leaving) == Cause::leaving;
     if (is_planned &&
-        awaits_warm_up({snapshot.number(), ShardId{shard}}, target, desired, desired.cause, home))
+        awaits_warm_up({snapshot.number(), ShardId{shard}}, target, desired, desired.cause, home)) {
+      if (desired.cause != Cause::balance) return;
+      home.cooldown_until_ms = 0;
+      home.cooldown_members = members;
       return;
+    }
     decide(home, desired.member, desired.cause, desired.reason(target, shard));
   }
   home.warm_up = {};
   if (desired.cause != Cause::balance && desired.cause != Cause::manual) return;
   home.cooldown_until_ms = cooldown_end_ms();
-  home.cooldown_members = desired.cause == Cause::balance ? snapshot.candidates().digest() : 0;
+  home.cooldown_members = desired.cause == Cause::balance ? members : 0;
 }
 
 // A move that has begun to warm up is completed even if the strategy has changed its mind, like any other

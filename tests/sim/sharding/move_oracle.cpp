@@ -192,12 +192,16 @@ std::string MoveOracle::judge_colocated(const Change& change) const {
 
 void MoveOracle::on_committed(const Change& change, const Moment& decided) {
   for (const auto& [key, home] : change.update.homes) {
+    const Home* before = change.before.find(key);
+    if (before == nullptr || before->warm_up.member != home.destination()) planned_[key] = decided;
     if (home.warm_up.exists() && home.warm_up.cause == Cause::balance)
       under_way_[key] = {home.warm_up.member, home.warm_up.decision};
     if (!moves_from(change, key, home)) continue;
     cooldowns_.erase(key);
     if (home.cause == Cause::balance || home.cause == Cause::manual) cooldowns_[key] = decided;
-    if (home.cause == Cause::balance) under_way_[key] = home.owner;
+    if (home.cause != Cause::balance) continue;
+    cooldowns_[key].member_events = planned_[key].member_events;
+    under_way_[key] = home.owner;
   }
 }
 

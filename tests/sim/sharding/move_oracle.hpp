@@ -58,6 +58,7 @@ class MoveOracle {
   std::map<std::pair<Uid, TypeNumber>, std::vector<DesiredMove>> desired_moves_;
   std::map<std::pair<Uid, TypeNumber>, Failure> failures_;  // the last
   std::map<ShardKey, Moment> cooldowns_;
+  std::map<ShardKey, Moment> planned_;             // when the latest destination was chosen
   std::map<ShardKey, sharding::Owner> under_way_;  // for balance, and not open yet
 };
 

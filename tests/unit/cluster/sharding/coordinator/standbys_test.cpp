@@ -155,6 +155,37 @@ TEST_F(StandbysTest, ASilentDestinationDoesNotGetTheShardWhenTheTimeIsUp) {
   EXPECT_THAT(home().text, testing::HasSubstr("cancelled, because host-1 has made no progress"));
 }
 
+TEST_F(StandbysTest, AMemberThatJoinsDuringAWarmUpEndsTheCooldownOfThatMove) {
+  const TypeNumber boats{cars.value + 1};
+  TypeSpec spec = cars_spec(3);
+  spec.name = "boat";
+  Update update = next_of(known_.table);
+  update.types = {{boats, spec}};
+  update.policies = {{boats, {.choice = {"least-shards", {}}}}};
+  const auto offer = [&](std::uint64_t uid) {
+    report(uid).offers.push_back({.number = boats, .spec = spec, .role = "", .reads_ahead = true});
+  };
+  for (const std::uint32_t shard : {0U, 1U, 2U}) {
+    update.homes.push_back({{boats, ShardId{shard}}, home_at(2, update.version)});
+    report(2).shards.push_back({update.homes.back().key, update.version, Phase::open, 0, {}, {}});
+  }
+  ASSERT_EQ(known_.table.apply(update), HomeTable::Applied::changed);
+  offer(1);
+  offer(2);
+  review();
+  const std::vector<Home>& homes = known_.table.find(boats)->homes;
+  const auto moving = std::ranges::find(homes, Uid{1}, &Home::destination);
+  ASSERT_TRUE(moving != homes.end() && moving->warm_up.exists());
+  const ShardKey key{boats, ShardId{static_cast<std::uint32_t>(moving - homes.begin())}};
+  offer(3);
+  report(1).version = known_.table.version();
+  report(1).readers = {{key, ReaderState::caught_up, 0, 0}};
+  review();
+  ASSERT_EQ(known_.table.find(key)->owner.member, Uid{1});
+  EXPECT_GT(known_.table.find(key)->cooldown_until_ms, 77U);
+  EXPECT_FALSE(is_in_cooldown(*known_.table.find(key), Candidates(known_, boats, {}), {now_ms_, 77}));
+}
+
 TEST_F(StandbysTest, WithoutWarmUpsAMoveBeginsAtOnce) {
   config_.warm_up_ms = 0;
   review(MoveCommand{key_, Uid{1}});
