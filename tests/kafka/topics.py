@@ -64,10 +64,19 @@ def wait_applied(bootstrap):
 
 def create(bootstrap, partitions_of, config=None, replicas=1):
     """Creates topics, {name: partition count}, and waits until all are there."""
-    wanted = [NewTopic(name, count, replicas, config=config or {}) for name, count in partitions_of.items()]
+    missing = {name: NewTopic(name, n, replicas, config=config or {}) for name, n in partitions_of.items()}
     client = admin(bootstrap)
-    for future in client.create_topics(wanted).values():
-        future.result()
+
+    def create_missing():
+        for name, future in client.create_topics(list(missing.values())).items():
+            error = future.exception()
+            # On an overloaded machine, a broker may miss its heartbeats and be fenced for a moment.
+            if error is None or error.args[0].code() != KafkaError.INVALID_REPLICATION_FACTOR:
+                future.result()
+                del missing[name]
+        return not missing
+
+    wait_until(create_missing, lambda: f"{replicas} brokers are available for {list(missing)}", every=0.2)
     wait_led(bootstrap, partitions_of)
 
 
