@@ -33,6 +33,7 @@
 #include "host/kafka/topics.hpp"
 #include "host/lanes/group/lane_group.hpp"
 #include "host/lanes/group/turn_watchdog.hpp"
+#include "host/lanes/lane.hpp"
 #include "host/lanes/turns/crash_report.hpp"
 #include "host/modules/module_directories.hpp"
 #include "host/modules/registry.hpp"

@@ -9,17 +9,36 @@ find_path(MOODYCAMEL_INCLUDE_DIR concurrentqueue.h
 # The code that needs no socket and no thread.
 shoal_library(shoal_management_routes
   SOURCES
+    api/akka.cpp
     api/body_codec.cpp
+    api/cluster.cpp
+    api/cluster_status.cpp
+    api/dead_letters.cpp
     api/endpoint.cpp
     api/entities.cpp
     api/fields.cpp
+    api/health.cpp
     api/health_issue.cpp
+    api/ingress_status.cpp
     api/issue_codes.cpp
     api/issue_text.cpp
+    api/journal.cpp
     api/json_codec.cpp
     api/json_text.cpp
+    api/kafka_status.cpp
+    api/lane_status.cpp
+    api/modules.cpp
+    api/overview.cpp
+    api/parameters.cpp
     api/percent.cpp
+    api/problem_document.cpp
+    api/replicas.cpp
+    api/shards.cpp
+    api/sources.cpp
+    api/status.cpp
+    api/strategies.cpp
     api/types.cpp
+    api/why.cpp
     http/audit.cpp
     http/call_openapi.cpp
     http/dashboard_files.cpp

@@ -2,7 +2,7 @@
 
 #include <fmt/core.h>
 
-#include "host/lanes/intake/source_reader.hpp"
+#include "host/lanes/intake/topic_proof.hpp"
 
 namespace shoal::sources {
 

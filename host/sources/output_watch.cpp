@@ -7,6 +7,8 @@
 #include <string_view>
 #include <utility>
 
+#include "host/lanes/lane.hpp"
+
 namespace shoal::sources {
 
 namespace {

@@ -5,6 +5,7 @@
 
 #include <utility>
 
+#include "host/lanes/lane.hpp"
 #include "host/sources/partition_name.hpp"
 #include "host/sources/source_message.hpp"
 

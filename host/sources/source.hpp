@@ -20,11 +20,15 @@
 
 #include "host/config/topic_pattern.hpp"
 #include "host/kafka/group_assignment.hpp"
-#include "host/lanes/intake/source_reader.hpp"
+#include "host/lanes/intake/source_plan.hpp"
 #include "host/sources/log_identity.hpp"
 #include "host/sources/retry.hpp"
 #include "host/sources/source_context.hpp"
 #include "host/sources/source_progress.hpp"
+
+namespace shoal::lanes {
+class SourceReader;
+}
 
 namespace shoal::sources {
 

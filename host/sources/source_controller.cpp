@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "host/lanes/lane.hpp"
 #include "host/sources/partition_name.hpp"
 
 namespace shoal::sources {

@@ -19,7 +19,7 @@
 
 #include "host/config/config.hpp"
 #include "host/kafka/topics.hpp"
-#include "host/lanes/intake/source_reader.hpp"
+#include "host/lanes/intake/source_plan.hpp"
 #include "host/sources/group_watch.hpp"
 #include "host/sources/progress_watch.hpp"
 

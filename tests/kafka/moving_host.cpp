@@ -11,6 +11,7 @@
 #include "host/app.hpp"
 #include "host/control/loading/module_trial.hpp"
 #include "host/lanes/group/lane_group.hpp"
+#include "host/lanes/lane.hpp"
 #include "host/process/logging.hpp"
 #include "host/strategies/serve.hpp"
 

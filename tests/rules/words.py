@@ -74,7 +74,7 @@ PURE_FILES = (
     "host/management/http/problem.*",
     "host/management/http/request_guard.*",
     "host/management/routes/routes.*",
-    "host/management/api/*status.hpp",
+    "host/management/api/*status.*",
     "host/modules/elf_check.*",
     "host/modules/handshake.*",
     "host/strategies/settings_table.*",

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <utility>
 
+#include "host/lanes/lane.hpp"
 #include "host/process/clock.hpp"
 
 namespace shoal::control {

@@ -7,6 +7,7 @@
 
 #include "host/config/type_settings.hpp"
 #include "host/control/api/journal_text.hpp"
+#include "host/lanes/lane.hpp"
 #include "host/modules/handshake.hpp"
 #include "shoal/base/assert.hpp"
 #include "shoal/event_number.hpp"

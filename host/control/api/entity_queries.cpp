@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "host/control/api/lane_gathering.hpp"
+#include "host/lanes/lane.hpp"
 
 namespace shoal::control {
 

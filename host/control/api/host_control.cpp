@@ -16,6 +16,7 @@
 #include "host/control/loading/type_policies.hpp"
 #include "host/control/storage/shard_logs.hpp"
 #include "host/kafka/partitioner.hpp"
+#include "host/lanes/lane.hpp"
 #include "host/management/api/body_codec.hpp"
 #include "host/process/clock.hpp"
 #include "host/sources/cluster_type.hpp"

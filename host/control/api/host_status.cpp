@@ -5,6 +5,7 @@
 
 #include "host/control/api/blocking_status.hpp"
 #include "host/control/api/host_control.hpp"
+#include "host/lanes/lane.hpp"
 #include "host/process/logging.hpp"
 #include "host/process/process_status.hpp"
 #include "host/process/version.hpp"

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "host/lanes/group/lane_group.hpp"
+#include "host/lanes/lane.hpp"
 
 namespace shoal::control {
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "host/control/api/lane_gathering.hpp"
+#include "host/lanes/lane.hpp"
 #include "host/lanes/messages/lane_clock.hpp"
 
 namespace shoal::control {

@@ -10,6 +10,7 @@
 #include "host/config/type_settings.hpp"
 #include "host/control/api/host_issues.hpp"
 #include "host/control/api/lane_gathering.hpp"
+#include "host/lanes/lane.hpp"
 #include "host/lanes/turns/id_format.hpp"
 #include "host/process/clock.hpp"
 #include "host/sharding/request_queue.hpp"

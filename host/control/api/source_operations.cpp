@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "host/control/api/lane_gathering.hpp"
+#include "host/lanes/lane.hpp"
 #include "host/modules/module_file.hpp"
 #include "host/process/data_directory.hpp"
 #include "host/sources/partition_name.hpp"

@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "host/control/api/lane_gathering.hpp"
+#include "host/lanes/lane.hpp"
 #include "host/sources/partition_name.hpp"
 
 namespace shoal::control {

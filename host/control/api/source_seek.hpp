@@ -14,6 +14,7 @@
 #include "host/config/config.hpp"
 #include "host/lanes/group/lane_group.hpp"
 #include "host/lanes/group/type_directory.hpp"
+#include "host/lanes/run/source_commands.hpp"
 #include "host/management/api/sources.hpp"
 #include "host/sources/seek_targets.hpp"
 #include "host/sources/source_controller.hpp"

@@ -3,6 +3,8 @@
 #include <condition_variable>
 #include <mutex>
 
+#include "host/lanes/lane.hpp"
+
 namespace shoal::control {
 
 struct TurnPause::Gate {

@@ -8,6 +8,7 @@
 #include <tuple>
 #include <utility>
 
+#include "host/lanes/lane.hpp"
 #include "host/management/api/issue_text.hpp"
 #include "host/management/api/percent.hpp"
 #include "host/sources/cluster_type.hpp"

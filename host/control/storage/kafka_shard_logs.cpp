@@ -9,6 +9,7 @@
 
 #include "host/control/storage/kafka_requirements.hpp"
 #include "host/kafka/client_config.hpp"
+#include "host/lanes/lane.hpp"
 #include "host/sharding/coordinator_log.hpp"
 #include "journal/kafka/kafka_client.hpp"
 #include "journal/kafka/kafka_log.hpp"

@@ -14,7 +14,7 @@
 
 #include "host/config/config.hpp"
 #include "host/config/memory_budget.hpp"
-#include "host/lanes/lane.hpp"
+#include "host/lanes/group/lane_group.hpp"
 #include "journal/kafka/kafka_topic_monitor.hpp"
 #include "journal/log_observer.hpp"
 

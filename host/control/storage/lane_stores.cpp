@@ -5,6 +5,7 @@
 
 #include <utility>
 
+#include "host/lanes/lane.hpp"
 #include "journal/store/store_thread.hpp"
 
 namespace shoal::control {

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "host/config/type_settings.hpp"
+#include "host/lanes/lane.hpp"
 #include "host/process/random_number.hpp"
 #include "host/sharding/coordinator_log.hpp"
 #include "journal/file/file_observer.hpp"

@@ -9,6 +9,7 @@
 
 #include "host/kafka/group_assignment.hpp"
 #include "host/lanes/group/remote_receiver.hpp"
+#include "host/lanes/lane.hpp"
 #include "shoal/base/assert.hpp"
 
 namespace shoal::lanes {
@@ -46,7 +47,7 @@ LaneGroup::LaneGroup(std::vector<std::unique_ptr<Lane>> lanes, PolicyOf policy_o
   all.reserve(lanes_.size());
   for (const auto& lane : lanes_) all.push_back(lane.get());
   for (const auto& lane : lanes_) lane->connect(all);
-  if (is_in_cluster()) receiver_ = std::make_unique<RemoteReceiver>(std::move(all), choice_);
+  if (all.front()->options().hosts) receiver_ = std::make_unique<RemoteReceiver>(std::move(all), choice_);
 }
 
 LaneGroup::~LaneGroup() = default;

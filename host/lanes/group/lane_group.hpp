@@ -20,8 +20,11 @@
 #include "host/lanes/group/read_ahead_table.hpp"
 #include "host/lanes/group/type_directory.hpp"
 #include "host/lanes/intake/shard_sources.hpp"
-#include "host/lanes/lane.hpp"
+#include "host/lanes/messages/lane_clock.hpp"
+#include "host/lanes/messages/message.hpp"
+#include "host/lanes/messages/task_queue.hpp"
 #include "host/lanes/remote/homes.hpp"
+#include "journal/ids.hpp"
 
 namespace shoal::lanes {
 
@@ -36,6 +39,7 @@ struct ShardOpening {
   std::uint32_t state_version = 0;
 };
 
+class Lane;
 class RemoteReceiver;
 
 class LaneGroup {
@@ -132,7 +136,7 @@ class LaneGroup {
   void restore_type(const OpenType& type);
 
   // --- In a cluster
-  bool is_in_cluster() const { return lanes_.front()->options().hosts != nullptr; }
+  bool is_in_cluster() const { return receiver_ != nullptr; }
   // Makes the lanes route messages by this table, which maps shards to hosts. Call it before the commands to
   // open and close shards that result from the table. [one thread]
   void follow(const std::shared_ptr<const Homes>& homes);

@@ -15,7 +15,8 @@
 #include <vector>
 
 #include "host/lanes/telemetry/turn_watch.hpp"
-#include "host/management/api/host_api.hpp"
+#include "host/management/api/health_issue.hpp"
+#include "host/management/api/lane_status.hpp"
 #include "shoal/base/ids.hpp"
 
 namespace shoal::lanes {

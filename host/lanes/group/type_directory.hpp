@@ -14,11 +14,15 @@
 #include <vector>
 
 #include "host/lanes/context/type_rollout.hpp"
-#include "host/lanes/entities/shard.hpp"
+#include "host/lanes/entities/type_policy.hpp"
 #include "host/lanes/group/turn_watchdog.hpp"
+#include "host/lanes/telemetry/counters.hpp"
+#include "host/lanes/turns/catalogue.hpp"
 #include "host/modules/registry.hpp"
 
 namespace shoal::lanes {
+
+class BlockingPool;
 
 struct OpenType {
   // The type as senders currently see it.

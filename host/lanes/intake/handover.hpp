@@ -14,7 +14,7 @@
 #include <string>
 #include <string_view>
 
-#include "host/lanes/intake/source_reader.hpp"
+#include "host/lanes/intake/source_plan.hpp"
 
 namespace shoal::lanes {
 

@@ -83,4 +83,16 @@ EncodedRequest encode_request(const Operation& operation, Value request) {
   return {method_names.at(static_cast<std::size_t>(operation.method)), path + query, std::move(body)};
 }
 
+void describe(Fields& fields, UnansweredMember& member) {
+  fields.name("UnansweredMember", "A member that did not contribute to the reply.");
+  fields.add("name", member.name, "The member's name.");
+  fields.add("address", member.address, "The member's address.");
+  fields.add("reason", member.reason, "Why its reply is missing.");
+}
+
+void add_unanswered(Fields& fields, Unanswered& unanswered) {
+  fields.add("unanswered", unanswered, "The members that did not reply. Absent on a standalone host.")
+      .optional();
+}
+
 }  // namespace shoal::management

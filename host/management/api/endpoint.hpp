@@ -90,17 +90,9 @@ struct UnansweredMember {
 };
 using Unanswered = std::optional<std::vector<UnansweredMember>>;  // absent on a standalone host
 
-inline void describe(Fields& fields, UnansweredMember& member) {
-  fields.name("UnansweredMember", "A member that did not contribute to the reply.");
-  fields.add("name", member.name, "The member's name.");
-  fields.add("address", member.address, "The member's address.");
-  fields.add("reason", member.reason, "Why its reply is missing.");
-}
+void describe(Fields& fields, UnansweredMember& member);
 
-inline void add_unanswered(Fields& fields, Unanswered& unanswered) {
-  fields.add("unanswered", unanswered, "The members that did not reply. Absent on a standalone host.")
-      .optional();
-}
+void add_unanswered(Fields& fields, Unanswered& unanswered);
 
 // The fields of a request, grouped by where they appear in the HTTP request.
 struct RequestFields {

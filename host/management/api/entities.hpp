@@ -20,29 +20,14 @@ struct AskRequest : EntityPath {
   std::uint32_t timeout_ms = 5'000;
 };
 
-inline void add_timeout(Fields& fields, std::uint32_t& timeout_ms) {
-  fields.add("timeout_ms", timeout_ms, "How long to wait for the result.").range(1, 86'400'000).optional();
-}
+void add_timeout(Fields& fields, std::uint32_t& timeout_ms);
 
-inline void describe(Fields& fields, AskRequest& request) {
-  describe(fields, static_cast<EntityPath&>(request));
-  fields.name("Message", "A message that expects a reply.");
-  fields.add("message", request.message, "The message's name.");
-  fields.add("body", request.body, "The message's body: any JSON value.").json().optional();
-  add_timeout(fields, request.timeout_ms);
-}
+void describe(Fields& fields, AskRequest& request);
 
 // An ask whose message is named in the path, so that the HTTP body is the message's body.
 struct CallRequest : AskRequest {};
 
-inline void describe(Fields& fields, CallRequest& request) {
-  describe(fields, static_cast<EntityPath&>(request));
-  fields.add("message", request.message, "The message's name.");
-  fields.add("body", request.body, "The message, as any JSON value. An empty body is an empty message.")
-      .json()
-      .optional();
-  add_timeout(fields, request.timeout_ms);
-}
+void describe(Fields& fields, CallRequest& request);
 
 inline constexpr std::array<std::string_view, 4> receipt_levels{"none", "accepted", "processed", "persisted"};
 
@@ -50,35 +35,20 @@ struct TellRequest : AskRequest {
   std::string receipt = "none";
 };
 
-inline void describe(Fields& fields, TellRequest& request) {
-  describe(fields, static_cast<AskRequest&>(request));
-  fields.name("Tell", "A message that expects no reply.");
-  fields
-      .add("receipt", request.receipt,
-           "Wait until the entity's home has accepted the message, its turn has succeeded (processed), or "
-           "the turn is committed (persisted).")
-      .one_of(receipt_levels)
-      .optional();
-}
+void describe(Fields& fields, TellRequest& request);
 
 struct Receipt {
   std::string level;
 };
 
-inline void describe(Fields& fields, Receipt& receipt) {
-  fields.name("Receipt", "The confirmation of a tell.");
-  fields.add("receipt", receipt.level, "The level reached.").one_of({"accepted", "processed", "persisted"});
-}
+void describe(Fields& fields, Receipt& receipt);
 
 struct ListQuery {
   std::string type;
   std::size_t limit = page_limit_default;
 };
 
-inline void describe(Fields& fields, ListQuery& query) {
-  add_type(fields, query.type);
-  add_limit(fields, query.limit);
-}
+void describe(Fields& fields, ListQuery& query);
 
 struct EntityList {
   std::string type;
@@ -87,13 +57,7 @@ struct EntityList {
   Unanswered unanswered{};
 };
 
-inline void describe(Fields& fields, EntityList& list) {
-  fields.name("EntityList", "The active and stored entities of a type.");
-  fields.add("type", list.type, "The entity type.");
-  fields.add("ids", list.ids, "The ids, percent-encoded.").percent_encoded();
-  fields.add("truncated", list.is_truncated, "There are more entities than `limit`.");
-  add_unanswered(fields, list.unanswered);
-}
+void describe(Fields& fields, EntityList& list);
 
 struct EntityState {
   std::string type;
@@ -101,23 +65,14 @@ struct EntityState {
   std::string state;
 };
 
-inline void describe(Fields& fields, EntityState& entity) {
-  fields.name("Entity", "The state of an entity.");
-  fields.add("type", entity.type, "The entity type.");
-  fields.add("id", entity.id, "The id, percent-encoded.").percent_encoded();
-  fields.add("state", entity.state, "The state as the module describes it: any JSON value.").json();
-}
+void describe(Fields& fields, EntityState& entity);
 
 struct HistoryRequest : EntityPath {
   std::uint64_t from = 1;
   std::size_t limit = page_limit_default;
 };
 
-inline void describe(Fields& fields, HistoryRequest& request) {
-  describe(fields, static_cast<EntityPath&>(request));
-  fields.add("from", request.from, "The first sequence number of the shard's log to read.").optional();
-  add_limit(fields, request.limit);
-}
+void describe(Fields& fields, HistoryRequest& request);
 
 struct HistoryPage {
   std::string type;
@@ -129,13 +84,7 @@ struct HistoryPage {
 // The JSON Schema of a log record. `shoal journal dump` prints the same records.
 std::string_view history_record_schema();
 
-inline void describe(Fields& fields, HistoryPage& page) {
-  fields.name("EntityHistory", "The committed log records of an entity. A page holds at most 1 MiB.");
-  fields.add("type", page.type, "The entity type.");
-  fields.add("id", page.id, "The id, percent-encoded.").percent_encoded();
-  fields.add("records", page.records, "The records in log order.").json(history_record_schema());
-  fields.add("next", page.next, "Pass this as `from` to get the next page. Null on the last page.");
-}
+void describe(Fields& fields, HistoryPage& page);
 
 struct ParkedEntity {
   std::string id;
@@ -144,14 +93,7 @@ struct ParkedEntity {
   std::string reason;
 };
 
-inline void describe(Fields& fields, ParkedEntity& entity) {
-  fields.name("Parked", "An entity that rejects messages after repeated failures, until it is unparked.");
-  fields.add("id", entity.id, "The id, percent-encoded.").percent_encoded();
-  fields.add("since_ms", entity.since_ms,
-             "When it was parked, in Unix time; 0 if the configuration parks it.");
-  fields.add("failures", entity.failures, "Its failures within the type's window at that time.");
-  fields.add("reason", entity.reason, "The cause of the last failure.");
-}
+void describe(Fields& fields, ParkedEntity& entity);
 
 struct ParkedList {
   std::string type;
@@ -160,13 +102,7 @@ struct ParkedList {
   Unanswered unanswered{};
 };
 
-inline void describe(Fields& fields, ParkedList& list) {
-  fields.name("ParkedList", "The parked entities of a type.");
-  fields.add("type", list.type, "The entity type.");
-  fields.add("parked", list.parked, "The entities, sorted by the bytes of their ids.");
-  fields.add("truncated", list.is_truncated, "There are more entities than `limit`.");
-  add_unanswered(fields, list.unanswered);
-}
+void describe(Fields& fields, ParkedList& list);
 
 namespace endpoints {
 

@@ -3,7 +3,7 @@
 // the constraints. The JSON writer and reader (json_codec.hpp), the parsing of requests and the OpenAPI
 // schemas are all derived from that description.
 //
-//   inline void describe(Fields& fields, ParkedEntity& entity) {
+//   void describe(Fields& fields, ParkedEntity& entity) {
 //     fields.name("ParkedEntity", "An entity that rejects messages after repeated failures.");
 //     fields.add("id", entity.id, "The entity's id.").percent_encoded();
 //     fields.add("failures", entity.failures, "The number of failures.");

@@ -13,9 +13,7 @@ struct Probe {
   bool is_verbose = false;
 };
 
-inline void describe(Fields& fields, Probe& probe) {
-  fields.add("verbose", probe.is_verbose, "List each check on a line.").optional();
-}
+void describe(Fields& fields, Probe& probe);
 
 namespace endpoints {
 

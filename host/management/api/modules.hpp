@@ -22,17 +22,13 @@ namespace shoal::management {
 enum class Loss : std::uint8_t { one_way, dead_letters, reset, drop_type };
 inline constexpr std::array<std::string_view, 4> loss_names{"one-way", "dead-letters", "reset", "drop-type"};
 
-inline void add_allowed(Fields& fields, std::vector<std::string>& allowed) {
-  fields.add("allow", allowed, "The losses that the operator accepts.").one_of(loss_names).optional();
-}
+void add_allowed(Fields& fields, std::vector<std::string>& allowed);
 
 struct ModulePath {
   std::string id;
 };
 
-inline void describe(Fields& fields, ModulePath& path) {
-  fields.add("id", path.id, "The module's id.").identifies("module");
-}
+void describe(Fields& fields, ModulePath& path);
 
 struct LoadModule {
   std::string path;
@@ -40,32 +36,20 @@ struct LoadModule {
   std::vector<std::string> allowed{};
 };
 
-inline void describe(Fields& fields, LoadModule& request) {
-  fields.add("path", request.path, "The module's file, in one of `node.module_directories`.");
-  fields.add("share", request.share, "The percentage of entities that run it.").range(1, 100).optional();
-  add_allowed(fields, request.allowed);
-}
+void describe(Fields& fields, LoadModule& request);
 
 struct ShareModule : ModulePath {
   std::uint32_t share = 100;
   std::vector<std::string> allowed{};
 };
 
-inline void describe(Fields& fields, ShareModule& request) {
-  describe(fields, static_cast<ModulePath&>(request));
-  fields.add("share", request.share, "The new generation's percentage. 0 and 100 end the replacement.")
-      .range(0, 100);
-  add_allowed(fields, request.allowed);
-}
+void describe(Fields& fields, ShareModule& request);
 
 struct RollBackModule : ModulePath {
   std::vector<std::string> allowed{};
 };
 
-inline void describe(Fields& fields, RollBackModule& request) {
-  describe(fields, static_cast<ModulePath&>(request));
-  add_allowed(fields, request.allowed);
-}
+void describe(Fields& fields, RollBackModule& request);
 
 struct ModuleInfo {
   std::string id;
@@ -78,25 +62,13 @@ struct ModuleInfo {
   std::vector<std::string> strategies{};
 };
 
-inline void describe(Fields& fields, ModuleInfo& module) {
-  fields.name("Module", "A loaded generation of a module.");
-  fields.add("id", module.id, "The module's id.");
-  fields.add("version", module.version, "The version that the module declares.");
-  fields.add("built_with", module.built_with, "Its compiler and standard library.");
-  fields.add("sha256", module.sha256, "The hash of its file.");
-  fields.add("path", module.path, "The path of its file.");
-  fields.add("generation", module.generation, "Its number among all generations that the host has loaded.");
-  fields.add("types", module.types, "The entity types that it provides.");
-  fields.add("strategies", module.strategies, "The allocation strategies that it provides.");
-}
+void describe(Fields& fields, ModuleInfo& module);
 
 struct ModuleList {
   std::vector<ModuleInfo> modules;
 };
 
-inline void describe(Fields& fields, ModuleList& list) {
-  fields.add("modules", list.modules, "The loaded modules.");
-}
+void describe(Fields& fields, ModuleList& list);
 
 struct ModuleOverview {
   static constexpr std::size_t stuck_listed_max = 20;
@@ -140,40 +112,13 @@ struct ModuleOverview {
   std::vector<std::string> unanswered{};
 };
 
-inline void describe(Fields& fields, ModuleOverview::Generation& generation) {
-  fields.add("version", generation.version, "The version that the module declares.");
-  fields.add("sha256", generation.sha256, "The hash of its file.");
-  fields.add("entities", generation.entities, "The active entities that run it.");
-  fields.add("turns", generation.turns, "The turns that it has run.");
-  fields.add("failed_turns", generation.failed_turns, "The turns that failed.");
-}
+void describe(Fields& fields, ModuleOverview::Generation& generation);
 
-inline void describe(Fields& fields, ModuleOverview::Stuck& stuck) {
-  fields.add("type", stuck.type, "The entity type.");
-  fields.add("id", stuck.id, "The id, percent-encoded. Empty for a shard that cannot write its checkpoint.")
-      .percent_encoded();
-  fields.add("reason", stuck.reason, "Why it cannot switch.");
-}
+void describe(Fields& fields, ModuleOverview::Stuck& stuck);
 
-inline void describe(Fields& fields, ModuleOverview::Member& member) {
-  fields.add("name", member.name, "The member's name.");
-  fields.add("sha256", member.sha256, "The hashes of the files that it has loaded.");
-  fields.add("error", member.error, "Why it could not load a file.").null_if_empty();
-}
+void describe(Fields& fields, ModuleOverview::Member& member);
 
-inline void describe(Fields& fields, ModuleOverview& module) {
-  fields.name("ModuleOverview", "A module's deployment across all members.");
-  fields.add("id", module.id, "The module's id.");
-  fields.add("phase", module.phase, "The deployment's phase.").one_of(ModuleOverview::phase_names);
-  fields.add("share", module.share, "The new generation's percentage of entities.").range(0, 100);
-  fields.add("note", module.note, "Why it rolled back, what it waits for, or which configured files differ.")
-      .null_if_empty();
-  fields.add("generations", module.generations, "The running generations, the old one first.");
-  fields.add("stuck_count", module.stuck_count, "The number of entities that cannot switch.");
-  fields.add("stuck", module.stuck, "The first 20 of those entities.");
-  fields.add("members", module.members, "The state of each member.");
-  fields.add("unanswered", module.unanswered, "The names of the members that did not reply.");
-}
+void describe(Fields& fields, ModuleOverview& module);
 
 struct ModuleAnswer {
   // `accepted` means that the change is committed and may still be in progress.
@@ -187,7 +132,7 @@ struct ModuleAnswer {
   ModuleOverview overview;
 };
 
-inline void describe(Fields& fields, ModuleAnswer& answer) { describe(fields, answer.overview); }
+void describe(Fields& fields, ModuleAnswer& answer);
 
 namespace endpoints {
 

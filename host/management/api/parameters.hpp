@@ -14,30 +14,22 @@ namespace shoal::management {
 inline constexpr std::size_t page_limit_default = 100;
 inline constexpr std::size_t page_limit_max = 10'000;
 
-inline void add_type(Fields& fields, std::string& type) {
-  fields.add("type", type, "The entity type.").identifies("entity type");
-}
+void add_type(Fields& fields, std::string& type);
 
-inline void add_limit(Fields& fields, std::size_t& limit) {
-  fields.add("limit", limit, "The maximum number of items to return.").range(1, page_limit_max).optional();
-}
+void add_limit(Fields& fields, std::size_t& limit);
 
 struct TypePath {
   std::string type;
 };
 
-inline void describe(Fields& fields, TypePath& path) { add_type(fields, path.type); }
+void describe(Fields& fields, TypePath& path);
 
 struct EntityPath {
   std::string type;
   std::string id;
 };
 
-inline void describe(Fields& fields, EntityPath& path) {
-  add_type(fields, path.type);
-  fields.add("id", path.id, "The entity's id, percent-encoded as one segment.")
-      .range(1, SHOAL_ENTITY_ID_BYTES_MAX);
-}
+void describe(Fields& fields, EntityPath& path);
 
 // Requests one page of a sequence of numbered items.
 struct PageQuery {
@@ -45,11 +37,7 @@ struct PageQuery {
   std::size_t limit = page_limit_default;
 };
 
-inline void describe(Fields& fields, PageQuery& query) {
-  fields.add("after", query.after, "Start after this number. By default, the latest items are returned.")
-      .optional();
-  add_limit(fields, query.limit);
-}
+void describe(Fields& fields, PageQuery& query);
 
 template <class Page>
 void add_page_position(Fields& fields, Page& page) {

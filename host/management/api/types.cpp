@@ -30,4 +30,38 @@ Result<TypeDescription> read_type_description(std::string_view text) {
   return type;
 }
 
+void describe(Fields& fields, MessageInfo& message) {
+  fields.add("name", message.name, "The message's name.");
+  fields.add("codec", message.codec, "0: bytes, 1: JSON, 2: MessagePack.").range(0, SHOAL_CODEC_MSGPACK);
+  fields.add("flags", message.flags, "The `SHOAL_MESSAGE_TYPE_` flags of the ABI.");
+}
+
+void describe(Fields& fields, TypeMessages& type) {
+  fields.name("TypeMessages", "What a sender needs to know about a type.");
+  fields.add("type", type.type, "The entity type.");
+  fields.add("messages", type.messages, "The messages that it accepts.");
+}
+
+void describe(Fields& fields, TypeDescription& type) {
+  describe(fields, static_cast<TypeMessages&>(type));
+  fields.add("version", type.version);
+  fields.add("schemas", type.schemas);
+}
+
+void describe(Fields& fields, ChangeType& request) {
+  fields.name("TypeChange", "New settings for a type.");
+  add_type(fields, request.type);
+  fields
+      .add("active_entities_max", request.change.active_entities_max,
+           "The maximum number of active entities. Null means unlimited.")
+      .range(1, UINT32_MAX)
+      .null_if_empty();
+}
+
+void describe(Fields& fields, TypeSettings& settings) {
+  describe(fields, static_cast<ChangeType&>(settings));
+  fields.name("TypeSettings", "The settings in effect on every member that replied.");
+  add_unanswered(fields, settings.unanswered);
+}
+
 }  // namespace shoal::management

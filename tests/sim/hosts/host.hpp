@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "host/lanes/group/lane_group.hpp"
+#include "host/lanes/lane.hpp"
 #include "host/lanes/replicas/replica_board.hpp"
 #include "host/sharding/shard_reconciler.hpp"
 #include "tests/sim/hosts/host_logs.hpp"

@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "host/lanes/group/lane_group.hpp"
+#include "host/lanes/lane.hpp"
 #include "tests/sim/journal/chance.hpp"
 #include "tests/sim/lanes/memory_topics.hpp"
 #include "tests/unit/host/lanes/memory_log.hpp"

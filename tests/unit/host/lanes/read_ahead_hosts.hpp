@@ -8,6 +8,7 @@
 #include <deque>
 
 #include "host/lanes/group/lane_group.hpp"
+#include "host/lanes/lane.hpp"
 #include "journal/file/file_lane_log.hpp"
 #include "journal/kafka/kafka_log.hpp"
 #include "journal/store/store_queue.hpp"

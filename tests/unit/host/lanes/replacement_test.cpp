@@ -8,6 +8,7 @@
 #include <thread>
 
 #include "host/lanes/group/lane_group.hpp"
+#include "host/lanes/lane.hpp"
 #include "tests/unit/host/lanes/durable_host.hpp"
 #include "tests/unit/host/lanes/tally_type.hpp"
 

@@ -1,6 +1,7 @@
 // Goal: turns on lanes and on blocking threads read committed states that never go back, while those states
 // change. Method: two running lanes with the module "replicas", and a log whose commits can be held back.
 #include "host/lanes/group/lane_group.hpp"
+#include "host/lanes/lane.hpp"
 #include "shoal/json.hpp"
 #include "tests/unit/host/lanes/durable_host.hpp"
 

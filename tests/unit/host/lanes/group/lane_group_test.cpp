@@ -7,6 +7,7 @@
 
 #include <future>
 
+#include "host/lanes/lane.hpp"
 #include "tests/unit/host/lanes/durable_host.hpp"
 
 namespace shoal::lanes {

@@ -8,6 +8,7 @@
 #include <mutex>
 
 #include "host/lanes/group/lane_group.hpp"
+#include "host/lanes/lane.hpp"
 #include "host/lanes/remote/wire.hpp"
 #include "host/modules/registry.hpp"
 #include "tests/modules/fixtures/test_modules.hpp"

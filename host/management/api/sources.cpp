@@ -1,0 +1,68 @@
+#include "host/management/api/sources.hpp"
+
+namespace shoal::management {
+
+void describe(Fields& fields, SourceNames& names) {
+  fields.name("SourceNames", "A set of sources.");
+  fields.add("sources", names.sources, "The names of the sources.");
+}
+
+void describe(Fields& fields, SourcePath& path) {
+  fields.add("source", path.source, "The name of the source.");
+}
+
+void describe(Fields& fields, SeekOffset& offset) {
+  fields.name("SeekOffset", "The offset at which a partition continues.");
+  fields.add("topic", offset.topic, "The topic. It may be omitted if the source has only one.").optional();
+  fields.add("partition", offset.partition, "The partition number.").range(0, INT32_MAX);
+  fields.add("offset", offset.offset, "The next offset to read.").range(0, INT64_MAX);
+}
+
+void describe(Fields& fields, Seek& seek) {
+  fields.name("Seek", "Where a paused source continues.");
+  describe(fields, static_cast<SourcePath&>(seek));
+  fields.add("to", seek.to, "The kind of target.").one_of({"earliest", "latest", "time", "offsets"});
+  fields.add("time_ms", seek.time_ms, "With `time`: the first record at or after this Unix time is next.")
+      .range(0, INT64_MAX)
+      .optional();
+  fields.add("offsets", seek.offsets, "With `offsets`: the partitions that move. The others stay.")
+      .optional();
+  fields.add("reset_state", seek.resets_state, "Whether to erase all entities of these partitions' shards.")
+      .optional();
+  fields.add("apply", seek.applies, "If false, nothing changes, and the reply shows what would.").optional();
+}
+
+void describe(Fields& fields, PartitionPosition& partition) {
+  fields.name("PartitionPosition", "Where a host is in a partition.");
+  fields.add("topic", partition.topic, "The name of the topic.");
+  fields.add("partition", partition.partition, "The partition number.");
+  fields.add("position", partition.position, "The next offset to read, before any seek.");
+  fields.add("target", partition.target, "The next offset to read after the seek, or null without a seek.");
+}
+
+void describe(Fields& fields, SourceOnHost& host) {
+  fields.name("SourceOnHost", "One host's part of a source.");
+  fields.add("id", host.id, "The name of the host.");
+  fields.add("paused", host.is_paused, "Whether the host knows that the source is paused.");
+  fields
+      .add("obstacle", host.obstacle,
+           "Why a paused source has not drained yet, or why a seek was refused or has not completed. Null if "
+           "all is well.")
+      .null_if_empty();
+  fields.add(
+      "partition_count", host.partition_count,
+      "How many partitions the request concerns on all hosts together, or 0 if this host does not know.");
+  fields.add("partitions", host.partitions, "Those of them that this host consumes.");
+  fields.add("warning", host.warning, "What would undo the seek before the source is resumed, or null.")
+      .null_if_empty();
+}
+
+void describe(Fields& fields, SourceHosts& source) {
+  fields.name("SourceHosts", "A source on each host that has it in its configuration.");
+  fields.add("type", source.type, "The entity type that receives its records.");
+  fields.add("hosts", source.hosts, "Sorted by name.");
+  fields.add("truncated", source.is_truncated, "Whether more hosts have the source.");
+  add_unanswered(fields, source.unanswered);
+}
+
+}  // namespace shoal::management
