@@ -14,16 +14,15 @@ set(CMAKE_UNITY_BUILD_BATCH_SIZE 32)
 
 set(SHOAL_SANITIZER "" CACHE STRING "Sanitizers: empty, \"address,undefined\" or \"thread\"")
 option(SHOAL_TESTS "Build the tests" ON)
+option(SHOAL_TEST_WARNING_AS_ERROR "Treat warnings in the tests' sources as errors" OFF)
 option(SHOAL_BENCH "Build the programs of ./dev bench" OFF)
 set(SHOAL_TEST_TIME 1 CACHE STRING "So many times the time of a short run may a test take")
 option(SHOAL_FUZZ "Build the targets of tests/fuzz alone, with clang's libFuzzer" OFF)
 
 add_library(shoal_options INTERFACE)
 target_compile_options(shoal_options INTERFACE -Wall -Wextra -Wpedantic -Wshadow -Wconversion)
-# The warnings that count are g++'s: presets with a sanitizer are built with whatever clang the machine has.
-if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-  target_compile_options(shoal_options INTERFACE -Werror)
-endif()
+# As in GCC, whose -Wconversion does not include it in C++.
+target_compile_options(shoal_options INTERFACE $<$<COMPILE_LANG_AND_ID:CXX,Clang>:-Wno-sign-conversion>)
 # GCC 12 sees overlapping copies in every inlined std::string concatenation (GCC bug 105651).
 target_compile_options(shoal_options INTERFACE $<$<COMPILE_LANG_AND_ID:CXX,GNU>:-Wno-restrict>)
 # GCC 13 sees writes out of bounds in what it inlines of fmt at -O3.
@@ -59,16 +58,48 @@ add_compile_options(-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)
 
 find_package(PkgConfig REQUIRED)
 find_package(Threads REQUIRED)
-pkg_check_modules(RDKAFKA REQUIRED IMPORTED_TARGET GLOBAL rdkafka)
+find_package(spdlog REQUIRED)
+# Debian and Ubuntu keep the queue's header in different folders.
+find_path(MOODYCAMEL_INCLUDE_DIR concurrentqueue.h
+          PATH_SUFFIXES concurrentqueue/moodycamel concurrentqueue REQUIRED)
+pkg_check_modules(RDKAFKA IMPORTED_TARGET GLOBAL rdkafka>=2.10)
+if(NOT RDKAFKA_FOUND)
+  message(FATAL_ERROR "Shoal needs librdkafka 2.10 or later. Older versions can lose their partitions in a "
+                      "cooperative rebalance, and those before 2.6.1 cannot log in to Kafka 4 with SCRAM. "
+                      "Run ./dev build, which builds a current version, or name the prefix of your own in "
+                      "CMAKE_PREFIX_PATH.")
+endif()
 
-# Under the thread sanitizer a program that starts librdkafka shows it the library's threads (tests/tsan).
-function(shoal_show_threads target)
-  if(SHOAL_SANITIZER STREQUAL "thread")
-    target_sources(${target} PRIVATE ${PROJECT_SOURCE_DIR}/tests/tsan/c11_threads.c)
+# shoal_precompiled_headers(NAME HEADERS… LINKS…): precompiles these headers and the common libraries. Only
+# unity builds do so; the others reveal a missing #include.
+function(shoal_precompiled_headers name)
+  cmake_parse_arguments(ARG "" "" "HEADERS;LINKS" ${ARGN})
+  if(NOT CMAKE_UNITY_BUILD)
+    return()
   endif()
+  file(CONFIGURE OUTPUT empty.cpp CONTENT "")
+  add_library(precompiled_${name} OBJECT EXCLUDE_FROM_ALL ${CMAKE_CURRENT_BINARY_DIR}/empty.cpp)
+  target_include_directories(precompiled_${name} PRIVATE ${PROJECT_SOURCE_DIR})
+  target_include_directories(precompiled_${name} SYSTEM PRIVATE ${MOODYCAMEL_INCLUDE_DIR})
+  target_link_libraries(precompiled_${name} PRIVATE ${ARG_LINKS} shoal_options)
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+    target_link_libraries(precompiled_${name} PRIVATE spdlog::spdlog)
+    list(PREPEND ARG_HEADERS <nlohmann/json.hpp> <spdlog/spdlog.h>)
+  endif()
+  target_precompile_headers(precompiled_${name} PRIVATE
+    <algorithm> <array> <atomic> <charconv> <chrono> <condition_variable> <deque> <filesystem> <fstream>
+    <functional> <future> <list> <map> <memory> <mutex> <optional> <random> <set> <span> <sstream> <string>
+    <thread> <unordered_map> <variant> <vector> <boost/outcome/basic_result.hpp> ${ARG_HEADERS})
 endfunction()
 
-# shoal_precompiled(TARGET libraries|tests): it takes these precompiled headers, if this build has them.
+# clang reads only those parts of a precompiled header that a source uses; g++ reads all of it.
+if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  set(SHOAL_LANE_HEADERS HEADERS <host/lanes/lane.hpp> <host/lanes/group/lane_group.hpp> LINKS shoal_base)
+  shoal_precompiled_headers(libraries)
+  shoal_precompiled_headers(lanes ${SHOAL_LANE_HEADERS})
+endif()
+
+# shoal_precompiled(TARGET NAME): the target uses these precompiled headers, if this build has them.
 function(shoal_precompiled target headers)
   if(TARGET precompiled_${headers})
     target_precompile_headers(${target} REUSE_FROM precompiled_${headers})
@@ -80,76 +111,22 @@ function(shoal_precompiled target headers)
   endif()
 endfunction()
 
-# shoal_library(NAME SOURCES… LINKS…): a static library of one folder. What a folder may link is checked by
-# tests/rules.
+# shoal_library(NAME [PRECOMPILED name] SOURCES… LINKS…): a static library of one folder. What a folder may
+# link is checked by tests/rules.
 function(shoal_library name)
-  cmake_parse_arguments(ARG "" "" "SOURCES;LINKS" ${ARGN})
+  cmake_parse_arguments(ARG "" "PRECOMPILED" "SOURCES;LINKS" PRECOMPILED libraries ${ARGN})
   add_library(${name} STATIC ${ARG_SOURCES})
   target_include_directories(${name} PUBLIC ${PROJECT_SOURCE_DIR})
   target_link_libraries(${name} PUBLIC shoal_base ${ARG_LINKS} PRIVATE shoal_options)
-  shoal_precompiled(${name} libraries)
-endfunction()
-
-# shoal_test(NAME LABEL… SOURCES… THREADED… ONCE… LINKS…): one GoogleTest program, one ctest entry a test.
-# THREADED: the sources in whose tests there are threads; the thread sanitizer takes only these.
-# ONCE: those that prove something of the tests, as that planted bugs are caught; no sanitizer takes them.
-# COMPUTES: the tests never wait. `./dev test` runs two tests a processor, and such ones one.
-# PARTS: under a sanitizer, where a large program starts slowly, its tests run in so many processes.
-function(shoal_test name)
-  cmake_parse_arguments(ARG "COMPUTES" "LABEL;PARTS;TIMEOUT" "SOURCES;THREADED;ONCE;LINKS" ${ARGN})
-  if(SHOAL_SANITIZER)
-    set(ARG_ONCE)
-  endif()
-  if(SHOAL_SANITIZER STREQUAL "thread")
-    set(ARG_SOURCES)
-    if(NOT ARG_THREADED)
-      return()
-    endif()
-  endif()
-  if(NOT ARG_TIMEOUT)
-    set(ARG_TIMEOUT 180)
-  endif()
-  math(EXPR timeout "${ARG_TIMEOUT} * ${SHOAL_TEST_TIME}")
-  set(processors 1)
-  if(ARG_COMPUTES)
-    set(processors 2)
-  endif()
-  add_executable(${name} ${ARG_SOURCES} ${ARG_THREADED} ${ARG_ONCE})
-  target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR})
-  target_link_libraries(${name} PRIVATE ${ARG_LINKS} shoal_options GTest::gmock GTest::gtest_main)
-  shoal_show_threads(${name})
-  shoal_precompiled(${name} tests)
-  if(SHOAL_SANITIZER AND ARG_PARTS)
-    math(EXPR timeout "10 * ${timeout}")
-    foreach(part RANGE 1 ${ARG_PARTS})
-      math(EXPR index "${part} - 1")
-      add_test(NAME ${name}.part_${part} COMMAND ${name})
-      set_tests_properties(${name}.part_${part} PROPERTIES LABELS ${ARG_LABEL} TIMEOUT ${timeout}
-                           ENVIRONMENT "GTEST_TOTAL_SHARDS=${ARG_PARTS};GTEST_SHARD_INDEX=${index}")
-    endforeach()
-    return()
-  endif()
-  gtest_discover_tests(${name} TEST_PREFIX ${name}. DISCOVERY_MODE PRE_TEST NO_PRETTY_VALUES
-                       PROPERTIES LABELS ${ARG_LABEL} TIMEOUT ${timeout} PROCESSORS ${processors})
+  shoal_precompiled(${name} ${ARG_PRECOMPILED})
 endfunction()
 
 if(SHOAL_TESTS)
   enable_testing()
-  find_package(GTest REQUIRED)
-  include(GoogleTest)
-  set(SHOAL_TEST_OPTIMIZATION $<$<CONFIG:Release>:-Og>)
-  if(CMAKE_UNITY_BUILD)
-    add_subdirectory(tests/compiling)
-  endif()
 endif()
 
-# Under a sanitizer only what a test needs is built.
-set(but_for_tests)
-if(SHOAL_SANITIZER)
-  set(but_for_tests EXCLUDE_FROM_ALL)
-endif()
 foreach(folder sdk cluster journal host plugins)
-  add_subdirectory(${folder} ${but_for_tests})
+  add_subdirectory(${folder})
 endforeach()
 if(SHOAL_FUZZ)
   add_subdirectory(tests/fuzz)

@@ -7,7 +7,7 @@ foreach(folder config process modules strategies kafka lanes transactions dashbo
   add_subdirectory(${folder})
 endforeach()
 
-shoal_library(shoal_app SOURCES app.cpp
+shoal_library(shoal_app PRECOMPILED lanes SOURCES app.cpp
               LINKS shoal_control shoal_management shoal_node shoal_sources shoal_strategies
                     shoal_transactions)
 
@@ -21,7 +21,6 @@ endforeach()
 
 add_executable(shoal main.cpp)
 target_link_libraries(shoal PRIVATE shoal_command shoal_options)
-shoal_show_threads(shoal)
 if(NOT SHOAL_SANITIZER)
   # librdkafka allocates one operation a record: the host's whole process takes this allocator. It comes first
   # and whether or not a symbol of it is used, so that the C library's is never chosen.
@@ -41,6 +40,9 @@ foreach(file ${demo_files})
 endforeach()
 file(CREATE_LINK ${PROJECT_SOURCE_DIR}/sdk/template ${CMAKE_BINARY_DIR}/share/template SYMBOLIC)
 
+# An installed program keeps the librdkafka with which it was built.
+cmake_path(NORMAL_PATH RDKAFKA_LIBDIR)
+set_target_properties(shoal PROPERTIES INSTALL_RPATH ${RDKAFKA_LIBDIR})
 install(TARGETS shoal DESTINATION bin COMPONENT program)
 install(FILES ${demo_files} DESTINATION share/shoal/demo COMPONENT program)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/sdk/template DESTINATION share/shoal COMPONENT program

@@ -29,6 +29,7 @@
 #include "host/control/storage/lane_stores.hpp"
 #include "host/control/storage/shard_logs.hpp"
 #include "host/deployment/disk_store.hpp"
+#include "host/kafka/credential_watch.hpp"
 #include "host/kafka/producer.hpp"
 #include "host/kafka/topics.hpp"
 #include "host/lanes/group/lane_group.hpp"
@@ -144,6 +145,7 @@ class Host {
   const std::uint64_t host_number_ = process::random_number();  // identifies this run; the member's uid
   control::ControlLoop control_;  // blocks the signals, so it must precede all threads
   process::ServiceNotifier notifier_{process::ServiceNotifier::options_of_environment()};
+  std::unique_ptr<kafka::CredentialWatch> credentials_;  // null without TLS and secret files
   std::optional<process::DataDirectory> data_;
   std::optional<control::JournalLock> journal_lock_;  // for file logs
   std::optional<control::CrashMonitor> crashes_;
@@ -185,6 +187,8 @@ Result<void> Host::start() {
   guard_signals();
   SHOAL_TRYV(budget_.check());
   SHOAL_TRYV(ports_.read_credentials());
+  SHOAL_TRY(credentials, kafka::CredentialWatch::start(loaded_.config.kafka, "shoal-" + config_.node.name));
+  credentials_ = std::move(credentials);
   SHOAL_TRYV(process::check_directories(config_));
   SHOAL_TRYV(modules::check_module_directories(config_.node.module_directories));
   SHOAL_TRY(data, process::DataDirectory::lock(config_.node.data_dir));
@@ -231,7 +235,7 @@ Result<void> Host::start() {
   host_control_ = std::make_unique<control::HostControl>(control::HostControl::Options{
       &config_, &control_, lanes_.get(), &types_, sources_.get(), &*watchdog_, &*shedder_, &*dead_letters_,
       stores_.get(), kafka_logs_.get(), journal_claim_ ? &*journal_claim_ : nullptr, &*loading_,
-      sharding_.get(), &crashes_->board(), &replicas_, &ports_});
+      sharding_.get(), &crashes_->board(), &replicas_, &ports_, credentials_.get()});
   lanes_->hold_workers();
   lanes_->start();
   loading_->load_configured(config_.modules);
@@ -806,6 +810,7 @@ int Host::end_parts(std::chrono::milliseconds timeout) {
     if (type->pool) type->pool->join();
   }
   end("the management API", host_control_);
+  end("a trial of renewed Kafka credentials", credentials_);
   end("the membership or transport thread", cluster_);
   end("the Kafka producer", producer_);
   end("the transactional producer", transactions_);

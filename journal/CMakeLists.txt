@@ -11,14 +11,15 @@ shoal_library(shoal_journal
           file/file_follower.cpp file/followed_logs.cpp kafka/kafka_follower.cpp
   LINKS Threads::Threads)
 
-# The Kafka log's side to Kafka. What includes its headers needs none of librdkafka's, but for fetch_queue,
-# kafka_config, kafka_connections, kafka_handles and kafka_requests.
+# The Kafka log's clients. Only kafka_config, kafka_connections, kafka_credentials, kafka_handles and
+# kafka_requests expose librdkafka's headers.
+find_package(OpenSSL 3 REQUIRED)
 shoal_library(shoal_journal_kafka
   SOURCES kafka/fetch_queue.cpp kafka/first_messages.cpp kafka/kafka_admin.cpp kafka/kafka_client.cpp
-          kafka/kafka_config.cpp kafka/kafka_connections.cpp kafka/kafka_handles.cpp kafka/kafka_requests.cpp
-          kafka/kafka_topic_monitor.cpp
-  LINKS shoal_journal)
-target_link_libraries(shoal_journal_kafka PRIVATE PkgConfig::RDKAFKA)
+          kafka/kafka_config.cpp kafka/kafka_connections.cpp kafka/kafka_credentials.cpp
+          kafka/kafka_handles.cpp kafka/kafka_requests.cpp kafka/kafka_topic_monitor.cpp
+  LINKS shoal_journal PkgConfig::RDKAFKA)
+target_link_libraries(shoal_journal_kafka PRIVATE OpenSSL::SSL)
 
 # Beside the logs, so that who needs these alone links no database.
 pkg_check_modules(ROCKSDB REQUIRED IMPORTED_TARGET GLOBAL rocksdb)

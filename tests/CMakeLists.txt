@@ -1,5 +1,13 @@
 # One folder a label. Sanitizer builds take only the labels they run.
-add_compile_options(${SHOAL_TEST_OPTIMIZATION})
+add_compile_options($<$<CONFIG:Release>:-Og>)
+if(SHOAL_TEST_WARNING_AS_ERROR)
+  set(CMAKE_COMPILE_WARNING_AS_ERROR ON)
+endif()
+find_package(GTest REQUIRED)
+shoal_precompiled_headers(tests HEADERS <gmock/gmock.h> LINKS GTest::gmock)
+shoal_precompiled_headers(lane_tests HEADERS <gmock/gmock.h> LINKS GTest::gmock ${SHOAL_LANE_HEADERS})
+
+add_subdirectory(runner)
 add_subdirectory(unit)
 add_subdirectory(sim)
 add_subdirectory(kafka-mock)

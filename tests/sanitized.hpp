@@ -1,6 +1,6 @@
 #pragma once
 // How much a test tries: whether a sanitizer watches this program, and whether the full counts are wanted.
-// Preset dev tries all; a sanitizer, which takes ten times as long, is shown a part of what is alike.
+// A sanitizer takes ten times as long, so it gets only a sample of similar cases.
 
 #include <cstdlib>
 

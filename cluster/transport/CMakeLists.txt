@@ -1,7 +1,5 @@
 pkg_check_modules(CPPZMQ REQUIRED IMPORTED_TARGET GLOBAL cppzmq)
 pkg_check_modules(LIBSODIUM REQUIRED IMPORTED_TARGET libsodium)
-find_path(MOODYCAMEL_INCLUDE_DIR concurrentqueue.h
-          PATH_SUFFIXES concurrentqueue/moodycamel concurrentqueue REQUIRED)
 
 # What needs no socket: for the fuzz targets.
 shoal_library(shoal_transport_frames
@@ -15,6 +13,5 @@ shoal_library(shoal_transport
   SOURCES admission.cpp counters.cpp link.cpp peer.cpp poller.cpp receiver.cpp resolver.cpp send_queue.cpp
           transport.cpp transport_loop.cpp zeromq.cpp
   LINKS shoal_transport_frames shoal_transport_keys Threads::Threads)
-# Debian and Ubuntu keep the queue's header in different folders.
 target_include_directories(shoal_transport SYSTEM PUBLIC ${MOODYCAMEL_INCLUDE_DIR})
 target_link_libraries(shoal_transport PRIVATE PkgConfig::CPPZMQ)

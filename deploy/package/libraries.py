@@ -9,7 +9,7 @@ import subprocess
 BASE = re.compile(r"(ld-linux.*|lib(c|m|dl|rt|pthread|resolv|stdc\+\+|gcc_s))\.so")
 # The distribution keeps these secure, and their ABI is the same on all supported systems. The machine's
 # version is preferred. Only the archive has a copy, for machines that lack them.
-SYSTEM = re.compile(r"lib(ssl|crypto|sodium|sasl2|gssapi_krb5|z|zstd|lz4|bz2)\.so")
+SYSTEM = re.compile(r"lib(ssl|crypto|curl|sodium|sasl2|gssapi_krb5|z|zstd|lz4|bz2)\.so")
 # Libraries that consist of headers, and are therefore part of the program and the modules.
 COMPILED_IN = (
     "/usr/include/boost/version.hpp",
@@ -21,6 +21,7 @@ COMPILED_IN = (
     "/usr/include/xxhash.h",
     "/usr/include/zmq.hpp",
 )
+LIBRDKAFKA_LICENCES = "share/doc/librdkafka/LICENSES.txt"
 BUNDLED_FOLDER = "lib/shoal"
 FALLBACK_FOLDER = "lib/shoal/fallback"
 
@@ -80,8 +81,11 @@ def packages_of(files):
 
 def licences(files):
     """(title, text) for the libraries' packages, and for the common licences to which those refer."""
-    found = []
-    for package in packages_of([*files, *COMPILED_IN]):
+    # A librdkafka that was built from source has its licences below its prefix.
+    built = {file: pathlib.Path(file).resolve().parents[1] / LIBRDKAFKA_LICENCES for file in files}
+    built = {file: text for file, text in built.items() if "/librdkafka.so" in file and text.exists()}
+    found = [("librdkafka", text.read_text(encoding="utf-8")) for text in built.values()]
+    for package in packages_of([*set(files) - set(built), *COMPILED_IN]):
         source = output("dpkg-query", "--show", "--showformat=${source:Package}=${source:Version}\n", package)
         file = pathlib.Path("/usr/share/doc", package, "copyright")
         if not file.exists():

@@ -4,6 +4,7 @@
 #include <iostream>
 
 #include "host/command/reference_pages.hpp"
+#include "host/kafka/client_config.hpp"
 #include "host/process/exit_code.hpp"
 #include "host/process/version.hpp"
 #include "shoal/abi/module.h"
@@ -71,9 +72,9 @@ void add_all_commands(const Command& root) {
 }  // namespace
 
 int run_command_line(const Process& process, int argument_count, const char* const* arguments) {
-  const std::string version =
-      fmt::format("shoal {} (module ABI {}{})", process::version,
-                  (SHOAL_ABI & SHOAL_ABI_DRAFT_BIT) != 0 ? "draft " : "", SHOAL_ABI & ~SHOAL_ABI_DRAFT_BIT);
+  const std::string version = fmt::format("shoal {} (module ABI {}{}, librdkafka {})", process::version,
+                                          (SHOAL_ABI & SHOAL_ABI_DRAFT_BIT) != 0 ? "draft " : "",
+                                          SHOAL_ABI & ~SHOAL_ABI_DRAFT_BIT, kafka::library_version());
   return run_program(
       {"shoal", "Shoal: an actor runtime for entities fed from Kafka", version, add_all_commands}, process,
       argument_count, arguments);

@@ -13,7 +13,6 @@
 #include "host/config/explain.hpp"
 #include "host/control/start_check.hpp"
 #include "host/kafka/client_config.hpp"
-#include "host/kafka/group_member.hpp"
 #include "host/management/api/json_codec.hpp"
 #include "host/process/data_directory.hpp"
 #include "host/process/exit_code.hpp"
@@ -92,7 +91,6 @@ void add_print_config(const Command& command) {
 Result<config::Loaded> load_configuration(const ConfigSource& source, const Process& process) {
   SHOAL_TRY(loaded, read_configuration(source, process));
   SHOAL_TRYV(kafka::check_client_keys(loaded.config.kafka.client));
-  SHOAL_TRYV(kafka::check_assignors(loaded.config.sources));
   return loaded;
 }
 

@@ -6,9 +6,14 @@
 #include <cstdint>
 #include <filesystem>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
+
+namespace shoal::journal {
+class KafkaCredentials;
+}
 
 namespace shoal::config {
 
@@ -66,6 +71,10 @@ struct Kafka {
   std::string bootstrap_servers;                // empty if the host does not use Kafka
   std::map<std::string, std::string> client;    // librdkafka's properties
   std::uint32_t transaction_interval_ms = 100;  // for types with exactly-once output
+  // The files from which properties of `client` were read, by property.
+  std::map<std::string, std::filesystem::path> secret_files{};
+  // A running host sets this, so that its clients follow renewed files (see kafka::CredentialWatch).
+  std::shared_ptr<journal::KafkaCredentials> credentials{};
 };
 
 struct Journal {

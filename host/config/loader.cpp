@@ -235,6 +235,10 @@ class Reader {
         element.section.kind == SectionKind::list ? std::string{element.section.name} : element.path;
     for (const auto& [name, member] : std::get<Table>(value.data)) {
       add_setting("[" + owner + "." + std::string{key.name} + "]", path + "." + name, name, member);
+      if (path != "kafka.client" || member.secret_file.empty()) continue;
+      // The host watches this file, so only another path is a change of the configuration.
+      loaded.config.kafka.secret_files.emplace(name, member.secret_file);
+      loaded.settings.back().digest = std::hash<std::string>{}(member.secret_file);
     }
   }
 

@@ -28,12 +28,15 @@ Error unreadable_secret_file(const std::filesystem::path& path) {
   return bad_secret_file(path, fmt::format("cannot be read: {}: check the path and its permissions", reason));
 }
 
-Result<std::string> secret_named_by(const Value& value, const std::filesystem::path& base,
-                                    SecretFiles files) {
+Result<Value> secret_named_by(const Value& value, const std::filesystem::path& base, SecretFiles files) {
   const auto* path = std::get_if<std::string>(&value.data);
   if (path == nullptr || path->empty()) return error(ErrorCode::bad_config, "it must be the path of a file");
-  if (files == SecretFiles::skip) return std::string{secret_mask};
-  return read_secret_file((base / *path).lexically_normal());
+  Value secret{
+      std::string{secret_mask}, value.origin, value.key_origin, {}, (base / *path).lexically_normal()};
+  if (files == SecretFiles::skip) return secret;
+  SHOAL_TRY(text, read_secret_file(secret.secret_file));
+  secret.data = std::move(text);
+  return secret;
 }
 
 }  // namespace
@@ -79,7 +82,7 @@ void resolve_secret_files(Value& value, const std::filesystem::path& base, Secre
       problems.push_back(
           {member.key_origin, fmt::format("'{}' and '{}' are both set: remove one", name, key)});
     } else if (auto secret = secret_named_by(member, base, files)) {
-      resolved.emplace(name, Value{std::move(secret).value(), member.origin, member.key_origin, {}});
+      resolved.emplace(name, std::move(secret).value());
     } else {
       problems.push_back({member.origin, fmt::format("'{}': {}", key, secret.error().message)});
     }

@@ -42,8 +42,9 @@ std::string normalized(std::string_view key) {
 
 bool is_secret_key(std::string_view key) {
   const std::string name = normalized(key);
-  // The location of a secret is a file name, which operators need to see.
-  if (name.ends_with(".location") || name.ends_with(".file")) return false;
+  // Operators need to see where a secret comes from.
+  if (name.ends_with(".location") || name.ends_with(".file") || name.ends_with(".token.endpoint.url"))
+    return false;
   return name == secret_whole || std::ranges::any_of(secret_parts, [&](std::string_view part) {
            return name.find(part) != std::string::npos;
          });

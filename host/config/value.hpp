@@ -40,6 +40,7 @@ struct Value {
   // For the environment and --set, this is the text before it was parsed as TOML, so that a key of type
   // string receives `007` or `1e5` verbatim.
   std::string written;
+  std::string secret_file{};  // the file from which a secret was read
 };
 
 // Sets the origin of the value and of everything nested in it.

@@ -1,4 +1,4 @@
-shoal_library(shoal_control
+shoal_library(shoal_control PRECOMPILED lanes
   SOURCES
     api/activity_monitor.cpp
     api/blocking_status.cpp

@@ -17,7 +17,6 @@
 #include "host/control/storage/kafka_shard_logs.hpp"
 #include "host/control/storage/shard_logs.hpp"
 #include "host/kafka/client_config.hpp"
-#include "host/kafka/group_member.hpp"
 #include "host/kafka/lane_consumer.hpp"
 #include "host/kafka/producer.hpp"
 #include "host/modules/module_directories.hpp"
@@ -42,7 +41,6 @@ namespace {
 void check_kafka(config::Config config, process::Problems& problems) {
   const auto keys = kafka::check_client_keys(config.kafka.client);
   problems.add(keys);
-  problems.add(kafka::check_assignors(config.sources));
   if (!keys || config.kafka.bootstrap_servers.empty()) return;
   config.kafka.bootstrap_servers.clear();
   kafka::Producer::Options options;

@@ -6,6 +6,7 @@ shoal_library(shoal_kafka
     broker_error.cpp
     client_config.cpp
     consumer_settings.cpp
+    credential_watch.cpp
     group_assignment.cpp
     group_member.cpp
     group_reader.cpp
@@ -24,7 +25,7 @@ shoal_library(shoal_kafka
     topic_name.cpp
     topics.cpp
     transactional_producer.cpp
-  LINKS shoal_config shoal_journal_kafka Threads::Threads)
+  LINKS shoal_config shoal_journal_kafka shoal_management_routes Threads::Threads)
 target_link_libraries(shoal_kafka PRIVATE PkgConfig::RDKAFKA spdlog::spdlog)
 
 add_subdirectory(feed)

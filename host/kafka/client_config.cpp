@@ -155,9 +155,14 @@ Result<void> check_client_keys(const std::map<std::string, std::string>& client)
     if (checked) checked = journal::set_kafka_key(conf.get(), key, value);
     if (!checked) problems += (problems.empty() ? "" : "\n") + checked.error().message;
   }
-  if (problems.empty()) return success();
-  return error(ErrorCode::bad_config, std::move(problems));
+  if (!problems.empty()) return error(ErrorCode::bad_config, std::move(problems));
+  if (client.contains("ssl.certificate.location") && !client.contains("ssl.key.location") &&
+      !client.contains("ssl.key.pem"))
+    return refusal("ssl.certificate.location", "it needs ssl.key.location, which may name the same file");
+  return success();
 }
+
+const char* library_version() { return rd_kafka_version_str(); }
 
 KeysByKind keys_by_kind(const std::map<std::string, std::string>& client) {
   const KeyScopes scopes;

@@ -16,6 +16,9 @@ namespace shoal::kafka {
 // property. librdkafka validates the values, and secret values never appear in a message. [control]
 Result<void> check_client_keys(const std::map<std::string, std::string>& client);
 
+// The version of the librdkafka that this process has loaded, such as "2.16.0".
+const char* library_version();
+
 // The properties, split by the kind of client that they apply to.
 struct KeysByKind {
   std::vector<std::pair<std::string, std::string>> producer;

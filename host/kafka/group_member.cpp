@@ -24,9 +24,6 @@ constexpr std::chrono::milliseconds member_poll_interval{100};
 constexpr std::chrono::seconds leave_timeout{3};
 // Closing a consumer can hang (librdkafka#4884, #4674). After this time the member's thread is left behind.
 constexpr std::chrono::seconds close_timeout{5};
-// Earlier versions lose all partitions if a commit meets a rebalance (librdkafka#4059), and their assignor
-// can loop forever (librdkafka#4783).
-constexpr int cooperative_version_min = 0x020a0000;
 
 GroupAssignment::Keys keys_of(const rd_kafka_topic_partition_list_t& list) {
   GroupAssignment::Keys keys;
@@ -61,17 +58,6 @@ std::string why_not_joined(const config::Source& source, rd_kafka_resp_err_t cod
 }
 
 }  // namespace
-
-Result<void> check_assignors(const std::vector<config::Source>& sources) {
-  for (const config::Source& source : sources) {
-    if (!source.is_cooperative() || rd_kafka_version() >= cooperative_version_min) continue;
-    return error(ErrorCode::bad_config,
-                 "source '{}' has assignor = \"cooperative-sticky\", but librdkafka {} can lose its "
-                 "partitions in such a rebalance: install librdkafka 2.10 or later, or use \"range\"",
-                 source.name, rd_kafka_version_str());
-  }
-  return success();
-}
 
 struct GroupMember::State {
   using Time = std::chrono::steady_clock::time_point;
@@ -238,7 +224,7 @@ struct GroupMember::State {
     }
     rd_kafka_queue_cb_event_enable(queue.get(), nullptr, nullptr);
     queue.reset();
-    rd_kafka_destroy_flags(client.release(), RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
+    client.reset();
   }
 
   static void on_rebalance(rd_kafka_t*, rd_kafka_resp_err_t code, rd_kafka_topic_partition_list_t* partitions,
@@ -305,7 +291,7 @@ Result<std::unique_ptr<GroupMember>> GroupMember::create(const config::Kafka& ka
   rd_kafka_conf_set_opaque(conf.get(), state.get());
   rd_kafka_conf_set_error_cb(conf.get(), &State::on_error);
   rd_kafka_conf_set_rebalance_cb(conf.get(), &State::on_rebalance);
-  SHOAL_TRY(client, make_client(ClientKind::consumer, std::move(conf)));
+  SHOAL_TRY(client, make_client(ClientKind::consumer, kafka, std::move(conf)));
   state->client = std::move(client);
   rd_kafka_poll_set_consumer(state->client.get());
   state->queue.reset(rd_kafka_queue_get_consumer(state->client.get()));

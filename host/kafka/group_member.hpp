@@ -20,9 +20,6 @@
 
 namespace shoal::kafka {
 
-// Fails with bad_config if a source's assignor is unreliable in the librdkafka that this process has loaded.
-Result<void> check_assignors(const std::vector<config::Source>& sources);
-
 class GroupMember {
  public:
   struct Options {

@@ -8,6 +8,7 @@
 #include "host/kafka/log_bridge.hpp"
 #include "journal/kafka/fetch_queue.hpp"
 #include "journal/kafka/kafka_config.hpp"
+#include "journal/kafka/kafka_credentials.hpp"
 #include "shoal/base/assert.hpp"
 
 namespace shoal::kafka {
@@ -67,8 +68,9 @@ Result<ConfHandle> make_conf(ClientKind kind, const config::Kafka& kafka, std::s
   return conf;
 }
 
-Result<ClientHandle> make_client(ClientKind kind, ConfHandle conf) {
+Result<ClientHandle> make_client(ClientKind kind, const config::Kafka& kafka, ConfHandle conf) {
   const auto type = kind == ClientKind::consumer ? RD_KAFKA_CONSUMER : RD_KAFKA_PRODUCER;
+  if (kafka.credentials) return kafka.credentials->make_client(type, std::move(conf));
   return journal::make_kafka_client(type, std::move(conf));
 }
 
@@ -83,7 +85,7 @@ Result<ClientHandle> make_partition_reader(const config::Kafka& kafka, const std
                                    {"allow.auto.create.topics", "false"}};
   SHOAL_TRY(conf, make_conf(ClientKind::consumer, kafka, defaults, fixed));
   connections.listen(conf.get());
-  return make_client(ClientKind::consumer, std::move(conf));
+  return make_client(ClientKind::consumer, kafka, std::move(conf));
 }
 
 }  // namespace shoal::kafka

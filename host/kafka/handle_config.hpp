@@ -31,7 +31,7 @@ Result<ConfHandle> make_conf(ClientKind kind, const config::Kafka& kafka, std::s
 
 // Creates the client handle and starts its threads. Fails with bad_config if librdkafka rejects the
 // combination of properties.
-Result<ClientHandle> make_client(ClientKind kind, ConfHandle conf);
+Result<ClientHandle> make_client(ClientKind kind, const config::Kafka& kafka, ConfHandle conf);
 
 // Creates a consumer that reads partitions without a group, and reports their ends. One of its queues takes
 // about `queue_bytes`. `connections` must outlive it.

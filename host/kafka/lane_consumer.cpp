@@ -13,10 +13,10 @@
 #include "host/kafka/handle_config.hpp"
 #include "host/kafka/handles.hpp"
 #include "host/kafka/lane_commits.hpp"
+#include "host/kafka/log_bridge.hpp"
 #include "host/kafka/partition_event.hpp"
 #include "host/kafka/prefetch_limiter.hpp"
 #include "host/kafka/read_ahead.hpp"
-#include "journal/kafka/fetch_queue.hpp"
 #include "journal/kafka/kafka_connections.hpp"
 #include "shoal/base/assert.hpp"
 #include "shoal/base/bytes.hpp"
@@ -40,7 +40,6 @@ struct LaneConsumer::State {
     std::uint64_t use = 0;  // distinguishes this use of the slot from earlier ones
     // set by a misrouted or corrupt record; cleared on reassignment
     bool halted = false;
-    std::optional<journal::FetchWaker> waker;
     ReadAhead ahead;
     Offset start;               // `next` when fetching started
     std::optional<Offset> end;  // the partition's end, as last seen since fetching started
@@ -51,6 +50,7 @@ struct LaneConsumer::State {
   State(const std::string& of_group, std::size_t prefetch_bytes)
       : commits(of_group), limiter(prefetch_bytes) {}
 
+  Options options;
   // Members that depend on the client are declared after it, so that they are destroyed first.
   ClientHandle client;
   QueueHandle consumer_queue;
@@ -60,7 +60,6 @@ struct LaneConsumer::State {
   std::vector<ConsumerEvent> events;
   LaneCommits commits;
   PrefetchLimiter limiter;
-  Options options;
   std::optional<PartitionSlot> taking;  // being polled; errors without a record belong to it
   std::uint64_t uses = 0;
   int wake_fd = -1;
@@ -144,7 +143,6 @@ struct LaneConsumer::State {
     free_slot->end.reset();
     free_slot->use = ++uses;
     free_slot->halted = false;
-    free_slot->waker.emplace(client.get());
     const PartitionSlot index{static_cast<std::uint32_t>(free_slot - slots.begin())};
     limiter.add(index, options.joins ? std::optional(start.partition) : std::nullopt);
     return index;
@@ -214,7 +212,7 @@ struct LaneConsumer::State {
     ConsumerEvent event = partition_event(name_of(slot.topic, slot.partition), code, detail,
                                           offset.value >= 0 ? offset : slot.next);
     event.slot = index;
-    // librdkafka 2.0 would continue at invalid offsets.
+    // librdkafka would skip the corrupt batch.
     slot.halted = event.kind == ConsumerEvent::Kind::damaged;
     events.push_back(std::move(event));
     wake();  // take() may have found it after the lane's poll()
@@ -349,7 +347,12 @@ Result<std::unique_ptr<LaneConsumer>> LaneConsumer::create(const config::Kafka& 
   SHOAL_TRY(conf, make_conf(ClientKind::consumer, kafka, consumer_defaults(options), consumer_fixed(group)));
   rd_kafka_conf_set_opaque(conf.get(), state.get());
   rd_kafka_conf_set_error_cb(conf.get(), &State::on_error);
-  SHOAL_TRY(client, make_client(ClientKind::consumer, std::move(conf)));
+  rd_kafka_conf_set_log_cb(conf.get(), [](auto* client, int level, auto* facility, auto* text) {
+    const auto& connections = static_cast<State*>(rd_kafka_opaque(client))->options.connections;
+    if (connections) connections->logged(level, facility, text);
+    log_line(client, level, facility, text);
+  });
+  SHOAL_TRY(client, make_client(ClientKind::consumer, kafka, std::move(conf)));
   state->client = std::move(client);
   rd_kafka_poll_set_consumer(state->client.get());
   state->consumer_queue.reset(rd_kafka_queue_get_consumer(state->client.get()));
@@ -400,7 +403,6 @@ std::size_t LaneConsumer::take(PartitionSlot index, std::span<shoal_record> reco
       }
       slot.next = Offset{message->offset + 1};
       __builtin_prefetch(message->key);  // written by another thread; the lane hashes it next
-      slot.waker->consumed(*message);
       records[filled++] =
           record_of(message, slot.topic.size(), state_->group ? to_bytes(*state_->group) : null_bytes);
       taken[retained++] = message;

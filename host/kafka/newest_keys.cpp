@@ -9,7 +9,6 @@
 #include "host/kafka/broker_error.hpp"
 #include "host/kafka/handle_config.hpp"
 #include "host/kafka/handles.hpp"
-#include "journal/kafka/fetch_queue.hpp"
 #include "journal/kafka/kafka_connections.hpp"
 
 namespace shoal::kafka {
@@ -112,13 +111,11 @@ Result<std::vector<PlacedKey>> newest_keys(const config::Kafka& kafka, const std
       std::clamp<std::size_t>(keys_max / std::max<std::size_t>(partitions.size(), 1), 1, newest_keys_max));
   for (const rd_kafka_topic_partition_t& end : partitions)
     SHOAL_TRYV(readings.start(client.get(), queue.get(), end));
-  journal::FetchWaker waker(client.get());
   while (!readings.are_finished()) {
     const auto left = std::chrono::duration_cast<std::chrono::milliseconds>(deadline - Clock::now());
     if (left.count() <= 0) break;
     const MessageHandle message(rd_kafka_consume_queue(queue.get(), static_cast<int>(left.count())));
     if (!message) continue;
-    waker.consumed(*message);
     readings.take(*message);
   }
   if (!readings.has_answer() && !readings.are_finished()) {

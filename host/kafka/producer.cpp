@@ -251,7 +251,7 @@ Result<std::unique_ptr<Producer>> Producer::create(const config::Kafka& kafka, O
   SHOAL_TRY(conf,
             make_conf(ClientKind::producer, kafka, producer_defaults(state->options), producer_fixed()));
   rd_kafka_conf_set_events(conf.get(), RD_KAFKA_EVENT_DR | RD_KAFKA_EVENT_ERROR);
-  SHOAL_TRY(client, make_client(ClientKind::producer, std::move(conf)));
+  SHOAL_TRY(client, make_client(ClientKind::producer, kafka, std::move(conf)));
   state->client = std::move(client);
   state->reports.reset(rd_kafka_queue_get_main(state->client.get()));
   SHOAL_ASSERT(state->reports);

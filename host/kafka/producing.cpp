@@ -13,21 +13,12 @@ namespace {
 // not the client. It is only slightly above, because librdkafka may allocate this much for each request.
 constexpr std::size_t record_bytes_max = 1'100'000;
 
-// Before 2.3, librdkafka treats a request as written when its connection breaks. If the broker rejects the
-// retry, the next request raises a fatal error (librdkafka#4438). Idempotence allows at most five requests in
-// flight.
-const char* requests_in_flight_max() {
-  constexpr int version_2_3 = 0x020300ff;
-  return rd_kafka_version() < version_2_3 ? "1" : "5";
-}
-
 }  // namespace
 
 std::vector<Setting> shared_producer_defaults(const std::string& client_id) {
   return {
       {"client.id", client_id},
       {"linger.ms", "5"},
-      {"max.in.flight.requests.per.connection", requests_in_flight_max()},
       {"message.max.bytes", std::to_string(record_bytes_max)},
   };
 }

@@ -8,7 +8,6 @@
 #include "host/kafka/broker_error.hpp"
 #include "host/kafka/handle_config.hpp"
 #include "host/kafka/handles.hpp"
-#include "journal/kafka/fetch_queue.hpp"
 #include "journal/kafka/kafka_connections.hpp"
 
 namespace shoal::kafka {
@@ -21,7 +20,7 @@ constexpr std::size_t scans_at_once = 64;
 // The fetches of one group of scans. Requires: this object is destroyed before the client.
 class Scans {
  public:
-  explicit Scans(rd_kafka_t* client) : client_(client), queue_(rd_kafka_queue_new(client)), waker_(client) {}
+  explicit Scans(rd_kafka_t* client) : client_(client), queue_(rd_kafka_queue_new(client)) {}
   ~Scans() {
     for (const auto& [name, scan] : open_) rd_kafka_consume_stop(scan.topic.get(), name.second);
   }
@@ -47,7 +46,6 @@ class Scans {
   Result<bool> step(const ScanVisitor& visit, std::chrono::milliseconds timeout) {
     const MessageHandle message(rd_kafka_consume_queue(queue_.get(), static_cast<int>(timeout.count())));
     if (!message) return false;
-    waker_.consumed(*message);
     if (message->rkt == nullptr) return true;  // a client-level error, which is retried
     const auto scan = open_.find({rd_kafka_topic_name(message->rkt), message->partition});
     if (scan == open_.end()) return true;
@@ -74,7 +72,6 @@ class Scans {
 
   rd_kafka_t* client_;
   QueueHandle queue_;
-  journal::FetchWaker waker_;
   std::map<std::pair<std::string, std::int32_t>, Scan> open_;
 };
 

@@ -2,7 +2,6 @@
 
 #include <fmt/core.h>
 #include <algorithm>
-#include <array>
 #include <set>
 #include <utility>
 
@@ -53,6 +52,15 @@ Error request_error(rd_kafka_resp_err_t code, const std::string& what, std::stri
   return error(ErrorCode::unreachable, what + ": " + connections.no_answer());
 }
 
+// A consumer that only fetches a group's offsets. The admin request for those would keep asking the former
+// coordinator after the group has moved to another broker.
+struct GroupHandle {
+  explicit GroupHandle(const config::Kafka& kafka) : connections(kafka.bootstrap_servers) {}
+
+  journal::KafkaConnections connections;
+  ClientHandle client;
+};
+
 }  // namespace
 
 struct TopicClient::State {
@@ -61,6 +69,9 @@ struct TopicClient::State {
   std::set<std::string> seen;  // topics that exist, as far as this client knows
   mutable journal::KafkaConnections connections;
   ClientHandle client;
+  // By group and isolation level. A handle is kept until a request fails, because each new one must log in,
+  // and with OIDC request a token.
+  mutable std::map<std::pair<std::string, std::string>, std::unique_ptr<GroupHandle>> groups;
 
   explicit State(const config::Kafka& from) : kafka(from), connections(from.bootstrap_servers) {}
 
@@ -73,16 +84,15 @@ struct TopicClient::State {
   Result<std::vector<GroupOffset>> committed(const std::string& group,
                                              std::span<const TopicPartition> partitions,
                                              const Deadline& deadline) const;
-  Result<std::vector<GroupOffset>> committed_by_new_handle(
-      const std::string& group, std::span<const TopicPartition> partitions, int timeout_ms,
-      const std::string& isolation = "read_committed") const;
+  Result<std::vector<GroupOffset>> fetch_committed(const std::string& group,
+                                                   std::span<const TopicPartition> partitions, int timeout_ms,
+                                                   const std::string& isolation = "read_committed") const;
   Result<std::vector<std::optional<Offset>>> listed(std::span<const TopicPartition> partitions,
                                                     std::span<const std::int64_t> times_ms,
                                                     const Deadline& deadline) const;
   Result<std::vector<Offset>> without_commit(const StartQuestion& question,
                                              std::span<const TopicPartition> partitions,
                                              const Deadline& deadline) const;
-  Result<Watermarks> marks(const std::string& topic, Partition partition, const Deadline& deadline) const;
 };
 
 TopicClient::TopicClient(std::unique_ptr<State> state) : state_(std::move(state)) {}
@@ -96,7 +106,7 @@ Result<std::unique_ptr<TopicClient>> TopicClient::create(const config::Kafka& ka
   const std::vector<Setting> fixed{{"allow.auto.create.topics", "false"}};
   SHOAL_TRY(conf, make_conf(ClientKind::consumer, kafka, topic_defaults(client_id), fixed));
   state->connections.listen(conf.get());
-  SHOAL_TRY(client, make_client(ClientKind::consumer, std::move(conf)));
+  SHOAL_TRY(client, make_client(ClientKind::consumer, kafka, std::move(conf)));
   state->client = std::move(client);
   return std::unique_ptr<TopicClient>(new TopicClient(std::move(state)));
 }
@@ -137,10 +147,9 @@ Result<std::uint32_t> TopicClient::partition_count(const std::string& topic, mil
 // The controller creates topics. The mock cluster reports a controller that is not one of its brokers, and
 // librdkafka would wait for it until the deadline.
 bool TopicClient::State::has_controller(const Deadline& deadline) const {
-  const rd_kafka_metadata_t* found = nullptr;
-  const auto code = rd_kafka_metadata(client.get(), 0, nullptr, &found, deadline.left_ms());
-  if (code != RD_KAFKA_RESP_ERR_NO_ERROR) return false;
-  const MetadataHandle metadata(found);
+  const auto found = journal::fetch_metadata(client.get(), MetadataScope::brokers, {}, deadline);
+  if (!found) return false;
+  const MetadataHandle& metadata = found.value();
   const std::int32_t controller = rd_kafka_controllerid(client.get(), deadline.left_ms());
   const std::span brokers(metadata->brokers, static_cast<std::size_t>(metadata->broker_cnt));
   return std::any_of(brokers.begin(), brokers.end(), [controller](const rd_kafka_metadata_broker_t& broker) {
@@ -151,7 +160,7 @@ bool TopicClient::State::has_controller(const Deadline& deadline) const {
 // Requests the topic's metadata as a producer, which creates the topic if the cluster allows auto-creation.
 Result<void> TopicClient::State::create_on_first_use(const std::string& topic, const Deadline& deadline) {
   SHOAL_TRY(conf, make_conf(ClientKind::producer, kafka, topic_defaults(client_id), {}));
-  SHOAL_TRY(producer, make_client(ClientKind::producer, std::move(conf)));
+  SHOAL_TRY(producer, make_client(ClientKind::producer, kafka, std::move(conf)));
   const auto metadata = journal::fetch_metadata(producer.get(), MetadataScope::one_topic, topic, deadline);
   if (!metadata) return topic_error(metadata.error().code, topic);
   return wait_until_seen(topic, deadline);
@@ -192,46 +201,48 @@ Result<void> TopicClient::create_topic(const std::string& topic, std::uint32_t p
 Result<std::vector<GroupOffset>> TopicClient::State::committed(const std::string& group,
                                                                std::span<const TopicPartition> partitions,
                                                                const Deadline& deadline) const {
-  auto known = committed_by_new_handle(
-      group, partitions, std::min(deadline.left_ms(), static_cast<int>(first_handle_timeout.count())));
+  auto known = fetch_committed(group, partitions,
+                               std::min(deadline.left_ms(), static_cast<int>(first_handle_timeout.count())));
   if (known || known.error().code != ErrorCode::unreachable || deadline.passed()) return known;
-  known = committed_by_new_handle(group, partitions, deadline.left_ms());
+  known = fetch_committed(group, partitions, deadline.left_ms());
   if (known || known.error().code != ErrorCode::unreachable) return known;
   // With read_committed, a request for offsets in an open transaction blocks until the transaction ends. A
   // successful read_uncommitted request identifies that case.
   const int short_ms = static_cast<int>(first_handle_timeout.count());
-  if (!committed_by_new_handle(group, partitions, short_ms, "read_uncommitted")) return known;
+  if (!fetch_committed(group, partitions, short_ms, "read_uncommitted")) return known;
   return error(ErrorCode::unreachable,
                "group {}: an open transaction locks its offsets of topic {}: wait until Kafka aborts it "
                "after the producer's transaction.timeout.ms, or abort it with kafka-transactions.sh",
                group, partitions.front().topic);
 }
 
-// Uses a temporary consumer handle of the group. The admin request for a group's offsets is avoided, because
-// it hits an assertion in librdkafka 2.0.2 and aborts the process if the broker disconnects before the
-// request is sent.
-Result<std::vector<GroupOffset>> TopicClient::State::committed_by_new_handle(
+Result<std::vector<GroupOffset>> TopicClient::State::fetch_committed(
     const std::string& group, std::span<const TopicPartition> partitions, int timeout_ms,
     const std::string& isolation) const {
-  const std::vector<Setting> fixed{
-      {"group.id", group}, {"enable.auto.commit", "false"}, {"isolation.level", isolation}};
-  SHOAL_TRY(conf, make_conf(ClientKind::consumer, kafka, topic_defaults(client_id), fixed));
-  journal::KafkaConnections own(kafka.bootstrap_servers);
-  own.listen(conf.get());
-  SHOAL_TRY(member, make_client(ClientKind::consumer, std::move(conf)));
+  std::unique_ptr<GroupHandle> handle = std::move(groups[{group, isolation}]);
+  if (!handle) {
+    const std::vector<Setting> fixed{
+        {"group.id", group}, {"enable.auto.commit", "false"}, {"isolation.level", isolation}};
+    SHOAL_TRY(conf, make_conf(ClientKind::consumer, kafka, topic_defaults(client_id), fixed));
+    handle = std::make_unique<GroupHandle>(kafka);
+    handle->connections.listen(conf.get());
+    SHOAL_TRY(made, make_client(ClientKind::consumer, kafka, std::move(conf)));
+    handle->client = std::move(made);
+  }
+  const ClientHandle& member = handle->client;
   const PartitionListHandle asked = list_of(partitions);
   const std::string what =
       fmt::format("group {}: fetching its committed offsets of topic {}", group, partitions.front().topic);
   const auto code = rd_kafka_committed(member.get(), asked.get(), std::max(timeout_ms, 1));
+  static_cast<void>(rd_kafka_poll(member.get(), 0));
   if (code != RD_KAFKA_RESP_ERR_NO_ERROR) {
-    static_cast<void>(rd_kafka_poll(member.get(), 0));
     // If the broker rejects the coordinator lookup, the request just times out and the error arrives on the
     // consumer's queue.
     while (const MessageHandle polled{rd_kafka_consumer_poll(member.get(), 0)}) {
       if (!journal::is_without_answer(polled->err)) return broker_error(polled->err, what);
     }
     if (!journal::is_without_answer(code)) return broker_error(code, what);
-    const std::string known = own.failure();
+    const std::string known = handle->connections.failure();
     return error(ErrorCode::unreachable, what + ": " + (known.empty() ? no_coordinator : known));
   }
   std::vector<GroupOffset> offsets;
@@ -244,6 +255,7 @@ Result<std::vector<GroupOffset>> TopicClient::State::committed_by_new_handle(
       offset.note = {static_cast<const char*>(entry.metadata), entry.metadata_size};
     offsets.push_back(std::move(offset));
   }
+  groups[{group, isolation}] = std::move(handle);
   return offsets;
 }
 
@@ -272,21 +284,14 @@ Result<std::vector<std::optional<Offset>>> TopicClient::State::listed(
   return offsets;
 }
 
-// librdkafka's watermark query is not used, because before 2.3 it exceeds its timeout.
-Result<Watermarks> TopicClient::State::marks(const std::string& topic, Partition partition,
-                                             const Deadline& deadline) const {
-  const std::array<TopicPartition, 1> one{TopicPartition{topic, partition}};
-  const std::array<std::int64_t, 1> beginning{RD_KAFKA_OFFSET_BEGINNING};
-  const std::array<std::int64_t, 1> end{RD_KAFKA_OFFSET_END};
-  SHOAL_TRY(low, listed(one, beginning, deadline));
-  SHOAL_TRY(high, listed(one, end, deadline));
-  if (!low[0] || !high[0]) return no_bounds(topic);
-  return Watermarks{*low[0], *high[0]};
-}
-
 Result<Watermarks> TopicClient::watermarks(const std::string& topic, Partition partition,
                                            milliseconds timeout) {
-  return state_->marks(topic, partition, Deadline(timeout));
+  Watermarks marks;
+  const auto code =
+      rd_kafka_query_watermark_offsets(state_->client.get(), topic.c_str(), partition.value, &marks.low.value,
+                                       &marks.high.value, static_cast<int>(timeout.count()));
+  if (code == RD_KAFKA_RESP_ERR_NO_ERROR) return marks;
+  return state_->failure(code, fmt::format("topic {} partition {}", topic, partition.value));
 }
 
 // Fetching the offsets first waits until the group has a coordinator.
@@ -297,7 +302,7 @@ Result<void> TopicClient::commit(const std::string& group, std::span<const Topic
   SHOAL_TRYV(state_->committed(group, partitions, deadline));
   const std::vector<Setting> fixed{{"group.id", group}, {"enable.auto.commit", "false"}};
   SHOAL_TRY(conf, make_conf(ClientKind::consumer, state_->kafka, topic_defaults(state_->client_id), fixed));
-  SHOAL_TRY(member, make_client(ClientKind::consumer, std::move(conf)));
+  SHOAL_TRY(member, make_client(ClientKind::consumer, state_->kafka, std::move(conf)));
   const PartitionListHandle list = list_of(partitions);
   for (std::size_t i = 0; i < partitions.size(); ++i) {
     rd_kafka_topic_partition_t& entry = list->elems[i];

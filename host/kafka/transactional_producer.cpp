@@ -1,7 +1,6 @@
 #include "host/kafka/transactional_producer.hpp"
 
 #include <fmt/core.h>
-#include <syslog.h>
 
 #include <algorithm>
 #include <array>
@@ -22,7 +21,7 @@ namespace shoal::kafka {
 
 namespace {
 
-constexpr int init_timeout_ms = 5'000;
+constexpr std::chrono::milliseconds init_timeout{5'000};
 constexpr std::chrono::milliseconds metadata_timeout{3'000};
 // The open transaction of a dead host blocks read_committed consumers until it is fenced or times out.
 constexpr std::chrono::milliseconds transaction_timeout{10'000};
@@ -41,9 +40,6 @@ std::vector<Setting> transactional_defaults(const std::string& client_id) {
   settings.push_back({"transaction.timeout.ms", std::to_string(transaction_timeout.count())});
   // A coordinator answers CONCURRENT_TRANSACTIONS for the few milliseconds in which it ends a transaction.
   settings.push_back({"retry.backoff.ms", "10"});
-  // A request carries one partition, so a single one in flight would cost a round trip for each partition.
-  // The spurious fatal error for which the idempotent producer accepts that only replaces this producer.
-  settings.push_back({"max.in.flight.requests.per.connection", "5"});
   return settings;
 }
 
@@ -97,10 +93,10 @@ struct TransactionalProducer::State {
     static_cast<State*>(opaque)->connections.failed(static_cast<rd_kafka_resp_err_t>(code), text);
   }
 
-  // Recent versions of librdkafka report a broken connection only in their log, and retry its requests.
+  // librdkafka reports a broken or timed-out connection only in its log, and retries its requests.
   static void on_log(const rd_kafka_t* client, int level, const char* facility, const char* text) {
-    if (level < LOG_DEBUG && std::string_view(facility) == "FAIL")
-      static_cast<State*>(rd_kafka_opaque(client))->has_connection_failed = true;
+    State& state = *static_cast<State*>(rd_kafka_opaque(client));
+    if (state.connections.logged(level, facility, text)) state.has_connection_failed = true;
     log_line(client, level, facility, text);
   }
 
@@ -135,7 +131,12 @@ struct TransactionalProducer::State {
 
 Result<void> TransactionalProducer::State::init() {
   constexpr std::string_view what = "initializing a transactional id";
-  const ErrorHandle failed(rd_kafka_init_transactions(client.get(), init_timeout_ms));
+  const journal::KafkaDeadline until(init_timeout);
+  // librdkafka closes its bootstrap connection after the first response. If it has no other when it looks for
+  // the coordinator, it waits half a second, which would delay every failover.
+  for (int request = 0; request < 2; ++request)
+    static_cast<void>(journal::fetch_metadata(client.get(), journal::MetadataScope::brokers, {}, until));
+  const ErrorHandle failed(rd_kafka_init_transactions(client.get(), until.left_ms()));
   static_cast<void>(rd_kafka_poll(client.get(), 0));
   has_connection_failed = false;
   if (!failed) return success();
@@ -196,7 +197,7 @@ Result<std::unique_ptr<TransactionalProducer>> TransactionalProducer::create(con
   rd_kafka_conf_set_dr_msg_cb(conf.get(), State::on_report);
   rd_kafka_conf_set_log_cb(conf.get(), State::on_log);
   rd_kafka_conf_set_error_cb(conf.get(), State::on_error);
-  SHOAL_TRY(client, make_client(ClientKind::producer, std::move(conf)));
+  SHOAL_TRY(client, make_client(ClientKind::producer, kafka, std::move(conf)));
   state->client = std::move(client);
   SHOAL_TRYV(state->init());
   return std::unique_ptr<TransactionalProducer>(new TransactionalProducer(std::move(state)));

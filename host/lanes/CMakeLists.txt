@@ -1,12 +1,10 @@
-find_path(CONCURRENTQUEUE_INCLUDE_DIR concurrentqueue.h
-          PATH_SUFFIXES concurrentqueue/moodycamel concurrentqueue REQUIRED)
 find_path(XXHASH_INCLUDE_DIR xxhash.h REQUIRED)
 find_package(spdlog REQUIRED)
 
 # How messages are packed. It calls nobody.
 shoal_library(shoal_envelopes SOURCES messages/envelope.cpp messages/outgoing_messages.cpp)
 
-shoal_library(shoal_lanes
+shoal_library(shoal_lanes PRECOMPILED lanes
   SOURCES
     send/ask_table.cpp
     send/asks_away.cpp
@@ -155,19 +153,22 @@ shoal_library(shoal_lanes
     turns/turn_identity.cpp
   LINKS shoal_config shoal_journal shoal_kafka shoal_envelopes shoal_management_routes shoal_modules
         shoal_process spdlog::spdlog Threads::Threads)
-# Debian and Ubuntu keep the queue's header in different folders.
-target_include_directories(shoal_lanes SYSTEM PUBLIC ${CONCURRENTQUEUE_INCLUDE_DIR})
+target_include_directories(shoal_lanes SYSTEM PUBLIC ${MOODYCAMEL_INCLUDE_DIR})
 # xxHash's functions are inlined: ids are short, and a call would cost as much as the hash.
 target_compile_definitions(shoal_lanes PRIVATE XXH_INLINE_ALL)
 
-# Builds from nothing take those sources together that call each other for every record.
+# With the precompiled headers, small units cost little more, and an edit recompiles one of them.
+if(SHOAL_SANITIZER)
+  set_target_properties(shoal_lanes PROPERTIES UNITY_BUILD_BATCH_SIZE 24)
+  return()
+endif()
+
+# Sources that call each other for every record share a unit.
 set_target_properties(shoal_lanes PROPERTIES UNITY_BUILD_MODE GROUP)
 get_target_property(sources shoal_lanes SOURCES)
 foreach(source ${sources})
   set(group lane)
-  if(SHOAL_SANITIZER)
-    set(group all)  # without optimization, much of a unit's time goes to what all three have
-  elseif(source MATCHES "remote|replica|^(durable/|turns/durable_turn|ledgers/(re|source|tell|unlogged))")
+  if(source MATCHES "remote|replica|^(durable/|turns/durable_turn|ledgers/(re|source|tell|unlogged))")
     set(group durable)
   elseif(source MATCHES "^(entities/|eviction/|turns/|ledgers/(failure|stored))")
     set(group entities)

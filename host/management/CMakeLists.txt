@@ -2,9 +2,6 @@ find_package(Boost 1.74 REQUIRED)
 find_package(OpenSSL 3 REQUIRED)
 find_package(nlohmann_json 3.11 REQUIRED)
 pkg_check_modules(libsodium REQUIRED IMPORTED_TARGET libsodium)
-# Newer packages have the header one folder deeper.
-find_path(MOODYCAMEL_INCLUDE_DIR concurrentqueue.h
-          PATH_SUFFIXES concurrentqueue/moodycamel concurrentqueue REQUIRED)
 
 # The code that needs no socket and no thread.
 shoal_library(shoal_management_routes
@@ -78,6 +75,7 @@ shoal_library(shoal_management_routes
 )
 target_link_libraries(shoal_management_routes
   PRIVATE Boost::headers nlohmann_json::nlohmann_json PkgConfig::libsodium)
+set_target_properties(shoal_management_routes PROPERTIES UNITY_BUILD_BATCH_SIZE 40)
 
 shoal_library(shoal_management
   SOURCES

@@ -1,4 +1,4 @@
-shoal_library(shoal_host_sharding
+shoal_library(shoal_host_sharding PRECOMPILED lanes
   SOURCES
     coordinator_log.cpp downed_hosts.cpp
     lane_waits.cpp

@@ -1,4 +1,4 @@
-shoal_library(shoal_sources
+shoal_library(shoal_sources PRECOMPILED lanes
   SOURCES
     cluster_type.cpp
     commit_note.cpp

@@ -2,14 +2,12 @@
 
 #include <utility>
 
-#include "journal/kafka/fetch_queue.hpp"
 #include "shoal/base/assert.hpp"
 
 namespace shoal::journal {
 
 FirstMessages::FirstMessages(rd_kafka_t* consumer, std::string topic, const Starts& starts)
-    : consumer_(consumer),
-      topic_(std::move(topic)),
+    : topic_(std::move(topic)),
       handle_(rd_kafka_topic_new(consumer, topic_.c_str(), nullptr)),
       queue_(rd_kafka_queue_new(consumer)) {
   for (const auto& [partition, start] : starts) {
@@ -24,11 +22,7 @@ FirstMessages::~FirstMessages() {
 }
 
 Result<rd_kafka_resp_err_t> FirstMessages::read(int timeout_ms) {
-  KafkaMessageHandle record(rd_kafka_consume_queue(queue_.get(), 0));
-  if (!record) {
-    wake_fetchers(consumer_);  // the records of finished partitions may have filled the queue
-    record.reset(rd_kafka_consume_queue(queue_.get(), timeout_ms));
-  }
+  const KafkaMessageHandle record(rd_kafka_consume_queue(queue_.get(), timeout_ms));
   if (!record) return RD_KAFKA_RESP_ERR__TIMED_OUT;
   const bool is_end = record->err == RD_KAFKA_RESP_ERR__PARTITION_EOF;
   if (!is_end && record->err != RD_KAFKA_RESP_ERR_NO_ERROR) return record->err;

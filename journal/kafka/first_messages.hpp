@@ -45,7 +45,6 @@ class FirstMessages {
  private:
   Result<void> take(const rd_kafka_message_t& record, Offset start);
 
-  rd_kafka_t* consumer_;
   std::string topic_;
   KafkaTopicHandle handle_;
   KafkaQueueHandle queue_;

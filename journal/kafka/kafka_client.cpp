@@ -13,7 +13,6 @@
 #include <utility>
 #include <vector>
 
-#include "journal/kafka/fetch_queue.hpp"
 #include "journal/kafka/kafka_connections.hpp"
 #include "journal/kafka/kafka_handles.hpp"
 #include "journal/kafka/kafka_message.hpp"
@@ -46,10 +45,9 @@ KafkaTicket ticket_of(void* tag) { return KafkaTicket(reinterpret_cast<std::uint
 
 struct KafkaClient::State {
   struct Fetch {
-    explicit Fetch(rd_kafka_t* client) : queue(rd_kafka_queue_new(client)), waker(client) {}
+    explicit Fetch(rd_kafka_t* client) : queue(rd_kafka_queue_new(client)) {}
 
     KafkaQueueHandle queue;
-    FetchWaker waker;
     std::deque<KafkaMessageHandle> taken;  // fetched but not yet delivered
     std::optional<Offset> next;            // empty: the start of the log
     bool is_held = false;
@@ -397,7 +395,6 @@ bool KafkaClient::State::serve_fetch(KafkaPlace place, KafkaEvents& events) {
     }
     const KafkaMessageHandle message = std::move(fetch->taken.front());
     fetch->taken.pop_front();
-    fetch->waker.consumed(*message);
     if (message->err == RD_KAFKA_RESP_ERR_NO_ERROR) fetch->next = Offset(message->offset + 1);
     hand_on(place, *message, events);
   }

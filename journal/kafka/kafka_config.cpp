@@ -1,17 +1,37 @@
 #include "journal/kafka/kafka_config.hpp"
 
 #include <syslog.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <array>
+#include <cerrno>
+#include <climits>
+#include <cstring>
 #include <string_view>
 
 namespace shoal::journal {
 namespace {
 
 bool holds_secret(std::string_view key) {
-  constexpr std::array parts{"password", "secret", "pem", "sasl.oauthbearer", "sasl.username"};
+  constexpr std::array parts{"pass", "secret", "pem", "jaas", "sasl.oauthbearer", "sasl.username"};
   return std::ranges::any_of(parts, [key](const char* part) { return key.find(part) != key.npos; });
+}
+
+// OpenSSL's errors name neither a missing file nor a wrong password.
+std::string advice_for(const rd_kafka_conf_t* conf) {
+  std::string files;
+  for (const char* key :
+       {"ssl.ca.location", "ssl.certificate.location", "ssl.key.location", "ssl.keystore.location"}) {
+    std::array<char, PATH_MAX> path{};
+    std::size_t size = path.size();
+    if (rd_kafka_conf_get(conf, key, path.data(), &size) != RD_KAFKA_CONF_OK) continue;
+    if (std::string_view(path.data()) == "probe" || std::string_view(path.data()) == "/") continue;
+    if (::access(path.data(), R_OK) != 0)
+      return fmt::format(", whose {} {} cannot be read: {}", key, path.data(), std::strerror(errno));
+    files += fmt::format("{}{}", files.empty() ? "" : ", ", path.data());
+  }
+  return files.empty() ? "" : fmt::format(", its files ({}), or the password of an encrypted key", files);
 }
 
 }  // namespace
@@ -20,12 +40,24 @@ Result<void> set_kafka_key(rd_kafka_conf_t* conf, const std::string& key, const 
   KafkaErrorText text{};
   if (rd_kafka_conf_set(conf, key.c_str(), value.c_str(), text.data(), text.size()) == RD_KAFKA_CONF_OK)
     return success();
+  // The explanation may quote the value, so that of a secret is obtained for a placeholder.
+  const KafkaConfHandle scratch(rd_kafka_conf_new());
+  const bool is_explained =
+      !holds_secret(key) ||
+      rd_kafka_conf_set(scratch.get(), key.c_str(), "********", text.data(), text.size()) != RD_KAFKA_CONF_OK;
   return error(ErrorCode::bad_config, "kafka.client: key \"{}\": {}; see librdkafka's CONFIGURATION.md", key,
-               holds_secret(key) ? "librdkafka refuses its value" : text.data());
+               is_explained ? text.data() : "librdkafka refuses its value");
 }
 
 Result<KafkaConfHandle> make_kafka_conf(const std::string& bootstrap_servers,
                                         const KafkaProperties& properties) {
+  constexpr int version_min = 0x020a0000;
+  if (rd_kafka_version() < version_min) {
+    return error(ErrorCode::bad_config,
+                 "kafka: this process has loaded librdkafka {}: install librdkafka 2.10 or later, "
+                 "and check LD_LIBRARY_PATH",
+                 rd_kafka_version_str());
+  }
   // If a NAT or load balancer drops a connection silently, only the socket timeout ends the pending request.
   // librdkafka then reconnects and retries. Its own default is 60 s.
   const KafkaKeys connection{{"socket.timeout.ms", "8000"},
@@ -46,7 +78,8 @@ Result<KafkaHandle> make_kafka_client(rd_kafka_type_t type, KafkaConfHandle conf
   KafkaHandle client(rd_kafka_new(type, conf.get(), text.data(), text.size()));
   if (!client) {
     return error(ErrorCode::bad_config,
-                 "kafka: librdkafka refuses the configuration: {}; correct [kafka.client]", text.data());
+                 "kafka: librdkafka refuses the configuration: {}; correct [kafka.client]{}", text.data(),
+                 advice_for(conf.get()));
   }
   static_cast<void>(conf.release());  // the client owns it from here
   return client;

@@ -1,5 +1,7 @@
 #include "journal/kafka/kafka_connections.hpp"
 
+#include <syslog.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -16,12 +18,17 @@ std::string_view address_of(std::string_view broker) {
                                                                                 : broker.substr(0, end);
 }
 
+bool is_login_failure(rd_kafka_resp_err_t code) {
+  return code == RD_KAFKA_RESP_ERR__SSL || code == RD_KAFKA_RESP_ERR__AUTHENTICATION;
+}
+
 }  // namespace
 
 bool is_without_answer(rd_kafka_resp_err_t code) {
   switch (code) {
     case RD_KAFKA_RESP_ERR__TRANSPORT:
     case RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN:
+    case RD_KAFKA_RESP_ERR__DESTROY_BROKER:
     case RD_KAFKA_RESP_ERR__RESOLVE:
     case RD_KAFKA_RESP_ERR__TIMED_OUT:
     case RD_KAFKA_RESP_ERR__TIMED_OUT_QUEUE:
@@ -48,9 +55,27 @@ void KafkaConnections::failed(rd_kafka_resp_err_t code, std::string_view text, C
   if (!is_relevant || code == RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN) return;
   const std::string broker(address_of(text.substr(0, text.find(": "))));
   const std::lock_guard lock(mutex_);
+  // A broker's name has no spaces. The only failed login that concerns no broker is a token request.
+  if (code == RD_KAFKA_RESP_ERR__AUTHENTICATION && broker.find(' ') != std::string::npos) {
+    token_failure_ =
+        std::string(text) +
+        "; check the token endpoint (sasl.oauthbearer.token.endpoint.url), and the client's id and secret";
+    lacks_token_ = true;
+    return;
+  }
   std::erase_if(failures_, [&](const Failure& failure) { return failure.broker == broker; });
   if (failures_.size() == brokers_max) failures_.erase(failures_.begin());
   failures_.push_back({broker, code, std::string(text), now});
+}
+
+bool KafkaConnections::logged(int level, std::string_view facility, std::string_view text) {
+  const bool is_timeout = facility == "REQTMOUT";
+  if (level >= LOG_DEBUG || (!is_timeout && facility != "FAIL")) return false;
+  if (const std::size_t thread_end = text.find("]: "); text.starts_with('[') && thread_end != text.npos)
+    text.remove_prefix(thread_end + 3);
+  // Errors also arrive as events, with their own codes.
+  if (level > LOG_ERR) failed(is_timeout ? RD_KAFKA_RESP_ERR__TIMED_OUT : RD_KAFKA_RESP_ERR__TRANSPORT, text);
+  return true;
 }
 
 void KafkaConnections::take(rd_kafka_event_t* event) {
@@ -65,6 +90,7 @@ void KafkaConnections::take_all(rd_kafka_queue_t* queue) {
 void KafkaConnections::answered(std::string_view broker) {
   const std::lock_guard lock(mutex_);
   has_answered_ = true;
+  lacks_token_ = false;
   std::erase_if(failures_, [&](const Failure& failure) { return failure.broker == address_of(broker); });
 }
 
@@ -89,10 +115,11 @@ std::string KafkaConnections::failure(Clock::time_point now) const {
     if (now - failure.at > failure_lifetime) continue;
     if (shown == nullptr || is_bootstrap(shown->text) || !is_bootstrap(failure.text)) shown = &failure;
   }
-  if (shown == nullptr) return "";
+  if (shown == nullptr) return lacks_token_ ? token_failure_ : "";
   const std::string text = shown->text + " (" + rd_kafka_err2name(shown->code) + "); ";
-  if (shown->code == RD_KAFKA_RESP_ERR__SSL || shown->code == RD_KAFKA_RESP_ERR__AUTHENTICATION)
-    return text + "check the security keys in [kafka.client]";
+  if (shown->code == RD_KAFKA_RESP_ERR__AUTHENTICATION && !token_failure_.empty())
+    return text + "before that: " + token_failure_;
+  if (is_login_failure(shown->code)) return text + "check the security keys in [kafka.client]";
   if (shown->code == RD_KAFKA_RESP_ERR__BAD_MSG)
     return text + "check that this is the address of a Kafka broker, and receive.message.max.bytes";
   if (is_bootstrap(shown->text))
@@ -102,12 +129,17 @@ std::string KafkaConnections::failure(Clock::time_point now) const {
          "broker's advertised.listeners";
 }
 
+bool KafkaConnections::is_login_rejected() const {
+  const std::lock_guard lock(mutex_);
+  return std::ranges::any_of(failures_, is_login_failure, &Failure::code);
+}
+
 std::string KafkaConnections::no_answer(Clock::time_point now) const {
   if (std::string known = failure(now); !known.empty()) return known;
   const std::lock_guard lock(mutex_);
-  return has_answered_
-             ? "no broker answers in time, although they did before; check that they are running"
-             : "no broker answers in time; check kafka.bootstrap_servers and that the brokers are running";
+  return has_answered_ ? "no broker answers in time, although they did before; check that they are running"
+                       : "no broker answers in time; check kafka.bootstrap_servers and that the brokers are "
+                         "running, and that security.protocol in [kafka.client] matches their listener";
 }
 
 }  // namespace shoal::journal

@@ -35,6 +35,9 @@ class KafkaConnections {
   // Notes a connection error, and ignores other kinds of error. `text` is librdkafka's message, which begins
   // with the broker's name.
   void failed(rd_kafka_resp_err_t code, std::string_view text, Clock::time_point now = Clock::now());
+  // Notes a timeout or a broken connection, which librdkafka reports only in its log. The arguments are those
+  // of the log callback. Returns whether the line reports any failure of a connection.
+  bool logged(int level, std::string_view facility, std::string_view text);
   // Notes the event if it is an error.
   void take(rd_kafka_event_t* event);
   // Drains the queue, and notes the errors in it.
@@ -44,6 +47,8 @@ class KafkaConnections {
 
   // Returns the last failure with advice for the operator, or an empty string if no failure is known.
   std::string failure(Clock::time_point now = Clock::now()) const;
+  // Whether the last connection to some broker has failed in the TLS handshake or in authentication.
+  bool is_login_rejected() const;
   // Explains a request that has just timed out. Returns `failure()` if a failure is known, and otherwise
   // general advice.
   std::string no_answer(Clock::time_point now = Clock::now()) const;
@@ -62,6 +67,9 @@ class KafkaConnections {
   mutable std::mutex mutex_;
   std::vector<Failure> failures_;  // oldest first
   bool has_answered_ = false;
+  // librdkafka reports a failing OIDC endpoint only once, possibly long before the former token expires.
+  std::string token_failure_;
+  bool lacks_token_ = false;  // no broker has answered since that failure
 };
 
 }  // namespace shoal::journal

@@ -6,6 +6,7 @@
 
 #include "journal/kafka/fetch_queue.hpp"
 #include "journal/kafka/kafka_config.hpp"
+#include "journal/kafka/kafka_credentials.hpp"
 
 namespace shoal::journal {
 namespace {
@@ -24,6 +25,7 @@ Result<KafkaHandle> make(rd_kafka_type_t type, const KafkaClientOptions& options
   rd_kafka_conf_set_log_cb(conf.get(), log_of_kafka);
   const int of_producer = RD_KAFKA_EVENT_DR | RD_KAFKA_EVENT_STATS;
   rd_kafka_conf_set_events(conf.get(), RD_KAFKA_EVENT_ERROR | (type == RD_KAFKA_PRODUCER ? of_producer : 0));
+  if (options.credentials) return options.credentials->make_client(type, std::move(conf));
   return make_kafka_client(type, std::move(conf));
 }
 

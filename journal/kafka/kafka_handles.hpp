@@ -23,13 +23,14 @@ struct KafkaHandleDeleter {
   }
 };
 
-// The consumer never joins a group, so destroying it must not wait for a broker.
-inline void destroy_kafka(rd_kafka_t* client) {
-  rd_kafka_destroy_flags(client, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
-}
+struct KafkaClientDeleter {
+  void operator()(rd_kafka_t* client) const noexcept;
+
+  std::shared_ptr<KafkaCredentials> credentials;  // set if the client follows them
+};
 
 // All other handles must be destroyed before their client.
-using KafkaHandle = std::unique_ptr<rd_kafka_t, KafkaHandleDeleter<destroy_kafka>>;
+using KafkaHandle = std::unique_ptr<rd_kafka_t, KafkaClientDeleter>;
 using KafkaConfHandle = std::unique_ptr<rd_kafka_conf_t, KafkaHandleDeleter<rd_kafka_conf_destroy>>;
 using KafkaQueueHandle = std::unique_ptr<rd_kafka_queue_t, KafkaHandleDeleter<rd_kafka_queue_destroy>>;
 using KafkaTopicHandle = std::unique_ptr<rd_kafka_topic_t, KafkaHandleDeleter<rd_kafka_topic_destroy>>;

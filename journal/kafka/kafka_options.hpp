@@ -4,11 +4,14 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <string>
 #include <utility>
 #include <vector>
 
 namespace shoal::journal {
+
+class KafkaCredentials;
 
 enum class KafkaLogLevel : std::uint8_t { debug, info, warning, error };
 
@@ -20,6 +23,7 @@ struct KafkaClientOptions {
   // The operator's settings. The settings that the log's safety depends on override these.
   KafkaKeys producer;
   KafkaKeys consumer;
+  std::shared_ptr<KafkaCredentials> credentials;  // if set, they override those in the settings
   std::string client_id;
   // The name of an entity type's journal topic is this prefix followed by the type's name.
   std::string topic_prefix;

@@ -7,7 +7,8 @@ KafkaResult<KafkaMetadataHandle> fetch_metadata(rd_kafka_t* client, MetadataScop
   KafkaTopicHandle one;
   if (scope == MetadataScope::one_topic) one.reset(rd_kafka_topic_new(client, topic.c_str(), nullptr));
   const rd_kafka_metadata_t* metadata = nullptr;
-  const auto code = rd_kafka_metadata(client, one ? 0 : 1, one.get(), &metadata, deadline.left_ms());
+  const auto code = rd_kafka_metadata(client, scope == MetadataScope::all_topics ? 1 : 0, one.get(),
+                                      &metadata, deadline.left_ms());
   if (code != RD_KAFKA_RESP_ERR_NO_ERROR) return KafkaFailure{code};
   return KafkaMetadataHandle(metadata);
 }

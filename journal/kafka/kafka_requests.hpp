@@ -41,7 +41,7 @@ using KafkaResult =
     BOOST_OUTCOME_V2_NAMESPACE::basic_result<T, KafkaFailure, BOOST_OUTCOME_V2_NAMESPACE::policy::all_narrow>;
 
 // A request for one topic is cheaper, but makes the mock cluster and brokers before 0.11 create that topic.
-enum class MetadataScope : std::uint8_t { all_topics, one_topic };
+enum class MetadataScope : std::uint8_t { brokers, all_topics, one_topic };
 
 // `topic` is used only with `one_topic`.
 KafkaResult<KafkaMetadataHandle> fetch_metadata(rd_kafka_t* client, MetadataScope scope,

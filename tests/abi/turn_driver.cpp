@@ -85,7 +85,7 @@ shoal_status next_chunk(void* state, std::uint64_t size_max, shoal_bytes* chunk)
 }  // namespace
 
 void Entity::SlotRelease::operator()(void* memory) const {
-  ::operator delete(memory, size, std::align_val_t{alignment});
+  ::operator delete(memory, std::align_val_t{alignment});
 }
 
 Entity::Entity(std::shared_ptr<const modules::EntityType> type, std::string id)
@@ -93,7 +93,7 @@ Entity::Entity(std::shared_ptr<const modules::EntityType> type, std::string id)
       id_(std::move(id)),
       slot_(
           ::operator new(type_->behaviour.slot_bytes(), std::align_val_t{type_->behaviour.slot_alignment()}),
-          SlotRelease{type_->behaviour.slot_bytes(), type_->behaviour.slot_alignment()}) {
+          SlotRelease{type_->behaviour.slot_alignment()}) {
   const shoal_turn turn = make_turn(SHOAL_PHASE_CONSTRUCT, id_, construction_);
   construction_.status = type_->behaviour.construct(slot_.get(), &turn);
 }

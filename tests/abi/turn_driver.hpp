@@ -41,7 +41,6 @@ class Entity {
 
  private:
   struct SlotRelease {
-    std::uint64_t size;
     std::uint64_t alignment;
     void operator()(void* memory) const;
   };

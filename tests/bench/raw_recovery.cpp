@@ -10,7 +10,6 @@
 #include <unordered_map>
 #include <variant>
 
-#include "journal/kafka/fetch_queue.hpp"
 #include "journal/kafka/kafka_message.hpp"
 #include "journal/record_codec.hpp"
 #include "kafka_client.hpp"
@@ -70,13 +69,11 @@ int main(int argument_count, char** arguments) {
   const int partitions = std::stoi(arguments[3]);
   shoal::bench::Consumer consumer(arguments[1], arguments[2], partitions, RD_KAFKA_OFFSET_BEGINNING);
   const shoal::bench::RecordWait wait(consumer.queue());
-  journal::FetchWaker waker(consumer.client());
   LatestStates states;
   std::size_t bytes = 0;
   auto last = std::chrono::steady_clock::now();
   for (std::int64_t left = count_messages(consumer.client(), arguments[2], partitions); left > 0;) {
     const std::size_t count = consumer.take([&](const rd_kafka_message_t& message) {
-      waker.consumed(message);
       states.add_message({static_cast<const char*>(message.payload), message.len});
       bytes += message.len;
       --left;

@@ -12,10 +12,11 @@ SECONDS_MAX = 900  # ends a session in which a loop waits for something that nev
 
 
 def environment(home):
-    """The environment of a new user, but with this machine's compiler cache."""
+    """The environment of a new user, but with this machine's compiler cache and librdkafka."""
     cache = os.environ.get("CCACHE_DIR") or os.path.expanduser("~/.cache/ccache")
     inherited = {name: value for name, value in os.environ.items() if not name.startswith(("SHOAL_", "CI"))}
-    return {**inherited, "HOME": str(home), "CCACHE_DIR": cache}
+    library = {name: value for name, value in os.environ.items() if name == "SHOAL_LIBRDKAFKA"}
+    return {**inherited, **library, "HOME": str(home), "CCACHE_DIR": cache}
 
 
 def run(steps, checkout, home, launcher):

@@ -1,6 +1,6 @@
 """The commands of the README, the tutorial and the recipes succeed, and print what the pages show.
 
-Each test is one shell session. It starts in a fresh copy of the project, which the tests share.
+Each test is one shell session. It starts in this checkout, with an empty home directory.
 """
 
 import pathlib
@@ -27,18 +27,15 @@ class Examples(unittest.TestCase):
     def setUpClass(cls):
         cls.folder = pathlib.Path(tempfile.mkdtemp(prefix="shoal-docs-"))
         cls.addClassCleanup(shutil.rmtree, cls.folder, ignore_errors=True)
-        cls.checkout = cls.folder / "shoal"
-        skipped = shutil.ignore_patterns("build", ".git", "__pycache__", "shoal-data")
-        shutil.copytree(ROOT, cls.checkout, ignore=skipped, symlinks=True)
-        # The pages build, too. With an empty compiler cache that would exceed a session's timeout.
-        subprocess.run(["./dev", "build"], cwd=cls.checkout, env=session.environment(cls.folder), check=True)
+        # The pages build, too. A first build would exceed a session's timeout.
+        subprocess.run(["./dev", "build"], cwd=ROOT, env=session.environment(cls.folder), check=True)
 
     def follow(self, *texts):
         of_pages = [steps(text) for text in texts]
         self.assertTrue(all(of_pages), "a page has no commands")
         all_steps = [step for of_page in of_pages for step in of_page]
         home = pathlib.Path(tempfile.mkdtemp(dir=self.folder))
-        session.check(all_steps, self.checkout, home)
+        session.check(all_steps, ROOT, home)
 
     def test_first_module_and_strategy(self):
         self.follow(section(read(ROOT / "README.md"), "Your first module"), read(STRATEGY))

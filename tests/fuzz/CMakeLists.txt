@@ -1,4 +1,4 @@
-# Targets over decoders of what comes from outside, each with libFuzzer for some seconds. Preset fuzz only.
+# Targets over decoders of what comes from outside, each with libFuzzer for some seconds. Suite fuzz only.
 find_package(nlohmann_json 3.11 REQUIRED)
 
 add_library(fuzz_entry OBJECT libfuzzer.cpp is_json.cpp)

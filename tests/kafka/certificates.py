@@ -20,16 +20,21 @@ def authority(folder, name):
     return certificate
 
 
-def broker_store(folder, certificate):
-    """A key store in PEM: key and certificate of a broker, signed by the authority of that certificate."""
-    key, request, signed = folder / "broker.key", folder / "broker.csr", folder / "broker.pem"
-    extensions = folder / "extensions"
+def issue(certificate, name, days=DAYS):
+    """The PEM texts of a new key, and of its certificate for 127.0.0.1, signed by that authority."""
+    endings = ("key", "csr", "pem", "ext")
+    key, request, signed, extensions = (certificate.with_name(f"{name}.{ending}") for ending in endings)
     extensions.write_text("subjectAltName=IP:127.0.0.1\n", encoding="ascii")
     new_key = ["-newkey", "rsa:2048", "-nodes", "-keyout", str(key)]
     openssl("req", *new_key, "-subj", "/CN=127.0.0.1", "-out", str(request))
     by = ["-CA", str(certificate), "-CAkey", str(certificate.with_suffix(".key")), "-CAcreateserial"]
-    what = ["-in", str(request), "-extfile", str(extensions), "-days", DAYS, "-out", str(signed)]
+    what = ["-in", str(request), "-extfile", str(extensions), "-days", days, "-out", str(signed)]
     openssl("x509", "-req", *by, *what)
+    return key.read_text(encoding="ascii"), signed.read_text(encoding="ascii")
+
+
+def broker_store(folder, certificate):
+    """A key store in PEM: key and certificate of a broker, signed by the authority of that certificate."""
     store = folder / "store.pem"
-    store.write_text(key.read_text(encoding="ascii") + signed.read_text(encoding="ascii"), encoding="ascii")
+    store.write_text("".join(issue(certificate, "broker")), encoding="ascii")
     return store

@@ -1,10 +1,11 @@
-"""Kafka's Java client in a consumer group: a consumer as another member, and kafka-consumer-groups."""
+"""Kafka's Java programs: a consumer as another member of a group, and the command-line tools."""
 
 import collections
 import pathlib
 import signal
 import subprocess
 import tempfile
+import zipfile
 
 import child
 import requirements
@@ -28,6 +29,15 @@ def describe(bootstrap, group):
     text = subprocess.run(command, capture_output=True, text=True, timeout=180, check=True).stdout
     rows = [line.split() for line in text.splitlines() if line.startswith(group)]
     return {row[-2]: int(row[-1]) for row in rows}
+
+
+def administer(name, bootstrap, *words):
+    """Runs a tool such as AclCommand. Kafka is moving them from one package to another."""
+    with zipfile.ZipFile(requirements.tools_jar()) as jar:
+        has_moved = f"org/apache/kafka/tools/{name}.class" in jar.namelist()
+    package = "org.apache.kafka.tools" if has_moved else "kafka.admin"
+    command = java(f"{package}.{name}", "--bootstrap-server", bootstrap, *words)
+    subprocess.run(command, check=True, stdout=subprocess.DEVNULL, timeout=120)
 
 
 class JavaMember:

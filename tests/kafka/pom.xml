@@ -8,7 +8,7 @@
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka_2.13</artifactId>
-      <version>3.9.1</version>
+      <version>${kafka.version}</version>
     </dependency>
     <!-- The broker's own words when it fails to start. -->
     <dependency>

@@ -9,10 +9,11 @@ import sys
 import unittest
 
 HERE = pathlib.Path(__file__).resolve().parent
-JARS = HERE.parents[1] / "build" / "kafka-jars"
+# 4.3 and 4.4 lose committed transactions when a single broker restarts (KAFKA-20734).
+KAFKA_VERSION = os.environ.get("SHOAL_TEST_KAFKA", "4.2.2")
+JARS = HERE.parents[1] / "build" / f"kafka-{KAFKA_VERSION}"
 SKIPPED = 77
-KAFKA_TOOLS = "kafka-tools:3.9.1"
-RECENT_LIBRDKAFKA = "librdkafka=2.14.1"
+KAFKA_TOOLS = f"kafka-tools:{KAFKA_VERSION}"
 
 
 class Missing(Exception):
@@ -20,7 +21,7 @@ class Missing(Exception):
 
 
 def jars():
-    """The folder of the broker's jars, fetched once for all presets and programs. Raises Missing."""
+    """The folder of the broker's jars, fetched once for all suites and programs. Raises Missing."""
     JARS.mkdir(parents=True, exist_ok=True)
     with open(JARS / "lock", "w", encoding="utf-8") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
@@ -37,6 +38,7 @@ def fetch():
     for old in (*JARS.glob("*.jar"), *JARS.glob("*.jsa")):
         old.unlink()
     command = ["mvn", "-q", "-B", "-f", str(HERE / "pom.xml"), "dependency:copy-dependencies"]
+    command.append(f"-Dkafka.version={KAFKA_VERSION}")
     done = subprocess.run([*command, f"-DoutputDirectory={JARS}"], capture_output=True, text=True)
     if done.returncode != 0:
         raise Missing("Maven could not fetch the Kafka broker: " + (done.stdout + done.stderr).strip()[-500:])
@@ -67,12 +69,6 @@ def tools_jar():
     return fetched(name, lambda folder: [*words, f"-DoutputDirectory={folder}"]) / f"{name}.jar"
 
 
-def recent_librdkafka():
-    """The folder of conda-forge's librdkafka, for LD_LIBRARY_PATH. Raises Missing."""
-    words = ["micromamba", "create", "-y", "--override-channels", "-c", "conda-forge", RECENT_LIBRDKAFKA]
-    return fetched(RECENT_LIBRDKAFKA.replace("=", "-"), lambda folder: [*words, "-p", str(folder)]) / "lib"
-
-
 def or_skip(needs):
     """The result of `needs()`. Skips the test where something is missing, but fails where CI=true."""
     try:
@@ -93,6 +89,7 @@ def check():
     except ImportError as error:
         raise Missing("there is no python3-confluent-kafka here (./dev test installs it)") from error
     jars()
+    tools_jar()
 
 
 def main_guard(main, needs=check):

@@ -1,7 +1,7 @@
 """Goal: hosts share a topic with the other members of a consumer group. Together they read each record once,
 and at least once after kills; shards follow the assignment, and a group that cannot be joined is named.
-Method: real hosts, and Java's consumer as the other member, while records arrive. The long run repeats the
-rebalances with the assignor cooperative-sticky on a recent librdkafka."""
+Method: real hosts, and Java's consumer as the other member, while records arrive. The rebalances run with
+both assignors."""
 
 import collections
 import json
@@ -17,7 +17,7 @@ import requirements
 import shoal_host
 import topics
 from broker import free_ports
-from host_case import LONG, HostCase, Load, records
+from host_case import HostCase, Load, records
 from waiting import wait_until
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "process" / "cluster"))
@@ -206,14 +206,8 @@ class Rebalances(GroupCase):
         self.assertEqual({0: 25}, topics.committed(self.bootstrap, "heard", "heard"))
 
 
-@unittest.skipUnless(LONG, "it downloads a recent librdkafka; set SHOAL_TEST_LONG=1")
 class CooperativeRebalances(Rebalances):
     ASSIGNOR = "cooperative-sticky"
-
-    @classmethod
-    def setUpClass(cls):
-        cls.LAUNCHER = ["env", f"LD_LIBRARY_PATH={requirements.or_skip(requirements.recent_librdkafka)}"]
-        super().setUpClass()
 
 
 class Limits(GroupCase):
@@ -323,12 +317,15 @@ class Limits(GroupCase):
         self.wait_unhealthy(b, "group journal has committed offset 10, but the journal of type register")
 
     @unittest.skipIf(confluent_kafka.libversion()[1] >= 0x020A0000, "this machine's librdkafka is recent")
-    def test_cooperative_sticky_is_refused_with_an_old_librdkafka(self):
+    def test_an_old_librdkafka_is_refused(self):
+        """The host is made to load that of the Python client."""
         self.topic = "old"
-        a = self.host("a", self.tables(assignor="cooperative-sticky"))
+        maps = pathlib.Path("/proc/self/maps").read_text(encoding="utf-8").split()
+        self.LAUNCHER = ["env", "LD_PRELOAD=" + next(word for word in maps if "/librdkafka" in word)]
+        a = self.host("a", self.tables())
         self.assertEqual(78, a.process.wait(60))
         self.assertIn("install librdkafka 2.10 or later", a.log())
 
 
 if __name__ == "__main__":
-    requirements.main_guard(unittest.main, lambda: (requirements.check(), requirements.tools_jar()))
+    requirements.main_guard(unittest.main)

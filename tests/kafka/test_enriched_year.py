@@ -120,7 +120,8 @@ class EnrichedYear(YearCase):
     def read_with_java(self, topic, count):
         command = java_group.java("org.apache.kafka.tools.consumer.ConsoleConsumer", "--topic", topic)
         command += ["--bootstrap-server", self.broker.bootstrap, "--isolation-level", "read_committed"]
-        command += ["--from-beginning", "--max-messages", str(count), "--property", "print.key=true"]
+        option = "--property" if requirements.KAFKA_VERSION.startswith("3.") else "--formatter-property"
+        command += ["--from-beginning", "--max-messages", str(count), option, "print.key=true"]
         return lines_of(command)
 
     def finish(self):
@@ -175,4 +176,4 @@ class EnrichedYear(YearCase):
 
 
 if __name__ == "__main__":
-    requirements.main_guard(unittest.main, lambda: (requirements.check(), requirements.tools_jar()))
+    requirements.main_guard(unittest.main)

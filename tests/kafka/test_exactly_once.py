@@ -15,6 +15,7 @@ import unittest
 
 from confluent_kafka import Consumer, TopicPartition
 
+import java_group
 import requirements
 import shoal_host
 import topics
@@ -121,10 +122,9 @@ class ExactlyOnce(ExactlyOnceCase):
         host.wait(self.proxy.seen.is_set, "the proxy holds a request")
 
     def allow(self, operation, *resources):
-        words = ["--bootstrap-server", self.bootstrap, "--add", "--allow-principal", "User:ANONYMOUS"]
+        words = ["--add", "--allow-principal", "User:ANONYMOUS"]
         words += ["--operation", operation, "--resource-pattern-type", "prefixed", *resources]
-        command = self.broker.command("kafka.admin.AclCommand", *words)[:-1]
-        subprocess.run(command, check=True, capture_output=True, timeout=120)
+        java_group.administer("AclCommand", self.bootstrap, *words)
 
     def check_kills(self, host):
         letters = self.reader(f"{self.name}.dead", 1)
@@ -184,6 +184,19 @@ class ExactlyOnce(ExactlyOnceCase):
         self.wait_held(host)
         self.proxy.crash("no topic")
         host.says("replacing the transactional producer")
+        self.finish(host)
+
+    def test_a_commit_that_times_out_ends_the_producer_although_its_retry_succeeds(self):
+        self.begin("timed-out")
+        tables = self.tables("register", self.proxy.address)
+        tables["kafka"]["client"] = {"socket.timeout.ms": 4_000}
+        host = self.enterContext(Host(tables)).start_ready()
+        self.proxy.hold(Request.END_TXN)
+        self.send()
+        self.wait_held(host)
+        self.proxy.abandon()
+        host.says("replacing the transactional producer")
+        self.proxy.let_go()
         self.finish(host)
 
     def test_a_stop_commits_the_last_outputs(self):

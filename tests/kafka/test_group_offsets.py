@@ -11,6 +11,7 @@ import unittest
 
 from confluent_kafka import Producer
 
+import java_group
 import requirements
 import shoal_host
 import topics
@@ -97,9 +98,8 @@ class GroupOffsets(HostCase):
     # Rights
 
     def change_rights(self, action, *options):
-        words = [action, "--force", "--bootstrap-server", self.bootstrap, *options]
-        command = self.broker.command("kafka.admin.AclCommand", *words)[:-1]
-        subprocess.run(command, check=True, capture_output=True, timeout=120)
+        words = [action, "--force", *options]
+        java_group.administer("AclCommand", self.bootstrap, *words)
 
     def test_rights_that_are_taken_away(self):
         """Those to commit, of one host; those to read what is described and written, of another."""

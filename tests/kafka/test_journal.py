@@ -155,13 +155,6 @@ class Unhurried(Client):
             super().refused(name, status, text)
 
 
-def has_false_fatal_error(host):
-    """librdkafka before 2.3 may raise one when a broker comes back (librdkafka#4438). The journal then makes
-    a new producer, and the turns that were under way are in doubt."""
-    log = host.log(100_000)
-    return "sequence desynchronization" in log or "rewound sequence number" in log
-
-
 class UnderAsks(OnBroker):
     """Brokers fail under asks, while the host waits for them."""
 
@@ -192,8 +185,6 @@ class UnderAsks(OnBroker):
         for client in clients:
             client.join()
         wrong = [one for client in clients for one in client.wrong]
-        if has_false_fatal_error(host):
-            wrong = [one for one in wrong if '"code":"in_doubt"' not in one]
         self.assertEqual([], wrong[:3], host.log())
         self.check(host, tallies)
         host.kill()

@@ -1,103 +1,58 @@
-"""SASL over TLS, as `[kafka.client]` says: records flow; a wrong password and a wrong authority are named.
+"""Goal: the manual's settings for TLS, mutual TLS, SCRAM and OIDC work. A failed login is named, loses
+nothing, and shows no secret. Method: real hosts and a real broker (secure_case.py)."""
 
-The broker has a second listener with SASL_SSL and SCRAM-SHA-512; certificates are made by openssl. The
-password must appear nowhere: not in the log at its most talkative, not in the status, not in what the
-commands print.
-"""
-
-import pathlib
-import shutil
-import subprocess
-import tempfile
 import unittest
 
 import certificates
 import requirements
-import shoal_host
-import topics
-from broker import Broker, free_ports
-from host_case import HostCase, Quiet, records
+from host_case import Quiet
+from secure_case import EXAMPLES, LISTENERS, PASSWORD, SecureCase
 
-USER, PASSWORD, WRONG = "shoal-user", "pa55-of-the-test", "wr0ng-of-the-test"
-PROTOCOLS = "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL_SSL:SASL_SSL"
-SCRAM = "org.apache.kafka.common.security.scram.ScramLoginModule required;"
+WRONG = "wr0ng-of-the-test"
 
 
-class Security(HostCase):
-    @classmethod
-    def setUpClass(cls):
-        cls.folder = pathlib.Path(tempfile.mkdtemp(prefix="shoal-security-"))
-        cls.addClassCleanup(shutil.rmtree, cls.folder, ignore_errors=True)
-        cls.authority = certificates.authority(cls.folder, "authority")
-        cls.stranger = certificates.authority(cls.folder, "stranger")
-        cls.secure = f"127.0.0.1:{free_ports(1)[0]}"
-        settings = {
-            "listeners": "PLAINTEXT://127.0.0.1:{port},CONTROLLER://127.0.0.1:{controller},"
-            f"SASL_SSL://{cls.secure}",
-            "advertised.listeners": "PLAINTEXT://127.0.0.1:{port}," f"SASL_SSL://{cls.secure}",
-            "listener.security.protocol.map": PROTOCOLS,
-            "sasl.enabled.mechanisms": "SCRAM-SHA-512",
-            "listener.name.sasl_ssl.scram-sha-512.sasl.jaas.config": SCRAM,
-            "ssl.keystore.type": "PEM",
-            "ssl.keystore.location": certificates.broker_store(cls.folder, cls.authority),
-        }
-        user = f"SCRAM-SHA-512=[name={USER},password={PASSWORD}]"
-        cls.broker = Broker(settings, format_options=["--add-scram", user]).start()
-        cls.addClassCleanup(cls.broker.close)
-        cls.bootstrap = cls.broker.bootstrap
-        topics.create(cls.bootstrap, {"in": 2, "in.dead-letters": 1, "out": 1})
+class Security(SecureCase):
+    def test_settings_of_the_manual(self):
+        self.assertEqual(LISTENERS.keys(), EXAMPLES.keys())
+        self.serve_tokens()
+        for title, codec in zip(EXAMPLES, ("gzip", "snappy", "lz4", "zstd")):
+            with self.subTest(title):
+                host = self.secure_host(title, edit=lambda text: f'{text}compression.type = "{codec}"\n')
+                self.check_flow(host.start_ready())
+                self.check_masked(host)
+                self.assertEqual(0, host.stop())
 
-    def make_secure_host(self, password=PASSWORD, authority=None, protocol="sasl_ssl"):
-        client = {
-            "security.protocol": protocol,
-            "sasl.mechanism": "SCRAM-SHA-512",
-            "sasl.username": USER,
-            "sasl.password": password,
-            "ssl.ca.location": str(authority or self.authority),
-        }
-        return self.make_host("in", self.secure, kafka_client=client, log={"level": "debug"})
-
-    def check_masked(self, host, secret):
-        config = str(host.folder / "shoal.toml")
-        said = [host.log(100_000), host.get("/healthz?verbose")[1], host.get("/v1/status")[1]]
-        for command in ("print-config", "check-config"):
-            asked = [shoal_host.SHOAL, command, "--config", config]
-            done = subprocess.run(asked, capture_output=True, text=True)
-            said.append(done.stdout + done.stderr)
-        self.assertIn("sasl.password", said[3], "print-config shows the key")
-        for text in said:
-            self.assertNotIn(secret, text)
-
-    def test_records_flow(self):
-        topics.produce(self.bootstrap, "in", [*records(100), (b"key", b"fail")])
-        host = self.make_secure_host()
-        host.start_ready()
-        source = host.wait_finished(101)
-        self.assertEqual((100, 1), (source["done_total"], source["dead_letters_total"]))
-        self.check_masked(host, PASSWORD)
-        self.assertEqual(0, host.stop())
-        self.check_each_once("in", letters="in.dead-letters")
-
-    def test_wrong_password_is_named(self):
-        host = self.make_secure_host(password=WRONG)
-        host.start()
-        self.wait_unhealthy(host, "kafka", "uthentication failed", "security", "[kafka.client]")
+    def test_wrong_password_is_named_until_it_is_corrected(self):
+        host = self.secure_host("SCRAM", {"password": WRONG}).start()
+        self.feed(host)
+        self.wait_unhealthy(host, "kafka", "Authentication failed", "security", "[kafka.client]")
         Quiet(host).check(3)
-        self.wait_unhealthy(host, "uthentication failed")
+        self.wait_unhealthy(host, "Authentication failed")
         self.check_masked(host, WRONG)
-        self.assertEqual(0, host.stop())
+        self.write(host, {"password": PASSWORD})
+        self.check_flow(host)
+
+    def test_expired_certificate_is_named_until_it_is_renewed(self):
+        key, expired = certificates.issue(self.authority, "expired", days="-1")
+        host = self.secure_host("Mutual TLS", {"client.key": key, "client.pem": expired}).start()
+        self.feed(host)
+        self.wait_unhealthy(host, "the Kafka client certificate expired")
+        self.write(host, {"client.key": self.key, "client.pem": self.certificate})
+        self.check_flow(host)
+
+    def test_unreachable_token_endpoint_is_named(self):
+        host = self.secure_host("OIDC").start()
+        self.wait_unhealthy(host, "Failed to acquire SASL OAUTHBEARER token", str(self.token_port))
+        self.check_masked(host)
 
     def test_wrong_authority_is_named(self):
-        host = self.make_secure_host(authority=self.stranger)
-        host.start()
-        self.wait_unhealthy(host, "kafka", "certificate", "ssl.ca.location", "security", "[kafka.client]")
+        host = self.secure_host("TLS", {"ca.pem": self.stranger.read_text(encoding="ascii")}).start()
+        self.wait_unhealthy(host, "broker certificate could not be verified", "ssl.ca.location")
         Quiet(host).check(3)
-        self.check_masked(host, PASSWORD)
         self.assertEqual(0, host.stop())
 
     def test_plaintext_to_a_secure_listener_is_named(self):
-        host = self.make_secure_host(protocol="plaintext")
-        host.start()
+        host = self.secure_host("TLS", edit=lambda _: "").start()
         self.wait_unhealthy(host, "kafka", "security.protocol")
         self.assertEqual(0, host.stop())
 

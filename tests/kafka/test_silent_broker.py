@@ -8,6 +8,7 @@ import concurrent.futures
 import signal
 import unittest
 
+import java_group
 import requirements
 import shoal_host
 import topics
@@ -222,10 +223,7 @@ class SilentBroker(HostCase):
     def test_a_group_without_rights(self):
         topics.create(self.bootstrap, {"locked": 1})
         rule = ["--deny-principal", "User:shoal", "--operation", "All", "--group", "locked"]
-        # The broker's own settings stand last.
-        self.broker.java(
-            "kafka.admin.AclCommand", "--bootstrap-server", self.bootstrap, "--add", *rule, "--command-config"
-        )
+        java_group.administer("AclCommand", self.bootstrap, "--add", *rule)
         topics.wait_applied(self.bootstrap)
         client = {
             "security.protocol": "sasl_plaintext",

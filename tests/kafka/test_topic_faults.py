@@ -114,7 +114,7 @@ class TopicFaults(HostCase):
         self.assertEqual(50, len(self.offsets_out()))
 
     def test_a_stop_while_the_topic_is_gone(self):
-        """librdkafka 2.0 does not end a handle in whose queues something of such a partition is left."""
+        """librdkafka may not end a handle in whose queues something of such a partition is left."""
         host = self.begin("gone", 40)
         topics.delete(self.bootstrap, "gone")
         self.wait_unhealthy(host, "topic gone", "create the topic")

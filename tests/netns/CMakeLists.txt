@@ -37,6 +37,8 @@ foreach(group Names Splits)
     ENVIRONMENT "SHOAL_BINARY=$<TARGET_FILE:shoal>;SHOAL_GATE_MODULE=$<TARGET_FILE:test_module_gate>")
 endforeach()
 
+shoal_full_tier(netns_split_year netns_stalls_Kafka)
+
 if(SHOAL_TEST_TIME GREATER 1)  # the long run, which installs Prometheus
   foreach(subject pods dashboard)
     add_test(NAME netns_kubernetes_${subject}

@@ -8,7 +8,9 @@ import json
 import os
 import pathlib
 import re
+import shlex
 import shutil
+import subprocess
 import sys
 import tempfile
 import unittest
@@ -23,6 +25,7 @@ from bare_debian import USER, BareDebian  # noqa: E402
 from pages import section, steps  # noqa: E402
 
 CHECKED = "26,849 flights, none lost, none twice"
+LGPL = "/usr/share/common-licenses/LGPL"
 INSTALL = "apt-get update && apt-get install -y ./shoal_*.deb"
 CHECK_MODULES = 'for module in /usr/lib/shoal/modules/*.so; do shoal module check "$module"; done'
 
@@ -89,6 +92,27 @@ class Package(unittest.TestCase):
         run("apt-get remove -y shoal && test -s /etc/shoal/tokens && apt-get purge -y shoal")
         self.assertEqual(self.files_of_shoal(), ["/var/lib/shoal"])
 
+    def test_installed_program_logs_in_and_rebalances_cooperatively(self):
+        """The broker tests run outside. Their hosts run in the system, which sees the tests' files."""
+        self.system.run(INSTALL)
+        modules = pathlib.Path(os.environ["SHOAL_BUILD"], "modules").resolve()
+        shared = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        shutil.copy(modules / "echo.so", shared)
+        (self.system.root / shared.relative_to("/")).mkdir(parents=True)
+        enter = 'root=$1; for one in /proc /dev "$2"; do mount --rbind "$one" "$root$one"; done; shift 2; '
+        enter += 'exec chroot "$root" /usr/bin/shoal "$@"'
+        words = ["unshare", "--mount", "sh", "-ec", enter, "sh", str(self.system.root), str(shared)]
+        (shared / "shoal").write_text(f'#!/bin/sh\nexec {shlex.join(words)} "$@"\n', encoding="utf-8")
+        (shared / "shoal").chmod(0o755)
+        environment = {**os.environ, "TMPDIR": shared, "SHOAL_BINARY": shared / "shoal"}
+        environment["SHOAL_ECHO_MODULE"] = shared / "echo.so"
+        fixtures = shutil.copytree(modules.with_name("test-modules"), shared / "test-modules")
+        for name in ("durable", "offset_store"):
+            environment[f"SHOAL_{name.upper()}_MODULE"] = fixtures / f"{name}.so"
+        for script, cases in (("security", "settings_of_the_manual"), ("consumer_groups", "Cooperative")):
+            command = [sys.executable, "-B", ROOT / f"tests/kafka/test_{script}.py", "-k", cases]
+            subprocess.run(command, env=environment, check=True)
+
     def test_archive_without_any_other_package(self):
         def run(script):
             return self.system.run(script, user=USER)
@@ -99,10 +123,11 @@ class Package(unittest.TestCase):
         self.assertIn("my tools", run("./shoal new counter && cat counter/CMakeLists.txt"))
         self.assertEqual(run("find 'my tools' -name 'libstdc++*' -o -name 'libc.*' -o -name 'libgcc*'"), "")
         licences = read(self.system.home / "my tools/share/doc/shoal/copyright")
-        for title in ("Shoal", "librocksdb", "libssl3", "nlohmann", "/usr/share/common-licenses/LGPL"):
+        for title in ("Shoal", "librdkafka", "librocksdb", "libssl3", "nlohmann", LGPL):
             self.assertIn(f"===== {title}", licences)
-        http = "./shoal module check 'my tools/lib/shoal/modules/http.so'"
-        self.assertIn("libcurl.so.4", self.system.run(http, succeeds=False, user=USER))
+        run("./shoal module check 'my tools/lib/shoal/modules/http.so'")
+        cart = "./shoal module check 'my tools/lib/shoal/modules/shopping-cart.so'"
+        self.assertIn("libsqlite3.so.0", self.system.run(cart, succeeds=False, user=USER))
 
         self.system.run("apt-get update && apt-get install -y libssl3")
         self.assertRegex(run("ldd 'my tools/bin/shoal'"), r"libssl\.so\.3 => (/usr)?/lib/\w+-linux-gnu/")

@@ -8,5 +8,6 @@ foreach(rule layers sizes words terms folders)
 endforeach()
 add_test(NAME rules.headers COMMAND ${python} ${checker} headers --build ${CMAKE_BINARY_DIR})
 set_tests_properties(rules.checker rules.layers rules.sizes rules.words rules.terms rules.folders
-                     PROPERTIES LABELS unit TIMEOUT 300)
-set_tests_properties(rules.headers PROPERTIES LABELS unit TIMEOUT 1800 PROCESSORS 2)
+                     PROPERTIES LABELS rules TIMEOUT 300)
+set_tests_properties(rules.headers PROPERTIES LABELS rules TIMEOUT 1800 PROCESSORS 2)
+shoal_full_tier(rules.headers)

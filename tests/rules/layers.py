@@ -106,7 +106,7 @@ LIBRARIES = (
     ("boost/dll", ("host/modules/*",), 1),
     ("boost/beast", ("host/management/*",), 3),
     ("boost/asio", ("host/management/*",), 4),
-    ("openssl/", ("host/management/*",), 3),
+    ("openssl/", ("host/management/*", "journal/kafka/kafka_credentials.cpp"), 4),
     ("boost/outcome", ("sdk/base/*",), None),
     ("fmt/", ("sdk/base/*", "cluster/*", "journal/*", "host/*"), None),
     ("nlohmann/", ("sdk/include/shoal/detail/json_decoder.hpp", "host/*"), None),

@@ -3,12 +3,9 @@
 import pathlib
 import re
 import shutil
-import subprocess
-import sys
 import tempfile
 import unittest
 
-import failed
 import folders
 import headers
 import layers
@@ -237,36 +234,6 @@ class HeadersAlone(unittest.TestCase):
         tree = Tree({"host/lanes/lane.cpp": f"// A source.\n{lane}{turn}", "tests/turn_test.cpp": turn})
         self.assertIn("host/lanes/lane.hpp", headers.first_included(tree))
         self.assertNotIn("host/lanes/turns/turn.hpp", headers.first_included(tree))
-
-
-class WhatFailed(unittest.TestCase):
-    def setUp(self):
-        self.build = pathlib.Path(tempfile.mkdtemp(prefix="shoal-rules-")) / "dev"
-        self.addCleanup(shutil.rmtree, self.build.parent)
-        self.build.mkdir()
-
-    def said(self, *earlier):
-        """What failed.py prints of the given folders and the build folder."""
-        command = [sys.executable, "-B", failed.__file__, *earlier, str(self.build)]
-        return subprocess.run(command, capture_output=True, text=True, check=True).stdout.splitlines()
-
-    def test_the_end_of_each_failed_test_is_printed_before_the_names_of_all_presets(self):
-        """A real ctest runs tests of which more fail than are printed."""
-        tests = 'add_test(fine echo "all is well")\n'
-        names = [f"bad.{number}" for number in range(failed.TESTS + 1)]
-        for name in names:
-            tests += f'add_test({name} sh -c "seq -f \'{name} says %g\' 100; exit 1")\n'
-        (self.build / "CTestTestfile.cmake").write_text(tests, encoding="utf-8")
-        subprocess.run(["ctest", "-j", "2", "--test-dir", str(self.build)], capture_output=True)
-        wanted = []
-        for name in names[: failed.TESTS]:
-            wanted.append(f"{name} in dev:")
-            wanted += [f"  {name} says {number}" for number in range(101 - failed.LINES, 101)]
-        wanted += ["dev: asan was not built", *(f"dev: failed in dev: {name}" for name in names)]
-        self.assertEqual(wanted, self.said(self.build.with_name("asan")))
-
-    def test_a_build_that_never_ran_is_named(self):
-        self.assertEqual(["dev: dev was not built"], self.said())
 
 
 if __name__ == "__main__":

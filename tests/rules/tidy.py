@@ -19,6 +19,8 @@ from tree import Tree
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 TOOL = "clang-tidy-15"
+# The compiler reports no warnings in precompiled headers, so they are checked here.
+WARNINGS = ("-Wall", "-Wextra", "-Wpedantic", "-Wconversion", "-Wno-sign-conversion")
 FOLDERS = ("sdk", "cluster", "journal", "host", "plugins")
 # A source is in the first group with whose paths it begins. A module is a group by itself.
 GROUPS = {
@@ -56,7 +58,8 @@ def shared_digest():
     """Of everything that can change what clang-tidy says of any source."""
     digest = hashlib.sha256((ROOT / ".clang-tidy").read_bytes())
     for path, text in sorted(Tree.read(ROOT).ending(".hpp", ".h").items()):
-        digest.update(path.encode() + text.encode())
+        if path.startswith(FOLDERS):
+            digest.update(path.encode() + text.encode())
     return digest.hexdigest()
 
 
@@ -70,7 +73,7 @@ def look_at(path, sources, flags, shared):
         return path, 0.0, ""
     start = time.monotonic()
     path.write_text("".join(f'#include "{source}"\n' for source in sources), encoding="utf-8")
-    done = subprocess.run([TOOL, "--quiet", str(path), "--", *flags], capture_output=True, text=True)
+    done = subprocess.run([TOOL, "--quiet", path, "--", *WARNINGS, *flags], capture_output=True, text=True)
     seconds = time.monotonic() - start
     if done.returncode == 0:
         stamp.touch()

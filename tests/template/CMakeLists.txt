@@ -27,3 +27,5 @@ out_of_tree(undefined_symbol_fails_the_build undefined_symbol)
 out_of_tree(msgpack_has_two_names newer_msgpack)
 out_of_tree(target_settings_apply target_settings)
 out_of_tree(optimized_modules_are_hardened hardening)
+# The README's session in tests/docs builds the template in the gate.
+shoal_full_tier(template.counter template.aircraft template.least_load)

@@ -144,6 +144,7 @@ std::vector<Check> HostControl::health() {
     checks.push_back(std::move(types));
   options_.replicas->add_check(checks);
   options_.ports->add_check(checks);
+  if (options_.credentials != nullptr) checks.push_back(options_.credentials->check());
   std::move(of_sources.begin(), of_sources.end(), std::back_inserter(checks));
   if (management::is_ready(checks)) has_been_ready_ = true;
   for (Check& check : checks) {
@@ -166,6 +167,7 @@ std::vector<management::HealthIssue> HostControl::issues(const std::vector<Check
   }
   options_.replicas->add_warnings(all);
   options_.ports->add_warnings(all);
+  if (options_.credentials != nullptr) options_.credentials->add_warnings(all);
   if (options_.sources != nullptr) options_.sources->add_warnings(all);
   for (std::string& difference : differences_.messages())
     all.push_back({.code = "members_differ", .message = std::move(difference)});

@@ -35,6 +35,7 @@
 #include "host/control/storage/journal_claim.hpp"
 #include "host/control/storage/kafka_shard_logs.hpp"
 #include "host/control/storage/lane_stores.hpp"
+#include "host/kafka/credential_watch.hpp"
 #include "host/lanes/group/lane_group.hpp"
 #include "host/lanes/group/turn_watchdog.hpp"
 #include "host/lanes/group/type_directory.hpp"
@@ -64,6 +65,7 @@ class HostControl : public management::HostApi {
     lanes::CrashBoard* crashes = nullptr;
     const ReplicaMonitor* replicas = nullptr;
     const HttpPorts* ports = nullptr;
+    const kafka::CredentialWatch* credentials = nullptr;  // may be null
   };
 
   explicit HostControl(Options options) : options_(options) {}

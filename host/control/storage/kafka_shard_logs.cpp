@@ -41,6 +41,7 @@ journal::KafkaClientOptions journal_client(const config::Config& config) {
   client.bootstrap_servers = config.kafka.bootstrap_servers;
   client.producer = std::move(keys.producer);
   client.consumer = std::move(keys.consumer);
+  client.credentials = config.kafka.credentials;
   client.client_id = "shoal-" + config.node.name + "-journal";
   client.topic_prefix = config.journal.kafka_topic_prefix;
   client.message_timeout_ms = config.journal.kafka_timeout_ms;

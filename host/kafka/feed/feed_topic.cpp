@@ -35,7 +35,7 @@ Result<void> check_feed_topic(const config::Kafka& kafka, const std::string& top
   const std::vector<Setting> defaults{{"client.id", "shoal-feed"}};
   const std::vector<Setting> fixed;
   SHOAL_TRY(conf, make_conf(ClientKind::consumer, kafka, defaults, fixed));
-  SHOAL_TRY(client, make_client(ClientKind::consumer, std::move(conf)));
+  SHOAL_TRY(client, make_client(ClientKind::consumer, kafka, std::move(conf)));
   const auto found = journal::find_topic(client.get(), journal::MetadataScope::all_topics, topic,
                                          journal::KafkaDeadline(timeout));
   if (!found) return no_answer(kafka, found.error().code);

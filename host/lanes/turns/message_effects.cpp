@@ -228,8 +228,8 @@ shoal_status MessageEffects::send_ask(Turn& turn, const EnvelopeParts& parts,
                                       const RetryPlan& retry) {
   const bool is_durable = turn.durable_ != nullptr;
   const shoal_record* kept = parallelism == 0 ? nullptr : turn.abi_.record;
-  const std::size_t record_bytes = kept == nullptr ? 0 : stored_record_bytes(*kept);
-  if (record_bytes * turn.changes_.ordered_asks > kept_record_bytes_max) return SHOAL_STATUS_TOO_LARGE;
+  const std::size_t stored_bytes = kept == nullptr ? 0 : stored_record_bytes(*kept);
+  if (stored_bytes * turn.changes_.ordered_asks > kept_record_bytes_max) return SHOAL_STATUS_TOO_LARGE;
   const AskStart start{turn.entity_.ref,
                        continuation.id,
                        to_view(continuation.payload),
@@ -245,7 +245,7 @@ shoal_status MessageEffects::send_ask(Turn& turn, const EnvelopeParts& parts,
   if (!is_durable) return SHOAL_STATUS_OK;
   // The log has the message only if it may be sent again.
   const std::size_t message_bytes = parts.ask_id == nullptr ? 0 : Envelope::size_of(parts);
-  turn.durable_->require_record(message_bytes + record_bytes + start.payload.size() + start.asker_id.size() +
+  turn.durable_->require_record(message_bytes + stored_bytes + start.payload.size() + start.asker_id.size() +
                                 ask_bytes_beside);
   return SHOAL_STATUS_OK;
 }

@@ -1,6 +1,5 @@
 # A host with a module that crashes it.
-shoal_test_module(fragile SOURCE fragile_module.cpp)
-target_link_libraries(test_module_fragile PRIVATE shoal::json)
+shoal_test_module(fragile SOURCE fragile_module.cpp JSON)
 add_test(NAME process_crash COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_crash.py)
 set_tests_properties(process_crash PROPERTIES
   LABELS process TIMEOUT 300

@@ -1,6 +1,5 @@
 # Modules that are replaced, rolled back and unloaded while their entities run.
-shoal_test_module(tally SOURCE tally_module.cpp)
-target_link_libraries(test_module_tally PRIVATE shoal::json)
+shoal_test_module(tally SOURCE tally_module.cpp JSON)
 
 set(subjects replacement refusals starts members)
 if(NOT SHOAL_SANITIZER)  # which handles a crash itself

@@ -13,7 +13,7 @@ namespace shoal::sim::hosts {
 struct Scenario {
   const char* name;
   void (*play)(HostsWorld& hosts, Clients& clients);
-  std::uint64_t seeds;  // of preset dev
+  std::uint64_t seeds;  // without a sanitizer
   std::size_t nodes;    // 0: three to five, by seed
   bool has_journal = true;
   Workload workload = Workload::messages;

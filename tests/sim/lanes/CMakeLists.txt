@@ -1,5 +1,5 @@
 # Production lanes on the disk in memory of the journal's simulator.
-shoal_test(sim_lanes LABEL sim TIMEOUT 300 COMPUTES
+shoal_test(sim_lanes LABEL sim TIMEOUT 300 COMPUTES PRECOMPILED lane_tests
            SOURCES erasure_oracle.cpp lane_bugs.cpp lane_host.cpp lane_oracle.cpp lane_scenarios.cpp
                    lane_world.cpp lane_world_erasures.cpp lane_world_pipelines.cpp lane_world_quiet.cpp
                    lane_world_replacements.cpp
@@ -11,6 +11,6 @@ shoal_test(sim_lanes LABEL sim TIMEOUT 300 COMPUTES
            ONCE lane_planted_bugs_test.cpp moves/moves_planted_bugs_test.cpp
            LINKS shoal_journal_sim shoal_lanes shoal_module_fixtures shoal_pipelines_sim shoal_transactions)
 
-shoal_test(sim_groups LABEL sim TIMEOUT 300 COMPUTES
+shoal_test(sim_groups LABEL sim TIMEOUT 300 COMPUTES PRECOMPILED lane_tests
            SOURCES groups/group_world.cpp groups/group_world_test.cpp memory_topics.cpp
            LINKS shoal_journal_sim shoal_lanes)

@@ -1,6 +1,7 @@
 add_library(shoal_sharding_sim STATIC ailments.cpp reader_model.cpp sharding_bugs.cpp sharding_oracle.cpp
                                       sharding_world.cpp)
 target_link_libraries(shoal_sharding_sim PUBLIC shoal_sharding shoal_sim PRIVATE shoal_options)
+shoal_precompiled(shoal_sharding_sim libraries)
 
 if(SHOAL_TESTS)
   shoal_test(sim_sharding LABEL sim TIMEOUT 300 COMPUTES

@@ -12,7 +12,7 @@ if(NOT SHOAL_SANITIZER STREQUAL "thread")
   add_subdirectory(command)
 endif()
 # The folders whose tests need no program of their own.
-shoal_test(unit_host LABEL unit
+shoal_test(unit_host LABEL unit PRECOMPILED lane_tests
   SOURCES
     control/storage/journal_lock_test.cpp
     control/api/crash_monitor_test.cpp

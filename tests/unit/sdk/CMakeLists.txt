@@ -24,6 +24,7 @@ endif()
 shoal_test(sdk_allocation_test LABEL unit
            SOURCES allocation_test.cpp allocation_json_test.cpp strategy_laws_test.cpp
            LINKS shoal::testkit shoal_sharding ${CMAKE_DL_LIBS})
+shoal_full_tier(sdk_allocation_test.strategy_laws)
 target_compile_definitions(sdk_allocation_test PRIVATE
                            SHOAL_TEST_MODULES_DIR="${CMAKE_BINARY_DIR}/test-modules")
 add_dependencies(sdk_allocation_test test_module_evenly test_module_misbehaving test_module_placing

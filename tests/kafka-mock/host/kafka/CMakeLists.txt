@@ -2,6 +2,7 @@ add_library(kafka_test_cluster STATIC test_cluster.cpp lane_fixture.cpp)
 target_include_directories(kafka_test_cluster PUBLIC ${PROJECT_SOURCE_DIR})
 target_link_libraries(kafka_test_cluster
                       PUBLIC shoal_kafka GTest::gmock PRIVATE PkgConfig::RDKAFKA shoal_options)
+shoal_precompiled(kafka_test_cluster tests)
 
 shoal_test(mock_host_kafka LABEL kafka-mock TIMEOUT 120
   THREADED lane_consumer_test.cpp producer_test.cpp topics_test.cpp

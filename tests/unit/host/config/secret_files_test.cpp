@@ -65,11 +65,11 @@ TEST_F(SecretFilesTest, AStrategysSettingsAreNotReadBecauseTheClusterShowsThem) 
   EXPECT_THAT(error_of("[types.a]\nstrategy_config.token_file = 'none'"), Not(HasSubstr("cannot be read")));
 }
 
-TEST_F(SecretFilesTest, AChangedSecretIsReportedAtAReload) {
+TEST_F(SecretFilesTest, AChangedKafkaSecretIsLeftToTheHostsWatch) {
   Loaded running = load_text(kafka_, options_).value();
   write_secret("hunter3");
-  EXPECT_THAT(apply_reload(running, load_text(kafka_, options_).value()).needs_restart,
-              testing::ElementsAre("kafka.client.sasl.password"));
+  EXPECT_THAT(apply_reload(running, load_text(kafka_, options_).value()).needs_restart, testing::IsEmpty());
+  EXPECT_EQ(running.config.kafka.secret_files.at("sasl.password"), directory_ / "etc/secret");
 }
 
 TEST_F(SecretFilesTest, ABadFileIsNamedWithoutItsContent) {

@@ -106,5 +106,16 @@ TEST(ClientConfig, ASecretIsNeverPartOfAMessage) {
   EXPECT_THAT(result.error().message, Not(HasSubstr("hunter2")));
 }
 
+TEST(ClientConfig, ACertificateNeedsItsKey) {
+  EXPECT_FALSE(check_client_keys({{"ssl.certificate.location", "a.pem"}}));
+  EXPECT_TRUE(check_client_keys({{"ssl.certificate.location", "a.pem"}, {"ssl.key.location", "a.pem"}}));
+}
+
+TEST(ClientConfig, MaskingKeepsTheExplanation) {
+  const auto result = check_client_keys({{"sasl.oauthbearer.client.secrets", "hunter2"}});
+  ASSERT_FALSE(result);
+  EXPECT_THAT(result.error().message, HasSubstr("No such configuration property"));
+}
+
 }  // namespace
 }  // namespace shoal::kafka

@@ -1,7 +1,7 @@
 find_package(rapidcheck REQUIRED)
-set(CMAKE_UNITY_BUILD_BATCH_SIZE 90)  # each unit compiles the lanes' headers and fakes anew
+set(CMAKE_UNITY_BUILD_BATCH_SIZE 45)  # each unit compiles the fakes again
 
-shoal_test(unit_host_lanes LABEL unit PARTS 24
+shoal_test(unit_host_lanes LABEL unit PRECOMPILED lane_tests
   SOURCES
     send/dead_letters_test.cpp
     intake/handover_test.cpp
@@ -139,12 +139,14 @@ shoal_test(unit_host_lanes LABEL unit PARTS 24
     telemetry/turn_watch_test.cpp
   LINKS shoal_lanes shoal_module_fixtures shoal::json rapidcheck)
 # Entities whose turns may block; what they have in common with others is tested by the same sources.
-shoal_test(unit_host_lanes_blocking LABEL unit
+shoal_test(unit_host_lanes_blocking LABEL unit PRECOMPILED lane_tests
            THREADED blocking_test.cpp close_shard_test.cpp entity_life_test.cpp messages_test.cpp
                     receipt_test.cpp workers_test.cpp
            LINKS shoal_lanes shoal_module_fixtures)
 target_compile_definitions(unit_host_lanes_blocking PRIVATE SCRIPT_TYPE="blocking")
-shoal_test(unit_host_lanes_replacement LABEL unit THREADED replacement_test.cpp
+shoal_test(unit_host_lanes_replacement LABEL unit PRECOMPILED lane_tests
+           THREADED replacement_test.cpp
            LINKS shoal_lanes shoal_module_fixtures)
-shoal_test(unit_host_lanes_read_ahead LABEL unit SOURCES read_ahead_test.cpp
+shoal_test(unit_host_lanes_read_ahead LABEL unit PRECOMPILED lane_tests
+           SOURCES read_ahead_test.cpp
            LINKS shoal_lanes shoal_journal_sim)

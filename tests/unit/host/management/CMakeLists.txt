@@ -43,9 +43,10 @@ target_include_directories(test_unit_host_management SYSTEM PRIVATE ${MOODYCAMEL
 
 add_executable(management_scripted_server scripted_server.cpp)
 target_link_libraries(management_scripted_server PRIVATE shoal_management shoal_options)
-add_test(NAME test_unit_host_management.openapi
+shoal_precompiled(management_scripted_server libraries)
+add_test(NAME test_unit_host_management.openapi_responses
          COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_openapi.py)
-set_tests_properties(test_unit_host_management.openapi PROPERTIES
+set_tests_properties(test_unit_host_management.openapi_responses PROPERTIES
   LABELS unit TIMEOUT 120 SKIP_RETURN_CODE 77
   ENVIRONMENT "SHOAL_SCRIPTED_SERVER=$<TARGET_FILE:management_scripted_server>")
 add_test(NAME test_unit_host_management.reference

@@ -69,7 +69,7 @@ class FakeCoordinator : public CoordinatorApi {
     const auto* wanted = std::get_if<sharding::PlanRequest>(&asked.back());
     const bool is_trial = wanted != nullptr && wanted->mode == sharding::PlanRequest::Mode::trial;
     if (!result && !is_trial) return done(result.error());
-    done(std::visit([this](const auto& kind) { return sharding::Reply(reply_to(kind)); }, asked.back()));
+    done(std::visit([&](const auto& kind) { return sharding::Reply(reply_to(kind)); }, asked.back()));
   }
 
   template <class Kind>

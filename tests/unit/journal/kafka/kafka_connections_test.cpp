@@ -1,5 +1,5 @@
 // Goal: who has no answer from Kafka learns why, and what to do. Method: errors in the words of
-// librdkafka 2.0.2, at times of the test's own.
+// librdkafka, at times of the test's own.
 #include "journal/kafka/kafka_connections.hpp"
 
 #include <gmock/gmock.h>
@@ -62,6 +62,17 @@ TEST_F(KafkaConnectionsTest, AFailureIsForgottenWhenItIsNotSaidAgain) {
   EXPECT_THAT(connections_.failure(now_ + 31s), HasSubstr("Connection refused"));
   EXPECT_THAT(connections_.failure(now_ + 41s), IsEmpty());
   EXPECT_THAT(connections_.no_answer(now_ + 41s), HasSubstr("check kafka.bootstrap_servers"));
+}
+
+TEST_F(KafkaConnectionsTest, AFailedTokenRequestIsRememberedAlthoughItIsReportedOnce) {
+  connections_.failed(RD_KAFKA_RESP_ERR__AUTHENTICATION, "Failed to acquire SASL OAUTHBEARER token: refused",
+                      now_);
+  EXPECT_THAT(connections_.failure(now_ + 1h), HasSubstr("token: refused; check the token endpoint"));
+  connections_.answered("kafka-1:9092/1");  // the former token is still valid
+  EXPECT_THAT(connections_.failure(now_ + 1h), IsEmpty());
+  connections_.failed(RD_KAFKA_RESP_ERR__AUTHENTICATION, "kafka-1:9092/1: invalid_token", now_ + 2h);
+  EXPECT_THAT(connections_.failure(now_ + 2h),
+              AllOf(HasSubstr("invalid_token"), HasSubstr("token: refused")));
 }
 
 TEST_F(KafkaConnectionsTest, ErrorsOfOtherKindsAndBrokersBeyondTheBoundAreDropped) {

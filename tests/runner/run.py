@@ -1,0 +1,142 @@
+"""Builds and runs tests. Without arguments, it runs the gate that every change must pass."""
+
+import argparse
+import contextlib
+import fcntl
+import os
+import pathlib
+import re
+import subprocess
+import sys
+import threading
+import time
+
+import failed
+import selection
+import suites
+
+HERE = pathlib.Path(__file__).resolve().parent
+BUILD = pathlib.Path("build").resolve()
+JOBS = len(os.sched_getaffinity(0))
+# A sanitizer's first finding ends the program. Nothing of this project is suppressed. The thread sanitizer
+# cannot see the atomics of other libraries, so every message that librdkafka frees would look like a race.
+SANITIZERS = {
+    "ASAN_OPTIONS": "halt_on_error=1:detect_leaks=1:detect_stack_use_after_return=1:strict_string_checks=1",
+    "UBSAN_OPTIONS": "halt_on_error=1:print_stacktrace=1",
+    "TSAN_OPTIONS": "halt_on_error=1:second_deadlock_stack=1:ignore_noninstrumented_modules=1",
+}
+
+
+def regular_expression(text):
+    try:
+        return re.compile(text)
+    except re.error as problem:
+        raise argparse.ArgumentTypeError(f"not a regular expression: {problem}") from None
+
+
+def parse():
+    parser = argparse.ArgumentParser("./dev test", description=__doc__, allow_abbrev=False)
+    add = parser.add_argument
+    add("pattern", nargs="?", type=regular_expression, help="matches a test's name, its file, or Suite.Case")
+    add("--full", action="store_true", help="adds TSan, fuzzers, g++, Kafka 3.9 and the slower tests")
+    add("--long", action="store_true", help="runs about ten times the seeds and rounds")
+    add("--suite", action="append", choices=suites.SUITES, help="runs this suite instead of a tier")
+    add("--repeat", type=int, default=1, metavar="N", help="runs each test N times, or until it fails")
+    add("--list", action="store_true", help="prints the tests instead of building and running them")
+    add("--trees", action="store_true", help=argparse.SUPPRESS)  # the build trees that ./dev must configure
+    return parser.parse_args()
+
+
+def suites_of(arguments):
+    if arguments.suite:
+        return [suites.SUITES[name] for name in arguments.suite]
+    if arguments.full or arguments.long:
+        return suites.FULL if arguments.full else suites.LONG
+    return suites.BY_PATTERN if arguments.pattern else suites.GATE
+
+
+@contextlib.contextmanager
+def timed(name):
+    start = time.monotonic()
+    yield
+    print(f"dev: {name}: {time.monotonic() - start:.0f} s", flush=True)
+
+
+class Run:
+    """The chosen tests of one suite."""
+
+    def __init__(self, suite, arguments):
+        self.suite, self.arguments, self.tree = suite, arguments, BUILD / suite.tree
+        self.command = f"./dev test {'--long ' if arguments.long else ''}--suite {suite.name}"
+        self.environment = {**os.environ, **SANITIZERS, **dict(suite.environment)}
+        self.tests = [test for test in selection.tests_of(self.tree) if suite.has(test)]
+        if arguments.pattern:
+            self.tests, self.environment["GTEST_FILTER"] = selection.matching(self.tests, arguments.pattern)
+        self.targets = selection.targets_of(self.tree, self.tests) if self.tests else []
+        # In these trees, a warning anywhere in the product is an error.
+        if not arguments.pattern and suite.tree in ("asan", "gcc"):
+            self.targets += selection.PRODUCT
+
+    def build(self, launcher=(), **options):
+        # With mimalloc the compilers take 3 to 7 % less time.
+        environment = {**os.environ, "LD_PRELOAD": "libmimalloc.so", "MIMALLOC_LARGE_OS_PAGES": "1"}
+        command = [*launcher, "ninja", "-C", self.tree, f"-j{JOBS}", *self.targets]
+        with open(f"{self.tree}.lock", "w", encoding="utf-8") as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            return not self.targets or subprocess.run(command, env=environment, **options).returncode == 0
+
+    def test(self):
+        """Returns the failures, as failed.summary does."""
+        # Most tests wait more than they compute.
+        command = ["ctest", "--test-dir", self.tree, f"-j{2 * JOBS}", "--output-on-failure"]
+        command += ["--no-tests=error", "--resource-spec-file", HERE / "resources.json"]
+        command += ["-I", "0,0,0," + ",".join(str(test.number) for test in self.tests)]
+        command += ["--repeat", f"until-fail:{self.arguments.repeat}"]
+        # The thread sanitizer needs its fixed addresses, which address space randomization may occupy.
+        if self.suite.tree == "tsan" and subprocess.run(["setarch", "-R", "true"]).returncode == 0:
+            command = ["setarch", "-R", *command]
+        failed.forget(self.tree)
+        if subprocess.run(command, env=self.environment).returncode == 0:
+            return []
+        return failed.summary(self.tree, self.command)
+
+
+def build_ahead(runs):
+    """Uses the processor time that tests leave. A failed build is repeated, and shown, in its turn."""
+    for run in runs:
+        run.build(["nice", "-n", "19"], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+
+
+def execute(runs):
+    failures = []
+    for run in runs:
+        with timed(f"build {run.suite.name}"):
+            is_built = run.build()
+        if run is runs[0]:
+            threading.Thread(target=build_ahead, args=(runs[1:],), daemon=True).start()
+        if not is_built:
+            failures.append(("", f"dev: the build of {run.suite.name} failed; rerun: {run.command}"))
+            continue
+        with timed(f"test {run.suite.name}"):
+            failures += run.test()
+    # The verdicts come last, so that they survive when only the end of a log is kept.
+    for texts in zip(*failures):
+        print(*texts, sep="\n")
+    return 1 if failures else 0
+
+
+def main():
+    arguments = parse()
+    chosen = suites_of(arguments)
+    if arguments.trees:
+        return print(*dict.fromkeys(suite.tree for suite in chosen))
+    runs = [run for run in (Run(suite, arguments) for suite in chosen) if run.tests]
+    if not runs:
+        return "dev: no test matches; ./dev test --full --list prints them all"
+    if arguments.list:
+        return print(*(f"{run.suite.name} {test.name}" for run in runs for test in run.tests), sep="\n")
+    return execute(runs)
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,97 @@
+"""Goal: `./dev test` builds and runs the chosen tests, names the failed ones, and omits none from all tiers.
+Method: the runner is given small trees for the real Ninja and ctest."""
+
+import os
+import pathlib
+import shlex
+import subprocess
+import sys
+import tempfile
+import unittest
+
+import failed
+import selection
+import suites
+
+SAMPLE = os.environ["SHOAL_RUNNER_SAMPLE"]
+SAMPLE_SOURCE = "tests/runner/sample_test.cpp"
+
+
+class Runner(unittest.TestCase):
+    def setUp(self):
+        self.root = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        for tree in ("release", "asan"):
+            (self.root / "build" / tree).mkdir(parents=True)
+            product = "".join(f"build {target}: phony\n" for target in selection.PRODUCT)
+            self.append(tree, "build.ninja", "rule run\n command = $how $out\n" + product)
+            self.append(tree, "CTestTestfile.cmake", "")
+
+    def append(self, tree, file, text):
+        with open(self.root / "build" / tree / file, "a", encoding="utf-8") as stream:
+            stream.write(text)
+
+    def add(self, name, labels, script="true", tree="release", how="touch", source=""):
+        """A test that needs the built file NAME.built."""
+        self.append(tree, "build.ninja", f"build {name}.built: run\n how = {how}\n")
+        environment = f"FILE={self.root}/build/{tree}/{name}.built;SHOAL_TEST_SOURCE={source}"
+        text = f'add_test({name} sh -c "{script}")\n'
+        text += f'set_tests_properties({name} PROPERTIES LABELS "{labels}" ENVIRONMENT "{environment}")\n'
+        self.append(tree, "CTestTestfile.cmake", text)
+
+    def run_tests(self, status, *arguments):
+        command = [sys.executable, "-B", pathlib.Path(__file__).with_name("run.py"), *arguments]
+        done = subprocess.run(command, cwd=self.root, capture_output=True, text=True)
+        self.assertEqual(status, done.returncode, done.stdout + done.stderr)
+        return done.stdout.splitlines()
+
+    def built(self):
+        return sorted(f"{file.parent.name} {file.stem}" for file in self.root.glob("build/*/*.built"))
+
+    def test_the_gate_builds_each_test_once(self):
+        for tree in ("release", "asan"):
+            self.add("unit", "unit", tree=tree)
+            self.add("sim", "sim", tree=tree)
+        self.add("slow", "kafka;full", "false")
+        self.run_tests(0)
+        self.assertEqual(["asan unit", "release sim"], self.built())
+
+    def test_a_pattern_builds_and_runs_only_its_tests(self):
+        self.add("other", "kafka", "false")
+        self.add("slow", "kafka;full")
+        self.run_tests(0, "slo")
+        self.run_tests(1, "nothing")
+        self.run_tests(2, "(")
+        self.assertEqual(["release slow"], self.built())
+
+    def test_a_pattern_selects_a_case(self):
+        self.add("unit", "unit", f"{SAMPLE} >{self.root}/said", "asan", source=SAMPLE_SOURCE)
+        self.run_tests(0, "Sample.Passes")
+        self.assertIn("Running 1 test ", (self.root / "said").read_text(encoding="utf-8"))
+
+    def test_a_failed_run_ends_with_last_lines_and_commands_that_work(self):
+        self.add("fine", "process")
+        self.add("bad", "process", "seq 100; exit 1")
+        self.add("broken", "unit", tree="asan", how="false")
+        *lines, _, bad, broken = self.run_tests(1)
+        last_lines = ["bad:", *(f"  {number}" for number in range(101 - failed.LINES, 101))]
+        self.assertEqual(last_lines, lines[-len(last_lines) :])
+        self.assertIn("the build of asan failed", broken)
+        rerun = self.run_tests(1, *shlex.split(bad.partition("rerun: ./dev test")[2]))
+        self.assertIn("0% tests passed, 1 tests failed out of 1", rerun)
+
+    def test_a_source_passes_only_if_its_cases_run_and_pass(self):
+        for source, status in ((SAMPLE_SOURCE, 77), ("failing_test.cpp", 1), ("unknown_test.cpp", 1)):
+            done = subprocess.run([SAMPLE], env={"SHOAL_TEST_SOURCE": source}, capture_output=True)
+            self.assertEqual(status, done.returncode, done.stdout)
+
+    def test_the_full_tier_has_every_test_of_this_tree_without_a_sanitizer(self):
+        tests = selection.tests_of(pathlib.Path(SAMPLE).parent)
+        plain = [suite for suite in suites.FULL if suite.name in ("release", "gcc")]
+        self.assertEqual([], [test.name for test in tests if not any(suite.has(test) for suite in plain)])
+        folders = (selection.ROOT / "tests" / name for name in ("unit", "sim", "kafka-mock"))
+        sources = {file for folder in folders for file in folder.rglob("*_test.cpp")}
+        self.assertEqual(set(), sources - {selection.ROOT / test.source for test in tests})
+
+
+if __name__ == "__main__":
+    unittest.main()
