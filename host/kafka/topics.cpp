@@ -52,18 +52,18 @@ Error request_error(rd_kafka_resp_err_t code, const std::string& what, std::stri
   return error(ErrorCode::unreachable, what + ": " + connections.no_answer());
 }
 
-// A consumer that only fetches a group's offsets. The admin request for those would keep asking the former
-// coordinator after the group has moved to another broker.
-struct GroupHandle {
-  explicit GroupHandle(const config::Kafka& kafka) : connections(kafka.bootstrap_servers) {}
-
-  journal::KafkaConnections connections;
-  ClientHandle client;
-};
-
 }  // namespace
 
 struct TopicClient::State {
+  // A consumer that only fetches a group's offsets. The admin request for those would keep asking the former
+  // coordinator after the group has moved to another broker.
+  struct GroupHandle {
+    explicit GroupHandle(const config::Kafka& kafka) : connections(kafka.bootstrap_servers) {}
+
+    journal::KafkaConnections connections;
+    ClientHandle client;
+  };
+
   config::Kafka kafka;
   std::string client_id;
   std::set<std::string> seen;  // topics that exist, as far as this client knows
