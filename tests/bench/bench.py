@@ -2,7 +2,7 @@
 
     bench.py --build DIR [GROUP] [--json FILE] [--long] [--row ID]… [--runs N] [--against DIR]
 
-Groups: apply, cluster, dashboard, ingress, jobs, journal, kafka, large, local, replicas, sharding,
+Groups: apply, cluster, dashboard, ingress, jobs, journal, kafka, large, local, repair, replicas, sharding,
 strategies, streams, swap.
 The figures are medians; no speed fails a run. The JSON is an array of {id, value, unit, floor, ratio,
 command}; the ratio is value by floor, over variants of a row (1 and 2 lanes) the worst counts.
@@ -26,6 +26,7 @@ import journal_rows  # noqa: E402
 import kafka_rows  # noqa: E402
 import large_rows  # noqa: E402
 import local_rows  # noqa: E402
+import repair_rows  # noqa: E402
 import replica_rows  # noqa: E402
 import requirements  # noqa: E402
 import sharding_rows  # noqa: E402
@@ -44,6 +45,7 @@ GROUPS = {
     "kafka": kafka_rows.measure,
     "large": large_rows.measure,
     "local": local_rows.measure,
+    "repair": repair_rows.measure,
     "replicas": replica_rows.measure,
     "sharding": sharding_rows.measure,
     "strategies": strategy_rows.measure,
@@ -58,6 +60,7 @@ SINGLE_ROWS = {
     "jobs": job_rows.ROWS,
     "kafka": kafka_rows.ROWS,
     "large": large_rows.ROWS,
+    "repair": repair_rows.ROWS,
     "replicas": replica_rows.ROWS,
     "sharding": sharding_rows.ROWS,
     "strategies": strategy_rows.ROWS,

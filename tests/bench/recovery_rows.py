@@ -34,13 +34,25 @@ def new_host(runs, tables):
     return runs.shoal_host.Host(tables, LANES)
 
 
-def recovery_row(runs, count, keys=RECOVERED_KEYS):
+def write_journal(runs, keys):
+    """Returns the configuration of the hosts that recover it."""
     records = RECORDS_PER_RECOVERED_KEY * keys
     runs.fill("recovered", records, keys)
     tables = counting_tables(runs, "recovered")
     with new_host(runs, tables) as writer:
         writer.start().wait_finished(records, TIMEOUT_S)
         assert writer.stop() == 0, writer.log()
+    return tables
+
+
+def recover_ms(host):
+    begin = time.perf_counter()
+    host.start().wait(lambda: host.get("/readyz")[0] == 200, "the host is ready", TIMEOUT_S)
+    return 1000 * (time.perf_counter() - begin)
+
+
+def recovery_row(runs, count, keys=RECOVERED_KEYS):
+    tables = write_journal(runs, keys)
 
     def raw_ms():
         begin = time.perf_counter()
@@ -54,9 +66,7 @@ def recovery_row(runs, count, keys=RECOVERED_KEYS):
     # The host is killed before its first checkpoint can shorten the journal.
     def host_ms():
         with new_host(runs, tables) as host:
-            begin = time.perf_counter()
-            host.start().wait(lambda: host.get("/readyz")[0] == 200, "the host is ready", TIMEOUT_S)
-            return 1000 * (time.perf_counter() - begin)
+            return recover_ms(host)
 
     found = measure_in_turn({"raw": raw_ms, "host": host_ms}, "recovery_rate", count)
     return row("recovery_rate", "ms", [list(zip(found["host"], found["raw"]))], COMMAND, more_is_better=False)

@@ -22,3 +22,12 @@ def row(name, unit, variants, command, more_is_better=True):
     worst = (min if more_is_better else max)(compared, key=lambda one: one[2]) if compared else found[0]
     value, floor, ratio = worst
     return {"id": name, "value": value, "unit": unit, "floor": floor, "ratio": ratio, "command": command}
+
+
+def measure_parts(parts, build, long, names=None, runs=None):
+    """The rows of a group whose parts are modules with ROWS and measure(build, long, names, runs)."""
+    rows = []
+    for part in parts:
+        if chosen := [name for name in part.ROWS if not names or name in names]:
+            rows += part.measure(build, long, chosen, runs)
+    return rows
