@@ -1,3 +1,4 @@
+#include <chrono>
 #include <filesystem>
 #include <iostream>
 #include <utility>
@@ -5,12 +6,14 @@
 #include "host/command/command_line.hpp"
 #include "host/command/output/report.hpp"
 #include "host/command/output/text_table.hpp"
+#include "host/config/duration.hpp"
 #include "host/management/http/token_file.hpp"
 #include "host/process/exit_code.hpp"
 
 namespace shoal::command {
 namespace {
 
+constexpr std::chrono::days token_lifetime_max{3'650};
 constexpr const char* token_file_footer =
     "Hosts read the file again within 10 s of a change. Give all hosts the same file.";
 
@@ -30,9 +33,18 @@ void add_token_add(const Command& command) {
     caller.grants.push_back(std::move(grant));
     return success();
   };
-  command.repeated("--allow", allow, "call:TYPE, call:TYPE/MESSAGE, read:TYPE, monitor or admin; repeatable")
+  command
+      .repeated("--allow", allow,
+                "call:TYPE, call:TYPE/MESSAGE, read:TYPE, monitor, operate or admin; repeatable")
       .form("RIGHT")
       .required();
+  const auto expire = [&caller](const std::string& text) -> Result<void> {
+    SHOAL_TRY(lifetime, config::read_duration(text, token_lifetime_max));
+    caller.expiry = std::chrono::ceil<std::chrono::seconds>(std::chrono::system_clock::now() + lifetime);
+    return success();
+  };
+  command.parsed("--expires-in", expire, "The token's lifetime, such as 8h or 90d; unlimited by default")
+      .form("DURATION");
   command.footer(token_file_footer);
   command.action([&, command]() -> Exit {
     SHOAL_TRY(token, management::add_token(command.process().working_directory / file, caller));
@@ -51,12 +63,13 @@ void add_token_list(const Command& command) {
   command.action([&, command]() -> Exit {
     SHOAL_TRY(entries, management::read_tokens(command.process().working_directory / file));
     constexpr std::size_t shown_digits = 8;
-    Rows rows{{"NAME", "HASH", "RIGHTS"}};
+    Rows rows{{"NAME", "HASH", "EXPIRES", "RIGHTS"}};
     for (const management::TokenEntry& entry : entries) {
       std::vector<std::string> rights;
       rights.reserve(entry.caller.grants.size());
       for (const management::Grant& grant : entry.caller.grants) rights.push_back(grant.text());
-      rows.push_back({entry.caller.name, entry.hash.substr(0, shown_digits), cell(rights)});
+      rows.push_back({entry.caller.name, entry.hash.substr(0, shown_digits),
+                      entry.caller.has_expired() ? "expired" : entry.caller.expiry_text(), cell(rights)});
     }
     std::cout << to_table(std::move(rows));
     return process::exit_ok;
@@ -83,7 +96,7 @@ void add_token_remove(const Command& command) {
 void add_token_commands(const Command& root) {
   const Command token = root.group("token", "Manage the access tokens of HTTP clients");
   add_token_add(token.add("add", "Create a token and print it"));
-  add_token_list(token.add("list", "List the names and rights of the tokens"));
+  add_token_list(token.add("list", "List the names, expiry times and rights of the tokens"));
   add_token_remove(token.add("remove", "Revoke the tokens of a name"));
 }
 

@@ -18,6 +18,7 @@ namespace {
 
 constexpr std::chrono::seconds credentials_interval{1};
 constexpr std::chrono::days expiry_notice{14};
+constexpr std::chrono::minutes expired_token_warning{1};
 
 // The shares of the process's limit on open files, as divisors. The rest is for the journal and for Kafka.
 constexpr std::uint64_t management_files_share = 8;
@@ -189,6 +190,11 @@ void HttpPorts::add_status(management::Status& status) const {
 }
 
 void HttpPorts::add_warnings(std::vector<management::HealthIssue>& issues) const {
+  if (const auto caller = tokens_ ? tokens_->expired_caller(Clock::now() - expired_token_warning) : nullptr) {
+    issues.push_back({.code = "token_expired",
+                      .message = fmt::format("requests of {} are refused: its token expired at {}",
+                                             caller->name, caller->expiry_text())});
+  }
   const std::lock_guard lock(mutex_);
   if (!issues_.expiry.message.empty() && !issues_.has_expired) issues.push_back(issues_.expiry);
 }

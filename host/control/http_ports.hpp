@@ -43,7 +43,7 @@ class HttpPorts {
   void add_check(std::vector<management::Check>& checks) const;
   // Adds the ingress. [any-thread]
   void add_status(management::Status& status) const;
-  // Adds a warning if the certificate expires soon. [any-thread]
+  // Adds a warning if the certificate expires soon, or an expired token is in use. [any-thread]
   void add_warnings(std::vector<management::HealthIssue>& issues) const;
 
  private:

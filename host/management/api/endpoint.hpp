@@ -26,8 +26,9 @@ enum class Access : std::uint8_t { read, change };
 // The right that a token needs for an operation. `read` and `call` apply to the type in the path parameter
 // `{type}`, and `call` also to the message in `{message}`. `admin` is zero, so that an operation is never
 // open by omission.
-enum class Right : std::uint8_t { admin, monitor, read, call, none };
-inline constexpr std::array<std::string_view, 5> right_names{"admin", "monitor", "read", "call", "none"};
+enum class Right : std::uint8_t { admin, operate, monitor, read, call, none };
+inline constexpr std::array<std::string_view, 6> right_names{"admin", "operate", "monitor",
+                                                             "read",  "call",    "none"};
 
 // Says which host runs an endpoint's handler. `here` is the host that receives the request. Cluster members
 // may call each other's endpoints, except those that are served `here`.

@@ -29,7 +29,7 @@ inline constexpr Endpoint<JournalPause, JournalPaused> pause_journal{{
     .id = "pauseJournal",
     .summary = "Pause all turns on all hosts for a moment, so that an export finds a consistent cut",
     .access = Access::change,
-    .right = Right::admin,
+    .right = Right::operate,
     .served_by = ServedBy::all_members,
     .errors = {504},
 }};

@@ -126,7 +126,7 @@ inline constexpr Endpoint<PlaceShard, sharding::Explanation> move_shard{{
     .id = "moveShard",
     .summary = "Move a shard now",
     .access = Access::change,
-    .right = Right::admin,
+    .right = Right::operate,
     .served_by = ServedBy::coordinator,
 }};
 
@@ -136,7 +136,7 @@ inline constexpr Endpoint<PlaceShard, Pins> pin_shard{{
     .id = "pinShard",
     .summary = "Keep a shard on a host, also across restarts",
     .access = Access::change,
-    .right = Right::admin,
+    .right = Right::operate,
     .served_by = ServedBy::coordinator,
 }};
 
@@ -146,7 +146,7 @@ inline constexpr Endpoint<ShardPath, Pins> unpin_shard{{
     .id = "unpinShard",
     .summary = "Let the strategy allocate a shard again",
     .access = Access::change,
-    .right = Right::admin,
+    .right = Right::operate,
     .served_by = ServedBy::coordinator,
 }};
 
@@ -166,7 +166,7 @@ inline constexpr Endpoint<ReplacePins, Pins> replace_pins{{
     .id = "replacePins",
     .summary = "Replace all pins of a type atomically",
     .access = Access::change,
-    .right = Right::admin,
+    .right = Right::operate,
     .served_by = ServedBy::coordinator,
 }};
 

@@ -120,7 +120,7 @@ inline constexpr Endpoint<PauseRebalancing, sharding::Strategies> pause_rebalanc
     .id = "pauseStrategies",
     .summary = "Pause rebalancing for a limited time",
     .access = Access::change,
-    .right = Right::admin,
+    .right = Right::operate,
     .served_by = ServedBy::coordinator,
     .errors = {404},
 }};
@@ -131,7 +131,7 @@ inline constexpr Endpoint<ResumeRebalancing, sharding::Strategies> resume_rebala
     .id = "resumeStrategies",
     .summary = "Resume rebalancing",
     .access = Access::change,
-    .right = Right::admin,
+    .right = Right::operate,
     .served_by = ServedBy::coordinator,
     .errors = {404},
 }};

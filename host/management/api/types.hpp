@@ -85,7 +85,7 @@ inline constexpr Endpoint<ResumeType, ResumedType> resume_type{{
     .id = "resumeType",
     .summary = "Close a type's circuit breakers, and end its suspension after crashes, on all hosts",
     .access = Access::change,
-    .right = Right::admin,
+    .right = Right::operate,
     .served_by = ServedBy::all_members,
     .errors = {500, 503, 504},
 }};

@@ -45,15 +45,16 @@ void AuditEntry::write(std::string_view result) {
     sink(fmt::format("{}{}{} -> {}", head_, body_.empty() ? "" : " ", body_, result));
 }
 
-std::optional<std::uint64_t> RefusalLimiter::take(Clock::time_point now) {
+std::optional<std::uint64_t> AuditLimiter::take(const std::string& kind, Clock::time_point now) {
   const std::lock_guard lock(mutex_);
-  const Clock::time_point full_at = std::max(full_at_, now) + interval;
+  Bucket& bucket = buckets_[kind];
+  const Clock::time_point full_at = std::max(bucket.full_at, now) + interval;
   if (full_at > now + burst * interval) {
-    ++omitted_;
+    ++bucket.omitted;
     return std::nullopt;
   }
-  full_at_ = full_at;
-  return std::exchange(omitted_, 0);
+  bucket.full_at = full_at;
+  return std::exchange(bucket.omitted, 0);
 }
 
 }  // namespace shoal::management

@@ -1,11 +1,13 @@
 #pragma once
-// The audit log has one line for each request that needs the right `admin`, and one for each refusal:
+// The audit log has one line for each request that needs the right `admin`, `operate` or `read`, and one for
+// each refusal:
 //
 //   audit: token ops from 10.0.0.7:51234: DELETE /cluster/members/host-2 -> 200
 
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <mutex>
 #include <optional>
 #include <string>
@@ -45,21 +47,26 @@ class AuditEntry {
   std::string body_;
 };
 
-// A token bucket for the audit lines of refusals, so that a flood of them can neither fill the disk nor
-// displace other log lines. [any-thread]
-class RefusalLimiter {
+// Token buckets for the audit lines of refusals and reads, so that a flood of them can neither fill the disk
+// nor displace other log lines. [any-thread]
+class AuditLimiter {
  public:
   using Clock = std::chrono::steady_clock;
   static constexpr int burst = 5'000;
   static constexpr std::chrono::milliseconds interval{20};
 
-  // Returns nullopt if the line must be omitted, and otherwise the number omitted since the previous line.
-  std::optional<std::uint64_t> take(Clock::time_point now);
+  // Returns nullopt if the line must be omitted, and otherwise the number omitted since the previous line of
+  // its kind. Each kind has a bucket, which is never freed.
+  std::optional<std::uint64_t> take(const std::string& kind, Clock::time_point now);
 
  private:
+  struct Bucket {
+    Clock::time_point full_at = Clock::time_point::min();
+    std::uint64_t omitted = 0;
+  };
+
   std::mutex mutex_;
-  Clock::time_point full_at_ = Clock::time_point::min();
-  std::uint64_t omitted_ = 0;
+  std::map<std::string, Bucket> buckets_;
 };
 
 }  // namespace shoal::management

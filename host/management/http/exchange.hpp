@@ -34,7 +34,7 @@ struct Request {
   // `Router::admit` sets the remaining fields.
   bool takes_body = false;                 // whether the endpoint has a request body
   std::shared_ptr<const Caller> caller{};  // null without a valid token
-  std::shared_ptr<AuditEntry> audit{};     // null unless the request needs the right `admin`
+  std::shared_ptr<AuditEntry> audit{};     // null unless the request is audited
 };
 
 struct Response {

@@ -2,12 +2,14 @@
 
 #include <algorithm>
 
+#include "host/management/api/issue_text.hpp"
 #include "shoal/detail/names.hpp"
 
 namespace shoal::management {
 
 Result<Grant> Grant::parse(std::string_view text) {
   if (text == "admin") return Grant{Right::admin};
+  if (text == "operate") return Grant{Right::operate};
   if (text == "monitor") return Grant{Right::monitor};
   const std::string_view scope = text.substr(std::min(text.find(':'), text.size() - 1) + 1);
   const std::string type(scope.substr(0, scope.find('/')));
@@ -20,7 +22,7 @@ Result<Grant> Grant::parse(std::string_view text) {
   }
   // The text is not quoted, because it may be a token that was pasted in the wrong place.
   return error(ErrorCode::invalid_argument,
-               "a right is one of call:TYPE, call:TYPE/MESSAGE, read:TYPE, monitor and admin");
+               "a right is one of call:TYPE, call:TYPE/MESSAGE, read:TYPE, monitor, operate and admin");
 }
 
 std::string Grant::text() const {
@@ -28,9 +30,18 @@ std::string Grant::text() const {
                      message.empty() ? "" : "/", message);
 }
 
+bool Caller::has_expired() const {
+  return expiry && std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now()) >= *expiry;
+}
+
+std::string Caller::expiry_text() const {
+  return expiry ? utc_text(std::chrono::milliseconds(expiry->time_since_epoch()).count()) : "never";
+}
+
 bool Caller::has(const Grant& needed) const {
   return needed.right == Right::none || std::ranges::any_of(grants, [&](const Grant& grant) {
            if (grant.right == Right::admin) return true;
+           if (grant.right == Right::operate && needed.right == Right::monitor) return true;
            return grant.right == needed.right && grant.type == needed.type &&
                   (grant.message.empty() || needed.message.empty() || grant.message == needed.message);
          });

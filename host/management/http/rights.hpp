@@ -1,6 +1,8 @@
 #pragma once
 // A Caller is the holder of an access token: the token's name, and the rights that were granted to it.
 
+#include <chrono>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -10,7 +12,8 @@
 
 namespace shoal::management {
 
-// A right with its scope, written as `admin`, `monitor`, `read:TYPE`, `call:TYPE` or `call:TYPE/MESSAGE`.
+// A right with its scope, written as `admin`, `operate`, `monitor`, `read:TYPE`, `call:TYPE` or
+// `call:TYPE/MESSAGE`.
 struct Grant {
   Right right = Right::none;
   std::string type{};
@@ -25,9 +28,14 @@ struct Grant {
 struct Caller {
   std::string name;
   std::vector<Grant> grants;
+  std::optional<std::chrono::sys_seconds> expiry{};  // the first second in which the token is invalid
 
-  // `admin` covers everything. If `needed` is a `call` without a message, the right to send any one of the
-  // type's messages covers it.
+  // Reads the wall clock.
+  bool has_expired() const;
+  // Returns the expiry as in RFC 3339, in UTC, or "never".
+  std::string expiry_text() const;
+  // `admin` covers everything, and `operate` covers `monitor`. If `needed` is a `call` without a message, the
+  // right to send any one of the type's messages covers it.
   bool has(const Grant& needed) const;
 };
 

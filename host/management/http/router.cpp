@@ -114,7 +114,7 @@ std::optional<Response> Router::admit(Request& request) const {
   if (options_.tokens) {
     request.caller = options_.tokens->authenticate(request.authorization);
   } else if (options_.optional_tokens) {
-    if (const auto known = options_.optional_tokens->authenticate(request.authorization))
+    if (const auto known = options_.optional_tokens->identify(request.authorization))
       request.caller = std::make_shared<const Caller>(Caller{known->name, {{Right::admin}}});
   }
   if (is_for_dashboard(request)) return std::nullopt;
@@ -125,7 +125,9 @@ std::optional<Response> Router::admit(Request& request) const {
   if (route == nullptr)
     return options_.tokens ? std::optional(no_route(routes, request.target)) : std::nullopt;
   request.takes_body = has_body(*route->operation);
-  if (route->operation->right == Right::admin)
+  const Right right = route->operation->right;
+  if (right == Right::admin || right == Right::operate ||
+      (right == Right::read && may_audit("reads", request)))
     request.audit = std::make_shared<AuditEntry>(options_.audit, describe_caller(request), request);
   return std::nullopt;
 }
@@ -135,6 +137,12 @@ std::optional<Response> Router::authorize(const Request& request, const Route* r
                                           std::span<const std::string_view> segments) const {
   if (!options_.tokens || (route != nullptr && route->operation->right == Right::none)) return std::nullopt;
   if (!request.caller) {
+    if (const auto known = options_.tokens->identify(request.authorization); known && known->has_expired()) {
+      return problem(401, "unauthenticated",
+                     fmt::format("the token of {} expired at {}: create a new one with 'shoal token add'",
+                                 known->name, known->expiry_text()),
+                     request.target);
+    }
     return problem(401, "unauthenticated",
                    request.authorization.empty()
                        ? "this request needs a token: send the header 'Authorization: Bearer TOKEN'"
@@ -144,14 +152,21 @@ std::optional<Response> Router::authorize(const Request& request, const Route* r
   return route == nullptr ? std::nullopt : refuse_without(needed_grant(*route, segments), request);
 }
 
+// Each token's name has its own limit, so that no caller can hide another's lines.
+bool Router::may_audit(std::string_view lines, const Request& request) const {
+  if (!options_.audit) return false;
+  const std::string kind =
+      request.caller ? fmt::format("{} of token {}", lines, request.caller->name) : std::string(lines);
+  const std::optional<std::uint64_t> omitted = audit_limiter_.take(kind, AuditLimiter::Clock::now());
+  if (omitted && *omitted > 0)
+    options_.audit(fmt::format("audit: {} {} were too frequent to list", *omitted, kind));
+  return omitted.has_value();
+}
+
 void Router::audit(const Request& request, unsigned status) const {
   if (request.audit) return request.audit->finish(status);
-  if (!options_.audit || (status != 401 && status != 403 && status != 421)) return;
-  RefusalLimiter& limiter = request.caller ? known_refusals_ : anonymous_refusals_;
-  const std::optional<std::uint64_t> omitted = limiter.take(RefusalLimiter::Clock::now());
-  if (!omitted) return;
-  if (*omitted > 0) options_.audit(fmt::format("audit: {} refusals were too frequent to list", *omitted));
-  AuditEntry(options_.audit, describe_caller(request), request).finish(status);
+  if ((status == 401 || status == 403 || status == 421) && may_audit("refusals", request))
+    AuditEntry(options_.audit, describe_caller(request), request).finish(status);
 }
 
 // A target in absolute form overrides the Host header.
@@ -203,7 +218,7 @@ Handling Router::dispatch(const Request& request, Asker asker, const Deliver& de
                              options_.answer_timeout * operation.timeout_factor,
                              {&operation, request.target, operation.access, deliver}});
   if (options_.tokens && handling.response && handling.response->next) {
-    // A stream ends when its token is revoked.
+    // A stream ends when its token is revoked or expires.
     handling.response->next = [next = std::move(handling.response->next), tokens = options_.tokens,
                                header = request.authorization, needed = needed_grant(*route, segments)] {
       const std::shared_ptr<const Caller> caller = tokens->authenticate(header);

@@ -102,7 +102,7 @@ class Router {
   // Authenticates and authorizes a client's request by its header, before the body is read. Sets `caller` and
   // `audit`, and returns the response if the request is refused.
   std::optional<Response> admit(Request& request) const;
-  // Writes the audit line if the request needs the right `admin` or was refused. Call it once for each of a
+  // Writes the audit line if the request is audited or was refused. Call it once for each of a
   // client's requests, with the final status. It does not use the request's body.
   void audit(const Request& request, unsigned status) const;
 
@@ -129,6 +129,8 @@ class Router {
 
   std::optional<Response> authorize(const Request& request, const Route* route,
                                     std::span<const std::string_view> segments) const;
+  // Whether the rate limit allows another audit line of these `lines`, such as "reads".
+  bool may_audit(std::string_view lines, const Request& request) const;
   void add_route(Route route);
   Handling dispatch(const Request& request, Asker asker, const Deliver& deliver) const;
   Handling serve(const Route& route, std::span<const std::string_view> segments, RouteCall call) const;
@@ -137,9 +139,7 @@ class Router {
   RouteOptions options_;
   std::string_view section_;
   std::vector<Route> routes_;
-  // Refusals with and without a valid token are limited separately, so that strangers cannot hide the former.
-  mutable RefusalLimiter known_refusals_;
-  mutable RefusalLimiter anonymous_refusals_;
+  mutable AuditLimiter audit_limiter_;
 };
 
 // The response to a request that timed out before the host replied.

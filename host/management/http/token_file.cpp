@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <array>
 #include <cstring>
+#include <ctime>
 #include <set>
 #include <span>
 #include <utility>
@@ -22,6 +23,7 @@ namespace {
 
 constexpr std::string_view token_prefix = "shoal_";
 constexpr std::string_view token_digits = "0123456789abcdef";
+constexpr std::string_view expiry_prefix = "expires=";
 constexpr std::size_t token_bytes = 32;
 constexpr std::size_t masked_digits_min = 16;
 // The hash of 32 random bytes is no secret, and the host often runs as another user than `shoal token add`.
@@ -44,6 +46,17 @@ std::string token_hash(std::string_view token) {
   return token_hex(hash);
 }
 
+// Comparing with the canonical text rejects what strptime tolerates, such as February 30.
+Result<void> parse_token_expiry(const std::string& text, Caller& caller) {
+  std::tm time{};
+  if (!caller.expiry && ::strptime(text.c_str(), "%Y-%m-%dT%H:%M:%SZ", &time) != nullptr) {
+    caller.expiry = std::chrono::sys_seconds(std::chrono::seconds(::timegm(&time)));
+    if (caller.expiry_text() == text) return success();
+  }
+  return error(ErrorCode::bad_config,
+               "a token has at most one expiry, of the form expires=2027-03-01T00:00:00Z");
+}
+
 Result<TokenEntry> parse_token_line(const transport::FileLine& line) {
   if (line.words.size() < 3) return error(ErrorCode::bad_config, "the line is not NAME HASH RIGHT…");
   if (!shoal::detail::is_message_name(line.words[0])) return error(ErrorCode::bad_config, token_name_rule);
@@ -55,6 +68,10 @@ Result<TokenEntry> parse_token_line(const transport::FileLine& line) {
   }
   TokenEntry entry{line.number, std::string(hash), {std::string(line.words[0]), {}}};
   for (const std::string_view word : std::span(line.words).subspan(2)) {
+    if (word.starts_with(expiry_prefix) && !entry.caller.grants.empty()) {
+      SHOAL_TRYV(parse_token_expiry(std::string(word.substr(expiry_prefix.size())), entry.caller));
+      continue;
+    }
     SHOAL_TRY(grant, Grant::parse(word));
     entry.caller.grants.push_back(std::move(grant));
   }
@@ -134,6 +151,7 @@ Result<std::string> add_token(const std::filesystem::path& path, const Caller& c
   std::string token = std::string(token_prefix) + token_hex(secret);
   std::string line = caller.name + " " + token_hash(token);
   for (const Grant& grant : caller.grants) line += " " + grant.text();
+  if (caller.expiry) line += fmt::format(" {}{}", expiry_prefix, caller.expiry_text());
   SHOAL_TRYV(edit_tokens(path, [&](const std::string& text, const auto&) -> Result<std::string> {
     return text + (text.empty() || text.ends_with('\n') ? "" : "\n") + line + "\n";
   }));
@@ -194,8 +212,22 @@ Result<void> TokenFile::refresh() {
   return success();
 }
 
-// The lookup's timing depends only on the token's hash, which tells an attacker nothing about a valid token.
 std::shared_ptr<const Caller> TokenFile::authenticate(std::string_view authorization) const {
+  std::shared_ptr<const Caller> caller = identify(authorization);
+  if (!caller || !caller->has_expired()) return caller;
+  const std::lock_guard lock(mutex_);
+  expired_caller_ = std::move(caller);
+  expired_call_at_ = std::chrono::steady_clock::now();
+  return nullptr;
+}
+
+std::shared_ptr<const Caller> TokenFile::expired_caller(std::chrono::steady_clock::time_point since) const {
+  const std::lock_guard lock(mutex_);
+  return expired_call_at_ >= since ? expired_caller_ : nullptr;
+}
+
+// The lookup's timing depends only on the token's hash, which tells an attacker nothing about a valid token.
+std::shared_ptr<const Caller> TokenFile::identify(std::string_view authorization) const {
   constexpr std::string_view scheme = "bearer ";
   if (authorization.size() <= scheme.size() ||
       ::strncasecmp(authorization.data(), scheme.data(), scheme.size()) != 0)

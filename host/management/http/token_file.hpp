@@ -1,10 +1,12 @@
 #pragma once
-// A token file lists the access tokens that a host accepts, one on each line: `NAME HASH RIGHT…`. Empty lines
-// and lines that start with `#` are ignored. A name may have several tokens, so that one can replace another.
+// A token file lists the access tokens that a host accepts, one on each line: `NAME HASH RIGHT…
+// [expires=TIME]`. Empty lines and lines that start with `#` are ignored. A name may have several tokens, so
+// that one can replace another.
 //
 // A token is `shoal_` and 32 random bytes in hexadecimal. HASH is the BLAKE2b-256 (RFC 7693) of that text, in
 // hexadecimal. The token itself is stored nowhere.
 
+#include <chrono>
 #include <cstddef>
 #include <filesystem>
 #include <functional>
@@ -50,13 +52,21 @@ class TokenFile {
 
   // Reads the file again. If that fails, the previous tokens stay valid.
   Result<void> refresh();
-  // Returns the holder of the token in an Authorization header (RFC 6750), or null.
+  // Returns the holder of the token in an Authorization header (RFC 6750), or null if the token is unknown or
+  // has expired.
   std::shared_ptr<const Caller> authenticate(std::string_view authorization) const;
+  // Like `authenticate`, but also finds an expired token.
+  std::shared_ptr<const Caller> identify(std::string_view authorization) const;
+  // Returns the holder of the expired token that `authenticate` has rejected last, or null if that was before
+  // `since`.
+  std::shared_ptr<const Caller> expired_caller(std::chrono::steady_clock::time_point since) const;
 
  private:
   const std::filesystem::path path_;
   mutable std::mutex mutex_;
   std::map<std::string, std::shared_ptr<const Caller>, std::less<>> by_hash_;
+  mutable std::shared_ptr<const Caller> expired_caller_;
+  mutable std::chrono::steady_clock::time_point expired_call_at_;
 };
 
 }  // namespace shoal::management

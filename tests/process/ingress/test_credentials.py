@@ -123,6 +123,15 @@ class Start(Case):
 
 
 class Reload(Case):
+    def test_a_client_with_an_expired_token_is_reported(self):
+        token = self.credentials.token_command("add", "ana", "--allow", "operate", "--expires-in", "2s")
+        self.start()
+        self.host.wait(lambda: self.status_of(token) == 401, "the token expires")
+        self.assertIn("token_expired", self.host.get("/v1/why")[1])
+        self.assertRegex(self.credentials.token_command("list"), r"ana +\w+ +expired")
+        token = self.credentials.token_command("add", "ana", "--allow", "operate", "--expires-in", "8h")
+        self.host.wait(lambda: self.status_of(token) == 200, "the new token is accepted")
+
     def reasons(self):
         return " ".join(self.host.status()["reasons"])
 

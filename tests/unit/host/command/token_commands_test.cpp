@@ -18,7 +18,8 @@ TEST(TokenCommands, AddListAndRemove) {
   EXPECT_THAT(first.out, testing::MatchesRegex("shoal_[0-9a-f]{64}\n"));
   EXPECT_THAT(
       run_shoal({"token", "list", "--file", file}).out,
-      testing::MatchesRegex("NAME +HASH +RIGHTS\n(shop +[0-9a-f]{8} +call:account/pay, ?monitor\n){2}"));
+      testing::MatchesRegex(
+          "NAME +HASH +EXPIRES +RIGHTS\n(shop +[0-9a-f]{8} +never +call:account/pay, ?monitor\n){2}"));
 
   EXPECT_EQ(run_shoal({"token", "remove", "shop", "--file", file, "--keep-newest"}).out,
             "removed 1 token of shop\n");
@@ -26,6 +27,17 @@ TEST(TokenCommands, AddListAndRemove) {
   EXPECT_EQ(accepted->authenticate("Bearer " + first.out.substr(0, 70)), nullptr);
   EXPECT_NE(accepted->authenticate("Bearer " + second.out.substr(0, 70)), nullptr);
   EXPECT_EQ(run_shoal({"token", "remove", "other", "--file", file}).exit_code, 1);
+}
+
+TEST(TokenCommands, TheLifetimeCountsFromNow) {
+  const management::TemporaryTokens tokens;
+  const auto earliest = std::chrono::system_clock::now() + std::chrono::days(90);
+  ASSERT_EQ(
+      run_shoal({"token", "add", "ana", "--file", tokens.path, "--allow", "operate", "--expires-in", "90d"})
+          .exit_code,
+      0);
+  const auto expiry = management::read_tokens(tokens.path).value().at(0).caller.expiry.value();
+  EXPECT_TRUE(expiry >= earliest && expiry < earliest + std::chrono::hours(1));
 }
 
 TEST(TokenCommands, AMistypedRightIsAUsageErrorAndCreatesNothing) {

@@ -23,6 +23,22 @@ const std::set<std::string> open_to_call{
 const std::set<std::string> open_to_read{"GET /v1/entities/{type}", "GET /v1/entities/{type}/{id}",
                                          "GET /v1/entities/{type}/{id}/history",
                                          "GET /v1/entities/{type}/{id}/rows", "GET /v1/parked/{type}"};
+const std::set<std::string> open_to_operate{
+    "POST /v1/sources/pause",
+    "POST /v1/sources/resume",
+    "POST /v1/sources/{source}/seek",
+    "POST /v1/journal/pause",
+    "POST /v1/shards/{type}/{shard}/move",
+    "PUT /v1/shards/{type}/{shard}/pin",
+    "DELETE /v1/shards/{type}/{shard}/pin",
+    "PUT /v1/shards/{type}/pins",
+    "POST /v1/types/{type}/resume",
+    "DELETE /v1/entities/{type}/{id}",
+    "POST /v1/entities/{type}/{id}/park",
+    "POST /v1/entities/{type}/{id}/unpark",
+    "POST /v1/strategies/pause",
+    "POST /v1/strategies/resume",
+};
 const std::set<std::string> open_to_monitor{"GET /healthz",
                                             "GET /metrics",
                                             "GET /v1/status",
@@ -57,8 +73,8 @@ const std::set<std::string> open_to_monitor{"GET /healthz",
 class AccessTest : public testing::Test {
  protected:
   AccessTest() {
-    for (const char* right : {"admin", "monitor", "read:account", "call:account", "call:account/pay",
-                              "read:other", "call:other", "call:account/close"})
+    for (const char* right : {"admin", "operate", "monitor", "read:account", "call:account",
+                              "call:account/pay", "read:other", "call:other", "call:account/close"})
       header_of_[right] = tokens_.add(std::regex_replace(right, std::regex("[:/]"), "-"), {right});
     file_ = TokenFile::open(tokens_.path).value();
     const AuditSink sink = [this](std::string_view line) { lines_.emplace_back(line); };
@@ -95,7 +111,8 @@ class AccessTest : public testing::Test {
 };
 
 std::set<std::string> rights_that_open(const std::string& endpoint) {
-  if (open_to_monitor.contains(endpoint)) return {"admin", "monitor"};
+  if (open_to_monitor.contains(endpoint)) return {"admin", "operate", "monitor"};
+  if (open_to_operate.contains(endpoint)) return {"admin", "operate"};
   if (open_to_read.contains(endpoint)) return {"admin", "read:account"};
   if (!open_to_call.contains(endpoint)) return {"admin"};
   if (endpoint.starts_with("GET")) return {"admin", "call:account", "call:account/pay", "call:account/close"};
@@ -113,12 +130,13 @@ TEST_F(AccessTest, EveryEndpointIsOpenToExactlyTheExpectedRights) {
     target = std::regex_replace(target, std::regex(R"(\{message\})"), "pay");
     target = std::regex_replace(target, std::regex(R"(\{[^}]*\})"), "7");
     const bool is_open = open_to_all.contains(endpoint);
-    const bool needs_admin = !is_open && rights_that_open(endpoint).size() == 1;
+    const bool is_audited =
+        !is_open && !open_to_monitor.contains(endpoint) && !open_to_call.contains(endpoint);
     const auto expect = [&](const std::string& right, unsigned refusal) {
       lines_.clear();
       const unsigned status = send(right, method, target, R"({"message": "pay"})").status;
       EXPECT_EQ(status == 401 || status == 403 ? status : 0, refusal) << right;
-      EXPECT_EQ(lines_.size(), refusal != 0 || needs_admin ? 1U : 0U) << right;
+      EXPECT_EQ(lines_.size(), refusal != 0 || is_audited ? 1U : 0U) << right;
     };
     for (const char* header : {"", "Bearer wrong"}) expect(header, is_open ? 0 : 401);
     for (const auto& [right, header] : header_of_)
@@ -161,6 +179,29 @@ TEST_F(AccessTest, AStreamEndsWhenItsTokenIsRevoked) {
   ASSERT_TRUE(stream.next && stream.next());
   ASSERT_TRUE(remove_tokens(tokens_.path, "monitor", 0) && file_->refresh());
   EXPECT_EQ(stream.next(), std::nullopt);
+}
+
+TEST_F(AccessTest, AnExpiredTokenIsRefusedWithItsExpiry) {
+  const auto status_with_expiry = [&](int year) {
+    const Caller caller{"ana", {{Right::admin}}, std::chrono::sys_days(std::chrono::year(year) / 3 / 1)};
+    const std::string header = "Bearer " + add_token(tokens_.path, caller).value();
+    EXPECT_TRUE(file_->refresh());
+    return send(header, "GET", "/v1/status");
+  };
+  EXPECT_EQ(status_with_expiry(2'200).status, 200U);
+  EXPECT_EQ(file_->expired_caller({}), nullptr);
+  const Response refusal = status_with_expiry(2'020);
+  EXPECT_EQ(refusal.status, 401U);
+  EXPECT_THAT(refusal.body, testing::HasSubstr("expired at 2020-03-01T00:00:00Z"));
+  EXPECT_NE(file_->expired_caller({}), nullptr);
+  EXPECT_EQ(file_->expired_caller(std::chrono::steady_clock::time_point::max()), nullptr);
+}
+
+TEST(TokenExpiry, AMistypedTimeInvalidatesTheFile) {
+  for (const char* rest :
+       {"admin expires=", "admin expires=2027-03-01", "admin expires=2027-02-30T00:00:00Z",
+        "expires=2027-03-01T00:00:00Z", "admin expires=2027-03-01T00:00:00Z expires=2028-03-01T00:00:00Z"})
+    EXPECT_FALSE(parse_tokens("ana " + std::string(64, '0') + " " + rest, "tokens")) << rest;
 }
 
 TEST_F(AccessTest, TheAuditLineHasCallerRouteArgumentsAndResult) {
@@ -211,13 +252,14 @@ TEST_F(AccessTest, TheCallersNameTravelsWithAForwardedRequest) {
                   "audit: token admin from 10.0.0.7:1, forwarded: DELETE /v1/entities/account/7 {} -> 204"));
 }
 
-TEST(RefusalLimiter, CountsWhatItOmits) {
-  RefusalLimiter limiter;
-  const RefusalLimiter::Clock::time_point start{std::chrono::hours(1)};
-  for (int line = 0; line < RefusalLimiter::burst; ++line) ASSERT_EQ(limiter.take(start), 0U);
-  for (int line = 0; line < 3; ++line) EXPECT_EQ(limiter.take(start), std::nullopt);
-  EXPECT_EQ(limiter.take(start + RefusalLimiter::interval), 3U);
-  EXPECT_EQ(limiter.take(start + 2 * RefusalLimiter::interval), 0U);
+TEST(AuditLimiter, CountsWhatItOmits) {
+  AuditLimiter limiter;
+  const AuditLimiter::Clock::time_point start{std::chrono::hours(1)};
+  for (int line = 0; line < AuditLimiter::burst; ++line) ASSERT_EQ(limiter.take("refusals", start), 0U);
+  for (int line = 0; line < 3; ++line) EXPECT_EQ(limiter.take("refusals", start), std::nullopt);
+  EXPECT_EQ(limiter.take("reads", start), 0U);
+  EXPECT_EQ(limiter.take("refusals", start + AuditLimiter::interval), 3U);
+  EXPECT_EQ(limiter.take("refusals", start + 2 * AuditLimiter::interval), 0U);
 }
 
 }  // namespace
