@@ -64,6 +64,7 @@
 #include "host/sharding/sharding_thread.hpp"
 #include "host/sources/source_controller.hpp"
 #include "host/strategies/strategy_pool.hpp"
+#include "host/tracing/exporter.hpp"
 
 namespace shoal::host {
 
@@ -155,6 +156,7 @@ class Host {
   control::ControlLoop control_;  // blocks the signals, so it must precede all threads
   process::ServiceNotifier notifier_{process::ServiceNotifier::options_of_environment()};
   std::unique_ptr<kafka::CredentialWatch> credentials_;  // null without TLS and secret files
+  std::unique_ptr<tracing::Exporter> traces_;            // null if tracing is off
   std::optional<process::DataDirectory> data_;
   std::optional<control::JournalLock> journal_lock_;  // for file logs
   std::optional<control::CrashMonitor> crashes_;
@@ -201,6 +203,8 @@ Result<void> Host::start() {
   SHOAL_TRY(credentials, kafka::CredentialWatch::start(loaded_.config.kafka, "shoal-" + config_.node.name));
   credentials_ = std::move(credentials);
   current_.set(config_);  // with the credentials
+  SHOAL_TRY(traces, tracing::Exporter::start(config_));
+  traces_ = std::move(traces);
   SHOAL_TRYV(process::check_directories(config_));
   SHOAL_TRYV(modules::check_module_directories(config_.node.module_directories));
   SHOAL_TRY(data, process::DataDirectory::lock(config_.node.data_dir));
@@ -293,6 +297,7 @@ Result<void> Host::make_lanes() {
     options.tell_hold = std::chrono::milliseconds(config_.node.tell_hold_ms);
     options.on_issue = [this](lanes::PartitionEvent issue) { sources_->report_issue(std::move(issue)); };
     options.dead_letters = &*dead_letters_;
+    if (traces_) options.spans = &traces_->queue_of(options.index);
     options.crashes = &crashes_->board();
     options.replicas = &replicas_.board();
     options.progress_warning = std::chrono::milliseconds(config_.node.progress_warning_ms);
@@ -483,6 +488,7 @@ void Host::make_host_control() {
                                     &replicas_,
                                     &ports_,
                                     credentials_.get(),
+                                    traces_.get(),
                                     &*requests_,
                                     &outputs_->current(),
                                     use_strategy});
@@ -902,6 +908,7 @@ int Host::end_parts(std::chrono::milliseconds timeout) {
   end("the monitor of the journal topics", kafka_logs_);
   end("a lane", lanes_);
   end("the state store", stores_);
+  end("the exporter of spans", traces_);
   guard_->enter("a loaded module");
   spdlog::info("stopped");
   return code;

@@ -4,6 +4,7 @@ shoal_library(shoal_config
   SOURCES
     cluster_consistency.cpp
     cluster_values.cpp
+    collector_url.cpp
     consistency.cpp
     document_elements.cpp
     document_text.cpp

@@ -68,6 +68,16 @@ struct Ingress {
   bool is_on() const { return !bind.empty(); }
 };
 
+struct Tracing {
+  std::string endpoint = {};  // the collector's URL; empty if tracing is off
+  std::string service_name = "shoal";
+  std::filesystem::path headers_file = {};
+  std::filesystem::path ca_file = {};
+  std::uint32_t timeout_ms = 10'000;
+  std::uint32_t queue_spans_max = 8'192;  // per lane
+  std::uint32_t flush_ms = 500;
+};
+
 struct Log {
   std::string level = "info";   // debug, info, warning or error
   std::string format = "text";  // text or json
@@ -297,6 +307,7 @@ struct HostConfig {
   Node node;
   Ingress ingress;
   Log log;
+  Tracing tracing;
   Kafka kafka;
   Journal journal;
   Cluster cluster;

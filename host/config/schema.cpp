@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "host/config/cluster_values.hpp"
+#include "host/config/collector_url.hpp"
 #include "host/config/ingress_consistency.hpp"
 #include "host/config/key_value.hpp"
 #include "host/config/names.hpp"
@@ -113,6 +114,8 @@ constexpr auto to_node = &store_in<&Target::config, &Config::node, member>;
 template <auto member>
 constexpr auto to_ingress = &store_in<&Target::config, &Config::ingress, member>;
 template <auto member>
+constexpr auto to_tracing = &store_in<&Target::config, &Config::tracing, member>;
+template <auto member>
 constexpr auto to_log = &store_in<&Target::config, &Config::log, member>;
 template <auto member>
 constexpr auto to_kafka = &store_in<&Target::config, &Config::kafka, member>;
@@ -161,10 +164,11 @@ constexpr std::array<std::string_view, 3> durabilities = {"none", "state", "even
 constexpr std::array<std::string_view, 1> worker_counts = {"partitions"};
 constexpr std::array<std::string_view, 2> output_guarantees = {"at_least_once", "exactly_once"};
 
-constexpr std::array<Section, 13> all_sections = {{
+constexpr std::array<Section, 14> all_sections = {{
     {"node", SectionKind::table, "this host"},
     {"ingress", SectionKind::table, "the HTTP port for callers on other machines"},
     {"log", SectionKind::table, "the host's log, written to stderr"},
+    {"tracing", SectionKind::table, "the export of spans to OpenTelemetry"},
     {"kafka", SectionKind::table, "the Kafka cluster of sources and sinks"},
     {"journal", SectionKind::table, "the shard logs"},
     {"cluster", SectionKind::table, "cluster membership"},
@@ -382,6 +386,36 @@ constexpr std::array all_keys = {
         .store = to_log<&Log::format>,
         .apply = copy_log<&Log::format>,
         .doc = "The log format: plain text, or one JSON object per line."},
+
+    Key{.section = "tracing",
+        .name = "endpoint",
+        .literal = "\"\"",
+        .problem = collector_url_problem,
+        .store = to_tracing<&Tracing::endpoint>,
+        .doc = "The URL of the OTLP/HTTP collector; empty: no tracing."},
+    Key{.section = "tracing",
+        .name = "service_name",
+        .literal = "\"shoal\"",
+        .store = to_tracing<&Tracing::service_name>,
+        .doc = "The attribute service.name of this host's spans."},
+    Key{.section = "tracing",
+        .name = "headers_file",
+        .kind = Kind::path,
+        .default_rule = Default::absent,
+        .store = to_tracing<&Tracing::headers_file>,
+        .doc = "A file with HTTP headers for the collector, one 'Name: value' per line."},
+    Key{.section = "tracing",
+        .name = "ca_file",
+        .kind = Kind::path,
+        .default_rule = Default::absent,
+        .store = to_tracing<&Tracing::ca_file>,
+        .doc = "The PEM file with the collector's certificate authority, instead of the system's."},
+    integer("tracing", to_tracing<&Tracing::timeout_ms>, "timeout_ms", "10_000", 1, 600'000, "ms",
+            "The time limit for one request to the collector."),
+    integer("tracing", to_tracing<&Tracing::queue_spans_max>, "queue_spans_max", "8_192", 1, 262'144, "spans",
+            "The number of spans that each lane may queue. Further spans are dropped."),
+    integer("tracing", to_tracing<&Tracing::flush_ms>, "flush_ms", "500", 0, 4'000, "ms",
+            "How long a stopping host may wait for its last spans to be exported."),
 
     Key{.section = "kafka",
         .name = "bootstrap_servers",

@@ -58,5 +58,5 @@ shoal_library(shoal_control PRECOMPILED lanes
     loading/type_policies.cpp
     loading/type_rollouts.cpp
   LINKS shoal_application shoal_host_sharding shoal_journal_kafka shoal_management shoal_node shoal_sources
-        shoal_state_store shoal_strategies shoal_transactions)
+        shoal_state_store shoal_strategies shoal_tracing shoal_transactions)
 target_link_libraries(shoal_control PRIVATE nlohmann_json::nlohmann_json)

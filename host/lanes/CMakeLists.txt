@@ -107,6 +107,7 @@ shoal_library(shoal_lanes PRECOMPILED lanes
     entities/state_transfer.cpp
     entities/turn_reruns.cpp
     entities/turn_retries.cpp
+    entities/turn_telemetry.cpp
     entities/unrecovered_entities.cpp
     entities/waiting_turns.cpp
     entities/wakeups.cpp

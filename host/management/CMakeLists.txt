@@ -36,6 +36,7 @@ shoal_library(shoal_management_routes
     api/sources.cpp
     api/status.cpp
     api/strategies.cpp
+    api/trace_context.cpp
     api/types.cpp
     api/why.cpp
     http/audit.cpp

@@ -217,7 +217,8 @@ bool Endpoint::is_retried(std::uint32_t status) const {
   return status == 408 || status == 409 || status == 429 || status >= 500;
 }
 
-Outcome Endpoint::call(const HttpRequest& request, std::optional<std::string_view> request_id) {
+Outcome Endpoint::call(const HttpRequest& request, std::optional<std::string_view> request_id,
+                       std::optional<std::string_view> traceparent) {
   if (std::string violation = violation_of(request); !violation.empty())
     return {Status::invalid_argument, std::move(violation)};
   HeaderList headers;
@@ -226,12 +227,15 @@ Outcome Endpoint::call(const HttpRequest& request, std::optional<std::string_vie
     if (settings_.bearer_file && to_lower(name) == "authorization")
       return {Status::invalid_argument, "the header " + name + " is set from bearer_file: remove it"};
     has_content_type = has_content_type || to_lower(name) == "content-type";
+    if (to_lower(name) == "traceparent") traceparent.reset();
     headers.add(name, value);
   }
   if (!has_content_type)
     headers.add_line(request.body.empty() ? "Content-Type:" : "Content-Type: application/json");
   headers.add_line("Expect:");
   if (request_id) headers.add("Idempotency-Key", idempotency_key_of(*request_id));
+  if (traceparent && traceparent->find_first_not_of("0123456789abcdef-") == std::string_view::npos)
+    headers.add("traceparent", std::string(*traceparent));
   if (settings_.bearer_file) {
     const std::string token = read_token(*settings_.bearer_file);  // it may have been rotated
     if (token.empty()) return {Status::unavailable, "bearer_file cannot be read, or does not have one token"};

@@ -51,7 +51,8 @@ class Endpoint {
 
   Bulkhead& bulkhead() { return bulkhead_; }
   // Blocks for up to `timeout_ms`. Requires: the caller has a permit of the bulkhead. [any-thread]
-  Outcome call(const HttpRequest& request, std::optional<std::string_view> request_id);
+  Outcome call(const HttpRequest& request, std::optional<std::string_view> request_id,
+               std::optional<std::string_view> traceparent);
 
  private:
   class Library;

@@ -85,7 +85,7 @@ struct Caller {
       answer(ctx, request,
              {Status::not_found, "it is unknown: add it to config.endpoints of the module http"});
     } else if (Bulkhead::Permit permit = acquire(ctx, request.endpoint, endpoint->bulkhead())) {
-      answer(ctx, request, endpoint->call(request, ctx.request_id()));
+      answer(ctx, request, endpoint->call(request, ctx.request_id(), ctx.traceparent()));
       permit.reset();
       resume_next(ctx, endpoint->bulkhead());
     } else {

@@ -25,6 +25,7 @@ HOST_LAYERS = {
     "strategies": ("config", "management", "modules", "process"),
     "kafka": ("config", "management", "process"),
     "lanes": ("config", "kafka", "management", "modules", "process"),
+    "tracing": ("config", "lanes", "management", "process"),
     "transactions": ("config", "kafka", "lanes"),
     "sources": ("config", "kafka", "lanes", "management", "modules", "process", "sharding"),
     "node": ("config", "management", "modules", "process"),
@@ -44,6 +45,7 @@ HOST_LAYERS = {
         "sharding",
         "sources",
         "strategies",
+        "tracing",
         "transactions",
     ),
     "rehearsal": (
@@ -126,6 +128,7 @@ LIBRARIES = (
     ("boost/outcome", ("sdk/base/*",), None),
     ("fmt/", ("sdk/base/*", "cluster/*", "journal/*", "host/*"), None),
     ("nlohmann/", ("host/*",), None),
+    ("protozero/", ("host/tracing/*",), 1),
     ("toml++", ("host/config/*",), None),
     ("CLI/", ("host/command/*",), None),
     ("spdlog/", ("host/*",), None),

@@ -169,6 +169,7 @@ std::vector<management::HealthIssue> HostControl::issues(const std::vector<Check
   options_.replicas->add_warnings(all);
   options_.loading->add_warnings(all);
   options_.ports->add_warnings(all);
+  if (options_.traces != nullptr) options_.traces->add_warnings(all);
   if (options_.credentials != nullptr) options_.credentials->add_warnings(all);
   if (options_.sources != nullptr) options_.sources->add_warnings(all);
   return issue_log_.update(std::move(all), process::unix_ms());

@@ -47,6 +47,7 @@
 #include "host/node/cluster_node.hpp"
 #include "host/sharding/sharding_thread.hpp"
 #include "host/sources/source_controller.hpp"
+#include "host/tracing/exporter.hpp"
 
 namespace shoal::control {
 
@@ -70,6 +71,7 @@ class HostControl : public management::HostApi {
     const ReplicaMonitor* replicas = nullptr;
     const HttpPorts* ports = nullptr;
     const kafka::CredentialWatch* credentials = nullptr;  // may be null
+    const tracing::Exporter* traces = nullptr;            // may be null
     ApplicationRequests* application = nullptr;
     const sources::CurrentOutputs* outputs = nullptr;
     ShardDirectory::UseStrategy use_strategy{};  // required in a cluster

@@ -30,6 +30,26 @@ std::optional<management::RetryingAsksStatus> retrying_asks_status(const lanes::
   return asks;
 }
 
+void fill_histogram(management::DurationHistogram& histogram, const lanes::LatencyHistogram::Totals& totals) {
+  for (std::size_t i = 0; i < lanes::LatencyHistogram::bounds_ns.size(); ++i) {
+    histogram.count += totals.counts[i];
+    histogram.buckets.push_back(
+        {static_cast<double>(lanes::LatencyHistogram::bounds_ns[i]) / nanoseconds_per_second,
+         histogram.count});
+  }
+  histogram.count += totals.counts.back();
+  histogram.sum_seconds = static_cast<double>(totals.sum_ns) / nanoseconds_per_second;
+}
+
+void add_message_statuses(std::vector<management::MessageStatus>& all, const lanes::OpenType& type) {
+  std::map<std::string, lanes::MessageMeter::Totals> by_name;
+  for (const auto& counters : type.counters) counters->messages.read(by_name);
+  for (const auto& [name, totals] : by_name) {
+    all.push_back({type.name, name, totals.turns, totals.failures, {}});
+    fill_histogram(all.back().durations, totals.durations);
+  }
+}
+
 // Completions are read before starts, so that the difference is never negative.
 void add_counts(management::SinkStatus& sink, const lanes::OutputCounters& output) {
   sink.in_flight_bytes -= output.reported_bytes.load(std::memory_order_acquire);
@@ -82,10 +102,12 @@ management::Status HostControl::status() {
     one.retrying_asks = retrying_asks_status(*type);
     status.entities += one.entities;
     status.types.push_back(std::move(one));
+    add_message_statuses(status.messages, *type);
   }
   status.issues = issues(checks);
   status.replicas = options_.replicas->statuses();
   options_.ports->add_status(status);
+  if (options_.traces != nullptr) status.tracing = options_.traces->status();
   if (options_.sources != nullptr) status.sources = options_.sources->status();
   lag_.add_status(status.sources);
   status.sinks = sink_status();
@@ -137,13 +159,7 @@ management::LatencyStatus HostControl::latency() const {
   for (std::uint32_t lane = 0; lane < options_.lanes->count(); ++lane) {
     options_.lanes->lane(LaneIndex{lane}).counters().record_latency_total.read(totals);
   }
-  for (std::size_t i = 0; i < lanes::LatencyHistogram::bounds_ns.size(); ++i) {
-    latency.count += totals.counts[i];
-    latency.buckets.push_back(
-        {static_cast<double>(lanes::LatencyHistogram::bounds_ns[i]) / nanoseconds_per_second, latency.count});
-  }
-  latency.count += totals.counts.back();
-  latency.sum_seconds = static_cast<double>(totals.sum_ns) / nanoseconds_per_second;
+  fill_histogram(latency, totals);
   return latency;
 }
 

@@ -13,6 +13,7 @@ LaneContext::LaneContext(LaneOptions given)
             options.host_number, options.hosts.get()}),
       wall_clock_ahead_ns(options.clock.wall_ns() - steady_ns()) {
   shared_state.turn_watch.set_turn(turn);
+  shared_state.spans = options.spans;
   shared_state.tell_times = options.tell_times;
   shared_state.crashes = options.crashes;
   set_outputs(options);

@@ -22,6 +22,8 @@
 
 namespace shoal::lanes {
 
+class SpanQueue;
+
 inline constexpr std::size_t outputs_max = 256;  // of one revision of the application
 
 // An output topic: either a sink, to which entities emit, or a dead-letter topic.
@@ -80,6 +82,7 @@ struct LaneOptions : OutputTable {
   std::chrono::milliseconds tell_hold{1'000};
   OnPartitionEvent on_issue;
   DeadLetterLog* dead_letters = nullptr;   // may be null
+  SpanQueue* spans = nullptr;              // null if tracing is off
   CrashBoard* crashes = nullptr;           // if null, crashes have no consequences
   ReplicaBoard* replicas = nullptr;        // may be null
   std::chrono::milliseconds lease{2'000};  // how long a durable shard may reply without writing to its log

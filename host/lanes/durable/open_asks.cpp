@@ -31,6 +31,7 @@ OpenAsks::Recovered read_open_ask(std::string_view content) {
   ask.id.slot = fields.number_of<std::uint32_t>();
   const std::optional<EnvelopeParts> message = take_stored_ask(fields);
   if (message) ask.event_time_ms = message->event_time_ms;
+  if (message) ask.traceparent = message->traceparent;
   if (message && !message->id.empty()) ask.message = message;
   if (fields.at_end()) return ask;
   ask.parallelism = fields.number_of<std::uint32_t>();
@@ -98,10 +99,10 @@ std::uint64_t OpenAsks::add(const Turn& turn, Envelope& ask, const AskStart& sta
     put_stored_ask(fields, ask.parts());
   } else {
     ++unrepeatable_;
-    if (start.parallelism != 0 || ask.event_time_ms() >= 0) {
+    if (start.parallelism != 0 || ask.event_time_ms() >= 0 || !ask.traceparent().empty()) {
       fields.put(0);
-      put_stored_ask(fields,
-                     {.event_time_ms = ask.event_time_ms()});  // it has no receiver, and is never sent
+      // This message has no receiver, and is never sent.
+      put_stored_ask(fields, {.traceparent = ask.traceparent(), .event_time_ms = ask.event_time_ms()});
     }
   }
   if (start.parallelism != 0 || retry.is_set()) {

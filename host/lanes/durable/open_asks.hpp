@@ -48,6 +48,7 @@ class OpenAsks {
     std::int64_t event_time_ms = no_event_time;
     std::int64_t retry_for_ms = 0;  // 0 unless it is a retrying ask
     RetryPlan retry{};
+    std::string_view traceparent{};
   };
   // An ask with `retry_for`.
   struct Retrying {

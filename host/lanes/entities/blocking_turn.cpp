@@ -2,6 +2,7 @@
 
 #include <vector>
 
+#include "host/lanes/messages/lane_clock.hpp"
 #include "host/lanes/turns/last_turn.hpp"
 #include "host/modules/bounded_writer.hpp"
 
@@ -71,7 +72,9 @@ void BlockingTurn::run_calls(std::int64_t steady_ns, TurnWatch& watch) {
     }
     turn.enter(phase);
   }
+  call_start_ns = lanes::steady_ns();
   status = turn.outcome(call(*type, slot, turn.abi()));
+  call_end_ns = lanes::steady_ns();
   if (status != SHOAL_STATUS_OK) {
     turn.roll_back();
     if (status == SHOAL_STATUS_UNDECODABLE && !retained) status = SHOAL_STATUS_FAILED;

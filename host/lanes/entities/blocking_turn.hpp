@@ -84,6 +84,8 @@ struct BlockingTurn {
   // The pool thread sets the following members.
   BlockingEnd end = BlockingEnd::ran;
   shoal_status status = SHOAL_STATUS_OK;
+  std::int64_t call_start_ns = 0;  // when `call` ran, on the steady clock
+  std::int64_t call_end_ns = 0;
   bool left = false;  // the object has had its last turn, and is destroyed
   std::optional<Result<std::string>> description;
   std::string switch_failure;  // empty if the entity has moved to the other module version

@@ -114,6 +114,7 @@ Attachment* EntityLife::prepare_waiting(const EntityRef& ready) {
 void EntityLife::lend_to_pool(Turn& turn, Entity& entity, std::unique_ptr<BlockingTurn> next) const {
   context_.prepare(turn, entity, entities_.attachment_of(entity));
   next->turn.begin_like(turn);
+  TurnTelemetry::begin_span(context_, next->turn);
   next->replicas = context_.shared_state->replicas;
   next->turn.set_replicas(next->replicas.get());
   next->type = &context_.type_of(entity);

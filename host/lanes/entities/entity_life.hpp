@@ -22,8 +22,10 @@
 #include "host/lanes/entities/shard_entities.hpp"
 #include "host/lanes/entities/turn_reruns.hpp"
 #include "host/lanes/entities/turn_retries.hpp"
+#include "host/lanes/entities/turn_telemetry.hpp"
 #include "host/lanes/entities/unrecovered_entities.hpp"
 #include "host/lanes/entities/waiting_turns.hpp"
+#include "host/lanes/messages/lane_clock.hpp"
 #include "host/lanes/turns/turn_result.hpp"
 
 namespace shoal::lanes {
@@ -167,6 +169,10 @@ class EntityLife {
   void back_off(Entity& entity, std::int64_t restart_ms);
   void remember_again(const Entity& entity) const;
   LeaveRule rule_of(const Entity& entity) const;
+  template <class Cause>
+  Handled call_and_record(Turn& turn, Entity& entity, bool is_new, const Cause& cause);
+  template <class Cause>
+  Handled handle_timed(Turn& turn, Entity& entity, bool is_new, const Cause& cause);
   void detach(Entity& entity);
 
   const ShardContext& context_;
@@ -185,6 +191,27 @@ class EntityLife {
 template <class Cause>
 [[gnu::always_inline]] inline Handled EntityLife::handle(Turn& turn, Entity& entity, bool is_new,
                                                          const Cause& cause) {
+  const TurnTelemetry telemetry(context_, turn, cause);
+  if (TurnTelemetry::begin_span(context_, turn) || telemetry.is_due(turn)) [[unlikely]]
+    return handle_timed(turn, entity, is_new, cause);
+  const Handled handled = call_and_record(turn, entity, is_new, cause);
+  telemetry.end(turn, handled.status);
+  return handled;
+}
+
+template <class Cause>
+[[gnu::noinline]] Handled EntityLife::handle_timed(Turn& turn, Entity& entity, bool is_new,
+                                                   const Cause& cause) {
+  const TurnTelemetry telemetry(context_, turn, cause);
+  const std::int64_t start_ns = steady_ns();
+  const Handled handled = call_and_record(turn, entity, is_new, cause);
+  telemetry.end(turn, *handled.entity, handled.status, {start_ns, steady_ns()});
+  return handled;
+}
+
+template <class Cause>
+[[gnu::always_inline]] inline Handled EntityLife::call_and_record(Turn& turn, Entity& entity, bool is_new,
+                                                                  const Cause& cause) {
   const Generations& generations = context_.generations();
   if (generations.has_fallback()) [[unlikely]]
     return handle_on_trial(turn, entity, is_new, call_of(cause),

@@ -33,6 +33,17 @@ auto next_own(Attachment& attachment) {
 
 bool has_message(const Retained& retained) { return retained.is_message() || retained.record() != nullptr; }
 
+// The only call without a retained cause is that of the stop message.
+void report_call(const ShardContext& context, const Turn& turn, const Entity& entity,
+                 const BlockingTurn& done) {
+  const auto report = [&](const auto& cause) {
+    TurnTelemetry(context, turn, cause)
+        .end(turn, entity, done.status, {done.call_start_ns, done.call_end_ns});
+  };
+  if (done.retained) return visit_cause(context, *done.retained, report);
+  report(MessageBody{modules::MessageType::no_index, *context.policy.stop_message, null_bytes});
+}
+
 }  // namespace
 
 // The entity's own turns and its messages alternate, so that neither starves.
@@ -221,6 +232,7 @@ TurnResult PoolTurns::settle(Turn& turn, Entity& entity, BlockingTurn& done) {
     life_.end(entity);
     return {};
   }
+  report_call(context_, turn, entity, done);
   if (done.constructs) life_.constructed(turn, entity);
   if (!done.retained) return life_.own_ended(turn, entity, done.status);
   Attachment& attachment = *entities_.attachment_of(entity);

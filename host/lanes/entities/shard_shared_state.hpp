@@ -20,6 +20,8 @@
 
 namespace shoal::lanes {
 
+class SpanQueue;
+
 // The limit on the timers that the entities of one lane may set. The lane's queue is twice as large, to leave
 // space for receive timeouts, stop timeouts and ask timeouts.
 inline constexpr std::uint32_t entity_timers_max = 16'000'000;
@@ -30,6 +32,7 @@ struct ShardSharedState {
   TimerQueue timers{lane_timers_max};
   std::deque<EntityRef> ready;  // entities that may run their queued messages
   ShardLists lists;
+  SpanQueue* spans = nullptr;  // null if tracing is off
   TellTimes tell_times;
   bool is_congested = false;  // messages for another lane or host are backing up
   // The lane looks for workers to start without waiting for its next tick, for example as a shard has opened.

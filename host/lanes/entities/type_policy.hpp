@@ -124,6 +124,17 @@ class TypeMemory {
   // The result excludes Kafka records, which have a separate limit per partition.
   std::size_t retained_message_bytes() const { return retained_message_bytes_; }
 
+  struct NamedMeter {
+    MessageMeter* meter;
+    std::string name;  // of the message
+  };
+  // Returns null before the message's first turn. Both results are valid until the next `add_meter`.
+  const NamedMeter* find_meter(MessageNumber message) const { return meters_.find(message); }
+  [[gnu::noinline]] const NamedMeter& add_meter(std::string_view name) {
+    return meters_.add(modules::message_number(name),
+                       {&counters_->messages.find_or_add(name), std::string(name)});
+  }
+
   void turn_succeeded() { count(counters_->turns_succeeded); }
   void entity_expired() { count(counters_->expired); }
   // Counts an entity that did not stop in time after its stop message.
@@ -168,6 +179,7 @@ class TypeMemory {
   std::size_t retained_bytes_ = 0;
   std::size_t retained_message_bytes_ = 0;
   std::shared_ptr<TypeCounters> counters_;
+  modules::NumberMap<MessageNumber, NamedMeter> meters_;
 };
 
 }  // namespace shoal::lanes

@@ -19,6 +19,7 @@
 #include "host/lanes/messages/envelope.hpp"
 #include "host/lanes/messages/message_batch.hpp"
 #include "host/lanes/messages/outgoing_messages.hpp"
+#include "host/management/api/trace_context.hpp"
 
 namespace shoal::lanes {
 
@@ -66,6 +67,7 @@ struct Ask {
   bool is_background = false;  // the host asks for itself, and does not wait for the reply when it shuts down
   AskPlace place{};
   std::int64_t event_time_ms = no_event_time;  // that of the turn that asked
+  management::TraceContext trace{};            // that of the message
 };
 
 class AskTable {

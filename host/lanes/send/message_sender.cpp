@@ -65,7 +65,7 @@ void MessageSender::connect(std::vector<Inbox*> inboxes) {
 
 void MessageSender::send(OutgoingMessages& outgoing) {
   const auto open_it = [this](const AskStart& start, Envelope& ask) {
-    ask.set_reply_to(open_ask(start, ask.deadline_ns(), ask.event_time_ms()));
+    ask.set_reply_to(open_ask(start, ask.deadline_ns(), ask.event_time_ms(), ask.traceparent()));
     if (ask.has_ask_id()) keep_for_retry(ask);
     if (start.retry.is_set()) asks_.find(ask.reply_to())->retry->plan = start.retry;
   };
@@ -115,7 +115,7 @@ ReplyAddress MessageSender::open_background_ask(OnReply on_reply, std::int64_t d
 }
 
 ReplyAddress MessageSender::open_ask(const AskStart& start, std::int64_t deadline_ns,
-                                     std::int64_t event_time_ms) {
+                                     std::int64_t event_time_ms, std::string_view traceparent) {
   const Shard& shard = ctx_.shards.at(start.asker);
   if (!shard.is_durable()) shard.ask_opened();
 
@@ -134,7 +134,8 @@ ReplyAddress MessageSender::open_ask(const AskStart& start, std::int64_t deadlin
                asks_.window().open(ctx_.turn.steady_now_ns(), deadline_ns),
                false,
                start.place,
-               event_time_ms},
+               event_time_ms,
+               management::TraceContext::parse(traceparent)},
               deadline_ns);
 }
 

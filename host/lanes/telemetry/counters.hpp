@@ -19,6 +19,7 @@
 #include "host/lanes/telemetry/dead_letter.hpp"
 #include "host/lanes/telemetry/latency_histogram.hpp"
 #include "host/lanes/telemetry/latency_window.hpp"
+#include "host/lanes/telemetry/message_meter.hpp"
 #include "host/lanes/telemetry/shard_failures.hpp"
 #include "host/lanes/telemetry/shard_set.hpp"
 #include "host/lanes/telemetry/shown_text.hpp"
@@ -132,6 +133,7 @@ struct TypeCounters {
   std::atomic<std::uint64_t> retained_bytes{0};  // the size of the records and messages queued at entities
   std::atomic<std::uint64_t> stop_timeouts{0};  // entities that did not stop in time after their stop message
   std::atomic<std::uint64_t> turns_succeeded{0};
+  MessageMeters messages;
   std::array<std::atomic<std::uint64_t>, dead_letter_reasons>
       dead_letters{};  // meant for the type, by reason
   ShardSet open_breakers;

@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "host/lanes/messages/envelope.hpp"
+#include "host/management/api/trace_context.hpp"
 #include "shoal/abi/entity.h"
 
 namespace shoal::lanes {
@@ -21,6 +22,7 @@ struct AskReply {
   AskPlace place{};
   std::int64_t event_time_ms = -1;       // that of the turn that asked
   const shoal_record* record = nullptr;  // the Kafka record that an ordered ask has kept, if any
+  management::TraceContext trace{};      // that of the ask
 };
 
 }  // namespace shoal::lanes

@@ -16,7 +16,6 @@ namespace shoal::lanes {
 namespace {
 
 constexpr std::uint32_t ask_timeout_ms_max = 86'400'000;
-constexpr std::size_t traceparent_bytes_max = 255;
 constexpr std::size_t tell_bytes_beside = 40;  // the overhead of a tell in a log record
 constexpr std::size_t ask_bytes_beside = 80;   // likewise
 // The limit for the copies of its Kafka record that one turn's ordered asks keep.
@@ -77,7 +76,6 @@ EnvelopeParts parts_of(const ReplyAddress& address, const shoal_reply& reply) {
   const std::string_view id = to_view(message.id);
   const std::uint64_t hash = hash_of(id);
   const std::string_view request_id = to_view(message.request_id);
-  if (traceparent.size() > traceparent_bytes_max) traceparent = {};
   return {.only_if_active = (message.flags & SHOAL_MESSAGE_ONLY_IF_ACTIVE) != 0,
           .is_to_durable = entry.is_durable,
           .type = entry.type->number,
@@ -107,6 +105,7 @@ void MessageEffects::send_reply(Turn& turn, const shoal_reply& reply) {
   turn.begin_sending();
   turn.answer_at_ = turn.options_.outgoing->bytes();
   turn.options_.outgoing->add_unbounded(parts_of(turn.asker(), reply));
+  turn.replied_status_ = reply.status;
   turn.answered_ = true;
 }
 
@@ -185,8 +184,7 @@ shoal_status MessageEffects::address(const shoal_turn* abi, const shoal_message*
     return refuse_id(turn, *entry);
   // Nothing between the two entities could change the codec.
   if (known->codec != message->codec && !is_null(message->body)) return SHOAL_STATUS_INVALID_ARGUMENT;
-  EnvelopeParts parts =
-      parts_of(*message, *entry, *known, to_view(traceparent_of(abi, turn.message_traceparent())));
+  EnvelopeParts parts = parts_of(*message, *entry, *known, turn.traceparent());
   if (message->request_id.size > 0) turn.has_sent_request_ids_ = true;
   parts.event_time_ms = abi->event_time_ms;
   return use(parts);
@@ -251,7 +249,8 @@ shoal_status MessageEffects::send_ask(Turn& turn, const EnvelopeParts& parts,
   if (start.cause != 0) turn.holds_record_ = true;
   if (!is_durable) return SHOAL_STATUS_OK;
   // The log has the message only if it may be sent again.
-  const std::size_t message_bytes = parts.ask_id == nullptr ? 0 : Envelope::size_of(parts);
+  const std::size_t message_bytes =
+      parts.ask_id == nullptr ? parts.traceparent.size() : Envelope::size_of(parts);
   turn.durable_->require_record(message_bytes + stored_bytes + start.payload.size() + start.asker_id.size() +
                                 ask_bytes_beside);
   return SHOAL_STATUS_OK;

@@ -22,6 +22,7 @@ void Turn::copy_call(const Turn& other) {
   message_ = other.message_;
   ask_reply_ = other.ask_reply_;
   tag_ = other.tag_;
+  span_id_ = other.span_id_;
 }
 
 void Turn::begin_like(const Turn& other) {
@@ -41,6 +42,7 @@ void Turn::apply(Turn& done) {
   has_plain_tells_ = done.take_plain_tells();
   has_sent_request_ids_ |= done.has_sent_request_ids_;
   answered_ = done.answered_;
+  replied_status_ = done.replied_status_;
   token_taken_ = done.token_taken_;
   dead_lettered_ = done.dead_lettered_;
   is_delayed_ = done.is_delayed_;
@@ -85,6 +87,25 @@ shoal_status Turn::check_row_budget() {
   explain_delay(
       "the host's memory for rows and reminders is full: raise node.row_memory_percent or the memory limit");
   return SHOAL_STATUS_RETRY;
+}
+
+management::TraceContext Turn::incoming_trace() const {
+  using management::TraceContext;
+  if (ask_reply_ != nullptr) return ask_reply_->trace;
+  if (abi_.record == nullptr)
+    return message_ == nullptr ? TraceContext{} : TraceContext::parse(message_->traceparent());
+  shoal_header header{};
+  for (std::uint32_t i = 0; abi_.record->header(abi_.record, i, &header) == SHOAL_STATUS_OK; ++i) {
+    if (to_view(header.name) == traceparent_header) return TraceContext::parse(to_view(header.value));
+  }
+  return {};
+}
+
+std::string_view Turn::format_traceparent() {
+  management::TraceContext context = incoming_trace();
+  if (!context.is_set()) return {};
+  if (span_id_ != 0) context.span_id = span_id_;
+  return context.format(traceparent_);
 }
 
 const Envelope* Turn::answer() const {

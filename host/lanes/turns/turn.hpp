@@ -121,6 +121,13 @@ class Turn {
   const Envelope* message() const { return message_; }
   // Null unless the reply to an ask caused the turn.
   const AskReply* ask_reply() const { return ask_reply_; }
+  // The trace context of the turn's message or Kafka record. For a reply, it is that of the ask.
+  management::TraceContext incoming_trace() const;
+  // The id of the turn's span, or 0 if the turn is not recorded as one.
+  std::uint64_t span_id() const { return span_id_; }
+  void set_span_id(std::uint64_t id) { span_id_ = id; }
+  // The status of the turn's own reply, or OK if it has sent none.
+  shoal_status replied_status() const { return replied_status_; }
   // Whether the turn's Kafka record or message is stashed, and so runs again later.
   bool stashes() const { return changed_ && changes_.stash && !dead_lettered_; }
   // Whether the turn has asked to erase its entity.
@@ -251,9 +258,11 @@ class Turn {
   }
   // The address of the asker that waits for this turn's reply.
   ReplyAddress asker() const { return message_ == nullptr ? ReplyAddress{} : message_->asker(); }
-  std::string_view message_traceparent() const {
-    return message_ == nullptr ? std::string_view() : message_->traceparent();
+  // The W3C traceparent for whatever the turn sends, or an empty view. It names the turn's span, if any.
+  std::string_view traceparent() {
+    return message_ != nullptr && span_id_ == 0 ? message_->traceparent() : format_traceparent();
   }
+  std::string_view format_traceparent();
   // The bytes that stashing the turn's message would retain.
   std::size_t message_bytes() const {
     if (message_ != nullptr) return message_->size();
@@ -270,11 +279,14 @@ class Turn {
   const AskReply* ask_reply_ = nullptr;
   DurableTurn* durable_ = nullptr;
   std::uint64_t tag_ = 0;
+  std::uint64_t span_id_ = 0;
   std::string error_;
   std::string request_id_;  // the text of a retrying ask's id, once the behaviour has requested it
   EntityChanges changes_;
   std::vector<shoal_header> headers_;     // a buffer for an emitted record's headers, reused
   std::optional<std::size_t> answer_at_;  // the offset of `answer()` in the outgoing messages
+  management::TraceContext::Text traceparent_{};
+  shoal_status replied_status_ = SHOAL_STATUS_OK;
   bool sends_ = false;
   bool changed_ = false;
   bool answered_ = false;
@@ -293,6 +305,7 @@ inline void Turn::reset() {
   error_.clear();
   if (changed_) changes_.clear();
   answer_at_.reset();
+  replied_status_ = SHOAL_STATUS_OK;
   sends_ = false;
   changed_ = false;
   answered_ = false;
@@ -319,6 +332,7 @@ inline void Turn::begin(const TurnStart& start) {
   message_ = start.message;
   ask_reply_ = start.reply;
   tag_ = start.tag;
+  span_id_ = 0;
   reset();
 }
 

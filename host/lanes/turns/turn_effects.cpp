@@ -17,23 +17,12 @@ constexpr std::uint32_t headers_max = 256;
 constexpr std::size_t timer_name_bytes_max = 255;  // and of reminders
 // beyond any practical use, and safe from overflow
 constexpr std::uint64_t delay_ms_max = std::uint64_t{1} << 40;
-constexpr std::string_view traceparent_header = "traceparent";
 
 bool is_timer_name(shoal_bytes name) {
   return !is_null(name) && name.size >= 1 && name.size <= timer_name_bytes_max;
 }
 
 }  // namespace
-
-shoal_bytes traceparent_of(const shoal_turn* turn, std::string_view of_message) {
-  if (!of_message.empty()) return to_bytes(of_message);
-  if (turn->record == nullptr) return null_bytes;
-  shoal_header header{};
-  for (std::uint32_t i = 0; turn->record->header(turn->record, i, &header) == SHOAL_STATUS_OK; ++i) {
-    if (to_view(header.name) == traceparent_header) return header.value;
-  }
-  return null_bytes;
-}
 
 // A struct so that Turn can name one friend.
 struct TurnEffects {
@@ -46,7 +35,8 @@ struct TurnEffects {
   }
 
   static shoal_status traceparent(const shoal_turn* turn, shoal_bytes* value) {
-    *value = traceparent_of(turn, of(turn).message_traceparent());
+    const std::string_view text = of(turn).traceparent();
+    *value = text.empty() ? null_bytes : to_bytes(text);
     return is_null(*value) ? SHOAL_STATUS_NOT_FOUND : SHOAL_STATUS_OK;
   }
 
@@ -54,17 +44,17 @@ struct TurnEffects {
   // id.
   static std::span<const shoal_header> headers_of(const shoal_turn* abi, const shoal_emit& emit) {
     const std::span headers(emit.headers, emit.header_count);
-    const shoal_bytes traceparent = traceparent_of(abi, of(abi).message_traceparent());
+    const std::string_view traceparent = of(abi).traceparent();
     const auto is_traceparent = [](const shoal_header& header) {
       return to_view(header.name) == traceparent_header;
     };
     const bool adds_traceparent =
-        !is_null(traceparent) && std::none_of(headers.begin(), headers.end(), is_traceparent);
+        !traceparent.empty() && std::none_of(headers.begin(), headers.end(), is_traceparent);
     DurableTurn* durable = of(abi).durable_;
     if (!adds_traceparent && durable == nullptr) return headers;
     std::vector<shoal_header>& all = of(abi).headers_;
     all.assign(headers.begin(), headers.end());
-    if (adds_traceparent) all.push_back({to_bytes(traceparent_header), traceparent});
+    if (adds_traceparent) all.push_back({to_bytes(traceparent_header), to_bytes(traceparent)});
     if (durable != nullptr)
       all.push_back({to_bytes(emit_id_header), to_bytes(durable->emit_id(of(abi).emits()))});
     return all;

@@ -16,14 +16,12 @@ const shoal_effects& turn_effects();
 // the limit for one turn's events and reminders together
 inline constexpr std::size_t events_bytes_max = 1024 * 1024;
 inline constexpr std::size_t continuation_bytes_max = 64 * 1024;
+inline constexpr std::string_view traceparent_header = "traceparent";
 
 // Whether the effect may be called in the turn's phase.
 inline bool legal(const shoal_turn* turn, shoal_effect effect) {
   return (shoal_effect_phases(effect) & SHOAL_PHASE_BIT(turn->phase)) != 0;
 }
-
-// Returns the W3C traceparent of the turn's message or Kafka record, or null bytes if there is none.
-shoal_bytes traceparent_of(const shoal_turn* turn, std::string_view of_message);
 
 // These are the effects that send messages and replies. They are defined in message_effects.cpp.
 struct MessageEffects {

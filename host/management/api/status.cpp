@@ -7,6 +7,29 @@ void describe(Fields& fields, LatencyStatus& latency) {
   fields.add("p99_us", latency.p99_us, "The 99th percentile, in microseconds.");
 }
 
+void describe(Fields& fields, MessageStatus& message) {
+  fields.name("Turns", "The turns of one message of an entity type.");
+  fields.add("type", message.type).label("type");
+  fields.add("message", message.message).label("message");
+  fields.add("turns_total", message.turns_total, "Calls of the message's handler.")
+      .counter("shoal_turns_total");
+  fields
+      .add("failures_total", message.failures_total,
+           "Calls that failed, made a dead letter or replied with an error.")
+      .counter("shoal_turn_failures_total");
+}
+
+void describe(Fields& fields, TracingStatus& tracing) {
+  fields.name("Tracing", "The export of spans to OpenTelemetry.");
+  fields.add("exported_total", tracing.exported_total, "Spans that the collector has accepted.")
+      .counter("shoal_spans_exported_total");
+  fields.add("dropped_total", tracing.dropped_total, "Dropped spans, by reason: queue_full or export_failed.")
+      .counter("shoal_spans_dropped_total")
+      .by("reason");
+  fields.add("last_error", tracing.last_error, "Why the last request to the collector failed, or null.")
+      .null_if_empty();
+}
+
 void describe(Fields& fields, ProcessStatus& process) {
   fields.name("Process", "The host's process. The metrics are named as in Prometheus' client libraries.");
   fields.add("cpu_seconds_total", process.cpu_seconds_total, "User and system CPU time.")
@@ -139,7 +162,9 @@ void describe(Fields& fields, Status& status) {
   fields.add("sharding", status.sharding,
              "Null on a standalone host, and until the host has joined its cluster.");
   fields.add("ingress", status.ingress, "Null if the host has no ingress.");
+  fields.add("tracing", status.tracing, "Null if tracing is off.");
   fields.add("config", status.config, "The state of the configuration.");
+  fields.add_metric_only(status.messages);
   fields.add_metric_only(status.deployments);
   fields.add_metric_only(count_issues(status.issues));
 }

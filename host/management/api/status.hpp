@@ -29,17 +29,37 @@ struct LatencyBucket {
   std::uint64_t count = 0;
 };
 
-struct LatencyStatus {
-  double p50_us = 0;
-  double p99_us = 0;
-  // The remaining members form a histogram of all Kafka records since the host started. Only the metrics show
-  // this histogram.
+// A histogram since the host started. Only the metrics show it.
+struct DurationHistogram {
   std::vector<LatencyBucket> buckets;  // sorted by ascending bound
   std::uint64_t count = 0;
   double sum_seconds = 0;
 };
 
+struct LatencyStatus : DurationHistogram {
+  double p50_us = 0;
+  double p99_us = 0;
+};
+
 void describe(Fields& fields, LatencyStatus& latency);
+
+struct MessageStatus {
+  std::string type;
+  std::string message;
+  std::uint64_t turns_total = 0;
+  std::uint64_t failures_total = 0;
+  DurationHistogram durations;
+};
+
+void describe(Fields& fields, MessageStatus& message);
+
+struct TracingStatus {
+  std::uint64_t exported_total = 0;
+  std::map<std::string, std::uint64_t> dropped_total;
+  std::string last_error;
+};
+
+void describe(Fields& fields, TracingStatus& tracing);
 
 struct ProcessStatus {
   double cpu_seconds_total = 0;
@@ -144,6 +164,7 @@ struct Status {
   std::vector<SourceStatus> sources;
   std::vector<SinkStatus> sinks;
   std::vector<TypeStatus> types;
+  std::vector<MessageStatus> messages;
   std::vector<ReplicaStatus> replicas;
   std::vector<LaneStatus> lanes;
   std::map<std::string, std::uint64_t> message_dead_letters;
@@ -156,6 +177,7 @@ struct Status {
   std::optional<ClusterStatus> cluster;
   std::optional<ShardingStatus> sharding;
   std::optional<IngressStatus> ingress;
+  std::optional<TracingStatus> tracing;
   ConfigStatus config;
   std::vector<DeploymentStatus> deployments;
   std::vector<ModuleMetric> module_metrics;

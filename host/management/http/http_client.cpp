@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <array>
+#include <charconv>
 #include <optional>
 #include <utility>
 
@@ -79,7 +80,7 @@ Result<asio::ssl::context> client_tls_context(const std::filesystem::path& ca_fi
     context.set_default_verify_paths();
   } else if (::SSL_CTX_load_verify_locations(context.native_handle(), ca_file.c_str(), nullptr) != 1) {
     return error(ErrorCode::failed,
-                 "no certificates can be read from {}: --ca-file must name a readable PEM file",
+                 "no certificates can be read from {}; --ca-file must name a readable PEM file",
                  ca_file.string());
   }
   return context;
@@ -245,6 +246,7 @@ class Call {
     if (!options_.idempotency_key.empty())
       request.set(idempotency_key_header, quote_idempotency_key(options_.idempotency_key));
     if (!options_.token.empty()) request.set(http::field::authorization, "Bearer " + options_.token);
+    for (const auto& [name, value] : options_.headers) request.set(name, value);
     request.body() = std::string(body);
     request.prepare_payload();
     return request;
@@ -266,6 +268,8 @@ class Call {
     connection_.is_reusable = parser.keep_alive();
     HttpReply reply;
     reply.status = parser.get().result_int();
+    const auto retry_after = parser.get()[http::field::retry_after];
+    std::from_chars(retry_after.data(), retry_after.data() + retry_after.size(), reply.retry_after_seconds);
     reply.body = std::move(parser.get().body());
     return reply;
   }
@@ -319,6 +323,11 @@ Result<HttpReply> http_call(const ClientOptions& options, std::string_view metho
   } catch (const std::exception& failure) {
     return error(ErrorCode::failed, "the call could not be made: {}", failure.what());
   }
+}
+
+// In this file's messages, a semicolon precedes the advice.
+std::string without_advice(const Error& failure) {
+  return failure.message.substr(0, failure.message.find(';'));
 }
 
 }  // namespace shoal::management

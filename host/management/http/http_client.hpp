@@ -9,12 +9,16 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include "shoal/base/result.hpp"
 
 namespace shoal::management {
 
 struct HttpConnection;
+
+using HttpHeaders = std::vector<std::pair<std::string, std::string>>;
 
 struct ClientOptions {
   std::string host = "127.0.0.1";  // a name, an IPv4 address or an IPv6 address, with or without brackets
@@ -37,11 +41,13 @@ struct ClientOptions {
   // If set, the connection stays open in this slot for the next call to the same address, so that a load
   // balancer passes both calls to the same host. A connection that the server has closed is replaced.
   std::shared_ptr<HttpConnection>* kept_connection = nullptr;
+  HttpHeaders headers = {};  // further headers, which the caller has validated
 };
 
 struct HttpReply {
   unsigned status = 0;
   std::string body;
+  std::uint32_t retry_after_seconds = 0;  // 0 unless the header Retry-After has a number
 };
 
 // Sends `body` for POST and PUT. An HTTP error status is returned as a normal reply.
@@ -50,5 +56,8 @@ struct HttpReply {
 // rejected; nothing was sent then.
 Result<HttpReply> http_call(const ClientOptions& options, std::string_view method, std::string_view target,
                             std::string_view body = {});
+
+// Returns the message of a failed call without the advice for users of the `shoal` command.
+std::string without_advice(const Error& failure);
 
 }  // namespace shoal::management

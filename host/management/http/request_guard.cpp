@@ -104,15 +104,4 @@ std::optional<Response> refuse_unsafe(const Request& request, std::string_view b
                  request.target);
 }
 
-std::string_view valid_traceparent(const Request& request) {
-  constexpr std::string_view form = "00-00000000000000000000000000000000-0000000000000000-00";
-  if (!request.traceparent || request.traceparent->size() != form.size()) return {};
-  const bool is_valid =
-      std::equal(form.begin(), form.end(), request.traceparent->begin(), [](char shape, char symbol) {
-        const bool is_hex = (symbol >= '0' && symbol <= '9') || (symbol >= 'a' && symbol <= 'f');
-        return shape == '-' ? symbol == '-' : is_hex;
-      });
-  return is_valid ? std::string_view(*request.traceparent) : std::string_view();
-}
-
 }  // namespace shoal::management

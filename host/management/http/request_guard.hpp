@@ -29,8 +29,4 @@ std::optional<Response> refuse_without(const Grant& needed, const Request& reque
 // Whether the body is application/x-www-form-urlencoded.
 bool is_form(const Request& request);
 
-// Returns the W3C traceparent. Returns an empty string if the header is malformed, because the standard says
-// to ignore such a header.
-std::string_view valid_traceparent(const Request& request);
-
 }  // namespace shoal::management

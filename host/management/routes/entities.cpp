@@ -6,6 +6,7 @@
 
 #include "host/management/api/body_codec.hpp"
 #include "host/management/api/json_codec.hpp"
+#include "host/management/api/trace_context.hpp"
 #include "host/management/http/idempotency_key.hpp"
 #include "host/management/http/problem.hpp"
 #include "host/management/http/request_guard.hpp"
@@ -22,7 +23,10 @@ Result<EntityMessage> message_of(AskRequest request, const RouteCall& call) {
   message.message = std::move(request.message);
   message.body = std::move(request.body);
   message.timeout_ms = request.timeout_ms;
-  message.traceparent = valid_traceparent(call.request);
+  if (const auto& header = call.request.traceparent) {
+    TraceContext::Text buffer;
+    message.traceparent = TraceContext::parse(*header).format(buffer);
+  }
   const auto& caller = call.request.caller;
   message.idempotency_key =
       caller && !key.empty() ? scope_idempotency_key(caller->name, key) : std::move(key);

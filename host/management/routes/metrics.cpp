@@ -10,7 +10,7 @@
 namespace shoal::management {
 namespace {
 
-// These two metrics are not plain fields of the status.
+// These three metrics are not plain fields of the status.
 MetricDescription build_info_metric() {
   return {"shoal_build_info", MetricType::gauge, "Always 1. The labels identify the build.",
           {"version", "abi"}, "Status",          {}};
@@ -23,6 +23,15 @@ MetricDescription record_latency_metric() {
           "the record is queued for the pool.",
           {"le"},
           "Source",
+          {}};
+}
+
+MetricDescription turn_duration_metric() {
+  return {"shoal_turn_duration_seconds",
+          MetricType::histogram,
+          "The duration of the handler's calls. At high rates it is estimated from a sample.",
+          {"type", "message", "le"},
+          "Turns",
           {}};
 }
 
@@ -100,12 +109,11 @@ void begin_family(MetricsText& text, const MetricDescription& metric) {
   text.family(metric.name, metric.type, metric.help);
 }
 
-void add_latency(MetricsText& text, const LatencyStatus& latency) {
-  begin_family(text, record_latency_metric());
+void add_histogram(MetricsText& text, const MetricLabels& labels, const DurationHistogram& latency) {
   std::vector<MetricBucket> buckets;
   buckets.reserve(latency.buckets.size());
   for (const LatencyBucket& bucket : latency.buckets) buckets.push_back({bucket.bound_seconds, bucket.count});
-  text.histogram({}, buckets, latency.count, latency.sum_seconds);
+  text.histogram(labels, buckets, latency.count, latency.sum_seconds);
 }
 
 // If one module registers a name as a counter and another as a gauge, the metric is untyped.
@@ -138,7 +146,11 @@ std::string metrics_page(Status status) {
     begin_family(text, family.description);
     for (const auto& [labels, value] : family.samples) text.sample(labels, value);
   }
-  add_latency(text, status.record_latency);
+  begin_family(text, record_latency_metric());
+  add_histogram(text, {}, status.record_latency);
+  begin_family(text, turn_duration_metric());
+  for (const MessageStatus& one : status.messages)
+    add_histogram(text, {{"type", one.type}, {"message", one.message}}, one.durations);
   add_modules(text, status.module_metrics);
   return text.text();
 }
@@ -150,6 +162,7 @@ std::vector<MetricDescription> describe_metrics() {
   for (const MetricCollector::Family& family : collector.families()) all.push_back(family.description);
   all.push_back(build_info_metric());
   all.push_back(record_latency_metric());
+  all.push_back(turn_duration_metric());
   return all;
 }
 

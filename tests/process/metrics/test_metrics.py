@@ -66,6 +66,7 @@ class Metrics(unittest.TestCase):
             "cluster.seed_timeout_ms": 100,
             "node.data_dir": self.folder / "data",
             "node.management_port": 0,
+            "tracing.endpoint": "http://127.0.0.1:1",
             "node.lanes": 2,
             "kafka.bootstrap_servers": bootstrap,
             "types.aircraft.durability": "none",  # members of a cluster have no other

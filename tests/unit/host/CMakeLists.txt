@@ -1,7 +1,7 @@
 find_package(nlohmann_json 3.11 REQUIRED)
 find_package(spdlog REQUIRED)
 
-foreach(folder modules lanes management node transactions)
+foreach(folder modules lanes management node tracing transactions)
   add_subdirectory(${folder})
 endforeach()
 # Nothing in them has threads.

@@ -64,6 +64,8 @@ Status full_status() {
   status.process = {1.5, 4'096, 8'192, 1'384'000'000.25, 7, 1'024, 3};
   status.log_lines_lost = 5;
   status.journal_foreign_records = 4;
+  status.messages.push_back({"aircraft", "flight", 3, 1, {{{1e-06, 2}}, 3, 0.5}});
+  status.tracing = TracingStatus{5, {{"queue_full", 2}}, ""};
   status.ingress =
       IngressStatus{"0.0.0.0:8443", 3, 10'000, 2, 1, 1'900'000'000, {{"aircraft", "shop", 200, 7}}};
   return status;

@@ -1,5 +1,5 @@
-// Goal: a web page cannot reach the port, an operator can. Method: Host, Origin, Content-Type and
-// traceparent by example.
+// Goal: a web page cannot reach the port, an operator can. Method: Host, Origin and Content-Type by
+// example.
 #include "host/management/http/request_guard.hpp"
 
 #include <gtest/gtest.h>
@@ -89,19 +89,6 @@ TEST(RequestGuard, PutsMayBeFormsAndDeletesNeedNoBody) {
   EXPECT_FALSE(refuse_unsafe(request).has_value());
   request.origin = "null";
   EXPECT_EQ(refuse_unsafe(request)->status, 403U);
-}
-
-TEST(RequestGuard, MalformedTraceparentsAreIgnored) {
-  const std::string good = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
-  Request request;
-  EXPECT_EQ(valid_traceparent(request), "");
-  request.traceparent = good;
-  EXPECT_EQ(valid_traceparent(request), good);
-  for (const std::string& bad : {std::string(), good + "0", good.substr(1), std::string(good.size(), '0'),
-                                 std::string("00-4BF92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01")}) {
-    request.traceparent = bad;
-    EXPECT_EQ(valid_traceparent(request), "") << bad;
-  }
 }
 
 }  // namespace

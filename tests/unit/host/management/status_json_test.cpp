@@ -115,7 +115,8 @@ TEST(StatusJson, HasEveryMember) {
                "shed_total": 6},
     "state_store": {"entities": 7, "disk_bytes": 8, "backlog_bytes": 9, "rebuilds_total": 10,
                     "beginning": "made"},
-    "cluster": null, "sharding": null, "ingress": null, "config": {"last_reload": null}})"));
+    "cluster": null, "sharding": null, "ingress": null, "tracing": null,
+    "config": {"last_reload": null}})"));
 }
 
 TEST(StatusJson, ACluster) {
