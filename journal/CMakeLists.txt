@@ -9,7 +9,7 @@ shoal_library(shoal_journal
           store/store_codec.cpp store_mark.cpp store/store_queue.cpp store/store_sweeper.cpp
           store/store_thread.cpp writer.cpp file/writer_file.cpp file/file_observer.cpp
           kafka/kafka_observer.cpp file/file_tail.cpp kafka/kafka_tail.cpp
-          file/file_follower.cpp file/followed_logs.cpp kafka/kafka_follower.cpp
+          file/file_follower.cpp file/followed_logs.cpp kafka/kafka_follower.cpp state_store.cpp
   LINKS Threads::Threads)
 
 # The Kafka log's clients. Only kafka_config, kafka_connections, kafka_credentials, kafka_handles and

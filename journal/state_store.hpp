@@ -45,9 +45,12 @@ inline ReadState copy_of(const StoredState& state) {
   return {std::string(state.entity), state.revision, state.version, std::string(state.bytes)};
 }
 
-// Iterates over a snapshot of one shard's states, in id order. After a failed write to the store, the
-// iteration may see states that are newer than the snapshot. The object is not thread-safe, and must not
-// outlive its store.
+// The upper half of the XXH3 hash of an id. A lane's hash tables can be scanned by the same tags.
+std::uint32_t tag_of(std::string_view entity);
+
+// Iterates over a snapshot of one shard's states, ordered by tag and then by id. After a failed write to the
+// store, the iteration may see states that are newer than the snapshot. The object is not thread-safe, and
+// must not outlive its store.
 class StoreWalk {
  public:
   virtual ~StoreWalk() = default;
@@ -79,7 +82,9 @@ class StateStore {
   virtual Result<std::vector<std::optional<ReadState>>> read(LogShard shard,
                                                              std::span<const std::string_view> entities) = 0;
 
-  virtual std::unique_ptr<StoreWalk> walk(LogShard shard) = 0;
+  // Skips the states with lower tags.
+  virtual std::unique_ptr<StoreWalk> walk_from(LogShard shard, std::uint32_t tag) = 0;
+  std::unique_ptr<StoreWalk> walk(LogShard shard) { return walk_from(shard, 0); }
 
   // Deletes the shard's states and its mark. If the disk rejects writes, the data is only hidden until the
   // store is closed.

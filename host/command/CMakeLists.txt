@@ -39,6 +39,7 @@ shoal_library(shoal_command
     journal_commands.cpp
     kafka_commands.cpp
     key_commands.cpp
+    list_command.cpp
     long_task.cpp
     module_calls.cpp
     module_commands.cpp

@@ -18,6 +18,7 @@ void add_dev_kafka(const Command& dev);
 void add_feed_commands(const Command& root);
 void add_kafka_commands(const Command& root);
 void add_entity_commands(const Command& root);
+void add_entity_list(const Command& entity);
 void add_entity_history(const Command& entity);
 void add_type_commands(const Command& root);
 void add_replica_commands(const Command& root);

@@ -72,20 +72,18 @@ void add_entity_show(const Command& command) {
     const management::RowsRequest& rows = options;
     const management::EntityPath& entity = options;
     return options.lists_rows ? client.print(endpoints::list_rows, rows, rows_frame, watch)
-                              : client.print(endpoints::show_entity, entity, state_text, watch);
+                              : client.print(endpoints::show_entity, entity, state_frame, watch);
   });
 }
 
-template <class List>
-void add_listing(const Command& command, const management::Endpoint<management::ListQuery, List>& endpoint,
-                 Frame (*to_frame)(const List&)) {
+void add_entity_parked(const Command& command) {
   auto& query = command.state<management::ListQuery>();
   add_entity_type(command, query.type);
   command.number("--limit", query.limit, {1, management::page_limit_max},
                  "The maximum to list (default 100)");
   const Client& client = add_client(command);
   const Watch& watch = add_watch(command);
-  command.action([&, to_frame] { return client.print(endpoint, query, to_frame, watch); });
+  command.action([&] { return client.print(endpoints::list_parked, query, parked_frame, watch); });
 }
 
 // `done` is the word that confirms the change.
@@ -119,11 +117,10 @@ void add_entity_commands(const Command& root) {
   add_tell(root.add("tell", "Send a message to an entity without waiting for a reply"));
   const Command entity = root.group("entity", "Inspect, park, unpark and erase entities");
   add_entity_show(entity.add("show", "Show the state of an active or stored entity, without activating it"));
-  add_listing(entity.add("list", "List the ids of active and stored entities, percent-encoded"),
-              endpoints::list_entities, ids_frame);
+  add_entity_list(entity);
   add_entity_history(entity);
-  add_listing(entity.add("parked", "List the entities that are parked, or whose states cannot be read"),
-              endpoints::list_parked, parked_frame);
+  add_entity_parked(
+      entity.add("parked", "List the entities that are parked, or whose states cannot be read"));
   add_entity_change(entity.add("park", "Keep an entity's state, and turn its input into dead letters"),
                     endpoints::park_entity, "parked");
   add_entity_change(entity.add("unpark", "Let a parked entity accept messages again"),

@@ -8,6 +8,7 @@ shoal_library(shoal_control PRECOMPILED lanes
     api/crash_monitor.cpp
     api/crash_notifier.cpp
     api/entity_history.cpp
+    api/entity_listing.cpp
     api/entity_queries.cpp
     api/explainer.cpp
     api/foreign_types.cpp

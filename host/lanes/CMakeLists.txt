@@ -14,6 +14,8 @@ shoal_library(shoal_lanes PRECOMPILED lanes
     run/crash_run.cpp
     send/dead_letters.cpp
     run/due_turns.cpp
+    run/entity_details.cpp
+    run/entity_scan.cpp
     run/expiry_run.cpp
     send/durable_batches.cpp
     run/durable_shards.cpp
@@ -45,6 +47,7 @@ shoal_library(shoal_lanes PRECOMPILED lanes
     run/reply_run.cpp
     run/retrying_asks.cpp
     run/rollout_run.cpp
+    run/scan_run.cpp
     run/shard_waits.cpp
     run/slow_queue.cpp
     run/transaction_events.cpp

@@ -11,6 +11,7 @@
 #include "host/lanes/run/lane_checkpoints.hpp"
 #include "host/lanes/run/shard_waits.hpp"
 #include "host/lanes/turns/crash_report.hpp"
+#include "host/management/api/entities.hpp"
 #include "shoal/base/assert.hpp"
 
 namespace shoal::lanes {
@@ -103,7 +104,7 @@ bool Lane::work() {
   outflow_.release();
   worked |= closing_.run();
   worked |= read_aheads_.run();
-  if (outflow_.waits_for_producer()) return worked;
+  if (outflow_.waits_for_producer()) return scans_.run() || worked;
   if (ctx_.shared_state.are_workers_due) due_.start_workers();
   worked |= ready_.run_timers();
   if (ctx_.shared_state.are_reminders_due) worked |= due_.run_reminders();
@@ -117,7 +118,7 @@ bool Lane::work() {
   worked |= messages_.replica_homes().run();
   worked |= replicas_.run();
   worked |= rollouts_.run(worked ? RolloutRun::LaneLoad::busy : RolloutRun::LaneLoad::idle);
-  return worked;
+  return scans_.run() || worked;
 }
 
 bool Lane::run_tasks() {
@@ -299,10 +300,15 @@ void Lane::for_each_shard(TypeNumber type, const std::function<void(Shard&)>& vi
   if (const LaneType* found = ctx_.shards.find(type)) found->for_each_shard(visit);
 }
 
-void Lane::describe_entity(TypeNumber type, ShardId shard, std::string_view id, OnDescribed done,
-                           const journal::ReadState* stored) {
+void Lane::scan_entities(ScanRun::Job job) {
+  if (step() != LaneStep::runs) return job.done(shutting_down());
+  scans_.add(std::move(job));
+}
+
+void Lane::show_entity(TypeNumber type, ShardId shard, std::string_view id, OnShown done,
+                       const journal::ReadState* stored) {
   if (step() != LaneStep::runs) return done(shutting_down());
-  lanes::describe_entity(ctx_, outflow_, find_shard(type, shard), id, std::move(done), stored);
+  lanes::show_entity(ctx_, outflow_, find_shard(type, shard), id, std::move(done), stored);
 }
 
 void Lane::list_rows(TypeNumber type, ShardId shard, const RowQuery& query, OnRows done) {
@@ -371,6 +377,7 @@ bool Lane::is_drained() {
 void Lane::begin_end() {
   durable_.stop_opening();
   read_aheads_.stop_all();
+  scans_.fail_all(shutting_down());
   enter(LaneStep::commits);
   sources_.commit_last();
 
@@ -470,28 +477,6 @@ void Lane::turn_away() {
     }
     if (message_batch->from.is_set()) outflow_.messages().turn_away(message_batch->envelopes);
   }
-}
-
-std::string_view text_of(LaneStep step) {
-  switch (step) {
-    case LaneStep::runs:
-      return "in-flight records and messages to finish and be acknowledged";
-    case LaneStep::commits:
-      return "its final offset commits";
-    case LaneStep::last_turns:
-      return "the last turns of its entities";
-    case LaneStep::other_lanes:
-      return "the last turns on the other lanes";
-    case LaneStep::local_turns:
-      return "the last turns of its entities of local types";
-    case LaneStep::outputs:
-      return "its shards' logs to close and their outputs to be sent";
-    case LaneStep::handles:
-      return "its Kafka consumers to close";
-    case LaneStep::ended:
-      break;
-  }
-  return "nothing";
 }
 
 }  // namespace shoal::lanes

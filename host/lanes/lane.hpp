@@ -18,35 +18,22 @@
 #include <thread>
 #include <vector>
 
+#include "host/lanes/context/lane_step.hpp"
 #include "host/lanes/messages/message.hpp"
 #include "host/lanes/run/blocking_run.hpp"
 #include "host/lanes/run/closing_shards.hpp"
 #include "host/lanes/run/crash_run.hpp"
 #include "host/lanes/run/due_turns.hpp"
+#include "host/lanes/run/entity_details.hpp"
 #include "host/lanes/run/expiry_run.hpp"
 #include "host/lanes/run/inspection.hpp"
 #include "host/lanes/run/ready_run.hpp"
 #include "host/lanes/run/replica_run.hpp"
 #include "host/lanes/run/rollout_run.hpp"
+#include "host/lanes/run/scan_run.hpp"
 #include "host/lanes/run/source_commands.hpp"
 
 namespace shoal::lanes {
-
-// The phases of a lane. `runs` is normal operation. The others are the steps of a shutdown, in order, and
-// each of them may take a while.
-enum class LaneStep : std::uint8_t {
-  runs,
-  commits,
-  last_turns,
-  other_lanes,
-  local_turns,
-  outputs,
-  handles,
-  ended
-};
-
-// Describes what a lane that is shutting down waits for in that step.
-std::string_view text_of(LaneStep step);
 
 class Lane {
  public:
@@ -190,9 +177,11 @@ class Lane {
   // Returns null if the shard is not on this lane.
   Shard* find_shard(TypeNumber type, ShardId shard) const { return ctx_.shards.find(type, shard); }
   void for_each_shard(TypeNumber type, const std::function<void(Shard&)>& visit) const;
+  // See ScanRun and entity_details.hpp.
+  void scan_entities(ScanRun::Job job);
+  void show_entity(TypeNumber type, ShardId shard, std::string_view id, OnShown done,
+                   const journal::ReadState* stored = nullptr);
   // See inspection.hpp.
-  void describe_entity(TypeNumber type, ShardId shard, std::string_view id, OnDescribed done,
-                       const journal::ReadState* stored = nullptr);
   void list_rows(TypeNumber type, ShardId shard, const RowQuery& query, OnRows done);
   std::optional<EntityCopy> copy_entity(TypeNumber type, ShardId shard, std::string_view id,
                                         std::size_t bytes_max) {
@@ -235,6 +224,7 @@ class Lane {
   DueTurns due_{ctx_, outflow_};
   ExpiryRun expiry_{ctx_, outflow_, sources_};
   ReplicaRun replicas_{ctx_, outflow_, sources_, messages_};
+  ScanRun scans_{ctx_, outflow_};
   ReadAheads read_aheads_{ctx_};
   RolloutRun rollouts_{ctx_, outflow_, blocking_, read_aheads_};
   DurableShards durable_{ctx_, outflow_, sources_, records_, messages_, read_aheads_};

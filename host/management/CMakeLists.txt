@@ -25,6 +25,7 @@ shoal_library(shoal_management_routes
     api/json_text.cpp
     api/kafka_status.cpp
     api/lane_status.cpp
+    api/listing.cpp
     api/modules.cpp
     api/overview.cpp
     api/parameters.cpp
@@ -65,6 +66,7 @@ shoal_library(shoal_management_routes
     routes/dead_letters.cpp
     routes/entities.cpp
     routes/health.cpp
+    routes/listing.cpp
     routes/metrics.cpp
     routes/metrics_text.cpp
     routes/modules.cpp

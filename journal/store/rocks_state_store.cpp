@@ -245,7 +245,9 @@ class RocksStateStore final : public StateStore {
     return reading([&](rocksdb::DB* database) { return read(database, shard, keys); });
   }
 
-  std::unique_ptr<StoreWalk> walk(LogShard shard) override { return std::make_unique<Walk>(*this, shard); }
+  std::unique_ptr<StoreWalk> walk_from(LogShard shard, std::uint32_t tag) override {
+    return std::make_unique<Walk>(*this, shard, tag);
+  }
 
   // States that cannot be deleted yet are hidden from now on.
   Result<void> drop(LogShard shard) override {
@@ -278,8 +280,8 @@ class RocksStateStore final : public StateStore {
 
   class Walk final : public StoreWalk {
    public:
-    Walk(RocksStateStore& store, LogShard shard)
-        : store_(store), shard_(shard), from_(states_begin(shard)), end_(states_end(shard)) {
+    Walk(RocksStateStore& store, LogShard shard, std::uint32_t tag)
+        : store_(store), shard_(shard), from_(states_from(shard, tag)), end_(states_end(shard)) {
       const std::lock_guard lock(store_.known_mutex_);
       store_.walks_.push_back(this);
     }
@@ -365,13 +367,16 @@ class RocksStateStore final : public StateStore {
     return states;
   }
 
-  // Adds the states in key order, so that each insertion into the memtable begins near the previous one.
+  // Adds the states in tag order, so that each insertion into the memtable begins near the previous one.
   static rocksdb::Status add(LogShard shard, std::span<const StoredState> states,
                              rocksdb::WriteBatch& batch) {
-    std::vector<StoredState> sorted(states.begin(), states.end());
-    std::ranges::stable_sort(sorted, {}, &StoredState::entity);
+    std::vector<std::pair<std::uint32_t, const StoredState*>> sorted;
+    sorted.reserve(states.size());
+    for (const StoredState& state : states) sorted.emplace_back(tag_of(state.entity), &state);
+    std::ranges::sort(sorted);
     rocksdb::Status status;
-    for (auto state = sorted.begin(); status.ok() && state != sorted.end(); ++state) {
+    for (auto next = sorted.begin(); status.ok() && next != sorted.end(); ++next) {
+      const StoredState* state = next->second;
       const std::string key = state_key(shard, state->entity);
       status = state->revision == 0 ? batch.Delete(key) : batch.Put(key, slice(state_value(key, *state)));
     }

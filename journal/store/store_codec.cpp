@@ -4,6 +4,7 @@
 
 #include "journal/crc32c.hpp"
 #include "journal/fields.hpp"
+#include "journal/state_store.hpp"
 
 namespace shoal::journal {
 
@@ -13,8 +14,9 @@ constexpr char format_prefix = 'f';
 constexpr char mark_prefix = 'm';
 constexpr char state_prefix = 's';
 constexpr std::size_t shard_bytes = 8;
+constexpr std::size_t tag_bytes = 4;
 constexpr std::size_t crc_bytes = sizeof(std::uint32_t);
-constexpr std::uint64_t store_version = 1;
+constexpr std::uint64_t store_version = 2;
 
 // Numbers in keys are big-endian, so that keys sort in numeric order.
 void put_ordered(std::string& key, std::uint32_t number) {
@@ -76,9 +78,19 @@ std::string states_end(LogShard shard) {
   return key;
 }
 
-std::string state_key(LogShard shard, std::string_view entity) { return states_begin(shard).append(entity); }
+std::string states_from(LogShard shard, std::uint32_t tag) {
+  std::string key = states_begin(shard);
+  put_ordered(key, tag);
+  return key;
+}
 
-std::string_view entity_of(std::string_view state_key) { return state_key.substr(1 + shard_bytes); }
+std::string state_key(LogShard shard, std::string_view entity) {
+  return states_from(shard, tag_of(entity)).append(entity);
+}
+
+std::string_view entity_of(std::string_view state_key) {
+  return state_key.substr(1 + shard_bytes + tag_bytes);
+}
 
 std::string version_value() {
   return value_of(version_key(), [](auto& sink) { sink.put(store_version); });

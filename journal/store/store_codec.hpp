@@ -6,6 +6,7 @@
 // Each value begins with a CRC of its key and its remaining bytes, so a value under the wrong key is detected
 // just like a flipped bit.
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -25,8 +26,10 @@ std::optional<LogShard> shard_of_mark(std::string_view key);
 // the common prefix of these keys.
 std::string states_begin(LogShard shard);
 std::string states_end(LogShard shard);
+// The common prefix of the keys of the shard's states with this tag.
+std::string states_from(LogShard shard, std::uint32_t tag);
 std::string state_key(LogShard shard, std::string_view entity);
-// Requires: the key begins with states_begin.
+// Requires: the key is a result of `state_key`.
 std::string_view entity_of(std::string_view state_key);
 
 std::string version_value();

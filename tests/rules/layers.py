@@ -138,7 +138,7 @@ LIBRARIES = (
     ("xgboost/", ("plugins/model-serving/*",), 1),
     ("curl/", ("plugins/http/*",), 1),
     ("sodium", ("host/*", "cluster/transport/keys.cpp"), None),
-    ("xxhash.h", ("host/*",), None),
+    ("xxhash.h", ("host/*", "journal/state_store.cpp"), None),
     ("mimalloc", ("host/*",), None),
     ("boost/context", ("tests/sim/journal/fiber.hpp",), None),
     ("sanitizer/", ("tests/sim/journal/fiber.cpp",), None),

@@ -9,8 +9,7 @@
 namespace shoal::command {
 namespace {
 
-template <class List>
-std::string list_note(const List& list) {
+std::string list_note(const management::ParkedList& list) {
   std::string note = unanswered_text(list.unanswered);
   if (list.is_truncated) note.append(note.empty() ? "" : "; ").append("there are more: raise --limit");
   return note;
@@ -20,10 +19,40 @@ std::string entity_name(const std::string& type, const std::string& id) {
   return fmt::format("{}/{}", cell(type), cell(management::percent_encode(id)));
 }
 
+std::string pending_work_text(const management::EntityState& entity) {
+  std::string text;
+  for (const management::EntityState::Reminder& reminder : entity.reminders) {
+    text += fmt::format("\nreminder {}: due {}", management::percent_encode(reminder.name),
+                        utc_text(reminder.due_ms));
+    if (reminder.interval_ms > 0) text += fmt::format(", then every {} ms", reminder.interval_ms);
+  }
+  for (const management::EntityState::Ask& ask : entity.asks) {
+    text += fmt::format("\nopen ask {} to {}", cell(ask.message),
+                        ask.id.empty() ? cell(ask.type) : entity_name(ask.type, ask.id));
+    if (ask.retries > 0) text += fmt::format(", retry {}", ask.retries);
+    if (!ask.last_error.empty()) text += ": " + cell(ask.last_error);
+  }
+  for (const management::EntityState::Queued& queued : entity.queued) {
+    text += fmt::format("\n{} {} {}, {} bytes", queued.is_stashed ? "stashed" : "queued", cell(queued.kind),
+                        cell(queued.name), queued.body_bytes);
+    if (const auto& position = queued.position)
+      text +=
+          fmt::format(", from {}/{} offset {}", cell(position->topic), position->partition, position->offset);
+  }
+  if (entity.is_truncated) {
+    text += fmt::format("\nonly the first {} of each kind are shown; {} messages are queued in all",
+                        management::EntityState::items_max, entity.queued_count);
+  }
+  return text;
+}
+
 }  // namespace
 
-std::string state_text(const management::EntityState& entity) {
-  return nlohmann::ordered_json::parse(entity.state, nullptr, false).dump(2) + "\n";
+Frame state_frame(const management::EntityState& entity) {
+  const std::string etag =
+      entity.etag.empty() ? "the entity has no readable state" : "etag " + cell(entity.etag);
+  return {nlohmann::ordered_json::parse(entity.state, nullptr, false).dump(2) + "\n", 0,
+          etag + pending_work_text(entity)};
 }
 
 Frame rows_frame(const management::RowsPage& page) {
@@ -31,12 +60,6 @@ Frame rows_frame(const management::RowsPage& page) {
   for (const std::string& row : page.rows)
     text += nlohmann::ordered_json::parse(row, nullptr, false).dump() + "\n";
   return {text, 0, page.next.empty() ? "" : "there is more: --from " + page.next + " (or raise --limit)"};
-}
-
-Frame ids_frame(const management::EntityList& list) {
-  std::string text;
-  for (const std::string& id : list.ids) text += management::percent_encode(id) + "\n";
-  return {text, 0, list_note(list)};
 }
 
 Frame parked_frame(const management::ParkedList& list) {

@@ -9,9 +9,8 @@
 
 namespace shoal::command {
 
-std::string state_text(const management::EntityState& entity);
+Frame state_frame(const management::EntityState& entity);
 Frame rows_frame(const management::RowsPage& page);
-Frame ids_frame(const management::EntityList& list);
 Frame parked_frame(const management::ParkedList& list);
 
 // Example: 2013-11-09T12:26:40Z ask aircraft/N1 summary, 12 bytes: parked: out of fuel, from aircraft/N2

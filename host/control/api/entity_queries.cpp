@@ -78,13 +78,13 @@ Result<std::vector<std::string>> merge_listings(const std::vector<ShardListing>&
 struct StateQuery {
   // Describes `stored` if it holds a state, and otherwise the active entity. [lane]
   void answer(lanes::Lane& lane, const journal::ReadState* stored) const {
-    lane.describe_entity(type, shard, id, done, stored != nullptr && stored->revision > 0 ? stored : nullptr);
+    lane.show_entity(type, shard, id, done, stored != nullptr && stored->revision > 0 ? stored : nullptr);
   }
 
   journal::TypeNumber type;
   ShardId shard;
   std::string id;
-  management::Callback<std::string> done;
+  management::Callback<management::EntityState> done;
 };
 
 // The state was current at some instant of the query, even if the entity has been activated since. [control]
@@ -157,7 +157,7 @@ void EntityQueries::list_rows(const lanes::OpenType& type, ShardId shard,
 }
 
 void EntityQueries::describe(const lanes::OpenType& type, ShardId shard, std::string id,
-                             management::Callback<std::string> done) const {
+                             management::Callback<management::EntityState> done) const {
   StateQuery asked{type.number, shard, std::move(id), std::move(done)};
   lanes->lane(type, shard).put([*this, query = std::move(asked)](lanes::Lane& lane) {
     lanes::Shard* found = lane.find_shard(query.type, query.shard);

@@ -22,10 +22,10 @@ struct EntityQueries {
   // Lists the ids of at most `limit` entities, in no particular order.
   void list(const lanes::OpenType& type, std::size_t limit,
             management::Callback<std::vector<std::string>> done) const;
-  // Returns the entity's state as one JSON value. Fails with `not_found` if the entity is neither active nor
+  // Returns the entity's state and pending work. Fails with `not_found` if the entity is neither active nor
   // stored.
   void describe(const lanes::OpenType& type, ShardId shard, std::string id,
-                management::Callback<std::string> done) const;
+                management::Callback<management::EntityState> done) const;
   void list_rows(const lanes::OpenType& type, ShardId shard, const management::RowsRequest& request,
                  const management::Callback<management::RowsPage>& done) const;
 

@@ -11,6 +11,7 @@
 #include "host/control/api/blocking_status.hpp"
 #include "host/control/api/crash_monitor.hpp"
 #include "host/control/api/entity_history.hpp"
+#include "host/control/api/entity_listing.hpp"
 #include "host/control/api/host_issues.hpp"
 #include "host/control/api/parked_entities.hpp"
 #include "host/control/loading/type_policies.hpp"
@@ -388,7 +389,16 @@ void HostControl::list_entities(std::string type, std::size_t limit,
   entities_.list(*open.value(), limit, std::move(done));
 }
 
-void HostControl::describe_entity(std::string type, std::string id, management::Callback<std::string> done) {
+void HostControl::scan_entities(const management::ListingRequest& request,
+                                const management::ListingCursor& cursor,
+                                management::Callback<std::string> done) {
+  const auto open = find_type(request.type);
+  if (!open) return done(open.error());
+  list_page(entities_, *open.value(), request, cursor, std::move(done));
+}
+
+void HostControl::describe_entity(std::string type, std::string id,
+                                  management::Callback<management::EntityState> done) {
   const auto addressed = address(type, id);
   if (!addressed) return done(addressed.error());
   const Addressed& to = addressed.value();

@@ -116,7 +116,10 @@ class HostControl : public management::HostApi {
   void tell(management::EntityMessage message, management::Callback<void> done) override;
   void list_entities(std::string type, std::size_t limit,
                      management::Callback<std::vector<std::string>> done) override;
-  void describe_entity(std::string type, std::string id, management::Callback<std::string> done) override;
+  void scan_entities(const management::ListingRequest& request, const management::ListingCursor& cursor,
+                     management::Callback<std::string> done) override;
+  void describe_entity(std::string type, std::string id,
+                       management::Callback<management::EntityState> done) override;
   void list_rows(management::RowsRequest request, management::Callback<management::RowsPage> done) override;
   void entity_history(std::string type, std::string id, management::HistoryQuery query,
                       management::Callback<management::EntityHistory> done) override;

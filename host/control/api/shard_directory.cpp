@@ -337,6 +337,19 @@ Result<std::optional<management::MemberName>> ShardDirectory::other_home(const s
   if (of == nullptr) return why_not_in_table(type);
   SHOAL_TRYV(check_runs(type));
   SHOAL_TRY(number, shard_with(of->spec, id));
+  return other_home_of_shard(type, number);
+}
+
+Result<std::optional<management::MemberName>> ShardDirectory::other_home_of_shard(const std::string& type,
+                                                                                  std::uint32_t number) {
+  using Other = std::optional<management::MemberName>;
+  if (!options_.config->get()->cluster.is_on() || is_local(type)) return Other();
+  const auto now = view();
+  const sharding::HomeTable::Type* of = now ? sources::find_in_table(*now, type) : nullptr;
+  if (of == nullptr) return why_not_in_table(type);
+  SHOAL_TRYV(check_runs(type));
+  if (number >= of->homes.size())
+    return error(ErrorCode::not_found, "type {} has no shard {}: see 'shoal shard list'", type, number);
   const management::ShardHome home = shown_home(*now, *of, number);
   const std::string shard = "shard " + std::to_string(home.shard) + " of type " + type;
   if (!home.home) return error(ErrorCode::unavailable, "{} has no home: {}", shard, home.reason);

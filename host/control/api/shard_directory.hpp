@@ -71,6 +71,8 @@ class ShardDirectory : public management::ShardsApi, public management::Coordina
   Result<std::vector<management::MemberName>> members() override;
   Result<std::optional<management::MemberName>> other_home(const std::string& type,
                                                            const std::string& id) override;
+  Result<std::optional<management::MemberName>> other_home_of_shard(const std::string& type,
+                                                                    std::uint32_t number) override;
   void call(const management::MemberName& member, management::MemberRequest request,
             std::chrono::milliseconds timeout, management::Callback<management::MemberAnswer> done) override;
   management::CoordinatorApi* coordinator() override { return options_.sharding == nullptr ? nullptr : this; }

@@ -10,8 +10,6 @@ namespace shoal::lanes {
 
 namespace {
 
-constexpr std::size_t description_bytes_max = 1024 * 1024;
-
 Turn::Options with_buffers(Turn::Options options, Outbox& records, OutgoingMessages& outgoing) {
   options.outbox = &records;
   options.outgoing = &outgoing;

@@ -25,6 +25,9 @@
 
 namespace shoal::lanes {
 
+// JSON may take six times the 512 KiB of the largest durable state.
+inline constexpr std::size_t description_bytes_max = 4 * 1024 * 1024;
+
 class ReturnedTurns;
 
 inline constexpr std::size_t blocking_records_bytes_max = 16 * 1024 * 1024;

@@ -183,6 +183,11 @@ class EntityTable {
       --left;
     }
   }
+  // Calls `visit(tag, id)` for the entities in the range (see HashIndex::for_each).
+  template <class Visit>
+  void for_each_id(TagRange range, Visit&& visit) const {
+    index_.for_each(range, [&](std::uint32_t tag, std::uint32_t number) { visit(tag, block(number)->id()); });
+  }
 
  private:
   struct FreeChunk {

@@ -449,7 +449,9 @@ Result<std::optional<journal::ReadState>> Shard::save(std::string_view id, std::
 }
 
 bool Shard::is_inactive(std::string_view id) const {
-  return is_open() && entities_.find(id, hash_of(id)) == nullptr && unrecovered_.find(id) == nullptr;
+  const Entity* entity = entities_.find(id, hash_of(id));
+  if (entity != nullptr && (entities_.is_made(*entity) || entities_.is_reloading(*entity))) return false;
+  return is_open() && unrecovered_.find(id) == nullptr;
 }
 
 Result<std::string> Shard::describe(const Turn& turn, const journal::ReadState& state) const {
@@ -476,15 +478,6 @@ std::uint64_t Shard::memory_bytes() const {
   return entities_.bytes() + entities_.size() * state_bytes + states.bytes() + expiry_.bytes() +
          journal()->reminders().bytes() + journal()->rows().bytes() + journal()->remembered().bytes() +
          requests().window().bytes() + ordered_asks().bytes();
-}
-
-std::vector<std::string> Shard::ids_in_memory() const {
-  std::vector<std::string> ids = states_.ledger().ids(SIZE_MAX);
-  for (const Entity* entity : entities_.all()) ids.emplace_back(entity->id());
-  for (const auto& [id, parked] : unrecovered_.all()) ids.push_back(id);
-  journal()->rows().list_entities(ids);
-  journal()->reminders().list_entities(ids);
-  return ids;
 }
 
 void Shard::list(std::size_t limit, std::vector<std::string>& ids) const {

@@ -279,8 +279,7 @@ class Shard {
   Result<std::string> describe(std::string_view id) const;
   // Like the overload above, but works for any type. A blocking type answers between two turns of the entity.
   void describe(std::string_view id, OnDescribed done);
-  // Whether the shard is open and has no entity with this id in memory, so that the entity's stored state is
-  // current.
+  // Whether the shard is open and the entity has no object, so that its stored state is current.
   bool is_inactive(std::string_view id) const;
   // Describes an inactive entity from its stored state, without activating it.
   Result<std::string> describe(const Turn& turn, const journal::ReadState& state) const;
@@ -290,15 +289,13 @@ class Shard {
   // Attributes a crash to the entity's state for as long as the returned object exists.
   WatchedState watched_state(std::string_view entity_id) const { return context_.watched_state(entity_id); }
 
+  const ShardEntities& entities() const { return entities_; }
   std::uint64_t entity_count() const { return entities_.size(); }
   // Estimates the shard's memory use. The heap memory of the module's objects is approximated by their
   // serialized size in a checkpoint.
   std::uint64_t memory_bytes() const;
   // Appends ids of active entities until `ids` has `limit` elements.
   void list(std::size_t limit, std::vector<std::string>& ids) const;
-  // Returns the ids of all entities that the shard knows without its state store. An id may be repeated.
-  // Requires: the shard is durable.
-  std::vector<std::string> ids_in_memory() const;
 
  private:
   DeadLetterReason admit(Turn& turn, const shoal_record& record, const modules::MessageType& known,

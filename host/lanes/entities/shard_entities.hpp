@@ -28,6 +28,7 @@ class ShardEntities : private EntityTable {
   using EntityTable::drop_some;
   using EntityTable::find;
   using EntityTable::for_each;
+  using EntityTable::for_each_id;
   using EntityTable::free_bytes;
   using EntityTable::free_empty_chunks;
   using EntityTable::in_block;
@@ -80,6 +81,12 @@ class ShardEntities : private EntityTable {
   bool is_active(const Entity& entity) const {
     const Attachment* attachment = attachment_of(entity);
     return is_made(entity) && (attachment == nullptr || attachment->mode != EntityMode::rebuilding);
+  }
+  // Whether the entity's state is being read from the log.
+  bool is_reloading(const Entity& entity) const {
+    const Attachment* attachment = attachment_of(entity);
+    return attachment != nullptr &&
+           (attachment->mode == EntityMode::reloading || attachment->mode == EntityMode::rebuilding);
   }
   bool is_stopping(const Entity& entity) const {
     const Attachment* attachment = attachment_of(entity);

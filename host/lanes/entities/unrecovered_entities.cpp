@@ -12,13 +12,18 @@ std::string with_another_module(std::string_view why) {
 }
 
 void UnrecoveredEntities::add(const Turn& turn, std::string_view id, std::string_view why) {
-  unreadable_.insert_or_assign(
+  const auto [entry, is_new] = unreadable_.insert_or_assign(
       std::string(id), FailureBudget::Parked{turn.steady_now_ns() / ns_per_ms, 0,
                                              fmt::format("the entity could not be recovered: {}", why)});
+  if (is_new) index_.insert(hash_of(id), &entry->first);
 }
 
 void UnrecoveredEntities::forget(std::string_view id) {
-  if (!unreadable_.empty()) unreadable_.erase(std::string(id));
+  if (find(id) != nullptr) {
+    const auto entry = unreadable_.find(std::string(id));
+    index_.erase(hash_of(id), &entry->first);
+    unreadable_.erase(entry);
+  }
   if (needs_whole_log()) only_in_log_.erase(std::string(id));
 }
 

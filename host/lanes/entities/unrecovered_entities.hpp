@@ -13,6 +13,7 @@
 
 #include "host/lanes/entities/shard_context.hpp"
 #include "host/lanes/ledgers/failure_budget.hpp"
+#include "host/lanes/tables/hash_index.hpp"
 
 namespace shoal::lanes {
 
@@ -32,6 +33,11 @@ class UnrecoveredEntities {
     return found == unreadable_.end() ? nullptr : &found->second;
   }
   const std::unordered_map<std::string, FailureBudget::Parked>& all() const { return unreadable_; }
+  // Calls `visit(tag, id)` for the unreadable entities in the range (see HashIndex::for_each).
+  template <class Visit>
+  void for_each_id(TagRange range, Visit&& visit) const {
+    index_.for_each(range, [&](std::uint32_t tag, const std::string* id) { visit(tag, *id); });
+  }
 
   // Prevents checkpoints from completing, so that no part of the log is deleted, because only the log has
   // this entity's state.
@@ -47,12 +53,14 @@ class UnrecoveredEntities {
   void forget(std::string_view id);
   void clear() {
     unreadable_.clear();
+    index_ = {};
     only_in_log_.clear();
   }
 
  private:
   const ShardContext& context_;
   std::unordered_map<std::string, FailureBudget::Parked> unreadable_;
+  HashIndex<const std::string*> index_;  // the keys of `unreadable_`
   std::unordered_set<std::string> only_in_log_;
 };
 

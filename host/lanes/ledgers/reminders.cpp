@@ -82,6 +82,12 @@ std::optional<ReminderChange> Reminders::find(std::string_view entity, std::stri
   return row == nullptr ? std::nullopt : std::optional(reminder_in(*row));
 }
 
+void Reminders::for_each_of(std::string_view entity,
+                            const std::function<bool(const ReminderChange&)>& visit) const {
+  const Row* row = rows_.seek(entity, {}, SHOAL_SEEK_AT_OR_AFTER);
+  while (row != nullptr && visit(reminder_in(*row))) row = rows_.seek(entity, row->key(), SHOAL_SEEK_AFTER);
+}
+
 void Reminders::apply(std::string_view entity, const ReminderChange& change) {
   if (change.due_ms == journal::reminder_cancelled) return rows_.erase(entity, change.name);
   value_.assign(content_at, '\0').append(change.content);

@@ -77,13 +77,17 @@ class Reminders {
 
   // The result is valid until the next change.
   std::optional<ReminderChange> find(std::string_view entity, std::string_view name) const;
+  // Visits the entity's reminders in the order of their names, until `visit` returns false.
+  void for_each_of(std::string_view entity, const std::function<bool(const ReminderChange&)>& visit) const;
   bool has(std::string_view entity) const { return rows_.has(entity); }
   std::size_t size() const { return rows_.size(); }
   // The size of all names, contents and ids, including overhead.
   std::size_t bytes() const { return rows_.bytes(); }
   bool is_over_budget() const { return rows_.is_over_budget(); }
   // These functions are like those of Rows.
-  void list_entities(std::vector<std::string>& ids) const { rows_.list_entities(ids); }
+  void for_each_entity(std::uint64_t hash_min, const Rows::VisitEntity& visit) const {
+    rows_.for_each_entity(hash_min, visit);
+  }
   bool drop_some() { return rows_.drop_some(); }
   void clear() { rows_.clear(); }
   void begin_walk() { rows_.begin_walk(); }

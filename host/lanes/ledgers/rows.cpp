@@ -68,9 +68,10 @@ const Row* Rows::seek(std::string_view entity, std::string_view key, shoal_seek 
   return item->row;
 }
 
-void Rows::list_entities(std::vector<std::string>& ids) const {
-  for (const Item* item = tree_.first(); item != nullptr;) {
-    const Place place(ids.emplace_back(item->row->entity()), {});
+void Rows::for_each_entity(std::uint64_t hash_min, const VisitEntity& visit) const {
+  const Item* item = tree_.first_beyond([hash_min](const Item& other) { return other.hash < hash_min; });
+  while (item != nullptr && visit(item->hash, item->row->entity())) {
+    const Place place(item->row->entity(), {});
     item = tree_.first_beyond(place.through_entity());
   }
 }

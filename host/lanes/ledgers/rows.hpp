@@ -57,8 +57,10 @@ class Rows {
   Row* find(std::string_view entity, std::string_view key) const;
   const Row* seek(std::string_view entity, std::string_view key, shoal_seek seek) const;
   bool has(std::string_view entity) const { return seek(entity, {}, SHOAL_SEEK_AT_OR_AFTER) != nullptr; }
-  // Appends the id of each entity that has rows.
-  void list_entities(std::vector<std::string>& ids) const;
+  // Calls `visit(hash, id)` for each entity that has rows, in hash order from `hash_min`, until it returns
+  // false.
+  using VisitEntity = std::function<bool(std::uint64_t, std::string_view)>;
+  void for_each_entity(std::uint64_t hash_min, const VisitEntity& visit) const;
 
   // Inserts or replaces a row. The arguments may point into it. Requires: the id and the key have less than
   // 64 KiB each.

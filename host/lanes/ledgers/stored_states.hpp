@@ -130,6 +130,11 @@ class StoredStates {
       if (slot.entry != nullptr) visit(slot.entry->view());
     }
   }
+  // Calls `visit(tag, id)` for the states and tombstones in memory in the range (see HashIndex::for_each).
+  template <class Visit>
+  void for_each_id(TagRange range, Visit&& visit) const {
+    index_.for_each(range, [&](std::uint32_t tag, const Entry* entry) { visit(tag, entry->id()); });
+  }
   // Frees up to `count` states, written or not. Returns true when no state is left.
   bool drop(std::size_t count);
   void clear();

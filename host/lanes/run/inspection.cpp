@@ -20,20 +20,13 @@ Error without_log() {
 }
 
 RowPage page_of(Shard& shard, const RowQuery& query) {
-  const modules::EntityType& type = shard.generations()[shard.generations().side_of(hash_of(query.entity))];
-  const bool describes = type.behaviour.describes_rows() && !shard.guard().bars(query.entity, type);
-  const WatchedState watch = shard.watched_state(query.entity);
   const Rows& rows = shard.journal()->rows();
   RowPage page;
   const Row* row = rows.seek(query.entity, query.from, SHOAL_SEEK_AT_OR_AFTER);
   for (std::size_t bytes = 0; row != nullptr && page.rows.size() < query.limit && bytes < row_page_bytes_max;
        row = rows.seek(query.entity, row->key(), SHOAL_SEEK_AFTER)) {
-    const modules::BoundedWriter json(row_page_bytes_max);
-    const shoal_row shown{to_bytes(row->key()), to_bytes(row->value())};
-    const bool is_described = describes && type.behaviour.describe_row(shown, json.abi()) == SHOAL_STATUS_OK;
-    page.rows.push_back(
-        {std::string(row->key()), row->value_size, std::string(is_described ? json.text() : "")});
-    bytes += row->key_size + row->value_size + json.text().size();
+    page.rows.push_back({std::string(row->key()), row->value_size, describe_row(shard, *row)});
+    bytes += row->key_size + row->value_size + page.rows.back().json.size();
   }
   if (row != nullptr) page.next = row->key();
   return page;
@@ -59,6 +52,28 @@ void reply_after_commit(LaneContext& ctx, Outflow& outflow, ShardJournal& journa
   held.outgoing.add_unbounded(parts);
 }
 
+void await_commit(LaneContext& ctx, Outflow& outflow, const Shard& shard,
+                  std::function<void(Result<void>)> done) {
+  if (!shard.is_durable()) return done(success());
+  if (const auto checked = check_log(*shard.journal(), outflow); !checked) return done(checked);
+  reply_after_commit(ctx, outflow, *shard.journal(), {},
+                     [done = std::move(done)](const Result<Reply>& reply) {
+                       if (!reply) return done(reply.error());
+                       if (reply.value().status != SHOAL_STATUS_OK) return done(without_log());
+                       done(success());
+                     });
+}
+
+std::string describe_row(const Shard& shard, const Row& row) {
+  const modules::EntityType& type = shard.generations()[shard.generations().side_of(hash_of(row.entity()))];
+  if (!type.behaviour.describes_rows() || shard.guard().bars(row.entity(), type)) return {};
+  const WatchedState watch = shard.watched_state(row.entity());
+  const modules::BoundedWriter json(description_bytes_max);
+  const shoal_status status =
+      type.behaviour.describe_row({to_bytes(row.key()), to_bytes(row.value())}, json.abi());
+  return std::string(status == SHOAL_STATUS_OK ? json.text() : "");
+}
+
 void describe_entity(LaneContext& ctx, Outflow& outflow, Shard* shard, std::string_view id, OnDescribed done,
                      const journal::ReadState* stored) {
   if (shard == nullptr)
@@ -81,12 +96,23 @@ void list_rows(LaneContext& ctx, Outflow& outflow, Shard* shard, const RowQuery&
     return done(error(ErrorCode::refused, "type {} has no rows: its durability is none", shard->type().name));
   if (const auto checked = check_log(*shard->journal(), outflow); !checked) return done(checked.error());
   ctx.turn.begin({});  // if the module crashes, no record is blamed
-  reply_after_commit(ctx, outflow, *shard->journal(), {},
-                     [done = std::move(done), page = page_of(*shard, query)](const Result<Reply>& reply) {
-                       if (!reply) return done(reply.error());
-                       if (reply.value().status != SHOAL_STATUS_OK) return done(without_log());
-                       done(page);
-                     });
+  await_commit(ctx, outflow, *shard,
+               [done = std::move(done), page = page_of(*shard, query)](const Result<void>& commit) {
+                 commit ? done(page) : done(commit.error());
+               });
+}
+
+std::vector<std::string> ids_in_memory(Shard& shard) {
+  std::vector<std::string> ids = shard.states().ledger().ids(SIZE_MAX);
+  for (const Entity* entity : shard.entities().all()) ids.emplace_back(entity->id());
+  for (const auto& [id, parked] : shard.unrecovered().all()) ids.push_back(id);
+  const auto add = [&ids](std::uint64_t, std::string_view id) {
+    ids.emplace_back(id);
+    return true;
+  };
+  shard.journal()->rows().for_each_entity(0, add);
+  shard.journal()->reminders().for_each_entity(0, add);
+  return ids;
 }
 
 std::optional<EntityCopy> copy_entity(LaneContext& ctx, Shard* shard, std::string_view id,

@@ -18,6 +18,10 @@ Result<void> check_log(const ShardJournal& journal, Outflow& outflow);
 // Requires: `check_log` has succeeded.
 void reply_after_commit(LaneContext& ctx, Outflow& outflow, ShardJournal& journal, std::string_view body,
                         OnReply on_reply);
+// Calls `done` once all that the shard has logged so far is committed, or at once if it has no log. Fails
+// like `check_log`.
+void await_commit(LaneContext& ctx, Outflow& outflow, const Shard& shard,
+                  std::function<void(Result<void>)> done);
 
 // Passes the state of an active entity to `done` as one JSON value. For a durable entity, the call waits
 // until that state is committed. If `stored` is not null, that stored state of a durable entity is described
@@ -26,6 +30,9 @@ void reply_after_commit(LaneContext& ctx, Outflow& outflow, ShardJournal& journa
 // overloaded if the lane has no capacity.
 void describe_entity(LaneContext& ctx, Outflow& outflow, Shard* shard, std::string_view id, OnDescribed done,
                      const journal::ReadState* stored = nullptr);
+
+// Returns the module's description of the row, or an empty string if it has none.
+std::string describe_row(const Shard& shard, const Row& row);
 
 struct RowQuery {
   std::string entity;
@@ -45,6 +52,10 @@ using OnRows = std::function<void(Result<RowPage>)>;
 // Lists some rows of an entity, active or not, and waits until they are committed. The errors are those of
 // `describe_entity`, and refused if the type is not durable.
 void list_rows(LaneContext& ctx, Outflow& outflow, Shard* shard, const RowQuery& query, OnRows done);
+
+// Returns the ids of all entities that the shard knows without its state store. An id may be repeated.
+// Requires: the shard is durable.
+std::vector<std::string> ids_in_memory(Shard& shard);
 
 struct EntityCopy {
   std::optional<journal::ReadState> state;                  // a revision of 0 means that the entity is erased

@@ -68,6 +68,9 @@ struct Ask {
   AskPlace place{};
   std::int64_t event_time_ms = no_event_time;  // that of the turn that asked
   management::TraceContext trace{};            // that of the message
+  // What an entity has asked, for inspection.
+  TypeNumber receiver_type{};
+  MessageNumber message{};
 };
 
 class AskTable {

@@ -67,7 +67,10 @@ void MessageSender::send(OutgoingMessages& outgoing) {
   const auto open_it = [this](const AskStart& start, Envelope& ask) {
     ask.set_reply_to(open_ask(start, ask.deadline_ns(), ask.event_time_ms(), ask.traceparent()));
     if (ask.has_ask_id()) keep_for_retry(ask);
-    if (start.retry.is_set()) asks_.find(ask.reply_to())->retry->plan = start.retry;
+    Ask& opened = *asks_.find(ask.reply_to());
+    opened.receiver_type = ask.type();
+    opened.message = ask.message();
+    if (start.retry.is_set()) opened.retry->plan = start.retry;
   };
   router_->deliver(outgoing, open_it);
   for (EnvelopeBuffer& refused : router_->take_refused()) {

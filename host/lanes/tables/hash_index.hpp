@@ -18,6 +18,12 @@
 
 namespace shoal::lanes {
 
+// A half-open range of tags. A tag is the upper half of a hash, so `end` is at most 2^32.
+struct TagRange {
+  std::uint64_t first = 0;
+  std::uint64_t end = 0;
+};
+
 template <class Value>
 class HashIndex {
  public:
@@ -42,6 +48,20 @@ class HashIndex {
   void prefetch(std::uint64_t hash) const {
     const Route& route = route_of(tag_of(hash));
     __builtin_prefetch(route.cells + (tag_of(hash) & route.mask));
+  }
+
+  // Calls `visit(tag, value)` for the values in the range, in no particular order. It reads all cells of the
+  // segments that overlap the range. `visit` must not change the table.
+  template <class Visit>
+  void for_each(TagRange range, Visit&& visit) const {
+    for (std::uint64_t tag = range.first; tag < range.end;) {
+      const Segment& segment = segments_[route_of(static_cast<std::uint32_t>(tag)).segment];
+      for (const Cell& cell : segment.cells) {
+        if (cell.tag - range.first < range.end - range.first && cell.value != no_value)
+          visit(cell.tag, cell.value);
+      }
+      tag = (tag | std::uint64_t{UINT32_MAX} >> segment.depth) + 1;
+    }
   }
 
   // Requires: `value` is not no_value, and has not been inserted with `hash`.

@@ -87,11 +87,48 @@ void describe(Fields& fields, EntityList& list) {
   add_unanswered(fields, list.unanswered);
 }
 
+void describe(Fields& fields, EntityState::Reminder& reminder) {
+  fields.name("EntityReminder", "A reminder of an entity.");
+  fields.add("name", reminder.name, "The name, percent-encoded.").percent_encoded();
+  fields.add("due_ms", reminder.due_ms, "When it is due, in Unix time.");
+  fields.add("interval_ms", reminder.interval_ms, "Its period, or 0 if it fires once.");
+}
+
+void describe(Fields& fields, EntityState::Ask& ask) {
+  fields.name("EntityAsk", "An ask whose reply an entity is waiting for.");
+  fields.add("type", ask.type, "The receiver's type.");
+  fields.add("id", ask.id, "The receiver's id, percent-encoded. Only an ask that can be retried has it.")
+      .percent_encoded()
+      .optional();
+  fields.add("message", ask.message, "The message's name.");
+  fields.add("retries", ask.retries, "How often this host has sent it again.");
+  fields.add("last_error", ask.last_error, "Why the last attempt of a retrying ask has failed.").optional();
+}
+
+void describe(Fields& fields, EntityState::Queued& queued) {
+  fields.name("QueuedMessage", "Input that waits in an entity's mailbox or stash.");
+  fields.add("kind", queued.kind, "What it is.")
+      .one_of({"record", "tell", "ask", "reply", "timer", "reminder", "start"});
+  fields.add("name", queued.name, "The name of the message, timer or reminder.").optional();
+  fields.add("body_bytes", queued.body_bytes, "The size of its body.");
+  fields.add("position", queued.position, "Where a Kafka record comes from.").optional();
+  fields.add("stashed", queued.is_stashed, "The entity has stashed it.");
+}
+
 void describe(Fields& fields, EntityState& entity) {
-  fields.name("Entity", "The state of an entity.");
+  fields.name("Entity", "The state of an entity, and its pending work.");
   fields.add("type", entity.type, "The entity type.");
   fields.add("id", entity.id, "The id, percent-encoded.").percent_encoded();
   fields.add("state", entity.state, "The state as the module describes it: any JSON value.").json();
+  fields
+      .add("etag", entity.etag,
+           "A hash of the state. Null, like the state, if the entity has no readable state.")
+      .null_if_empty();
+  fields.add("reminders", entity.reminders, "Its reminders, sorted by name.");
+  fields.add("asks", entity.asks, "Its open asks.");
+  fields.add("queued", entity.queued, "Its stashed and queued messages, oldest first.");
+  fields.add("queued_count", entity.queued_count, "The number of these messages, including unlisted ones.");
+  fields.add("truncated", entity.is_truncated, "One of the lists was cut off after 100 items.");
 }
 
 void describe(Fields& fields, RowsRequest& request) {

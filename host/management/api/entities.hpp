@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "host/management/api/dead_letters.hpp"
 #include "host/management/api/parameters.hpp"
 
 namespace shoal::management {
@@ -60,11 +61,42 @@ struct EntityList {
 void describe(Fields& fields, EntityList& list);
 
 struct EntityState {
-  std::string type;
-  std::string id;
-  std::string state;
+  static constexpr std::size_t items_max = 100;  // of each list
+
+  struct Reminder {
+    std::string name;
+    std::int64_t due_ms = 0;
+    std::uint64_t interval_ms = 0;
+  };
+  struct Ask {
+    std::string type;
+    std::string id;
+    std::string message;
+    std::uint32_t retries = 0;
+    std::string last_error;
+  };
+  struct Queued {
+    std::string kind;
+    std::string name{};
+    std::uint64_t body_bytes = 0;
+    std::optional<DeadLetter::Position> position{};
+    bool is_stashed = false;
+  };
+
+  std::string type{};
+  std::string id{};
+  std::string state{};
+  std::string etag{};
+  std::vector<Reminder> reminders{};
+  std::vector<Ask> asks{};
+  std::vector<Queued> queued{};
+  std::uint64_t queued_count = 0;
+  bool is_truncated = false;
 };
 
+void describe(Fields& fields, EntityState::Reminder& reminder);
+void describe(Fields& fields, EntityState::Ask& ask);
+void describe(Fields& fields, EntityState::Queued& queued);
 void describe(Fields& fields, EntityState& entity);
 
 struct RowsRequest : EntityPath {
@@ -172,7 +204,7 @@ inline constexpr Endpoint<ListQuery, EntityList> list_entities{{
     .method = Method::get,
     .path = "/v1/entities/{type}",
     .id = "listEntities",
-    .summary = "List the ids of active and stored entities",
+    .summary = "Get some ids of active and stored entities in one request",
     .access = Access::read,
     .right = Right::read,
     .served_by = ServedBy::all_members,

@@ -18,6 +18,7 @@
 #include "host/management/api/cluster_api.hpp"
 #include "host/management/api/dead_letters.hpp"
 #include "host/management/api/entities.hpp"
+#include "host/management/api/listing.hpp"
 #include "host/management/api/modules_api.hpp"
 #include "host/management/api/shards_api.hpp"
 #include "host/management/api/sources.hpp"
@@ -122,9 +123,14 @@ class HostApi {
   // `not_found` for an unknown type.
   virtual void list_entities(std::string type, std::size_t limit,
                              Callback<std::vector<std::string>> done) = 0;
-  // Returns the entity's state as one JSON value. Fails with `not_found` if the type is unknown, or if the
+  // Returns a page of a listing as JSON Lines, with its ListingTrailer. Fails with `not_found` for an unknown
+  // type, with `unavailable` unless the cursor's shard is open on this host, and with `refused` if the cursor
+  // does not match the type or the type cannot describe its states.
+  virtual void scan_entities(const ListingRequest& request, const ListingCursor& cursor,
+                             Callback<std::string> done) = 0;
+  // Returns the entity's state and pending work. Fails with `not_found` if the type is unknown, or if the
   // entity is neither active nor stored.
-  virtual void describe_entity(std::string type, std::string id, Callback<std::string> done) = 0;
+  virtual void describe_entity(std::string type, std::string id, Callback<EntityState> done) = 0;
   // Lists a page of the entity's rows. Fails with `not_found` if the type is unknown, and with `refused` if
   // it is not durable.
   virtual void list_rows(RowsRequest request, Callback<RowsPage> done) = 0;

@@ -98,6 +98,9 @@ class ShardsApi {
   // Returns the home of the entity's shard, or nullopt if this host serves the request. Fails with
   // `unavailable` if the shard has no home or is moving.
   virtual Result<std::optional<MemberName>> other_home(const std::string& type, const std::string& id) = 0;
+  // Like `other_home`. Fails with `not_found` if the type has no such shard in the cluster.
+  virtual Result<std::optional<MemberName>> other_home_of_shard(const std::string& type,
+                                                                std::uint32_t shard) = 0;
   // See MemberCalls::call. Requires: `member` was returned by this interface or by CoordinatorApi.
   virtual void call(const MemberName& member, MemberRequest request, std::chrono::milliseconds timeout,
                     Callback<MemberAnswer> done) = 0;

@@ -27,9 +27,9 @@ MemberRequest forwarded_request(const RouteCall& call) {
           call.request.audit ? describe_caller(call.request) : ""};
 }
 
-Response forwarded_response(const MemberAnswer& reply) {
+Response forwarded_response(const MemberAnswer& reply, std::string_view content_type = "application/json") {
   Response response = json_response(reply.status, reply.body);
-  if (reply.status >= 400) response.content_type = "application/problem+json";
+  response.content_type = reply.status >= 400 ? "application/problem+json" : content_type;
   if (reply.body.empty()) response.content_type.clear();
   return response;
 }
@@ -37,17 +37,17 @@ Response forwarded_response(const MemberAnswer& reply) {
 Handling forward(ShardsApi& shards, const RouteCall& call, const MemberName& member,
                  const std::function<Response(const Error&)>& failure) {
   shards.call(member, forwarded_request(call), call.timeout,
-              [deliver = call.context.deliver, failure](Result<MemberAnswer> reply) {
-                deliver([reply = std::move(reply), failure] {
-                  return reply ? forwarded_response(reply.value()) : failure(reply.error());
+              [deliver = call.context.deliver, type = call.context.operation->content_type,
+               failure](Result<MemberAnswer> reply) {
+                deliver([reply = std::move(reply), type, failure] {
+                  return reply ? forwarded_response(reply.value(), type) : failure(reply.error());
                 });
               });
   return wait_for(call.timeout + forwarding_margin);
 }
 
-Handling try_at_home(ShardsApi& shards, const RouteCall& call, const EntityPath& entity,
+Handling try_at_home(ShardsApi& shards, const RouteCall& call, const Result<std::optional<MemberName>>& found,
                      const RunHere& run_here) {
-  const Result<std::optional<MemberName>> found = shards.other_home(entity.type, entity.id);
   if (!found) return call.refuse(found.error());
   const std::optional<MemberName>& home = found.value();
   if (!home) return run_here();
@@ -219,7 +219,13 @@ Response gathered_response(const Gathered& gathered) {
 Handling at_home(ShardsApi& shards, const RouteCall& call, const EntityPath& entity,
                  const RunHere& run_here) {
   if (!call.context.deliver) return call.no_capacity();
-  return with_retries(shards, try_at_home(shards, call, entity, run_here));
+  return with_retries(shards, try_at_home(shards, call, shards.other_home(entity.type, entity.id), run_here));
+}
+
+Handling at_shard_home(ShardsApi& shards, const RouteCall& call, const std::string& type, std::uint32_t shard,
+                       const RunHere& run_here) {
+  if (!call.context.deliver) return call.no_capacity();
+  return with_retries(shards, try_at_home(shards, call, shards.other_home_of_shard(type, shard), run_here));
 }
 
 Handling at_coordinator(ShardsApi& shards, const RouteCall& call, const RunHere& run_here) {

@@ -4,6 +4,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -25,9 +26,11 @@ inline constexpr std::chrono::milliseconds move_timeout{5'000};
 // Runs the handler on this host.
 using RunHere = std::function<Handling()>;
 
-// These two functions call `run_here` if this host is the destination, and otherwise forward the request and
+// These functions call `run_here` if this host is the destination, and otherwise forward the request and
 // relay the reply. The result holds either the response, or the time for which the server waits for it.
 Handling at_home(ShardsApi& shards, const RouteCall& call, const EntityPath& entity, const RunHere& run_here);
+Handling at_shard_home(ShardsApi& shards, const RouteCall& call, const std::string& type, std::uint32_t shard,
+                       const RunHere& run_here);
 Handling at_coordinator(ShardsApi& shards, const RouteCall& call, const RunHere& run_here);
 
 // Combines the replies of all members into one.

@@ -101,11 +101,14 @@ Callback<std::vector<Item>> truncating(const ListQuery& query, const Responder<L
   });
 }
 
-Result<EntityState> state_of(const EntityPath& entity, const std::string& description) {
-  Result<std::string> state = to_json(description, SHOAL_CODEC_JSON);
+Result<EntityState> state_of(const EntityPath& entity, EntityState shown) {
+  Result<std::string> state = to_json(shown.state, SHOAL_CODEC_JSON);
   if (!state)
     return error(ErrorCode::failed, "the module described the entity, but {}", state.error().message);
-  return EntityState{entity.type, entity.id, std::move(state).value()};
+  shown.type = entity.type;
+  shown.id = entity.id;
+  shown.state = std::move(state).value();
+  return shown;
 }
 
 }  // namespace
@@ -123,11 +126,11 @@ void add_entity_routes(Router& router, HostApi& host) {
   router.add(endpoints::list_entities, [&host](const ListQuery& query, const Responder<EntityList>& respond) {
     host.list_entities(query.type, query.limit + 1, truncating<std::string>(query, respond));
   });
-  router.add(endpoints::show_entity,
-             [&host](const EntityPath& entity, const Responder<EntityState>& respond) {
-               const auto convert = [entity](const std::string& state) { return state_of(entity, state); };
-               host.describe_entity(entity.type, entity.id, respond.with<std::string>(convert));
-             });
+  router.add(
+      endpoints::show_entity, [&host](const EntityPath& entity, const Responder<EntityState>& respond) {
+        const auto convert = [entity](EntityState shown) { return state_of(entity, std::move(shown)); };
+        host.describe_entity(entity.type, entity.id, respond.with<EntityState>(convert));
+      });
   router.add(endpoints::list_rows, [&host](const RowsRequest& request, const Responder<RowsPage>& respond) {
     host.list_rows(request, respond.with<RowsPage>([](RowsPage page) { return page; }));
   });

@@ -79,6 +79,18 @@ class Rows(unittest.TestCase):
             value = {"sum": 3, "padding": "", "note": "new"}
             self.assertEqual({"map": "items", "key": ["cold", -1], "value": value}, json.loads(out))
 
+    def test_a_listing_of_states_has_all_rows_after_their_entity(self):
+        for entity in self.catalog.entities[::2]:
+            for first in range(0, 12, 4):  # more than a page
+                entity.change([step("put", "hot", first, 4, 1, 100_000)])
+        self.restart()
+        for entity in self.catalog.entities[::2]:
+            out, _ = self.shoal("entity", "list", entity.kind, "--states", "--prefix", entity.name)
+            first, *rows = map(json.loads, out.splitlines())
+            self.assertEqual((entity.name, None), (first["id"], first.get("map")))
+            keys = [tuple(row["key"]) for row in rows if row["map"] == "items"]
+            self.assertEqual(sorted(entity.items), keys)
+
     def test_the_listing_has_pages(self):
         keys, start = [], ""
         while start is not None:

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "tests/store_order.hpp"
+
 namespace shoal::sim {
 
 namespace {
@@ -15,9 +17,7 @@ Error failed_to(const char* what) {
 // As the shard was when it began.
 class MachineStates::Walk final : public journal::StoreWalk {
  public:
-  explicit Walk(const Shard& shard) {
-    for (const auto& [id, state] : shard.states) states_.push_back(state);
-  }
+  Walk(const Shard& shard, std::uint32_t tag) : states_(journal::in_walk_order(shard.states, tag)) {}
   Result<std::optional<journal::ReadState>> next() override {
     return at_ == states_.size() ? std::nullopt : std::optional(states_[at_++]);
   }
@@ -67,8 +67,8 @@ Result<std::vector<std::optional<journal::ReadState>>> MachineStates::read(
   return states;
 }
 
-std::unique_ptr<journal::StoreWalk> MachineStates::walk(journal::LogShard shard) {
-  return std::make_unique<Walk>(shards_[shard]);
+std::unique_ptr<journal::StoreWalk> MachineStates::walk_from(journal::LogShard shard, std::uint32_t tag) {
+  return std::make_unique<Walk>(shards_[shard], tag);
 }
 
 Result<void> MachineStates::drop(journal::LogShard shard) {

@@ -27,7 +27,7 @@ class MachineStates final : public journal::StateStore {
                      const journal::StoreMark& mark) override;
   Result<std::vector<std::optional<journal::ReadState>>> read(
       journal::LogShard shard, std::span<const std::string_view> entities) override;
-  std::unique_ptr<journal::StoreWalk> walk(journal::LogShard shard) override;
+  std::unique_ptr<journal::StoreWalk> walk_from(journal::LogShard shard, std::uint32_t tag) override;
   Result<void> drop(journal::LogShard shard) override;
   journal::StoreSize size() override { return {}; }
 

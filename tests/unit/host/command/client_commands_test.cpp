@@ -154,7 +154,8 @@ TEST_F(ClientCommands, EntityShowPrintsTheState) {
   EXPECT_EQ(run({"entity", "show", "aircraft", "N1"}).out, "{\n  \"flights\": 3\n}\n");
   const Outcome outcome = run({"entity", "show", "aircraft", "N 1", "--format", "json"});
   EXPECT_EQ(json::parse(outcome.out),
-            json::parse(R"({"type":"aircraft","id":"N%201","state":{"flights":3}})"));
+            json::parse(R"({"type":"aircraft","id":"N%201","state":{"flights":3},"etag":"e1",
+    "reminders":[],"asks":[],"queued":[],"queued_count":0,"truncated":false})"));
   EXPECT_EQ(stopped_host().described_id, "N 1");
 }
 
@@ -162,14 +163,20 @@ TEST_F(ClientCommands, EntityListPrintsOneIdALine) {
   host_.list_result = std::vector<std::string>{"a", "b c", "d"};
   const Outcome all = run({"entity", "list", "aircraft"});
   EXPECT_EQ(all.out, "a\nb%20c\nd\n");
-  EXPECT_EQ(all.err, "");
+  EXPECT_THAT(all.err, testing::Not(HasSubstr("--cursor")));
   const Outcome some = run({"entity", "list", "aircraft", "--limit", "2"});
   EXPECT_EQ(some.exit_code, 0);
   EXPECT_EQ(some.out, "a\nb%20c\n");
-  EXPECT_THAT(some.err, HasSubstr("there are more"));
-  const Outcome as_json = run({"entity", "list", "aircraft", "--limit", "2", "--format", "json"});
-  EXPECT_EQ(json::parse(as_json.out),
-            json::parse(R"({"type":"aircraft","ids":["a","b%20c"],"truncated":true})"));
+  const std::string cursor = management::write_listing_cursor({3, 2});
+  EXPECT_THAT(some.err, HasSubstr("--cursor " + cursor));
+  EXPECT_EQ(run({"entity", "list", "aircraft", "--cursor", cursor, "--format", "json"}).out,
+            "{\"id\":\"d\"}\n");
+}
+
+TEST_F(ClientCommands, EntityListWaitsForAMovingShard) {
+  host_.list_result = std::vector<std::string>{"a"};
+  host_.fake_shards.moving_lookups = 2;
+  EXPECT_EQ(run({"entity", "list", "aircraft"}).out, "a\n");
 }
 
 TEST_F(ClientCommands, EntityParkedPrintsATable) {
@@ -313,13 +320,11 @@ TEST_F(ClientCommands, ShardListShowsStandbysAndWarmUps) {
 
 TEST_F(ClientCommands, AMemberThatDoesNotAnswerIsNamedAndFailsAChange) {
   host_.fake_shards.add_member(
-      "a", management::MemberAnswer{200, R"({"type": "t", "ids": ["x"], "parked": [], "truncated": true})"});
+      "a", management::MemberAnswer{200, R"({"type": "t", "parked": [], "truncated": true})"});
   host_.fake_shards.add_member("b", error(ErrorCode::deadline, "it is silent"));
-  for (const char* list : {"list", "parked"}) {
-    const Outcome listed = run({"entity", list, "t"});
-    EXPECT_EQ(listed.exit_code, 0);
-    EXPECT_THAT(listed.err, HasSubstr("no answer from b (b:1): it is silent; there are more"));
-  }
+  const Outcome listed = run({"entity", "parked", "t"});
+  EXPECT_EQ(listed.exit_code, 0);
+  EXPECT_THAT(listed.err, HasSubstr("no answer from b (b:1): it is silent; there are more"));
   const Outcome changed = run({"type", "resume", "t"});
   EXPECT_EQ(changed.exit_code, 1);
   EXPECT_THAT(changed.err, HasSubstr("no answer from b (b:1): it is silent"));

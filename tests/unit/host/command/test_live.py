@@ -149,7 +149,7 @@ class Live(unittest.TestCase):
             self.assertNotIn("\x1b", reader.rest())
 
     def test_watch_of_json_is_a_document_a_line(self):
-        commands = ["status"], ["module", "list"], ["entity", "list", "a"], ["entity", "show", "a", "1"]
+        commands = ["status"], ["module", "list"], ["entity", "parked", "a"], ["entity", "show", "a", "1"]
         for command in commands:
             process, reader = self.pipe(*command, "--format", "json", "--watch=0.1")
             text = reader.until(lambda text: text.count("\n") >= 3)
@@ -165,8 +165,8 @@ class Live(unittest.TestCase):
         self.assertEqual(10, process.wait(SECONDS), "the last look's exit code: it is not ready")
 
     def test_a_host_that_goes_away_is_told_and_looked_for_again(self):
-        process, reader = self.pipe("entity", "list", "aircraft", "--watch", "0.1")
-        reader.until(lambda text: text.count("N1") >= 2)
+        process, reader = self.pipe("entity", "show", "aircraft", "N1", "--watch", "0.1")
+        reader.until(lambda text: text.count("flights") >= 2)
         self.server.stop()
         errors = Reader(process.stderr.fileno())
         errors.until(lambda text: text.count(self.server.name) >= 2)

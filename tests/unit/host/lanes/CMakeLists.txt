@@ -84,6 +84,7 @@ shoal_test(unit_host_lanes LABEL unit PRECOMPILED lane_tests
     run/expiry_run_test.cpp
     send/durable_batches_test.cpp
     run/durable_shards_test.cpp
+    run/entity_scan_test.cpp
     run/inspection_test.cpp
     run/lane_breakers_test.cpp
     run/lane_checkpoints_test.cpp

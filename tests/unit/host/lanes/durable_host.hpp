@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "host/lanes/lane.hpp"
+#include "host/management/api/entities.hpp"
 #include "host/modules/registry.hpp"
 #include "journal/store/store_thread.hpp"
 #include "shoal/base/bytes.hpp"
@@ -198,13 +199,14 @@ class Host {
   // Its state as others see it, or why not.
   std::future<Result<Reply>> start_describe(const std::string& id) {
     auto promise = std::make_shared<std::promise<Result<Reply>>>();
-    lane_->put(
-        [this, promise, id, shard = partition_of(to_bytes(std::string_view(id)), shards_)](Lane& self) {
-          self.describe_entity(type_->number, ShardId{shard}, id, [promise](Result<std::string> state) {
-            promise->set_value(state ? Result<Reply>(Reply{SHOAL_STATUS_OK, SHOAL_CODEC_JSON, state.value()})
-                                     : state.error());
-          });
-        });
+    lane_->put([this, promise, id,
+                shard = partition_of(to_bytes(std::string_view(id)), shards_)](Lane& self) {
+      self.show_entity(type_->number, ShardId{shard}, id, [promise](Result<management::EntityState> state) {
+        promise->set_value(state
+                               ? Result<Reply>(Reply{SHOAL_STATUS_OK, SHOAL_CODEC_JSON, state.value().state})
+                               : state.error());
+      });
+    });
     return promise->get_future();
   }
   // What the log holds of it: how many records; or why not.

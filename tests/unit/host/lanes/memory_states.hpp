@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "journal/state_store.hpp"
+#include "tests/store_order.hpp"
 #include "tests/waiting.hpp"
 
 namespace shoal::lanes {
@@ -63,11 +64,11 @@ class MemoryStates final : public journal::StateStore {
     for (const std::string_view entity : entities) states.push_back(find(shard, entity));
     return states;
   }
-  std::unique_ptr<journal::StoreWalk> walk(journal::LogShard shard) override {
+  std::unique_ptr<journal::StoreWalk> walk_from(journal::LogShard shard, std::uint32_t tag) override {
     const std::lock_guard lock(mutex_);
     auto walk = std::make_unique<Walk>();
     walk->store = this;
-    for (const auto& [id, state] : stored_in(shard).states) walk->states.push_back(state);
+    walk->states = journal::in_walk_order(stored_in(shard).states, tag);
     return walk;
   }
   Result<void> drop(journal::LogShard shard) override {

@@ -85,7 +85,7 @@ TEST_F(RowTurnsPart, RowsOutliveTheirShardButNotAFailedTurnOrAnErasure) {
   EXPECT_EQ(keys_of("a0"), "123");
   EXPECT_EQ(type_counters().rows, 3U);
   shard().journal()->rows().put("b0", "1", "");
-  EXPECT_THAT(shard().ids_in_memory(), testing::Contains("b0")) << "a reset erases it without a state too";
+  EXPECT_THAT(ids_in_memory(shard()), testing::Contains("b0")) << "a reset erases it without a state too";
   ASSERT_TRUE(shard().erase(ctx_.turn, "a0", now_ns_));
   EXPECT_EQ(keys_of("a0"), "");
 }

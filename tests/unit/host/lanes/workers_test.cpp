@@ -1,5 +1,6 @@
 // Goal: workers run without a message and come back after they end, whether or not their turns may block.
 // Method: running lanes with the module "script".
+#include "host/management/api/entities.hpp"
 #include "tests/unit/host/lanes/script_lanes.hpp"
 
 namespace shoal::lanes {
@@ -15,14 +16,14 @@ class ScriptWorkers : public ScriptLanes {
 
   // Does not activate the worker, unlike a message.
   bool is_new(const std::string& id) {
-    std::promise<Result<std::string>> state;
+    std::promise<Result<management::EntityState>> state;
     const Message to = make(id, "");
     lane_of(id).put([&](Lane& lane) {
-      lane.describe_entity(to.type, to.shard, id,
-                           [&](Result<std::string> text) { state.set_value(std::move(text)); });
+      lane.show_entity(to.type, to.shard, id,
+                       [&](Result<management::EntityState> text) { state.set_value(std::move(text)); });
     });
-    const Result<std::string> described = state.get_future().get();
-    return described && described.value() == R"({"notes":[]})";
+    const Result<management::EntityState> described = state.get_future().get();
+    return described && described.value().state == R"({"notes":[]})";
   }
 };
 

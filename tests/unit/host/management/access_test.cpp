@@ -20,9 +20,12 @@ const std::set<std::string> open_to_all{"GET /livez", "GET /readyz"};
 const std::set<std::string> open_to_call{
     "POST /v1/entities/{type}/{id}/ask", "POST /v1/entities/{type}/{id}/tell",
     "POST /v1/call/{type}/{id}/{message}", "GET /v1/call/{type}/openapi.json"};
-const std::set<std::string> open_to_read{"GET /v1/entities/{type}", "GET /v1/entities/{type}/{id}",
+const std::set<std::string> open_to_read{"GET /v1/listing/{type}",
+                                         "GET /v1/entities/{type}",
+                                         "GET /v1/entities/{type}/{id}",
                                          "GET /v1/entities/{type}/{id}/history",
-                                         "GET /v1/entities/{type}/{id}/rows", "GET /v1/parked/{type}"};
+                                         "GET /v1/entities/{type}/{id}/rows",
+                                         "GET /v1/parked/{type}"};
 const std::set<std::string> open_to_operate{
     "POST /v1/sources/pause",
     "POST /v1/sources/resume",

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "host/management/api/host_api.hpp"
+#include "host/management/api/percent.hpp"
 #include "tests/unit/host/management/fake_activity.hpp"
 #include "tests/unit/host/management/fake_application.hpp"
 #include "tests/unit/host/management/fake_sources.hpp"
@@ -108,6 +109,9 @@ class FakeShards : public ShardsApi {
     if (moving_lookups-- > 0) return error(ErrorCode::unavailable, "the shard moves");
     return home;
   }
+  Result<std::optional<MemberName>> other_home_of_shard(const std::string& type, std::uint32_t) override {
+    return other_home(type, "");
+  }
   void call(const MemberName& member, MemberRequest request, std::chrono::milliseconds timeout,
             Callback<MemberAnswer> done) override {
     called.push_back(std::move(request));
@@ -184,10 +188,23 @@ class FakeHost : public HostApi {
     done(list_result);
   }
 
-  void describe_entity(std::string type, std::string id, Callback<std::string> done) override {
+  // Each id of `list_result` is in a shard of its own.
+  void scan_entities(const ListingRequest&, const ListingCursor& cursor,
+                     Callback<std::string> done) override {
+    if (!list_result) return done(list_result.error());
+    const auto count = static_cast<std::uint32_t>(list_result.value().size());
+    if (cursor.shard >= count) return done(std::string("{\"next\":null}\n"));
+    const std::string next =
+        cursor.shard + 1 < count ? '"' + write_listing_cursor({count, cursor.shard + 1}) + '"' : "null";
+    done("{\"id\":\"" + percent_encode(list_result.value()[cursor.shard]) +
+         "\"}\n{\"entities\":1,\"next\":" + next + "}\n");
+  }
+
+  void describe_entity(std::string type, std::string id, Callback<EntityState> done) override {
     described_type = std::move(type);
     described_id = std::move(id);
-    done(describe_result);
+    if (!describe_result) return done(describe_result.error());
+    done(EntityState{.state = describe_result.value(), .etag = "e1"});
   }
 
   // The entity has two rows, with the keys 01 and 02.

@@ -124,7 +124,9 @@ TEST_F(RoutesTest, DescribesAnEntity) {
   host_.describe_result = std::string("{\"flights\": 1.0}");
   const Response response = get("/v1/entities/aircraft/a%2Fb%00");
   EXPECT_EQ(response.status, 200U);
-  EXPECT_EQ(response.body, "{\"type\":\"aircraft\",\"id\":\"a%2Fb%00\",\"state\":{\"flights\": 1.0}}\n");
+  EXPECT_TRUE(response.body.starts_with(
+      R"({"type":"aircraft","id":"a%2Fb%00","state":{"flights": 1.0},"etag":"e1",)"))
+      << response.body;
   EXPECT_EQ(host_.described_id, std::string("a/b\0", 4));
   host_.describe_result = std::string("{broken");
   expect_problem(get("/v1/entities/aircraft/N1"), 500, "failed");

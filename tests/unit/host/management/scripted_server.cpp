@@ -200,6 +200,9 @@ class ScriptedShards : public ShardsApi {
   Result<std::optional<MemberName>> other_home(const std::string&, const std::string&) override {
     return std::optional<MemberName>();
   }
+  Result<std::optional<MemberName>> other_home_of_shard(const std::string& type, std::uint32_t) override {
+    return other_home(type, "");
+  }
   void call(const MemberName&, MemberRequest, std::chrono::milliseconds,
             Callback<MemberAnswer> done) override {
     done(runs_alone());
@@ -260,8 +263,16 @@ class ScriptedHost : public HostApi {
     ids.resize(std::min(ids.size(), limit));
     done(answer_to(type, ids));
   }
-  void describe_entity(std::string type, std::string, Callback<std::string> done) override {
-    done(answer_to(type, std::string("{\"flights\": 3}")));
+  void scan_entities(const ListingRequest& request, const ListingCursor&,
+                     Callback<std::string> done) override {
+    done(answer_to(request.type, std::string("{\"id\":\"N1\"}\n{\"next\":null,\"entities\":1}\n")));
+  }
+  void describe_entity(std::string type, std::string, Callback<EntityState> done) override {
+    done(answer_to(type, EntityState{.state = "{\"flights\": 3}",
+                                     .etag = "e1",
+                                     .reminders = {{"check", 5, 0}},
+                                     .asks = {{"airport", "JFK", "slot", 1, "timeout"}},
+                                     .queued = {{"tell", "flight"}}}));
   }
 
   void list_rows(RowsRequest request, Callback<RowsPage> done) override {

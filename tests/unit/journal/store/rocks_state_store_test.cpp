@@ -173,7 +173,7 @@ TEST_F(RocksStateStoreTest, ShardsAreApart) {
     EXPECT_EQ(bytes_of("a", dropped), "-");
     for (const LogShard& other : shards) {
       if (other == dropped) continue;
-      EXPECT_THAT(ids(other), ElementsAre("a", last));
+      EXPECT_THAT(ids(other), ElementsAre(last, "a"));
     }
     write({state("a", 1, "x"), state(last, 1, "y")}, 5, dropped);
   }
@@ -183,12 +183,12 @@ TEST_F(RocksStateStoreTest, AWalkSeesTheStatesOfWhenItBegan) {
   open();
   write({state("b", 1, "x"), state("a", 1, "x"), state("c", 1, "x")}, 5);
   const auto walk = store_->walk(stored_shard);
-  EXPECT_EQ(walk->next().value()->entity, "a");
-  write({state("bb", 1, "x"), state("c", 2, "newer")}, 6);
   EXPECT_EQ(walk->next().value()->entity, "b");
+  write({state("bb", 1, "x"), state("c", 2, "newer")}, 6);
   EXPECT_EQ(walk->next().value()->view(), state("c", 1, "x"));
-  EXPECT_FALSE(walk->next().value());
-  EXPECT_THAT(ids(), ElementsAre("a", "b", "bb", "c"));
+  EXPECT_THAT(remaining_ids(*walk), ElementsAre("a"));
+  EXPECT_THAT(ids(), ElementsAre("b", "c", "bb", "a")) << "in the order of their tags";
+  EXPECT_THAT(remaining_ids(*store_->walk_from(stored_shard, tag_of("bb"))), ElementsAre("bb", "a"));
 }
 
 TEST_F(RocksStateStoreTest, ADamagedStateIsRefusedUntilTheShardIsDropped) {
@@ -386,7 +386,7 @@ TEST_F(RocksStateStoreTest, AfterAWriteThatFailedItIsReadAndWrittenAsSoonAsThatI
   write({state("a", 1, "x"), state("b", 1, "x"), state("c", 1, "x")}, 5);
   write({state("a", 1, "x")}, 5, other);
   auto walk = store_->walk(stored_shard);
-  EXPECT_EQ(walk->next().value()->entity, "a");
+  EXPECT_EQ(walk->next().value()->entity, "b");
   const std::string much(1024 * 1024, 'x');
   const std::vector<StoredState> states = {state("a", 2, much)};
   {
@@ -399,14 +399,14 @@ TEST_F(RocksStateStoreTest, AfterAWriteThatFailedItIsReadAndWrittenAsSoonAsThatI
       EXPECT_EQ(through(), 5U);
       EXPECT_EQ(bytes_of("a"), "x");
     }
-    EXPECT_EQ(walk->next().value()->entity, "b");
+    EXPECT_EQ(walk->next().value()->entity, "c");
     ASSERT_TRUE(store_->drop(other));
     EXPECT_EQ(through(other), 0U);
     EXPECT_THAT(ids(other), IsEmpty());
   }
   write({states[0]}, 6);
   write({state("b", 1, "x")}, 7, other);
-  EXPECT_THAT(remaining_ids(*walk), ElementsAre("c"));
+  EXPECT_THAT(remaining_ids(*walk), ElementsAre("a"));
   walk.reset();
   EXPECT_EQ(open(), StoreBeginning::as_left);
   EXPECT_EQ(through(), 6U);

@@ -58,7 +58,7 @@ TEST(StoreCodecTest, AVersionIsReadAsItWasWritten) {
   expect_damaged(value, [](std::string_view bytes) { return is_version(bytes); });
 }
 
-TEST(StoreCodecTest, KeysHaveTheOrderOfTypeShardAndEntity) {
+TEST(StoreCodecTest, KeysHaveTheOrderOfTypeShardAndTag) {
   const auto numbered = [](std::uint32_t type, std::uint32_t number) {
     return LogShard{TypeNumber(type), ShardId(number)};
   };
@@ -67,7 +67,7 @@ TEST(StoreCodecTest, KeysHaveTheOrderOfTypeShardAndEntity) {
                                    mark_key(numbered(UINT32_MAX, UINT32_MAX))};
   for (const LogShard each : {numbered(1, 0), numbered(1, 255), numbered(1, 256), numbered(1, UINT32_MAX),
                               numbered(256, 0), numbered(UINT32_MAX, UINT32_MAX)}) {
-    for (const std::string& entity : {std::string("\0", 1), std::string("a"), std::string("ab"), last}) {
+    for (const std::string& entity : {last, std::string("ab"), std::string("\0", 1), std::string("a")}) {
       keys.push_back(state_key(each, entity));
       EXPECT_LT(states_begin(each), keys.back());
       EXPECT_LT(keys.back(), states_end(each));

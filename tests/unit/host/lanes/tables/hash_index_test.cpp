@@ -50,6 +50,21 @@ TEST_F(HashIndexTest, GrowsAndIsFreedASegmentAtATime) {
   EXPECT_EQ(index.bytes(), Index().bytes());
 }
 
+TEST_F(HashIndexTest, AdjacentRangesVisitEachValueOnceWhileTheTableGrows) {
+  constexpr std::uint64_t end = std::uint64_t{1} << 32;
+  for (const std::uint64_t hash : {std::uint64_t{0}, UINT64_MAX}) insert(hash);
+  while (hashes.size() < 10'000) insert(random());
+  std::vector<int> visits(hashes.size());
+  for (TagRange range; range.first < end; range.first = range.end) {
+    range.end = std::min(end, range.first + end / 7);
+    index.for_each(range, [&](std::uint32_t, std::uint32_t value) {
+      if (value < visits.size()) ++visits[value];
+    });
+    for (int added = 0; added < 20'000; ++added) insert(random());
+  }
+  EXPECT_EQ(visits, std::vector<int>(visits.size(), 1));
+}
+
 TEST_F(HashIndexTest, ShrinksOnRequestAndGrowsAgain) {
   constexpr std::uint32_t count = 100'000;
   for (std::uint32_t value = 0; value < count; ++value) insert(random());

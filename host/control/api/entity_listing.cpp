@@ -1,0 +1,114 @@
+#include "host/control/api/entity_listing.hpp"
+
+#include <algorithm>
+#include <cstdint>
+#include <memory>
+#include <utility>
+
+#include "host/lanes/entities/etag.hpp"
+#include "host/lanes/lane.hpp"
+#include "host/lanes/run/entity_scan.hpp"
+#include "host/management/api/json_codec.hpp"
+#include "host/management/api/json_text.hpp"
+#include "host/management/api/percent.hpp"
+
+namespace shoal::control {
+
+namespace {
+
+using ScannedLine = lanes::EntityScan::Line;
+
+bool append_line_error(const std::string& why, std::string& page) {
+  page.append(",\"error\":").append(management::write_json(management::value_of(why)));
+  return false;
+}
+
+// Appends the members after the id. Returns false if one of them is an error.
+bool append_line_members(ScannedLine& line, std::string& page) {
+  if (line.kind == ScannedLine::Kind::bare) return true;
+  if (line.kind == ScannedLine::Kind::failed) return append_line_error(line.text, page);
+  const std::string etag = lanes::etag_of(line.text);
+  if (line.text.empty()) line.text = "null";
+  if (!management::check_json(line.text, SIZE_MAX))
+    return append_line_error("the module's description is not one JSON value in UTF-8", page);
+  std::ranges::replace_if(
+      line.text, [](char symbol) { return symbol == '\n' || symbol == '\r'; }, ' ');
+  if (!line.at.row) {
+    page.append(",\"state\":").append(line.text).append(",\"etag\":\"").append(etag);
+    page.append("\",\"state_version\":").append(std::to_string(line.state_version));
+    return true;
+  }
+  const std::string_view row = management::trim_json(line.text);
+  const auto members = management::split_object(row.starts_with('{') ? row : "{}");
+  if (!members || members.value().empty())
+    return append_line_error("the module's description of a row is not a JSON object with members", page);
+  page.append(",").append(row.substr(1, row.size() - 2)).append(",\"etag\":\"").append(etag).append("\"");
+  return std::ranges::count(members.value(), "error", &management::JsonMember::name) == 0;
+}
+
+std::string write_listing_page(lanes::EntityScan& scan, management::ListingCursor cursor) {
+  std::string page;
+  management::ListingTrailer trailer;
+  for (ScannedLine& line : scan.take_lines()) {
+    page.append("{\"id\":\"").append(management::percent_encode(line.at.id)).append("\"");
+    if (!append_line_members(line, page)) ++trailer.errors;
+    if (!line.at.row) ++trailer.entities;
+    page.append("}\n");
+  }
+  constexpr std::uint64_t tag_end = management::ListingPosition::tag_end;
+  cursor.position = scan.end();
+  trailer.percent = static_cast<std::uint32_t>(100 * (cursor.shard * tag_end + cursor.position.tag) /
+                                               (cursor.shard_count * tag_end));
+  if (cursor.position.tag == tag_end) cursor = {cursor.shard_count, cursor.shard + 1};
+  if (cursor.shard < cursor.shard_count) trailer.next = management::write_listing_cursor(cursor);
+  page.append(management::write_json(management::value_of(trailer))).append("\n");
+  return page;
+}
+
+// A copy travels between the lane and the control thread.
+struct ListingPage {
+  void run_pass() const {
+    const auto on_pass = [*this](const Result<void>& pass) {
+      if (!pass) return done(pass.error());
+      if (!host.control->put([*this] { finish_pass(); }))
+        done(error(ErrorCode::overloaded, "the control queue is full: try again"));
+    };
+    lane->put([job = lanes::ScanRun::Job{type, ShardId{cursor.shard}, scan, on_pass}](lanes::Lane& owner) {
+      owner.scan_entities(job);
+    });
+  }
+
+  void finish_pass() const {
+    if (!scan->needs_store()) return done(write_listing_page(*scan, cursor));
+    const Result<void> read = scan->read_store(*host.store);
+    if (read) return run_pass();
+    done(error(ErrorCode::unavailable,
+               "{}: if this persists, stop the shard's host and delete its state store, which is a cache",
+               read.error().message));
+  }
+
+  EntityQueries host;
+  lanes::Lane* lane;
+  journal::TypeNumber type;
+  management::ListingCursor cursor;
+  std::shared_ptr<lanes::EntityScan> scan;
+  management::Callback<std::string> done;
+};
+
+}  // namespace
+
+void list_page(const EntityQueries& host, const lanes::OpenType& type,
+               const management::ListingRequest& request, management::ListingCursor cursor,
+               management::Callback<std::string> done) {
+  if (cursor.shard_count != 0 && cursor.shard_count != type.shard_count) {
+    return done(error(ErrorCode::refused,
+                      "the cursor is from a listing of {} shards, but type {} has {}: omit it to start over",
+                      cursor.shard_count, type.name, type.shard_count));
+  }
+  cursor.shard_count = type.shard_count;
+  lanes::Lane* lane = &host.lanes->lane(type, ShardId{cursor.shard});
+  const auto scan = std::make_shared<lanes::EntityScan>(request, cursor.position);
+  ListingPage{host, lane, type.number, std::move(cursor), scan, std::move(done)}.run_pass();
+}
+
+}  // namespace shoal::control

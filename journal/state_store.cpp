@@ -1,0 +1,12 @@
+#include "journal/state_store.hpp"
+
+#define XXH_INLINE_ALL
+#include <xxhash.h>
+
+namespace shoal::journal {
+
+std::uint32_t tag_of(std::string_view entity) {
+  return static_cast<std::uint32_t>(XXH3_64bits(entity.data(), entity.size()) >> 32);
+}
+
+}  // namespace shoal::journal
