@@ -51,6 +51,7 @@ shoal_library(shoal_command
     output/report.cpp
     output/terminal.cpp
     output/top_view.cpp
+    output/turn_text.cpp
     output/watch.cpp
     rehearse_command.cpp
     replica_commands.cpp
@@ -69,6 +70,7 @@ shoal_library(shoal_command
     demo/progress.cpp
     demo/script.cpp
     demo/supervisor.cpp
+    watch_command.cpp
     why_command.cpp
   LINKS shoal_app shoal_application shoal_backup shoal_command_text shoal_config shoal_control shoal_feed
         shoal_journal shoal_management shoal_modules shoal_process shoal_strategies shoal_transport_keys

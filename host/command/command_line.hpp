@@ -20,6 +20,7 @@ void add_kafka_commands(const Command& root);
 void add_entity_commands(const Command& root);
 void add_entity_list(const Command& entity);
 void add_entity_history(const Command& entity);
+void add_entity_watch(const Command& entity);
 void add_type_commands(const Command& root);
 void add_replica_commands(const Command& root);
 void add_source_commands(const Command& root);

@@ -119,6 +119,7 @@ void add_entity_commands(const Command& root) {
   add_entity_show(entity.add("show", "Show the state of an active or stored entity, without activating it"));
   add_entity_list(entity);
   add_entity_history(entity);
+  add_entity_watch(entity);
   add_entity_parked(
       entity.add("parked", "List the entities that are parked, or whose states cannot be read"));
   add_entity_change(entity.add("park", "Keep an entity's state, and turn its input into dead letters"),

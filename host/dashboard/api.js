@@ -2,7 +2,6 @@
 // those are polled, and only while the page is visible.
 
 const pollMs = 2000;
-const timeoutMs = 6000;
 const tokenKey = "shoal-token";
 
 const resources = new Map();
@@ -22,26 +21,30 @@ export function setToken(token) {
 // A template tag that percent-encodes each value.
 export const path = (texts, ...values) => String.raw(texts, ...values.map(encodeURIComponent));
 
-// Returns the latest `{data, error, receivedAt, loadedTarget}` of a document.
+// Returns the latest `{data, bytes, error, receivedAt, loadedTarget}` of a document.
 // `data` survives an error. An error has the
 // HTTP `status`, which is 0 without a response. Paths with the same `key` replace each other's data, so that
 // a change of parameters does not empty the page.
-export function use(target, { key = target, everyMs = pollMs } = {}) {
+//
+// For a sequence of pages, `fold(data, page)` returns the new `data`. Its `cursor` goes into the next
+// request, and the sequence ends when there is none.
+export function use(target, { key = target, everyMs = pollMs, timeoutMs = 6000, fold } = {}) {
   if (!resources.has(key)) resources.set(key, {});
   const resource = resources.get(key);
   if (resource.target !== target) Object.assign(resource, { target, dueAt: 0 });
-  resource.everyMs = everyMs;
+  Object.assign(resource, { everyMs, timeoutMs, fold });
   used.add(key);
   return resource;
 }
 
-async function get(target) {
+async function get(target, timeoutMs) {
   const headers = hasToken() ? { Authorization: `Bearer ${sessionStorage.getItem(tokenKey)}` } : {};
   try {
     // The path is relative, so that a reverse proxy may add a prefix.
     const response = await fetch(`../v1/${target}`, { headers, signal: AbortSignal.timeout(timeoutMs) });
     const text = await response.text();
-    if (response.ok) return { data: JSON.parse(text, keepDigits), error: null, receivedAt: Date.now() };
+    if (response.ok)
+      return { data: JSON.parse(text, keepDigits), bytes: text.length, error: null, receivedAt: Date.now() };
     const isProblem = response.headers.get("Content-Type") === "application/problem+json";
     const message = isProblem ? JSON.parse(text).detail : `the response had status ${response.status}`;
     return { error: { status: response.status, message } };
@@ -59,14 +62,17 @@ function keepDigits(_, value, context) {
 export const isDenied = (error) => error?.status === 401 || error?.status === 403;
 
 async function load(resource) {
-  const { target } = resource;
+  const { target, fold, data } = resource;
+  const cursor = fold && data ? (target.includes("?") ? "&" : "?") + path`cursor=${data.cursor}` : "";
   resource.isLoading = true;
   const startedAt = Date.now();
-  const result = await get(target);
+  const result = await get(target + cursor, resource.timeoutMs);
   resource.isLoading = false;
   if (resource.target === target) {
+    if (fold && result.data) result.data = fold(data, result.data);
+    const hasEnded = fold && result.data && !result.data.cursor;
     // Each refusal is a line in the host's audit log, so it is not provoked again.
-    const waitMs = isDenied(result.error) ? Infinity : result.error ? pollMs : resource.everyMs;
+    const waitMs = hasEnded || isDenied(result.error) ? Infinity : result.error ? pollMs : resource.everyMs;
     Object.assign(resource, result, { dueAt: startedAt + waitMs });
     if (!result.error) resource.loadedTarget = target;
   }

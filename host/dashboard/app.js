@@ -8,26 +8,31 @@ import { searchBox } from "./parts/search.js";
 import { currentRoute, link } from "./route.js";
 import { html, nothing, render } from "./vendor/lit-html.js";
 import { applicationView } from "./views/application.js";
+import { deadLettersView } from "./views/dead_letters.js";
 import { modulesView } from "./views/modules.js";
 import { overviewView } from "./views/overview.js";
 import { signInView } from "./views/sign_in.js";
 import { timelineView } from "./views/timeline.js";
+import { watchView } from "./views/watch.js";
 import { whyView } from "./views/why.js";
 
 const views = new Map([
   ["", { title: "Overview", ...overviewView }],
   ["why", { title: "Issues", ...whyView }],
+  ["dead-letters", { title: "Dead letters", ...deadLettersView }],
   ["application", { title: "Application", ...applicationView }],
   ["modules", { title: "Modules", ...modulesView }],
   ["timeline", { title: "Timeline", ...timelineView }],
+  ["watch", watchView],
 ]);
 
 const issueCount = (overview) => overview.issues.length + overview.issues_omitted;
 
 function navigation(route, overview) {
   const issues = issueCount(overview);
+  const listed = [...views].filter(([, { title }]) => title);
   return html`<nav aria-label="Views">
-    ${[...views].map(
+    ${listed.map(
       ([name, { title }]) =>
         html`<a href=${link(name)} aria-current=${name === route.view && !route.about ? "page" : nothing}>
           ${title}${name === "why" && issues > 0 ? html`<span class="counter">${issues}</span>` : nothing}
@@ -82,7 +87,7 @@ function page() {
 
 // The focus moves to the top of a new view, but keeps its place if only an option changes.
 addEventListener("hashchange", ({ oldURL, newURL }) => {
-  const subject = (url) => new URL(url).hash.replace(/\?(by|kind)=.*/, "");
+  const subject = (url) => new URL(url).hash.replace(/\?(by|kind|cause)=.*/, "");
   redraw();
   if (subject(oldURL) === subject(newURL)) return;
   document.querySelector("main").focus({ preventScroll: true });

@@ -36,6 +36,9 @@ export const work = (us) => percent(us, 1e6);
 
 // Quotes a word for a POSIX shell, so that a copied command cannot run what an id contains.
 export const quoted = (word) => (/^[\w./:@-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
+// Commands percent-decode an id, which also keeps control characters out of the terminal.
+export const entityWords = (type, id) =>
+  `${quoted(type)} ${quoted(id.replace(/[%\p{C}]/gu, encodeURIComponent).replace(/^-/, "%2D"))}`;
 
 // The API percent-encodes ids. One that is not UTF-8 stays encoded.
 export function decodedId(id) {

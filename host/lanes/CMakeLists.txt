@@ -83,6 +83,7 @@ shoal_library(shoal_lanes PRECOMPILED lanes
     entities/blocking_pool.cpp
     entities/blocking_port.cpp
     entities/blocking_turn.cpp
+    entities/captured_calls.cpp
     entities/crash_guard.cpp
     entities/entity_activity.cpp
     entities/entity_checkpoint.cpp
@@ -162,11 +163,13 @@ shoal_library(shoal_lanes PRECOMPILED lanes
     turns/durable_turn.cpp
     turns/row_changes.cpp
     turns/retained.cpp
+    turns/entity_watches.cpp
     turns/id_format.cpp
     turns/message_effects.cpp
     turns/placement.cpp
     turns/stored_record.cpp
     turns/turn.cpp
+    turns/turn_capture.cpp
     turns/turn_effects.cpp
     turns/turn_identity.cpp
   LINKS shoal_config shoal_journal shoal_kafka shoal_envelopes shoal_management_routes shoal_modules

@@ -169,6 +169,8 @@ void Lane::tick() {
   crashes_.tick();
   replicas_.tick();
   read_aheads_.tick();
+  watches().expire(ctx_.steady_ns(),
+                   [this](TypeNumber type, ShardId shard) { return find_shard(type, shard) != nullptr; });
   was_idle_ = false;  // the next round handles what the tick has queued
   due_.show();
   ctx_.shards.publish_loads();

@@ -181,6 +181,7 @@ class Lane {
   void scan_entities(ScanRun::Job job);
   void show_entity(TypeNumber type, ShardId shard, std::string_view id, OnShown done,
                    const journal::ReadState* stored = nullptr);
+  EntityWatches& watches() { return ctx_.shared_state.watches; }
   // See inspection.hpp.
   void list_rows(TypeNumber type, ShardId shard, const RowQuery& query, OnRows done);
   std::optional<EntityCopy> copy_entity(TypeNumber type, ShardId shard, std::string_view id,

@@ -9,6 +9,7 @@ shoal_library(shoal_management_routes
     api/akka.cpp
     api/application.cpp
     api/body_codec.cpp
+    api/captured_turns.cpp
     api/cluster.cpp
     api/cluster_status.cpp
     api/dead_letters.cpp
@@ -38,6 +39,7 @@ shoal_library(shoal_management_routes
     api/status.cpp
     api/strategies.cpp
     api/trace_context.cpp
+    api/turns.cpp
     api/types.cpp
     api/why.cpp
     http/audit.cpp
@@ -76,6 +78,7 @@ shoal_library(shoal_management_routes
     routes/journal.cpp
     routes/sources.cpp
     routes/strategies.cpp
+    routes/turns.cpp
     routes/types.cpp
     routes/why.cpp
   LINKS shoal_dashboard shoal_transport_keys

@@ -33,10 +33,14 @@ std::optional<std::uint32_t> EventTable::newest_version(std::uint32_t number) co
   return identities_[std::prev(end)->index].version;
 }
 
+const char* EventTable::name_at(std::uint32_t index) const {
+  return table_element(type_->events, index)->name;
+}
+
 std::string EventTable::name(const Identity& event) const {
   std::string text = "event ";
   if (newest_version(event.number)) {
-    text += table_element(type_->events, std::prev(behind(event.number))->index)->name;
+    text += name_at(std::prev(behind(event.number))->index);
   } else {
     std::array<char, 16> hex{};
     std::snprintf(hex.data(), hex.size(), "0x%08x", event.number);

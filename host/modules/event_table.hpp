@@ -40,6 +40,8 @@ class EventTable {
   // Returns a text for error messages: "event NAME version V", or "event 0x1234abcd version V" for an unknown
   // number.
   std::string name(const Identity& event) const;
+  // Returns the declared name. Requires: `index` is in range.
+  const char* name_at(std::uint32_t index) const;
   // Returns the highest version of the event with this number, or nullopt for an unknown number.
   std::optional<std::uint32_t> newest_version(std::uint32_t number) const;
 

@@ -3,6 +3,8 @@
 #include <string>
 
 #include "host/management/api/body_codec.hpp"
+#include "host/management/api/captured_turns.hpp"
+#include "host/management/api/json_codec.hpp"
 #include "host/management/api/json_text.hpp"
 #include "target.hpp"
 
@@ -29,11 +31,24 @@ void check_sent(std::string_view text, shoal_codec codec) {
   require(is_json(back.value()), "and is shown as JSON");
 }
 
+// The bytes are the body of a watched turn. Their first line is the state before it, and the rest that after
+// it.
+void check_watched(std::string_view bytes) {
+  const std::string_view before = bytes.substr(0, bytes.find('\n'));
+  const auto turn = std::make_shared<management::CapturedTurn>();
+  turn->body = {std::string(bytes), bytes.size()};
+  turn->before = before;
+  turn->after = bytes.substr(before.size());
+  const management::TurnsPage page = management::page_of({.turns = {turn}});
+  require(is_json(management::write_json(management::value_of(page))), "a turn is shown as JSON");
+}
+
 }  // namespace
 
 void run(std::string_view input) {
   const unsigned kind = take_byte(input);
   const auto codec = static_cast<shoal_codec>(kind / 2 % 5);
+  check_watched(input);
   if (kind % 2 == 0) {
     check_sent(input, codec);
   } else if (const auto shown = to_json(input, codec)) {

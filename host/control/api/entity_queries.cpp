@@ -136,6 +136,20 @@ void EntityQueries::list(const lanes::OpenType& type, std::size_t limit,
       });
 }
 
+void EntityQueries::watch(const lanes::OpenType& type, ShardId shard, const management::TurnsQuery& query,
+                          const std::string& host,
+                          const management::Callback<management::CapturedTurns>& done) const {
+  lanes->lane(type, shard).put([number = type.number, shard, query, host, done](lanes::Lane& lane) {
+    const lanes::Shard* found = lane.find_shard(number, shard);
+    if (found == nullptr)
+      return done(error(ErrorCode::unavailable, "the entity's shard is not open: try again"));
+    auto turns =
+        lane.watches().poll(found->type(), shard, query.id, query.cursor, lane.options().clock.steady_ns());
+    if (turns) turns.value().host = host;
+    done(std::move(turns));
+  });
+}
+
 // The control thread checks the module's JSON, so that the lane does not spend time on that.
 void EntityQueries::list_rows(const lanes::OpenType& type, ShardId shard,
                               const management::RowsRequest& request,

@@ -28,6 +28,9 @@ struct EntityQueries {
                 management::Callback<management::EntityState> done) const;
   void list_rows(const lanes::OpenType& type, ShardId shard, const management::RowsRequest& request,
                  const management::Callback<management::RowsPage>& done) const;
+  // See HostApi::watch_entity. `host` is this host's name.
+  void watch(const lanes::OpenType& type, ShardId shard, const management::TurnsQuery& query,
+             const std::string& host, const management::Callback<management::CapturedTurns>& done) const;
 
   lanes::LaneGroup* lanes = nullptr;
   ControlLoop* control = nullptr;

@@ -420,6 +420,13 @@ void HostControl::entity_history(std::string type, std::string id, management::H
   read_history(*options_.config->get(), *options_.lanes, *to.type, to.shard, std::move(id), query, done);
 }
 
+void HostControl::watch_entity(management::TurnsQuery query,
+                               management::Callback<management::CapturedTurns> done) {
+  const auto to = address(query.type, query.id);
+  if (!to) return done(to.error());
+  entities_.watch(*to.value().type, to.value().shard, query, options_.config->get()->node.name, done);
+}
+
 void HostControl::list_parked(std::string type, std::size_t limit,
                               management::Callback<std::vector<management::ParkedEntity>> done) {
   const auto open = find_type(type);

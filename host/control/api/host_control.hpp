@@ -123,6 +123,8 @@ class HostControl : public management::HostApi {
   void list_rows(management::RowsRequest request, management::Callback<management::RowsPage> done) override;
   void entity_history(std::string type, std::string id, management::HistoryQuery query,
                       management::Callback<management::EntityHistory> done) override;
+  void watch_entity(management::TurnsQuery query,
+                    management::Callback<management::CapturedTurns> done) override;
   void list_parked(std::string type, std::size_t limit,
                    management::Callback<std::vector<management::ParkedEntity>> done) override;
   void park_entity(std::string type, std::string id, management::Callback<void> done) override;

@@ -14,6 +14,11 @@ export const note = (text) => html`<p class="note">${text}</p>`;
 
 export const badge = (text, tone = "") => html`<span class="badge ${tone}">${text}</span>`;
 
+export function json(value, label) {
+  const text = JSON.stringify(value, null, 2);
+  return html`<pre class="scroll" role="region" aria-label=${label} tabindex="0">${text}</pre>`;
+}
+
 // The content security policy forbids style attributes, but allows the property.
 export const meter = (percent, tone = "") =>
   html`<span class="meter ${tone}"><span .style=${`width: ${percent}%`}></span></span>`;

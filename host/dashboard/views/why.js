@@ -1,12 +1,12 @@
 // The view of one thing, or of the cluster's issues: its "why", and then what else is known about it.
 
 import { path, use } from "../api.js";
-import { count, decodedId, duration, moment, quoted, work } from "../format.js";
-import { badge, card, commands, loaded, note, table } from "../parts/blocks.js";
+import { count, decodedId, duration, entityWords, moment, quoted, work } from "../format.js";
+import { badge, card, commands, json, loaded, note, table } from "../parts/blocks.js";
 import { eventList } from "../parts/events.js";
 import { icon } from "../parts/icons.js";
 import { fullIssue, unansweredItem } from "../parts/issues.js";
-import { whyLink } from "../route.js";
+import { link, whyLink } from "../route.js";
 import { html, nothing } from "../vendor/lit-html.js";
 
 const historyRead = 2000;
@@ -15,11 +15,6 @@ const eventsShown = 12;
 const once = { everyMs: Infinity };
 
 const linkTo = (about, text = about) => (about ? html`<a href=${whyLink(about)}>${text}</a>` : "–");
-
-function json(value, label) {
-  const text = JSON.stringify(value, null, 2);
-  return html`<pre class="scroll" role="region" aria-label=${label} tabindex="0">${text}</pre>`;
-}
 
 function movesCard(explanation, overview) {
   if (!overview.cluster) return nothing;
@@ -116,17 +111,17 @@ function shardDetails(shard, overview) {
 function entityDetails(about, overview) {
   const [, type, id] = /^(\S+) (.*)$/s.exec(about);
   const entity = path`entities/${type}/${id}`;
-  const words = `${id.startsWith("-") ? "-- " : ""}${quoted(type)} ${quoted(id)}`;
   return {
     cards: [
       card(
         "State",
         loaded(use(entity), ({ state }) => json(state, "State as JSON")),
+        html`<a class="more" href=${link("watch", { about })}>Watch live</a>`,
       ),
       historyCard(entity),
       movesCard(`${entity}/shard`, overview),
     ],
-    actions: [["Show its whole history", `shoal entity history ${words}`]],
+    actions: [["Show its whole history", `shoal entity history ${entityWords(type, id)}`]],
   };
 }
 

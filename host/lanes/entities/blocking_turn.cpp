@@ -98,6 +98,7 @@ void BlockingTurn::clear() {
   on_described = nullptr;
   is_unhandled = false;
   switches_to = {};
+  capture.reset();
   switch_failure.clear();
   end = BlockingEnd::ran;
   status = SHOAL_STATUS_OK;
@@ -107,7 +108,7 @@ void BlockingTurn::clear() {
 }
 
 void BlockingTurn::last_turn(shoal_stop_reason reason, TurnWatch& watch) {
-  if (reason != 0) run_last_turn(*type, slot, turn, reason, watch);
+  if (reason != 0) run_last_turn(*type, slot, turn, reason, watch, call ? nullptr : capture.get());
   type->behaviour.destroy(slot);
   left = true;
 }

@@ -29,6 +29,7 @@ namespace shoal::lanes {
 inline constexpr std::size_t description_bytes_max = 4 * 1024 * 1024;
 
 class ReturnedTurns;
+class TurnCapture;
 
 inline constexpr std::size_t blocking_records_bytes_max = 16 * 1024 * 1024;
 inline constexpr std::size_t blocking_asks_max = 1'000;
@@ -83,6 +84,7 @@ struct BlockingTurn {
   // If `switches_to.type` is set, the turn only moves the entity to that module version.
   TypedSlot switches_to;
   WithoutState without_state = WithoutState::fail;
+  std::shared_ptr<TurnCapture> capture;  // set if the entity is watched; the pool thread fills it in
 
   // The pool thread sets the following members.
   BlockingEnd end = BlockingEnd::ran;

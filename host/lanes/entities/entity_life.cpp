@@ -122,6 +122,7 @@ void EntityLife::lend_to_pool(Turn& turn, Entity& entity, std::unique_ptr<Blocki
   next->entity = context_.ref_of(entity);
   next->slot = ShardEntities::slot(entity);
   next->rule = rule_of(entity);
+  capture_in_pool(context_, turn, entity, *next);
   entities_.attachment_of(entity)->in_pool = true;
   context_.blocking->put(std::move(next));
 }
@@ -374,8 +375,12 @@ void EntityLife::last_turn(Turn& turn, Entity& entity, shoal_stop_reason reason)
     turn.durable()->set_record(nullptr);
   }
   if (!context_.blocks() && !context_.guard().is_parked(entity.id())) {
-    run_last_turn(context_.type_of(entity), ShardEntities::slot(entity), turn, reason,
-                  context_.shared_state->turn_watch);
+    const modules::EntityType& type = context_.type_of(entity);
+    const auto capture =
+        type.behaviour.takes_stops() ? begin_capture(context_, turn, entity, nullptr) : nullptr;
+    run_last_turn(type, ShardEntities::slot(entity), turn, reason, context_.shared_state->turn_watch,
+                  capture.get());
+    if (capture) context_.shared_state->watches.end(*capture);
   }
   if (context_.journal) {
     if (record(turn, entity) != SHOAL_STATUS_OK) {

@@ -13,6 +13,7 @@
 #include <optional>
 #include <string_view>
 
+#include "host/lanes/entities/captured_calls.hpp"
 #include "host/lanes/entities/entity_activity.hpp"
 #include "host/lanes/entities/entity_reloads.hpp"
 #include "host/lanes/entities/entity_snapshots.hpp"
@@ -213,6 +214,8 @@ template <class Cause>
 [[gnu::always_inline]] inline Handled EntityLife::call_and_record(Turn& turn, Entity& entity, bool is_new,
                                                                   const Cause& cause) {
   const Generations& generations = context_.generations();
+  if (context_.shared_state->watches.may_have(entity.hash())) [[unlikely]]
+    return handle_watched(context_, reruns_, turn, entity, is_new, cause);
   if (generations.has_fallback()) [[unlikely]]
     return handle_on_trial(turn, entity, is_new, call_of(cause),
                            missing_handler(generations.fallback(), cause));

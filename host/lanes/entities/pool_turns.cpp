@@ -7,6 +7,7 @@
 #include <variant>
 
 #include "host/lanes/entities/handler_call.hpp"
+#include "host/lanes/turns/turn_capture.hpp"
 #include "shoal/base/assert.hpp"
 #include "shoal/base/bytes.hpp"
 
@@ -198,6 +199,10 @@ TurnResult PoolTurns::complete(Turn& turn, BlockingTurn& done) {
   entities_.attachment_of(*entity)->left = done.left;
   context_.direct_outputs(turn);
   turn.apply(done.turn);
+  if (done.capture && done.end == BlockingEnd::ran) {
+    if (done.call) done.capture->set_outcome(turn, done.status);
+    context_.shared_state->watches.end(*done.capture);
+  }
   const TurnResult result = settle(turn, *entity, done);
   if (done.retained && done.retained->is_message() && done.retained->envelope().is_request())
     context_.requests().settle(turn, result);

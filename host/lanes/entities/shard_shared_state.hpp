@@ -16,6 +16,7 @@
 #include "host/lanes/telemetry/log_bound.hpp"
 #include "host/lanes/telemetry/turn_watch.hpp"
 #include "host/lanes/turns/crash_board.hpp"
+#include "host/lanes/turns/entity_watches.hpp"
 #include "journal/lane_store.hpp"
 
 namespace shoal::lanes {
@@ -54,6 +55,7 @@ struct ShardSharedState {
   std::size_t recovered_backlog = 0;    // likewise for states from recoveries, which are counted separately
   std::size_t read_ahead_backlog = 0;   // likewise for the shards that are read ahead
   bool is_store_stuck = false;          // a write to the state store has failed, and is being retried
+  EntityWatches watches;
   // Lets other threads see which entity's handler the lane is running.
   TurnWatch turn_watch;
   LogBound stop_timeout_lines;               // limits the log lines about entities that did not stop in time

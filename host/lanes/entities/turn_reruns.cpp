@@ -61,7 +61,8 @@ shoal_status TurnReruns::attempt(Turn& turn, Entity& entity, const TypedSlot& ob
 Handled TurnReruns::run(Turn& turn, Entity& entity, const Input& input) {
   const Generations& generations = context_.generations();
   const TypedSlot own{&context_.type_of(entity), ShardEntities::slot(entity)};
-  if (context_.journal && generations.is_standby() && !generations.is_on_trial(entity.side()))
+  if (context_.journal && generations.has_fallback() && generations.is_standby() &&
+      !generations.is_on_trial(entity.side()))
     turn.durable()->log_state();
   if (!input.fallback_has_handler || !may_rerun(turn, entity.side()))
     return {&entity, attempt(turn, entity, own, input)};

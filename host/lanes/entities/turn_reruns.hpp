@@ -35,7 +35,7 @@ class TurnReruns {
       : context_(context), entities_(entities), snapshots_(snapshots), switches_(switches) {}
 
   // Calls the handler, and records a successful turn for the log. If the turn fails on both generations, the
-  // status and the error are those of the generation on trial. Requires: there is a fallback.
+  // status and the error are those of the generation on trial.
   Handled run(Turn& turn, Entity& entity, const Input& input);
   // Whether the last RETRY came from `run` itself, which needs the entity's state from the log.
   bool awaits_state() const { return awaits_state_; }

@@ -5,6 +5,7 @@
 
 #include <utility>
 
+#include "host/lanes/turns/turn_capture.hpp"
 #include "shoal/base/bytes.hpp"
 #include "shoal/detail/schema_framing.hpp"
 
@@ -35,6 +36,22 @@ std::optional<std::string_view> framing_error(shoal_bytes value) {
          "write JSON to the topic, or declare the message with the codec `raw` and decode it in the module";
 }
 
+// Input that has reached a handler was captured there.
+template <class SetCause>
+void DeadLetters::show_to_watch(std::string_view type, std::string_view id, const Envelope* message,
+                                DeadLetterReason reason, std::string_view detail,
+                                const SetCause& set_cause) const {
+  using enum DeadLetterReason;
+  if (options_.watches == nullptr || options_.watches->empty() || reason == turn_failed ||
+      reason == undecodable || reason == refused_by_turn)
+    return;
+  const auto capture = options_.watches->begin(type, id, message, options_.clock.steady_ns());
+  if (!capture) return;
+  set_cause(*capture);
+  capture->set_refusal(reason, detail, options_.clock.wall_ns());
+  options_.watches->end(*capture);
+}
+
 void DeadLetters::add_record(const shoal_record& record, const Origin& origin, const Meant& meant,
                              DeadLetterReason reason, std::string_view detail) {
   count_reason(counters_.record_dead_letters_by_reason, reason);
@@ -49,6 +66,10 @@ void DeadLetters::add_record(const shoal_record& record, const Origin& origin, c
     entry.position = {std::string(origin.topic), record.partition, record.offset};
     keep(std::move(entry), reason, detail);
   }
+  show_to_watch(meant.type, meant.id, nullptr, reason, detail, [&](TurnCapture& capture) {
+    capture.set_record(record);
+    capture.set_body(meant.message, record.value, std::nullopt);
+  });
   if (lines_.admits()) {
     spdlog::warn("source {}: dead letter: {}/{} offset {}: {}", origin.source, origin.topic, record.partition,
                  record.offset, text_of(reason, detail));
@@ -70,6 +91,8 @@ void DeadLetters::add_message(const Envelope& message, const Meant& meant, DeadL
     if (options_.sender_of) entry.sender = options_.sender_of(message);
     keep(std::move(entry), reason, detail);
   }
+  show_to_watch(meant.type, message.id(), &message, reason, detail,
+                [&](TurnCapture& capture) { capture.set_body(meant.message, message.body(), std::nullopt); });
   if (lines_.admits()) {
     spdlog::warn("dead letter: message {} to type {}: {}", shown(meant.message), shown(meant.type),
                  text_of(reason, detail));
@@ -126,6 +149,8 @@ void DeadLetters::add_failed_reply(std::string_view type, const AskReply& reply,
     entry.body_bytes = reply.continuation.payload.size;
     keep(std::move(entry), reason, detail);
   }
+  show_to_watch(type, reply.asker_id, nullptr, reason, detail,
+                [&](TurnCapture& capture) { capture.set_reply(reply); });
   if (lines_.admits()) spdlog::warn("dead letter: a reply to type {}: {}", type, text_of(reason, detail));
 }
 

@@ -19,6 +19,7 @@
 #include "host/lanes/telemetry/dead_letter_log.hpp"
 #include "host/lanes/telemetry/log_bound.hpp"
 #include "host/lanes/turns/ask_reply.hpp"
+#include "host/lanes/turns/entity_watches.hpp"
 #include "shoal/abi/entity.h"
 
 namespace shoal::lanes {
@@ -42,6 +43,7 @@ class DeadLetters {
     std::function<std::optional<DeadLetterEntry::Sender>(const Envelope& message)> sender_of;
     // Returns this lane's counters of a type, or null if it has none. This function may be left empty too.
     std::function<TypeCounters*(std::string_view type)> counters_of{};
+    EntityWatches* watches = nullptr;  // may be null
   };
   // The names of the intended entity type and message. A name is empty if it is unknown.
   struct Meant {
@@ -79,6 +81,10 @@ class DeadLetters {
   void tick();
 
  private:
+  // Shows a dead letter to those who watch its receiver. `set_cause` takes the TurnCapture.
+  template <class SetCause>
+  void show_to_watch(std::string_view type, std::string_view id, const Envelope* message,
+                     DeadLetterReason reason, std::string_view detail, const SetCause& set_cause) const;
   void count_for_type(std::string_view type, DeadLetterReason reason) const;
   // Whether the next dead letter is stored. Between two ticks, only as many entries are stored as the lane's
   // ring buffer can hold.

@@ -51,8 +51,10 @@ MessageSender::MessageSender(LaneContext& ctx)
                        const LaneType* type =
                            known == nullptr ? nullptr : ctx.shards.find(known->type->number);
                        return type == nullptr ? nullptr : type->plan.counters.get();
-                     }},
+                     },
+                     &ctx.shared_state.watches},
                     ctx.counters) {
+  ctx.shared_state.watches.find_senders_with([this](const Envelope& message) { return sender_of(message); });
   if (ctx.options.hosts != nullptr) remote_ = std::make_unique<RemoteRouter>(ctx, asks_, dead_letters_);
 }
 

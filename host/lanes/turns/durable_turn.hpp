@@ -118,6 +118,7 @@ class DurableTurn {
     change_reminder(entity, change);
     fired_bytes_ = reminder_bytes_;
   }
+  bool has_fired_reminder() const { return fired_bytes_ > 0; }
 
   // Has an event-sourced entity's resulting state logged in place of the turn's events.
   void log_state() { logs_state_ = true; }

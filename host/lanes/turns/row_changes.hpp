@@ -39,6 +39,12 @@ class RowChanges {
   // A key occurs twice only if its row was erased in between. The views are valid until the next change.
   std::size_t size() const { return entries_.size(); }
   Change operator[](std::size_t index) const;
+  // The value before the change, or nullopt if there was no such row.
+  std::optional<std::string_view> earlier(std::size_t index) const {
+    const Entry& entry = entries_[index];
+    if (!entry.earlier_size) return std::nullopt;
+    return std::string_view(text_).substr(entry.at + entry.key_size, *entry.earlier_size);
+  }
   // An upper bound on the size of the changes in a log record.
   std::size_t bytes() const { return bytes_; }
   // How much more memory the rows take than before the turn.

@@ -14,6 +14,7 @@
 #include "host/management/api/activity_api.hpp"
 #include "host/management/api/application_api.hpp"
 #include "host/management/api/callback.hpp"
+#include "host/management/api/captured_turns.hpp"
 #include "host/management/api/check.hpp"
 #include "host/management/api/cluster_api.hpp"
 #include "host/management/api/dead_letters.hpp"
@@ -134,6 +135,11 @@ class HostApi {
   // Lists a page of the entity's rows. Fails with `not_found` if the type is unknown, and with `refused` if
   // it is not durable.
   virtual void list_rows(RowsRequest request, Callback<RowsPage> done) = 0;
+
+  // Starts or renews a watch of the entity, which need not exist, and returns its turns after the cursor.
+  // Fails with `not_found` if the type is unknown, with `unavailable` if the shard is not on this host, and
+  // with `overloaded` if there are too many watches.
+  virtual void watch_entity(TurnsQuery query, Callback<CapturedTurns> done) = 0;
 
   // Reads the entity's log records, whether or not the entity is active, and waits until those records are
   // committed. Fails with `not_found` if the type is unknown or the log has no record of the entity, with

@@ -16,6 +16,7 @@ class Routes : public Router {
 };
 
 void add_health_routes(Router& router, HostApi& host);
+void add_turns_route(Router& router, HostApi& host);
 void add_why_route(Router& router, HostApi& host);
 void add_listing_route(Router& router, HostApi& host);
 void add_entity_routes(Router& router, HostApi& host);

@@ -55,10 +55,17 @@ class FlightsCluster(contextlib.ExitStack):
         self.callback(process.kill)
         return process
 
-    def feed(self, rate):
+    def feed(self, rate, file=TESTS / "data/flights-2013.csv.gz"):
         """Feeds so many flights a second, in the background."""
         target = ["--topic", "flights", "--key", "tailnum", "--bootstrap", self.bootstrap]
-        return self.run("feed", "csv", TESTS / "data/flights-2013.csv.gz", *target, "--rate", rate)
+        return self.run("feed", "csv", file, *target, "--rate", rate)
+
+    def feed_flights(self, tailnum, destination, distances):
+        """Feeds a late flight for each distance."""
+        rows = [f"{tailnum},517,400,{distance},{destination},noon\n" for distance in distances]
+        file = self.folder / "some.csv"
+        file.write_text("tailnum,dep_time,arr_delay,distance,dest,time_hour\n" + "".join(rows), "utf-8")
+        assert self.feed(1_000, file).wait() == 0
 
     def start_canary(self):
         """Lets version 1.1 of the module run 5 % of the aircraft."""

@@ -156,6 +156,26 @@ class MadeUpCluster:
         drift = self.revisions()[0]["changes"]
         return {"phase": "converging", "newest_revision": 3, "members": members, "drift": drift}
 
+    def dead_letters(self, cursor=None):
+        """Both pages have the same letters, as if each were written twice."""
+        if cursor is None:
+            return {"causes": [], "letters": [], "next": ["a", "b"]}
+        failed = {"cause": "0", "type": "aircraft", "message": "flight", "reason": "turn_failed"}
+        failed["error"] = MARKUP
+        foreign = {"cause": "1", "error": "the record is not from Shoal", "obstacle": "foreign"}
+        letters = [
+            {"identity": number, "cause": str(number // 8_990), "time_ms": self.began_ms - number * 100}
+            for number in range(9_000)
+        ]
+        return {"causes": [foreign, failed], "letters": letters, "next": []}
+
+    def turns(self, cursor=None):
+        turn = {"time_ms": self.began_ms, "kind": "tell", "name": "flight", "sender": "airport/JFK"}
+        turn |= {"duration_ns": 8_200, "outcome": "ok", "body": "x" * 300, "dropped_before": 312}
+        turn["changes"] = [{"field": ".id", "after": 2**63 - 1}]
+        turn |= {"effects": [{"kind": "timer", "name": MARKUP, "delay_ms": 0}], "notes": ["9 more effects"]}
+        return {"host": self.names[1], "cursor": "1-313", "turns": [] if cursor else [turn]}
+
     def document(self, path, query):
         moved = {"from": self.names[2], "to": self.names[1], "reason": "its home is unreachable"}
         moves = {"moves": [moved | {"decided_at_ms": self.began_ms, "opened_at_ms": self.began_ms + 840}]}
@@ -164,6 +184,8 @@ class MadeUpCluster:
             "overview": lambda: self.overview(**query),
             "overview/history": self.history,
             "timeline": self.timeline,
+            "dead-letters/pending": lambda: self.dead_letters(**query),
+            "dead-letters/pending/aircraft": lambda: {"letters": [], "next": []},
             "why": lambda: self.why(**query),
             "application": self.application,
             "application/history": lambda: {"revisions": self.revisions()},
@@ -173,6 +195,8 @@ class MadeUpCluster:
         }
         if path in fixed:
             return fixed[path]()
+        if path.endswith("/turns"):
+            return self.turns(**query)
         if path.endswith("/history"):
             return {"records": [record | {"sequence": number * 37} for number in range(1, 6)], "next": None}
         return moves if "shard" in path else {"state": {"flights": 33, "id": 2**63 - 1, "note": MARKUP}}

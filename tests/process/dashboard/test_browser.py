@@ -4,6 +4,8 @@ as a picture in SHOAL_PICTURES, light and dark, wide and narrow. Only a long run
 
 import os
 import pathlib
+import re
+import shlex
 import sys
 import unittest
 import urllib.parse
@@ -19,11 +21,16 @@ from waiting import wait_until  # noqa: E402
 
 PICTURES = pathlib.Path(os.environ["SHOAL_PICTURES"])
 MARKUP = "<img src=x onerror=alert(1)>'"
+HOSTILE_ID = f"-{MARKUP}$(id)%41?#&"
 ENTER, DOWN = "\ue007", "\ue015"
 
 
 def why(about):
     return "why?about=" + urllib.parse.quote(about)
+
+
+def watch(about):
+    return "watch?about=" + urllib.parse.quote(about)
 
 
 class Dashboard(unittest.TestCase):
@@ -109,14 +116,13 @@ class Dashboard(unittest.TestCase):
         self.browser.run(inject)
         wait_until(lambda: "Content Security Policy" in str(self.browser.errors()), "the policy blocks it")
 
+    def sign_in(self, token, *texts):
+        self.browser.find("#token").clear()
+        self.browser.find("#token").send_keys(token + ENTER)
+        self.browser.wait_for(*texts)
+
     def check_tokens(self, url, tokens):
-        browser = self.browser
-
-        def sign_in(token, *texts):
-            browser.find("#token").clear()
-            browser.find("#token").send_keys(token + ENTER)
-            browser.wait_for(*texts)
-
+        browser, sign_in = self.browser, self.sign_in
         browser.open(f"{url}/ui/#/{why('aircraft N14228')}", "Sign in")
         sign_in("wrong", "does not accept the token")
         self.inspect("sign-in")
@@ -127,6 +133,57 @@ class Dashboard(unittest.TestCase):
         browser.wait_for("Sign in")
         sign_in(tokens["reader"], '"flights"')
 
+    def test_a_live_entity_and_its_dead_letters(self):
+        credentials = self.enterContext(Credentials())
+        token = credentials.add_token("watcher", "monitor")
+        ingress = Ingress(credentials)
+        cluster = self.enterContext(FlightsCluster(partitions=3, ingress=ingress.table))
+        first = cluster.start()[0]
+        url, browser = f"http://127.0.0.1:{first.port}", self.browser
+        browser.open(f"{url}/ui/#/dead-letters", "No dead letters")
+        self.check_live_view(url, cluster)
+
+        browser.open(f"{url}/ui/#/dead-letters", "2 dead letters with 1 cause", "2 × flight to aircraft")
+        browser.find(".card-head a").click()
+        browser.wait_for(f'"distance": "{MARKUP}"', f"aircraft {HOSTILE_ID}", "2 of 2 shown")
+        browser.find("summary").click()
+        self.inspect("dead-letters")
+        self.assertEqual(0, browser.run("return document.querySelectorAll('main img').length"))
+        bodies, replay = browser.run("return location.hash"), shlex.split(browser.find(".command code").text)
+        self.assertRegex("".join(first.shoal(*replay[1:])[1:]), r"\b2 dead letters")
+
+        browser.open(f"{ingress.url}/ui/{bodies}", "Sign in")
+        self.sign_in(token, "2 dead letters", "lacks the right read:aircraft")
+        self.assertNotIn('"distance":', browser.text())
+        self.inspect("dead-letters-denied")
+        self.assertEqual(0, first.shoal("dead-letters", "discard", *replay[3:], "--yes")[0])
+        browser.find(".toolbar button").click()
+        browser.wait_for("No dead letters")
+        browser.open(f"{ingress.url}/ui/#/{watch('aircraft N1')}", "Turns", "lacks the right read:aircraft")
+
+    def check_live_view(self, url, cluster):
+        browser, first = self.browser, cluster.hosts[0]
+        browser.open(f"{url}/ui/#/{why('aircraft ' + HOSTILE_ID)}", "Watch live")
+        browser.find(".card-head a").click()
+        browser.wait_for("No turn yet")
+        cluster.feed_flights(HOSTILE_ID, MARKUP, [100, MARKUP, MARKUP, 200])
+        browser.wait_for("offset 3", "100 → 300", "undecodable", "to alerts", f'"airport": "{MARKUP}"')
+        words = shlex.split(browser.find(".command code").text)
+        self.assertIn("300", first.shoal("entity", "show", *words[3:])[1])
+
+        shard = re.search(r"flights/(\d) offset", browser.text())[1]
+        target = "host-2" if "Watching on host-3" in browser.text() else "host-3"
+        self.assertEqual(0, first.shoal("shard", "pin", "aircraft", shard, target)[0])
+        browser.wait_for(f"to {target}, and turns may be missing")
+        browser.find(".card-head button").click()
+        cluster.feed_flights(HOSTILE_ID, "JFK", [50])
+        browser.wait_for("Paused", '"distance_miles": 350')
+        self.assertNotIn("300 → 350", browser.text())
+        browser.find(".card-head button").click()
+        browser.wait_for("300 → 350")
+        self.inspect("live")
+        self.assertEqual(0, browser.run("return document.querySelectorAll('main img').length"))
+
     def test_a_hundred_hosts_with_ten_thousand_shards(self):
         server = self.enterContext(made_up_cluster.Server(hosts=100, shards=10_000))
         views = {
@@ -136,6 +193,8 @@ class Dashboard(unittest.TestCase):
             "large-host": (why("shoal-1"), "aircraft/9901"),
             "large-modules": ("modules", "fails more often"),
             "large-timeline": ("timeline", made_up_cluster.MARKUP),
+            "large-live": (watch("aircraft N384HA"), "312 turns not shown"),
+            "large-dead-letters": ("dead-letters", "9,000 dead letters with 2 causes"),
             "large-entity": (why("aircraft N384HA"), made_up_cluster.MARKUP),
         }
         self.visit(server.url, views)

@@ -121,6 +121,7 @@ shoal_test(unit_host_lanes LABEL unit PRECOMPILED lane_tests
     telemetry/shard_work_test.cpp
     turns/dead_letter_record_test.cpp
     turns/durable_turn_test.cpp
+    turns/entity_watches_test.cpp
     turns/placement_test.cpp
     turns/stored_record_test.cpp
   THREADED

@@ -9,6 +9,7 @@ shoal_test(test_unit_host_management LABEL unit
     call_routes_test.cpp
     call_counter_test.cpp
     call_openapi_test.cpp
+    captured_turns_test.cpp
     cluster_routes_test.cpp
     coordinator_routes_test.cpp
     dead_letter_routes_test.cpp

@@ -25,6 +25,7 @@ const std::set<std::string> open_to_read{"GET /v1/listing/{type}",
                                          "GET /v1/entities/{type}/{id}",
                                          "GET /v1/entities/{type}/{id}/history",
                                          "GET /v1/entities/{type}/{id}/rows",
+                                         "GET /v1/entities/{type}/{id}/turns",
                                          "GET /v1/parked/{type}"};
 const std::set<std::string> open_to_operate{
     "POST /v1/sources/pause",

@@ -219,6 +219,7 @@ class FakeHost : public HostApi {
     done(std::move(page));
   }
 
+  void watch_entity(TurnsQuery, Callback<CapturedTurns> done) override { done(CapturedTurns{}); }
   void entity_history(std::string type, std::string id, HistoryQuery query,
                       Callback<EntityHistory> done) override {
     history_type = std::move(type);

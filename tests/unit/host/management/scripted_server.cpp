@@ -280,6 +280,14 @@ class ScriptedHost : public HostApi {
                    RowsPage{request.type, request.id, {R"({"map":"m","key":1,"value":2})"}, "02"}));
   }
 
+  void watch_entity(TurnsQuery query, Callback<CapturedTurns> done) override {
+    const EntityTurn shown{
+        .kind = "record", .record = TurnRecord{"t"}, .effects = {{"timer", "t", "", "", 1}}};
+    const auto turn =
+        std::make_shared<CapturedTurn>(CapturedTurn{1, shown, {"{}", 2}, {CapturedBody{}}, "[1]", "[2]"});
+    done(answer_to(query.type, CapturedTurns{.next = {1, 1}, .turns = {turn}}));
+  }
+
   void entity_history(std::string type, std::string, HistoryQuery query,
                       Callback<EntityHistory> done) override {
     EntityHistory history;
