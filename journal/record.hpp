@@ -141,6 +141,22 @@ struct OpenAsk {
   friend bool operator==(const OpenAsk&, const OpenAsk&) = default;
 };
 
+// These values are stored in logs.
+enum class LetterEvent : std::uint8_t {
+  reset,    // all earlier marks are void
+  issued,   // the shard has made these dead letters
+  settled,  // they have been replayed or discarded
+};
+
+// Says what has happened to the dead letters [first, last] of a series.
+struct LetterMark {
+  LetterEvent event = LetterEvent::reset;
+  std::uint64_t series = 0;
+  std::uint64_t first = 0;
+  std::uint64_t last = 0;
+  friend bool operator==(const LetterMark&, const LetterMark&) = default;
+};
+
 struct StoredState {
   std::string_view entity;
   std::uint64_t revision = 0;  // counts the entity's events or, with durability `state`, its states, from 1
@@ -164,6 +180,7 @@ struct Effects {
   // record belongs to a new entity.
   std::span<const std::string_view> erased{};
   std::span<const TellBlock> tells{};
+  std::span<const LetterMark> letters{};
 };
 
 struct TurnRecord {
@@ -193,6 +210,7 @@ struct CheckpointPart {
   std::span<const AskAnswer> answers{};
   std::span<const OpenAsk> asks{};
   std::span<const TellBlock> tells{};
+  std::span<const LetterMark> letters{};
 };
 struct CheckpointEnd {
   Sequence begin;  // the sequence number of the matching checkpoint_begin

@@ -101,14 +101,30 @@ class BodyWriter {
     for (const Element& element : elements) put(element);
   }
 
-  // Answers and asks omit their counts if there are none, and no erased ids follow.
-  void put_requests(std::span<const AskAnswer> answers, std::span<const OpenAsk> asks,
-                    std::span<const std::string_view> erased = {}) {
-    if (answers.empty() && asks.empty() && erased.empty()) [[likely]]
+  void put(const LetterMark& mark) {
+    sink_.put(static_cast<std::uint64_t>(mark.event));
+    sink_.put(mark.series);
+    sink_.put(mark.first);
+    sink_.put(mark.last);
+  }
+
+  // Empty lists at the end of a record are omitted.
+  void put_tail() {}
+  template <class First, class... Rest>
+  void put_tail(First first, Rest... rest) {
+    if ((first.empty() && ... && rest.empty())) return;
+    put_all(first);
+    put_tail(rest...);
+  }
+
+  // Answers and asks are only omitted together.
+  template <class... Tail>
+  void put_requests(std::span<const AskAnswer> answers, std::span<const OpenAsk> asks, Tail... tail) {
+    if (answers.empty() && asks.empty() && (tail.empty() && ...)) [[likely]]
       return;
     put_all(answers);
     put_all(asks);
-    if (!erased.empty()) put_all(erased);
+    put_tail(tail...);
   }
 
   void put(const SourceProgress& progress) {
@@ -149,7 +165,7 @@ class BodyWriter {
     put_outputs(effects.emits, effects.tells);
     put_all(effects.reminders);
     put(effects.emits_done);
-    put_requests(effects.answers, effects.asks, effects.erased);
+    put_requests(effects.answers, effects.asks, effects.erased, effects.letters);
   }
 
   void put(const TurnRecord& turn) {
@@ -174,7 +190,7 @@ class BodyWriter {
     put_all(part.sources);
     put_outputs(part.emits, part.tells);
     put_all(part.reminders);
-    put_requests(part.answers, part.asks);
+    put_requests(part.answers, part.asks, part.letters);
   }
 
   void put(const CheckpointEnd& end) { sink_.put(end.begin.value); }
@@ -370,6 +386,20 @@ void RecordDecoder::read_requests(FieldReader& reader) {
   if (answers_.empty() && asks_.empty() && reader.at_end()) reader.fail();  // never written at the end
 }
 
+std::span<const LetterMark> RecordDecoder::read_letters(FieldReader& reader) {
+  if (reader.at_end()) [[likely]]
+    return {};
+  letters_.clear();
+  for (std::size_t left = reader.count(); left > 0 && reader.ok(); --left) {
+    const LetterMark mark{LetterEvent{reader.number_of<std::uint8_t>()}, reader.number(), reader.number(),
+                          reader.number()};
+    if (mark.event > LetterEvent::settled || mark.first > mark.last) reader.fail();
+    letters_.push_back(mark);
+  }
+  if (letters_.empty()) reader.fail();  // never written at the end
+  return letters_;
+}
+
 void RecordDecoder::read_effects(FieldReader& reader, Effects& effects) {
   effects.now_ms = reader.signed_number();
   effects.module_version = reader.text();
@@ -385,8 +415,9 @@ void RecordDecoder::read_effects(FieldReader& reader, Effects& effects) {
   read_requests(reader);
   effects.answers = answers_;
   effects.asks = asks_;
-  if (!reader.at_end() && read_entities(reader).empty()) reader.fail();  // an empty list is never written
+  if (!reader.at_end() && read_entities(reader).empty() && reader.at_end()) reader.fail();
   effects.erased = entities_;
+  effects.letters = read_letters(reader);
   lay_headers();
   effects.sources = sources_;
   effects.emits = emits_;
@@ -459,6 +490,7 @@ bool RecordDecoder::read(std::string_view fields, CheckpointPart& part) {
   read_requests(reader);
   part = {progress_, pending_, reminders_, answers_, asks_};
   part.tells = tells_;
+  part.letters = read_letters(reader);
   return is_done(reader);
 }
 

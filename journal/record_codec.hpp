@@ -45,6 +45,7 @@ class RecordDecoder {
   bool read(std::string_view fields, CheckpointPart& part);
   void read_effects(FieldReader& reader, Effects& effects);
   void read_reminders(FieldReader& reader);
+  std::span<const LetterMark> read_letters(FieldReader& reader);
   void read_requests(FieldReader& reader);
   Emit read_emit(FieldReader& reader);
   bool read_tells(FieldReader& reader);
@@ -62,6 +63,7 @@ class RecordDecoder {
   std::vector<Reminder> reminders_;
   std::vector<AskAnswer> answers_;
   std::vector<OpenAsk> asks_;
+  std::vector<LetterMark> letters_;
   std::vector<StoredState> states_;
   std::vector<ChangeTime> change_times_;
   std::vector<SourceProgress> progress_;

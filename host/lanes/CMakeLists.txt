@@ -31,6 +31,8 @@ shoal_library(shoal_lanes PRECOMPILED lanes
     group/hang_detector.cpp
     group/lane_group.cpp
     run/lane_sources.cpp
+    group/letter_delivery.cpp
+    run/letter_run.cpp
     run/message_run.cpp
     send/message_sender.cpp
     send/output_sender.cpp
@@ -75,6 +77,7 @@ shoal_library(shoal_lanes PRECOMPILED lanes
     durable/publisher.cpp
     durable/remembered_log.cpp
     durable/shard_journal.cpp
+    durable/shard_letters.cpp
     durable/shard_requests.cpp
     durable/shard_tells.cpp
     durable/state_recorder.cpp
@@ -128,6 +131,7 @@ shoal_library(shoal_lanes PRECOMPILED lanes
     ledgers/unlogged_records.cpp
     ledgers/refused_emits.cpp
     ledgers/last_changes.cpp
+    ledgers/letter_ledger.cpp
     ledgers/remembered.cpp
     ledgers/reminders.cpp
     ledgers/rows.cpp
@@ -165,6 +169,9 @@ shoal_library(shoal_lanes PRECOMPILED lanes
     turns/retained.cpp
     turns/entity_watches.cpp
     turns/id_format.cpp
+    turns/letter.cpp
+    turns/letter_wire.cpp
+    turns/replayed_letter.cpp
     turns/message_effects.cpp
     turns/placement.cpp
     turns/stored_record.cpp

@@ -113,6 +113,7 @@ bool Lane::work() {
   worked |= blocking_.run();
   worked |= messages_.run(rollouts_.has_work() ? batches_while_switching : batches_at_once);
   worked |= messages_.replies().run_ordered();
+  worked |= messages_.letters().run(sources_);
   if (!messages_.slow().is_held()) worked |= records_.run();
   worked |= expiry_.run();
   worked |= messages_.replica_homes().run();

@@ -73,6 +73,11 @@ set(crash_sources ledgers/crash.cpp ledgers/crash_list.cpp ledgers/turn_trace.cp
 list(TRANSFORM crash_sources PREPEND ${PROJECT_SOURCE_DIR}/host/lanes/)
 target_sources(fuzz_crashes PRIVATE ${crash_sources})
 target_compile_definitions(fuzz_crashes PRIVATE XXH_INLINE_ALL)
+shoal_fuzz_target(letters shoal_envelopes)
+set(letter_sources messages/entity_ref.cpp turns/letter.cpp turns/letter_wire.cpp turns/replayed_letter.cpp)
+list(TRANSFORM letter_sources PREPEND ${PROJECT_SOURCE_DIR}/host/lanes/)
+target_sources(fuzz_letters PRIVATE ${letter_sources})
+target_compile_definitions(fuzz_letters PRIVATE XXH_INLINE_ALL)
 shoal_fuzz_target(pulls shoal_envelopes)
 set(pull_sources lanes/messages/entity_ref.cpp lanes/replicas/change_feed.cpp lanes/replicas/pull_wire.cpp
     lanes/replicas/replica_follower.cpp lanes/replicas/replica_table.cpp modules/decoded_objects.cpp)

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "host/lanes/ledgers/turn_trace.hpp"
+#include "host/lanes/turns/letter.hpp"
 #include "host/management/api/body_codec.hpp"
 #include "host/management/api/percent.hpp"
 #include "journal/hex.hpp"
@@ -180,6 +181,13 @@ void add_state(Json& object, const journal::StoredState& state) {
   object["state"] = json_of_bytes(state.bytes);
 }
 
+Json json_of_letters(const journal::LetterMark& mark) {
+  if (mark.event == journal::LetterEvent::reset) return {{"event", "reset"}};
+  return {{"event", mark.event == journal::LetterEvent::issued ? "issued" : "settled"},
+          {"first", lanes::text_of(lanes::LetterId{mark.series, mark.first})},
+          {"last", lanes::text_of(lanes::LetterId{mark.series, mark.last})}};
+}
+
 void add_effects(Json& object, const journal::Effects& effects) {
   object["now_ms"] = effects.now_ms;
   object["module_version"] = json_of_bytes(effects.module_version);
@@ -190,6 +198,7 @@ void add_effects(Json& object, const journal::Effects& effects) {
   if (effects.emits_done) object["emits_done"] = json_of_id(*effects.emits_done);
   add_list(object, "answers", effects.answers, json_of_answer);
   add_list(object, "asks", effects.asks, json_of_ask);
+  add_list(object, "dead_letters", effects.letters, json_of_letters);
   add_list(object, "erased", effects.erased,
            [](std::string_view id) { return management::percent_encode(id); });
 }
@@ -235,6 +244,7 @@ struct AddBody {
     add_rows_and_reminders(object, part.reminders);
     add_list(object, "answers", part.answers, json_of_answer);
     add_list(object, "asks", part.asks, json_of_ask);
+    add_list(object, "dead_letters", part.letters, json_of_letters);
   }
   void operator()(const journal::CheckpointEnd& end) const { object["begin"] = end.begin.value; }
   void operator()(const journal::Renew& renew) const {

@@ -20,6 +20,8 @@
 #include "host/lanes/durable/log_reads.hpp"
 #include "host/lanes/durable/origins.hpp"
 #include "host/lanes/durable/transactional_emits.hpp"
+#include "host/lanes/ledgers/letter_id.hpp"
+#include "host/lanes/ledgers/replay_holds.hpp"
 #include "host/lanes/messages/inbox.hpp"
 #include "host/lanes/telemetry/counters.hpp"
 #include "host/lanes/turns/catalogue.hpp"
@@ -59,6 +61,12 @@ struct LaneContext {
   // Returns the input partition or durable shard that caused a record to be produced to Kafka. `tag` is the
   // number that was passed to the producer with the record, and came back in the delivery report.
   const Origin& origin_of(std::uint64_t tag) const { return origins[origin_number_of(tag)]; }
+  // Returns the order of a dead letter of a shard without a log. It increases even if the clock is set back.
+  LetterOrder next_letter_order() {
+    letter_order = {std::max(letter_order.step, static_cast<std::uint64_t>(turn.abi()->now_ns)),
+                    letter_order.index + 1};
+    return letter_order;
+  }
   // Requires: no turn is running on the lane.
   void set_outputs(const OutputTable& next);
   // Creates the journal of a shard of a durable type.
@@ -81,6 +89,8 @@ struct LaneContext {
   Turn turn;
   // The lookup table for `origin_of`.
   Origins origins;
+  ReplayHolds replay_holds;
+  LetterOrder letter_order;           // the last result of `next_letter_order`
   std::int64_t wall_clock_ahead_ns;   // wall clock minus steady clock, as of the last periodic tick
   std::atomic<bool> draining{false};  // the lane is shutting down, and starts no work of its own
 

@@ -85,10 +85,11 @@ void Checkpoint::begin() {
   needs_.reminders.begin_walk();
   needs_.rows.begin_walk();
   needs_.requests.window().begin_walk();
+  needs_.requests.letters().ledger().begin_walk();
 }
 
 bool Checkpoint::try_end() {
-  if (!append_change_times()) return false;
+  if (!append_change_times() || !append_letters()) return false;
   if (!append_remembered() || !append_reminders() || !append_rows() || !append_answers()) return false;
   if (needs_.emits.awaits_reports_before(*begin_) && !needs_.transactions.is_stalled_with(newest_emits_))
     return false;
@@ -157,6 +158,15 @@ bool Checkpoint::append_answers() const {
   const std::span<const journal::AskAnswer> answers = needs_.requests.walk(step_bytes());
   if (!answers.empty()) needs_.log.append_repeated(journal::CheckpointPart{{}, {}, {}, answers});
   return !needs_.requests.window().is_walking();
+}
+
+bool Checkpoint::append_letters() const {
+  LetterLedger& ledger = needs_.requests.letters().ledger();
+  const std::vector<journal::LetterMark> marks = ledger.walk(1 + step_bytes() / letter_mark_bytes);
+  journal::CheckpointPart part;
+  part.letters = marks;
+  if (!marks.empty()) needs_.log.append_repeated(part);
+  return !ledger.is_walking();
 }
 
 void Checkpoint::append_asks() const {

@@ -101,6 +101,7 @@ class Checkpoint {
   bool append_reminders() const;
   bool append_rows() const;
   bool append_answers() const;
+  bool append_letters() const;
   void append_positions() const;
   void append_emits() const;
   void append_tells() const;

@@ -1,6 +1,7 @@
 #include "host/lanes/durable/dead_letter_emits.hpp"
 
 #include <cstddef>
+#include <cstdint>
 
 #include "host/lanes/messages/lane_clock.hpp"
 #include "host/lanes/turns/dead_letter_record.hpp"
@@ -14,15 +15,73 @@ std::string_view sender_type_of(const Turn& turn, const Envelope& tell) {
   return sender == nullptr ? std::string_view("?") : sender->type->name;
 }
 
-DeadLetterRecord::Cause cause_of(const Turn& turn, const Envelope& tell, DeadLetterReason reason) {
-  const Catalogue::Entry* receiver = turn.options().catalogue->find(tell.type());
+const Catalogue::Entry* find_receiver(const Turn& turn, TypeNumber type) {
+  return turn.options().catalogue == nullptr ? nullptr : turn.options().catalogue->find(type);
+}
+
+std::string_view message_name_of(const Turn& turn, TypeNumber type, MessageNumber number) {
+  const Catalogue::Entry* receiver = find_receiver(turn, type);
   const modules::MessageType* message =
-      receiver == nullptr ? nullptr : receiver->type->find_any_message(tell.message());
-  return {sender_type_of(turn, tell), *turn.entity().type, reason, turn.error(),
-          message == nullptr ? std::string_view() : message->name};
+      receiver == nullptr ? nullptr : receiver->type->find_any_message(number);
+  return message == nullptr ? std::string_view() : message->name;
+}
+
+DeadLetterRecord::Cause cause_of(const Turn& turn, const Envelope& tell, DeadLetterReason reason,
+                                 const LetterStamp& stamp) {
+  return {sender_type_of(turn, tell),
+          *turn.entity().type,
+          reason,
+          turn.error(),
+          message_name_of(turn, tell.type(), tell.message()),
+          stamp};
+}
+
+DeadLetterRecord successor_of(const Turn& turn, const Letter& earlier, DeadLetterReason reason,
+                              const LetterId& id) {
+  return {earlier, {{}, *turn.entity().type, reason, turn.error(), {}, {id, earlier.order}}};
 }
 
 }  // namespace
+
+LetterStamp DeadLetterEmits::next_stamp(const Turn& turn) const {
+  return {needs_.next.letters().next_id(),
+          {needs_.next.sequence().value, needs_.next.emit_count() + turn.emits()}};
+}
+
+// The shard that will get a misplaced record's replay knows nothing of this shard's log.
+LetterStamp DeadLetterEmits::stamp_for(const Turn& turn, const shoal_record& record) const {
+  LetterStamp stamp = next_stamp(turn);
+  const Catalogue::Entry* type = find_receiver(turn, needs_.type);
+  if (type != nullptr && needs_.recorded->source().worker.empty() &&
+      (!is_entity_id(to_view(record.key), *type->placement) ||
+       type->placement->home(record.key).value != turn.abi()->shard))
+    stamp.id = derive_letter_id(record, needs_.type);
+  return stamp;
+}
+
+LetterStamp DeadLetterEmits::add_oversized(const Turn& turn, const shoal_record& record, std::uint64_t tag) {
+  const LetterStamp stamp = stamp_for(turn, record);
+  needs_.next.letters().reserve(stamp.id);
+  const DurableTurn::SourceMark& source = needs_.recorded->source();
+  oversized_[with_output(tag, 0)] = {stamp.id,
+                                     {source.source, record.partition, record.offset,
+                                      source.finished_below.value, record.timestamp_ms, record_crc(record)}};
+  needs_.recorder.append_staged();  // so that the next letter has a later order
+  return stamp;
+}
+
+void DeadLetterEmits::oversized_acknowledged(std::uint64_t tag) {
+  const auto letter = oversized_.extract(with_output(tag, 0));
+  if (!letter) return;
+  needs_.positions.sum_up_record();
+  needs_.positions.stage(letter.mapped().second);
+  needs_.next.letters().issue(letter.mapped().first);
+  needs_.recorder.append_staged();
+}
+
+std::optional<OutputIndex> DeadLetterEmits::route(TypeNumber sender) const {
+  return needs_.routes == nullptr ? std::nullopt : needs_.routes->find(needs_.type, sender);
+}
 
 // The letter goes into the turn's own record if both fit, so that no crash can separate them. For a turn with
 // outputs there is no choice, because its emits carry that record's sequence.
@@ -33,15 +92,22 @@ void DeadLetterEmits::add_to_turn(Turn& turn) const {
       needs_.takes_events &&
       (!needs_.recorded->events().empty() || needs_.recorded->changes_rows_or_reminders() || turn.erases());
   const std::size_t bytes = record.key.size + record.value.size + needs_.recorded->bytes();
+  const LetterStamp stamp = stamp_for(turn, record);
   if (turn.sends() || (has_record && bytes <= needs_.next.bytes_max() / 2)) {
-    if (send(turn, record, reason)) turn.sent_dead_letter();
-    return;
+    if (!send(turn, record, reason, stamp)) return;
+    turn.sent_dead_letter();
+    return needs_.next.letters().issue(stamp.id);
   }
-  if (!stage(turn, record, reason) || !needs_.takes_events) return;
-  if (!has_record) {
+  if (!stage(turn, record, reason, stamp)) return;
+  if (needs_.takes_events && !has_record) {
     needs_.positions.stage(needs_.recorded->source(), record);
     needs_.recorded->set_record(nullptr);
+    needs_.next.letters().issue(stamp.id);
+  } else {
+    needs_.next.letters().issue_with_turn(stamp.id);
+    needs_.recorded->require_record(letter_mark_bytes);
   }
+  if (!needs_.takes_events) return;
   needs_.recorder.append_staged();
 }
 
@@ -54,8 +120,11 @@ bool DeadLetterEmits::add(Turn& turn, const shoal_record& record, DeadLetterReas
   }
   if (turn.has_sent_dead_letter()) {
     if (is_refused) return true;
-  } else if (!stage(turn, record, reason)) {
-    return false;
+    needs_.next.letters().issue_after_failure();
+  } else {
+    const LetterStamp stamp = stamp_for(turn, record);
+    if (!stage(turn, record, reason, stamp)) return false;
+    needs_.next.letters().issue(stamp.id);
   }
   needs_.positions.stage(needs_.recorded->source(), record);
   needs_.hold_outputs(turn);
@@ -64,32 +133,58 @@ bool DeadLetterEmits::add(Turn& turn, const shoal_record& record, DeadLetterReas
 }
 
 // The letter becomes the turn's last emit. Returns false if the outbox is full.
-bool DeadLetterEmits::send(Turn& turn, const shoal_record& record, DeadLetterReason reason) const {
-  const PartitionPlan& plan = *needs_.recorded->source().plan;
-  DeadLetterRecord letter(record, {plan.topic, *turn.entity().type, reason, turn.error()});
+bool DeadLetterEmits::send(Turn& turn, const shoal_record& record, DeadLetterReason reason,
+                           const LetterStamp& stamp) const {
+  const DurableTurn::SourceMark& source = needs_.recorded->source();
+  DeadLetterRecord letter(record, {source.plan->topic, *turn.entity().type, reason, turn.error(),
+                                   message_name_of(turn, needs_.type, source.message), stamp, source.worker});
   letter.add_header(emit_id_header, needs_.recorded->emit_id(turn.emits()));
-  return turn.send(letter.to(*plan.dead_letters, 0));
+  return turn.send(letter.to(*source.plan->dead_letters, 0));
 }
 
 bool DeadLetterEmits::add_tell_to_turn(Turn& turn) const {
   const Envelope& tell = *turn.message();
-  DeadLetterRecord letter(tell, cause_of(turn, tell, DeadLetterReason::refused_by_turn));
-  return send(turn, letter, tell.tell_mark().peer_type);
+  DeadLetterRecord letter(tell, cause_of(turn, tell, DeadLetterReason::refused_by_turn, next_stamp(turn)));
+  issue_next();
+  return send(turn, letter, route(tell.tell_mark().peer_type));
 }
 
 void DeadLetterEmits::add(Turn& turn, const Envelope& tell, DeadLetterReason reason) const {
-  DeadLetterRecord letter(tell, cause_of(turn, tell, reason));
+  DeadLetterRecord letter(tell, cause_of(turn, tell, reason, next_stamp(turn)));
   stage(turn, letter, tell.tell_mark().peer_type);
+  issue_next();
 }
 
 void DeadLetterEmits::add(Turn& turn, const AskReply& reply, DeadLetterReason reason) const {
-  DeadLetterRecord letter(reply, {{}, *turn.entity().type, reason, turn.error()});
+  DeadLetterRecord letter(reply, {{}, *turn.entity().type, reason, turn.error(), {}, next_stamp(turn)});
   stage(turn, letter, needs_.type);
+  issue_next();
+}
+
+bool DeadLetterEmits::add_replayed_to_turn(Turn& turn) const {
+  DeadLetterRecord next =
+      successor_of(turn, turn.letter()->letter, DeadLetterReason::refused_by_turn, next_stamp(turn).id);
+  issue_next();
+  return send(turn, next, turn.letter()->target.dead_letters);
+}
+
+bool DeadLetterEmits::add(Turn& turn, const ReplayedLetter& letter, DeadLetterReason reason) const {
+  DeadLetterRecord next = successor_of(turn, letter.letter, reason, next_stamp(turn).id);
+  if (!stage(turn, [&] { return send(turn, next, letter.target.dead_letters); })) return false;
+  issue_next();
+  return true;
+}
+
+bool DeadLetterEmits::add_original(Turn& turn, const OutboxRecord& emit) const {
+  return stage(turn, [&] {
+    std::vector<shoal_header> headers(emit.headers.begin(), emit.headers.end());
+    headers.push_back({to_bytes(emit_id_header), to_bytes(needs_.recorded->emit_id(turn.emits()))});
+    return turn.send({emit.output, 0, emit.key, emit.value, headers, emit.timestamp_ms});
+  });
 }
 
 // A letter without a topic goes to a sink that no host has, so PendingEmits retains it.
-bool DeadLetterEmits::send(Turn& turn, DeadLetterRecord& letter, TypeNumber sender) const {
-  const auto output = needs_.routes == nullptr ? std::nullopt : needs_.routes->find(needs_.type, sender);
+bool DeadLetterEmits::send(Turn& turn, DeadLetterRecord& letter, std::optional<OutputIndex> output) const {
   letter.add_header(emit_id_header, needs_.recorded->emit_id(turn.emits()));
   if (!output) letter.add_header(dead_letters_prefix, {});
   OutboxRecord record = letter.to(output.value_or(foreign_sink), 0);
@@ -98,14 +193,15 @@ bool DeadLetterEmits::send(Turn& turn, DeadLetterRecord& letter, TypeNumber send
 }
 
 void DeadLetterEmits::stage(Turn& turn, DeadLetterRecord& letter, TypeNumber sender) const {
-  const auto send_letter = [&] { return send(turn, letter, sender); };
+  const auto send_letter = [&] { return send(turn, letter, route(sender)); };
   if (stage(turn, send_letter)) return;
   letter.drop_value();
   stage(turn, send_letter);
 }
 
-bool DeadLetterEmits::stage(Turn& turn, const shoal_record& record, DeadLetterReason reason) const {
-  return stage(turn, [&] { return send(turn, record, reason); });
+bool DeadLetterEmits::stage(Turn& turn, const shoal_record& record, DeadLetterReason reason,
+                            const LetterStamp& stamp) const {
+  return stage(turn, [&] { return send(turn, record, reason, stamp); });
 }
 
 // The letter goes into the next record that can hold it. Requires: the turn's other outputs are recorded.

@@ -6,7 +6,9 @@
 //
 // An instance is owned by the shard's journal and used only on the shard's lane (worker thread).
 
+#include <cstdint>
 #include <functional>
+#include <map>
 #include <utility>
 
 #include "host/lanes/durable/next_record.hpp"
@@ -49,15 +51,33 @@ class DeadLetterEmits {
   // Adds a dead letter to the next log record, for a reliable tell or a reply whose turn failed or never ran.
   void add(Turn& turn, const Envelope& tell, DeadLetterReason reason) const;
   void add(Turn& turn, const AskReply& reply, DeadLetterReason reason) const;
+  // Returns the stamp for a record's letter that is too large for the log, and so is sent directly with
+  // `tag`.
+  LetterStamp add_oversized(const Turn& turn, const shoal_record& record, std::uint64_t tag);
+  // Called when Kafka has acknowledged that letter. Logs it as issued, and its record as processed.
+  void oversized_acknowledged(std::uint64_t tag);
+  void revoke() { oversized_.clear(); }
+
+  // These two functions are like those for a tell, for a replayed letter that has failed again. They return
+  // false, and change nothing, if the new letter does not fit.
+  bool add_replayed_to_turn(Turn& turn) const;
+  bool add(Turn& turn, const ReplayedLetter& letter, DeadLetterReason reason) const;
+  // Adds the emit that a replayed letter once was. Returns false if it does not fit.
+  bool add_original(Turn& turn, const OutboxRecord& emit) const;
 
  private:
-  bool send(Turn& turn, const shoal_record& record, DeadLetterReason reason) const;
-  bool stage(Turn& turn, const shoal_record& record, DeadLetterReason reason) const;
+  LetterStamp next_stamp(const Turn& turn) const;
+  LetterStamp stamp_for(const Turn& turn, const shoal_record& record) const;
+  std::optional<OutputIndex> route(TypeNumber sender) const;
+  void issue_next() const { needs_.next.letters().issue(LetterId(needs_.next.letters().next_id())); }
+  bool send(Turn& turn, const shoal_record& record, DeadLetterReason reason, const LetterStamp& stamp) const;
+  bool stage(Turn& turn, const shoal_record& record, DeadLetterReason reason, const LetterStamp& stamp) const;
   bool stage(Turn& turn, const std::function<bool()>& send_letter) const;
-  bool send(Turn& turn, DeadLetterRecord& letter, TypeNumber sender) const;
+  bool send(Turn& turn, DeadLetterRecord& letter, std::optional<OutputIndex> output) const;
   void stage(Turn& turn, DeadLetterRecord& letter, TypeNumber sender) const;
 
   Needs needs_;
+  std::map<std::uint64_t, std::pair<LetterId, journal::SourcePosition>> oversized_;  // by tag
 };
 
 }  // namespace shoal::lanes

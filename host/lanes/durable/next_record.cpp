@@ -32,6 +32,7 @@ void NextRecord::add_requests(Turn& turn) const {
   needs_.asks.collect(turn);
   if (const std::uint64_t ended = turn.durable()->ended_ask(); ended != 0) needs_.asks.stage_end(ended);
   needs_.requests.stage(turn);
+  letters().stage(turn);
 }
 
 void NextRecord::add_rows_and_reminders(const DurableTurn& recorded, std::string_view id) {
@@ -63,7 +64,8 @@ journal::Effects NextRecord::effects() {
           .answers = needs_.requests.answers(),
           .asks = needs_.asks.staged(),
           .erased = erased_views_,
-          .tells = needs_.tells.blocks(needs_.log.next())};
+          .tells = needs_.tells.blocks(needs_.log.next()),
+          .letters = letters().collect()};
 }
 
 std::size_t NextRecord::notes_max() const {
@@ -104,6 +106,7 @@ void NextRecord::append(const journal::RecordBody& body) {
   needs_.positions.appended();
   needs_.tells.recorded();
   needs_.asks.recorded();
+  letters().appended();
   clear();
 }
 

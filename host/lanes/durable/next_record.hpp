@@ -71,6 +71,10 @@ class NextRecord {
   void add_state_bytes(std::size_t more) { state_bytes_ += more; }
   void add_effect_bytes(std::size_t more) { effect_bytes_ += more; }
 
+  journal::Sequence sequence() const { return needs_.log.next(); }
+  std::uint32_t emit_count() const { return emit_count_; }
+  ShardLetters& letters() const { return needs_.requests.letters(); }
+
   // Numbers the turn's emits within this log record. Returns the tag that will identify these emits in
   // Kafka's delivery reports.
   std::uint64_t number_emits(DurableTurn& recorded) const {
@@ -121,6 +125,7 @@ class NextRecord {
     if (needs_.tells.is_finished_by(turn)) needs_.tells.hold(turn.message()->tell_mark());
     if (recorded.message_bytes() == 0) return;
     needs_.requests.accept();
+    letters().accept(turn);
     if (recorded.ended_ask() != 0) needs_.asks.accept_end(recorded.ended_ask());
   }
 

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "host/lanes/telemetry/dead_letter.hpp"
+#include "host/lanes/turns/letter.hpp"
 #include "journal/hex.hpp"
 #include "shoal/base/assert.hpp"
 #include "shoal/base/bytes.hpp"
@@ -58,6 +59,7 @@ void PendingEmits::revoke() {
   recovered_.clear();
   refused_.clear();
   retained_letters_.clear();
+  retained_by_id_.clear();
   retained_letter_bytes_ = 0;
   noted_.reset();
   checkpoint_begin_ = {};
@@ -113,12 +115,24 @@ void PendingEmits::retain_foreign(OutboxRecord record) {
 void PendingEmits::retain_letter(const journal::EmitId& id, RetainedEmit letter) {
   if (retained_letters_.contains(id)) return;
   retained_letter_bytes_ += bytes_of(letter);
+  if (const auto letter_id = letter_id_of(letter.record)) retained_by_id_[*letter_id] = id;
   retained_letters_[id] = std::move(letter);
   while (retained_letters_.size() > retained_letters_max ||
          retained_letter_bytes_ > retained_letter_bytes_max) {
-    retained_letter_bytes_ -= bytes_of(retained_letters_.begin()->second);
-    retained_letters_.erase(retained_letters_.begin());
+    drop_letter(retained_letters_.begin()->first);
   }
+}
+
+void PendingEmits::drop_letter(journal::EmitId id) {
+  const auto letter = retained_letters_.extract(id);
+  retained_letter_bytes_ -= bytes_of(letter.mapped());
+  if (const auto letter_id = letter_id_of(letter.mapped().record)) retained_by_id_.erase(*letter_id);
+}
+
+void PendingEmits::drop_letters(const journal::LetterMark& mark) {
+  const auto end = retained_by_id_.upper_bound({mark.series, mark.last});
+  for (auto next = retained_by_id_.lower_bound({mark.series, mark.first}); next != end;)
+    drop_letter((next++)->second);
 }
 
 // Only the first rejected emit is logged; the status reports all of them while they wait.

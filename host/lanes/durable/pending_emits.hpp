@@ -14,6 +14,7 @@
 #include <string_view>
 
 #include "host/kafka/record_sender.hpp"
+#include "host/lanes/ledgers/letter_id.hpp"
 #include "host/lanes/ledgers/offset_ledger.hpp"
 #include "host/lanes/ledgers/refused_emits.hpp"
 #include "host/lanes/messages/output_tag.hpp"
@@ -78,6 +79,8 @@ class PendingEmits {
   const RefusedEmits& refused() const { return refused_; }
   // The newest dead letters for which there is no topic. At most 1,000 letters and 8 MiB are kept.
   const std::map<journal::EmitId, RetainedEmit>& retained_letters() const { return retained_letters_; }
+  // Drops the retained dead letters that the mark covers.
+  void drop_letters(const journal::LetterMark& mark);
   // Adds the rejected emits that are due for a retry to `outbox`.
   void send_refused(Outbox& outbox, std::int64_t now_ns);
 
@@ -101,6 +104,7 @@ class PendingEmits {
   std::optional<journal::EmitId> done() const;
   void log_refusal(const RefusedEmits::Refused& emit) const;
   void retain_letter(const journal::EmitId& id, RetainedEmit letter);
+  void drop_letter(journal::EmitId id);
 
   std::string_view type_;
   ShardId shard_;
@@ -113,6 +117,7 @@ class PendingEmits {
   Ticket next_resent_;             // the ticket of the first emit in `recovered_`
   RefusedEmits refused_;
   std::map<journal::EmitId, RetainedEmit> retained_letters_;
+  std::map<LetterId, journal::EmitId> retained_by_id_;
   std::size_t retained_letter_bytes_ = 0;
   std::optional<journal::EmitId> noted_;
   journal::Sequence checkpoint_begin_;

@@ -80,6 +80,7 @@ void ShardJournal::claimed(const journal::Claimed& outcome, std::int64_t now_ns)
   emits_.claimed(outcome);
   transactions_.claimed(outcome);
   asks_.claimed(outcome.next);
+  requests_.letters().claimed(outcome);
   checkpoint_.claimed(outcome);
   if (!has_read_ahead()) crashes_.clear();
   crashes_.claimed(outcome);
@@ -89,6 +90,7 @@ void ShardJournal::claimed(const journal::Claimed& outcome, std::int64_t now_ns)
 
 void ShardJournal::replay(const journal::RecordHeader& header, const journal::Effects& effects) {
   for (const journal::SourcePosition& position : effects.sources) positions_.add_logged(position);
+  replay(effects.letters);
   std::uint32_t index = 0;
   for (const journal::Emit& emit : effects.emits) emits_.replay({header.sequence, index++}, emit);
   for (const journal::TellBlock& block : effects.tells) tells_.windows().replay(block);
@@ -107,6 +109,7 @@ void ShardJournal::replay(const journal::CheckpointPart& part) {
   for (const journal::PendingEmit& pending : part.emits) emits_.replay(pending.id, pending.emit);
   for (const journal::TellBlock& block : part.tells) tells_.windows().replay(block);
   replay(part.reminders);
+  replay(part.letters);
   requests_.replay(part.answers);
   asks_.replay(part.asks);
 }
@@ -124,6 +127,13 @@ void ShardJournal::replay(std::span<const journal::Reminder> changes) {
   // A replay is faster than the ticks that free the rows of erased entities.
   rows_.free_erased(changes.size());
   reminders_.free_erased(changes.size());
+}
+
+void ShardJournal::replay(std::span<const journal::LetterMark> marks) {
+  for (const journal::LetterMark& mark : marks) {
+    requests_.letters().ledger().apply(mark);
+    if (mark.event == journal::LetterEvent::settled) emits_.drop_letters(mark);
+  }
 }
 
 void ShardJournal::recovered() {
@@ -144,6 +154,7 @@ void ShardJournal::clear_parts() {
   continuous_.reset();
   positions_.clear();
   emits_.revoke();
+  dead_letters_.revoke();
   transactions_.revoke();
   tells_.clear();
   asks_.clear();
@@ -187,7 +198,7 @@ std::uint64_t ShardJournal::begin(Turn& turn) {
   turn.send_to(options_.held->open().outputs, options_.turn);
   options_.turn->begin(reminders_);
   options_.turn->rows().begin(rows_, record_bytes_max / 2);
-  if (turn.ask_reply() == nullptr) [[likely]] {
+  if (turn.ask_reply() == nullptr && turn.letter() == nullptr) [[likely]] {
     options_.turn->set_record(turn.abi()->record);
   } else if (turn.abi()->record != nullptr) {
     options_.turn->set_kept_record();
@@ -229,6 +240,7 @@ shoal_status ShardJournal::turn_ended(Turn& turn, std::string_view id, const voi
     if (lacks_dead_letter(turn)) dead_letters_.add_to_turn(turn);
     if (tells_.is_finished_by(turn) && !dead_letters_.add_tell_to_turn(turn)) return SHOAL_STATUS_OVERLOADED;
   }
+  if (turn.letter() != nullptr && !prepare_settlement(turn)) return SHOAL_STATUS_OVERLOADED;
   if (turn.changed() || (turn.message() != nullptr && turn.message()->is_request())) requests_.prepare(turn);
   const Recorder::Outcome outcome = recorder_->record(turn, id, slot, state);
   if (requests_.has_prepared()) requests_.drop_prepared();
@@ -255,11 +267,18 @@ shoal_status ShardJournal::turn_ended(Turn& turn, std::string_view id, const voi
   if (waits && !joins_earlier_part(turn)) {
     add_part(turn);
     HeldOutputs::Part& part = options_.held->open().parts.back();
-    if (message != nullptr && message->is_plain_tell()) ++part.tells;
+    if (message != nullptr && message->is_plain_tell() && turn.letter() == nullptr) ++part.tells;
     if (defers) part.deferred.push_back(message->asker());
   }
   turn.sent_is_recorded();
   return SHOAL_STATUS_OK;
+}
+
+// Returns false if the turn has refused its replayed letter, and the new letter cannot be sent.
+bool ShardJournal::prepare_settlement(Turn& turn) {
+  if (!requests_.letters().is_settled_by(turn)) return true;
+  options_.turn->require_record(letter_mark_bytes);
+  return !turn.dead_lettered() || dead_letters_.add_replayed_to_turn(turn);
 }
 
 // The tells in a batch alternate between shards, so each would otherwise begin a part. A turn without outputs
@@ -335,11 +354,11 @@ void ShardJournal::seek(std::uint32_t source, Partition partition, Offset to, st
 void ShardJournal::end_tell(const TellMark& tell) {
   tells_.arrivals().acknowledge_later(tell);
   if (tells_.arrivals().is_held(tell)) return;
-  if (next_.bytes() + position_bytes_max > next_.bytes_max() / 2) flush();
+  // The tell shares the record of its dead letter. After a crash between two records, it would make another.
   next_.add_tell(tell);
   tells_.hold(tell);
   // A record of durability `events` has one turn, so nothing may stay staged for the next.
-  if (options_.takes_events) flush();
+  if (options_.takes_events || next_.bytes() > next_.bytes_max() / 2) flush();
 }
 
 void ShardJournal::end_ask(const Turn& turn, std::uint64_t number) {
@@ -348,6 +367,23 @@ void ShardJournal::end_ask(const Turn& turn, std::uint64_t number) {
   next_.add_effect_bytes(effects_bytes_beside);
   add_part(turn);
   if (options_.takes_events) flush();
+}
+
+void ShardJournal::settle_letter(const LetterId& id) {
+  const journal::LetterMark mark = letter_mark(journal::LetterEvent::settled, id);
+  emits_.drop_letters(mark);
+  if (requests_.letters().is_settled(id)) return;
+  requests_.letters().log(mark);
+  next_.add_effect_bytes(letter_mark_bytes);
+  options_.held->add_part(*this, ownership(), options_.held->open().outputs.mark());
+  // With durability `events`, a turn that is too large discards all staged emits.
+  if ((options_.takes_events && next_.emit_count() > 0) || next_.bytes() > next_.bytes_max() / staged_share)
+    flush();
+}
+
+void ShardJournal::reset_letters() {
+  requests_.letters().log({});
+  flush();
 }
 
 void ShardJournal::acknowledge_tells() {

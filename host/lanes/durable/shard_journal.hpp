@@ -247,6 +247,11 @@ class ShardJournal {
   void end_tell(const TellMark& tell);
   // Logs the end of an ask whose `on_reply` did not succeed.
   void end_ask(const Turn& turn, std::uint64_t number);
+  // Logs that a dead letter is settled, unless a turn's log record already says so. A new letter that has
+  // just been staged in its place shares the log record.
+  void settle_letter(const LetterId& id);
+  // Logs that the shard's dead letters so far are obsolete.
+  void reset_letters();
 
   // --- Batches and periodic ticks
   // Queues acknowledgements for the senders of tells. The acknowledgements are sent when the current batch is
@@ -278,6 +283,8 @@ class ShardJournal {
   void forget(std::string_view id);
   void clear_parts();
   void replay(std::span<const journal::Reminder> changes);
+  void replay(std::span<const journal::LetterMark> marks);
+  bool prepare_settlement(Turn& turn);
 
   // Each component depends only on the members that are declared above it.
   Options options_;

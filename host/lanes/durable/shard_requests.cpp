@@ -167,7 +167,9 @@ std::optional<DeadLetterReason> ShardRequests::admit(Turn& turn) {
   bool is_share_used_up = false;
   for (const Name& name : names_of(request, turn.steady_now_ns())) {
     const RequestEntry* known = latest_entry(window_, name);
-    if (known == nullptr) {
+    if (known != nullptr && turn.letter() != nullptr && known->outcome.state == RequestState::refused) {
+      window_.erase(name.key);  // that refusal is what is being replayed
+    } else if (known == nullptr) {
       is_full = is_full || window_.is_full(name.is_ask_id ? ask_id_budget_factor : 1);
       is_share_used_up = is_share_used_up || (request.is_external() && window_.is_used_up(name.key.share()));
     } else if (known->check == name.check || (!name.is_ask_id && !compares_content)) {
@@ -353,6 +355,7 @@ void ShardRequests::replay(std::span<const journal::AskAnswer> answers) {
 
 void ShardRequests::clear() {
   window_.clear();
+  letters_.clear();
   prepared_.clear();
   staged_.clear();
 }

@@ -14,6 +14,7 @@
 #include <span>
 #include <vector>
 
+#include "host/lanes/durable/shard_letters.hpp"
 #include "host/lanes/ledgers/request_window.hpp"
 #include "host/lanes/telemetry/dead_letter.hpp"
 #include "host/lanes/turns/turn.hpp"
@@ -33,6 +34,8 @@ class ShardRequests {
       : window_(std::move(options)), retained_limit_bytes_(retained_limit_bytes) {}
 
   RequestWindow& window() { return window_; }
+  // Replayed dead letters are deduplicated in the same steps as requests, but never expire.
+  ShardLetters& letters() { return letters_; }
 
   // Decides whether the turn's request runs, and returns nullopt if it does. Otherwise returns the reason why
   // it does not run. The reason `none` means that the request is a duplicate and has been answered from the
@@ -56,11 +59,14 @@ class ShardRequests {
   // Makes the outcomes take effect. Call it once the turn's log record is sure to be appended.
   void accept();
   void drop_prepared() { prepared_.clear(); }
-  bool has_staged() const { return !staged_.empty(); }
+  bool has_staged() const { return !staged_.empty() || letters_.has_marks(); }
   // Returns the staged outcomes for the next log record. The span is valid until the next call of any method.
   std::span<const journal::AskAnswer> answers();
   // Called when the log record with the staged outcomes was appended or discarded.
-  void drop_staged() { staged_.clear(); }
+  void drop_staged() {
+    staged_.clear();
+    letters_.drop_staged();
+  }
 
   void replay(std::span<const journal::AskAnswer> answers);
   // Returns the next stored outcomes for a checkpoint, about `bytes` in total. The span is valid until the
@@ -103,6 +109,7 @@ class ShardRequests {
   std::span<const journal::AskAnswer> views();
 
   RequestWindow window_;
+  ShardLetters letters_;
   std::size_t retained_limit_bytes_;
   std::vector<Staged> prepared_;  // the outcomes of the current turn
   std::vector<Staged> staged_;

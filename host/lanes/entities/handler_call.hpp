@@ -82,6 +82,7 @@ auto call_of(const Cause& cause) {
 template <class Visit>
 auto visit_cause(const ShardContext& context, const Retained& retained, Visit&& visit) {
   if (const AskReply* reply = retained.reply()) return visit(*reply);
+  if (retained.letter() && retained.letter()->reply() != nullptr) return visit(*retained.letter()->reply());
   if (const Alarm* alarm = retained.alarm()) return visit(*alarm);
   return visit(context.body_of(retained));
 }

@@ -32,7 +32,10 @@ auto next_own(Attachment& attachment) {
   });
 }
 
-bool has_message(const Retained& retained) { return retained.is_message() || retained.record() != nullptr; }
+bool has_message(const Retained& retained) {
+  if (retained.letter()) return retained.letter()->reply() == nullptr;
+  return retained.is_message() || retained.record() != nullptr;
+}
 
 // The only call without a retained cause is that of the stop message.
 void report_call(const ShardContext& context, const Turn& turn, const Entity& entity,

@@ -208,6 +208,38 @@ TurnResult Shard::run(Turn& turn, const AskReply& reply) {
   return receive(turn, entity, reply.asker_id, hash, reply, make_retained);
 }
 
+TurnResult Shard::run(Turn& turn, const std::shared_ptr<const ReplayedLetter>& letter) {
+  const Envelope& message = letter->envelope();
+  const WatchedTurn watch = context_.watched(message.id());
+  context_.begin(turn, context_.start_of(*letter));
+  if (letter->letter.kind == LetterKind::record) {
+    const auto reason =
+        admit(turn, *letter->record(), generations().known().message(message.message()), message.hash());
+    if (reason != DeadLetterReason::none) return {reason};
+  }
+  if (const auto reason = message.is_request() ? requests().admit(turn) : std::nullopt) return {*reason};
+  Entity* entity = entities_.find(message.id(), message.hash());
+  Retained retained(letter);
+  TurnResult result;
+  if (blockers<Work::turn>().has_any(crash_gate)) {
+    result = defer_message(turn, entity, std::move(retained));
+  } else if (entity != nullptr && waiting_.has_to_wait(entities_.attachment_of(*entity))) {
+    result = waiting_.add(turn, *entity, std::move(retained));
+  } else {
+    result = receive_retained(turn, entity, message.id(), retained);
+  }
+  if (message.is_request()) requests().settle(turn, result);
+  return result;
+}
+
+TurnResult Shard::receive_retained(Turn& turn, Entity* entity, std::string_view id,
+                                   const Retained& retained) {
+  const std::uint64_t hash = entity == nullptr ? hash_of(id) : entity->hash();
+  return visit_cause(context_, retained, [&](const auto& cause) {
+    return receive(turn, entity, id, hash, cause, [&] { return retained.copy(); });
+  });
+}
+
 void Shard::end_ordered_ask(const AskReply& reply) {
   const Entity* asker = entities_.find(reply.asker_id, hash_of(reply.asker_id));
   const Attachment* attachment = asker == nullptr ? nullptr : entities_.attachment_of(*asker);
@@ -237,15 +269,12 @@ TurnResult Shard::run_retained(Turn& turn, const EntityRef& ready, const Retaine
   SHOAL_ASSERT(entity != nullptr);
   const WatchedTurn watch = context_.watched(entity->id());
   context_.begin(turn, context_.start_of(retained, *entity));
-  const auto make_retained = [&] { return retained.copy(); };
   const bool is_reminder = retained.alarm() != nullptr && retained.alarm()->phase == SHOAL_PHASE_REMINDER;
   if (is_reminder) wakeups_.fire_again(turn, *retained.alarm());
   // An entity without an object is removed if its state cannot be loaded, but its id is still needed then.
   const std::string kept_id(entities_.is_made(*entity) ? std::string_view() : entity->id());
-  const TurnResult result = visit_cause(context_, retained, [&](const auto& cause) {
-    return receive(turn, entity, kept_id.empty() ? entity->id() : kept_id, entity->hash(), cause,
-                   make_retained);
-  });
+  const TurnResult result =
+      receive_retained(turn, entity, kept_id.empty() ? entity->id() : kept_id, retained);
   if (is_reminder && result.reason == DeadLetterReason::none && !result.retained)
     context_.memory->reminder_ran();
   if (retained.is_message() && retained.envelope().is_request()) requests().settle(turn, result);

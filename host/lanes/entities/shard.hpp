@@ -159,6 +159,8 @@ class Shard {
   // Runs the asker's `on_reply`, and first activates the asker if necessary. The reply overtakes the asker's
   // queued messages.
   TurnResult run(Turn& turn, const AskReply& reply);
+  // Runs a dead letter again, behind its entity's queued messages. Requires: the type knows its message.
+  TurnResult run(Turn& turn, const std::shared_ptr<const ReplayedLetter>& letter);
   // Called when the `on_reply` of an ordered ask has ended. Schedules what has waited for it: the asker's
   // next reply, and its Kafka records. `reply` is invalid afterwards.
   void end_ordered_ask(const AskReply& reply);
@@ -303,6 +305,7 @@ class Shard {
   TurnResult defer_message(Turn& turn, Entity* entity, Retained retained);
   TurnResult run_request(Turn& turn, const Envelope& message, const MessageBody& body, Entity* guess);
   TurnResult receive_or_keep(Turn& turn, const Envelope& message, const MessageBody& body, Entity* guess);
+  TurnResult receive_retained(Turn& turn, Entity* entity, std::string_view id, const Retained& retained);
   TurnResult enqueue(Turn& turn, std::string_view id, Retained retained);
   std::size_t worker_capacity() const;
   template <class Body, class MakeRetained>

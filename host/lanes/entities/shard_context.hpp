@@ -186,6 +186,16 @@ class ShardContext : public ShardOptions {
             .tag = journal ? 0 : reply.cause,
             .reply = &reply};
   }
+  TurnStart start_of(const ReplayedLetter& replayed) const {
+    return {.phase = replayed.reply() == nullptr ? SHOAL_PHASE_RECEIVE : SHOAL_PHASE_REPLY,
+            .shard = id,
+            .entity_id = replayed.letter.entity,
+            .record = replayed.record(),
+            .message = replayed.tell(),
+            .tag = replayed.target.tag,
+            .reply = replayed.reply(),
+            .letter = &replayed};
+  }
   MessageBody body_of(const shoal_record& record, const modules::MessageType& message) const;
   // Requires: `retained` is a Kafka record or a message.
   MessageBody body_of(const Retained& retained) const;
@@ -269,6 +279,7 @@ template <Work work>
 }
 
 inline TurnStart ShardContext::start_of(const Retained& retained, const Entity& entity) const {
+  if (retained.letter()) return start_of(*retained.letter());
   if (retained.reply() != nullptr) return start_of(*retained.reply());
   if (retained.alarm() != nullptr) return start_of(retained.alarm()->phase, entity);
   const bool is_record = retained.record() != nullptr;
@@ -288,6 +299,8 @@ inline MessageBody ShardContext::body_of(const Retained& retained) const {
   const modules::KnownType& known = generations().known();
   if (retained.record() != nullptr) return body_of(*retained.record(), known.message(retained.message()));
   const Envelope& message = retained.envelope();
+  if (retained.letter() && retained.letter()->record() != nullptr)
+    return body_of(*retained.letter()->record(), known.message(message.message()));
   return {known.message(message.message()).index, message.message(), message.body()};
 }
 

@@ -196,7 +196,7 @@ const Entity* Wakeups::find_notifiable(std::string_view id) const {
     return nullptr;
   const Attachment* attachment = entities_.attachment_of(*entity);
   const auto is_change = [](const Retained& queued) {
-    return queued.is_message() && queued.envelope().from_host();
+    return queued.is_message() && queued.envelope().from_host() && !queued.letter();
   };
   if (attachment != nullptr &&
       (!has_object(attachment->mode) || holds_what_waits(attachment->mode) ||

@@ -17,13 +17,8 @@ namespace {
 constexpr Backoff refused_pauses{1'000, 60'000};
 constexpr std::size_t at_once_max = 65'536;
 constexpr std::size_t refused_bytes_beside = 256;  // the approximate overhead of strings and a map node
-constexpr std::string_view cut_header = "shoal-cut";
 
 std::size_t size_of(const std::optional<std::string>& text) { return text ? text->size() : 0; }
-
-shoal_bytes bytes_or_null(const std::optional<std::string>& text) {
-  return text ? to_bytes(std::string_view(*text)) : null_bytes;
-}
 
 bool is_dead_letter(const RetainedEmit& emit) { return emit.sink.starts_with(dead_letters_prefix); }
 

@@ -28,6 +28,13 @@
 
 namespace shoal::lanes {
 
+// Marks a dead letter that was truncated to fit into its topic.
+inline constexpr std::string_view cut_header = "shoal-cut";
+
+inline shoal_bytes bytes_or_null(const std::optional<std::string>& text) {
+  return text ? to_bytes(std::string_view(*text)) : null_bytes;
+}
+
 struct RetainedEmit {
   std::string sink;
   kafka::RecordCopy record;

@@ -16,6 +16,12 @@ using modules::MessageNumber;
 
 // The message that fetches the changes of a replicated shard. No module can declare this name.
 inline constexpr MessageNumber pull_message = modules::message_number("_pull");
+// Likewise, the message that takes dead letters to their shard.
+inline constexpr MessageNumber letters_message = modules::message_number("_letters");
+// Whether the shard itself answers the message, and not one of its entities.
+constexpr bool is_for_shard(MessageNumber message) {
+  return message == pull_message || message == letters_message;
+}
 
 // Hashes an entity id for the lane's tables. It is easy to find ids with the same hash, so never use the hash
 // in place of the id.

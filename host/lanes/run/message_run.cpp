@@ -187,6 +187,8 @@ void MessageRun::run_batch() {
     return tells_.run(*heading.shard, message, heading.entity);
   if (message.message() == pull_message) [[unlikely]]
     return replica_homes_.add(*heading.shard, message);
+  if (message.message() == letters_message) [[unlikely]]
+    return letters_.add(*heading.shard, message);
   if (const Blockers blocked = heading.shard->blockers<Work::message>(); !blocked.empty()) [[unlikely]]
     return run_blocked(*heading.shard, message, blocked);
   if (message.receipt() == Receipt::accepted) [[unlikely]]
@@ -229,6 +231,7 @@ void MessageRun::run_accepted(Shard& shard, Envelope& message) {
 }
 
 void MessageRun::settle(const Retained& message, const TurnResult& result) {
+  if (message.letter()) return letters_.settle(message.letter(), result);
   if (result.retained) return;
   settle(message.envelope(), result);
   sender_.taken_up(message);
@@ -353,7 +356,7 @@ bool MessageRun::is_misaddressed(const LaneType& type, const Envelope& envelope)
 void MessageRun::readdress(const Envelope& message) {
   if (message.has_tell_mark()) return;  // it is retransmitted
   const Catalogue::Entry& type = ctx_.catalogue.at(message.type());
-  if (!type.placement->accepts(message.id()))
+  if (!type.placement->accepts(message.id()) || message.message() == letters_message)
     return sender_.refuse(message, DeadLetterReason::key_missing,
                           type.placement->refusal(type.type->name).message);
   ctx_.outgoing().add_copy(message, nullptr).set_shard(type.placement->place(to_bytes(message.id())));
@@ -363,10 +366,11 @@ void MessageRun::readdress(const Envelope& message) {
 void MessageRun::route(const Envelope& message) {
   const Catalogue::Entry& entry = ctx_.catalogue.at(message.type());
   const modules::MessageType* known = entry.type->find_any_message(message.message());
-  if (known == nullptr) return run_incompatible(message);
+  if (known == nullptr && message.message() != letters_message) return run_incompatible(message);
   const bool is_ask = message.reply_to().is_set();
   if (is_ask && remote_->is_parting())
     return sender_.drop(ctx_.outgoing(), message, DeadLetterReason::no_shard, "the host is shutting down");
+  if (known == nullptr) return ctx_.outgoing().add_copy(message, nullptr).set_codec(SHOAL_CODEC_BYTES);
   if (!is_ask || !entry.is_durable) return ctx_.outgoing().add_copy(message, nullptr).set_codec(known->codec);
   const AskId unassigned;
   EnvelopeParts parts = message.parts();
@@ -452,6 +456,7 @@ void MessageRun::refuse(Waiting& waiting, DeadLetterReason reason, std::string_v
 }
 
 void MessageRun::tick() {
+  letters_.tick();
   bool has_backlog = false;
   for (auto next = waiting_.begin(); next != waiting_.end();) {
     const auto& [key, waiting] = *next++;

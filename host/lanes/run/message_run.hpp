@@ -14,6 +14,7 @@
 #include <tuple>
 #include <utility>
 
+#include "host/lanes/run/letter_run.hpp"
 #include "host/lanes/run/lookahead.hpp"
 #include "host/lanes/run/reliable_tells.hpp"
 #include "host/lanes/run/replica_homes.hpp"
@@ -50,6 +51,7 @@ class MessageRun {
   void settle(const Retained& message, const TurnResult& result);
   ReplyRun& replies() { return replies_; }
   ReplicaHomes& replica_homes() { return replica_homes_; }
+  LetterRun& letters() { return letters_; }
 
   // Schedules the messages that have waited for the shard, ahead of newer messages. If the shard does not
   // accept them, the messages are returned to their senders, are refused, or keep waiting.
@@ -109,6 +111,7 @@ class MessageRun {
   ReliableTells& tells_;
   ReplyRun replies_{ctx_, outflow_};
   ReplicaHomes replica_homes_{ctx_, outflow_};
+  LetterRun letters_{ctx_, outflow_};
   std::function<void()> run_tasks_;
   std::unique_ptr<MessageBatch> message_batch_;  // the batch that is being run
   std::size_t batch_at_ = 0;                     // the offset of that batch's next envelope

@@ -188,8 +188,10 @@ bool RecordRun::run_batch() {
 
 // The records whose turns follow are this partition's.
 void RecordRun::set_source(const LanePartition& partition) {
-  ctx_.durable_turn.set_source(
-      {partition.source_number(), partition.ledger().committable(), &partition.plan()});
+  const Worker* worker = partition.shard().worker();
+  ctx_.durable_turn.set_source({partition.source_number(), partition.ledger().committable(),
+                                &partition.plan(), ctx_.origins[partition.origin()].reader->plan().message,
+                                worker == nullptr ? std::string_view() : worker->id()});
 }
 
 // Whether no message waits for the lane, and none of its outputs waits to be sent. Outputs that are held for
@@ -253,8 +255,13 @@ std::uint32_t RecordRun::add_dead_letter(SourceReader& reader, LanePartition& pa
   if (journal != nullptr)
     journal->add_part(ctx_.turn);  // it reveals the shard's state, so it waits for the commit
   Outbox& outbox = journal == nullptr ? ctx_.outbox() : ctx_.held.open().outputs.records;
-  const DeadLetterRecord letter(
-      record, {partition.plan().topic, *ctx_.turn.entity().type, reason, ctx_.turn.error()});
+  const LetterStamp stamp =
+      journal != nullptr ? journal->dead_letters().add_oversized(ctx_.turn, record, tag)
+                         : LetterStamp{derive_letter_id(record, type.number), ctx_.next_letter_order()};
+  const Worker* worker = partition.shard().worker();
+  const DeadLetterRecord letter(record, {partition.plan().topic, *ctx_.turn.entity().type, reason,
+                                         ctx_.turn.error(), type.message(reader.plan().message).name, stamp,
+                                         worker == nullptr ? std::string_view() : worker->id()});
   const OutboxRecord sent = letter.to(*output, tag);
   if (!outbox.add(sent)) {
     outflow_.outputs().retain_letter(

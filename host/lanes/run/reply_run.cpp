@@ -1,5 +1,7 @@
 #include "host/lanes/run/reply_run.hpp"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <cstdint>
 #include <optional>
@@ -196,10 +198,13 @@ void ReplyRun::end_ask(Shard& shard, const AskReply& reply, const TurnResult& re
     return journal->end_ask(turn, reply.cause);
   }
   shard.ask_ended();
-  if (has_failed) {
-    if (const auto output = ctx_.table.dead_letter_routes.find(shard.type_number(), shard.type_number()))
-      turn.send(
-          DeadLetterRecord(reply, {{}, *turn.entity().type, result.reason, turn.error()}).to(*output, 0));
+  const TypeNumber type = shard.type_number();
+  if (const auto output = has_failed ? ctx_.table.dead_letter_routes.find(type, type) : std::nullopt) {
+    const LetterOrder order = ctx_.next_letter_order();
+    const LetterId id = derive_letter_id(
+        fmt::format("{}/{}/{}", ctx_.options.host_number, ctx_.options.index.value, text_of(order)));
+    turn.send(DeadLetterRecord(reply, {{}, *turn.entity().type, result.reason, turn.error(), {}, {id, order}})
+                  .to(*output, 0));
   }
   if (reply.cause != 0) release_message(ctx_, reply.cause, holds_of_turn(ctx_, shard));
 }

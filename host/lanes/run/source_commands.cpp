@@ -102,7 +102,11 @@ Result<std::vector<std::string>> SourceCommands::begin_reset(TypeNumber type, Sh
                  "have ended",
                  asks);
   }
-  if (shard->is_durable()) return ids_in_memory(*shard);
+  if (shard->is_durable()) {
+    shard->journal()->reset_letters();
+    return ids_in_memory(*shard);
+  }
+  shard->requests().letters().clear();
   shard->throw_away([this](const Retained& retained) {
     outflow_.messages().refuse(retained, DeadLetterReason::shard_lost,
                                "an operator has reset the shard's entities");

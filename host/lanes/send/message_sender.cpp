@@ -213,8 +213,8 @@ void MessageSender::turn_away(EnvelopeBuffer& envelopes) {
 
 void MessageSender::drop(OutgoingMessages& outgoing, const Envelope& message, DeadLetterReason reason,
                          std::string_view text) {
-  // A pull is repeated, so it is no dead letter. After its deadline, nobody waits for it.
-  if (message.message() == pull_message) {
+  // Such a message is repeated, so it is no dead letter. After its deadline, nobody waits for it.
+  if (is_for_shard(message.message())) {
     if (message.reply_to().is_set() && ctx_.steady_ns() < message.deadline_ns())
       add_host_reply(outgoing, message.reply_to(), SHOAL_STATUS_UNAVAILABLE, text);
     return;

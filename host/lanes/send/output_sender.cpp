@@ -122,7 +122,7 @@ void OutputSender::acknowledge(kafka::DeliveryReport& report) {
   const Origin& origin = ctx_.origin_of(report.tag);
   if (origin.shard != nullptr) return origin.shard->journal()->emits().acknowledged(ticket_of(report.tag));
   if (origin.partition == nullptr) return letter_taken(report.tag);
-  release_output(origin, report.tag);
+  release_output(ctx_, origin, report.tag);
 }
 
 // Kafka has rejected an output. Its record can never finish, so its partition stops before it. A durable
@@ -134,6 +134,9 @@ void OutputSender::not_sent(const kafka::DeliveryReport& report) {
   if (is_letter_again(report.tag))
     return letters_.refused_again(lower_bits(report.tag, emit_ticket_bits), report);
   if (origin.partition == nullptr) {
+    if (ctx_.replay_holds.reject(report.tag))
+      return spdlog::error("an output of a replayed dead letter to topic {} was rejected: {}", topic,
+                           report.reason);
     // If its shard or partition has been reopened since, the output is produced again.
     if (origin_number_of(report.tag) == 0)
       spdlog::error(
@@ -158,13 +161,13 @@ void OutputSender::retain_letter(std::uint64_t tag, kafka::RecordCopy letter, st
 }
 
 void OutputSender::letter_taken(std::uint64_t tag) {
-  if (!is_letter_again(tag)) return;
+  if (!is_letter_again(tag)) return ctx_.replay_holds.release(tag);
   const auto taken = letters_.taken(lower_bits(tag, emit_ticket_bits));
   const std::uint64_t first_tag = taken.key().sequence.value;
   const Origin& origin = ctx_.origin_of(first_tag);
   if (origin.partition == nullptr) return;  // the partition has been reopened since
   origin.partition->release(bytes_of(taken.mapped().emit));
-  release_output(origin, first_tag);
+  release_output(ctx_, origin, first_tag);
 }
 
 void OutputSender::retry_refused() {

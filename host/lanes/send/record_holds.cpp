@@ -15,21 +15,27 @@ std::uint32_t hold_for_messages(LaneContext& ctx, const Shard& shard) {
   return messages;
 }
 
-void release_output(const Origin& origin, std::uint64_t tag) {
+void release_output(LaneContext& ctx, const Origin& origin, std::uint64_t tag) {
   OffsetLedger& ledger = origin.partition->ledger();
   const Ticket ticket = ledger.ticket_of(ticket_of(tag), ticket_bits);
+  if (ShardJournal* journal = origin.partition->shard().journal()) [[unlikely]] {
+    if (!journal->is_open()) return;
+    journal->dead_letters().oversized_acknowledged(tag);
+    ctx.held.add_part(*journal, journal->ownership(), ctx.held.open().outputs.mark());
+    return ctx.held.add_record(origin.partition->origin(), ticket);
+  }
   const RecordEnd end = ledger.end(ticket);
   if (ledger.acknowledge(ticket)) origin.reader->finished(*origin.partition, end);
 }
 
-void release_message(const LaneContext& ctx, std::uint64_t tag, std::uint32_t more) {
+void release_message(LaneContext& ctx, std::uint64_t tag, std::uint32_t more) {
   const Origin& origin = ctx.origin_of(tag);
-  if (origin.partition == nullptr) return;
+  if (origin.partition == nullptr) return ctx.replay_holds.release(tag, more);
   OffsetLedger& ledger = origin.partition->ledger();
   const Ticket ticket = ledger.ticket_of(ticket_of(tag), ticket_bits);
   ledger.more(ticket, more, ledger.end(ticket));
   origin.partition->message_ended();
-  release_output(origin, tag);
+  release_output(ctx, origin, tag);
 }
 
 }  // namespace shoal::lanes

@@ -21,12 +21,13 @@ inline std::uint32_t holds_of_turn(LaneContext& ctx, const Shard& shard) {
   return ctx.turn.emits() + (ctx.turn.holds_record() ? hold_for_messages(ctx, shard) : 0);
 }
 
-// Releases one hold, when Kafka has acknowledged an emitted record.
+// Releases one hold, when Kafka has acknowledged an emitted record. For a durable shard, that is a dead
+// letter which was too large for the log, and the hold passes to the commit of its record's position.
 // Requires: this lane still has the consumed record's partition.
-void release_output(const Origin& origin, std::uint64_t tag);
+void release_output(LaneContext& ctx, const Origin& origin, std::uint64_t tag);
 // Releases one hold, when the receiver has committed a tell or when an ask's `on_reply` has run. `more` is
 // the number of new holds that `on_reply` has added. Has no effect if the partition has left this lane,
 // because the record is then consumed again.
-void release_message(const LaneContext& ctx, std::uint64_t tag, std::uint32_t more = 0);
+void release_message(LaneContext& ctx, std::uint64_t tag, std::uint32_t more = 0);
 
 }  // namespace shoal::lanes

@@ -26,7 +26,7 @@ class Catalogue {
     bool takes(MessageNumber message, shoal_codec codec) const {
       const modules::MessageType* found = type->find_message(message);
       if (found != nullptr) return found->codec == codec;
-      return message == pull_message || type->find_any_message(message) != nullptr;
+      return is_for_shard(message) || type->find_any_message(message) != nullptr;
     }
 
     std::shared_ptr<const modules::KnownType> type;

@@ -1,8 +1,13 @@
 #include "host/lanes/turns/dead_letter_record.hpp"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <utility>
 
+#include "host/lanes/ledgers/refused_emits.hpp"
+#include "host/lanes/ledgers/source_positions.hpp"
+#include "host/lanes/turns/durable_turn.hpp"
 #include "host/lanes/turns/partition_plan.hpp"
 #include "shoal/base/bytes.hpp"
 
@@ -10,12 +15,6 @@ namespace shoal::lanes {
 
 namespace {
 
-constexpr std::string_view reason_header = "shoal-reason";
-constexpr std::string_view error_header = "shoal-error";
-constexpr std::string_view entity_type_header = "shoal-entity-type";
-constexpr std::string_view message_name_header = "shoal-message";
-constexpr std::string_view sender_type_header = "shoal-sender-type";
-constexpr std::string_view sender_header = "shoal-sender-id";
 constexpr std::size_t reply_header_bytes_max = 64 * 1024;
 
 // Calls `visit` for each header until it returns false.
@@ -28,7 +27,7 @@ void for_each_header(const shoal_record& record, Visit&& visit) {
 bool is_dead_letter(const shoal_record& record) {
   bool is_one = false;
   for_each_header(record, [&is_one](const shoal_header& header) {
-    is_one = to_view(header.name) == reason_header;
+    is_one = to_view(header.name) == letter_header::reason;
     return !is_one;
   });
   return is_one;
@@ -41,9 +40,18 @@ std::optional<OutputIndex> output_of_letter(const PartitionPlan& plan, const sho
   return plan.dead_letters;
 }
 
+// The timestamp and the checksum tell a recreated topic from the original.
+LetterId derive_letter_id(const shoal_record& record, TypeNumber type) {
+  return derive_letter_id(fmt::format("{}/{}/{}/{}/{}/{}/{}", type.value, to_view(record.group),
+                                      to_view(record.topic), record.partition, record.offset,
+                                      record.timestamp_ms, record_crc(record)));
+}
+
 DeadLetterRecord::DeadLetterRecord(const shoal_record& record, const Cause& cause)
     : key_(record.key), value_(record.value) {
   add_record(record, cause.origin, cause);
+  if (!cause.message.empty()) add_header(letter_header::message, cause.message);
+  if (!cause.worker.empty()) add_header(letter_header::entity_id, cause.worker);
   add_entity_type(cause);
 }
 
@@ -51,9 +59,11 @@ DeadLetterRecord::DeadLetterRecord(const Envelope& tell, const Cause& cause)
     : key_(to_bytes(tell.id())), value_(tell.body()) {
   if (!tell.traceparent().empty()) add_header("traceparent", tell.traceparent());
   add_cause(cause);
-  if (!cause.message.empty()) add_header(message_name_header, cause.message);
-  add_header(sender_type_header, cause.origin);
-  add_header(sender_header, tell.sender_id());
+  if (!cause.message.empty()) add_header(letter_header::message, cause.message);
+  add_header(letter_header::sender_type, cause.origin);
+  add_header(letter_header::sender_id, tell.sender_id());
+  if (tell.has_request_id()) add_header(letter_header::request_id, tell.request_id());
+  if (tell.event_time_ms() >= 0) add_number(letter_header::event_time, tell.event_time_ms());
   add_entity_type(cause);
 }
 
@@ -62,46 +72,75 @@ DeadLetterRecord::DeadLetterRecord(const AskReply& reply, const Cause& cause)
       value_(reply.record == nullptr ? reply.continuation.payload : reply.record->value) {
   if (reply.record == nullptr) {
     add_cause(cause);
+    if (reply.event_time_ms >= 0) add_number(letter_header::event_time, reply.event_time_ms);
   } else {
     add_record(*reply.record, to_view(reply.record->topic), cause);
+    if (reply.asker_id != to_view(key_)) add_header(letter_header::entity_id, reply.asker_id);
     if (reply.continuation.payload.size > 0)
-      add_header("shoal-continuation", to_view(reply.continuation.payload));
+      add_header(letter_header::continuation, to_view(reply.continuation.payload));
   }
-  add_number("shoal-continuation-id", reply.continuation.id);
-  add_number("shoal-reply-status", reply.reply.status);
-  if (reply.reply.body.size <= reply_header_bytes_max) add_header("shoal-reply", to_view(reply.reply.body));
+  add_number(letter_header::continuation_id, reply.continuation.id);
+  add_number(letter_header::reply_status, reply.reply.status);
+  add_number(letter_header::reply_codec, reply.reply.codec);
+  if (reply.reply.body.size <= reply_header_bytes_max)
+    add_header(letter_header::reply, to_view(reply.reply.body));
+  add_entity_type(cause);
+}
+
+// The reason keeps its place, because it marks where the host's headers begin.
+DeadLetterRecord::DeadLetterRecord(const Letter& earlier, const Cause& cause)
+    : key_(bytes_or_null(earlier.record.key)), value_(bytes_or_null(earlier.record.value)) {
+  for (const auto& [name, value] : earlier.record.headers) {
+    if (name == letter_header::reason) {
+      add_cause(cause);
+    } else if (name != letter_header::error && name != emit_id_header) {
+      headers_.push_back({to_bytes(name), bytes_or_null(value)});
+    }
+  }
   add_entity_type(cause);
 }
 
 void DeadLetterRecord::add_record(const shoal_record& record, std::string_view topic, const Cause& cause) {
-  for_each_header(record, [this](const shoal_header& header) {
-    headers_.push_back(header);
+  std::string_view emit_id;
+  for_each_header(record, [&](const shoal_header& header) {
+    if (to_view(header.name) == emit_id_header) {
+      emit_id = to_view(header.value);
+    } else {
+      headers_.push_back(header);
+    }
     return true;
   });
   add_cause(cause);
-  add_header("shoal-source-topic", topic);
-  add_number("shoal-source-partition", record.partition);
-  add_number("shoal-source-offset", record.offset);
-  add_number("shoal-source-timestamp", record.timestamp_ms);
+  add_header(letter_header::source_topic, topic);
+  add_number(letter_header::source_partition, record.partition);
+  add_number(letter_header::source_offset, record.offset);
+  add_number(letter_header::source_timestamp, record.timestamp_ms);
+  if (record.group.size > 0) add_header(letter_header::source_group, to_view(record.group));
+  if (!emit_id.empty()) add_header(letter_header::source_emit_id, emit_id);
 }
 
 void DeadLetterRecord::add_number(std::string_view name, std::int64_t number) {
-  add_header(name, numbers_.emplace_back(std::to_string(number)));
+  add_text(name, std::to_string(number));
+}
+
+void DeadLetterRecord::add_text(std::string_view name, std::string text) {
+  add_header(name, texts_.emplace_back(std::move(text)));
 }
 
 void DeadLetterRecord::add_cause(const Cause& cause) {
-  add_header(reason_header, name_of(cause.reason));
-  add_header(error_header, cause.error);
+  add_header(letter_header::reason, name_of(cause.reason));
+  add_header(letter_header::error, cause.error);
 }
 
 void DeadLetterRecord::add_entity_type(const Cause& cause) {
-  module_ = cause.type.module_id + " " + cause.type.module_version;
-  add_header(entity_type_header, cause.type.name);
-  add_header("shoal-module", module_);
+  add_header(letter_header::entity_type, cause.type.name);
+  add_text(letter_header::module, cause.type.module_id + " " + cause.type.module_version);
+  add_text(letter_header::id, text_of(cause.stamp.id));
+  add_text(letter_header::order, text_of(cause.stamp.order));
 }
 
 void DeadLetterRecord::drop_value() {
-  add_number("shoal-omitted-bytes", static_cast<std::int64_t>(std::exchange(value_, null_bytes).size));
+  add_number(letter_header::omitted_bytes, static_cast<std::int64_t>(std::exchange(value_, null_bytes).size));
 }
 
 void DeadLetterRecord::add_header(std::string_view name, std::string_view value) {
@@ -120,17 +159,17 @@ DeadLetterEntry entry_of(const kafka::RecordCopy& letter) {
   };
   DeadLetterEntry entry;
   entry.time_ms = letter.timestamp_ms;
-  const std::string reason = header(reason_header);
+  const std::string reason = header(letter_header::reason);
   for (std::uint8_t number = 0; number < dead_letter_reasons; ++number) {
     if (name_of(DeadLetterReason{number}) == reason) entry.reason = DeadLetterReason{number};
   }
-  entry.detail = header(error_header).substr(0, DeadLetterLog::detail_bytes_max);
-  entry.type = header(entity_type_header);
+  entry.detail = header(letter_header::error).substr(0, DeadLetterLog::detail_bytes_max);
+  entry.type = header(letter_header::entity_type);
   entry.id = letter.key.value_or("");
-  entry.message = header(message_name_header);
+  entry.message = header(letter_header::message);
   entry.body_bytes = letter.value ? letter.value->size() : 0;
-  if (std::string type = header(sender_type_header); !type.empty())
-    entry.sender = {std::move(type), header(sender_header)};
+  if (std::string type = header(letter_header::sender_type); !type.empty())
+    entry.sender = {std::move(type), header(letter_header::sender_id)};
   entry.kind = entry.sender ? DeadLetterKind::tell : DeadLetterKind::reply;
   return entry;
 }

@@ -17,6 +17,7 @@
 #include "host/lanes/telemetry/dead_letter.hpp"
 #include "host/lanes/telemetry/dead_letter_log.hpp"
 #include "host/lanes/turns/ask_reply.hpp"
+#include "host/lanes/turns/letter.hpp"
 #include "host/modules/entity_type.hpp"
 #include "shoal/abi/entity.h"
 
@@ -29,6 +30,9 @@ struct PartitionPlan;
 // from there fails again. Hosts would otherwise pass that record back and forth forever.
 std::optional<OutputIndex> output_of_letter(const PartitionPlan& plan, const shoal_record& record);
 
+// Derives an id from the record's position, so that it stays the same if the record is consumed again.
+LetterId derive_letter_id(const shoal_record& record, TypeNumber type);
+
 class DeadLetterRecord {
  public:
   struct Cause {
@@ -36,7 +40,9 @@ class DeadLetterRecord {
     const modules::EntityType& type;
     DeadLetterReason reason;
     std::string_view error;
-    std::string_view message{};  // a tell's message name, which `type` may not know
+    std::string_view message{};  // the message name of a record or a tell, which `type` may not know
+    LetterStamp stamp{};
+    std::string_view worker{};  // the receiver of a record, unless that is its key
   };
 
   // The arguments must outlive this object.
@@ -44,6 +50,8 @@ class DeadLetterRecord {
   DeadLetterRecord(const Envelope& tell, const Cause& cause);
   // If the ask has kept a Kafka record, the letter is a copy of that record, as if its own turn had failed.
   DeadLetterRecord(const AskReply& reply, const Cause& cause);
+  // For a replayed letter that has failed again.
+  DeadLetterRecord(const Letter& earlier, const Cause& cause);
   DeadLetterRecord(const DeadLetterRecord&) = delete;
   DeadLetterRecord& operator=(const DeadLetterRecord&) = delete;
 
@@ -61,12 +69,12 @@ class DeadLetterRecord {
   void add_record(const shoal_record& record, std::string_view topic, const Cause& cause);
   void add_cause(const Cause& cause);
   void add_number(std::string_view name, std::int64_t number);
+  void add_text(std::string_view name, std::string text);
   void add_entity_type(const Cause& cause);
 
   shoal_bytes key_;
   shoal_bytes value_;
-  std::deque<std::string> numbers_;  // the texts of numeric headers
-  std::string module_;
+  std::deque<std::string> texts_;  // the headers' values that this object has computed
   std::vector<shoal_header> headers_;
 };
 

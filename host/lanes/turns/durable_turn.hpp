@@ -60,6 +60,8 @@ class DurableTurn {
     std::uint32_t source = 0;  // identifies the topic: journal::type_number of the topic's name
     Offset finished_below{0};
     const PartitionPlan* plan = nullptr;
+    modules::MessageNumber message{};  // as which the records are delivered
+    std::string_view worker{};         // the id of the worker that gets them; empty if their keys are the ids
   };
   void set_source(const SourceMark& mark) { source_ = mark; }
   const SourceMark& source() const { return source_; }

@@ -148,4 +148,9 @@ class Placement {
   std::map<ShardId, std::vector<FormerLane>> former_lanes_;  // each shard's former lanes, oldest first
 };
 
+// Like Placement::accepts, for an id whose length has not been checked.
+inline bool is_entity_id(std::string_view id, const Placement& placement) {
+  return !id.empty() && id.size() <= SHOAL_ENTITY_ID_BYTES_MAX && placement.accepts(id);
+}
+
 }  // namespace shoal::lanes

@@ -1,7 +1,10 @@
 #include "host/lanes/turns/retained.hpp"
 
+#include <algorithm>
 #include <utility>
 
+#include "host/lanes/turns/replayed_letter.hpp"
+#include "host/lanes/turns/turn.hpp"
 #include "shoal/base/bytes.hpp"
 
 namespace shoal::lanes {
@@ -35,6 +38,16 @@ Retained::Retained(const AskReply& reply)
   bytes_ += reply_->record->bytes();
 }
 
+// Even the largest letter has to fit into an empty queue.
+Retained::Retained(std::shared_ptr<const ReplayedLetter> letter) : Retained(letter->envelope()) {
+  const kafka::RecordCopy& record = letter->letter.record;
+  bytes_ += sizeof(ReplayedLetter) + (record.value ? record.value->size() : 0);
+  for (const auto& header : record.headers)
+    bytes_ += sizeof header + (header.second ? header.second->size() : 0);
+  bytes_ = std::min(bytes_, retained_bytes_max);
+  letter_ = std::move(letter);
+}
+
 Retained::Retained(Alarm alarm)
     : alarm_(std::make_unique<Alarm>(std::move(alarm))),
       bytes_(sizeof(Retained) + sizeof(Alarm) + alarm_->name.size() + alarm_->payload.size()) {}
@@ -65,6 +78,7 @@ Retained::Retained(const shoal_record& record, MessageNumber message, std::uint6
 }
 
 Retained Retained::copy() const {
+  if (letter_) return Retained(letter_);
   if (reply_) return Retained(reply_->view);
   if (alarm_) return Retained(*alarm_);
   return record_ ? Retained(record_->abi, record_->message, record_->tag) : Retained(envelope());

@@ -15,11 +15,15 @@
 
 namespace shoal::lanes {
 
+class ReplayedLetter;
+
 class Retained {
  public:
   explicit Retained(const Envelope& envelope);
   explicit Retained(const AskReply& reply);
   explicit Retained(Alarm alarm);
+  // A replayed dead letter is queued as a message, whatever it has been.
+  explicit Retained(std::shared_ptr<const ReplayedLetter> letter);
   // `message` is the message type as which the record is delivered. `tag` is the correlation id that links
   // the delivery reports of the handler's Kafka outputs to this consumed record.
   Retained(const shoal_record& record, MessageNumber message, std::uint64_t tag);
@@ -36,6 +40,8 @@ class Retained {
   const AskReply* reply() const { return reply_ ? &reply_->view : nullptr; }
   // Returns null unless this object holds an Alarm.
   const Alarm* alarm() const { return alarm_.get(); }
+  // Returns null unless this object holds a replayed dead letter.
+  const std::shared_ptr<const ReplayedLetter>& letter() const { return letter_; }
 
   std::size_t bytes() const { return bytes_; }
 
@@ -68,6 +74,7 @@ class Retained {
   std::unique_ptr<Record> record_;
   std::unique_ptr<OwnedReply> reply_;
   std::unique_ptr<Alarm> alarm_;
+  std::shared_ptr<const ReplayedLetter> letter_;
   std::size_t bytes_ = 0;
 };
 

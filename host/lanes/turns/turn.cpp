@@ -21,6 +21,7 @@ void Turn::copy_call(const Turn& other) {
   entity_ = other.entity_;
   message_ = other.message_;
   ask_reply_ = other.ask_reply_;
+  letter_ = other.letter_;
   tag_ = other.tag_;
   span_id_ = other.span_id_;
 }

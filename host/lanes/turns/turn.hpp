@@ -30,6 +30,8 @@
 
 namespace shoal::lanes {
 
+class ReplayedLetter;
+
 // The size limit for one stashed message or Kafka record, and also for everything that is stashed or queued
 // at one entity.
 inline constexpr std::size_t retained_bytes_max = 1024 * 1024;
@@ -57,7 +59,8 @@ struct TurnStart {
   // A correlation id that is attached to the emitted Kafka records and comes back in their delivery reports.
   // It identifies the consumed record or the log record that is waiting for these deliveries.
   std::uint64_t tag = 0;
-  const AskReply* reply = nullptr;  // set if the reply to an ask caused the turn
+  const AskReply* reply = nullptr;         // set if the reply to an ask caused the turn
+  const ReplayedLetter* letter = nullptr;  // set if the cause is a dead letter that is being replayed
 };
 
 // The entity whose turn it is, and its current use of bounded resources.
@@ -128,6 +131,8 @@ class Turn {
   void set_span_id(std::uint64_t id) { span_id_ = id; }
   // The status of the turn's own reply, or OK if it has sent none.
   shoal_status replied_status() const { return replied_status_; }
+  // Null unless the turn replays a dead letter.
+  const ReplayedLetter* letter() const { return letter_; }
   // Whether the turn's Kafka record or message is stashed, and so runs again later.
   bool stashes() const { return changed_ && changes_.stash && !dead_lettered_; }
   // Whether the turn has asked to erase its entity.
@@ -277,6 +282,7 @@ class Turn {
   TurnEntity entity_;
   const Envelope* message_ = nullptr;
   const AskReply* ask_reply_ = nullptr;
+  const ReplayedLetter* letter_ = nullptr;
   DurableTurn* durable_ = nullptr;
   std::uint64_t tag_ = 0;
   std::uint64_t span_id_ = 0;
@@ -331,6 +337,7 @@ inline void Turn::begin(const TurnStart& start) {
   abi_.expects_reply = start.message != nullptr && start.message->asker().is_set() ? 1 : 0;
   message_ = start.message;
   ask_reply_ = start.reply;
+  letter_ = start.letter;
   tag_ = start.tag;
   span_id_ = 0;
   reset();

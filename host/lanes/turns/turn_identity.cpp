@@ -5,6 +5,7 @@
 #include <array>
 #include <cstdint>
 
+#include "host/lanes/turns/replayed_letter.hpp"
 #include "shoal/base/bytes.hpp"
 
 namespace shoal::lanes {
@@ -34,6 +35,10 @@ TurnIdentity identify_message(const Envelope& message) {
   return identity_from(CrashCause::unnumbered, content);
 }
 
+TurnIdentity identify_letter(const ReplayedLetter& replayed) {
+  return identity_from(CrashCause::request, replayed.letter.id.series, replayed.letter.id.number);
+}
+
 TurnIdentity identify_logged_reply(const AskReply& reply) {
   return identity_from(CrashCause::reply, reply.cause);
 }
@@ -47,6 +52,7 @@ TurnIdentity identify(const shoal_record& record) {
 }
 
 TurnIdentity identify(const Turn& turn) {
+  if (turn.letter() != nullptr) return identify_letter(*turn.letter());
   if (turn.message() != nullptr) return identify_message(*turn.message());
   const AskReply* reply = turn.ask_reply();
   const shoal_record* record = turn.abi()->record;
@@ -61,6 +67,7 @@ TurnIdentity identify(const Turn& turn) {
 }
 
 TurnIdentity identify(const Retained& retained) {
+  if (retained.letter()) return identify_letter(*retained.letter());
   if (retained.record() != nullptr) return identify(*retained.record());
   if (retained.alarm() != nullptr) return {};
   return retained.is_message() ? identify_message(retained.envelope())

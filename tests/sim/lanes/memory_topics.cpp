@@ -32,6 +32,7 @@ shoal_record record_of(const std::string& topic, std::int32_t partition, std::in
 
 SunkRecord sunk_record_of(shoal_bytes key, shoal_bytes value, std::span<const shoal_header> headers) {
   SunkRecord record{"", std::string(to_view(value)), "", {}};
+  record.whole = kafka::copy_of(key, value, headers, -1);
   for (const shoal_header& header : headers) {
     const std::string_view name = to_view(header.name);
     const std::string text(to_view(header.value));

@@ -35,6 +35,7 @@ struct SunkRecord {
   std::string entity;                 // TYPE/ID, of a dead letter,
   std::optional<std::string> reason;  // and what its entity said
   std::string sender{};               // TYPE/ID, of a dead letter that was a tell
+  kafka::RecordCopy whole{};
 };
 
 SunkRecord sunk_record_of(shoal_bytes key, shoal_bytes value, std::span<const shoal_header> headers);

@@ -69,6 +69,7 @@ shoal_test(unit_host_lanes LABEL unit PRECOMPILED lane_tests
     ledgers/refused_emits_test.cpp
     ledgers/remembered_test.cpp
     ledgers/reminders_test.cpp
+    ledgers/letter_ledger_test.cpp
     ledgers/request_window_test.cpp
     ledgers/rows_test.cpp
     ledgers/source_positions_test.cpp
@@ -120,6 +121,7 @@ shoal_test(unit_host_lanes LABEL unit PRECOMPILED lane_tests
     telemetry/save_meter_test.cpp
     telemetry/shard_work_test.cpp
     turns/dead_letter_record_test.cpp
+    group/letter_delivery_test.cpp
     turns/durable_turn_test.cpp
     turns/entity_watches_test.cpp
     turns/placement_test.cpp

@@ -183,7 +183,7 @@ class MemoryLog final : public journal::LaneLog {
     ++journal_.commits;
     for (auto& [shard, bytes] : appended_) {
       Own& own = own_.at(shard);
-      if (fails) {
+      if (fails && !own.has_failed) {
         out_.push_back(journal::Failed{shard, journal::Epoch{own.epoch}, journal_.failure, "told to"});
         own.has_failed = true;
       }

@@ -44,7 +44,7 @@ class DeadLetterRecordTest : public testing::Test {
   Headers letter_of(const Headers& headers, DeadLetterReason reason) {
     const Source source(headers);
     const auto type = registry_.find_type("register");
-    const DeadLetterRecord letter(source.record, {"flights", *type, reason, "why"});
+    const DeadLetterRecord letter(source.record, {"flights", *type, reason, "why", {}, {{0xab, 1}, {2, 3}}});
     const OutboxRecord sent = letter.to(1, 0);
     EXPECT_EQ(sent.timestamp_ms, -1) << "the present";
     Headers all;
@@ -65,7 +65,9 @@ TEST_F(DeadLetterRecordTest, HasItsRecordsHeadersAndItsOwn) {
                   std::pair("shoal-error", "why"), std::pair("shoal-source-topic", "flights"),
                   std::pair("shoal-source-partition", "3"), std::pair("shoal-source-offset", "17"),
                   std::pair("shoal-source-timestamp", "1234"), std::pair("shoal-entity-type", "register"),
-                  std::pair("shoal-module", "durable 1.0.0")));
+                  std::pair("shoal-module", "durable 1.0.0"),
+                  std::pair("shoal-letter-id", "00000000000000ab-1"),
+                  std::pair("shoal-letter-order", "2-3")));
 }
 
 TEST_F(DeadLetterRecordTest, ReplacesTheHeadersOfADeadLetter) {
@@ -74,6 +76,22 @@ TEST_F(DeadLetterRecordTest, ReplacesTheHeadersOfADeadLetter) {
   EXPECT_EQ(twice.size(), once.size());
   EXPECT_EQ(twice[0], once[0]);
   EXPECT_EQ(twice[1], std::pair(std::string("shoal-reason"), std::string("turn_failed")));
+}
+
+TEST_F(DeadLetterRecordTest, AReplayHasTheOriginalHeadersAndPosition) {
+  const Headers original = {{"trace", "1"}, {"shoal-sink", "not the host's"}, {"shoal-emit-id", "upstream"}};
+  const Headers written = letter_of(original, DeadLetterReason::undecodable);
+  const ReplayedLetter replayed(read_letter({"id", {}, {written.begin(), written.end()}}).value(), {});
+  const shoal_record& record = *replayed.record();
+  EXPECT_EQ(std::tuple(to_view(record.topic), record.partition, record.offset, record.timestamp_ms),
+            std::tuple("flights", 3, 17, 1'234));
+  EXPECT_TRUE(is_null(record.value));
+  Headers found;
+  shoal_header header{};
+  for (std::uint32_t i = 0; record.header(&record, i, &header) == SHOAL_STATUS_OK; ++i)
+    found.emplace_back(to_view(header.name), to_view(header.value));
+  EXPECT_EQ(found, original);
+  EXPECT_FALSE(read_letter({"id", {}, {original.begin(), original.end()}}));
 }
 
 TEST_F(DeadLetterRecordTest, OfOneThatAPatternHasFoundThereIsNone) {

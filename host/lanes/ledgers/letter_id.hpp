@@ -1,0 +1,31 @@
+#pragma once
+// A LetterId identifies a dead letter, and is the same on all copies of it (see ../durable/letters.md).
+
+#include <compare>
+#include <cstdint>
+
+namespace shoal::lanes {
+
+struct LetterId {
+  std::uint64_t series = 0;
+  std::uint64_t number = 0;
+
+  // Whether the receiver's log has recorded the letter's creation. The series of such a letter is odd.
+  bool is_logged() const { return series % 2 == 1; }
+  friend constexpr auto operator<=>(const LetterId&, const LetterId&) = default;
+};
+
+// Sorts the dead letters of one receiver by when they first failed.
+struct LetterOrder {
+  std::uint64_t step = 0;  // a sequence number of the shard's log or, without a log, the Unix time in ns
+  std::uint64_t index = 0;
+
+  friend constexpr auto operator<=>(const LetterOrder&, const LetterOrder&) = default;
+};
+
+struct LetterStamp {
+  LetterId id;
+  LetterOrder order;
+};
+
+}  // namespace shoal::lanes

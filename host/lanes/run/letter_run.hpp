@@ -1,0 +1,78 @@
+#pragma once
+// LetterRun checks, replays and discards dead letters at the shards of one lane (worker thread).
+// ../durable/letters.md describes the protocol.
+//
+// Only that lane, which owns the object, uses it. It refuses requests while it holds 16 MiB of them.
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <memory>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "host/lanes/send/outflow.hpp"
+#include "host/lanes/turns/letter_wire.hpp"
+#include "host/lanes/turns/replayed_letter.hpp"
+
+namespace shoal::lanes {
+
+class LaneSources;
+
+class LetterRun {
+ public:
+  LetterRun(LaneContext& ctx, Outflow& outflow) : ctx_(ctx), outflow_(outflow) {}
+
+  // Accepts an ask with `letters_message`. Requires: the shard is open.
+  void add(const Shard& shard, const Envelope& ask);
+  // Works on the requests for one time slice. Returns false if none of them could advance.
+  bool run(LaneSources& sources) { return !jobs_.empty() && run_jobs(sources); }
+  // Called after each attempt to run a letter's turn.
+  void settle(const std::shared_ptr<const ReplayedLetter>& letter, const TurnResult& result);
+  void tick();
+
+ private:
+  struct Job {
+    ShardKey shard;
+    std::uint64_t ownership = 0;  // of the shard's log
+    ReplyAddress asker;
+    std::size_t bytes = 0;
+    std::int64_t until_ns = 0;
+    std::int64_t advanced_ns = 0;
+    LetterRequest request;
+    std::vector<LetterOutcome> outcomes{};  // `retry` until another one is known
+    std::vector<std::size_t> unstarted{};
+    std::size_t running = 0;
+  };
+  // A letter that has been handed to its entity. `letter` expires if the shard drops it.
+  struct Flight {
+    std::weak_ptr<const ReplayedLetter> letter;
+    std::weak_ptr<Job> job;
+    std::size_t index = 0;
+  };
+  enum class Step : std::uint8_t { taken, in_flight, receiver_busy };
+
+  bool run_jobs(LaneSources& sources);
+  Shard* shard_of(const Job& job) const;
+  bool has_capacity(const Shard& shard, LetterAction action);
+  bool advance(const std::shared_ptr<Job>& job, Shard& shard, LaneSources& sources);
+  Step take(const std::shared_ptr<Job>& job, std::size_t index, Shard& shard, LaneSources& sources);
+  Step replay(const std::shared_ptr<Job>& job, std::size_t index, Shard& shard, LaneSources& sources);
+  ReplayedLetter::Target address(Letter& letter, const Shard& shard, LaneSources& sources) const;
+  LetterOutcome emit_again(Shard& shard, const ReplayedLetter& letter);
+  void settle_without_log(Shard& shard, const std::shared_ptr<const ReplayedLetter>& letter,
+                          const TurnResult& result);
+  void land(const ReplayedLetter& letter, LetterOutcome outcome);
+  void report(const Shard& shard, const ReplayedLetter& letter, DeadLetterReason reason);
+  void answer(const Job& job, const Shard* shard);
+
+  LaneContext& ctx_;
+  Outflow& outflow_;
+  std::deque<std::shared_ptr<Job>> jobs_;
+  std::size_t bytes_ = 0;
+  std::map<LetterId, Flight> flights_;
+};
+
+}  // namespace shoal::lanes

@@ -1,0 +1,89 @@
+#include "host/lanes/turns/replayed_letter.hpp"
+
+#include <utility>
+
+#include "host/lanes/ledgers/refused_emits.hpp"
+#include "host/lanes/turns/durable_turn.hpp"
+#include "shoal/base/bytes.hpp"
+
+namespace shoal::lanes {
+
+ReplayedLetter::ReplayedLetter(Letter read, const Target& to) : letter(std::move(read)), target(to) {
+  for (const auto& [name, value] : letter.record.headers) {
+    if (name == letter_header::reason) break;
+    headers_.push_back({to_bytes(name), bytes_or_null(value)});
+  }
+  if (letter.kind == LetterKind::emit) return;
+  restore_envelope();
+  if (letter.kind != LetterKind::tell && letter.number(letter_header::source_offset)) restore_record();
+  if (letter.kind == LetterKind::reply) restore_reply();
+}
+
+OutboxRecord ReplayedLetter::emit(OutputIndex output) const {
+  return {output,         0, bytes_or_null(letter.record.key), bytes_or_null(letter.record.value), headers_,
+          event_time_ms()};
+}
+
+shoal_bytes ReplayedLetter::bytes_of(std::string_view header) const {
+  return to_bytes(letter.header(header).value_or(""));
+}
+
+std::int64_t ReplayedLetter::event_time_ms() const {
+  return letter.number(letter_header::event_time).value_or(no_event_time);
+}
+
+void ReplayedLetter::restore_envelope() {
+  EnvelopeParts parts{.type = target.type,
+                      .shard = target.shard,
+                      .message = target.message,
+                      .id = letter.entity,
+                      .hash = hash_of(letter.entity),
+                      .from_host = true,
+                      .event_time_ms = event_time_ms()};
+  if (letter.kind == LetterKind::tell) {
+    parts.body = bytes_or_null(letter.record.value);
+    parts.request_id = to_view(bytes_of(letter_header::request_id)).substr(0, request_key_bytes_max);
+    for (const shoal_header& header : headers_) {
+      if (to_view(header.name) == "traceparent")
+        parts.traceparent = to_view(header.value).substr(0, UINT8_MAX);
+    }
+  }
+  envelope_.add(parts);
+}
+
+void ReplayedLetter::restore_record() {
+  if (const auto emit_id = letter.header(letter_header::source_emit_id))
+    headers_.push_back({to_bytes(emit_id_header), to_bytes(*emit_id)});
+  shoal_record& record = record_.emplace();
+  record.size = sizeof record;
+  record.topic = bytes_of(letter_header::source_topic);
+  record.partition = static_cast<std::int32_t>(letter.number(letter_header::source_partition).value_or(0));
+  record.offset = letter.number(letter_header::source_offset).value_or(0);
+  record.timestamp_ms = letter.number(letter_header::source_timestamp).value_or(no_event_time);
+  record.group = bytes_of(letter_header::source_group);
+  record.key = bytes_or_null(letter.record.key);
+  record.value = bytes_or_null(letter.record.value);
+  record.state = &headers_;
+  record.header = [](const shoal_record* of, std::uint32_t index, shoal_header* header) -> shoal_status {
+    const auto& headers = *static_cast<const std::vector<shoal_header>*>(of->state);
+    if (index >= headers.size()) return SHOAL_STATUS_NOT_FOUND;
+    *header = headers[index];
+    return SHOAL_STATUS_OK;
+  };
+}
+
+void ReplayedLetter::restore_reply() {
+  const auto number = [this](std::string_view name) {
+    return static_cast<std::uint32_t>(letter.number(name).value_or(0));
+  };
+  AskReply& reply = reply_.emplace();
+  reply.reply = {sizeof(shoal_reply), number(letter_header::reply_status), number(letter_header::reply_codec),
+                 0, bytes_of(letter_header::reply)};
+  reply.continuation = {number(letter_header::continuation_id), 0,
+                        record_ ? bytes_of(letter_header::continuation) : bytes_or_null(letter.record.value)};
+  reply.asker_id = letter.entity;
+  reply.event_time_ms = event_time_ms();
+  reply.record = record();
+}
+
+}  // namespace shoal::lanes

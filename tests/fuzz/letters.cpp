@@ -1,0 +1,25 @@
+// Dead letters from another member: whatever is accepted survives being encoded again, and can be replayed.
+#include "host/lanes/turns/letter_wire.hpp"
+#include "host/lanes/turns/replayed_letter.hpp"
+#include "target.hpp"
+
+namespace shoal::fuzz {
+
+void run(std::string_view input) {
+  if (const auto outcomes = lanes::decode_letter_outcomes(input))
+    require(lanes::encode_letter_outcomes(*outcomes) == input, "outcomes have one form");
+  const auto request = lanes::decode_letter_request(input);
+  if (!request) return;
+  std::string again = lanes::begin_letter_request(request->action);
+  for (const lanes::Letter& letter : request->letters) {
+    lanes::put_letter(again, request->action, letter);
+    require(lanes::parse_letter_id(lanes::text_of(letter.id)) == letter.id, "an id survives its text");
+    if (request->action != lanes::LetterAction::replay || letter.entity.size() > SHOAL_ENTITY_ID_BYTES_MAX)
+      continue;
+    const lanes::ReplayedLetter replayed(letter, {});
+    require(letter.kind != lanes::LetterKind::record || replayed.record() != nullptr, "a record is restored");
+  }
+  require(again == input, "a request has one form");
+}
+
+}  // namespace shoal::fuzz
