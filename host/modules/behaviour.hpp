@@ -60,7 +60,12 @@ class Behaviour {
   bool describes() const { return table_.describe != nullptr; }
   bool has_rows() const { return has_flags() && (table_.flags & SHOAL_ENTITY_TYPE_ROWS) != 0; }
   bool describes_rows() const {
-    return table_.size >= sizeof(shoal_entity_type) && table_.describe_row != nullptr;
+    return table_.size >= offsetof(shoal_entity_type, parse) && table_.describe_row != nullptr;
+  }
+  // Whether the type has all that an operator's change of a state, or of a row, needs.
+  bool parses() const { return has_parsers() && table_.parse != nullptr && describes() && keeps_state(); }
+  bool parses_rows() const {
+    return has_parsers() && has_rows() && describes_rows() && table_.parse_row_key != nullptr && table_.set_row != nullptr;
   }
 
   shoal_status on_reply(void* slot, const shoal_turn* turn, const shoal_reply& reply,
@@ -86,6 +91,15 @@ class Behaviour {
   }
   shoal_status describe_row(const shoal_row& row, const shoal_writer* text) const {
     return table_.describe_row(state_, &row, text);
+  }
+  shoal_status parse(void* slot, const void* former, shoal_bytes json, const shoal_writer* error) const {
+    return table_.parse(state_, slot, former, json, error);
+  }
+  shoal_status parse_row_key(shoal_bytes map, shoal_bytes json, const shoal_writer* key, const shoal_writer* error) const {
+    return table_.parse_row_key(state_, map, json, key, error);
+  }
+  shoal_status set_row(const shoal_turn* turn, shoal_bytes key, shoal_bytes json) const {
+    return table_.set_row(state_, turn, key, json);
   }
   // Applies an event to the entity. Requires: `event` is the index of one of the type's events.
   shoal_status apply(void* slot, std::uint32_t event, std::uint32_t version, shoal_bytes bytes) const {
@@ -118,6 +132,7 @@ class Behaviour {
  private:
   // Whether the table includes `state_version_min`, `flags` and `save_as`, which were added together.
   bool has_flags() const { return table_.size >= offsetof(shoal_entity_type, describe_row); }
+  bool has_parsers() const { return table_.size >= sizeof(shoal_entity_type); }
 
   const shoal_entity_type& table_;
   void* const state_;

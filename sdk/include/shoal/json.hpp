@@ -16,20 +16,11 @@
 #include "shoal/codec.hpp"
 #include "shoal/detail/abi_bytes.hpp"
 #include "shoal/detail/json_writer.hpp"
+#include "shoal/detail/json_input.hpp"
 #include "shoal/detail/standard_library.hpp"
-
-// shoal_add_module compiles the decoder once per project.
-#ifndef SHOAL_COMPILED_CODEC_JSON
-#include "shoal/detail/json_decoder.hpp"
-#endif
 
 namespace shoal {
 namespace detail {
-
-#ifdef SHOAL_COMPILED_CODEC_JSON
-template <class Library>
-void decode_json(std::string_view text, const ValueSlot& value, const ReadOptions& options);
-#endif
 
 inline void encode_json(const ValueView& value, Buffer& out) { write_json(value, out, Unwritable::refuse); }
 
@@ -46,7 +37,7 @@ struct ReplicaDecoder {
   static shoal_status make(void* context, shoal_bytes text, void** object) noexcept {
     try {
       auto value = std::make_unique<T>();
-      decode_into(json, to_view(text), *value);
+      read_description(to_view(text), ValueSlot::of(*value), Input::message);
       *object = value.release();
       return SHOAL_STATUS_OK;
     } catch (...) {

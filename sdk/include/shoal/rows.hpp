@@ -154,6 +154,7 @@ class Collection {
 template <class Key, class Value>
 class Map : public detail::Collection {
  public:
+  using stored_key = Key;
   using stored_type = Value;
   using Collection::Collection;
 
@@ -208,6 +209,7 @@ class Map : public detail::Collection {
 template <class Key>
 class Set : public detail::Collection {
  public:
+  using stored_key = Key;
   using stored_type = void;
   using Collection::Collection;
 
@@ -241,6 +243,7 @@ class Set : public detail::Collection {
 template <class Value>
 class Deque : public detail::Collection {
  public:
+  using stored_key = detail::DequePosition;
   using stored_type = Value;
   using Collection::Collection;
 

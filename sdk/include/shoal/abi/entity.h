@@ -354,6 +354,18 @@ typedef struct shoal_entity_type {
   shoal_status (*save_as)(void* type, const void* slot, uint32_t state_version, const shoal_writer* writer);
   /* Writes a row as one JSON object with the members "map", "key" and "value", for display. Optional. */
   shoal_status (*describe_row)(void* type, const shoal_row* row, const shoal_writer* writer);
+
+  /* The remaining functions let an operator change data. They are optional, and the struct may end before
+   * them. The JSON is untrusted: to reject it, return UNDECODABLE with an error that names the field. */
+  /* The inverse of `describe`: reads a whole state into a newly constructed slot. `former` is the object that
+   * it will replace, or NULL, and supplies whatever `save` writes but `describe` omits. */
+  shoal_status (*parse)(void* type, void* slot, const void* former, shoal_bytes json, const shoal_writer* error);
+  /* Writes the key of the row for which `describe_row` shows this "map" and this "key". */
+  shoal_status (*parse_row_key)(void* type, shoal_bytes map, shoal_bytes json, const shoal_writer* key,
+                                const shoal_writer* error);
+  /* Gives the row with a key from `parse_row_key` this "value", or erases it if `json` is null. It may call
+   * only `set_error` and the row functions. */
+  shoal_status (*set_row)(void* type, const shoal_turn* turn, shoal_bytes key, shoal_bytes json);
 } shoal_entity_type;
 
 /* The result of `get_factory("shoal.entity/1")`. */

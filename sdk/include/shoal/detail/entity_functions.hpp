@@ -25,6 +25,7 @@
 #include "shoal/detail/preserved_fields.hpp"
 #include "shoal/detail/printable.hpp"
 #include "shoal/detail/unlisted_members.hpp"
+#include "shoal/detail/state_parser.hpp"
 #include "shoal/entity.hpp"
 
 namespace shoal::detail {
@@ -396,7 +397,7 @@ struct EntityFunctions {
   static shoal_status describe(void* type, const void* slot, const shoal_writer* writer) noexcept {
     return state_call(type, "describe itself", [&] {
       Buffer out;
-      write_json(ValueView::of(behaviour(slot)), out, Unwritable::replace);
+      write_json(ValueView::of(behaviour(slot)), out, Unwritable::escape);
       return write_chunks(*writer, out.view());
     });
   }
@@ -471,6 +472,7 @@ struct EntityFunctions {
     if constexpr (has_state) {
       type.save = &save;
       type.load = &load;
+      type.parse = &parse_state<Slot>;
     }
     if constexpr (state_version_min < state_version) {
       type.state_version_min = state_version_min;
@@ -480,6 +482,8 @@ struct EntityFunctions {
     if constexpr (has_rows) {
       type.flags = SHOAL_ENTITY_TYPE_ROWS;
       type.describe_row = &RowFunctions<Behaviour>::describe_row;
+      type.parse_row_key = &RowFunctions<Behaviour>::parse_row_key;
+      type.set_row = &RowFunctions<Behaviour>::set_row;
     }
     return type;
   }

@@ -12,6 +12,7 @@
 #include "shoal/detail/utf8.hpp"
 #include "shoal/detail/value_writer.hpp"
 #include "shoal/detail/words.hpp"
+#include "shoal/detail/byte_escapes.hpp"
 #include "shoal/errors.hpp"
 
 namespace shoal::detail {
@@ -20,6 +21,7 @@ namespace shoal::detail {
 enum class Unwritable {
   refuse,   // throws EncodeError; for output that programs read
   replace,  // writes U+FFFD or null; for output that people read
+  escape,   // writes byte escapes, "NaN", "Infinity" or "-Infinity"; for descriptions, which are read back
 };
 
 class JsonWriter final : public ValueWriter {
@@ -92,7 +94,8 @@ class JsonWriter final : public ValueWriter {
     if (!std::isfinite(value)) {
       if (unwritable_ == Unwritable::refuse)
         throw EncodeError(named("JSON cannot represent NaN or infinity"));
-      null();
+      if (unwritable_ == Unwritable::replace) return null();
+      text(std::isnan(value) ? "NaN" : value > 0 ? "Infinity" : "-Infinity");
     } else if (is_integral(value)) {
       number(static_cast<std::int64_t>(value));
     } else {
@@ -116,7 +119,8 @@ class JsonWriter final : public ValueWriter {
     const char* done = text.data();
     for (const char* at = done; (at = find_special(at, end)) != end;) {
       const auto byte = static_cast<unsigned char>(*at);
-      const std::size_t length = byte < 0x80 ? 0 : utf8_sequence_bytes({at, end});
+      std::size_t length = byte < 0x80 ? 0 : utf8_sequence_bytes({at, end});
+      if (unwritable_ == Unwritable::escape && starts_with_byte_escape({at, length})) length = 0;
       if (length == 0) {
         out_.append({done, at});
         escape(byte);
@@ -130,7 +134,7 @@ class JsonWriter final : public ValueWriter {
 
   void escape(unsigned char byte) {
     constexpr std::string_view hex = "0123456789abcdef";
-    if (byte >= 0x80) {
+    if (byte >= 0x80 && unwritable_ != Unwritable::escape) {
       if (unwritable_ == Unwritable::refuse) throw EncodeError(named("the text is not UTF-8"));
       out_.append("\xEF\xBF\xBD");
       return;
@@ -152,7 +156,7 @@ class JsonWriter final : public ValueWriter {
         out_.append("\\t");
         return;
       default:
-        out_.append("\\u00");
+        out_.append(byte < 0x80 ? "\\u00" : "\\uef");
         out_.append(hex[byte >> 4]);
         out_.append(hex[byte & 15]);
     }

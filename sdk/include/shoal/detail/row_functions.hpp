@@ -1,7 +1,8 @@
 #pragma once
 // The parts of an entity type's ABI functions that concern rows: checking its collections, and
-// `describe_row`.
+// converting rows to and from JSON.
 
+#include <optional>
 #include <array>
 #include <concepts>
 #include <cstddef>
@@ -20,6 +21,7 @@
 #include "shoal/detail/entity_functions.hpp"
 #include "shoal/detail/names.hpp"
 #include "shoal/detail/row_values.hpp"
+#include "shoal/detail/row_parser.hpp"
 #include "shoal/detail/unlisted_members.hpp"
 
 namespace shoal::detail {
@@ -28,7 +30,19 @@ struct CollectionEntry {
   std::string_view name;
   std::string_view unlisted;  // a struct in its values that has an unlisted member
   void (*write_value)(const RowView& row, Buffer& out) = nullptr;
+  void (*parse_key)(std::string_view json, Buffer& out) = nullptr;
+  void (*parse_value)(std::string_view json, const std::optional<RowView>& former, Buffer& out) = nullptr;
+  bool is_deque = false;
 };
+
+inline const CollectionEntry& find_collection(std::span<const CollectionEntry> collections, std::string_view name) {
+  std::string names;
+  for (const CollectionEntry& collection : collections) {
+    if (collection.name == name) return collection;
+    names.append(names.empty() ? "" : ", ").append(collection.name);
+  }
+  throw DecodeError("the type has no such collection, only: " + names);
+}
 
 // `Value` is void for a set.
 template <class Value>
@@ -37,7 +51,7 @@ void write_row_value([[maybe_unused]] const RowView& row, Buffer& out) {
     out.append("null");
   } else {
     const auto value = row.value_as<Value>();
-    write_json(ValueView::of(value), out, Unwritable::replace);
+    write_json(ValueView::of(value), out, Unwritable::escape);
   }
 }
 
@@ -45,7 +59,8 @@ template <class T>
 void list_collections([[maybe_unused]] const T& object, [[maybe_unused]] CollectionEntry*& next) {
   if constexpr (is_collection<T>) {
     using Value = typename T::stored_type;
-    *next = {object.name(), {}, &write_row_value<Value>};
+    using Key = typename T::stored_key;
+    *next = {object.name(), {}, &write_row_value<Value>, &parse_key<Key>, &parse_value<Value>, std::is_same_v<Key, DequePosition>};
     if constexpr (!std::is_void_v<Value>) next->unlisted = struct_with_unlisted_member<Value>();
     ++next;
   } else if constexpr (collection_count<T>() > 0) {
@@ -126,6 +141,38 @@ struct RowFunctions {
     } catch (...) {
       return report_exception(static_cast<const TypeInstance<Behaviour>*>(type)->host);
     }
+  }
+
+  static shoal_status parse_row_key(void*, shoal_bytes map, shoal_bytes json, const shoal_writer* key, const shoal_writer* error) noexcept {
+    try {
+      Buffer out;
+      out.append(to_view(map));
+      out.append('\0');
+      find_collection(collections(), to_view(map)).parse_key(to_view(json), out);
+      return write_chunks(*key, out.view());
+    } catch (...) {
+      return report_exception(error, SHOAL_STATUS_UNDECODABLE);
+    }
+  }
+
+  static shoal_status set_row(void* type, const shoal_turn* turn, shoal_bytes key, shoal_bytes json) noexcept {
+    const auto set = [&] {
+      const std::string_view name = to_view(key).substr(0, to_view(key).find('\0'));
+      const CollectionEntry& collection = find_collection(collections(), name);
+      const RowView row{name, to_view(key).substr(name.size() + 1), {}};
+      const Context ctx(*turn, *static_cast<const TypeInstance<Behaviour>*>(type));
+      RowAccess access(ctx, name);
+      access.at_row(row);
+      if (json.data == nullptr) {
+        access.erase();
+      } else {
+        Buffer value;
+        collection.parse_value(to_view(json), access.find(), value);
+        access.put(value.view());
+      }
+      if (collection.is_deque) check_no_gap(ctx, row);
+    };
+    return guarded(turn, set, SHOAL_STATUS_UNDECODABLE);
   }
 };
 

@@ -21,7 +21,7 @@ namespace shoal::detail {
 // null.
 inline void write_key_json(std::string_view parts, JsonWriter& json) {
   Buffer elements;
-  JsonWriter element(elements, Unwritable::replace);
+  JsonWriter element(elements, Unwritable::escape);
   std::size_t count = 0;
   try {
     for (KeyParser parser(parts); !parser.at_end(); ++count) {

@@ -11,6 +11,7 @@
 //   std::string_view skip()         validates and consumes a whole value, and returns its bytes
 //   void finish()                   rejects trailing bytes
 
+#include <limits>
 #include <bit>
 #include <charconv>
 #include <cmath>
@@ -26,6 +27,7 @@
 #include "shoal/detail/printable.hpp"
 #include "shoal/detail/read_cursor.hpp"
 #include "shoal/detail/value_slots.hpp"
+#include "shoal/detail/byte_escapes.hpp"
 #include "shoal/detail/words.hpp"
 
 namespace shoal::detail {
@@ -88,10 +90,11 @@ class ValueReader {
   }
 
   // Appending is about twice as fast as assigning, which allows for overlap.
-  static void assign_text(ValueSlot slot, std::string_view text) {
+  void assign_text(ValueSlot slot, std::string_view text) const {
     std::string& value = *static_cast<std::string*>(slot.value);
     value.clear();
     value.append(text.data(), text.size());
+    if (options_.is_description) [[unlikely]] unescape_bytes(value);
   }
 
   // Accepts values such as 1400.0, but only up to 2^53, beyond which a double stands for several integers.
@@ -122,10 +125,19 @@ class ValueReader {
         return is_large ? static_cast<float>(token.number) : static_cast<float>(integer);
       return is_large ? static_cast<double>(token.number) : static_cast<double>(integer);
     }
-    if (token.kind != Token::Kind::real) mismatch("a number", token.kind);
+    if (token.kind != Token::Kind::real) return non_finite_of(token);
     if (target.kind == Kind::real32 && std::isfinite(token.real) && std::fabs(token.real) > float_max)
       in_.fail("the number is out of the field's range");
     return token.real;
+  }
+
+  [[gnu::noinline, gnu::cold]] double non_finite_of(Token token) const {
+    if (options_.is_description) {
+      if (token.text == "NaN") return std::numeric_limits<double>::quiet_NaN();
+      if (token.text == "Infinity") return std::numeric_limits<double>::infinity();
+      if (token.text == "-Infinity") return -std::numeric_limits<double>::infinity();
+    }
+    mismatch("a number", token.kind);
   }
 
   // Stored data may still contain numbers, written before the enum had SHOAL_ENUM.
