@@ -7,6 +7,7 @@ shoal_library(shoal_command_text
     arguments.cpp
     output/application_text.cpp
     output/cluster_text.cpp
+    output/edit_text.cpp
     output/entity_text.cpp
     output/json_line.cpp
     output/json_table.cpp
@@ -35,6 +36,7 @@ shoal_library(shoal_command
     dev_processes.cpp
     entity_commands.cpp
     history_command.cpp
+    import_command.cpp
     installation.cpp
     journal_commands.cpp
     kafka_commands.cpp
@@ -55,6 +57,7 @@ shoal_library(shoal_command
     output/watch.cpp
     rehearse_command.cpp
     replica_commands.cpp
+    set_command.cpp
     shard_commands.cpp
     sign_command.cpp
     source_commands.cpp

@@ -17,6 +17,8 @@ void add_dev_module(const Command& dev);
 void add_dev_kafka(const Command& dev);
 void add_feed_commands(const Command& root);
 void add_kafka_commands(const Command& root);
+void add_entity_set(const Command& entity);
+void add_entity_import(const Command& entity);
 void add_entity_commands(const Command& root);
 void add_entity_list(const Command& entity);
 void add_entity_history(const Command& entity);

@@ -115,13 +115,15 @@ void add_dead_letters(const Command& command) {
 void add_entity_commands(const Command& root) {
   add_ask(root.add("ask", "Send a message to an entity and print its reply as one line of JSON"));
   add_tell(root.add("tell", "Send a message to an entity without waiting for a reply"));
-  const Command entity = root.group("entity", "Inspect, park, unpark and erase entities");
+  const Command entity = root.group("entity", "Inspect, repair, park and erase entities");
   add_entity_show(entity.add("show", "Show the state of an active or stored entity, without activating it"));
   add_entity_list(entity);
   add_entity_history(entity);
   add_entity_watch(entity);
   add_entity_parked(
       entity.add("parked", "List the entities that are parked, or whose states cannot be read"));
+  add_entity_set(entity);
+  add_entity_import(entity);
   add_entity_change(entity.add("park", "Keep an entity's state, and turn its input into dead letters"),
                     endpoints::park_entity, "parked");
   add_entity_change(entity.add("unpark", "Let a parked entity accept messages again"),

@@ -16,6 +16,7 @@ shoal_library(shoal_lanes PRECOMPILED lanes
     run/due_turns.cpp
     run/entity_details.cpp
     run/entity_scan.cpp
+    run/edit_run.cpp
     run/expiry_run.cpp
     send/durable_batches.cpp
     run/durable_shards.cpp
@@ -90,6 +91,8 @@ shoal_library(shoal_lanes PRECOMPILED lanes
     entities/crash_guard.cpp
     entities/entity_activity.cpp
     entities/entity_checkpoint.cpp
+    entities/edit_draft.cpp
+    entities/entity_edits.cpp
     entities/entity_life.cpp
     entities/entity_reloads.cpp
     entities/entity_snapshots.cpp

@@ -24,6 +24,7 @@
 #include "host/lanes/run/closing_shards.hpp"
 #include "host/lanes/run/crash_run.hpp"
 #include "host/lanes/run/due_turns.hpp"
+#include "host/lanes/run/edit_run.hpp"
 #include "host/lanes/run/entity_details.hpp"
 #include "host/lanes/run/expiry_run.hpp"
 #include "host/lanes/run/inspection.hpp"
@@ -190,6 +191,10 @@ class Lane {
   }
   void read_history(TypeNumber type, ShardId shard, journal::EntityRecords::Wanted wanted,
                     const LogReads::Done& done);
+  void edit_entities(TypeNumber type, ShardId shard, const management::EditBatch& batch,
+                     const OnEdited& done) {
+    lanes::edit_entities(ctx_, outflow_, find_shard(type, shard), batch, done);
+  }
   void erase_entity(TypeNumber type, ShardId shard, std::string_view id, OnErased done);
   // Exposes the shards' work lists and timers, for a simulator's checks.
   ShardSharedState& shared_state() { return ctx_.shared_state; }

@@ -13,6 +13,7 @@ shoal_library(shoal_management_routes
     api/cluster.cpp
     api/cluster_status.cpp
     api/dead_letters.cpp
+    api/edits.cpp
     api/endpoint.cpp
     api/entities.cpp
     api/fields.cpp
@@ -23,6 +24,7 @@ shoal_library(shoal_management_routes
     api/issue_text.cpp
     api/journal.cpp
     api/json_codec.cpp
+    api/json_patch.cpp
     api/json_text.cpp
     api/kafka_status.cpp
     api/lane_status.cpp
@@ -66,6 +68,7 @@ shoal_library(shoal_management_routes
     routes/application.cpp
     routes/cluster.cpp
     routes/dead_letters.cpp
+    routes/edits.cpp
     routes/entities.cpp
     routes/health.cpp
     routes/listing.cpp

@@ -65,7 +65,8 @@ class Behaviour {
   // Whether the type has all that an operator's change of a state, or of a row, needs.
   bool parses() const { return has_parsers() && table_.parse != nullptr && describes() && keeps_state(); }
   bool parses_rows() const {
-    return has_parsers() && has_rows() && describes_rows() && table_.parse_row_key != nullptr && table_.set_row != nullptr;
+    return has_parsers() && has_rows() && describes_rows() && table_.parse_row_key != nullptr &&
+           table_.set_row != nullptr;
   }
 
   shoal_status on_reply(void* slot, const shoal_turn* turn, const shoal_reply& reply,
@@ -95,7 +96,8 @@ class Behaviour {
   shoal_status parse(void* slot, const void* former, shoal_bytes json, const shoal_writer* error) const {
     return table_.parse(state_, slot, former, json, error);
   }
-  shoal_status parse_row_key(shoal_bytes map, shoal_bytes json, const shoal_writer* key, const shoal_writer* error) const {
+  shoal_status parse_row_key(shoal_bytes map, shoal_bytes json, const shoal_writer* key,
+                             const shoal_writer* error) const {
     return table_.parse_row_key(state_, map, json, key, error);
   }
   shoal_status set_row(const shoal_turn* turn, shoal_bytes key, shoal_bytes json) const {

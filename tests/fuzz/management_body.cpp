@@ -5,6 +5,7 @@
 #include "host/management/api/body_codec.hpp"
 #include "host/management/api/captured_turns.hpp"
 #include "host/management/api/json_codec.hpp"
+#include "host/management/api/json_patch.hpp"
 #include "host/management/api/json_text.hpp"
 #include "target.hpp"
 
@@ -24,6 +25,11 @@ void check_sent(std::string_view text, shoal_codec codec) {
   const auto members = management::json_members(text);
   for (std::size_t i = 0; members && i < members.value().size(); ++i) {
     require(is_json(members.value()[i].value), "each member is JSON by itself");
+    const auto merged = management::merge_patch(members.value()[0].value, members.value()[i].value);
+    if (!merged) continue;
+    require(is_json(merged.value()), "a merge patch yields JSON");
+    const auto changes = management::json_changes(members.value()[0].value, merged.value());
+    require(!changes || changes.value().size() <= text.size(), "each change is a part of the input");
   }
   if (!body) return;
   const auto back = to_json(body.value(), codec);

@@ -25,6 +25,7 @@ endif()
 add_subdirectory(demo)
 add_subdirectory(deploy)
 add_subdirectory(durable)
+add_subdirectory(edits)
 if(NOT SHOAL_SANITIZER)  # a user's project has none
   add_subdirectory(edit_loop)
   add_subdirectory(model_serving)

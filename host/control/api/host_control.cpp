@@ -19,6 +19,7 @@
 #include "host/kafka/partitioner.hpp"
 #include "host/lanes/lane.hpp"
 #include "host/management/api/body_codec.hpp"
+#include "host/management/api/edit_parts.hpp"
 #include "host/process/clock.hpp"
 #include "host/sources/cluster_type.hpp"
 #include "shoal/base/bytes.hpp"
@@ -446,6 +447,24 @@ void HostControl::unpark_entity(std::string type, std::string id, management::Ca
   if (!addressed) return done(addressed.error());
   const Addressed& to = addressed.value();
   control::unpark_entity(*options_.lanes, *to.type, to.shard, std::move(id), done);
+}
+
+void HostControl::edit_entities(management::EditBatch batch,
+                                management::Callback<management::EditOutcomes> done) {
+  const auto open = find_type(batch.type);
+  if (!open) return done(open.error());
+  const lanes::OpenType& type = *open.value();
+  const auto locate = [&](const management::Edit& edit) -> Result<ShardId> {
+    SHOAL_TRYV(check_entity_id(edit.id, type.name, *type.placement));
+    return type.placement->home(to_bytes(edit.id));
+  };
+  const auto send = [&](ShardId shard, management::EditBatch part, const lanes::OnEdited& edited) {
+    options_.lanes->lane(type, shard)
+        .put([number = type.number, shard, part = std::move(part), edited](lanes::Lane& lane) {
+          lane.edit_entities(number, shard, part, edited);
+        });
+  };
+  management::scatter_edits<ShardId>(std::move(batch), locate, send, std::move(done));
 }
 
 void HostControl::erase_entity(std::string type, std::string id, management::Callback<void> done) {

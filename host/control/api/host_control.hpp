@@ -129,6 +129,8 @@ class HostControl : public management::HostApi {
                    management::Callback<std::vector<management::ParkedEntity>> done) override;
   void park_entity(std::string type, std::string id, management::Callback<void> done) override;
   void unpark_entity(std::string type, std::string id, management::Callback<void> done) override;
+  void edit_entities(management::EditBatch batch,
+                     management::Callback<management::EditOutcomes> done) override;
   void erase_entity(std::string type, std::string id, management::Callback<void> done) override;
   Result<management::TypeDescription> describe_type(const std::string& type) override;
   void resume_type(const management::ResumeType& request, management::Callback<void> done) override;

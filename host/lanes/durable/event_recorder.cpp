@@ -5,7 +5,7 @@ namespace shoal::lanes {
 Recorder::Outcome EventRecorder::record(Turn& turn, std::string_view id, const void* slot,
                                         DurableState& state) {
   const DurableTurn& recorded = *turn.durable();
-  if (recorded.events().empty() && !next_.is_needed_by(turn)) {
+  if (recorded.events().empty() && !recorded.replaces_state() && !next_.is_needed_by(turn)) {
     next_.skip_turn(turn);
     return {};
   }
@@ -19,12 +19,14 @@ Recorder::Outcome EventRecorder::record(Turn& turn, std::string_view id, const v
   next_.add_turn(turn, id);
   journal::Effects effects = next_.effects();
   if (!events_.empty()) effects.module_version = type.build;
-  const std::uint64_t revision = turn.erases() ? 0 : state.revision + events_.size();
+  const std::uint64_t revision =
+      turn.erases() ? 0 : state.revision + (recorded.replaces_state() ? 1 : events_.size());
   journal::RecordBody body =
       journal::TurnRecord{id, revision, type.behaviour.state_version(), events_, effects};
-  if (recorded.logs_state() && !events_.empty()) [[unlikely]]
+  if (recorded.replaces_state() || (recorded.logs_state() && !events_.empty())) [[unlikely]]
     replace_with_state(body, type, slot);
-  if (lacks_dead_letter(turn) || !next_.fits(body)) {
+  const bool lacks_state = recorded.replaces_state() && !std::holds_alternative<journal::States>(body);
+  if (lacks_state || lacks_dead_letter(turn) || !next_.fits(body)) {
     next_.discard();
     turn.set_error(why_too_large(turn, "events, outputs and messages"));
     return {.status = SHOAL_STATUS_TOO_LARGE};

@@ -38,7 +38,8 @@ shoal_status Publisher::publish_events(Turn& turn, const DurableState& state) co
   return SHOAL_STATUS_OK;
 }
 
-shoal_status Publisher::publish_state(Turn& turn, const void* slot, const DurableState& state) {
+shoal_status Publisher::publish_state(Turn& turn, const void* slot, const DurableState& state,
+                                      Stream stream) {
   const modules::Behaviour& behaviour = turn.entity().type->behaviour;
   state_.clear();
   // The recorder saves the state next, and explains a failure.
@@ -47,7 +48,12 @@ shoal_status Publisher::publish_state(Turn& turn, const void* slot, const Durabl
   const std::string_view saved(reinterpret_cast<const char*>(state_.data()), state_.size());
   if (!state.differs_from(state_hash(saved, behaviour.state_version()))) return SHOAL_STATUS_OK;
   const fmt::format_int version(behaviour.state_version());
-  const std::array headers{published_header("shoal-version", version)};
+  if (stream == Stream::states)
+    return emit(turn, to_bytes(saved), std::array{published_header("shoal-version", version)});
+  const fmt::format_int revision(state.revision + 1);
+  const std::array headers{published_header("shoal-event", "$state"),
+                           published_header("shoal-version", version),
+                           published_header("shoal-revision", revision)};
   return emit(turn, to_bytes(saved), headers);
 }
 

@@ -25,8 +25,10 @@ class Publisher {
 
   // Emits the events that the turn has persisted. `state` is the entity's bookkeeping before the turn.
   shoal_status publish_events(Turn& turn, const DurableState& state) const;
-  // Emits the state of the object at `slot` if it differs from the saved one.
-  shoal_status publish_state(Turn& turn, const void* slot, const DurableState& state);
+  // Emits the state of the object at `slot` if it differs from the saved one. Among events, it is the event
+  // `$state`.
+  enum class Stream : std::uint8_t { states, events };
+  shoal_status publish_state(Turn& turn, const void* slot, const DurableState& state, Stream stream);
   // Emits a tombstone, so that a compacted topic forgets the entity, too.
   shoal_status publish_erasure(Turn& turn) const;
 

@@ -292,8 +292,10 @@ bool ShardJournal::joins_earlier_part(const Turn& turn) {
 
 shoal_status ShardJournal::publish(Turn& turn, const void* slot, const DurableState& state) {
   if (turn.erases()) return publisher_->publish_erasure(turn);
-  return options_.takes_events ? publisher_->publish_events(turn, state)
-                               : publisher_->publish_state(turn, slot, state);
+  if (options_.takes_events && !options_.turn->replaces_state())
+    return publisher_->publish_events(turn, state);
+  using enum Publisher::Stream;
+  return publisher_->publish_state(turn, slot, state, options_.takes_events ? events : states);
 }
 
 shoal_status ShardJournal::describe_for_feed(Turn& turn, std::string_view id, const void* slot) {
@@ -316,6 +318,29 @@ shoal_status ShardJournal::describe_for_feed(Turn& turn, std::string_view id, co
   }
   description_ = json.text();
   return status;
+}
+
+Result<void> ShardJournal::state_edited(Turn& turn, std::string_view id, const void* slot,
+                                        DurableState& state) {
+  if (publisher_ && are_outputs_stalled())
+    return error(ErrorCode::unavailable,
+                 "the change cannot be published while the shard's outputs are blocked: see 'shoal why'");
+  options_.turn->replace_state();
+  state.saved_hash = 0;
+  const shoal_status status = turn_ended(turn, id, slot, state);
+  if (status == SHOAL_STATUS_OK) return success();
+  return error(status == SHOAL_STATUS_OVERLOADED ? ErrorCode::unavailable : ErrorCode::refused, turn.error());
+}
+
+Result<void> ShardJournal::rows_edited(Turn& turn, std::string_view id) {
+  if (options_.turn->exceeds_row_budget(id))
+    return error(ErrorCode::refused, "the host's memory for rows is full: raise node.row_memory_percent");
+  next_.add_effect_bytes(options_.turn->row_and_reminder_bytes() + effects_bytes_beside);
+  next_.add_turn(turn, id);
+  options_.turn->rows().keep();
+  add_part(turn);
+  if (options_.takes_events) flush();
+  return success();
 }
 
 // An erasure is a turn without an entity, so that its batch is submitted, and its tombstone waits for that.

@@ -219,6 +219,9 @@ class ShardJournal {
   // event could not be applied or the state could not be saved. In both cases the turn counts as failed.
   // Returns RETRY if the replica is full.
   shoal_status turn_ended(Turn& turn, std::string_view id, const void* slot, DurableState& state);
+  // Like `turn_ended`, for an operator's edit of the state or of rows. After an error, nothing is recorded.
+  Result<void> state_edited(Turn& turn, std::string_view id, const void* slot, DurableState& state);
+  Result<void> rows_edited(Turn& turn, std::string_view id);
   // Holds the outputs of a turn that has sent or appended something, until the commit.
   void add_part(const Turn& turn) {
     options_.held->add_part(*this, ownership(), turn.sends() ? turn.sending_from() : turn.mark_now());

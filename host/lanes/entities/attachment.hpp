@@ -60,10 +60,16 @@ struct LastTurn {
 struct SwitchTurn {};
 // A turn that only constructs a worker.
 struct StartTurn {};
+class Turn;
+// An operator's edit. `object` is null if the slot has none. `run` returns whether it has applied the edit.
+struct EditTurn {
+  std::function<bool(Turn&, void* slot, const void* object)> run;
+};
 
 // An entity of a blocking type runs its turns in a thread pool. An OwnTurn is such a turn that waits for a
 // thread, and that has a cause other than a queued message. A `Retained` here is the reply to an ask.
-using OwnTurn = std::variant<TimerQueue::Due, Retained, OnDescribed, LastTurn, SwitchTurn, StartTurn>;
+using OwnTurn =
+    std::variant<TimerQueue::Due, Retained, OnDescribed, LastTurn, SwitchTurn, StartTurn, EditTurn>;
 
 struct Attachment {
   EntityMode mode = EntityMode::running;

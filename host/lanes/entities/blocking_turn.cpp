@@ -50,6 +50,10 @@ void BlockingTurn::run_calls(std::int64_t steady_ns, TurnWatch& watch) {
     if (!made) switch_failure = made.error().message;
     return;
   }
+  if (edit.run) {
+    is_edited = edit.run(turn, slot, constructs ? nullptr : slot);
+    return;
+  }
   if (is_unhandled) {
     end = BlockingEnd::unhandled;
     return;
@@ -96,6 +100,7 @@ void BlockingTurn::clear() {
   retained.reset();
   deadline_ns = 0;
   on_described = nullptr;
+  edit = {};
   is_unhandled = false;
   switches_to = {};
   capture.reset();

@@ -80,6 +80,7 @@ struct BlockingTurn {
   std::optional<Retained> retained;   // the message, reply or Alarm that the turn handles
   std::int64_t deadline_ns = 0;       // the deadline of that message
   OnDescribed on_described;           // set if the turn only describes the state
+  EditTurn edit;                      // set if the turn only applies an edit
   bool is_unhandled = false;          // the entity's module version has no handler for `retained`
   // If `switches_to.type` is set, the turn only moves the entity to that module version.
   TypedSlot switches_to;
@@ -91,7 +92,8 @@ struct BlockingTurn {
   shoal_status status = SHOAL_STATUS_OK;
   std::int64_t call_start_ns = 0;  // when `call` ran, on the steady clock
   std::int64_t call_end_ns = 0;
-  bool left = false;  // the object has had its last turn, and is destroyed
+  bool left = false;       // the object has had its last turn, and is destroyed
+  bool is_edited = false;  // `edit` has been applied
   std::optional<Result<std::string>> description;
   std::string switch_failure;  // empty if the entity has moved to the other module version
   // The size of the turn's outputs. A turn with large outputs is freed instead of reused.

@@ -175,6 +175,12 @@ void EntityLife::apply_own(Turn& turn, Entity& entity) {
   apply(turn, entity, []() -> Retained { SHOAL_ASSERT(false); });
 }
 
+void EntityLife::edited(Turn& turn, Entity& entity) {
+  if (!entities_.is_made(entity)) constructed(turn, entity);
+  if (turn.changed()) timers_.merge(turn, entity, entities_.attach(entity));
+  retries_.expedite(entity.id());
+}
+
 // The turn's asks are still in its output buffer, even if they are in the log already.
 void EntityLife::order_asks(const Turn& turn) const {
   turn.outgoing().place_asks_since(turn.sending_from().outgoing, [&](const AskStart& ask) {

@@ -110,6 +110,10 @@ class EntityLife {
   // Applies the EntityChanges of a turn without a message.
   void apply_own(Turn& turn, Entity& entity);
 
+  // Called when an operator's edit has changed a non-durable entity's object, or has constructed it in
+  // `turn`.
+  void edited(Turn& turn, Entity& entity);
+
   // --- Retries (see retries.md)
   const TurnRetries& retries() const { return retries_; }
   // Discards a turn that has returned RETRY, and schedules its repetition. `is_new` is as for `received`.

@@ -92,6 +92,7 @@ void EntitySnapshots::retain(Turn& turn, Entity& entity) {
                            {reinterpret_cast<const char*>(snapshot_.data()), snapshot_.size()}},
                           entity.hash(), StoredStates::not_appended);
   }
+  unrecovered_.keep_whole_log(entity.id(), state.revision);
   turn.set_error("`save` failed");
   unrecovered_.add(turn, entity.id(), with_another_module("its state could not be saved when it stopped"));
 }

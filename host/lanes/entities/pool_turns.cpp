@@ -89,6 +89,13 @@ TurnResult PoolTurns::start_one(Turn& turn, Entity& entity, OwnTurn own) {
     next->last_reason = context_.is_suspended() ? 0 : last->reason;
     context_.begin(turn, context_.start_of(SHOAL_PHASE_STOP, entity));
     life_.lend_to_pool(turn, entity, std::move(next));
+  } else if (auto* edit = std::get_if<EditTurn>(&own)) {
+    std::unique_ptr<BlockingTurn> next = context_.blocking->make();
+    next->edit = std::move(*edit);
+    next->constructs = !has_object(attachment.mode);
+    Entity& placed = next->constructs ? life_.place(turn, entity) : entity;
+    context_.begin(turn, context_.start_of(SHOAL_PHASE_CONSTRUCT, placed));
+    life_.lend_to_pool(turn, placed, std::move(next));
   } else if (std::holds_alternative<SwitchTurn>(own)) {
     attachment.is_switching = false;
     const Generations& generations = context_.generations();
@@ -231,6 +238,10 @@ TurnResult PoolTurns::settle(Turn& turn, Entity& entity, BlockingTurn& done) {
       return {DeadLetterReason::none, true};
   }
   if (done.on_described) return {};
+  if (std::exchange(done.edit, {}).run) {
+    if (done.is_edited) life_.edited(turn, entity);
+    return {};
+  }
   if (done.switches_to.type != nullptr) {
     finish_switch(turn, entity, done);
     return {};

@@ -56,15 +56,18 @@ void Recovery::replay_entities(Turn& turn, const journal::Record& record, std::s
     check_placement(state.entity);
     if (is_in_store) {
       states_.ledger().note_in_store(state.entity);
-    } else if (is_replayed(state.entity)) {
-      replay_state(turn, state);
+    } else if (is_replayed(state.entity) || supersedes_unreadable(state)) {
+      replay_state(state);
     }
   };
   if (const auto* turn_record = std::get_if<journal::TurnRecord>(&record.body)) {
     if (turn_record->revision == turn_record->events.size()) check_placement(turn_record->entity);
     if (is_in_store) {
       if (!turn_record->events.empty()) states_.ledger().note_in_store(turn_record->entity);
-    } else if (is_replayed(turn_record->entity) && !defer(*turn_record, bytes, record.header.sequence)) {
+    } else if (unrecovered_.find(turn_record->entity) != nullptr) {
+      if (unrecovered_.logged_revision(turn_record->entity) > 0 && is_wanted(turn_record->entity))
+        unrecovered_.keep_whole_log(turn_record->entity, turn_record->revision);
+    } else if (is_wanted(turn_record->entity) && !defer(*turn_record, bytes, record.header.sequence)) {
       replay_events(turn, *turn_record);
     }
   } else if (const auto* states = std::get_if<journal::States>(&record.body)) {
@@ -77,7 +80,7 @@ void Recovery::replay_entities(Turn& turn, const journal::Record& record, std::s
   } else if (const auto* snapshot = std::get_if<journal::Snapshot>(&record.body)) {
     // A state that has reached the store since the replay began is the same or newer.
     const std::string_view id = snapshot->state.entity;
-    if (checkpoint_ && !is_in_store) return replay_snapshot(turn, snapshot->state);
+    if (checkpoint_ && !is_in_store) return replay_snapshot(snapshot->state);
     if (context_.is_open() || !states_.ledger().is_in_store(id, hash_of(id))) replay_stored(snapshot->state);
   }
 }
@@ -96,13 +99,13 @@ void Recovery::replay_checkpoint(const journal::Record& record) {
 
 // Only a state that has been put since the checkpoint began can be newer than the snapshot. One with the same
 // revision is replaced, because a module replacement may have changed its format.
-void Recovery::replay_snapshot(Turn& turn, const journal::StoredState& state) {
+void Recovery::replay_snapshot(const journal::StoredState& state) {
   check_placement(state.entity);
   if (!is_replayed(state.entity)) return;
   StoredStates& ledger = states_.ledger();
   const std::uint64_t hash = hash_of(state.entity);
   if (entities_.find(state.entity, hash) != nullptr) {
-    replay_state(turn, state);
+    replay_state(state);
     if (!ledger.has_store()) return;
   } else if (ledger.was_put(state.entity, hash) && ledger.is_in_store(state.entity, hash)) {
     return;
@@ -157,7 +160,16 @@ void Recovery::check_placement(std::string_view id) {
 }
 
 bool Recovery::is_replayed(std::string_view id) const {
-  return unrecovered_.find(id) == nullptr && (!context_.is_open() || reloads_.includes(id));
+  return unrecovered_.find(id) == nullptr && is_wanted(id);
+}
+
+// A later state, such as an operator's repair, does not depend on the records that could not be replayed.
+bool Recovery::supersedes_unreadable(const journal::StoredState& state) {
+  const std::uint64_t unreadable = unrecovered_.logged_revision(state.entity);
+  if (unreadable == 0 || state.revision <= unreadable || !is_wanted(state.entity)) return false;
+  unrecovered_.forget(state.entity);
+  if (context_.is_open()) await_reload(state.entity);
+  return true;
 }
 
 // Events that a snapshot covers are skipped. So are events after a gap, whose snapshot is still to come.
@@ -173,13 +185,13 @@ void Recovery::replay_events(Turn& turn, const journal::TurnRecord& record) {
                                            : 0;
   if (record.revision <= revision) return;
   if (first > revision + 1) {
-    stateless_.emplace(record.entity);
+    stateless_[std::string(record.entity)] = record.revision;
     return;
   }
   const WatchedState watch = context_.watched_state(record.entity);
   std::optional<Side> recorder = recorder_of(record);
   if (context_.guard().screens() && !avoid_barred(record.entity, recorder)) [[unlikely]] {
-    unrecovered_.keep_whole_log(record.entity);
+    unrecovered_.keep_whole_log(record.entity, record.revision);
     if (has_state) return life_.not_recovered(turn, *known, "its state has crashed a host");
     return unrecovered_.add(turn, record.entity, context_.guard().why_parked(record.entity));
   }
@@ -187,8 +199,8 @@ void Recovery::replay_events(Turn& turn, const journal::TurnRecord& record) {
   if (entity != nullptr && recorder && entity->side() != *recorder)
     entity = switch_to(turn, *entity, *recorder);
   if (entity == nullptr) {
-    unrecovered_.keep_whole_log(
-        record.entity);  // a checkpoint would store its state from before these events
+    // A checkpoint would store its state from before these events.
+    unrecovered_.keep_whole_log(record.entity, record.revision);
     return;
   }
   const modules::EntityType& type = context_.type_of(*entity);
@@ -204,7 +216,7 @@ void Recovery::replay_events(Turn& turn, const journal::TurnRecord& record) {
           type.behaviour.apply(ShardEntities::slot(*entity), *index, event.version, to_bytes(event.bytes));
     }
     if (status != SHOAL_STATUS_OK) [[unlikely]] {
-      unrecovered_.keep_whole_log(record.entity);
+      unrecovered_.keep_whole_log(record.entity, record.revision);
       return life_.not_recovered(turn, *entity, why_not_applied(type, event, first + at));
     }
   }
@@ -244,7 +256,7 @@ Entity* Recovery::switch_to(Turn& turn, Entity& entity, Side side) {
 }
 
 // A state creates no object: it is retained as bytes if its entity has none.
-void Recovery::replay_state(Turn& turn, const journal::StoredState& state) {
+void Recovery::replay_state(const journal::StoredState& state) {
   if (!stateless_.empty()) stateless_.erase(std::string(state.entity));
   const std::uint64_t hash = hash_of(state.entity);
   Entity* entity = entities_.find(state.entity, hash);
@@ -258,29 +270,17 @@ void Recovery::replay_state(Turn& turn, const journal::StoredState& state) {
     if (!known || state.revision > known->revision) retain();
     return;
   }
-  DurableState& known = ShardEntities::durable(*entity);
-  if (state.revision <= known.revision) return;
+  if (state.revision <= ShardEntities::durable(*entity).revision) return;
   const WatchedState watch = context_.watched_state(state.entity);
-  if (context_.generations().are_two()) {
-    // The state may need the other generation, so it is loaded like that of an entity without an object.
-    life_.destroy_object(*entity);
-    if (context_.is_open()) {
-      entities_.attachment_of(*entity)->mode = EntityMode::reloading;
-    } else {
-      life_.end(*entity);
-    }
-    return retain();
+  // The state may need the other generation, and the object may hold data that was derived from a state which
+  // an operator has replaced. So the state is loaded like that of an entity without an object.
+  life_.destroy_object(*entity);
+  if (context_.is_open()) {
+    entities_.attachment_of(*entity)->mode = EntityMode::reloading;
+  } else {
+    life_.end(*entity);
   }
-  context_.begin(turn, context_.start_of(SHOAL_PHASE_RECEIVE, *entity));
-  context_.prepare(turn, *entity, entities_.attachment_of(*entity));
-  const shoal_status status = context_.type_of(*entity).behaviour.load(ShardEntities::slot(*entity),
-                                                                       state.version, to_bytes(state.bytes));
-  if (status != SHOAL_STATUS_OK) {
-    unrecovered_.keep_whole_log(state.entity);
-    return life_.not_recovered(turn, *entity, why_not_loaded(context_.type_of(*entity), state.version));
-  }
-  known.revision = state.revision;
-  known.saved_hash = state_hash(state.bytes, state.version);
+  retain();
 }
 
 // Returns the entity with an object, on `side` if that can load its state, or null if its constructor failed.
@@ -368,7 +368,7 @@ void Recovery::states_fetched(Turn& turn, const journal::StatesRead& outcome) {
 bool Recovery::has_found_all(Turn& turn) {
   if (is_abandoned()) return false;
   if (!stateless_.empty() && states_.is_store_as_left()) {
-    states_.discard_store(fmt::format("the state of entity {}", *stateless_.begin()));
+    states_.discard_store(fmt::format("the state of entity {}", stateless_.begin()->first));
     return false;
   }
   add_stateless(turn);
@@ -392,18 +392,18 @@ std::string Recovery::problem() const {
     return fmt::format("entity {}: {}", id, parked.reason);
   }
   if (checkpoint_ || stateless_.empty()) return "";
-  return fmt::format("entity {} has events, but no state precedes them", *stateless_.begin());
+  return fmt::format("entity {} has events, but no state precedes them", stateless_.begin()->first);
 }
 
 // An entity without its state would otherwise silently start empty.
 void Recovery::add_stateless(const Turn& turn) {
-  for (const std::string& id : std::exchange(stateless_, {})) {
+  for (const auto& [id, revision] : std::exchange(stateless_, {})) {
     constexpr std::string_view why =
         "the log has its events, but not the snapshot that precedes them: restore a backup of the journal "
         "(docs/operations/backup.md)";
     spdlog::error("type {} entity {}: {}", context_.type->name, id, why);
     unrecovered_.add(turn, id, why);
-    unrecovered_.keep_whole_log(id);
+    unrecovered_.keep_whole_log(id, revision);
   }
 }
 

@@ -90,11 +90,13 @@ class Recovery {
   Entity* switch_to(Turn& turn, Entity& entity, Side side);
   void replay_entities(Turn& turn, const journal::Record& record, std::string_view bytes);
   void replay_events(Turn& turn, const journal::TurnRecord& record);
-  void replay_state(Turn& turn, const journal::StoredState& state);
+  void replay_state(const journal::StoredState& state);
   void replay_checkpoint(const journal::Record& record);
-  void replay_snapshot(Turn& turn, const journal::StoredState& state);
+  void replay_snapshot(const journal::StoredState& state);
   void replay_erasure(std::string_view id, const journal::Record& record);
   Attachment& await_reload(std::string_view id);
+  bool is_wanted(std::string_view id) const { return !context_.is_open() || reloads_.includes(id); }
+  bool supersedes_unreadable(const journal::StoredState& state);
   bool is_replayed(std::string_view id) const;
   bool defer(const journal::TurnRecord& record, std::string_view bytes, journal::Sequence sequence);
   void check_placement(std::string_view id);
@@ -110,7 +112,8 @@ class Recovery {
   EntityLife& life_;
   std::string misplaced_;
   std::optional<journal::Sequence> checkpoint_;  // where the checkpoint began that a reader is in
-  std::unordered_set<std::string> stateless_;    // entities that have events, but no base state so far
+  // The entities that have events, but no base state so far, with their last revisions.
+  std::unordered_map<std::string, std::uint64_t> stateless_;
   // The entities that set reminders in their constructor during the replay.
   std::vector<std::string> to_reconstruct_;
   std::deque<Deferred> deferred_;

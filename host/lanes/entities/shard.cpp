@@ -387,6 +387,7 @@ void Shard::write_states() {
 
 void Shard::states_fetched(Turn& turn, const journal::StatesRead& outcome) {
   if (!is_open()) return recovery_.states_fetched(turn, outcome);
+  if (edits_.states_fetched(outcome)) return;
   states_.fetched(outcome.states.size());
   wakeups_.states_fetched(turn, outcome);
 }
@@ -445,6 +446,7 @@ bool Shard::drop_some() {
 void Shard::throw_away(const DropWaiting& drop) {
   stop_.discard_all(drop);
   ordered_asks().clear();
+  edits_.clear();
   recovery_.clear();
   reloads_.clear();
   states_.clear();

@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "host/lanes/entities/entity_checkpoint.hpp"
+#include "host/lanes/entities/entity_edits.hpp"
 #include "host/lanes/entities/entity_life.hpp"
 #include "host/lanes/entities/expiry.hpp"
 #include "host/lanes/entities/feed_loader.hpp"
@@ -112,6 +113,7 @@ class Shard {
   Passivation& passivation() { return passivation_; }
   const Passivation& passivation() const { return passivation_; }
   Expiry& expiry() { return expiry_; }
+  EntityEdits& edits() { return edits_; }
   Wakeups& wakeups() { return wakeups_; }
   Recovery& recovery() { return recovery_; }
   const Recovery& recovery() const { return recovery_; }
@@ -339,6 +341,8 @@ class Shard {
   PoolTurns pool_turns_{context_, entities_, activity_, waiting_, switches_, life_, own_turns_, stop_};
   ShardRollout rollout_{{context_, entities_, waiting_, unrecovered_, states_, reloads_, switches_, life_,
                          recovery_, checkpoint_}};
+  EntityEdits edits_{{context_, entities_, timers_, waiting_, unrecovered_, states_, reloads_, snapshots_,
+                      switches_, life_}};
   FeedLoader feed_loader_{context_, states_};
   ChangeWatch change_watch_;
   ChangeWatch stand_in_watch_;

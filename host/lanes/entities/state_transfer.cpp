@@ -28,16 +28,6 @@ Result<void> construct_object(Turn& turn, const TypedSlot& in) {
   return failure_of(*in.type, fmt::format("its constructor failed: {}", turn.error()));
 }
 
-// After an error the slot is raw memory.
-Result<void> load_object(Turn& turn, const TypedSlot& in, std::uint32_t version, shoal_bytes state) {
-  SHOAL_TRYV(construct_object(turn, in));
-  if (in.type->behaviour.load(in.slot, version, state) == SHOAL_STATUS_OK) return success();
-  Error why = failure_of(*in.type, why_not_loaded(*in.type, version));
-  in.type->behaviour.destroy(in.slot);
-  turn.roll_back();
-  return why;
-}
-
 // Returns the state version of `bytes`.
 Result<std::uint32_t> save_for(const TypedSlot& from, const modules::EntityType& reader,
                                std::vector<std::uint8_t>& bytes) {
@@ -57,31 +47,6 @@ Result<std::uint32_t> save_for(const TypedSlot& from, const modules::EntityType&
                                     fmt::format("its state could not be written as version {}", version)));
 }
 
-// An object that belongs to no entity.
-class TemporaryObject {
- public:
-  explicit TemporaryObject(const modules::EntityType& type)
-      : in_{&type,
-            ::operator new(type.behaviour.slot_bytes(), std::align_val_t{type.behaviour.slot_alignment()})} {}
-  ~TemporaryObject() {
-    if (is_made_) in_.type->behaviour.destroy(in_.slot);
-    ::operator delete(in_.slot, std::align_val_t{in_.type->behaviour.slot_alignment()});
-  }
-  TemporaryObject(const TemporaryObject&) = delete;
-  TemporaryObject& operator=(const TemporaryObject&) = delete;
-
-  Result<void> load(Turn& turn, const journal::ReadState& state) {
-    Result<void> loaded = load_object(turn, in_, state.version, to_bytes(std::string_view(state.bytes)));
-    is_made_ = loaded.has_value();
-    return loaded;
-  }
-  const TypedSlot& slot() const { return in_; }
-
- private:
-  TypedSlot in_;
-  bool is_made_ = false;
-};
-
 Result<void> copy_object(Turn& turn, const TypedSlot& from, const TypedSlot& to,
                          std::vector<std::uint8_t>& buffer, Verify verify) {
   SHOAL_TRY(version, save_for(from, *to.type, buffer));
@@ -95,6 +60,36 @@ Result<void> copy_object(Turn& turn, const TypedSlot& from, const TypedSlot& to,
 }
 
 }  // namespace
+
+Result<void> load_object(Turn& turn, const TypedSlot& in, std::uint32_t version, shoal_bytes state) {
+  SHOAL_TRYV(construct_object(turn, in));
+  if (in.type->behaviour.load(in.slot, version, state) == SHOAL_STATUS_OK) return success();
+  Error why = failure_of(*in.type, why_not_loaded(*in.type, version));
+  in.type->behaviour.destroy(in.slot);
+  turn.roll_back();
+  return why;
+}
+
+TemporaryObject::TemporaryObject(const modules::EntityType& type)
+    : in_{&type,
+          ::operator new(type.behaviour.slot_bytes(), std::align_val_t{type.behaviour.slot_alignment()})} {}
+
+TemporaryObject::~TemporaryObject() {
+  if (is_made_) in_.type->behaviour.destroy(in_.slot);
+  ::operator delete(in_.slot, std::align_val_t{in_.type->behaviour.slot_alignment()});
+}
+
+Result<void> TemporaryObject::construct(Turn& turn) {
+  SHOAL_TRYV(construct_object(turn, in_));
+  is_made_ = true;
+  return success();
+}
+
+Result<void> TemporaryObject::load(Turn& turn, const journal::ReadState& state) {
+  SHOAL_TRYV(load_object(turn, in_, state.version, to_bytes(std::string_view(state.bytes))));
+  is_made_ = true;
+  return success();
+}
 
 Result<void> transfer_object(Turn& turn, const TypedSlot& from, const TypedSlot& to,
                              WithoutState without_state, std::vector<std::uint8_t>& buffer, Verify verify) {

@@ -37,6 +37,26 @@ inline shoal_status run_constructor(Turn& turn, const TypedSlot& in) {
   return status;
 }
 
+// Constructs an object with this state. After an error the slot is raw memory.
+Result<void> load_object(Turn& turn, const TypedSlot& in, std::uint32_t version, shoal_bytes state);
+
+// An object that belongs to no entity. It exists once `construct` or `load` has succeeded.
+class TemporaryObject {
+ public:
+  explicit TemporaryObject(const modules::EntityType& type);
+  ~TemporaryObject();
+  TemporaryObject(const TemporaryObject&) = delete;
+  TemporaryObject& operator=(const TemporaryObject&) = delete;
+
+  Result<void> construct(Turn& turn);
+  Result<void> load(Turn& turn, const journal::ReadState& state);
+  const TypedSlot& slot() const { return in_; }
+
+ private:
+  TypedSlot in_;
+  bool is_made_ = false;
+};
+
 // Constructs an object in `to` with the state of the object in `from`, and then destroys the object in
 // `from`. On an error, `from` is unchanged and `to` is raw memory. `buffer` is scratch space.
 Result<void> transfer_object(Turn& turn, const TypedSlot& from, const TypedSlot& to,

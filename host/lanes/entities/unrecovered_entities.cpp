@@ -3,6 +3,8 @@
 #include <fmt/core.h>
 #include <spdlog/spdlog.h>
 
+#include <algorithm>
+
 #include "host/lanes/messages/lane_clock.hpp"
 
 namespace shoal::lanes {
@@ -16,6 +18,16 @@ void UnrecoveredEntities::add(const Turn& turn, std::string_view id, std::string
       std::string(id), FailureBudget::Parked{turn.steady_now_ns() / ns_per_ms, 0,
                                              fmt::format("the entity could not be recovered: {}", why)});
   if (is_new) index_.insert(hash_of(id), &entry->first);
+}
+
+void UnrecoveredEntities::keep_whole_log(std::string_view id, std::uint64_t revision) {
+  std::uint64_t& highest = only_in_log_[std::string(id)];
+  highest = std::max(highest, revision);
+}
+
+std::uint64_t UnrecoveredEntities::logged_revision(std::string_view id) const {
+  const auto found = needs_whole_log() ? only_in_log_.find(std::string(id)) : only_in_log_.end();
+  return found == only_in_log_.end() ? 0 : found->second;
 }
 
 void UnrecoveredEntities::forget(std::string_view id) {

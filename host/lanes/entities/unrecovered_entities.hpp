@@ -9,7 +9,6 @@
 #include <string>
 #include <string_view>
 #include <unordered_map>
-#include <unordered_set>
 
 #include "host/lanes/entities/shard_context.hpp"
 #include "host/lanes/ledgers/failure_budget.hpp"
@@ -40,16 +39,18 @@ class UnrecoveredEntities {
   }
 
   // Prevents checkpoints from completing, so that no part of the log is deleted, because only the log has
-  // this entity's state.
-  void keep_whole_log(std::string_view id) { only_in_log_.emplace(id); }
+  // this entity's state, whose revision is at least `revision`.
+  void keep_whole_log(std::string_view id, std::uint64_t revision = 0);
+  // Returns the highest revision that was passed to `keep_whole_log`, or 0.
+  std::uint64_t logged_revision(std::string_view id) const;
   // Like `keep_whole_log`, for an entity whose state cannot be written to a checkpoint. Also logs an error
   // once.
   void cannot_checkpoint(std::string_view id, std::string_view why);
   bool needs_whole_log() const { return !only_in_log_.empty(); }
   // Returns the id of one such entity. Requires: `needs_whole_log()`.
-  const std::string& checkpoint_blocker() const { return *only_in_log_.begin(); }
+  const std::string& checkpoint_blocker() const { return only_in_log_.begin()->first; }
 
-  // Called for an erased entity, which is no longer unreadable and no longer needs the log.
+  // Called for an erased or replaced entity, which is no longer unreadable and no longer needs the log.
   void forget(std::string_view id);
   void clear() {
     unreadable_.clear();
@@ -61,7 +62,7 @@ class UnrecoveredEntities {
   const ShardContext& context_;
   std::unordered_map<std::string, FailureBudget::Parked> unreadable_;
   HashIndex<const std::string*> index_;  // the keys of `unreadable_`
-  std::unordered_set<std::string> only_in_log_;
+  std::unordered_map<std::string, std::uint64_t> only_in_log_;
 };
 
 }  // namespace shoal::lanes

@@ -125,6 +125,9 @@ class DurableTurn {
   // Has an event-sourced entity's resulting state logged in place of the turn's events.
   void log_state() { logs_state_ = true; }
   bool logs_state() const { return logs_state_; }
+  // Notes that an operator has replaced the state, which counts as one revision of an event-sourced entity.
+  void replace_state() { replaces_state_ = true; }
+  bool replaces_state() const { return replaces_state_; }
   // Discards what the entity's code has done, but keeps the effects of `fire_reminder` and `end_ask`.
   void restart();
 
@@ -162,7 +165,7 @@ class DurableTurn {
     reminder_bytes_ = fired_bytes_ = 0;
     tells_ = tell_bytes_ = message_bytes_ = 0;
     ended_ask_ = 0;
-    needs_record_ = logs_state_ = false;
+    needs_record_ = logs_state_ = replaces_state_ = false;
     bytes_.clear();
   }
 
@@ -190,6 +193,7 @@ class DurableTurn {
   bool has_failed_ = false;
   bool needs_record_ = false;
   bool logs_state_ = false;
+  bool replaces_state_ = false;
   bool has_kept_record_ = false;
   const shoal_record* record_ = nullptr;
   SourceMark source_;

@@ -18,6 +18,7 @@
 #include "host/management/api/check.hpp"
 #include "host/management/api/cluster_api.hpp"
 #include "host/management/api/dead_letters.hpp"
+#include "host/management/api/edits.hpp"
 #include "host/management/api/entities.hpp"
 #include "host/management/api/listing.hpp"
 #include "host/management/api/modules_api.hpp"
@@ -156,6 +157,9 @@ class HostApi {
   // Lets a parked entity accept messages again. Fails with `not_found` if the type is unknown or the entity
   // is not parked.
   virtual void unpark_entity(std::string type, std::string id, Callback<void> done) = 0;
+  // Applies edits to entities on this host, and waits until they are committed. Fails with `not_found` for an
+  // unknown type. Requires: each edit has passed its `check`, and its values are valid JSON.
+  virtual void edit_entities(EditBatch batch, Callback<EditOutcomes> done) = 0;
   // Erases a durable entity, whether it is active, stored or parked, and waits until the erasure is
   // committed. Fails with `not_found` if the type or the entity is unknown, and with `refused` if the type is
   // not durable. After `unreachable`, the entity may have been erased.

@@ -32,6 +32,7 @@ std::string_view error_description(unsigned status) {
        "standalone."},
       {409, "The request conflicts with the current state, or its Idempotency-Key is still in progress."},
       {410, "An earlier request with this Idempotency-Key ran, but its reply was too large to retain."},
+      {412, "The state or row does not have the required etag."},
       {413, "The body is larger than 1 MiB, or than the receiver accepts."},
       {415, "The body's media type is not supported."},
       {421, "The Host header names another machine."},

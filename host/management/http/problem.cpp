@@ -94,6 +94,8 @@ std::string_view phrase_of(unsigned status) {
       return "Conflict";
     case 410:
       return "Gone";
+    case 412:
+      return "Precondition Failed";
     case 413:
       return "Content Too Large";
     case 415:

@@ -12,6 +12,7 @@ Routes::Routes(HostApi& host, RouteOptions options) : Router(host, std::move(opt
   add_section("Entities", add_entity_routes);
   add_listing_route(*this, host);
   add_turns_route(*this, host);
+  add_edit_routes(*this, host);
   add_dead_letter_route(*this, host);
   add_section("Types", add_type_routes);
   add_section("Sources", add_source_routes);

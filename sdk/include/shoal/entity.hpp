@@ -34,8 +34,8 @@
 //   void revert(OlderState&) const;
 //       The inverse of `migrate`, used by rollbacks. Define it for the newest older versions, without gaps.
 //
-// `shoal entity set` and `shoal entity import` call `void validate() const` if the behaviour, or a row's value,
-// has it. It rejects the operator's value by throwing an exception whose message names the field.
+// `shoal entity set` and `shoal entity import` call `void validate() const` if the behaviour, or a row's
+// value, has it. It rejects the operator's value by throwing an exception whose message names the field.
 
 #include <array>
 #include <concepts>

@@ -15,8 +15,8 @@
 #include "shoal/abi/entity.h"
 #include "shoal/codec.hpp"
 #include "shoal/detail/abi_bytes.hpp"
-#include "shoal/detail/json_writer.hpp"
 #include "shoal/detail/json_input.hpp"
+#include "shoal/detail/json_writer.hpp"
 #include "shoal/detail/standard_library.hpp"
 
 namespace shoal {

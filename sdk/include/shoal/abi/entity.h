@@ -359,7 +359,8 @@ typedef struct shoal_entity_type {
    * them. The JSON is untrusted: to reject it, return UNDECODABLE with an error that names the field. */
   /* The inverse of `describe`: reads a whole state into a newly constructed slot. `former` is the object that
    * it will replace, or NULL, and supplies whatever `save` writes but `describe` omits. */
-  shoal_status (*parse)(void* type, void* slot, const void* former, shoal_bytes json, const shoal_writer* error);
+  shoal_status (*parse)(void* type, void* slot, const void* former, shoal_bytes json,
+                        const shoal_writer* error);
   /* Writes the key of the row for which `describe_row` shows this "map" and this "key". */
   shoal_status (*parse_row_key)(void* type, shoal_bytes map, shoal_bytes json, const shoal_writer* key,
                                 const shoal_writer* error);

@@ -46,7 +46,8 @@ shoal_status report_exception(const Receiver* receiver,
 
 // Runs `body`, and reports any exception to `receiver`.
 template <class Receiver, class Body>
-shoal_status guarded(const Receiver* receiver, Body&& body, shoal_status otherwise = SHOAL_STATUS_FAILED) noexcept {
+shoal_status guarded(const Receiver* receiver, Body&& body,
+                     shoal_status otherwise = SHOAL_STATUS_FAILED) noexcept {
   try {
     body();
     return SHOAL_STATUS_OK;

@@ -1,7 +1,7 @@
 #pragma once
-// JSON strings are Unicode, but a std::string may hold any bytes. A description therefore shows a byte XX that
-// is not part of valid UTF-8 as the private-use character U+EFXX, as MirBSD's OPTU-8 does. A real character
-// from U+EF80 to U+EFFF is shown as its three bytes, so the mapping is reversible.
+// JSON strings are Unicode, but a std::string may hold any bytes. A description therefore shows a byte XX
+// that is not part of valid UTF-8 as the private-use character U+EFXX, as MirBSD's OPTU-8 does. A real
+// character from U+EF80 to U+EFFF is shown as its three bytes, so the mapping is reversible.
 
 #include <cstddef>
 #include <string>

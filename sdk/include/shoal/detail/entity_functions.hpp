@@ -24,8 +24,8 @@
 #include "shoal/detail/module_instance.hpp"
 #include "shoal/detail/preserved_fields.hpp"
 #include "shoal/detail/printable.hpp"
-#include "shoal/detail/unlisted_members.hpp"
 #include "shoal/detail/state_parser.hpp"
+#include "shoal/detail/unlisted_members.hpp"
 #include "shoal/entity.hpp"
 
 namespace shoal::detail {

@@ -28,7 +28,10 @@ inline void read_description(std::string_view json, const ValueSlot& value, Inpu
 template <class T>
 void read_validated(std::string_view json, T& value) {
   read_description(json, ValueSlot::of(value));
-  if constexpr (requires { { value.validate() } -> std::same_as<void>; }) value.validate();
+  if constexpr (requires {
+                  { value.validate() } -> std::same_as<void>;
+                })
+    value.validate();
 }
 
 }  // namespace shoal::detail

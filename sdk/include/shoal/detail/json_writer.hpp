@@ -9,10 +9,10 @@
 #include <utility>
 
 #include "shoal/buffer.hpp"
+#include "shoal/detail/byte_escapes.hpp"
 #include "shoal/detail/utf8.hpp"
 #include "shoal/detail/value_writer.hpp"
 #include "shoal/detail/words.hpp"
-#include "shoal/detail/byte_escapes.hpp"
 #include "shoal/errors.hpp"
 
 namespace shoal::detail {

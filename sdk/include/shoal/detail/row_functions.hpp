@@ -2,11 +2,11 @@
 // The parts of an entity type's ABI functions that concern rows: checking its collections, and
 // converting rows to and from JSON.
 
-#include <optional>
 #include <array>
 #include <concepts>
 #include <cstddef>
 #include <memory>
+#include <optional>
 #include <span>
 #include <stdexcept>
 #include <string>
@@ -20,8 +20,8 @@
 #include "shoal/detail/collection_fields.hpp"
 #include "shoal/detail/entity_functions.hpp"
 #include "shoal/detail/names.hpp"
-#include "shoal/detail/row_values.hpp"
 #include "shoal/detail/row_parser.hpp"
+#include "shoal/detail/row_values.hpp"
 #include "shoal/detail/unlisted_members.hpp"
 
 namespace shoal::detail {
@@ -35,7 +35,8 @@ struct CollectionEntry {
   bool is_deque = false;
 };
 
-inline const CollectionEntry& find_collection(std::span<const CollectionEntry> collections, std::string_view name) {
+inline const CollectionEntry& find_collection(std::span<const CollectionEntry> collections,
+                                              std::string_view name) {
   std::string names;
   for (const CollectionEntry& collection : collections) {
     if (collection.name == name) return collection;
@@ -60,7 +61,9 @@ void list_collections([[maybe_unused]] const T& object, [[maybe_unused]] Collect
   if constexpr (is_collection<T>) {
     using Value = typename T::stored_type;
     using Key = typename T::stored_key;
-    *next = {object.name(), {}, &write_row_value<Value>, &parse_key<Key>, &parse_value<Value>, std::is_same_v<Key, DequePosition>};
+    *next = {object.name(),           {},
+             &write_row_value<Value>, &parse_key<Key>,
+             &parse_value<Value>,     std::is_same_v<Key, DequePosition>};
     if constexpr (!std::is_void_v<Value>) next->unlisted = struct_with_unlisted_member<Value>();
     ++next;
   } else if constexpr (collection_count<T>() > 0) {
@@ -143,7 +146,8 @@ struct RowFunctions {
     }
   }
 
-  static shoal_status parse_row_key(void*, shoal_bytes map, shoal_bytes json, const shoal_writer* key, const shoal_writer* error) noexcept {
+  static shoal_status parse_row_key(void*, shoal_bytes map, shoal_bytes json, const shoal_writer* key,
+                                    const shoal_writer* error) noexcept {
     try {
       Buffer out;
       out.append(to_view(map));
@@ -155,7 +159,8 @@ struct RowFunctions {
     }
   }
 
-  static shoal_status set_row(void* type, const shoal_turn* turn, shoal_bytes key, shoal_bytes json) noexcept {
+  static shoal_status set_row(void* type, const shoal_turn* turn, shoal_bytes key,
+                              shoal_bytes json) noexcept {
     const auto set = [&] {
       const std::string_view name = to_view(key).substr(0, to_view(key).find('\0'));
       const CollectionEntry& collection = find_collection(collections(), name);

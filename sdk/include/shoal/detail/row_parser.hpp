@@ -23,7 +23,8 @@ auto shown_key(const Key& key) {
   } else if constexpr (!is_composite_key<Key>) {
     return KeyNumber<Key>::of(key);
   } else {
-    auto parts = std::apply([](const auto&... part) { return std::tuple_cat(std::tuple(detail::shown_key(part))...); }, key);
+    auto parts = std::apply(
+        [](const auto&... part) { return std::tuple_cat(std::tuple(detail::shown_key(part))...); }, key);
     if constexpr (std::tuple_size_v<decltype(parts)> == 1) {
       return std::get<0>(parts);
     } else {
@@ -41,7 +42,8 @@ void parse_key(std::string_view json, Buffer& out) {
 
 // `Value` is void for a set. The fields that a newer module wrote to the `former` row are carried over.
 template <class Value>
-void parse_value(std::string_view json, [[maybe_unused]] const std::optional<RowView>& former, [[maybe_unused]] Buffer& out) {
+void parse_value(std::string_view json, [[maybe_unused]] const std::optional<RowView>& former,
+                 [[maybe_unused]] Buffer& out) {
   if constexpr (std::is_void_v<Value>) {
     if (json != "null") throw DecodeError("the value of a set's row must be null");
   } else {
@@ -60,13 +62,15 @@ void parse_value(std::string_view json, [[maybe_unused]] const std::optional<Row
 // A Deque computes its size from its first and last key. `row` has just been put or erased.
 inline void check_no_gap(const Context& ctx, const RowView& row) {
   const auto position = row.key_as<std::int64_t>();
-  if (position < INT64_MIN / 4 || position > INT64_MAX / 4) throw DecodeError("the key is out of a deque's range");
+  if (position < INT64_MIN / 4 || position > INT64_MAX / 4)
+    throw DecodeError("the key is out of a deque's range");
   const RowAccess rows(ctx, row.collection);
   const std::optional<RowView> first = rows.first();
   const std::optional<RowView> last = rows.last();
   if (!first || !last) return;
   for (std::int64_t near = position - 1; near <= position + 1; ++near) {
-    if (near > first->key_as<std::int64_t>() && near < last->key_as<std::int64_t>() && !RowAccess(ctx, row.collection).at(near).find())
+    if (near > first->key_as<std::int64_t>() && near < last->key_as<std::int64_t>() &&
+        !RowAccess(ctx, row.collection).at(near).find())
       throw DecodeError("a deque's keys must be consecutive: add and delete rows only at its ends");
   }
 }

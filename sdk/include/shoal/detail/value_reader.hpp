@@ -11,23 +11,23 @@
 //   std::string_view skip()         validates and consumes a whole value, and returns its bytes
 //   void finish()                   rejects trailing bytes
 
-#include <limits>
 #include <bit>
 #include <charconv>
 #include <cmath>
 #include <cstddef>
 #include <cstdint>
+#include <limits>
 #include <optional>
 #include <span>
 #include <string>
 #include <string_view>
 
+#include "shoal/detail/byte_escapes.hpp"
 #include "shoal/detail/iso_time.hpp"
 #include "shoal/detail/preserved_fields.hpp"
 #include "shoal/detail/printable.hpp"
 #include "shoal/detail/read_cursor.hpp"
 #include "shoal/detail/value_slots.hpp"
-#include "shoal/detail/byte_escapes.hpp"
 #include "shoal/detail/words.hpp"
 
 namespace shoal::detail {
@@ -94,7 +94,8 @@ class ValueReader {
     std::string& value = *static_cast<std::string*>(slot.value);
     value.clear();
     value.append(text.data(), text.size());
-    if (options_.is_description) [[unlikely]] unescape_bytes(value);
+    if (options_.is_description) [[unlikely]]
+      unescape_bytes(value);
   }
 
   // Accepts values such as 1400.0, but only up to 2^53, beyond which a double stands for several integers.

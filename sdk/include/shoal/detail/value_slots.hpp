@@ -31,7 +31,7 @@ enum class Input : std::uint8_t {
 struct ReadOptions {
   Input input = Input::message;
   PreservedFields* preserved = nullptr;  // receives the unknown fields of stored input; may be null
-  bool is_description = false;  // the input is JSON that was written with Unwritable::escape
+  bool is_description = false;           // the input is JSON that was written with Unwritable::escape
 };
 
 struct Target;

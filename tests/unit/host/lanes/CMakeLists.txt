@@ -131,7 +131,6 @@ shoal_test(unit_host_lanes LABEL unit PRECOMPILED lane_tests
     durable_checkpoints_test.cpp
     durable_test.cpp
     entity_life_test.cpp
-    erase_test.cpp
     publish_test.cpp
     event_names_test.cpp
     lane_checkpoints_test.cpp
@@ -159,6 +158,9 @@ shoal_test(unit_host_lanes_blocking LABEL unit PRECOMPILED lane_tests
                     receipt_test.cpp workers_test.cpp
            LINKS shoal_lanes shoal_module_fixtures)
 target_compile_definitions(unit_host_lanes_blocking PRIVATE SCRIPT_TYPE="blocking")
+shoal_test(unit_host_lanes_edits LABEL unit PRECOMPILED lane_tests
+           THREADED edit_test.cpp erase_test.cpp
+           LINKS shoal_lanes shoal_module_fixtures)
 shoal_test(unit_host_lanes_replacement LABEL unit PRECOMPILED lane_tests
            THREADED group/reopen_test.cpp replacement_test.cpp rerun_test.cpp
            LINKS shoal_lanes shoal_module_fixtures)

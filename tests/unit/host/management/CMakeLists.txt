@@ -16,6 +16,7 @@ shoal_test(test_unit_host_management LABEL unit
     history_test.cpp
     idempotency_key_test.cpp
     json_codec_test.cpp
+    json_patch_test.cpp
     json_text_test.cpp
     metrics_test.cpp
     metrics_text_test.cpp

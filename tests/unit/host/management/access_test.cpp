@@ -32,6 +32,8 @@ const std::set<std::string> open_to_operate{
     "POST /v1/sources/resume",
     "POST /v1/sources/{source}/seek",
     "POST /v1/journal/pause",
+    "POST /v1/entities/{type}/{id}/set",
+    "POST /v1/import/{type}",
     "POST /v1/shards/{type}/{shard}/move",
     "PUT /v1/shards/{type}/{shard}/pin",
     "DELETE /v1/shards/{type}/{shard}/pin",

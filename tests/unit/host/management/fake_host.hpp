@@ -249,6 +249,10 @@ class FakeHost : public HostApi {
     done(unpark_result);
   }
 
+  void edit_entities(EditBatch batch, Callback<EditOutcomes> done) override {
+    done(EditOutcomes{{batch.edits.size(), EditOutcome{EditStatus::changed}}});
+  }
+
   void erase_entity(std::string type, std::string id, Callback<void> done) override {
     erased = type + "/" + id;
     done(erase_result);

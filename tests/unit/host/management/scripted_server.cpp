@@ -334,6 +334,11 @@ class ScriptedHost : public HostApi {
   void park_entity(std::string type, std::string id, Callback<void> done) override {
     unpark_entity(std::move(type), std::move(id), std::move(done));
   }
+  void edit_entities(EditBatch batch, Callback<EditOutcomes> done) override {
+    if (codes.contains(batch.type)) return done(error(codes.at(batch.type), "as the test asked for"));
+    const EditOutcome outcome{EditStatus::unchanged, "", "1", {{"a", "1", "2"}}};
+    done(EditOutcomes{{batch.edits.size(), outcome}});
+  }
   void erase_entity(std::string type, std::string id, Callback<void> done) override {
     unpark_entity(std::move(type), std::move(id), std::move(done));
   }

@@ -153,6 +153,8 @@ class OpenApi(unittest.TestCase):
             body = json.dumps({"sha256": HASH, "path": name} if path == "/v1/modules" else {member: name})
             if path.endswith(("/park", "/unpark", "/resume", "/rollback", "/unload")):
                 body = "{}"
+            if path.startswith("/v1/import/"):
+                body = '{"edits": [{"id": "N1", "state": {}}, {"id": "N2"}]}'
             if path.endswith("/rehearsals"):
                 body = json.dumps({"id": name, "sha256": HASH})
             if path.endswith("/seek"):
@@ -189,6 +191,7 @@ class OpenApi(unittest.TestCase):
                 continue
             for name in names:
                 by_type = method != "POST" or path.endswith("park") or path.startswith("/v1/types/")
+                by_type = by_type or operation["operationId"] in ("setEntity", "importEntities")
                 if path in OF_COORDINATOR:
                     self.ask_for("/v1/shards/{type}/{shard}/move", "POST", body=json.dumps({"host": name}))
                     yield self.ask_for(path, method)
@@ -220,6 +223,8 @@ class OpenApi(unittest.TestCase):
                 exchanges += [self.ask_for(path, method, query=q) for q in ("?from=1&limit=1", "?from=x")]
             if path.endswith("/turns"):
                 exchanges += [self.ask_for(path, method, query=q) for q in ("?cursor=1-0", "?cursor=x")]
+            if path.endswith("/set"):
+                exchanges.append(self.ask_for(path, method, query="?if_match=stale"))
             if path.endswith("/tell"):
                 for name in ("m", *(f"reply-{number}" for number in REPLIES)):
                     body = json.dumps({"message": name, "receipt": "processed"})

@@ -1,0 +1,125 @@
+// The handlers that change states and rows.
+
+#include "host/management/api/edit_parts.hpp"
+#include "host/management/api/json_codec.hpp"
+#include "host/management/api/json_text.hpp"
+#include "host/management/api/problem_document.hpp"
+#include "host/management/http/forwarding.hpp"
+#include "host/management/http/problem.hpp"
+#include "host/management/http/request_guard.hpp"
+#include "host/management/routes/routes.hpp"
+
+namespace shoal::management {
+namespace {
+
+// The changed fields reveal the state.
+std::optional<Response> refuse_changes(const std::string& type, const EditOptions& options,
+                                       const RouteCall& call) {
+  return options.lists_changes ? refuse_without({Right::read, type}, call.request) : std::nullopt;
+}
+
+Result<EditBatch> batch_of(const SetRequest& request) {
+  Edit edit{.id = request.id,
+            .map = request.map,
+            .key = request.key,
+            .deletes = request.deletes,
+            .etag = request.if_match};
+  if (!request.body.empty()) {
+    SHOAL_TRYV(check_json(request.body));
+    (request.is_patch ? edit.patch : edit.is_row() ? edit.value : edit.state) = trim_json(request.body);
+  }
+  SHOAL_TRYV(edit.check());
+  EditBatch batch{request.type, {std::move(edit)}, request.options};
+  if (request.if_match.empty()) batch.options.mode = EditMode::overwrite;
+  return batch;
+}
+
+Response set_response(const EditOutcome& outcome, const std::string& if_match,
+                      const ResponseContext& context) {
+  const auto stale = [&](std::string_view why) {
+    return problem(412, "precondition_failed", why, context.target);
+  };
+  switch (outcome.status) {
+    case EditStatus::conflict:
+      return stale(outcome.detail);
+    case EditStatus::invalid:
+      return context.failure(error(ErrorCode::refused, outcome.detail));
+    case EditStatus::unavailable:
+      return context.failure(error(ErrorCode::unavailable, outcome.detail));
+    case EditStatus::in_doubt:
+      return context.failure(error(ErrorCode::unreachable, outcome.detail));
+    default:
+      if (outcome.is_change() || if_match.empty() || outcome.etag == if_match)
+        return context.success(value_of(outcome), 0);
+      return stale("the data has changed since its etag was read: read it again");
+  }
+}
+
+Handling handle_set(HostApi& host, const SetRequest& request, const RouteCall& call) {
+  if (auto refusal = refuse_changes(request.type, request.options, call)) return answer(std::move(*refusal));
+  Result<EditBatch> batch = batch_of(request);
+  if (!batch) return call.refuse(batch.error());
+  return at_home(host.shards(), call, request, [&] {
+    host.edit_entities(std::move(batch).value(),
+                       [context = call.context, if_match = request.if_match](Result<EditOutcomes> result) {
+                         context.deliver([context, if_match, result = std::move(result)] {
+                           return result ? set_response(result.value().outcomes.front(), if_match, context)
+                                         : context.failure(result.error());
+                         });
+                       });
+    return wait_for(call.timeout);
+  });
+}
+
+Result<EditOutcomes> outcomes_of_member(const MemberName& member, const Result<MemberAnswer>& reply) {
+  if (!reply)
+    return error(reply.error().code, "the entity's home is {}, and {}", member.text(), reply.error().message);
+  if (reply.value().status == 200) {
+    if (auto outcomes = read_reply<EditOutcomes>(reply.value().body)) return outcomes;
+  }
+  const auto refusal = read_reply<Problem>(reply.value().body);
+  return error(reply.value().status == 503 ? ErrorCode::unavailable : ErrorCode::unreachable, "{}: {}",
+               member.text(), refusal ? refusal.value().detail : "its reply cannot be read");
+}
+
+Handling handle_import(HostApi& host, EditBatch batch, const RouteCall& call) {
+  if (auto refusal = refuse_changes(batch.type, batch.options, call)) return answer(std::move(*refusal));
+  if (batch.edits.size() > edits_max)
+    return call.refuse(error(ErrorCode::invalid_argument, "send at most {} edits in a request", edits_max));
+  if (const auto known = host.describe_type(batch.type); !known) return call.refuse(known.error());
+  if (!call.context.deliver) return call.no_capacity();
+  std::map<std::uint64_t, MemberName> others;
+  constexpr std::uint64_t here = 0;
+  const auto locate = [&, type = batch.type](const Edit& edit) -> Result<std::uint64_t> {
+    SHOAL_TRYV(edit.check());
+    SHOAL_TRY(home, host.shards().other_home(type, edit.id));
+    if (!home) return std::uint64_t{here};
+    if (call.asker == Asker::member) return error(ErrorCode::unavailable, "the entity's shard is moving");
+    return others.try_emplace(home->uid, *home).first->first;
+  };
+  const auto send = [&](std::uint64_t uid, EditBatch part, const Callback<EditOutcomes>& done) {
+    if (uid == here) return host.edit_entities(std::move(part), done);
+    EncodedRequest encoded = encode_request(endpoints::import_entities.operation, value_of(part));
+    const MemberName& member = others.at(uid);
+    // A silent member must not cost the caller the other members' outcomes.
+    host.shards().call(
+        member, {"POST", encoded.target, std::move(encoded.body), describe_caller(call.request)},
+        call.timeout / 2,
+        [member, done](const Result<MemberAnswer>& reply) { done(outcomes_of_member(member, reply)); });
+  };
+  scatter_edits<std::uint64_t>(std::move(batch), locate, send, Responder<EditOutcomes>(call).callback());
+  return wait_for(call.timeout);
+}
+
+}  // namespace
+
+void add_edit_routes(Router& router, HostApi& host) {
+  router.add_plain(endpoints::set_entity, [&host](const SetRequest& request, const RouteCall& call) {
+    return handle_set(host, request, call);
+  });
+  router.add_plain(endpoints::import_entities, [&host](EditBatch batch, const RouteCall& call) {
+    return handle_import(host, std::move(batch), call);
+  });
+}
+
+}  // namespace shoal::management

@@ -1,0 +1,8 @@
+# `shoal entity set` and `shoal entity import`.
+foreach(version 1 2)
+  shoal_add_module(purse_${version} SOURCES purse_module.cpp LINKS shoal::json shoal::msgpack)
+  target_compile_definitions(purse_${version} PRIVATE PURSE_VERSION=${version})
+endforeach()
+shoal_process_tests(edits SUBJECTS host cluster TIMEOUT 600
+  ENVIRONMENT SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_PURSE_1_MODULE=$<TARGET_FILE:purse_1>
+              SHOAL_PURSE_2_MODULE=$<TARGET_FILE:purse_2>)
