@@ -290,9 +290,9 @@ TEST(Metrics, NamesKeepPrometheusRules) {
     }
     for (const ParsedSample& sample : family.samples) {
       for (const auto& [label, value] : sample.labels) {
-        EXPECT_THAT(label, testing::AnyOf("source", "type", "topic", "partition", "sink", "lane", "reason",
-                                          "le", "version", "abi", "status", "channel", "phase", "cause",
-                                          "strategy", "fault", "module", "token", "state"))
+        EXPECT_THAT(label, testing::AnyOf("source", "type", "message", "topic", "partition", "sink", "lane",
+                                          "reason", "le", "version", "abi", "status", "channel", "phase",
+                                          "cause", "strategy", "fault", "module", "token", "state"))
             << name;
       }
     }
