@@ -879,6 +879,8 @@ int Host::end_parts(std::chrono::milliseconds timeout) {
   };
   guard_->enter("an HTTP server");
   ports_.stop();
+  guard_->enter("a request about dead letters");
+  host_control_->pending_letters().stop();
   end("a rehearsal", rehearsals_);
   end("the sender of crash notices", crash_notifier_);
   end("the handler of requests from other members", other_members_);

@@ -5,12 +5,14 @@ find_package(nlohmann_json 3.11 REQUIRED)
 shoal_library(shoal_command_text
   SOURCES
     arguments.cpp
+    letter_index.cpp
     output/application_text.cpp
     output/cluster_text.cpp
     output/edit_text.cpp
     output/entity_text.cpp
     output/json_line.cpp
     output/json_table.cpp
+    output/letter_text.cpp
     output/module_text.cpp
     output/shards_text.cpp
     output/status_text.cpp
@@ -32,6 +34,7 @@ shoal_library(shoal_command
     command_options.cpp
     completion.cpp
     configuration.cpp
+    dead_letter_commands.cpp
     dev_module_command.cpp
     dev_processes.cpp
     entity_commands.cpp

@@ -176,7 +176,13 @@ void Command::flag(const std::string& name, bool& slot, const std::string& doc) 
 void Command::footer(const std::string& text) const { app_->footer(text); }
 
 void Command::action(std::function<Exit()> run) const {
-  app_->callback([tree = tree_, run = std::move(run)] { tree->chosen = run; });
+  app_->require_subcommand(0, 1)->callback([tree = tree_, app = app_, run = std::move(run)] {
+    if (app->get_subcommands().empty()) {
+      tree->chosen = run;
+    } else if (!app->parse_order().empty()) {
+      throw CLI::ValidationError(app->parse_order().front()->get_name(), "put it after the subcommand");
+    }
+  });
 }
 
 const Process& Command::process() const { return tree_->process; }

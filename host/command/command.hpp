@@ -124,6 +124,7 @@ class Command {
 
   void footer(const std::string& text) const;
   // Sets the function that runs if this command is chosen, after the whole command line has been parsed.
+  // If one of its subcommands is chosen instead, this command's own options are a usage error.
   void action(std::function<Exit()> run) const;
 
   const Process& process() const;

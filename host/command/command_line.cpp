@@ -54,6 +54,7 @@ void add_all_commands(const Command& root) {
   add_feed_commands(root);
   add_application_commands(root);
   add_entity_commands(root);
+  add_dead_letter_commands(root);
   add_type_commands(root);
   add_replica_commands(root);
   add_source_commands(root);

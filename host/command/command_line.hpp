@@ -19,6 +19,7 @@ void add_feed_commands(const Command& root);
 void add_kafka_commands(const Command& root);
 void add_entity_set(const Command& entity);
 void add_entity_import(const Command& entity);
+void add_dead_letter_commands(const Command& root);
 void add_entity_commands(const Command& root);
 void add_entity_list(const Command& entity);
 void add_entity_history(const Command& entity);

@@ -1,4 +1,4 @@
-// `shoal ask`, `shoal tell`, `shoal entity` and `shoal dead-letters`.
+// `shoal ask`, `shoal tell` and `shoal entity`.
 
 #include <iostream>
 
@@ -6,7 +6,6 @@
 #include "host/command/command_line.hpp"
 #include "host/command/command_options.hpp"
 #include "host/command/output/entity_text.hpp"
-#include "host/command/pages.hpp"
 #include "host/management/http/idempotency_key.hpp"
 
 namespace shoal::command {
@@ -100,16 +99,6 @@ void add_entity_change(const Command& command,
   });
 }
 
-void add_dead_letters(const Command& command) {
-  auto& query = command.state<management::DeadLetterQuery>();
-  const Watch& follow = add_follow(command, query.limit);
-  const Client& client = add_client(command);
-  command.action([&] {
-    return show_pages(client, endpoints::list_dead_letters, query, follow,
-                      &management::DeadLetterList::dead_letters, dead_letter_text);
-  });
-}
-
 }  // namespace
 
 void add_entity_commands(const Command& root) {
@@ -130,8 +119,6 @@ void add_entity_commands(const Command& root) {
                     endpoints::unpark_entity, "unparked");
   add_entity_change(entity.add("erase", "Delete a durable entity with its state, rows and reminders"),
                     endpoints::erase_entity, "erased");
-  add_dead_letters(
-      root.add("dead-letters", "Show the records and messages that any host has recently rejected"));
 }
 
 }  // namespace shoal::command

@@ -25,6 +25,15 @@ shoal_library(shoal_control PRECOMPILED lanes
     health/slow_commits.cpp
     health/turn_sampler.cpp
     http_ports.cpp
+    letters/letter_access.cpp
+    letters/letter_places.cpp
+    letters/letter_requests.cpp
+    letters/letter_scan.cpp
+    letters/letter_settlement.cpp
+    letters/letter_topics.cpp
+    letters/recent_letters.cpp
+    letters/retained_letters.cpp
+    letters/retained_wire.cpp
     storage/abandoned_logs.cpp
     storage/application_logs.cpp
     storage/application_writer.cpp

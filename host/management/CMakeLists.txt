@@ -14,6 +14,8 @@ shoal_library(shoal_management_routes
     api/cluster_status.cpp
     api/dead_letters.cpp
     api/edits.cpp
+    api/letter_causes.cpp
+    api/pending_letters.cpp
     api/endpoint.cpp
     api/entities.cpp
     api/fields.cpp

@@ -93,6 +93,14 @@ std::optional<std::string> dead_letter_topic(const config::Source& source, const
   return source.dead_letter_topic;
 }
 
+std::string settled_topic(const config::Config& config) {
+  return config.journal.kafka_topic_prefix + "_settled";
+}
+
+std::map<std::string, std::string> settled_topic_settings() {
+  return {{"cleanup.policy", "delete"}, {"retention.bytes", "-1"}, {"retention.ms", "-1"}};
+}
+
 lanes::OutputIndex add_dead_letter_topic(OutputTopics& outputs, const std::string& topic) {
   if (const auto found = outputs.dead_letters.find(topic); found != outputs.dead_letters.end())
     return found->second;

@@ -58,6 +58,10 @@ class CurrentOutputs {
 // only counted and logged.
 std::optional<std::string> dead_letter_topic(const config::Source& source, const std::string& topic);
 
+// The topic that lists replayed and discarded dead letters without a durable receiver, and its settings.
+std::string settled_topic(const config::Config& config);
+std::map<std::string, std::string> settled_topic_settings();
+
 // Returns the output of a dead-letter topic, and adds a lazy one if there is none.
 lanes::OutputIndex add_dead_letter_topic(OutputTopics& outputs, const std::string& topic);
 

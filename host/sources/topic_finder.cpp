@@ -65,7 +65,8 @@ Result<PartitionCounts> TopicFinder::matching_topics(const Source& source) {
   for (const auto& [topic, count] : all.value()) {
     const bool matches = std::ranges::any_of(
         source.patterns, [&topic = topic](const config::TopicPattern& one) { return one.matches(topic); });
-    if (matches && !is_of_kafka_itself(topic) && !ctx_.outputs->get()->written.contains(topic)) {
+    if (matches && !is_of_kafka_itself(topic) && !ctx_.outputs->get()->written.contains(topic) &&
+        topic != settled_topic(*source.snapshot)) {
       matching.emplace(topic, count);
     }
   }

@@ -87,7 +87,7 @@ INNER_LAYERS = {
     "host/command": ("output",),
     "host/command/demo": ("", "output"),
     "host/control": ("loading", "storage", "memory"),
-    "host/control/api": ("", "health", "loading", "storage", "memory"),
+    "host/control/api": ("", "health", "letters", "loading", "storage", "memory"),
     "host/kafka/feed": ("",),
     "host/lanes/group": ("", "run", "send", "context", "intake", *LANE_CORE),
     "host/lanes": ("run", "send", "context", "intake", *LANE_CORE),

@@ -14,6 +14,8 @@
 #include "host/control/api/entity_listing.hpp"
 #include "host/control/api/host_issues.hpp"
 #include "host/control/api/parked_entities.hpp"
+#include "host/control/letters/recent_letters.hpp"
+#include "host/control/letters/retained_letters.hpp"
 #include "host/control/loading/type_policies.hpp"
 #include "host/control/storage/shard_logs.hpp"
 #include "host/kafka/partitioner.hpp"
@@ -276,26 +278,16 @@ Check HostControl::check_lanes() const {
 
 std::vector<management::ModuleInfo> HostControl::modules() { return options_.loading->list(); }
 
+void HostControl::attach(OtherMembers& others) {
+  shards_.attach(others);
+  foreign_types_.attach(others);
+  others.serve(retained_letters_method, [this](const auto& request, const management::Deliver& deliver) {
+    serve_retained(letters_.parts(), request.target, std::bind_front(&OtherMembers::answer, deliver));
+  });
+}
+
 management::DeadLetterPage HostControl::dead_letters(std::optional<std::uint64_t> after, std::size_t limit) {
-  lanes::DeadLetterLog::Page page = options_.dead_letters->read(after, limit);
-  management::DeadLetterPage shown{{}, page.last, page.missed};
-  for (lanes::DeadLetterEntry& entry : page.entries) {
-    management::DeadLetter letter;
-    letter.number = entry.number;
-    letter.time_ms = entry.time_ms;
-    letter.kind = lanes::name_of(entry.kind);
-    letter.reason = lanes::name_of(entry.reason);
-    letter.detail = std::move(entry.detail);
-    letter.type = std::move(entry.type);
-    letter.id = std::move(entry.id);
-    letter.message = std::move(entry.message);
-    letter.body_bytes = entry.body_bytes;
-    if (entry.sender) letter.sender = {entry.sender->type, entry.sender->id};
-    if (entry.position)
-      letter.position = {entry.position->topic, entry.position->partition, entry.position->offset};
-    shown.dead_letters.push_back(std::move(letter));
-  }
-  return shown;
+  return recent_letters(letters_.parts(), options_.dead_letters->read(after, limit));
 }
 
 void HostControl::command_module(management::ModuleCommand command,
@@ -315,17 +307,22 @@ Result<HostControl::Addressed> HostControl::address(const std::string& type, con
   return Addressed{std::move(open), shard};
 }
 
-Result<HostControl::TypedMessage> HostControl::make_message(const management::EntityMessage& message) const {
+Result<lanes::Catalogue::Entry> HostControl::find_receiver(const std::string& type) const {
   if (refuses_messages_) return error(ErrorCode::unavailable, "the host is shutting down");
-  auto entry = options_.types->known(message.type);
+  auto entry = options_.types->known(type);
   if (!entry) {
-    const std::string learns = foreign_types_.issue(message.type);
-    return learns.empty() ? shards_.why_not_open(message.type)
+    const std::string learns = foreign_types_.issue(type);
+    return learns.empty() ? shards_.why_not_open(type)
                           : error(ErrorCode::unavailable, learns + ": try again");
   }
-  SHOAL_TRYV(shards_.check_runs(message.type));
-  SHOAL_TRYV(check_entity_id(message.id, message.type, *entry->placement));
-  const modules::KnownType& type = *entry->type;
+  SHOAL_TRYV(shards_.check_runs(type));
+  return std::move(*entry);
+}
+
+Result<HostControl::TypedMessage> HostControl::make_message(const management::EntityMessage& message) const {
+  SHOAL_TRY(entry, find_receiver(message.type));
+  SHOAL_TRYV(check_entity_id(message.id, message.type, *entry.placement));
+  const modules::KnownType& type = *entry.type;
   const modules::MessageType* known = type.find_message(message.message);
   if (known == nullptr) {
     if (foreign_types_.is_outdated(message.type))
@@ -340,13 +337,13 @@ Result<HostControl::TypedMessage> HostControl::make_message(const management::En
   SHOAL_TRY(body, management::transcode(message.body, known->codec));
   lanes::Message made;
   made.type = type.number;
-  made.shard = entry->placement->place(to_bytes(message.id));
+  made.shard = entry.placement->place(to_bytes(message.id));
   made.id = message.id;
   made.message = known->number;
   made.body = std::move(body);
   made.traceparent = message.traceparent;
   made.request_id = message.idempotency_key;
-  return TypedMessage{std::move(*entry), std::move(made)};
+  return TypedMessage{std::move(entry), std::move(made)};
 }
 
 void HostControl::ask(management::EntityMessage message, management::Callback<management::Reply> done) {

@@ -34,6 +34,7 @@
 #include "host/control/health/rejection_monitor.hpp"
 #include "host/control/health/slow_commits.hpp"
 #include "host/control/http_ports.hpp"
+#include "host/control/letters/letter_requests.hpp"
 #include "host/control/loading/module_loading.hpp"
 #include "host/control/memory/memory_shedder.hpp"
 #include "host/control/storage/journal_claim.hpp"
@@ -87,10 +88,7 @@ class HostControl : public management::HostApi {
   void attach(node::ClusterNode& cluster) { cluster_ = &cluster; }
 
   // Connects the other members. `others` must stay valid as long as this object is called. [control]
-  void attach(OtherMembers& others) {
-    shards_.attach(others);
-    foreign_types_.attach(others);
-  }
+  void attach(OtherMembers& others);
   // Fetches the cluster's entity types whose modules are not loaded here, and follows the lag and the health
   // issues. Call it every 50 ms. [control]
   void poll(ForeignTypes::Clock::time_point now);
@@ -110,6 +108,7 @@ class HostControl : public management::HostApi {
   void why(const std::string& about, management::Callback<management::Why> done) override;
   std::vector<management::ModuleInfo> modules() override;
   management::DeadLetterPage dead_letters(std::optional<std::uint64_t> after, std::size_t limit) override;
+  LetterRequests& pending_letters() override { return letters_; }
   void command_module(management::ModuleCommand command,
                       management::Callback<management::ModuleAnswer> done) override;
   void ask(management::EntityMessage message, management::Callback<management::Reply> done) override;
@@ -148,6 +147,8 @@ class HostControl : public management::HostApi {
 
   Result<std::shared_ptr<const lanes::OpenType>> find_type(const std::string& name) const;
   Result<Addressed> address(const std::string& type, const std::string& id) const;
+  // Unlike `find_type`, this also finds a type that only other members run.
+  Result<lanes::Catalogue::Entry> find_receiver(const std::string& type) const;
   Result<TypedMessage> make_message(const management::EntityMessage& message) const;
   std::vector<management::SinkStatus> sink_status() const;
   management::LatencyStatus latency() const;
@@ -184,6 +185,9 @@ class HostControl : public management::HostApi {
   mutable std::mutex mutex_;
   std::optional<management::ReloadStatus> last_reload_;
   std::string shutdown_step_;
+  LetterRequests letters_{{options_.config, options_.outputs, options_.lanes, options_.types, &shards_,
+                           std::bind_front(&HostControl::find_receiver, this),
+                           [this] { return options_.loading->opens_types(); }}};
 };
 
 }  // namespace shoal::control

@@ -121,7 +121,13 @@ Result<KafkaRequirements> kafka_requirements(const config::Config& config) {
   }
   for (const auto& [topic, output] : outputs.dead_letters) {
     all.topics.push_back({topic, "dead letters"});
-    merge_acl(all, {"topic", topic, "literal", {"Write"}, {"Create"}});
+    merge_acl(all, {"topic", topic, "literal", {"Read", "Write"}, {"Create"}});
+  }
+  if (!outputs.dead_letters.empty()) {
+    const std::string topic = sources::settled_topic(config);
+    all.topics.emplace_back(RequiredTopic{topic, "settled dead letters", 1U}).settings =
+        sources::settled_topic_settings();
+    merge_acl(all, {"topic", topic, "literal", {"Read", "Write"}, {"Create"}});
   }
   for (const RequiredTopic& topic : journal_topics(config)) {
     all.topics.push_back(topic);

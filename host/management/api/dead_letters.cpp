@@ -26,6 +26,7 @@ void describe(Fields& fields, DeadLetter& letter) {
   fields.add("body_bytes", letter.body_bytes, "The size of the body.");
   fields.add("sender", letter.sender, "The entity that sent the ask.");
   fields.add("position", letter.position, "Where a Kafka record came from.");
+  fields.add("stored", letter.is_stored, "Whether it goes to a dead-letter topic or stays in a log.");
   fields.add("host", letter.host, "The member that rejected it. Absent on a standalone host.").optional();
 }
 

@@ -33,6 +33,7 @@ struct DeadLetter {
   std::optional<Sender> sender{};
   std::optional<Position> position{};
   std::string host{};  // set only in a cluster's merged list
+  bool is_stored = false;
 };
 
 void describe(Fields& fields, DeadLetter::Sender& sender);

@@ -32,6 +32,8 @@
 
 namespace shoal::management {
 
+class PendingLettersApi;
+
 // Selects a part of an entity's history.
 struct HistoryQuery {
   std::uint64_t from = 1;  // a sequence number in the log of the entity's shard
@@ -104,6 +106,7 @@ class HostApi {
   // Returns the first `limit` dead letters with numbers above `after`. Without `after`, returns the latest
   // `limit` dead letters.
   virtual DeadLetterPage dead_letters(std::optional<std::uint64_t> after, std::size_t limit) = 0;
+  virtual PendingLettersApi& pending_letters() = 0;
 
   // Applies the command to the whole cluster. Fails with `refused` if the hosts accept no uploaded modules,
   // if a member cannot load the file, or if the change would cause a loss that was not allowed.

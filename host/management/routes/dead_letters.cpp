@@ -1,4 +1,4 @@
-// The handler for GET /v1/dead-letters, which merges the members' lists.
+// The handlers for /v1/dead-letters. The list of recent dead letters is merged from those of the members.
 
 #include "host/management/api/dead_letters.hpp"
 
@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "host/management/api/json_codec.hpp"
+#include "host/management/api/pending_letters.hpp"
 #include "host/management/http/forwarding.hpp"
 #include "host/management/routes/routes.hpp"
 
@@ -105,13 +106,25 @@ Handling list_dead_letters(HostApi& host, const DeadLetterQuery& query, const Ro
   return at_all_members(host.shards(), call, std::make_shared<DeadLetterMerger>(query, of_members), run_here);
 }
 
+template <class In, class Out>
+void add_pending_letters_route(Router& router, HostApi& host, const Endpoint<In, Out>& endpoint,
+                               void (PendingLettersApi::*serve)(In, Callback<Out>)) {
+  router.add(endpoint, [&host, serve](const In& request, const Responder<Out>& responder) {
+    (host.pending_letters().*serve)(request, responder.callback());
+  });
+}
+
 }  // namespace
 
-void add_dead_letter_route(Router& router, HostApi& host) {
+void add_dead_letter_routes(Router& router, HostApi& host) {
   router.add_plain(endpoints::list_dead_letters,
                    [&host](const DeadLetterQuery& query, const RouteCall& call) {
                      return list_dead_letters(host, query, call);
                    });
+  add_pending_letters_route(router, host, endpoints::scan_letters, &PendingLettersApi::scan);
+  add_pending_letters_route(router, host, endpoints::scan_letter_bodies, &PendingLettersApi::scan_bodies);
+  add_pending_letters_route(router, host, endpoints::replay_letters, &PendingLettersApi::replay);
+  add_pending_letters_route(router, host, endpoints::discard_letters, &PendingLettersApi::discard);
 }
 
 }  // namespace shoal::management

@@ -21,7 +21,7 @@ void add_why_route(Router& router, HostApi& host);
 void add_listing_route(Router& router, HostApi& host);
 void add_edit_routes(Router& router, HostApi& host);
 void add_entity_routes(Router& router, HostApi& host);
-void add_dead_letter_route(Router& router, HostApi& host);
+void add_dead_letter_routes(Router& router, HostApi& host);
 void add_type_routes(Router& router, HostApi& host);
 void add_source_routes(Router& router, HostApi& host);
 void add_journal_routes(Router& router, HostApi& host);

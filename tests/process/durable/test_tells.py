@@ -172,9 +172,9 @@ class Tells(unittest.TestCase):
         self.assertEqual(0, host.stop())
         host.start_ready()
         host.wait(lambda: "told to fail" in host.shoal("dead-letters")[1], "the dead letter is recovered")
-        (letter,) = json.loads(host.get("/v1/dead-letters")[1])["dead_letters"]
+        letter = json.loads(host.shoal("dead-letters", "show", "--format", "json")[1])
         self.assertEqual(("chest", "receiver", "coins"), (letter["type"], letter["id"], letter["message"]))
-        self.assertEqual({"type": "purse", "id": "sender"}, letter["sender"])
+        self.assertIn({"name": "shoal-sender-id", "value": "sender"}, letter["headers"])
 
 
 if __name__ == "__main__":

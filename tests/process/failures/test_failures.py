@@ -189,16 +189,16 @@ class Failures(unittest.TestCase):
 
     def test_dead_letters_are_shown_and_followed(self):
         host = self.start_host(lanes=2, policy={"on_failure": "park"})
-        self.assertEqual((0, "", ""), host.shoal("dead-letters"))
+        self.assertEqual((0, "", ""), host.shoal("dead-letters", "recent"))
         for entity in ("a b", "c"):
             self.assertEqual(1, host.shoal("ask", "trouble", entity, "fail", '"told so"')[0])
-        code, out, _ = host.shoal("dead-letters")
+        code, out, _ = host.shoal("dead-letters", "recent")
         self.assertEqual(0, code)
         self.assertRegex(
             out.splitlines()[0],
             r"^\d{4}-.*Z ask trouble/a%20b fail, 7 bytes: turn_failed: told so$",
         )
-        words = [SHOAL, "dead-letters", "-f", "0.1", "--format", "json"]
+        words = [SHOAL, "dead-letters", "recent", "-f", "0.1", "--format", "json"]
         words += ["--management", f"127.0.0.1:{host.port}"]
         with subprocess.Popen(words, stdout=subprocess.PIPE, text=True) as follower:
             try:

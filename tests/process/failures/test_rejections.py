@@ -98,7 +98,8 @@ class Rejections(unittest.TestCase):
         wanted = sorted((name, f"k{number}") for name in TYPES for number in range(RECORDS))
         self.assertEqual(wanted, sorted((letter["type"], letter["id"]) for letter in letters))
         self.a.wait(lambda: not self.issues("breaker_open"), "the breakers are closed")
-        self.assertRegex(self.a.shoal("dead-letters", "--limit", "10000")[1], r" offset \d+, on b\n")
+        recent = self.a.shoal("dead-letters", "recent", "--limit", "10000")[1]
+        self.assertRegex(recent, r" offset \d+, on b\n")
 
 
 if __name__ == "__main__":

@@ -134,7 +134,8 @@ class RemoteCommands(unittest.TestCase):
     def test_the_variables_serve_commands_that_poll(self):
         server = self.serve("DNS:localhost")
         variables = {"SHOAL_URL": f"https://localhost:{server.port}", "SHOAL_CA_FILE": str(self.authority)}
-        commands = (["top"], ["status", "--watch"], ["dead-letters", "-f"], ["cluster", "events", "-f"])
+        commands = [["top"], ["status", "--watch"]]
+        commands += [["dead-letters", "recent", "-f"], ["cluster", "events", "-f"]]
         for command in commands:
             self.expect(self.shoal(*command, SHOAL_MANAGEMENT="127.0.0.1:1", **variables), 1, "HTTP 401")
         self.assertEqual([f"Bearer {TOKEN}"] * len(commands), server.authorizations)

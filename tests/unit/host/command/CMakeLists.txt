@@ -7,6 +7,7 @@ shoal_test(test_unit_host_command LABEL unit
     cluster_text_test.cpp
     json_line_test.cpp
     json_log_test.cpp
+    letter_index_test.cpp
     source_commands_test.cpp
     source_watcher_test.cpp
     status_text_test.cpp

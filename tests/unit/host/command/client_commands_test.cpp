@@ -267,17 +267,17 @@ TEST_F(ClientCommands, DeadLettersAreLinesOrJson) {
   const management::DeadLetterPage page{{ask, record}, 12, 0};
   host_.dead_letter_page = page;
   EXPECT_EQ(
-      run({"dead-letters", "--limit", "7"}).out,
+      run({"dead-letters", "recent", "--limit", "7"}).out,
       "2013-11-09T12:26:40Z ask aircraft/a%20b summary, 12 bytes: parked: told? so, from aircraft/N1\n"
       "1970-01-01T00:00:00Z record aircraft/- flight, 3 bytes: key_missing, from flights/3 offset 40\n");
   stopped_host().dead_letter_page = page;
   EXPECT_EQ(host_.dead_letters_limit, 7U);
   server_.reset();
-  const json document = json::parse(run({"dead-letters", "--format", "json"}).out);
+  const json document = json::parse(run({"dead-letters", "recent", "--format", "json"}).out);
   EXPECT_EQ(document.at("last"), "12");
   EXPECT_EQ(document.at("dead_letters").at(1).at("position").at("offset"), 40);
-  EXPECT_EQ(run({"dead-letters"}).out, "");
-  EXPECT_EQ(run({"dead-letters", "--limit", "0"}).exit_code, 2);
+  EXPECT_EQ(run({"dead-letters", "recent"}).out, "");
+  EXPECT_EQ(run({"dead-letters", "recent", "--limit", "0"}).exit_code, 2);
 }
 
 TEST_F(ClientCommands, ShardListShowsHomesAndWhatKeepsShardsFromRunning) {

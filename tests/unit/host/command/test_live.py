@@ -189,7 +189,7 @@ class Live(unittest.TestCase):
             ("top",): (0, by_signal),
             ("top", "--interval", "0.1"): (2, 69),
             ("status", "--watch", "0.1"): (1, 69),
-            ("dead-letters", "-f", "0.1"): (1, 69),
+            ("dead-letters", "recent", "-f", "0.1"): (1, 69),
             ("cluster", "events", "-f", "0.1"): (1, 69),
             ("cluster", "members", "--exit-when-healthy"): (0, 69),
         }

@@ -20,7 +20,8 @@ const std::set<std::string> open_to_all{"GET /livez", "GET /readyz"};
 const std::set<std::string> open_to_call{
     "POST /v1/entities/{type}/{id}/ask", "POST /v1/entities/{type}/{id}/tell",
     "POST /v1/call/{type}/{id}/{message}", "GET /v1/call/{type}/openapi.json"};
-const std::set<std::string> open_to_read{"GET /v1/listing/{type}",
+const std::set<std::string> open_to_read{"GET /v1/dead-letters/pending/{type}",
+                                         "GET /v1/listing/{type}",
                                          "GET /v1/entities/{type}",
                                          "GET /v1/entities/{type}/{id}",
                                          "GET /v1/entities/{type}/{id}/history",
@@ -28,6 +29,8 @@ const std::set<std::string> open_to_read{"GET /v1/listing/{type}",
                                          "GET /v1/entities/{type}/{id}/turns",
                                          "GET /v1/parked/{type}"};
 const std::set<std::string> open_to_operate{
+    "POST /v1/dead-letters/replay",
+    "POST /v1/dead-letters/discard",
     "POST /v1/sources/pause",
     "POST /v1/sources/resume",
     "POST /v1/sources/{source}/seek",
@@ -51,6 +54,7 @@ const std::set<std::string> open_to_monitor{"GET /healthz",
                                             "GET /v1/why",
                                             "GET /v1/openapi.json",
                                             "GET /v1/dead-letters",
+                                            "GET /v1/dead-letters/pending",
                                             "GET /v1/overview",
                                             "GET /v1/overview/history",
                                             "GET /v1/timeline",

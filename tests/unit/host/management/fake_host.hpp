@@ -16,6 +16,7 @@
 #include "host/management/api/percent.hpp"
 #include "tests/unit/host/management/fake_activity.hpp"
 #include "tests/unit/host/management/fake_application.hpp"
+#include "tests/unit/host/management/fake_letters.hpp"
 #include "tests/unit/host/management/fake_sources.hpp"
 
 namespace shoal::management {
@@ -145,6 +146,7 @@ class FakeHost : public HostApi {
  public:
   ShardsApi& shards() override { return fake_shards; }
   ActivityApi& activity() override { return fake_activity; }
+  PendingLettersApi& pending_letters() override { return fake_letters; }
   SourcesApi& sources() override { return fake_sources; }
   ApplicationApi& application() override { return fake_application; }
   Result<ClusterApi*> cluster() override {
@@ -285,6 +287,7 @@ class FakeHost : public HostApi {
   FakeCluster fake_cluster;
   FakeShards fake_shards;
   FakeSources fake_sources;
+  FakeLetters fake_letters;
   FakeApplication fake_application;
   bool is_alone = false;
   std::vector<Check> checks{{"broker", true, ""}};

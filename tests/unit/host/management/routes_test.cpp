@@ -175,10 +175,10 @@ TEST_F(RoutesTest, ListsDeadLetters) {
   EXPECT_EQ(Json::parse(response.body), Json::parse(R"({"last": "12", "missed": 2, "dead_letters": [
     {"number": 9, "time_ms": 1384000000250, "kind": "ask", "reason": "parked", "detail": "told \ufffd",
      "type": "aircraft", "id": "a%20b", "message": "summary", "body_bytes": 12,
-     "sender": {"type": "aircraft", "id": "N1%2F2"}, "position": null},
+     "sender": {"type": "aircraft", "id": "N1%2F2"}, "position": null, "stored": false},
     {"number": 12, "time_ms": 5, "kind": "record", "reason": "key_missing", "detail": "", "type": "aircraft",
      "id": null, "message": "flight", "body_bytes": 3, "sender": null,
-     "position": {"topic": "flights", "partition": 3, "offset": 4000000000}}]})"));
+     "position": {"topic": "flights", "partition": 3, "offset": 4000000000}, "stored": false}]})"));
   EXPECT_EQ(get("/v1/dead-letters").status, 200U);
   EXPECT_EQ(host_.dead_letters_after, std::nullopt);
   EXPECT_EQ(host_.dead_letters_limit, 100U);

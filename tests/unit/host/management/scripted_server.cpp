@@ -16,6 +16,7 @@
 #include "fake_coordinator.hpp"
 #include "fake_sources.hpp"
 #include "host/management/server.hpp"
+#include "tests/unit/host/management/fake_letters.hpp"
 
 namespace shoal::management {
 namespace {
@@ -219,6 +220,10 @@ class ScriptedHost : public HostApi {
  public:
   ShardsApi& shards() override { return shards_; }
   ActivityApi& activity() override { return activity_; }
+  PendingLettersApi& pending_letters() override {
+    letters_.outcome_of = [](const std::string& name) { return answer_to(name, 0); };
+    return letters_;
+  }
   SourcesApi& sources() override { return sources_; }
   ApplicationApi& application() override { return application_; }
   // None at the poll after `go-alone` or `go-later` was joined.
@@ -353,6 +358,7 @@ class ScriptedHost : public HostApi {
   ScriptedShards shards_{cluster_};
   FakeActivity activity_;
   FakeSources sources_;
+  FakeLetters letters_;
   ScriptedApplication application_;
   bool is_ready_ = false;
   std::uint64_t polls_ = 0;

@@ -157,6 +157,8 @@ class OpenApi(unittest.TestCase):
                 body = '{"edits": [{"id": "N1", "state": {}}, {"id": "N2"}]}'
             if path.endswith("/rehearsals"):
                 body = json.dumps({"id": name, "sha256": HASH})
+            if path.startswith("/v1/dead-letters/"):
+                body = json.dumps({"note": name, "letters": ["letters/0/1"]})
             if path.endswith("/seek"):
                 body = '{"to": "offsets", "offsets": [{"partition": 1, "offset": 5}], "apply": true}'
             if path == "/v1/journal/pause":
@@ -198,6 +200,8 @@ class OpenApi(unittest.TestCase):
                 elif path.startswith("/v1/application"):
                     self.ask_for("/v1/application", "POST", name=name)
                     yield self.ask_for(path, method)
+                elif path.startswith("/v1/dead-letters/pending"):
+                    yield self.ask_for(path, method, query=f"?cursor={name}")
                 elif path == "/v1/why":
                     yield self.ask_for(path, method, query=f"?about={name}")
                 elif "{type}" in path and by_type:

@@ -1,0 +1,42 @@
+#pragma once
+// LetterRequests serves the HTTP requests about pending dead letters. A request waits for Kafka and for
+// shards, so it runs on a thread of its own. Beyond `running_max` requests, the error is `overloaded`.
+// [any-thread]
+
+#include <cstddef>
+#include <future>
+#include <mutex>
+#include <utility>
+#include <vector>
+
+#include "host/control/letters/letter_parts.hpp"
+#include "host/management/api/pending_letters.hpp"
+
+namespace shoal::control {
+
+class LetterRequests final : public management::PendingLettersApi {
+ public:
+  static constexpr std::size_t running_max = 4;
+
+  explicit LetterRequests(LetterParts parts) : parts_(std::move(parts)) {}
+
+  const LetterParts& parts() const { return parts_; }
+  // Refuses further requests, and waits for the running ones. Call it before any of the parts stops.
+  void stop();
+
+  void scan(management::LetterScan scan, management::Callback<management::PendingLetters> done) override;
+  void scan_bodies(management::LetterBodyScan scan,
+                   management::Callback<management::LetterBodies> done) override;
+  void replay(management::LetterBatch batch, management::Callback<management::SettledBatch> done) override;
+  void discard(management::LetterBatch batch, management::Callback<management::SettledBatch> done) override;
+
+ private:
+  template <class Done, class Serve>
+  void run(Done done, Serve serve);
+
+  const LetterParts parts_;
+  std::mutex mutex_;  // guards `running_`
+  std::vector<std::future<void>> running_;
+};
+
+}  // namespace shoal::control

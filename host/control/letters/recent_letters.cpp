@@ -1,0 +1,53 @@
+#include "host/control/letters/recent_letters.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "host/config/topic_pattern.hpp"
+
+namespace shoal::control {
+namespace {
+
+bool is_letter_stored(const LetterParts& parts, const lanes::DeadLetterEntry& letter) {
+  if (letter.position) {
+    const auto config = parts.config->get();
+    return std::ranges::any_of(config->sources, [&](const config::Source& source) {
+      const auto may_match = [&](const std::string& topic) {
+        return topic == letter.position->topic || config::is_topic_pattern(topic);
+      };
+      return source.type == letter.type && std::ranges::any_of(source.topics, may_match) &&
+             sources::dead_letter_topic(source, letter.position->topic);
+    });
+  }
+  const auto type = parts.types->known(letter.type);
+  if (!type) return false;
+  if (letter.kind == lanes::DeadLetterKind::tell) return letter.sender && type->is_durable;
+  return letter.kind == lanes::DeadLetterKind::reply &&
+         (type->is_durable || parts.outputs->get()->routes.find(type->type->number, type->type->number));
+}
+
+}  // namespace
+
+management::DeadLetterPage recent_letters(const LetterParts& parts, lanes::DeadLetterLog::Page page) {
+  management::DeadLetterPage shown{{}, page.last, page.missed};
+  for (lanes::DeadLetterEntry& entry : page.entries) {
+    management::DeadLetter letter;
+    letter.is_stored = is_letter_stored(parts, entry);
+    letter.number = entry.number;
+    letter.time_ms = entry.time_ms;
+    letter.kind = lanes::name_of(entry.kind);
+    letter.reason = lanes::name_of(entry.reason);
+    letter.detail = std::move(entry.detail);
+    letter.type = std::move(entry.type);
+    letter.id = std::move(entry.id);
+    letter.message = std::move(entry.message);
+    letter.body_bytes = entry.body_bytes;
+    if (entry.sender) letter.sender = {entry.sender->type, entry.sender->id};
+    if (entry.position)
+      letter.position = {entry.position->topic, entry.position->partition, entry.position->offset};
+    shown.dead_letters.push_back(std::move(letter));
+  }
+  return shown;
+}
+
+}  // namespace shoal::control

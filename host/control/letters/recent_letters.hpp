@@ -1,0 +1,13 @@
+#pragma once
+// recent_letters converts the dead letters in a host's memory for the HTTP API. The current application
+// determines which of them count as stored. [any-thread]
+
+#include "host/control/letters/letter_parts.hpp"
+#include "host/lanes/telemetry/dead_letter_log.hpp"
+#include "host/management/api/dead_letters.hpp"
+
+namespace shoal::control {
+
+management::DeadLetterPage recent_letters(const LetterParts& parts, lanes::DeadLetterLog::Page page);
+
+}  // namespace shoal::control

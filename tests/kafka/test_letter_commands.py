@@ -1,0 +1,231 @@
+"""Goal: `shoal dead-letters` lists, shows, replays and discards as docs/operations/dead-letters.md says.
+Method: entities of entries_module.cpp refuse entries until they are allowed, on a real broker."""
+
+import json
+import os
+import pathlib
+import random
+import subprocess
+import sys
+import tempfile
+import unittest
+from unittest import mock
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "process" / "cluster"))
+
+import requirements  # noqa: E402
+import topics  # noqa: E402
+from broker import free_ports  # noqa: E402
+from cluster_hosts import PATIENT, Member  # noqa: E402
+from host_case import HostCase  # noqa: E402
+from shoal_host import SHOAL, Host  # noqa: E402
+
+TYPES = ("desk", "book")
+ALL = 10**9
+
+
+class LettersCase(HostCase):
+    def topic(self, name):
+        return f"{self._testMethodName}.{name}"
+
+    @staticmethod
+    def without_kafka(durability="state"):
+        types = {name: {"durability": durability, "shards": 2} for name in TYPES}
+        return {"modules": [{"path": os.environ["SHOAL_ENTRIES_MODULE"]}], "types": types}
+
+    def start(self, durability="state", token_file=None):
+        """Each type has a source, and so a dead-letter topic, of its own."""
+        topics.create(self.bootstrap, {self.topic(name): 2 for name in TYPES})
+        tables = {**self.without_kafka(durability), "kafka": {"bootstrap_servers": self.bootstrap}}
+        tables["sources"] = [
+            {"name": name, "type": name, "message": "entry", "topics": [topic], "group": topic}
+            for name, topic in zip(TYPES, map(self.topic, TYPES))
+        ]
+        node = {"management_auth": "token"} if token_file else {}
+        tables["ingress"] = {"token_file": token_file} if token_file else {}
+        self.host = self.enterContext(Host(tables, lanes=2, **node)).start()
+        probe = "/readyz" if token_file else "/healthz"
+        self.host.wait(lambda: self.host.get(probe)[0] == 200, "the host is ready")
+
+    def send(self, kind, entity, numbers, **more):
+        values = [json.dumps({"number": number, **more}).encode() for number in numbers]
+        self.produce(self.topic(kind), [(entity, value) for value in values])
+
+    def allow(self, entity, limit=ALL):
+        """Returns the numbers that the book has accepted."""
+        return self.host.ask("book", entity, "allow", {"limit": limit})[1]
+
+    def letters(self, *words, code=0):
+        found, out, err = self.host.shoal("dead-letters", *words, "--format", "json", seconds=300)
+        self.assertEqual(code, found, out + err)
+        return [json.loads(line) for line in out.splitlines()]
+
+    def pending(self, *filters):
+        return self.letters(*filters)[0]["pending"]
+
+    def wait_pending(self, count):
+        self.host.wait_equal(count, self.pending, "pending dead letters")
+
+    def settle(self, *words, code=0):
+        return {name: count for name, count in self.letters(*words, "--yes", code=code)[0].items() if count}
+
+    def copy_letters(self, kind, changes=None):
+        """Writes each dead letter again, to the other partition, with the changed headers."""
+        topic = self.topic(f"{kind}.dead-letters")
+        producer = topics.producer(self.bootstrap)
+        for one in topics.read(self.bootstrap, topic):
+            headers = {**one.headers, **(changes or {})}
+            producer.produce(topic, one.value, one.key, 1 - one.partition, headers=headers)
+        self.assertEqual(0, producer.flush(60))
+
+
+class Commands(LettersCase):
+    def test_order_copies_and_filters(self):
+        self.start()
+        for number in range(4):
+            self.send(TYPES[number % 2], b"ann", [number], to=None if number % 2 else "ann")
+            self.wait_pending(number + 1)
+        self.send("book", b"bob", [7, 8])
+        self.wait_pending(6)
+        self.copy_letters("book")
+        (summary,) = self.letters("list")
+        (cause,) = summary["causes"]
+        self.assertEqual((6, "entry * of * is too high"), (cause["count"], cause["error"]))
+        self.assertEqual([], summary["lost"])
+        self.assertEqual(2, self.pending("--id", "bob", "--since", "1h", "--cause", cause["cause"]))
+        for option in ("--type=desk", "--reason=parked", "--until=1h", "--cause=0"):
+            self.assertEqual(0, self.pending(option), option)
+        self.assertEqual([0, 1, 2, 3], [one["body"]["number"] for one in self.letters("show", "--id", "ann")])
+
+        self.allow("ann", 2)
+        self.assertEqual(6, self.letters("replay", code=1)[0]["pending"])
+        self.letters("--id", "bob", "discard", "--yes", code=2)
+        self.letters("discard", "--id", "", "--yes", code=2)
+        self.assertEqual({"discarded": 2}, self.settle("discard", "--id", "bob"))
+        self.assertEqual({"replayed": 2, "failed_again": 2}, self.settle("replay", code=1))
+        self.wait_pending(2)
+        self.allow("ann")
+        self.assertEqual({"replayed": 2}, self.settle("replay"))
+        self.assertEqual({}, self.settle("replay"))
+        self.assertEqual([0, 1, 2, 3], self.allow("ann"))
+
+    def test_without_a_durable_receiver(self):
+        self.start("none")
+        self.send("book", b"ann", [1, 2])
+        self.wait_pending(2)
+        self.copy_letters("book")
+        self.send("book", None, [3])
+        self.produce(self.topic("book.dead-letters"), [(b"ann", b"a stranger's")])
+        self.send("desk", b"ann", [4], to="ann")
+        self.wait_pending(4)
+        self.host.wait_equal([1], lambda: [one["count"] for one in self.letters()[0]["lost"]], "lost tells")
+        self.assertEqual({"failed_again": 2}, self.settle("replay", "--id", "ann", code=1))
+        self.wait_pending(4)
+        self.allow("ann")
+        self.assertEqual({"replayed": 2, "skipped": 2}, self.settle("replay", code=1))
+        self.assertEqual([1, 2], self.allow("ann"))
+        self.assertEqual({"foreign", "no_receiver"}, {one["obstacle"] for one in self.letters()[0]["causes"]})
+        self.assertEqual({"discarded": 2}, self.settle("discard"))
+        self.assertEqual(0, self.host.stop())
+        self.host.start_ready()
+        self.assertEqual(0, self.pending())
+
+    def test_rights(self):
+        file = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) / "tokens"
+        tokens = {}
+        for right in ("read:desk", "operate"):
+            words = [SHOAL, "token", "add", right[:4], "--file", file, "--allow", right]
+            tokens[right] = subprocess.run(words, check=True, capture_output=True, text=True).stdout.strip()
+        self.start(token_file=str(file))
+        self.send("desk", b"ann", [1])
+        self.send("desk", b"ann", [2], to="ann")  # its dead letter is in the same topic
+        with mock.patch.dict(os.environ, SHOAL_TOKEN=tokens["operate"]):
+            self.wait_pending(2)
+            self.assertEqual([], self.letters("show", code=1))
+        with mock.patch.dict(os.environ, SHOAL_TOKEN=tokens["read:desk"]):
+            self.assertEqual([1], [one["body"]["number"] for one in self.letters("show", "--type", "desk")])
+            self.assertEqual([], self.letters("show", "--type", "book", code=1))
+        path = f"/v1/dead-letters/pending/desk?cursor={self.topic('desk')}/0.0.9"
+        code, text = self.host.request("GET", path, None, {"Authorization": "Bearer " + tokens["read:desk"]})
+        self.assertEqual(400, code, text)
+
+    def test_a_cluster_without_kafka(self):
+        tables = {**self.without_kafka(), "sharding": {"quiet_ms": 100}}
+        tables["journal"] = {"directory": self.enterContext(tempfile.TemporaryDirectory())}
+        ports = free_ports(2)
+        seeds, cluster = [f"127.0.0.1:{ports[0]}"], {**PATIENT, "members_min": 2}
+        hosts = [self.enterContext(Member(*one, seeds, cluster, tables)).start() for one in zip("ab", ports)]
+        for self.host in hosts:
+            self.wait_ready(self.host)
+        for number in range(12):
+            self.host.ask("desk", "d", "entry", {"number": number, "to": str(number % 6)})
+        self.wait_pending(12)
+        self.assertEqual(5, len(self.letters("show", "--limit", "5")))
+        self.assertEqual({"discarded": 2}, self.settle("discard", "--id", "0"))
+        self.assertEqual([[]] * 6, [self.allow(book) for book in "012345"])
+        self.host = hosts[0]
+        self.assertEqual({"replayed": 10}, self.settle("replay"))
+        self.assertEqual([[], [1, 7], [2, 8], [5, 11]], [self.allow(book) for book in "0125"])
+        self.assertEqual(0, self.pending())
+
+
+class Faults(LettersCase):
+    def test_many_pages(self):
+        """The padding makes the host cut a batch short."""
+        self.start()
+        self.send("book", b"ann", range(25_000))
+        self.send("book", b"bob", range(100), padding="x" * 500_000)
+        self.wait_pending(25_100)
+        self.assertEqual([[], []], [self.allow("ann"), self.allow("bob")])
+        self.assertEqual({"replayed": 25_100}, self.settle("replay"))
+        self.assertTrue([*range(25_000)] == self.allow("ann"))
+        self.assertEqual([*range(100)], self.allow("bob"))
+
+    def test_letters_that_cannot_be_replayed(self):
+        topics.create(self.bootstrap, {self.topic("desk.dead-letters"): 2}, {"max.message.bytes": "2000"})
+        self.start("none")
+        self.send("desk", b"ann", [1], padding=random.Random(1).randbytes(9_000).hex())
+        self.send("book", b"ann", [2])
+        self.wait_pending(2)
+        self.copy_letters("book", {"shoal-message": "gone", "shoal-letter-id": "0000000000000002-1"})
+        self.copy_letters("book", {"shoal-entity-type": "gone", "shoal-letter-id": "0000000000000002-2"})
+        self.allow("ann")
+        self.assertEqual({"replayed": 1, "skipped": 3}, self.settle("replay", code=1))
+        obstacles = {one["obstacle"] for one in self.letters()[0]["causes"]}
+        self.assertEqual({"truncated", "unknown_message", "unknown_type"}, obstacles)
+        self.assertEqual({"discarded": 3}, self.settle("discard"))
+        self.assertEqual(0, self.pending())
+
+    def test_aborted_records_and_a_recreated_topic(self):
+        self.start()
+        topic = self.topic("book.dead-letters")
+        self.produce(topic, [(None, b"old", 0)])
+        producer = topics.Producer({"bootstrap.servers": self.bootstrap, "transactional.id": topic})
+        producer.init_transactions(120)
+        producer.begin_transaction()
+        producer.produce(topic, b"aborted", partition=0)
+        self.assertEqual(0, producer.flush(60))
+        producer.abort_transaction(120)
+        self.assertEqual({"discarded": 1}, self.settle("discard"))
+        self.assertEqual(0, self.host.stop())
+        topics.delete(self.bootstrap, topic)
+        self.host.start_ready()
+        self.produce(topic, [(None, b"new", 0)])
+        self.assertEqual(1, self.pending())
+
+    def test_a_silent_broker(self):
+        self.start()
+        self.broker.pause()
+        self.addCleanup(self.broker.resume)
+
+        def names_the_topic():
+            code, out, err = self.host.shoal("dead-letters", "--timeout", "6s")
+            self.assertEqual((True, ""), (code != 0, out))
+            return ".dead-letters cannot be read" in err
+
+        self.host.wait(names_the_topic, "the command names the topic")
+        self.letters("recent")
+
+
+if __name__ == "__main__":
+    requirements.main_guard(unittest.main)
