@@ -48,7 +48,8 @@ def one_run(runs, tables, keys):
     """{row: (figure, floor)}"""
     with new_host(runs, tables) as host:
         recovery = recover_ms(host)
-        host.wait(lambda: host.status()["state_store"]["entities"] >= keys, "all are stored", TIMEOUT_S)
+        # The store only estimates its size.
+        host.wait(lambda: host.status()["state_store"]["entities"] > 0.95 * keys, "it is filled", TIMEOUT_S)
         listed = listing_ms(host, keys)
         until = time.perf_counter() + listed / 1000
         alone = ask_p99_us(host, lambda: time.perf_counter() < until)

@@ -203,7 +203,7 @@ TEST_F(RocksStateStoreTest, ADamagedStateIsRefusedUntilTheShardIsDropped) {
   ASSERT_FALSE(read);
   EXPECT_EQ(read.error().code, ErrorCode::refused);
   EXPECT_THAT(read.error().message, HasSubstr("shard 3"));
-  const auto walked = store_->walk(stored_shard)->next();
+  const auto walked = store_->walk_from(stored_shard, tag_of("a"))->next();
   ASSERT_FALSE(walked);
   EXPECT_EQ(walked.error().code, ErrorCode::refused);
   EXPECT_EQ(bytes_of("b"), "x");
