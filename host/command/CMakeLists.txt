@@ -63,6 +63,7 @@ shoal_library(shoal_command
     set_command.cpp
     shard_commands.cpp
     sign_command.cpp
+    skip_command.cpp
     source_commands.cpp
     source_watcher.cpp
     status_command.cpp

@@ -67,6 +67,7 @@ void add_all_commands(const Command& root) {
   add_journal_commands(root);
   add_kafka_commands(root);
   add_why_command(root);
+  add_skip_command(root);
   add_status_command(root);
   add_top_command(root);
   add_completion(root);

@@ -37,6 +37,7 @@ void add_key_commands(const Command& root);
 void add_token_commands(const Command& root);
 void add_journal_commands(const Command& root);
 void add_why_command(const Command& root);
+void add_skip_command(const Command& root);
 void add_backup_commands(const Command& journal);
 void add_sign_command(const Command& journal);
 void add_status_command(const Command& root);

@@ -41,9 +41,13 @@ bool LongTask::pause_for_retry(const CallError& failure) {
   if (!give_up_at_) give_up_at_ = Clock::now() + retry_period_;
   if (!is_transient || Clock::now() >= *give_up_at_) return false;
   progress("retrying: " + failure.message);
+  pause();
+  return true;
+}
+
+void LongTask::pause() const {
   pollfd stop{signals_.descriptor(), POLLIN, 0};
   ::poll(&stop, 1, task_retry_interval_ms);
-  return true;
 }
 
 CallError LongTask::with_advice(CallError failure) const {

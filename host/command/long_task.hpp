@@ -36,6 +36,8 @@ class LongTask {
     return interrupted();
   }
 
+  // Waits briefly before a request is repeated.
+  void pause() const;
   // Reports `text` at most once a second, and not within the first second.
   void progress(const std::string& text);
   // Sets the line that says how to continue. It ends each error of `call`, and is also printed if a signal

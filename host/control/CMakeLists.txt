@@ -2,6 +2,7 @@ shoal_library(shoal_control PRECOMPILED lanes
   SOURCES
     api/activity_monitor.cpp
     api/application_requests.cpp
+    api/blockages.cpp
     api/blocking_status.cpp
     api/cluster_peers.cpp
     control_loop.cpp

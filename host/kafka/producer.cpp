@@ -202,6 +202,7 @@ struct Producer::State {
         one.ok = message.err == RD_KAFKA_RESP_ERR_NO_ERROR && !is_presumed;
         if (!one.ok) {
           one.permanent = is_permanent(message.err);
+          one.shares_batch = !alone;
           one.too_large = alone && is_size(message.err);
           one.reason = is_presumed ? "the broker may not have written it" : reason_of(message.err);
           one.record = record_of(message);

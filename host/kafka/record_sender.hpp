@@ -63,6 +63,7 @@ struct DeliveryReport {
   std::shared_ptr<const RecordCopy> record{};  // a copy of the record, set only on failure
   // Set for a permanent failure if the record itself is too large, not just its batch.
   bool too_large = false;
+  bool shares_batch = false;  // other records have failed with it, and one of them may be the cause
 };
 
 enum class SendStatus {

@@ -52,6 +52,9 @@ shoal_library(shoal_lanes PRECOMPILED lanes
     run/rollout_run.cpp
     run/scan_run.cpp
     run/shard_waits.cpp
+    run/skip_messages.cpp
+    run/skip_outputs.cpp
+    run/skip_run.cpp
     run/slow_queue.cpp
     run/transaction_events.cpp
     run/waiting_entities.cpp
@@ -102,6 +105,7 @@ shoal_library(shoal_lanes PRECOMPILED lanes
     entities/feed_loader.cpp
     entities/generations.cpp
     entities/inactive_states.cpp
+    entities/input_skips.cpp
     entities/ordered_asks.cpp
     entities/own_turns.cpp
     entities/passivation.cpp
@@ -162,6 +166,7 @@ shoal_library(shoal_lanes PRECOMPILED lanes
     replicas/replica_board.cpp
     replicas/replica_follower.cpp
     replicas/replica_table.cpp
+    telemetry/blockage.cpp
     telemetry/dead_letter_log.cpp
     telemetry/shard_work.cpp
     telemetry/save_meter.cpp

@@ -173,6 +173,7 @@ void Lane::tick() {
   watches().expire(ctx_.steady_ns(),
                    [this](TypeNumber type, ShardId shard) { return find_shard(type, shard) != nullptr; });
   was_idle_ = false;  // the next round handles what the tick has queued
+  skips().publish();
   due_.show();
   ctx_.shards.publish_loads();
   if (remote_ != nullptr) publish_shard_waits(ctx_, sources_, outflow_.backlog(), durable_.recovery_steps());

@@ -32,6 +32,7 @@
 #include "host/lanes/run/replica_run.hpp"
 #include "host/lanes/run/rollout_run.hpp"
 #include "host/lanes/run/scan_run.hpp"
+#include "host/lanes/run/skip_run.hpp"
 #include "host/lanes/run/source_commands.hpp"
 
 namespace shoal::lanes {
@@ -164,6 +165,7 @@ class Lane {
   // Calls `act` with the source's reader, if this lane consumes the source.
   void with_source(SourceIndex source, const std::function<void(SourceReader&)>& act);
   SourceCommands source_commands() { return {ctx_, outflow_, sources_}; }
+  SkipRun skips() { return {ctx_, outflow_, sources_, messages_.replies()}; }
   // `count_sheddable` takes a census of the entities that may be passivated under memory pressure, and `shed`
   // passivates some of these entities. Both proceed by one bounded step per tick.
   void count_sheddable(std::uint32_t now_tick, Shedding::OnCensus done);

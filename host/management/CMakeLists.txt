@@ -8,6 +8,7 @@ shoal_library(shoal_management_routes
   SOURCES
     api/akka.cpp
     api/application.cpp
+    api/blockages.cpp
     api/body_codec.cpp
     api/captured_turns.cpp
     api/cluster.cpp
@@ -68,6 +69,7 @@ shoal_library(shoal_management_routes
     overview/timeline.cpp
     routes/akka.cpp
     routes/application.cpp
+    routes/blockages.cpp
     routes/cluster.cpp
     routes/dead_letters.cpp
     routes/edits.cpp

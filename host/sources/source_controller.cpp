@@ -292,8 +292,14 @@ void SourceController::report_issue(lanes::PartitionEvent issue) {
     source.awaiting_start[name_of(issue.topic, issue.partition)] = issue;
     return wakeup_.wake();
   }
+  if (issue.kind == lanes::PartitionEvent::Kind::unblocked) {
+    source.issues.erase(name_of(issue.topic, issue.partition));
+    return;
+  }
   source.issues[name_of(issue.topic, issue.partition)] = issue.reason;
-  if (issue.kind != lanes::PartitionEvent::Kind::stopped) source.questions.push_back(std::move(issue));
+  if (issue.kind != lanes::PartitionEvent::Kind::stopped &&
+      issue.kind != lanes::PartitionEvent::Kind::blocked)
+    source.questions.push_back(std::move(issue));
 }
 
 std::int64_t SourceController::silence_ms() const {

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <variant>
 #include <vector>
@@ -55,6 +56,16 @@ struct Transaction {
   // A probe sends a log record's emits only when those of the previous one are acknowledged, so that a
   // refusal identifies the log record.
   bool is_probe = false;
+  // For a probe, the index in its batch of the first emit that was refused last time.
+  std::optional<std::size_t> refused_at{};
+
+  // Whether a probe also waits before the emit with this index. It sends groups of emits, and the group that
+  // was refused one by one, so that a refusal comes to identify the emit. Waiting for each emit of a large
+  // log record could outlast the transaction.
+  bool waits_before(std::size_t at) const {
+    constexpr std::size_t group_size = 32;
+    return is_probe && (at % group_size == 0 || (refused_at && at / group_size == *refused_at / group_size));
+  }
 };
 
 using Request = std::variant<InitProducer, Fence, ReadMarks, Transaction>;
@@ -64,6 +75,7 @@ struct Refusal {
   lanes::EmitStreamId stream;
   journal::Sequence sequence;
   lanes::OutputIndex output = 0;
+  std::size_t at = 0;  // its index in its batch; only a probe tells the emits of a log record apart
 };
 
 struct Outcome {

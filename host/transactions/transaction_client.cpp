@@ -104,7 +104,7 @@ Result<void> TransactionClient::check_outputs(const Transaction::Part& part, Out
       lanes::OutputIndex output = batch->emits.output_at(at);
       if (output == lanes::foreign_sink) output = emit_at(*batch, at).output;
       if (output == lanes::foreign_sink) {
-        outcome.refusals.push_back({part.stream, batch->sequences[at], output});
+        outcome.refusals.push_back({part.stream, batch->sequences[at], output, at});
         return error(ErrorCode::not_found,
                      "there is no sink or dead-letter topic '{}': add it to the application",
                      to_view(batch->emits.record_at(at, headers_).take_foreign_sink()));
@@ -114,7 +114,7 @@ Result<void> TransactionClient::check_outputs(const Transaction::Part& part, Out
       if (checked) continue;
       const ErrorCode code = checked.error().code;
       if (code != ErrorCode::not_found && code != ErrorCode::refused) return checked.error();
-      outcome.refusals.push_back({part.stream, batch->sequences[at], output});
+      outcome.refusals.push_back({part.stream, batch->sequences[at], output, at});
       return refusal_of(output, checked.error());
     }
   }
@@ -130,9 +130,9 @@ Result<void> TransactionClient::send(const Transaction& request) {
         const lanes::OutboxRecord emit = emit_at(*batch, at);
         const journal::Sequence sequence = batch->sequences[at];
         const bool begins_record = std::exchange(previous, sequence) != sequence;
-        if (begins_record && request.is_probe) SHOAL_TRYV(producer_->flush());
-        if (begins_record || tags_.back().output != emit.output)
-          tags_.push_back({part.stream, sequence, emit.output});
+        if ((begins_record && request.is_probe) || request.waits_before(at)) SHOAL_TRYV(producer_->flush());
+        if (begins_record || request.is_probe || tags_.back().output != emit.output)
+          tags_.push_back({part.stream, sequence, emit.output, at});
         SHOAL_TRYV(producer_->send(
             {emit.output, tags_.size() - 1, emit.key, emit.value, emit.headers, emit.timestamp_ms}));
       }

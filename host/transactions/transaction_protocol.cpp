@@ -30,6 +30,17 @@ std::size_t first_after(const lanes::EmitBatch& batch, Sequence sequence) {
                                   batch.sequences.begin());
 }
 
+lanes::FaultyEmit find_faulty(const Transaction& request, const Outcome& outcome) {
+  if (outcome.refusals.size() > 1 || (outcome.has_begun && !request.is_probe)) return {};
+  const Refusal& refusal = outcome.refusals.front();
+  for (const auto& [batch, first, end] :
+       std::ranges::find(request.parts, refusal.stream, &Transaction::Part::stream)->slices) {
+    if (refusal.at < end && batch->sequences[refusal.at] == refusal.sequence)
+      return {batch, refusal.at, !outcome.has_begun};
+  }
+  return {};
+}
+
 std::string why_beyond_log(const lanes::EmitStream& stream, const MarkPlace& place, Sequence mark) {
   return fmt::format(
       "Kafka has committed its outputs up to log record {}, but this log has sent none beyond {}, so the "
@@ -80,6 +91,20 @@ void TransactionProtocol::submit(const lanes::EmitStreamId& id,
   // Recovered emits may arrive after the mark has been read.
   if (stream->mark && stream->batches.back()->sequences.front() <= *stream->mark)
     advance(*stream, *stream->mark);
+}
+
+void TransactionProtocol::resubmit(const lanes::EmitStreamId& id,
+                                   std::vector<std::shared_ptr<const lanes::EmitBatch>> batches) {
+  Stream* stream = find(id);
+  if (stream == nullptr) return;
+  stream->batches.assign(batches.begin(), batches.end());
+  stream->bytes = 0;
+  for (const auto& batch : batches) stream->bytes += batch->bytes();
+  // The stall lasts until a commit, unless nothing is left to send.
+  stream->refusal = {.reason = stream->refusal.reason};
+  if (stream->mark) advance(*stream, *stream->mark);
+  notify_streams();
+  has_news_ = true;
 }
 
 void TransactionProtocol::expedite(const lanes::EmitStreamId& id) {
@@ -164,7 +189,8 @@ std::optional<Request> TransactionProtocol::next_transaction(std::int64_t now_ns
   const bool is_shared_due = !ready.empty() && (is_urgent || is_due(transaction_due_ns_, now_ns));
   if (suspect == nullptr && !is_shared_due) return std::nullopt;
   was_probe_ = suspect != nullptr && !(is_shared_due && was_probe_);
-  if (was_probe_) return Transaction{{take_part(*suspect, options_.transaction_bytes)}, true};
+  if (was_probe_)
+    return Transaction{{take_part(*suspect, options_.transaction_bytes)}, true, suspect->refused_at};
   transaction_due_ns_ = now_ns + options_.interval_ns;
   queued_bytes_ = 0;
   // Each stream gets the same fraction of its backlog into the transaction.
@@ -278,12 +304,13 @@ void TransactionProtocol::apply(const Transaction& request, const Outcome& outco
     fail_producer(outcome.failure, now_ns);
   } else {
     if (outcome.has_begun) producer_.clear();
-    apply_refusals(outcome, now_ns);
+    apply_refusals(request, outcome, now_ns);
   }
 }
 
 // A broker refuses a whole produce request, so the cause is known only if all its emits share a log record.
-void TransactionProtocol::apply_refusals(const Outcome& outcome, std::int64_t now_ns) {
+void TransactionProtocol::apply_refusals(const Transaction& request, const Outcome& outcome,
+                                         std::int64_t now_ns) {
   const Refusal& first = outcome.refusals.front();
   bool is_identified = true;
   for (const Refusal& refusal : outcome.refusals) {
@@ -294,8 +321,12 @@ void TransactionProtocol::apply_refusals(const Outcome& outcome, std::int64_t no
   Stream* stream = find(first.stream);
   if (!is_identified || stream == nullptr) return;
   stream->refused = first.sequence;
+  stream->refused_at = std::ranges::min(outcome.refusals, {}, &Refusal::at).at;
   fail_stream(*stream, stream->refusal, outcome.failure, now_ns);
-  notify({.kind = Event::Kind::refused, .stream = first.stream, .output = first.output});
+  notify({.kind = Event::Kind::refused,
+          .stream = first.stream,
+          .output = first.output,
+          .faulty = find_faulty(request, outcome)});
 }
 
 void TransactionProtocol::fail_producer(const std::string& reason, std::int64_t now_ns) {
@@ -331,7 +362,8 @@ void TransactionProtocol::advance(Stream& stream, Sequence mark) {
     stream.bytes -= stream.batches.front()->bytes();
     stream.batches.pop_front();
   }
-  if (stream.refused != Sequence{} && stream.refused <= mark) {
+  if (stream.refused != Sequence{} && (stream.refused <= mark || stream.batches.empty())) {
+    stream.refused_at.reset();
     stream.refused = {};
     stream.refusal = {};
   }

@@ -45,6 +45,8 @@ class TransactionProtocol final : public lanes::TransactionPort {
   void producer_logged(const lanes::EmitStreamId& id, const std::string& transactional_id) override;
   void ownership_proven(const lanes::EmitStreamId& id) override;
   void submit(const lanes::EmitStreamId& id, std::shared_ptr<const lanes::EmitBatch> batch) override;
+  void resubmit(const lanes::EmitStreamId& id,
+                std::vector<std::shared_ptr<const lanes::EmitBatch>> batches) override;
   void expedite(const lanes::EmitStreamId& id) override;
   void close(const lanes::EmitStreamId& id) override;
   std::vector<lanes::TransactionEvent> take_events(LaneIndex lane) override;
@@ -83,10 +85,11 @@ class TransactionProtocol final : public lanes::TransactionPort {
     bool is_expedited = false;
     // Up to this log record, the stream has its own transactions, since Kafka may refuse one of its emits.
     journal::Sequence suspect_through{};
-    journal::Sequence refused{};  // the log record that Kafka has refused
-    Retry refusal{};              // of that log record
-    Retry recovery{};             // of fencing and of reading the mark
-    std::string stall{};          // the reason that the lane knows
+    journal::Sequence refused{};              // the log record that Kafka has refused
+    Retry refusal{};                          // of that log record
+    std::optional<std::size_t> refused_at{};  // the index of its first refused emit in its batch
+    Retry recovery{};                         // of fencing and of reading the mark
+    std::string stall{};                      // the reason that the lane knows
 
     const std::string& issue() const { return recovery.reason.empty() ? refusal.reason : recovery.reason; }
     bool is_suspect() const { return *mark < suspect_through; }
@@ -103,7 +106,7 @@ class TransactionProtocol final : public lanes::TransactionPort {
   void apply(const Fence& request, const Outcome& outcome, std::int64_t now_ns);
   void apply(const ReadMarks& request, const Outcome& outcome, std::int64_t now_ns);
   void apply(const Transaction& request, const Outcome& outcome, std::int64_t now_ns);
-  void apply_refusals(const Outcome& outcome, std::int64_t now_ns);
+  void apply_refusals(const Transaction& request, const Outcome& outcome, std::int64_t now_ns);
   void fail_producer(const std::string& reason, std::int64_t now_ns);
   void fail_stream(const Stream& stream, Retry& retry, const std::string& reason, std::int64_t now_ns) const;
   void set_reason(const Stream& stream, Retry& retry, const std::string& reason) const;

@@ -141,6 +141,11 @@ void TransactionThread::submit(const lanes::EmitStreamId& stream,
   call([&](TransactionProtocol& protocol) { protocol.submit(stream, std::move(batch)); });
 }
 
+void TransactionThread::resubmit(const lanes::EmitStreamId& stream,
+                                 std::vector<std::shared_ptr<const lanes::EmitBatch>> batches) {
+  call([&](TransactionProtocol& protocol) { protocol.resubmit(stream, std::move(batches)); });
+}
+
 void TransactionThread::expedite(const lanes::EmitStreamId& stream) {
   call([&](TransactionProtocol& protocol) { protocol.expedite(stream); });
 }

@@ -44,6 +44,8 @@ class TransactionThread final : public lanes::TransactionPort {
   void producer_logged(const lanes::EmitStreamId& stream, const std::string& transactional_id) override;
   void ownership_proven(const lanes::EmitStreamId& stream) override;
   void submit(const lanes::EmitStreamId& stream, std::shared_ptr<const lanes::EmitBatch> batch) override;
+  void resubmit(const lanes::EmitStreamId& stream,
+                std::vector<std::shared_ptr<const lanes::EmitBatch>> batches) override;
   void expedite(const lanes::EmitStreamId& stream) override;
   void close(const lanes::EmitStreamId& stream) override;
   // Takes no lock if there are no events.

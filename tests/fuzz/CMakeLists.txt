@@ -71,6 +71,8 @@ set(section_sources messages/entity_ref.cpp messages/hosts.cpp remote/wire.cpp)
 list(TRANSFORM section_sources PREPEND ${PROJECT_SOURCE_DIR}/host/lanes/)
 target_sources(fuzz_section PRIVATE ${section_sources})  # the lanes' library needs Kafka and threads
 target_compile_definitions(fuzz_section PRIVATE XXH_INLINE_ALL)
+shoal_fuzz_target(blockage shoal_envelopes)
+target_sources(fuzz_blockage PRIVATE ${PROJECT_SOURCE_DIR}/host/lanes/telemetry/blockage.cpp)
 shoal_fuzz_target(crashes shoal_envelopes)
 set(crash_sources ledgers/crash.cpp ledgers/crash_list.cpp ledgers/turn_trace.cpp messages/entity_ref.cpp)
 list(TRANSFORM crash_sources PREPEND ${PROJECT_SOURCE_DIR}/host/lanes/)

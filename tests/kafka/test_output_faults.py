@@ -28,7 +28,7 @@ class OutputFaults(HostCase):
         self.produce("large", records(10))
         host = self.make_host("large", out=self.out)
         host.start()
-        self.wait_unhealthy(host, "large/0", self.out, "Message size too large", "restart")
+        self.wait_unhealthy(host, "large/0", self.out, "Message size too large", "retried")
         Quiet(host).check(2)
         self.assertEqual("held", host.source()["state"])
         self.assertEqual(0, host.stop())
@@ -49,12 +49,12 @@ class OutputFaults(HostCase):
         host.start()
         self.wait_unhealthy(host, "batch/0", self.out, "max.message.bytes", "batch.size")
         self.assertEqual(0, host.stop())
-        self.assertEqual(0, self.committed("batch"))
+        committed = self.committed("batch")  # a retry may have succeeded
         host = self.make_host("batch", out=self.out, kafka_client={"batch.size": "900"})
         host.start_ready()
-        host.wait_finished(500)
+        host.wait_finished(500 - committed)
         self.assertEqual(0, host.stop())
-        self.check_each_once("batch", self.out)
+        self.assertEqual(500, len({record.value for record in topics.read(self.bootstrap, self.out)}))
 
     def test_output_of_a_durable_shard(self):
         """It is named, and comes by itself when the topic takes it."""

@@ -8,6 +8,7 @@
 
 #include "host/config/secrets.hpp"
 #include "host/config/type_settings.hpp"
+#include "host/control/api/blockages.hpp"
 #include "host/control/api/blocking_status.hpp"
 #include "host/control/api/crash_monitor.hpp"
 #include "host/control/api/entity_history.hpp"
@@ -46,28 +47,6 @@ Result<void> check_entity_id(const std::string& id, const std::string& type,
   }
   if (!placement.accepts(id)) return placement.refusal(type);
   return success();
-}
-
-Severity severity_of(sharding::HealthIssue::Kind kind) {
-  using Kind = sharding::HealthIssue::Kind;
-  switch (kind) {
-    case Kind::journal_broken:
-      return Severity::fatal;
-    case Kind::not_joined:
-    case Kind::join_pending:
-    case Kind::minority:
-    case Kind::type_rejected:
-    case Kind::type_mismatch:
-    case Kind::host_stalled:
-    case Kind::sidelined:
-    case Kind::lease_expired:
-      return Severity::unready;
-    case Kind::no_coordinator:
-    case Kind::no_table:
-      return Severity::starting;
-    default:
-      return Severity::unhealthy;
-  }
 }
 
 }  // namespace
@@ -476,6 +455,14 @@ void HostControl::erase_entity(std::string type, std::string id, management::Cal
 Result<management::TypeDescription> HostControl::describe_type(const std::string& type) {
   SHOAL_TRYV(shards_.check_runs(type));
   return foreign_types_.description(type);
+}
+
+void HostControl::blockages(const management::Skip& request,
+                            management::Callback<std::vector<management::Blockage>> done) {
+  const auto open = find_type(request.type);
+  if (!open) return done(open.error());
+  serve_blockages(*options_.lanes, *open.value(), options_.config->get()->node.name, request,
+                  std::move(done));
 }
 
 void HostControl::pause_turns(std::chrono::milliseconds duration, management::Callback<void> done) {

@@ -133,6 +133,8 @@ class HostControl : public management::HostApi {
   void erase_entity(std::string type, std::string id, management::Callback<void> done) override;
   Result<management::TypeDescription> describe_type(const std::string& type) override;
   void resume_type(const management::ResumeType& request, management::Callback<void> done) override;
+  void blockages(const management::Skip& request,
+                 management::Callback<std::vector<management::Blockage>> done) override;
   void pause_turns(std::chrono::milliseconds duration, management::Callback<void> done) override;
 
  private:

@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "host/control/api/blockages.hpp"
 #include "host/lanes/lane.hpp"
 #include "host/management/api/issue_text.hpp"
 #include "host/management/api/percent.hpp"
@@ -121,6 +122,29 @@ management::HealthIssue api_issue(const sharding::HealthIssue& issue) {
           .shards = issue.shards};
 }
 
+management::Severity severity_of(sharding::HealthIssue::Kind kind) {
+  using management::Severity;
+  using Kind = sharding::HealthIssue::Kind;
+  switch (kind) {
+    case Kind::journal_broken:
+      return Severity::fatal;
+    case Kind::not_joined:
+    case Kind::join_pending:
+    case Kind::minority:
+    case Kind::type_rejected:
+    case Kind::type_mismatch:
+    case Kind::host_stalled:
+    case Kind::sidelined:
+    case Kind::lease_expired:
+      return Severity::unready;
+    case Kind::no_coordinator:
+    case Kind::no_table:
+      return Severity::starting;
+    default:
+      return Severity::unhealthy;
+  }
+}
+
 void add_standalone_warnings(const config::Config& config, std::vector<management::HealthIssue>& issues) {
   for (const config::EntityType& type : config.types) {
     if (type.standbys == 0) continue;
@@ -171,6 +195,7 @@ void add_type_warnings(const lanes::OpenType& type, std::vector<management::Heal
          .message = fmt::format("type {}: messages to {} of its shards wait", type.name, blocked),
          .type = type.name});
   }
+  add_skip_commands(type, issues);
   add_request_window_warning(type, issues);
   add_row_warnings(type, issues);
   for (std::uint32_t thread = 0; type.pool && thread < type.pool->threads(); ++thread) {

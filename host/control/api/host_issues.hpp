@@ -8,12 +8,14 @@
 #include "host/config/config.hpp"
 #include "host/lanes/group/lane_group.hpp"
 #include "host/lanes/group/type_directory.hpp"
+#include "host/management/api/check.hpp"
 #include "host/management/api/health_issue.hpp"
 
 namespace shoal::control {
 
 // Converts an issue of the cluster's sharding, which fails the check `sharding` unless it is a warning.
 management::HealthIssue api_issue(const sharding::HealthIssue& issue);
+management::Severity severity_of(sharding::HealthIssue::Kind kind);
 
 // Adds the warnings about settings that have no effect on a standalone host.
 void add_standalone_warnings(const config::Config& config, std::vector<management::HealthIssue>& issues);

@@ -225,6 +225,15 @@ void Checkpoint::append_emits() const {
   });
 }
 
+bool Checkpoint::rewrite_emit(const journal::EmitId& id, const RetainedEmit& content) const {
+  std::vector<journal::Header> headers;
+  const journal::PendingEmit emit{id, emit_of(content, headers)};
+  const journal::CheckpointPart part{{}, std::span(&emit, 1), {}};
+  if (!needs_.log.fits(part)) return false;
+  needs_.log.append(part);
+  return true;
+}
+
 void Checkpoint::append_tells() const {
   const std::vector<journal::TellBlock> blocks = needs_.tells.windows().blocks(step_bytes());
   append_parts(needs_.log, std::span(blocks), [](auto some) {

@@ -93,6 +93,8 @@ class Checkpoint {
   bool try_end();
   // Appends the shard's unanswered asks with their remaining timeouts.
   void append_asks() const;
+  // Logs other content for a pending emit, at any time. Returns false if it does not fit into a log record.
+  bool rewrite_emit(const journal::EmitId& id, const RetainedEmit& content) const;
 
  private:
   std::size_t step_bytes() const;

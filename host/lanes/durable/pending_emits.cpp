@@ -35,6 +35,12 @@ bool take_last(std::string_view& text, Number& number) {
   return true;
 }
 
+// Such a letter is the only copy of its content, and can stay in the log if its topic rejects it.
+bool is_of_skipped_emit(const RetainedEmit& letter) {
+  return std::ranges::any_of(letter.record.headers,
+                             [](const auto& header) { return header.first == letter_header::sink; });
+}
+
 }  // namespace
 
 std::optional<journal::EmitId> emit_id_of(const kafka::RecordCopy& record) {
@@ -58,6 +64,7 @@ void PendingEmits::claimed(const journal::Claimed& outcome) {
 void PendingEmits::revoke() {
   recovered_.clear();
   refused_.clear();
+  awaited_ = {};
   retained_letters_.clear();
   retained_by_id_.clear();
   retained_letter_bytes_ = 0;
@@ -90,6 +97,7 @@ void PendingEmits::retain_refused(const kafka::DeliveryReport& report) {
   SHOAL_ASSERT(id.has_value());
   const auto output = static_cast<OutputIndex>(output_of(report.tag));
   RefusedEmits::Refused emit{{(*outputs_)[output], *report.record}, output, report.reason};
+  emit.stays_whole = is_of_skipped_emit(emit.emit);
   log_refusal(emit);
   refused_.add(*id, std::move(emit), report.too_large);
   acknowledged(ticket_low);  // for the ledger's purposes
@@ -143,13 +151,30 @@ void PendingEmits::log_refusal(const RefusedEmits::Refused& emit) const {
 }
 
 void PendingEmits::send_refused(Outbox& outbox, std::int64_t now_ns) {
-  refused_.find_outputs([this](std::string_view sink) { return outputs_->find_logged(sink); });
+  if (awaited_ != journal::Sequence{}) return;
+  if (!refused_.is_hurried())
+    refused_.find_outputs([this](std::string_view sink) { return outputs_->find_logged(sink); });
   refused_.send_again(now_ns, [&](const RefusedEmits::Refused& refused, std::size_t number) {
     return refused.add_to(outbox, tag_of(origin_, sent_again | number));
   });
 }
 
-// An emit may occur twice, since a checkpoint rewrites those from before its start.
+void PendingEmits::replace(const journal::EmitId& id, RetainedEmit letter, journal::Sequence logged) {
+  const std::string_view reason = refused_.remove(id).mapped().reason;
+  if (letter.sink == dead_letters_prefix) return retain_letter(id, std::move(letter));
+  awaited_ = logged;
+  const std::optional<OutputIndex> output = outputs_->find_logged(letter.sink);
+  refused_.add(id, {.emit = std::move(letter), .output = output, .reason = reason, .stays_whole = true});
+}
+
+std::size_t PendingEmits::letter_capacity(std::size_t bytes) const {
+  return retained_letter_bytes_ + bytes > retained_letter_bytes_max
+             ? 0
+             : retained_letters_max - retained_letters_.size();
+}
+
+// An emit may occur twice, since a checkpoint rewrites those from before its start, and a skipped emit is
+// rewritten as its dead letter. The last occurrence is valid.
 void PendingEmits::replay(const journal::EmitId& id, const journal::Emit& emit) {
   RetainedEmit retained{std::string(emit.sink), {{}, {}, {}, emit.timestamp_ms}};
   if (emit.key) retained.record.key = *emit.key;
@@ -159,6 +184,7 @@ void PendingEmits::replay(const journal::EmitId& id, const journal::Emit& emit) 
         header.name, header.value ? std::optional<std::string>(*header.value) : std::nullopt);
   }
   const journal::EmitId own_id = emit_id_of(retained.record).value_or(id);
+  recovered_.erase(own_id);
   if (retained.sink == dead_letters_prefix) return retain_letter(own_id, std::move(retained));
   if (own_id.sequence < checkpoint_begin_) repeated_.insert(own_id);
   recovered_.try_emplace(own_id, RefusedEmits::Refused{std::move(retained), std::nullopt, no_sink});

@@ -84,6 +84,18 @@ class PendingEmits {
   // Adds the rejected emits that are due for a retry to `outbox`.
   void send_refused(Outbox& outbox, std::int64_t now_ns);
 
+  // --- Skipping (see ../skipping.md)
+  // Replaces a rejected emit with its dead letter, which is not sent until the log record `logged` is
+  // committed.
+  void replace(const journal::EmitId& id, RetainedEmit letter, journal::Sequence logged);
+  void log_committed(journal::Sequence through) {
+    if (through >= awaited_) awaited_ = {};
+  }
+  // See RefusedEmits::hurry.
+  void hurry() { refused_.hurry(); }
+  // How many more dead letters, of `bytes` in all, can be retained without dropping an older one.
+  std::size_t letter_capacity(std::size_t bytes) const;
+
   // These three functions are called during recovery: for each logged emit, for each logged result of
   // `note_done`, and at the end of the log.
   void replay(const journal::EmitId& id, const journal::Emit& emit);
@@ -116,6 +128,7 @@ class PendingEmits {
   RefusedEmits::Emits recovered_;  // emits from recovery that have not been resent yet
   Ticket next_resent_;             // the ticket of the first emit in `recovered_`
   RefusedEmits refused_;
+  journal::Sequence awaited_;  // the log record of the last replacement, until it is committed
   std::map<journal::EmitId, RetainedEmit> retained_letters_;
   std::map<LetterId, journal::EmitId> retained_by_id_;
   std::size_t retained_letter_bytes_ = 0;

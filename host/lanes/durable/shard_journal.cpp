@@ -386,6 +386,19 @@ void ShardJournal::end_tell(const TellMark& tell) {
   if (options_.takes_events || next_.bytes() > next_.bytes_max() / 2) flush();
 }
 
+void ShardJournal::end_reminder(Turn& turn, std::string_view id) {
+  next_.add_turn(turn, id);
+  next_.accept_turn(turn, id);
+  options_.turn->clear();
+  add_part(turn);
+  flush();
+}
+
+void ShardJournal::flush_acknowledgements() {
+  flush();
+  while (tells_.windows().has_notes()) recorder_->append_staged();
+}
+
 void ShardJournal::end_ask(const Turn& turn, std::uint64_t number) {
   asks_.stage_end(number);
   asks_.accept_end(number);

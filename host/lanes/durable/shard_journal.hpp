@@ -182,6 +182,7 @@ class ShardJournal {
   void committed(journal::Sequence through) {
     ownership_.count_through(through);
     transactions_.log_committed(through);
+    emits_.log_committed(through);
   }
 
   // --- Losing the log
@@ -248,6 +249,11 @@ class ShardJournal {
   void seek(std::uint32_t source, Partition partition, Offset to, std::int64_t now_ns);
   // Logs that the received tell has been handled, unless a turn's log record already says so.
   void end_tell(const TellMark& tell);
+  // Logs that the turn's reminder has fired, although its handler has not run. Requires: `reminder_fires` was
+  // called.
+  void end_reminder(Turn& turn, std::string_view id);
+  // Appends whatever is staged, and all acknowledgements of the shard's tells.
+  void flush_acknowledgements();
   // Logs the end of an ask whose `on_reply` did not succeed.
   void end_ask(const Turn& turn, std::uint64_t number);
   // Logs that a dead letter is settled, unless a turn's log record already says so. A new letter that has

@@ -1,5 +1,6 @@
 #include "host/lanes/durable/transactional_emits.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "host/lanes/telemetry/dead_letter.hpp"
@@ -28,7 +29,9 @@ void TransactionalEmits::open(std::string type, std::uint32_t shard_count, std::
 
 void TransactionalEmits::revoke() {
   producer_.clear();
-  mark_max_ = awaited_ = proof_ = staged_through_ = submitted_ = {};
+  mark_max_ = awaited_ = proof_ = staged_through_ = submitted_ = replaced_ = {};
+  faulty_ = {};
+  refusals_ = 0;
   if (!stream_) return;
   shared_->port->close(*std::exchange(stream_, std::nullopt));
   if (staged_) batches_.push_back(std::exchange(staged_, nullptr));
@@ -71,6 +74,11 @@ void TransactionalEmits::append_to_checkpoint() const {
 void TransactionalEmits::stage(const OutboxRecord& emit) {
   if (!staged_) staged_ = std::make_shared<EmitBatch>();
   staged_through_ = pending_.record_of(ticket_of(emit.tag));
+  add_to(*staged_, emit, staged_through_);
+}
+
+void TransactionalEmits::add_to(EmitBatch& batch, const OutboxRecord& emit,
+                                journal::Sequence sequence) const {
   if (emit.output != foreign_sink) {
     OutputCounters& output = shared_->counters->outputs[emit.output];
     count(output.emitted);
@@ -78,8 +86,8 @@ void TransactionalEmits::stage(const OutboxRecord& emit) {
   } else if (to_view(emit.headers.back().name) == dead_letters_prefix) {
     return pending_.retain_foreign(emit);  // a dead letter without a topic stays in the log
   }
-  staged_->emits.add(emit);
-  staged_->sequences.push_back(staged_through_);
+  batch.emits.add(emit);
+  batch.sequences.push_back(sequence);
 }
 
 void TransactionalEmits::submit_staged() {
@@ -114,7 +122,9 @@ void TransactionalEmits::committed(journal::Sequence mark) {
 }
 
 // As with at-least-once output, each attempt is counted.
-void TransactionalEmits::refused(OutputIndex output) const {
+void TransactionalEmits::refused(OutputIndex output, FaultyEmit faulty) {
+  refusals_ = faulty == faulty_ ? refusals_ + 1 : 1;
+  faulty_ = std::move(faulty);
   if (output == foreign_sink) return;
   count(shared_->counters->outputs[output].emitted);
   count(shared_->counters->outputs[output].failed);
@@ -137,6 +147,10 @@ void TransactionalEmits::set_stall(std::string reason) {
   const std::size_t bytes = bytes_;
   set_bytes(0);
   stall_ = std::move(reason);
+  if (stall_.empty()) {
+    faulty_ = {};
+    refusals_ = 0;
+  }
   set_bytes(bytes);
 }
 
@@ -147,16 +161,82 @@ std::map<journal::EmitId, RetainedEmit> TransactionalEmits::copy_before(journal:
   for (const auto& batch : batches_) {
     for (std::size_t at = std::exchange(first, 0); at < batch->sequences.size(); ++at) {
       if (batch->sequences[at] >= end) return copies;
-      OutboxRecord emit = batch->emits.record_at(at, headers);
-      std::string sink = emit.output == foreign_sink ? std::string(to_view(emit.take_foreign_sink()))
-                                                     : (*shared_->outputs)[emit.output];
-      RetainedEmit copy{std::move(sink),
-                        kafka::copy_of(emit.key, emit.value, emit.headers, emit.timestamp_ms)};
+      RetainedEmit copy = copy_of(batch->emits.record_at(at, headers));
       const journal::EmitId id = emit_id_of(copy.record).value();
       copies.emplace(id, std::move(copy));
     }
   }
   return copies;
+}
+
+std::string_view TransactionalEmits::sink_of(OutboxRecord emit) const {
+  return emit.output == foreign_sink ? to_view(emit.take_foreign_sink())
+                                     : std::string_view((*shared_->outputs)[emit.output]);
+}
+
+RetainedEmit TransactionalEmits::copy_of(OutboxRecord emit) const {
+  std::string sink(sink_of(emit));
+  if (emit.output == foreign_sink) emit.take_foreign_sink();
+  return {std::move(sink), kafka::copy_of(emit.key, emit.value, emit.headers, emit.timestamp_ms)};
+}
+
+std::size_t TransactionalEmits::count_through(journal::Sequence through) const {
+  std::size_t all = 0;
+  for (const auto& batch : batches_)
+    all += static_cast<std::size_t>(std::ranges::upper_bound(batch->sequences, through) -
+                                    batch->sequences.begin());
+  return all - std::min(all, first_uncommitted_);
+}
+
+// The producer's thread reads the batches, so those that change are copied.
+void TransactionalEmits::replace_faulty(journal::Sequence through, const MakeLetter& make_letter) {
+  // A dead-letter topic is created only after its first record.
+  constexpr std::uint32_t letter_refusals_min = 3;
+  if (faulty_.batch == nullptr) return;
+  std::vector<shoal_header> headers;
+  const std::string sink(sink_of(faulty_.batch->emits.record_at(faulty_.at, headers)));
+  if (faulty_.is_of_topic && sink.starts_with(dead_letters_prefix) && refusals_ < letter_refusals_min) return;
+  bool continues = true;
+  for (std::size_t index = 0; index < batches_.size() && continues; ++index) {
+    const EmitBatch& batch = *batches_[index];
+    if (!faulty_.is_of_topic && &batch != faulty_.batch.get()) continue;
+    const auto copy = std::make_shared<EmitBatch>();
+    bool has_changed = false;
+    for (std::size_t at = index == 0 ? first_uncommitted_ : 0; at < batch.sequences.size(); ++at) {
+      const OutboxRecord emit = batch.emits.record_at(at, headers);
+      continues = continues && batch.sequences[at] <= through;
+      if (continues && (faulty_.is_of_topic ? sink_of(emit) == sink : at == faulty_.at)) {
+        if (std::optional<RetainedEmit> letter = make_letter(copy_of(emit))) {
+          settle(emit, &OutputCounters::failed);
+          add_letter(*copy, std::move(*letter), emit.tag);
+          has_changed = true;
+          continue;
+        }
+        continues = false;
+      }
+      copy->emits.add(emit);
+      copy->sequences.push_back(batch.sequences[at]);
+    }
+    if (!has_changed) continue;
+    replaced_ = journal::Sequence{log_.next().value - 1};
+    if (index == 0) first_uncommitted_ = 0;
+    set_bytes(bytes_ - batch.bytes() + copy->bytes());
+    batches_[index] = copy;
+  }
+  std::erase_if(batches_, [](const auto& batch) { return batch->sequences.empty(); });
+}
+
+void TransactionalEmits::add_letter(EmitBatch& batch, RetainedEmit letter, std::uint64_t tag) const {
+  const OutputIndex output = shared_->outputs->find_logged(letter.sink).value_or(foreign_sink);
+  if (output == foreign_sink) letter.record.headers.emplace_back(letter.sink, std::nullopt);
+  Outbox one;
+  RefusedEmits::Refused{std::move(letter), output, {}}.add_to(one, tag);
+  add_to(batch, one.front(), pending_.record_of(ticket_of(tag)));
+}
+
+void TransactionalEmits::resubmit() {
+  replaced_ = {};
+  shared_->port->resubmit(*stream_, batches_);
 }
 
 }  // namespace shoal::lanes

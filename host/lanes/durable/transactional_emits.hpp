@@ -9,6 +9,7 @@
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -57,6 +58,8 @@ class TransactionalEmits {
       confirm_producer();
     if (proof_ != journal::Sequence{} && through >= proof_) [[unlikely]]
       confirm_ownership();
+    if (replaced_ != journal::Sequence{} && through >= replaced_) [[unlikely]]
+      resubmit();
   }
   void append_to_checkpoint() const;
 
@@ -73,7 +76,18 @@ class TransactionalEmits {
   bool is_committing() const { return is_on() && stall_.empty(); }
   // Acknowledges the emits of the log records up to `mark`.
   void committed(journal::Sequence mark);
-  void refused(OutputIndex output) const;
+  void refused(OutputIndex output, FaultyEmit faulty);
+
+  // --- Skipping (see ../skipping.md)
+  // Whether the emits are stalled because Kafka refuses one of them.
+  bool is_refused() const { return !stall_.empty() && refusals_ > 0; }
+  // The number of uncommitted emits in the log records up to `through`.
+  std::size_t count_through(journal::Sequence through) const;
+  // Returns the dead letter for an emit, which it must have logged, or nullopt to stop.
+  using MakeLetter = std::function<std::optional<RetainedEmit>(const RetainedEmit& emit)>;
+  // Replaces those of these emits that Kafka is known to refuse. The producer gets the letters once they are
+  // committed to the log.
+  void replace_faulty(journal::Sequence through, const MakeLetter& make_letter);
 
   // --- Stalls
   void set_stall(std::string reason);
@@ -90,6 +104,11 @@ class TransactionalEmits {
   void confirm_producer();
   void confirm_ownership();
   void submit_staged();
+  void resubmit();
+  std::string_view sink_of(OutboxRecord emit) const;
+  RetainedEmit copy_of(OutboxRecord emit) const;
+  void add_to(EmitBatch& batch, const OutboxRecord& emit, journal::Sequence sequence) const;
+  void add_letter(EmitBatch& batch, RetainedEmit letter, std::uint64_t tag) const;
   void set_bytes(std::size_t bytes);
   void settle(const OutboxRecord& emit, std::atomic<std::uint64_t> OutputCounters::*outcome) const;
 
@@ -113,6 +132,9 @@ class TransactionalEmits {
   std::size_t first_uncommitted_ = 0;                      // in the first batch
   std::size_t bytes_ = 0;                                  // of `batches_`
   std::string stall_;
+  FaultyEmit faulty_;             // from the last refusal
+  std::uint32_t refusals_ = 0;    // consecutive ones with that result
+  journal::Sequence replaced_{};  // the log record of the last replacement, until it is committed
 };
 
 }  // namespace shoal::lanes

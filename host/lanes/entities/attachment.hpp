@@ -83,7 +83,8 @@ struct Attachment {
   std::uint32_t retries = 0;
   bool exceeds_row_budget = false;  // the last attempt needed more memory for rows and reminders
   TimerId retry_due;
-  std::string failure;  // why the entity is reloading, or why its SwitchTurn failed
+  std::uint64_t retried_stamp = 0;  // the Retained::stamp of that turn's input
+  std::string failure;              // why the entity is reloading, or why its SwitchTurn failed
   // The state that was read from the state store, kept until the entity has an object. Revision 0 means that
   // the store had no state.
   journal::SharedState returned;

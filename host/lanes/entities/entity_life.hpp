@@ -265,7 +265,7 @@ bool EntityLife::apply(Turn& turn, Entity& entity, MakeRetained&& make_retained)
     if (changes.receive_timeout)
       timers_.set_receive_timeout(turn, entity, attachment, *changes.receive_timeout);
     if (changes.stash && !turn.dead_lettered()) {
-      waiting_.stash(attachment, make_retained());
+      waiting_.stash(turn, attachment, make_retained());
       retained = true;
     }
     if (changes.unstash) waiting_.unstash(entity, attachment);

@@ -7,6 +7,7 @@
 #include <variant>
 
 #include "host/lanes/entities/handler_call.hpp"
+#include "host/lanes/entities/input_skips.hpp"
 #include "host/lanes/turns/turn_capture.hpp"
 #include "shoal/base/assert.hpp"
 #include "shoal/base/bytes.hpp"
@@ -180,6 +181,8 @@ TurnResult PoolTurns::start(Turn& turn, const EntityRef& ready, Retained& retain
   }
   Entity& entity = *found;
   context_.begin(turn, context_.start_of(retained, entity));
+  if (retained.is_skipped())
+    return InputSkips{context_, entities_, waiting_, life_.retries()}.reject(turn, entity, retained);
   // A reply was screened when it arrived, but its entity may be parked between two attempts.
   if (context_.guard().screens() && (retained.reply() == nullptr || entities_.is_retrying(entity))) {
     if (const auto reason = context_.guard().screen(turn); reason != DeadLetterReason::none) return {reason};

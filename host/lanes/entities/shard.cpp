@@ -274,7 +274,9 @@ TurnResult Shard::run_retained(Turn& turn, const EntityRef& ready, const Retaine
   // An entity without an object is removed if its state cannot be loaded, but its id is still needed then.
   const std::string kept_id(entities_.is_made(*entity) ? std::string_view() : entity->id());
   const TurnResult result =
-      receive_retained(turn, entity, kept_id.empty() ? entity->id() : kept_id, retained);
+      retained.is_skipped()
+          ? input_skips().reject(turn, *entity, retained)
+          : receive_retained(turn, entity, kept_id.empty() ? entity->id() : kept_id, retained);
   if (is_reminder && result.reason == DeadLetterReason::none && !result.retained)
     context_.memory->reminder_ran();
   if (retained.is_message() && retained.envelope().is_request()) requests().settle(turn, result);

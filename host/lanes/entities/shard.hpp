@@ -22,6 +22,7 @@
 #include "host/lanes/entities/entity_life.hpp"
 #include "host/lanes/entities/expiry.hpp"
 #include "host/lanes/entities/feed_loader.hpp"
+#include "host/lanes/entities/input_skips.hpp"
 #include "host/lanes/entities/own_turns.hpp"
 #include "host/lanes/entities/passivation.hpp"
 #include "host/lanes/entities/pool_turns.hpp"
@@ -189,6 +190,7 @@ class Shard {
 
   // --- Retries (see retries.md)
   const RetryingEntities& retrying() const { return context_.retrying(); }
+  InputSkips input_skips() const { return {context_, entities_, waiting_, life_.retries()}; }
   // See CrashGuard::park. The entity's queued input is rejected at once.
   Result<void> park(std::string_view id, std::int64_t unix_ms);
 

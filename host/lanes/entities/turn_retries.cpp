@@ -21,6 +21,7 @@ TurnResult TurnRetries::schedule(const Turn& turn, const Entity& entity, Retaine
   } else {
     retrying.errors.erase(std::string(entity.id()));
   }
+  attachment.retried_stamp = waiting_.stamp(turn, retained);
   waiting_.put_back(attachment, std::move(retained));
   const Backoff backoff{context_.policy.failure.backoff_min_ms, context_.policy.failure.backoff_max_ms};
   const std::int64_t pause_ns = backoff.pause_ms(attachment.retries, turn.abi()->random) * ns_per_ms;

@@ -7,6 +7,8 @@
 #include <utility>
 #include <variant>
 
+#include "shoal/base/bytes.hpp"
+
 namespace shoal::lanes {
 
 namespace {
@@ -130,7 +132,33 @@ void WaitingTurns::put_back(Attachment& attachment, Retained retained) const {
                             std::prev(attachment.waiting.end()));
 }
 
-void WaitingTurns::stash(Attachment& attachment, Retained retained) const {
+std::uint64_t WaitingTurns::stamp(const Turn& turn, Retained& retained) const {
+  if (retained.stamp() == 0) {
+    last_stamp_ = std::max(last_stamp_ + 1, static_cast<std::uint64_t>(turn.abi()->now_ns / 1'000));
+    retained.set_stamp(last_stamp_);
+  }
+  return retained.stamp();
+}
+
+std::size_t WaitingTurns::skip_stashed(const Entity& entity, Attachment& attachment,
+                                       std::uint64_t through) const {
+  if (attachment.stash.empty()) return 0;
+  stashes_.erase(attachment.stash.front().stamp());
+  std::list<Retained> later;
+  for (auto next = attachment.stash.begin(); next != attachment.stash.end();) {
+    const auto one = next++;
+    one->stamp() <= through ? one->skip() : later.splice(later.end(), attachment.stash, one);
+  }
+  const std::size_t skipped = attachment.stash.size();
+  unstash(entity, attachment);
+  attachment.stash = std::move(later);
+  if (!attachment.stash.empty()) stashes_.emplace(attachment.stash.front().stamp(), entity.id());
+  return skipped;
+}
+
+void WaitingTurns::stash(const Turn& turn, Attachment& attachment, Retained retained) const {
+  stamp(turn, retained);
+  if (attachment.stash.empty()) stashes_.emplace(retained.stamp(), to_view(turn.abi()->entity_id));
   attachment.retained_bytes += retained.bytes();
   context_.memory->retained(retained);
   attachment.stash.push_back(std::move(retained));
@@ -140,12 +168,16 @@ void WaitingTurns::unstash(const Entity& entity, Attachment& attachment) const {
   if (context_.blocks()) {
     for (const Retained& retained : attachment.stash) context_.blocking->waits(retained.bytes());
   }
-  if (!attachment.stash.empty()) requeue_held(attachment);
+  if (!attachment.stash.empty()) {
+    stashes_.erase(attachment.stash.front().stamp());
+    requeue_held(attachment);
+  }
   attachment.waiting.splice(attachment.waiting.begin(), attachment.stash);
   if (attachment.has_queued()) make_ready(entity);
 }
 
 void WaitingTurns::drop(Attachment& attachment, const DropWaiting& dropped) const {
+  if (!attachment.stash.empty()) stashes_.erase(attachment.stash.front().stamp());
   requeue_held(attachment);
   if (context_.blocks()) {
     for (const Retained& retained : attachment.waiting) context_.blocking->waits_no_more(retained.bytes());

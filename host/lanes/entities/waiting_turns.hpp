@@ -11,7 +11,9 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
+#include <string>
 #include <string_view>
 
 #include "host/lanes/entities/shard_context.hpp"
@@ -56,7 +58,15 @@ class WaitingTurns {
   Retained take(Attachment& attachment) const;
   // Undoes `take`.
   void put_back(Attachment& attachment, Retained retained) const;
-  void stash(Attachment& attachment, Retained retained) const;
+  // Gives the turn's input a stamp if it has none, and returns it. Stamps follow the Unix time in
+  // microseconds, so that they keep growing when the shard is opened again.
+  std::uint64_t stamp(const Turn& turn, Retained& retained) const;
+  void stash(const Turn& turn, Attachment& attachment, Retained retained) const;
+  // The ids of the entities that have a stash, by the stamp of its first message.
+  const std::map<std::uint64_t, std::string>& stashes() const { return stashes_; }
+  // Marks the stashed messages with stamps up to `through` as skipped, moves them to the front of the queue,
+  // and returns their number.
+  std::size_t skip_stashed(const Entity& entity, Attachment& attachment, std::uint64_t through) const;
   // Moves the stashed messages to the front of the queue.
   void unstash(const Entity& entity, Attachment& attachment) const;
   // Removes all messages and passes them to `dropped`, stashed messages first.
@@ -79,7 +89,9 @@ class WaitingTurns {
 
   const ShardContext& context_;
   ShardEntities& entities_;
-  mutable EntityIds breaker_held_;  // bounded like the queued records
+  mutable EntityIds breaker_held_;                        // bounded like the queued records
+  mutable std::map<std::uint64_t, std::string> stashes_;  // likewise
+  mutable std::uint64_t last_stamp_ = 0;
 };
 
 }  // namespace shoal::lanes

@@ -116,7 +116,8 @@ void LanePartition::prepare_seek(Offset at) {
 
 void LanePartition::forget_unfinished(Offset at) {
   ledger_ = OffsetLedger(at);
-  retained_records_ = awaited_messages_ = retained_bytes_ = 0;
+  retained_records_ = awaited_messages_ = retained_bytes_ = rejected_emits_ = 0;
+  misplaced_ = skipped_ = no_offset;
   has_stashed_ = false;
   counters().in = counters().done + counters().dead_letters;
 }
@@ -131,6 +132,13 @@ void LanePartition::high_watermark_seen(Offset end) {
 bool LanePartition::fail(Failure failure) {
   if (failure <= failure_) return false;
   failure_ = failure;
+  return true;
+}
+
+bool LanePartition::unblock() {
+  if (failure_ != Failure::blocked || rejected_emits_ > 0 || misplaced_ != no_offset || is_leaving_)
+    return false;
+  failure_ = Failure::none;
   return true;
 }
 

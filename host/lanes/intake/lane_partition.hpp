@@ -33,6 +33,7 @@ class LanePartition {
   enum class Claim : std::uint8_t { none, held, revoked };
   enum class Failure : std::uint8_t {
     none,
+    blocked,  // until its rejected emits, or its misplaced record, are sent or skipped
     held,     // until the SourceController resumes the partition
     stopped,  // until a seek, or until the host is restarted
   };
@@ -127,6 +128,17 @@ class LanePartition {
   const std::optional<Offset>& recreated_start() const { return recreated_start_; }
   // Returns false if the partition has failed at least as badly already.
   bool fail(Failure failure);
+  // These count the emits of its records that Kafka has rejected.
+  void emit_rejected() { ++rejected_emits_; }
+  void rejected_emit_ended() { --rejected_emits_; }
+  // The offset of the misplaced record before which the partition has stopped, or `no_offset`.
+  Offset misplaced() const { return misplaced_; }
+  void set_misplaced(Offset offset) { misplaced_ = offset; }
+  // Lets that record become a dead letter when it is read again.
+  void skip_misplaced() { skipped_ = std::exchange(misplaced_, no_offset); }
+  bool is_skipped(Offset offset) const { return offset == skipped_; }
+  // Ends the failure `blocked` if its causes are gone, and returns whether it has.
+  bool unblock();
   void topic_gone() { is_topic_gone_ = true; }
   void topic_recreated(Offset first);
   // Notes that the next record arrived corrupt. Returns true if it has done so before.
@@ -228,6 +240,9 @@ class LanePartition {
   std::optional<Offset> recreated_start_;
   std::optional<Offset> resume_from_;
   std::optional<Offset> damaged_;
+  std::uint64_t rejected_emits_ = 0;
+  Offset misplaced_ = no_offset;
+  Offset skipped_ = no_offset;
 
   Commit commit_ = Commit::idle;
   Offset requested_ = no_offset;

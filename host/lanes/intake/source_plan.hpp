@@ -69,7 +69,9 @@ struct SourcePlan {
 // has stalled, or an operation on it keeps failing.
 struct PartitionEvent {
   enum class Kind {
-    stopped,        // reading has stopped until the operator has acted and the host is restarted
+    stopped,  // reading has stopped until the operator has acted and the host is restarted
+    blocked,  // reading has stopped for a rejected emit or a misplaced record; `unblocked` may follow
+    unblocked,
     offset_gone,    // the next offset is not in the topic; a call of `resume_at` may follow
     topic_gone,     // the topic does not exist; `resume_at` or `reset_topic` follows when it exists again
     fetch_failed,   // a fetch has failed, and is retried

@@ -134,6 +134,8 @@ PartitionPlan SourceReader::leave(LanePartition& partition) {
   plan.start = partition.recreated_start().value_or(partition.ledger().committable());
   plan.is_stopped = partition.failure() == LanePartition::Failure::stopped;
   plan.is_topic_recreated = partition.recreated_start().has_value();
+  if (partition.failure() == LanePartition::Failure::blocked)
+    notify(partition, PartitionEvent::Kind::unblocked, "");  // its next reader meets the cause again
   if (plan_.follows_shards) {
     const std::optional<Offset> end = reached_offset(plan_, partition);
     plan.needs_start = !end;
@@ -185,7 +187,9 @@ void SourceReader::fail(LanePartition& partition, std::string reason) {
 
 void SourceReader::report(LanePartition& partition, PartitionEvent::Kind kind, std::string reason) {
   using Failure = LanePartition::Failure;
-  if (!partition.fail(kind == PartitionEvent::Kind::stopped ? Failure::stopped : Failure::held)) return;
+  Failure failure = kind == PartitionEvent::Kind::stopped ? Failure::stopped : Failure::held;
+  if (kind == PartitionEvent::Kind::blocked) failure = Failure::blocked;
+  if (!partition.fail(failure)) return;
   spdlog::error("source {}: {} is held at offset {}: {}", plan_.name, name_of(partition.plan()),
                 partition.ledger().committable().value, reason);
   notify(partition, kind, std::move(reason));
@@ -252,6 +256,11 @@ void SourceReader::tick(Clock::time_point now) {
     if (!batch_is_out_ && partition->resume_if_requested()) {
       reassign(*partition);
       schedule_commit();
+    }
+    if (!batch_is_out_ && partition->unblock()) {
+      notify(*partition, PartitionEvent::Kind::unblocked, "");
+      if (partition->is_assigned()) reassign(*partition);
+      commit_again();
     }
     if (!batch_is_out_ && !partition->has_held_records()) {
       // A partition that is leaving may have consumed records that get no turn here.

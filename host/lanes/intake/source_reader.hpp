@@ -111,6 +111,10 @@ class SourceReader {
 
   // Stops the partition. Its committed offset stays before the record that could not be finished.
   void fail(LanePartition& partition, std::string reason);
+  // Stops reading the partition until LanePartition::unblock succeeds.
+  void block(LanePartition& partition, std::string reason) {
+    report(partition, PartitionEvent::Kind::blocked, std::move(reason));
+  }
 
   // `resume_at` and `reset_topic` are the SourceController's responses to a PartitionEvent. Both ignore a
   // partition that this lane does not have. `resume_at` resumes at `at`, which must not be before the last

@@ -15,6 +15,9 @@ namespace shoal::lanes {
 namespace {
 
 constexpr Backoff refused_pauses{1'000, 60'000};
+// In a busy partition, a record never has a batch to itself. It is at fault if it fails with so many
+// different batches.
+constexpr std::uint32_t probes_max = 5;
 constexpr std::size_t at_once_max = 65'536;
 constexpr std::size_t refused_bytes_beside = 256;  // the approximate overhead of strings and a map node
 
@@ -28,7 +31,9 @@ std::size_t value_bytes_left(const RefusedEmits::Refused& refused) {
 
 // Returns false if nothing is left to truncate.
 bool cut(RefusedEmits::Refused& refused) {
-  if (!is_dead_letter(refused.emit) || (refused.cuts > 0 && value_bytes_left(refused) == 0)) return false;
+  if (!is_dead_letter(refused.emit) || refused.stays_whole ||
+      (refused.cuts > 0 && value_bytes_left(refused) == 0))
+    return false;
   ++refused.cuts;
   return true;
 }
@@ -61,7 +66,7 @@ bool RefusedEmits::Refused::add_to(Outbox& outbox, std::uint64_t tag) const {
 
 void RefusedEmits::add(const journal::EmitId& id, Refused&& refused, bool too_large) {
   if (is_dead_letter(refused.emit)) refused.emit.record.timestamp_ms = -1;  // the time at which it is sent
-  if (too_large) cut(refused);
+  refused.is_at_fault = too_large && !cut(refused);
   const std::size_t bytes = bytes_of(refused.emit);
   if (emits_.try_emplace(id, std::move(refused)).second) bytes_ += bytes;
 }
@@ -73,10 +78,14 @@ const RefusedEmits::Refused* RefusedEmits::stuck() const {
 }
 
 RefusedEmits::Emits::node_type RefusedEmits::taken(std::size_t number) {
-  auto taken = emits_.extract(sent_.at(number));
-  bytes_ -= bytes_of(taken.mapped().emit);
   ++reported_;
-  return taken;
+  return remove(sent_.at(number));
+}
+
+RefusedEmits::Emits::node_type RefusedEmits::remove(const journal::EmitId& id) {
+  auto removed = emits_.extract(id);
+  bytes_ -= bytes_of(removed.mapped().emit);
+  return removed;
 }
 
 void RefusedEmits::refused_again(std::size_t number, const kafka::DeliveryReport& report) {
@@ -84,6 +93,9 @@ void RefusedEmits::refused_again(std::size_t number, const kafka::DeliveryReport
   refused.reason = report.reason;
   is_permanent_ = is_permanent_ || report.permanent;
   refused.is_stuck = !report.too_large || !cut(refused);
+  if (is_hurried_ && sent_.size() == 1) ++refused.probes;
+  if (refused.is_stuck && (!report.permanent || !report.shares_batch || refused.probes >= probes_max))
+    refused.is_at_fault = true;
   is_cut_ = is_cut_ || !refused.is_stuck;
   ++reported_;
 }
@@ -107,6 +119,7 @@ bool RefusedEmits::may_send(std::int64_t now_ns) {
 
 void RefusedEmits::end_round(std::int64_t now_ns) {
   tried_ = {};
+  is_hurried_ = false;
   due_ns_ = now_ns + refused_pauses.pause_ms(++rounds_, 0) * ns_per_ms;
 }
 

@@ -1,6 +1,6 @@
 #pragma once
 // RefusedEmits keeps the emits (output records) that Kafka has rejected, and retries them until Kafka accepts
-// them. It is used for all outputs of a durable shard, and for the dead letters of non-durable shards. The
+// them. It is used for all outputs of a durable shard, and for those of a non-durable shard's records. The
 // class reads no clock; the caller passes the time.
 //
 // All kept emits are retried, oldest first, one second after the first rejection, and then with a back-off
@@ -50,6 +50,9 @@ class RefusedEmits {
     std::string_view reason;            // points to static text
     std::uint32_t cuts = 0;             // how often this dead letter was truncated
     bool is_stuck = false;              // at least one retry has also failed
+    bool is_at_fault = false;  // it was rejected for itself or for its topic, and not only with its batch
+    std::uint32_t probes = 0;  // how often it has failed as the only emit of a hurried attempt
+    bool stays_whole = false;  // it is a dead letter that must not be truncated
 
     // Adds the record to `outbox`, truncated if necessary. Returns false if the outbox is full.
     // Requires: `output` is set.
@@ -65,6 +68,24 @@ class RefusedEmits {
   // Returns the oldest emit that needs an operator's attention, or null.
   const Refused* stuck() const;
   std::size_t bytes() const { return bytes_; }
+
+  // Whether an attempt to send the emit has not been reported yet.
+  bool is_in_flight(const journal::EmitId& id) const {
+    return reported_ < sent_.size() && std::ranges::binary_search(sent_, id);
+  }
+  // Whether Kafka is known to reject this very emit, and is not about to accept it.
+  bool may_skip(const Emits::value_type& one) const {
+    return (one.second.is_at_fault || !one.second.output) && !is_in_flight(one.first);
+  }
+  // Requires: the emit is kept, and is not in flight.
+  Emits::node_type remove(const journal::EmitId& id);
+  // Starts a round of retries now, which passes over the emits that are at fault. During that round, the
+  // caller should also call `send_again` after each report.
+  void hurry() {
+    is_hurried_ = true;
+    due_ns_ = 0;
+  }
+  bool is_hurried() const { return is_hurried_; }
 
   // Calls `find(sink)` for the emits that have no output. If it returns one, the back-off starts again.
   template <class Find>
@@ -84,7 +105,7 @@ class RefusedEmits {
   void send_again(std::int64_t now_ns, Send&& send) {
     if (!may_send(now_ns)) return;
     for (auto next = emits_.upper_bound(tried_); next != emits_.end() && sent_.size() < at_once_; ++next) {
-      if (!next->second.output) continue;
+      if (!next->second.output || (is_hurried_ && next->second.is_at_fault)) continue;
       if (!send(next->second, sent_.size())) return;
       sent_.push_back(next->first);
     }
@@ -107,6 +128,7 @@ class RefusedEmits {
   std::vector<journal::EmitId> sent_;
   std::size_t reported_ = 0;
   std::size_t at_once_ = 1;
+  bool is_hurried_ = false;
   bool is_permanent_ = false;  // an attempt, or its batch, failed permanently
   bool is_cut_ = false;        // a dead letter was truncated, and is retried at once
 };

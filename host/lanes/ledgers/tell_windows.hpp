@@ -76,8 +76,10 @@ class TellWindows {
     std::optional<std::uint64_t> resend_from{};  // during a retransmission, the next tell to resend
     std::uint8_t distance = 0;                   // the receiver's `distance()`, from its last acknowledgement
     bool holds = false;                          // the window is full
-    // True if an error has been reported because the tells cannot be sent.
-    bool is_reported = false;
+    // When a tell was last found to have no receiver, in microseconds of Unix time, and `next()` at that
+    // time.
+    std::uint64_t undeliverable_us = 0;
+    std::uint64_t undeliverable_below = 0;
     // True if acknowledgements have arrived that are not in the shard's log yet.
     bool is_to_be_noted = false;
     bool is_staged = false;  // some of the tells wait for the shard's next log record
@@ -115,6 +117,7 @@ class TellWindows {
   // Returns how far windows are acknowledged, for at most `count_max` windows whose latest acknowledgements
   // are not in the log yet. The caller must log the result, which is valid until the next call.
   std::span<const journal::SourcePosition> take_notes(std::size_t count_max);
+  bool has_notes() const { return !to_note_.empty(); }
 
   // Starts the retransmissions that are due, and sends one burst of tells for each retransmission under way.
   template <class Send>
@@ -151,6 +154,7 @@ class TellWindows {
   }
   // Returns the window that has waited longest for an acknowledgement, or null if all windows are empty.
   const Window* oldest() const;
+  const std::map<TellTarget, Window>& all() const { return windows_; }
   std::size_t size() const { return size_; }
   std::size_t bytes() const { return bytes_; }
 

@@ -48,6 +48,14 @@ struct EmitBatch {
   std::size_t bytes() const { return emits.bytes() + sequences.size() * emit_overhead_bytes; }
 };
 
+// An emit that Kafka has refused for itself or for its topic, and not only along with other emits.
+struct FaultyEmit {
+  std::shared_ptr<const EmitBatch> batch{};  // null if no such emit is known
+  std::size_t at = 0;
+  bool is_of_topic = false;  // Kafka refuses all emits to that sink
+  friend bool operator==(const FaultyEmit&, const FaultyEmit&) = default;
+};
+
 struct TransactionEvent {
   enum class Kind : std::uint8_t {
     log_producer,     // the transactional id `text` must be appended to the shard's log
@@ -62,6 +70,7 @@ struct TransactionEvent {
   std::string text{};
   journal::Sequence mark{};
   OutputIndex output = 0;
+  FaultyEmit faulty{};  // for `refused`
 };
 
 class TransactionPort {
@@ -76,6 +85,10 @@ class TransactionPort {
   virtual void ownership_proven(const EmitStreamId& stream) = 0;
   // Queues the batch until it is committed. The caller bounds the bytes that it has queued.
   virtual void submit(const EmitStreamId& stream, std::shared_ptr<const EmitBatch> batch) = 0;
+  // Replaces all queued batches, and ends the pause after a refusal. A transaction that has begun may still
+  // commit.
+  virtual void resubmit(const EmitStreamId& stream,
+                        std::vector<std::shared_ptr<const EmitBatch>> batches) = 0;
   // From now on, the stream's emits do not wait for the transaction interval.
   virtual void expedite(const EmitStreamId& stream) = 0;
   // Drops the queued batches. A transaction that has begun may still commit.

@@ -36,7 +36,8 @@ std::optional<LetterOutcome> why_skipped(const Shard& shard, const Letter& lette
   if (letter.is_truncated) return LetterOutcome::truncated;
   if (letter.kind == LetterKind::emit)
     return shard.is_durable() ? std::nullopt : std::optional(LetterOutcome::no_receiver);
-  if (letter.kind == LetterKind::ask || !is_entity_id(letter.entity, placement))
+  if (letter.kind == LetterKind::ask || letter.kind == LetterKind::reminder ||
+      !is_entity_id(letter.entity, placement))
     return LetterOutcome::no_receiver;
   if (letter.kind != LetterKind::reply && shard.generations().known().find_message(letter.message) == nullptr)
     return LetterOutcome::unknown_message;

@@ -170,7 +170,8 @@ bool RecordRun::run_batch() {
   RecordEnd end = RecordEnd::done;
   std::uint32_t outputs = journal == nullptr ? holds_of_turn(ctx_, partition.shard()) : 1;
   if (result.reason != DeadLetterReason::none) [[unlikely]] {
-    if (result.reason == DeadLetterReason::misaligned_key && reader.plan().holds_misplaced)
+    if (result.reason == DeadLetterReason::misaligned_key && reader.plan().holds_misplaced &&
+        !partition.is_skipped(Offset{record.offset}))
       return stop_before(record);
     end = RecordEnd::dead_letter;
     outputs += add_dead_letter(reader, partition, record, tag, result.reason);
@@ -228,7 +229,8 @@ void RecordRun::stop_before(const shoal_record& record) {
   const std::string& type = shard.type().name;
   const std::string first_step =
       shard.is_durable() ? "" : fmt::format("set types.{}.shards to the topic's partition count, or ", type);
-  running_->reader->fail(
+  running_->partition->set_misplaced(Offset{record.offset});
+  running_->reader->block(
       *running_->partition,
       fmt::format("{0}: partitions were added to the topic while type {1} kept its shards, or a producer "
                   "uses another partitioner; with 'shoal apply', {2}name the partitioner in "
@@ -264,7 +266,7 @@ std::uint32_t RecordRun::add_dead_letter(SourceReader& reader, LanePartition& pa
                                          worker == nullptr ? std::string_view() : worker->id()});
   const OutboxRecord sent = letter.to(*output, tag);
   if (!outbox.add(sent)) {
-    outflow_.outputs().retain_letter(
+    outflow_.outputs().retain(
         with_output(tag, *output), kafka::copy_of(sent.key, sent.value, sent.headers, sent.timestamp_ms),
         "it exceeds the size of the host's output buffer", !fits(sent, outbox_bytes_max));
   }

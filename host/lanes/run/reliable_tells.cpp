@@ -21,9 +21,11 @@ std::optional<std::uint64_t> resendable_through(const Shard& shard, std::int64_t
   return shard.journal()->may_reply(now_ns) ? std::optional(shard.journal()->committed()) : std::nullopt;
 }
 
-// The tell waits in the log until its type exists again. That is logged once per window.
-bool cannot_send(const Shard& shard, TellWindows::Window& window, const StoredTell& tell) {
-  if (!std::exchange(window.is_reported, true)) {
+// The tell waits in the log until its type exists again. That is logged once for the tells in the window.
+bool cannot_send(const Turn& turn, const Shard& shard, TellWindows::Window& window, const StoredTell& tell) {
+  if (window.first >= window.undeliverable_below) {
+    window.undeliverable_below = window.next();
+    window.undeliverable_us = static_cast<std::uint64_t>(turn.abi()->now_ns / 1'000);
     spdlog::error(
         "type {} shard {}: {} tells are waiting for type {}, which is not open on this host, is not durable, "
         "or has no message '{}': load a module that provides it",
@@ -33,6 +35,39 @@ bool cannot_send(const Shard& shard, TellWindows::Window& window, const StoredTe
 }
 
 }  // namespace
+
+const modules::MessageType* find_receivable(const Catalogue& catalogue, const TellWindows::Window& window,
+                                            const StoredTell& tell) {
+  const Catalogue::Entry* entry = catalogue.find(journal::type_number(window.type));
+  if (entry == nullptr || !entry->is_durable) return nullptr;
+  return entry->type->find_any_message(modules::message_number(tell.message));
+}
+
+TellMark mark_of(const Shard& sender, const TellWindows::Window& window, std::uint64_t number) {
+  return {window.source,
+          sender.type_number(),
+          sender.id(),
+          false,
+          number,
+          window.first,
+          sender.tells().windows().distance(),
+          !sender.is_durable()};
+}
+
+EnvelopeParts parts_of(const TellWindows::Window& window, const StoredTell& tell, const TellMark& mark) {
+  EnvelopeParts parts;
+  parts.type = journal::type_number(window.type);
+  parts.shard = window.shard;
+  parts.id = tell.id;
+  parts.hash = hash_of(tell.id);
+  parts.body = tell.body ? to_bytes(*tell.body) : null_bytes;
+  parts.traceparent = tell.traceparent;
+  parts.request_id = tell.request_id;
+  parts.tell = &mark;
+  parts.sender_id = tell.sender_id;
+  parts.event_time_ms = tell.event_time_ms;
+  return parts;
+}
 
 void ReliableTells::run(Shard& shard, const Envelope& message, Entity* guess) {
   if (!shard.is_durable()) return;  // it was sent before the type was reopened, and stays with its sender
@@ -120,9 +155,9 @@ std::string ReliableTells::describe_stall(const Shard& shard) const {
   return fmt::format(
       "type {} shard {} has not acknowledged {} tells of type {} shard {} for {} s: find its home with "
       "'shoal shard list', and check whether its entities stash the tells or it is under back-pressure "
-      "itself",
+      "itself; 'shoal skip {}' lists what blocks it",
       window->type, window->shard.value, window->queue.size(), shard.type().name, shard.id().value,
-      std::chrono::duration_cast<std::chrono::seconds>(waited).count());
+      std::chrono::duration_cast<std::chrono::seconds>(waited).count(), window->type);
 }
 
 void ReliableTells::hurry(const std::set<ShardKey>& targets) {
@@ -143,35 +178,14 @@ void ReliableTells::send_again(Shard& shard) {
 
 bool ReliableTells::send(const Shard& shard, TellWindows::Window& window, const StoredTell& tell,
                          std::uint64_t number) {
-  const Catalogue::Entry* entry = ctx_.catalogue.find(journal::type_number(window.type));
-  const modules::MessageType* message =
-      entry == nullptr || !entry->is_durable
-          ? nullptr
-          : entry->type->find_any_message(modules::message_number(tell.message));
-  if (message == nullptr) return cannot_send(shard, window, tell);
+  const modules::MessageType* message = find_receivable(ctx_.catalogue, window, tell);
+  if (message == nullptr) return cannot_send(ctx_.turn, shard, window, tell);
   // Half of the outgoing buffer stays free for turns.
   if (ctx_.outgoing().bytes() >= outgoing_bytes_max / 2) return false;
-  const TellMark mark{window.source,
-                      shard.type_number(),
-                      shard.id(),
-                      false,
-                      number,
-                      window.first,
-                      shard.tells().windows().distance(),
-                      !shard.is_durable()};
-  EnvelopeParts parts;
-  parts.type = entry->type->number;
-  parts.shard = window.shard;
+  const TellMark mark = mark_of(shard, window, number);
+  EnvelopeParts parts = parts_of(window, tell, mark);
   parts.message = message->number;
   parts.codec = message->codec;
-  parts.id = tell.id;
-  parts.hash = hash_of(tell.id);
-  parts.body = tell.body ? to_bytes(*tell.body) : null_bytes;
-  parts.traceparent = tell.traceparent;
-  parts.request_id = tell.request_id;
-  parts.tell = &mark;
-  parts.sender_id = tell.sender_id;
-  parts.event_time_ms = tell.event_time_ms;
   if (!ctx_.outgoing().add(parts)) return false;
   count(ctx_.counters.tells_resent);
   return true;

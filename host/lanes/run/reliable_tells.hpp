@@ -13,6 +13,14 @@
 
 namespace shoal::lanes {
 
+// Returns the tell's message, or null if the window's type is not open, is not durable, or lacks that
+// message.
+const modules::MessageType* find_receivable(const Catalogue& catalogue, const TellWindows::Window& window,
+                                            const StoredTell& tell);
+TellMark mark_of(const Shard& sender, const TellWindows::Window& window, std::uint64_t number);
+// Returns a tell's envelope, without its message's number and codec. It refers to the arguments.
+EnvelopeParts parts_of(const TellWindows::Window& window, const StoredTell& tell, const TellMark& mark);
+
 class ReliableTells {
  public:
   ReliableTells(LaneContext& ctx, Outflow& outflow) : ctx_(ctx), outflow_(outflow) {}

@@ -119,6 +119,11 @@ void ReplyRun::expire(std::uint32_t slot, TimerId deadline) {
   end_by_host(*asks_.close(address), SHOAL_STATUS_DEADLINE, text);
 }
 
+void ReplyRun::cancel(const ReplyAddress& address, std::string_view text) {
+  ctx_.shared_state.timers.cancel(asks_.find(address)->deadline);
+  end_by_host(*asks_.close(address), SHOAL_STATUS_DEADLINE, text);
+}
+
 void ReplyRun::end_by_host(const Ask& ask, shoal_status status, std::string_view text) {
   std::string reason(text);
   const bool means_not_run = is_transient(status) || status == SHOAL_STATUS_NOT_ACTIVE ||

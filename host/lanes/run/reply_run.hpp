@@ -31,6 +31,8 @@ class ReplyRun {
   void run(const Envelope& reply);
   // Called when an ask's timer `deadline` is due. `slot` is the ask's index in the AskTable.
   void expire(std::uint32_t slot, TimerId deadline);
+  // Ends an open ask now, as if its deadline had passed. `text` is the error for the asker.
+  void cancel(const ReplyAddress& address, std::string_view text);
   // Called when the asker's `on_reply` has ended, or the reply has been queued at the asker.
   void settle(Shard& shard, const AskReply& reply, const TurnResult& result);
   // Runs the replies to ordered asks that have waited for earlier ones. Returns false if there are none, or

@@ -32,7 +32,7 @@ bool handle_transaction_events(LaneContext& ctx) {
         emits.set_stall(std::move(event.text));
         break;
       case TransactionEvent::Kind::refused:
-        emits.refused(event.output);
+        emits.refused(event.output, std::move(event.faulty));
         break;
     }
   }

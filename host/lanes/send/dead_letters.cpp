@@ -154,6 +154,16 @@ void DeadLetters::add_failed_reply(std::string_view type, const AskReply& reply,
   if (lines_.admits()) spdlog::warn("dead letter: a reply to type {}: {}", type, text_of(reason, detail));
 }
 
+void DeadLetters::add_skipped(std::string_view type, DeadLetterEntry entry) {
+  constexpr DeadLetterReason reason = DeadLetterReason::skipped;
+  count(counters_.message_dead_letters);
+  count_reason(counters_.message_dead_letters_by_reason, reason);
+  count_for_type(type, reason);
+  const std::string detail = entry.detail;
+  if (stores_next()) keep(std::move(entry), reason, detail);
+  if (lines_.admits()) spdlog::warn("dead letter: an output of type {}: {}", type, text_of(reason, detail));
+}
+
 void DeadLetters::show(DeadLetterEntry entry) const {
   if (options_.log != nullptr) options_.log->add(options_.lane, std::move(entry));
 }

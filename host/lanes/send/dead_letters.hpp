@@ -75,6 +75,8 @@ class DeadLetters {
   // Adds an `on_reply` that has failed, or could not run.
   void add_failed_reply(std::string_view type, const AskReply& reply, DeadLetterReason reason,
                         std::string_view detail);
+  // Adds an emit, an ask or a tell of `type` that an operator has skipped.
+  void add_skipped(std::string_view type, DeadLetterEntry entry);
   // Stores, for operators, a dead letter that was recovered from a shard's log. It is not counted again.
   void show(DeadLetterEntry entry) const;
   // Logs how many log lines were suppressed since the last call.

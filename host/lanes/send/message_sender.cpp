@@ -35,6 +35,7 @@ shoal_status status_of(DeadLetterReason reason) {
       return SHOAL_STATUS_NOT_ACTIVE;
     case DeadLetterReason::refused_by_turn:
     case DeadLetterReason::parked:
+    case DeadLetterReason::skipped:
       return SHOAL_STATUS_DEAD_LETTER;
     default:
       return SHOAL_STATUS_FAILED;

@@ -106,7 +106,12 @@ bool OutputSender::take_reports() {
   std::size_t all = 0;
   while (all < reports_a_round) {
     const std::size_t taken = ctx_.inbox.take_reports(reports_);
-    for (std::size_t i = 0; i < taken; ++i) acknowledge(reports_[i]);
+    for (std::size_t i = 0; i < taken; ++i) {
+      const std::uint64_t tag = reports_[i].tag;
+      acknowledge(reports_[i]);
+      if ((tag & sent_again) != 0) [[unlikely]]
+        continue_hurried(tag);
+    }
     all += taken;
     if (taken < reports_.size()) break;
   }
@@ -121,18 +126,27 @@ void OutputSender::acknowledge(kafka::DeliveryReport& report) {
   if (!report.ok) return not_sent(std::exchange(report, {}));
   const Origin& origin = ctx_.origin_of(report.tag);
   if (origin.shard != nullptr) return origin.shard->journal()->emits().acknowledged(ticket_of(report.tag));
-  if (origin.partition == nullptr) return letter_taken(report.tag);
-  release_output(ctx_, origin, report.tag);
+  if (origin.partition != nullptr) return release_output(ctx_, origin, report.tag);
+  if (!is_letter_again(report.tag)) return ctx_.replay_holds.release(report.tag);
+  finish(retained_.taken(lower_bits(report.tag, emit_ticket_bits)));
 }
 
-// Kafka has rejected an output. Its record can never finish, so its partition stops before it. A durable
-// shard's outputs, and dead letters, are retained instead.
+void OutputSender::continue_hurried(std::uint64_t tag) {
+  if (ctx_.is_draining()) return;
+  if (const Shard* shard = ctx_.origin_of(tag).shard) {
+    PendingEmits& emits = shard->journal()->emits();
+    if (emits.refused().is_hurried()) emits.send_refused(ctx_.outbox(), ctx_.steady_ns());
+  } else if (retained_.is_hurried()) {
+    send_retained();
+  }
+}
+
 void OutputSender::not_sent(const kafka::DeliveryReport& report) {
   const std::string& topic = ctx_.table.outputs[output_of(report.tag)].topic;
   const Origin& origin = ctx_.origin_of(report.tag);
   if (origin.shard != nullptr) return origin.shard->journal()->emits().retain_refused(report);
   if (is_letter_again(report.tag))
-    return letters_.refused_again(lower_bits(report.tag, emit_ticket_bits), report);
+    return retained_.refused_again(lower_bits(report.tag, emit_ticket_bits), report);
   if (origin.partition == nullptr) {
     if (ctx_.replay_holds.reject(report.tag))
       return spdlog::error("an output of a replayed dead letter to topic {} was rejected: {}", topic,
@@ -145,29 +159,38 @@ void OutputSender::not_sent(const kafka::DeliveryReport& report) {
           topic, report.reason);
     return;
   }
-  if (ctx_.table.sinks.is_dead_letters(static_cast<OutputIndex>(output_of(report.tag))))
-    return retain_letter(report.tag, *report.record, report.reason, report.too_large);
-  origin.reader->fail(*origin.partition, fmt::format("an output to topic {} was rejected: {}; fix the cause "
-                                                     "and restart the host: its record will be read again",
-                                                     topic, report.reason));
+  retain(report.tag, *report.record, report.reason, report.too_large);
+  if (ctx_.table.sinks.is_dead_letters(static_cast<OutputIndex>(output_of(report.tag)))) return;
+  origin.partition->emit_rejected();
+  origin.reader->block(
+      *origin.partition,
+      fmt::format("an output to topic {} was rejected: {}; fix the cause: it is retried automatically", topic,
+                  report.reason));
 }
 
-void OutputSender::retain_letter(std::uint64_t tag, kafka::RecordCopy letter, std::string_view reason,
-                                 bool too_large) {
+void OutputSender::retain(std::uint64_t tag, kafka::RecordCopy record, std::string_view reason,
+                          bool too_large) {
   const auto output = static_cast<OutputIndex>(output_of(tag));
-  RefusedEmits::Refused refused{{ctx_.table.sinks[output], std::move(letter)}, output, reason};
+  RefusedEmits::Refused refused{{ctx_.table.sinks[output], std::move(record)}, output, reason};
   ctx_.origin_of(tag).partition->retain(bytes_of(refused.emit));
-  letters_.add({journal::Sequence{tag}, letters_retained_++}, std::move(refused), too_large);
+  retained_.add({journal::Sequence{tag}, retained_count_++}, std::move(refused), too_large);
 }
 
-void OutputSender::letter_taken(std::uint64_t tag) {
-  if (!is_letter_again(tag)) return ctx_.replay_holds.release(tag);
-  const auto taken = letters_.taken(lower_bits(tag, emit_ticket_bits));
-  const std::uint64_t first_tag = taken.key().sequence.value;
-  const Origin& origin = ctx_.origin_of(first_tag);
+void OutputSender::replace(const journal::EmitId& id, RefusedEmits::Refused letter) {
+  LanePartition& partition = *ctx_.origin_of(id.sequence.value).partition;
+  partition.retain(bytes_of(letter.emit));
+  partition.release(bytes_of(retained_.remove(id).mapped().emit));
+  retained_.add(id, std::move(letter));
+}
+
+void OutputSender::finish(const RefusedEmits::Emits::node_type& output) const {
+  const std::uint64_t tag = output.key().sequence.value;
+  const Origin& origin = ctx_.origin_of(tag);
   if (origin.partition == nullptr) return;  // the partition has been reopened since
-  origin.partition->release(bytes_of(taken.mapped().emit));
-  release_output(ctx_, origin, first_tag);
+  origin.partition->release(bytes_of(output.mapped().emit));
+  if (!ctx_.table.sinks.is_dead_letters(static_cast<OutputIndex>(output_of(tag))))
+    origin.partition->rejected_emit_ended();
+  release_output(ctx_, origin, tag);
 }
 
 void OutputSender::retry_refused() {
@@ -186,25 +209,35 @@ void OutputSender::retry_refused() {
       ++others;
     }
   }
-  retry_letters();
+  retry_retained();
   if (others > 0) shown += fmt::format("; {} more shards of the lane are affected", others);
   ctx_.counters.refused.show(std::move(shown));
 }
 
-void OutputSender::retry_letters() {
-  if (letters_.all().empty()) return ctx_.counters.retained_letters.show("");
-  if (!ctx_.is_draining()) {
-    letters_.send_again(ctx_.steady_ns(), [this](const RefusedEmits::Refused& refused, std::size_t number) {
-      return refused.add_to(ctx_.outbox(), tag_of_letter_again(number));
-    });
+void OutputSender::send_retained() {
+  retained_.send_again(ctx_.steady_ns(), [this](const RefusedEmits::Refused& refused, std::size_t number) {
+    return refused.add_to(ctx_.outbox(), tag_of_letter_again(number));
+  });
+}
+
+// If a partition has closed, its next reader produces its outputs again.
+void OutputSender::retry_retained() {
+  const RefusedEmits::Refused* stuck = nullptr;
+  for (auto next = retained_.all().begin(); next != retained_.all().end();) {
+    const auto& [id, refused] = *next++;
+    if (ctx_.origin_of(id.sequence.value).partition == nullptr) {
+      if (!retained_.is_in_flight(id)) drop(id);
+    } else if (stuck == nullptr && refused.is_stuck && ctx_.table.sinks.is_dead_letters(*refused.output)) {
+      stuck = &refused;
+    }
   }
-  const RefusedEmits::Refused* stuck = letters_.stuck();
+  if (!retained_.all().empty() && !ctx_.is_draining()) send_retained();
   ctx_.counters.retained_letters.show(stuck == nullptr
                                           ? ""
                                           : fmt::format("topic {} rejects dead letters ({} waiting): {}; fix "
                                                         "the cause: they are retried automatically",
                                                         ctx_.table.outputs[*stuck->output].topic,
-                                                        letters_.all().size(), stuck->reason));
+                                                        retained_.all().size(), stuck->reason));
 }
 
 std::string OutputSender::describe_refused(const Shard& shard) const {

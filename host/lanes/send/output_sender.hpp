@@ -2,9 +2,9 @@
 // OutputSender passes the records that entities emit to the Kafka producer. It routes each delivery report to
 // whatever waits for it: the OffsetLedger of the consumed partition, or a durable shard.
 //
-// An output that Kafka rejects is kept and retried if it belongs to a durable shard or is a dead letter. Any
-// other rejected output stops the consumed partition that caused the output. One lane (worker thread) owns
-// and uses the object.
+// An output that Kafka rejects is kept and retried, if it belongs to a durable shard or to a consumed record.
+// A non-durable shard's rejected emit also blocks that record's partition. One lane (worker thread) owns and
+// uses the object.
 
 #include <array>
 #include <cstdint>
@@ -29,29 +29,40 @@ class OutputSender {
   // report.
   bool take_reports();
 
-  // Keeps a dead letter that could not be sent, for a retry. The consumed Kafka record stays unfinished
-  // meanwhile, and its partition continues up to the limit of in-flight records.
-  void retain_letter(std::uint64_t tag, kafka::RecordCopy letter, std::string_view reason, bool too_large);
+  // Keeps an output that could not be sent, for a retry. The consumed Kafka record stays unfinished
+  // meanwhile.
+  void retain(std::uint64_t tag, kafka::RecordCopy record, std::string_view reason, bool too_large);
   // Adds rejected outputs that are due for a retry to the lane's outbox, and reports outputs that keep
   // failing. Call it at each periodic tick.
   void retry_refused();
+
+  // The outputs that `retain` has kept. The sequence number of each id is the output's tag.
+  const RefusedEmits& retained() const { return retained_; }
+  // Gives one of them up, so that its record can finish. Requires: it is not in flight.
+  void drop(const journal::EmitId& id) { finish(retained_.remove(id)); }
+  // Sends a dead letter in its place. Requires: the same, and its partition is open.
+  void replace(const journal::EmitId& id, RefusedEmits::Refused letter);
+  // See RefusedEmits::hurry.
+  void hurry() { retained_.hurry(); }
 
  private:
   std::optional<std::uint32_t> slot_for(OutputIndex output);
   void keep_foreign(const OutboxRecord& record) const;
   void acknowledge(kafka::DeliveryReport& report);
   void not_sent(const kafka::DeliveryReport& report);
-  void letter_taken(std::uint64_t tag);
-  void retry_letters();
+  void finish(const RefusedEmits::Emits::node_type& output) const;
+  void continue_hurried(std::uint64_t tag);
+  void send_retained();
+  void retry_retained();
   std::string describe_refused(const Shard& shard) const;
 
   LaneContext& ctx_;
   std::vector<kafka::DeliveryReport> reports_;     // the reports that are being processed
   std::array<OutputIndex, output_slots> slots_{};  // the output that each slot in a sent tag stands for
-  // Unsent dead letters for consumed records, keyed by their original tags.
-  RefusedEmits letters_;
-  // A counter that distinguishes several dead letters of one record.
-  std::uint32_t letters_retained_ = 0;
+  // Unsent outputs of consumed records, keyed by their original tags.
+  RefusedEmits retained_;
+  // A counter that distinguishes several outputs of one record.
+  std::uint32_t retained_count_ = 0;
 };
 
 }  // namespace shoal::lanes

@@ -15,6 +15,7 @@
 #include <memory>
 #include <vector>
 
+#include "host/lanes/telemetry/blockage.hpp"
 #include "host/lanes/telemetry/blockers.hpp"
 #include "host/lanes/telemetry/dead_letter.hpp"
 #include "host/lanes/telemetry/latency_histogram.hpp"
@@ -137,6 +138,7 @@ struct TypeCounters {
   std::array<std::atomic<std::uint64_t>, dead_letter_reasons>
       dead_letters{};  // meant for the type, by reason
   ShardSet open_breakers;
+  ShownBlockages blockages;  // those that health issues mention, as of the last tick
   std::atomic<std::uint64_t> breaker_trips{0};
   // The number of remembered entities, and how many of them have yet to be started, as of the last tick.
   std::atomic<std::uint64_t> remembered{0};

@@ -33,14 +33,16 @@ enum class DeadLetterReason : std::uint8_t {
   unknown_message,   // the module version that runs the entity has no handler for the message
   suspended,         // the type runs no turns after repeated crashes
   unreadable,        // no loaded module can read the entity's state; only external calls fail for that
+  skipped,           // it blocked other work, and an operator has skipped it
 };
 
-inline constexpr std::size_t dead_letter_reasons = 24;
+inline constexpr std::size_t dead_letter_reasons = 25;
 
 // Whether the dead letter is a sign of trouble, because neither the module nor the sender has asked for it.
 constexpr bool is_unintended(DeadLetterReason reason) {
   return reason != DeadLetterReason::none && reason != DeadLetterReason::refused_by_admit &&
-         reason != DeadLetterReason::refused_by_turn && reason != DeadLetterReason::not_active;
+         reason != DeadLetterReason::refused_by_turn && reason != DeadLetterReason::not_active &&
+         reason != DeadLetterReason::skipped;
 }
 
 // In a shard's log, an output name with this prefix stands for a dead-letter topic; no sink can have such a
@@ -97,6 +99,8 @@ constexpr std::string_view name_of(DeadLetterReason reason) {
       return "suspended";
     case DeadLetterReason::unreadable:
       return "unreadable";
+    case DeadLetterReason::skipped:
+      return "skipped";
   }
   return "unknown";
 }

@@ -29,6 +29,7 @@ enum class DeadLetterKind : std::uint8_t {
   ask,
   reply,
   turn,  // a failed timer, reminder or receive timeout
+  emit,  // an output that an operator has skipped
 };
 
 constexpr std::string_view name_of(DeadLetterKind kind) {
@@ -37,6 +38,8 @@ constexpr std::string_view name_of(DeadLetterKind kind) {
       return "record";
     case DeadLetterKind::tell:
       return "tell";
+    case DeadLetterKind::emit:
+      return "emit";
     case DeadLetterKind::ask:
       return "ask";
     case DeadLetterKind::reply:

@@ -100,6 +100,14 @@ DeadLetterRecord::DeadLetterRecord(const Letter& earlier, const Cause& cause)
   add_entity_type(cause);
 }
 
+DeadLetterRecord::DeadLetterRecord(const kafka::RecordCopy& content, const Cause& cause)
+    : key_(bytes_or_null(content.key)), value_(bytes_or_null(content.value)) {
+  for (const auto& [name, value] : content.headers)
+    headers_.push_back({to_bytes(name), bytes_or_null(value)});
+  add_cause(cause);
+  add_entity_type(cause);
+}
+
 void DeadLetterRecord::add_record(const shoal_record& record, std::string_view topic, const Cause& cause) {
   std::string_view emit_id;
   for_each_header(record, [&](const shoal_header& header) {
@@ -171,6 +179,9 @@ DeadLetterEntry entry_of(const kafka::RecordCopy& letter) {
   if (std::string type = header(letter_header::sender_type); !type.empty())
     entry.sender = {std::move(type), header(letter_header::sender_id)};
   entry.kind = entry.sender ? DeadLetterKind::tell : DeadLetterKind::reply;
+  if (!header(letter_header::sink).empty()) entry.kind = DeadLetterKind::emit;
+  if (!header(letter_header::asked_type).empty()) entry.kind = DeadLetterKind::ask;
+  if (!header(letter_header::reminder).empty()) entry.kind = DeadLetterKind::turn;
   return entry;
 }
 

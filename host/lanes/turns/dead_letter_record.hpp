@@ -52,24 +52,28 @@ class DeadLetterRecord {
   DeadLetterRecord(const AskReply& reply, const Cause& cause);
   // For a replayed letter that has failed again.
   DeadLetterRecord(const Letter& earlier, const Cause& cause);
+  // For an emit, an ask or a reminder that an operator has skipped. The caller adds the headers that say
+  // which.
+  DeadLetterRecord(const kafka::RecordCopy& content, const Cause& cause);
   DeadLetterRecord(const DeadLetterRecord&) = delete;
   DeadLetterRecord& operator=(const DeadLetterRecord&) = delete;
 
   // Adds a header. An existing header of the same name is replaced, because the consumed record may itself be
   // a dead letter. `name` and `value` must outlive this object.
   void add_header(std::string_view name, std::string_view value);
+  void add_text(std::string_view name, std::string text);
+  void add_number(std::string_view name, std::int64_t number);
   // Drops the value of a dead letter that is too large for a durable shard's log, and adds a header that says
   // so.
   void drop_value();
   // Returns the record to produce to the topic `output`. `tag` is a correlation id that comes back in Kafka's
   // delivery report. The result is valid until this object changes.
   OutboxRecord to(OutputIndex output, std::uint64_t tag) const;
+  kafka::RecordCopy copy() const { return kafka::copy_of(key_, value_, headers_, -1); }
 
  private:
   void add_record(const shoal_record& record, std::string_view topic, const Cause& cause);
   void add_cause(const Cause& cause);
-  void add_number(std::string_view name, std::int64_t number);
-  void add_text(std::string_view name, std::string text);
   void add_entity_type(const Cause& cause);
 
   shoal_bytes key_;

@@ -40,6 +40,7 @@ std::optional<std::string_view> host_header_of(const kafka::RecordCopy& record, 
 std::optional<LetterKind> kind_of_letter(const Letter& letter) {
   if (letter.header(letter_header::sink)) return LetterKind::emit;
   if (letter.header(letter_header::asked_type)) return LetterKind::ask;
+  if (letter.header(letter_header::reminder)) return LetterKind::reminder;
   if (letter.number(letter_header::continuation_id)) return LetterKind::reply;
   if (letter.header(letter_header::sender_type)) return LetterKind::tell;
   if (letter.number(letter_header::source_offset)) return LetterKind::record;

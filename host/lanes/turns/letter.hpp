@@ -41,6 +41,9 @@ inline constexpr std::string_view reply_codec = "shoal-reply-codec";
 inline constexpr std::string_view asked_type = "shoal-asked-type";
 inline constexpr std::string_view sink = "shoal-sink";
 inline constexpr std::string_view shard = "shoal-shard";
+inline constexpr std::string_view asked_id = "shoal-asked-id";
+inline constexpr std::string_view reminder = "shoal-reminder";
+inline constexpr std::string_view caused_by = "shoal-caused-by";
 }  // namespace letter_header
 
 enum class LetterKind : std::uint8_t {
@@ -49,6 +52,7 @@ enum class LetterKind : std::uint8_t {
   reply,
   emit,  // an output that an operator has dropped; a replay sends it to its sink again
   ask,   // an ask that an operator has cancelled; it cannot be replayed, because its asker has had its reply
+  reminder,  // one that an operator has skipped; it cannot be replayed either
 };
 
 struct Letter {

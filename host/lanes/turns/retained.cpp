@@ -78,6 +78,12 @@ Retained::Retained(const shoal_record& record, MessageNumber message, std::uint6
 }
 
 Retained Retained::copy() const {
+  Retained made = copy_content();
+  made.stamp_ = stamp_;
+  return made;
+}
+
+Retained Retained::copy_content() const {
   if (letter_) return Retained(letter_);
   if (reply_) return Retained(reply_->view);
   if (alarm_) return Retained(*alarm_);

@@ -45,6 +45,13 @@ class Retained {
 
   std::size_t bytes() const { return bytes_; }
 
+  // A number that identifies the input in its shard, from when it is first retried or stashed; otherwise 0.
+  std::uint64_t stamp() const { return stamp_; }
+  void set_stamp(std::uint64_t stamp) { stamp_ = stamp; }
+  // Whether an operator has decided that the input becomes a dead letter when its turn comes.
+  bool is_skipped() const { return is_skipped_; }
+  void skip() { is_skipped_ = true; }
+
   Retained copy() const;
 
  private:
@@ -68,6 +75,7 @@ class Retained {
     std::unique_ptr<Retained> record;
   };
 
+  Retained copy_content() const;
   static shoal_status header_of(const shoal_record* record, std::uint32_t index, shoal_header* header);
 
   EnvelopeBuffer envelope_;
@@ -76,6 +84,8 @@ class Retained {
   std::unique_ptr<Alarm> alarm_;
   std::shared_ptr<const ReplayedLetter> letter_;
   std::size_t bytes_ = 0;
+  std::uint64_t stamp_ = 0;
+  bool is_skipped_ = false;
 };
 
 }  // namespace shoal::lanes

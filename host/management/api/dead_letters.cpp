@@ -17,7 +17,8 @@ void describe(Fields& fields, DeadLetter& letter) {
   fields.name("DeadLetter", "A record or message that could not be processed. Unknown values are null.");
   fields.add("number", letter.number, "A sequence number that increases while its host runs.");
   fields.add("time_ms", letter.time_ms, "When it was rejected, in Unix time.");
-  fields.add("kind", letter.kind, "What was rejected.").one_of({"record", "tell", "ask", "reply", "turn"});
+  fields.add("kind", letter.kind, "What was rejected.")
+      .one_of({"record", "tell", "ask", "reply", "turn", "emit"});
   fields.add("reason", letter.reason, "The cause, as an identifier.");
   fields.add("detail", letter.detail, "The error message of the host or the module.");
   fields.add("type", letter.type, "The recipient's type.").null_if_empty();

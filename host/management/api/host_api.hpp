@@ -13,6 +13,7 @@
 
 #include "host/management/api/activity_api.hpp"
 #include "host/management/api/application_api.hpp"
+#include "host/management/api/blockages.hpp"
 #include "host/management/api/callback.hpp"
 #include "host/management/api/captured_turns.hpp"
 #include "host/management/api/check.hpp"
@@ -174,6 +175,9 @@ class HostApi {
   // Closes the type's circuit breakers on this host, and ends its suspension after repeated crashes. Fails
   // with `not_found` for an unknown type.
   virtual void resume_type(const ResumeType& request, Callback<void> done) = 0;
+  // Inspects or skips the named blockages whose shards are open on this host. Without names, lists this
+  // host's blockages. Fails with `not_found` for an unknown type, or a name that cannot be one of that type.
+  virtual void blockages(const Skip& request, Callback<std::vector<Blockage>> done) = 0;
 
   // Stops all lanes of this host for `duration` from now on, so 0 ends a pause.
   virtual void pause_turns(std::chrono::milliseconds duration, Callback<void> done) = 0;

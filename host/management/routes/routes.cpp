@@ -15,6 +15,7 @@ Routes::Routes(HostApi& host, RouteOptions options) : Router(host, std::move(opt
   add_edit_routes(*this, host);
   add_section("Dead letters", add_dead_letter_routes);
   add_section("Types", add_type_routes);
+  add_blockage_routes(*this, host);
   add_section("Sources", add_source_routes);
   add_section("Journal", add_journal_routes);
   add_section("Application", add_application_routes);

@@ -23,6 +23,7 @@ void add_edit_routes(Router& router, HostApi& host);
 void add_entity_routes(Router& router, HostApi& host);
 void add_dead_letter_routes(Router& router, HostApi& host);
 void add_type_routes(Router& router, HostApi& host);
+void add_blockage_routes(Router& router, HostApi& host);
 void add_source_routes(Router& router, HostApi& host);
 void add_journal_routes(Router& router, HostApi& host);
 void add_application_routes(Router& router, HostApi& host);

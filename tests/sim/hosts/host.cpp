@@ -256,7 +256,8 @@ void Host::on_lane_event(std::uint32_t lane, const lanes::ShardEvent& event) {
 
 // The group's offset of this moment, as the controller of the sources finds it.
 void Host::on_lane_event(const lanes::PartitionEvent& issue) {
-  if (issue.kind == lanes::PartitionEvent::Kind::stopped)
+  if (issue.kind == lanes::PartitionEvent::Kind::stopped ||
+      issue.kind == lanes::PartitionEvent::Kind::blocked)
     around_.oracle.breach(issue.topic + ": " + issue.reason);
   if (issue.kind != lanes::PartitionEvent::Kind::start_wanted) return;
   const Offset start{around_.topics.committed(issue.topic, issue.partition)};

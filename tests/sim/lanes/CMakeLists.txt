@@ -2,7 +2,7 @@
 shoal_test(sim_lanes LABEL sim TIMEOUT 300 COMPUTES PRECOMPILED lane_tests
            SOURCES erasure_oracle.cpp lane_bugs.cpp lane_host.cpp lane_oracle.cpp lane_scenarios.cpp
                    lane_world.cpp lane_world_erasures.cpp lane_world_pipelines.cpp lane_world_quiet.cpp
-                   lane_world_replacements.cpp
+                   lane_world_replacements.cpp lane_world_skips.cpp
                    lane_world_test.cpp machine_states.cpp memory_topics.cpp
                    memory_transaction_client.cpp memory_transactions.cpp
                    crashes/crash_world.cpp crashes/crash_world_test.cpp

@@ -209,7 +209,8 @@ void LaneWorld::Host::make_lane() {
   const bool has_longer = plan.longer_lease_ms > 0 && number_ % 2 == 0;
   options.lease = std::chrono::milliseconds(has_longer ? plan.longer_lease_ms : plan.lease_ms);
   options.checkpoint_bytes = world_.plan_.checkpoint_bytes;
-  if (plan.has_pipelines || plan.has_junk) options.dead_letter_routes = pipelines::routes_to(1);
+  if (plan.has_pipelines || plan.has_junk || plan.has_skips)
+    options.dead_letter_routes = pipelines::routes_to(1);
   if (plan.has_tiny_bounds && plan.bug != LaneBug::ignores_stalled_outputs)
     options.stalled_bytes = tiny_stalled_bytes;
   if (plan.has_tiny_bounds) options.held_bytes_max = 2'000;

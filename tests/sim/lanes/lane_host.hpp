@@ -72,6 +72,8 @@ class LaneWorld::Host {
 
   bool ask(std::uint32_t type, const std::string& id, const std::string& commands, lanes::OnReply on_reply);
   void erase(std::uint32_t type, const std::string& id, lanes::OnErased done);
+  // Runs the task on the lane, unless the host is killed first.
+  void run_on_lane(lanes::Task task) { lane_->put(std::move(task)); }
   bool put(lanes::Message& message, std::int64_t timeout_ms);
   MemorySender& sender() { return sender_; }
   // Requires: the run has exactly-once output.

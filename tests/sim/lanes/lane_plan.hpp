@@ -43,6 +43,7 @@ struct LanePlan {
   bool has_early_records = false;       // some find nothing to do, or fail, and would not after the next one
   bool has_last_words = false;          // who stops itself emits in its last turn
   bool has_refusals = false;            // for a while the sink returns permanent errors
+  bool has_skips = false;               // it always rejects some emits, and an operator skips them
   bool has_tiny_bounds = false;         // a few bytes of stalled outputs stop a shard
   bool has_dead_letters = false;        // records are refused by their turns, which may change the entity
   bool has_junk = false;                // runs of records and of reliable tells fail

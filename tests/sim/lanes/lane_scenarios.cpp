@@ -226,6 +226,19 @@ LaneRun run_lane_retried_turns(std::uint64_t seed, LaneBug bug, std::ostream* tr
   return run(plan, seed);
 }
 
+LaneRun run_lane_skips(std::uint64_t seed, std::ostream* trace) {
+  LanePlan plan = plan_of(seed / 2, LaneBug::none);
+  plan.has_skips = true;
+  plan.has_refusals = false;
+  plan.is_exactly_once = seed % 2 == 1;
+  plan.closes_shards = seed % 5 == 1;
+  plan.standbys = seed % 5 == 2 && !plan.remakes_topics ? 1 : 0;
+  plan.calm += 2;
+  plan.steps *= 2;
+  plan.trace = trace;
+  return run(plan, seed);
+}
+
 LaneRun run_lane_stalls(std::uint64_t seed, LaneBug bug, std::ostream* trace) {
   LanePlan plan = seed % 3 == 0 ? plan_of_pipelines(seed / 3, trace) : plan_of(seed, LaneBug::none);
   plan.has_tiny_bounds = plan.has_refusals = true;

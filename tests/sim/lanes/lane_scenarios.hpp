@@ -28,6 +28,8 @@ LaneRun run_lane_erasures(std::uint64_t seed, LaneBug bug, std::ostream* trace =
 LaneRun run_lane_transactions(std::uint64_t seed, LaneBug bug, std::ostream* trace = nullptr);
 // Handlers throw Retry.
 LaneRun run_lane_retried_turns(std::uint64_t seed, LaneBug bug, std::ostream* trace = nullptr);
+// The sink always rejects some emits, and an operator skips them. Every other seed has exactly-once output.
+LaneRun run_lane_skips(std::uint64_t seed, std::ostream* trace = nullptr);
 // The sink often rejects everything, and the bounds are tiny.
 LaneRun run_lane_stalls(std::uint64_t seed, LaneBug bug, std::ostream* trace = nullptr);
 // Two rejections open a shard's circuit breaker. Every fifth seed has pipelines, and the others have junk.

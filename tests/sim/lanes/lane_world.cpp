@@ -34,6 +34,7 @@ LaneWorld::LaneWorld(const LanePlan& plan, const LaneTypes& types, Chance& chanc
   };
   if (plan.has_refusals && !plan.is_exactly_once) oracle_.let_emits_overtake();
   if (plan.has_junk) oracle_.expect_all_tells();
+  if (plan.has_skips) begin_skips();
   if (plan.has_pipelines) begin_pipelines();
   if (plan.replaces_module) replacements_.emplace(types, chance, plan.build_bug);
 }
@@ -142,6 +143,7 @@ void LaneWorld::step_transactions() {
 }
 
 void LaneWorld::meddle() {
+  if (plan_.has_skips) step_skips();
   if (hosts_.size() < plan_.hosts && next_host_ <= plan_.starts_max &&
       chance_.once_in(hosts_.empty() ? 8 : 120 * plan_.calm))
     return start_host();
@@ -197,6 +199,7 @@ std::unique_ptr<LaneWorld::Host> LaneWorld::make_host() {
 }
 
 void LaneWorld::start_host() {
+  if (hosts_.empty()) skipped_earlier_ = skipped_;
   const auto standby = std::ranges::find_if(standbys_, [this](const auto& host) {
     // A log that has met a disk error accepts no writes.
     return host->has_lane() && !host->is_draining() && (is_disk_sound_ || !is_quiet_);
@@ -426,6 +429,7 @@ LaneRun LaneWorld::run() {
           replacements_ ? replacements_->ended() : 0,
           erasures_.erased_notes(),
           read_ahead_.continued,
+          skips_,
           stalls_,
           type_counters_->breaker_trips};
 }

@@ -43,6 +43,7 @@ struct LaneRun {
   std::uint64_t replacements = 0;  // that have ended
   std::uint64_t erased_notes = 0;
   std::uint64_t continued = 0;  // recoveries that began as read-aheads
+  std::uint64_t skips = 0;      // that were confirmed as complete
   std::uint64_t stalls = 0;     // how often a shard has reached its limit of stalled outputs
   std::uint64_t breaker_trips = 0;
 };
@@ -98,6 +99,10 @@ class LaneWorld {
   void ask_erasable(Host& host, std::uint32_t type, const std::string& id);
   void read_erasable(Host& host);
 
+  void begin_skips();
+  void step_skips();
+  void read_retained_letters(Host& host);
+
   void step_replacements();
   void roll_out();
   bool end_replacement(const Host& host);
@@ -125,6 +130,11 @@ class LaneWorld {
   std::optional<Replacements> replacements_;
   // All types and hosts share them.
   const std::shared_ptr<lanes::TypeCounters> type_counters_ = std::make_shared<lanes::TypeCounters>();
+  // By log name: the log record up to which the operator is skipping, and up to which that was confirmed.
+  std::map<std::string, std::uint64_t> skipping_;
+  std::map<std::string, std::uint64_t> skipped_;
+  std::map<std::string, std::uint64_t> skipped_earlier_;  // `skipped_` when the last host had ended
+  std::uint64_t skips_ = 0;
   VoidRecords void_records_;
   ReadAheadRecords read_ahead_;
   std::map<MemoryTopics::PartitionKey, std::size_t> longest_;  // of partitions made anew: that they ever were

@@ -35,6 +35,7 @@ bool LaneWorld::run_quietly(const char* what, const std::function<bool()>& is_do
       host->sender().go_on();
     }
     step_transactions();
+    if (plan_.has_skips) step_skips();
     remove_ended();
     if (!oracle_.breaches().empty()) return false;
   }
@@ -85,7 +86,7 @@ bool LaneWorld::close_and_open_all(Host& host, const std::map<std::string, Numbe
 
 void LaneWorld::end_in_quiet() {
   is_quiet_ = true;
-  // Without a log, a refused emit holds its partition until the host restarts. With tiny bounds, it
+  // Without a log, a refused emit holds its partition. With tiny bounds, it
   // stops its shard.
   if (pipelines_ || plan_.has_tiny_bounds) topics_.refuses = false;
   if (chance_.once_in(2)) {
@@ -121,6 +122,7 @@ void LaneWorld::end_in_quiet() {
            !first.awaits_transaction() && now_ns_ - opened_ns > settle_ns;
   };
   if (!run_quietly("acknowledgements", is_done)) return;
+  if (plan_.has_skips) read_retained_letters(first);
   const std::map<std::string, Numbers> last = read_all(first);
   if (!oracle_.breaches().empty()) return;
   oracle_.check_end(last);

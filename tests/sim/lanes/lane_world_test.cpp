@@ -62,6 +62,22 @@ TEST(LaneWorld, ValidInputWaitsWhileOutputsAreStalled) {
   EXPECT_GT(stalls, seeds);
 }
 
+TEST(LaneWorld, ExactlyTheRejectedEmitsAreSkippedAndStaySkipped) {
+  if (const auto seed = lane_seed_to_trace()) {
+    const LaneRun run = run_lane_skips(*seed, &std::cout);
+    ASSERT_TRUE(run.breaches.empty()) << run.breaches.front();
+    return;
+  }
+  const std::uint64_t seeds = lane_seeds_of_a_run() / 10;
+  std::uint64_t skips = 0;
+  for (const std::uint64_t seed : seed_batch(seeds)) {
+    const LaneRun run = run_lane_skips(seed);
+    ASSERT_TRUE(run.breaches.empty()) << "seed " << seed << ": " << run.breaches.front();
+    skips += run.skips;
+  }
+  EXPECT_GE(skips, seeds / 4);
+}
+
 TEST(LaneWorld, ErasedEntitiesStayErased) {
   if (const auto seed = lane_seed_to_trace()) {
     const LaneRun run = run_lane_erasures(*seed, LaneBug::none, &std::cout);

@@ -40,9 +40,11 @@ SunkRecord sunk_record_of(shoal_bytes key, shoal_bytes value, std::span<const sh
     if (name == "shoal-error") record.reason = text;
     if (name == "shoal-entity-type") record.entity = text + "/" + std::string(to_view(key));
     if (name == "shoal-sender-type") record.sender.insert(0, text + "/");
+    if (name == "shoal-sink") record.is_skipped = true;
     if (name == "shoal-sender-id") record.sender += text;
     if (name == "shoal-continuation") record.value = text;  // in place of the record that the ask has kept
   }
+  if (record.is_skipped) record.reason.reset();
   return record;
 }
 
@@ -155,7 +157,7 @@ void MemorySender::go_on() {
   if (!queued_.empty() && options_.chance->once_in(2)) {
     const Queued queued = std::move(queued_.front());
     queued_.pop_front();
-    if (options_.topics->refuses) return arrived_.push_back(refuse(queued));
+    if (options_.topics->rejects(queued.record)) return arrived_.push_back(refuse(queued));
     options_.topics->on_sunk(queued.record);
     if (!options_.acknowledges_early) arrived_.push_back({queued.tag, true, false, queued.bytes, ""});
     return;
@@ -168,7 +170,7 @@ void MemorySender::die() {
   is_dead_ = true;
   std::set<std::optional<std::string>> ended;  // those of a key arrive in order, or not at all
   for (const Queued& queued : queued_) {
-    if (options_.topics->refuses || ended.contains(queued.copy.key)) continue;
+    if (options_.topics->rejects(queued.record) || ended.contains(queued.copy.key)) continue;
     if (options_.chance->once_in(2)) {
       options_.topics->on_sunk(queued.record);
     } else {

@@ -36,6 +36,7 @@ struct SunkRecord {
   std::optional<std::string> reason;  // and what its entity said
   std::string sender{};               // TYPE/ID, of a dead letter that was a tell
   kafka::RecordCopy whole{};
+  bool is_skipped = false;  // it is the dead letter of an emit, and stands for that emit
 };
 
 SunkRecord sunk_record_of(shoal_bytes key, shoal_bytes value, std::span<const shoal_header> headers);
@@ -55,6 +56,9 @@ class MemoryTopics {
   void recreate(const std::string& topic, std::int32_t number);
   const std::map<PartitionKey, PartitionLog>& partitions() const { return partitions_; }
 
+  bool rejects(const SunkRecord& record) const { return refuses || (is_invalid && is_invalid(record)); }
+
+  std::function<bool(const SunkRecord&)> is_invalid;  // may be empty
   std::function<void(const SunkRecord&)> on_sunk;
   std::function<void(const PartitionKey&, std::int64_t next)> on_commit;  // may be empty
   bool refuses = false;                                                   // the sink takes nothing

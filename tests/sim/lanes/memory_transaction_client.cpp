@@ -109,7 +109,7 @@ void MemoryTransactionClient::plan(const transactions::ReadMarks& request) {
       });
 }
 
-// A broker refuses a whole produce request, which here has up to three emits, unless it belongs to a probe.
+// A broker refuses a whole produce request, which here has up to three emits.
 void MemoryTransactionClient::plan(const transactions::Transaction& request) {
   MemoryTransactions* kafka = options_.kafka;
   std::vector<shoal_header> headers;
@@ -120,11 +120,13 @@ void MemoryTransactionClient::plan(const transactions::Transaction& request) {
     for (const auto& [batch, first, end] : part.slices) {
       for (std::size_t at = first; at < end; ++at) {
         const lanes::OutboxRecord emit = batch->emits.record_at(at, headers);
-        if (request.is_probe || together.size() == 3) together.clear();
-        together.push_back({part.stream, batch->sequences[at], emit.output});
+        const bool begins_record = at == first || batch->sequences[at] != batch->sequences[at - 1];
+        if ((request.is_probe && begins_record) || request.waits_before(at) || together.size() == 3)
+          together.clear();
+        together.push_back({part.stream, batch->sequences[at], emit.output, at});
         calls_.emplace_back([kafka, producer = *producer_, together,
                              record = sunk_record_of(emit.key, emit.value, emit.headers)] {
-          if (kafka->refuses()) return Outcome{.failure = "refused", .refusals = together};
+          if (kafka->refuses(record)) return Outcome{.failure = "refused", .refusals = together};
           return unless_fenced(kafka->send(producer, record));
         });
         if (options_.bug == LaneBug::splits_turns && options_.chance->once_in(20)) plan_commit();

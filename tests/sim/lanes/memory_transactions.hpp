@@ -41,7 +41,7 @@ class MemoryTransactions {
   // Returns 0 if there is no mark, and nullopt while an open transaction holds it.
   std::optional<std::uint64_t> read_mark(const MarkKey& key) const;
   const Marks& marks() const { return marks_; }
-  bool refuses() const { return topics_.refuses; }
+  bool refuses(const SunkRecord& record) const { return topics_.rejects(record); }
 
   // The request arrives at some later `go_on`.
   void delay(std::function<void()> request) { late_.push_back(std::move(request)); }

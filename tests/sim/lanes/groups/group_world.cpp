@@ -109,7 +109,8 @@ void GroupWorld::on_issue(const lanes::PartitionEvent& issue) {
     starts_.push_back({issue.source, issue.assignment_id, committed, "",
                        options_.bug == Bug::ignores_group_offset ? Offset{0} : committed});
   }
-  if (issue.kind == Kind::stopped) breach("a partition has stopped: " + issue.reason);
+  if (issue.kind == Kind::stopped || issue.kind == Kind::blocked)
+    breach("a partition has stopped: " + issue.reason);
   revoked_ += issue.kind == Kind::left ? 1 : 0;
   lost_ += issue.kind == Kind::lost ? 1 : 0;
 }

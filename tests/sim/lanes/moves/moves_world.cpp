@@ -183,7 +183,9 @@ std::vector<std::unique_ptr<lanes::Lane>> MovesWorld::make_lanes() {
     };
     options.random_seed = chance_.below(UINT32_MAX);
     options.on_issue = [this](const lanes::PartitionEvent& issue) {
-      if (issue.kind == lanes::PartitionEvent::Kind::stopped) breach(issue.topic + ": " + issue.reason);
+      if (issue.kind == lanes::PartitionEvent::Kind::stopped ||
+          issue.kind == lanes::PartitionEvent::Kind::blocked)
+        breach(issue.topic + ": " + issue.reason);
     };
     options.lease = std::chrono::milliseconds(50);
     options.clock = {

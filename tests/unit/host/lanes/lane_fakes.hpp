@@ -37,6 +37,7 @@ struct FakeTransactions final : TransactionPort {
   void submit(const EmitStreamId&, std::shared_ptr<const EmitBatch> batch) override {
     submitted = batch->sequences.back();
   }
+  void resubmit(const EmitStreamId&, std::vector<std::shared_ptr<const EmitBatch>>) override {}
   void expedite(const EmitStreamId&) override {}
   void close(const EmitStreamId&) override {}
   std::vector<TransactionEvent> take_events(LaneIndex) override { return std::exchange(events, {}); }

@@ -31,6 +31,7 @@ const std::set<std::string> open_to_read{"GET /v1/dead-letters/pending/{type}",
 const std::set<std::string> open_to_operate{
     "POST /v1/dead-letters/replay",
     "POST /v1/dead-letters/discard",
+    "POST /v1/types/{type}/skip",
     "POST /v1/sources/pause",
     "POST /v1/sources/resume",
     "POST /v1/sources/{source}/seek",
@@ -49,6 +50,7 @@ const std::set<std::string> open_to_operate{
     "POST /v1/strategies/resume",
 };
 const std::set<std::string> open_to_monitor{"GET /healthz",
+                                            "GET /v1/types/{type}/blockages",
                                             "GET /metrics",
                                             "GET /v1/status",
                                             "GET /v1/why",

@@ -269,6 +269,9 @@ class FakeHost : public HostApi {
   Result<TypeDescription> describe_type(const std::string& type) override {
     return TypeDescription{{type, fake_shards.message_list}};
   }
+  void blockages(const Skip&, Callback<std::vector<Blockage>> done) override {
+    done(std::vector<Blockage>());
+  }
   void resume_type(const ResumeType& request, Callback<void> done) override {
     resumed = request;
     done(success());

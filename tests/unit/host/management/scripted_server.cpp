@@ -333,6 +333,12 @@ class ScriptedHost : public HostApi {
   void pause_turns(std::chrono::milliseconds duration, Callback<void> done) override {
     done(duration.count() == 504 ? error(ErrorCode::deadline, "as scripted") : Result<void>(success()));
   }
+  void blockages(const Skip& request, Callback<std::vector<Blockage>> done) override {
+    unpark_entity(request.type, "", [done](const Result<void>& scripted) {
+      if (!scripted) return done(scripted.error());
+      done(std::vector<Blockage>{{"emits:0:7@a", "emits:0:7", "a", "an effect", "a cause"}});
+    });
+  }
   void resume_type(const ResumeType& request, Callback<void> done) override {
     unpark_entity(request.type, "", std::move(done));
   }

@@ -159,6 +159,8 @@ class OpenApi(unittest.TestCase):
                 body = json.dumps({"id": name, "sha256": HASH})
             if path.startswith("/v1/dead-letters/"):
                 body = json.dumps({"note": name, "letters": ["letters/0/1"]})
+            if path.endswith("/skip"):
+                body = '{"names": ["emits:0:7"], "apply": true}'
             if path.endswith("/seek"):
                 body = '{"to": "offsets", "offsets": [{"partition": 1, "offset": 5}], "apply": true}'
             if path == "/v1/journal/pause":

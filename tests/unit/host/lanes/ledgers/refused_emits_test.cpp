@@ -40,6 +40,7 @@ class RefusedEmitsTest : public testing::Test {
       if (is_refused) {
         kafka::DeliveryReport report;
         report.permanent = true;
+        report.shares_batch = is_busy_ || sent.size() > 1;
         report.reason = "too large";
         emits_.refused_again(i, report);
       } else {
@@ -57,6 +58,7 @@ class RefusedEmitsTest : public testing::Test {
     return (now_ns_ - begin_ns + tick_ns) / ten_ticks_ns;
   }
 
+  bool is_busy_ = false;  // other records join each batch
   RefusedEmits emits_;
   std::set<std::string> refused_;
   std::vector<std::string> sent_;
@@ -64,6 +66,20 @@ class RefusedEmitsTest : public testing::Test {
 };
 
 using Sent = std::vector<std::string>;
+
+TEST_F(RefusedEmitsTest, AnEmitThatAlwaysSharesItsBatchIsAtFaultOnlyAfterSeveralProbes) {
+  is_busy_ = true;
+  refused_ = {"1"};
+  add(1);
+  for (int ticks = 0; ticks < 2'000; ++ticks) tick();
+  std::size_t probes = 0;
+  for (int ticks = 0; ticks < 100; ++ticks) {
+    EXPECT_EQ(emits_.may_skip(*emits_.all().begin()), probes == 5);
+    emits_.hurry();
+    probes += tick().size();
+  }
+  EXPECT_EQ(probes, 5U);
+}
 
 TEST_F(RefusedEmitsTest, PausesDoubleUpToAMinute) {
   refused_ = {"7"};

@@ -1,0 +1,14 @@
+// The names of blockages, as an operator passes them to `shoal skip`.
+#include "host/lanes/telemetry/blockage.hpp"
+#include "target.hpp"
+
+namespace shoal::fuzz {
+
+void run(std::string_view input) {
+  for (const char* start : {"", "turn:", "emits:1:"}) {
+    if (const auto name = lanes::parse_blockage_name(start + std::string(input)))
+      require(lanes::parse_blockage_name(text_of(*name)) == name, "a name survives its text form");
+  }
+}
+
+}  // namespace shoal::fuzz
