@@ -71,6 +71,8 @@ DeadLetterRecord::DeadLetterRecord(const AskReply& reply, const Cause& cause)
     : key_(reply.record == nullptr ? to_bytes(reply.asker_id) : reply.record->key),
       value_(reply.record == nullptr ? reply.continuation.payload : reply.record->value) {
   if (reply.record == nullptr) {
+    if (management::TraceContext::Text text; reply.trace.is_set())
+      add_text("traceparent", std::string(reply.trace.format(text)));
     add_cause(cause);
     if (reply.event_time_ms >= 0) add_number(letter_header::event_time, reply.event_time_ms);
   } else {

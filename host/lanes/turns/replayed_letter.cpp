@@ -32,6 +32,13 @@ std::int64_t ReplayedLetter::event_time_ms() const {
   return letter.number(letter_header::event_time).value_or(no_event_time);
 }
 
+std::string_view ReplayedLetter::traceparent() const {
+  for (const shoal_header& header : headers_) {
+    if (to_view(header.name) == "traceparent") return to_view(header.value).substr(0, UINT8_MAX);
+  }
+  return {};
+}
+
 void ReplayedLetter::restore_envelope() {
   EnvelopeParts parts{.type = target.type,
                       .shard = target.shard,
@@ -43,10 +50,7 @@ void ReplayedLetter::restore_envelope() {
   if (letter.kind == LetterKind::tell) {
     parts.body = bytes_or_null(letter.record.value);
     parts.request_id = to_view(bytes_of(letter_header::request_id)).substr(0, request_key_bytes_max);
-    for (const shoal_header& header : headers_) {
-      if (to_view(header.name) == "traceparent")
-        parts.traceparent = to_view(header.value).substr(0, UINT8_MAX);
-    }
+    parts.traceparent = traceparent();
   }
   envelope_.add(parts);
 }
@@ -84,6 +88,7 @@ void ReplayedLetter::restore_reply() {
   reply.asker_id = letter.entity;
   reply.event_time_ms = event_time_ms();
   reply.record = record();
+  reply.trace = management::TraceContext::parse(traceparent());
 }
 
 }  // namespace shoal::lanes

@@ -43,6 +43,7 @@ class ReplayedLetter {
  private:
   shoal_bytes bytes_of(std::string_view header) const;
   std::int64_t event_time_ms() const;
+  std::string_view traceparent() const;
   void restore_envelope();
   void restore_record();
   void restore_reply();

@@ -95,7 +95,9 @@ LetterWorld::LetterWorld(const Options& options) : options_(options) {
   journal_.record_bytes_max = 16 * 1024;
   topics_.on_sunk = [this](const SunkRecord& record) {
     active_ns_ = now_ns_;
-    if (!is_dead_) topic_.push_back(lanes::read_letter(record.whole).value());
+    if (is_dead_) return;
+    if (auto letter = lanes::read_letter(record.whole)) return topic_.push_back(std::move(*letter));
+    emitted.push_back(record.whole);
   };
   start_host();
 }
@@ -113,8 +115,9 @@ void LetterWorld::start_host() {
       MemorySender::Options{&topics_, &chance_, false,
                             [this](std::span<const kafka::DeliveryReport> reports) { lane_->put(reports); }});
   lanes::Lane::Options options;
-  options.outputs = {{"letters", {}}};
-  if (!options_.retains_letters) options.dead_letter_routes.defaults[journal::type_number("book")] = 0;
+  options.outputs = {{"out", {}}, {"letters", {}}};
+  options.sinks = {"out"};
+  if (!options_.retains_letters) options.dead_letter_routes.defaults[journal::type_number("book")] = 1;
   options.producer = &*sender_;
   options.make_reader = [this](const lanes::SourcePlan&) -> Result<std::unique_ptr<kafka::PartitionReader>> {
     return std::unique_ptr<kafka::PartitionReader>(std::make_unique<MemoryReader>(topics_, chance_));
@@ -156,7 +159,7 @@ void LetterWorld::open(const shoal_entity_type& table, lanes::Durability durabil
   source.commits = false;
   source.holds_misplaced = false;
   for (const std::int32_t partition : {0, 1}) {
-    source.partitions.push_back({table.name, Partition{partition}, Offset{0}, lanes::OutputIndex{0},
+    source.partitions.push_back({table.name, Partition{partition}, Offset{0}, lanes::OutputIndex{1},
                                  std::make_shared<lanes::PartitionCounters>()});
   }
   SHOAL_ASSERT(lane_->open_source(source).has_value());

@@ -61,8 +61,9 @@ class LetterWorld {
   lanes::Lane& lane() { return *lane_; }
   Chance& chance() { return chance_; }
 
-  bool is_broken = true;  // each note fails or is refused
-  bool is_flaky = false;  // some turns ask for a retry
+  std::vector<kafka::RecordCopy> emitted;  // what has reached the sink "out"
+  bool is_broken = true;                   // each note fails or is refused
+  bool is_flaky = false;                   // some turns ask for a retry
 
  private:
   static shoal_entity_type make_table(const char* name);

@@ -152,6 +152,27 @@ TEST_F(LetterStory, AResetMakesEarlierLettersObsolete) {
   EXPECT_THAT(world_.apply(check, {before, fail("a0", "y")}), ElementsAre(obsolete, pending));
 }
 
+TEST_F(LetterStory, ADroppedEmitIsSentOnce) {
+  kafka::RecordCopy record = fail("a0", "x").record;
+  record.headers.emplace(record.headers.begin(), "own", "header");
+  record.headers.emplace_back(lanes::letter_header::sink, "out");
+  const Letter letter = lanes::read_letter(record).value();
+  EXPECT_THAT(world_.apply(replay, {letter, letter}), ElementsAre(done, settled));
+  world_.settle();
+  ASSERT_EQ(world_.emitted.size(), 1);
+  EXPECT_EQ(world_.emitted[0].value, "x");
+  EXPECT_THAT(world_.emitted[0].headers, ElementsAre(testing::Key("own"), testing::Key("shoal-emit-id")));
+}
+
+TEST_F(LetterStory, OneDiscardTakesManyRequestsAndLogRecords) {
+  std::vector<Letter> letters(10'000, fail("misplaced1", "x"));
+  for (std::size_t i = 0; i < letters.size(); ++i) letters[i].id = lanes::derive_letter_id(std::to_string(i));
+  EXPECT_THAT(world_.apply(discard, letters), testing::Each(done));
+  world_.settle();
+  world_.move();
+  EXPECT_THAT(world_.apply(check, letters), testing::Each(settled));
+}
+
 TEST_F(LetterStory, ASkippedLetterStaysPending) {
   const Letter letter = fail("a0", "x");
   const auto with = [&letter](std::string_view name, const std::string& value) {

@@ -81,7 +81,7 @@ TEST_F(LettersOnLanes, ALaterLetterUnstashesAnEarlierOne) {
   }
 }
 
-TEST_F(LettersOnLanes, AFullMailboxKeepsTheOrder) {
+TEST_F(LettersOnLanes, SeveralRequestsKeepTheOrder) {
   std::vector<Letter> letters;
   std::string expected;
   for (int i = 0; i < 1'500; ++i) {
