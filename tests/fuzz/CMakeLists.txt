@@ -81,7 +81,8 @@ target_compile_definitions(fuzz_crashes PRIVATE XXH_INLINE_ALL)
 shoal_fuzz_target(letters shoal_envelopes)
 set(letter_sources messages/entity_ref.cpp turns/letter.cpp turns/letter_wire.cpp turns/replayed_letter.cpp)
 list(TRANSFORM letter_sources PREPEND ${PROJECT_SOURCE_DIR}/host/lanes/)
-target_sources(fuzz_letters PRIVATE ${letter_sources} ${PROJECT_SOURCE_DIR}/host/management/api/trace_context.cpp)
+target_sources(fuzz_letters PRIVATE ${letter_sources}
+               ${PROJECT_SOURCE_DIR}/host/management/api/trace_context.cpp)
 target_compile_definitions(fuzz_letters PRIVATE XXH_INLINE_ALL)
 shoal_fuzz_target(pulls shoal_envelopes)
 set(pull_sources lanes/messages/entity_ref.cpp lanes/replicas/change_feed.cpp lanes/replicas/pull_wire.cpp
