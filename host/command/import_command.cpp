@@ -2,6 +2,7 @@
 
 #include <poll.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <cstdio>
@@ -58,7 +59,12 @@ Result<std::optional<management::Edit>> parse_import_line(std::string_view line)
   if (line.find_first_not_of(" \t\r") == std::string_view::npos) return std::nullopt;
   SHOAL_TRYV(management::check_json(line, management::json_depth_max - 2));  // the request adds two levels
   management::Edit edit;
-  SHOAL_TRYV(management::read_request(line, management::value_of(edit).fields().all));
+  if (const auto read = management::read_request(line, management::value_of(edit).fields().all); !read) {
+    SHOAL_TRY(members, management::json_members(line));
+    if (std::ranges::count(members, "error", &management::JsonMember::name) == 0) return read.error();
+    return error(ErrorCode::invalid_argument,
+                 R"(the listing could not read this data: replace "error" with a whole value)");
+  }
   if (edit.id.size() > SHOAL_ENTITY_ID_BYTES_MAX)
     return error(ErrorCode::invalid_argument, "the id exceeds 1,024 bytes");
   const Result<void> checked = edit.check();

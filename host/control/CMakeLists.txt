@@ -11,6 +11,7 @@ shoal_library(shoal_control PRECOMPILED lanes
     api/entity_history.cpp
     api/entity_listing.cpp
     api/entity_queries.cpp
+    api/entity_routing.cpp
     api/explainer.cpp
     api/foreign_types.cpp
     api/host_control.cpp

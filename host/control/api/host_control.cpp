@@ -13,6 +13,7 @@
 #include "host/control/api/crash_monitor.hpp"
 #include "host/control/api/entity_history.hpp"
 #include "host/control/api/entity_listing.hpp"
+#include "host/control/api/entity_routing.hpp"
 #include "host/control/api/host_issues.hpp"
 #include "host/control/api/parked_entities.hpp"
 #include "host/control/letters/recent_letters.hpp"
@@ -22,7 +23,6 @@
 #include "host/kafka/partitioner.hpp"
 #include "host/lanes/lane.hpp"
 #include "host/management/api/body_codec.hpp"
-#include "host/management/api/edit_parts.hpp"
 #include "host/process/clock.hpp"
 #include "host/sources/cluster_type.hpp"
 #include "shoal/base/bytes.hpp"
@@ -38,16 +38,6 @@ using management::Severity;
 constexpr std::chrono::seconds issues_interval{1};
 
 static_assert(management::body_bytes_max == lanes::body_bytes_max, "the lanes get what management takes");
-
-Result<void> check_entity_id(const std::string& id, const std::string& type,
-                             const lanes::Placement& placement) {
-  if (id.empty() || id.size() > SHOAL_ENTITY_ID_BYTES_MAX) {
-    return error(ErrorCode::invalid_argument, "an entity id must have 1 to 1024 bytes, but this one has {}",
-                 id.size());
-  }
-  if (!placement.accepts(id)) return placement.refusal(type);
-  return success();
-}
 
 }  // namespace
 
@@ -429,18 +419,7 @@ void HostControl::edit_entities(management::EditBatch batch,
                                 management::Callback<management::EditOutcomes> done) {
   const auto open = find_type(batch.type);
   if (!open) return done(open.error());
-  const lanes::OpenType& type = *open.value();
-  const auto locate = [&](const management::Edit& edit) -> Result<ShardId> {
-    SHOAL_TRYV(check_entity_id(edit.id, type.name, *type.placement));
-    return type.placement->home(to_bytes(edit.id));
-  };
-  const auto send = [&](ShardId shard, management::EditBatch part, const lanes::OnEdited& edited) {
-    options_.lanes->lane(type, shard)
-        .put([number = type.number, shard, part = std::move(part), edited](lanes::Lane& lane) {
-          lane.edit_entities(number, shard, part, edited);
-        });
-  };
-  management::scatter_edits<ShardId>(std::move(batch), locate, send, std::move(done));
+  route_edits(*options_.lanes, *open.value(), std::move(batch), std::move(done));
 }
 
 void HostControl::erase_entity(std::string type, std::string id, management::Callback<void> done) {

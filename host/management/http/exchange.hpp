@@ -30,6 +30,7 @@ struct Request {
   std::vector<std::string> idempotency_keys = {};  // one entry for each Idempotency-Key header
   std::string authorization{};                     // empty if the header is absent or repeated
   std::string peer{};                              // the client's address, for the audit log
+  bool is_conditional = false;                     // it has an If-Match or If-None-Match header
 
   // `Router::admit` sets the remaining fields.
   bool takes_body = false;                 // whether the endpoint has a request body

@@ -69,6 +69,8 @@ class RequestReader::Parser final : public boost::beast::http::basic_parser<true
       authorization_.add(value);
     } else if (field == Field::origin) {
       request.origin = std::string(value);
+    } else if (field == Field::if_match || field == Field::if_none_match) {
+      request.is_conditional = true;
     } else if (field == Field::expect) {
       expects_continue = iequals(value, "100-continue");
     } else if (field == Field::transfer_encoding) {

@@ -57,6 +57,12 @@ Response set_response(const EditOutcome& outcome, const std::string& if_match,
 
 Handling handle_set(HostApi& host, const SetRequest& request, const RouteCall& call) {
   if (auto refusal = refuse_changes(request.type, request.options, call)) return answer(std::move(*refusal));
+  // Headers are not forwarded to the entity's home, and a caller must not believe that these protect it.
+  if (call.request.is_conditional || !call.request.idempotency_keys.empty()) {
+    return call.refuse(error(ErrorCode::invalid_argument,
+                             "If-Match, If-None-Match and Idempotency-Key do not apply here: guard the "
+                             "change with ?if_match=ETAG"));
+  }
   Result<EditBatch> batch = batch_of(request);
   if (!batch) return call.refuse(batch.error());
   return at_home(host.shards(), call, request, [&] {

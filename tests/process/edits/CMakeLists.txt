@@ -6,3 +6,4 @@ endforeach()
 shoal_process_tests(edits SUBJECTS host cluster TIMEOUT 600
   ENVIRONMENT SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_PURSE_1_MODULE=$<TARGET_FILE:purse_1>
               SHOAL_PURSE_2_MODULE=$<TARGET_FILE:purse_2>)
+shoal_full_tier(process_edits_cluster)

@@ -43,8 +43,10 @@ class Edits(unittest.TestCase):
                 for line in purses.listing(host, kind)
             ]
             repair = pool.submit(purses.end_import, begin(kind, lines), lines[COUNT // 2 :])
-            shards.kill(victim)
+            victim.kill()
             self.assertEqual(0, repair.result()[0], shards)
+            victim.start()
+            shards.wait_settled()
 
             def is_added(kind=kind):
                 return host.ask(kind, "s0", "add", {"amount": 100, "then": ""}, key="once")[0] == 200

@@ -66,6 +66,9 @@ class Edits(unittest.TestCase):
             self.assertIn("would be created", self.set(kind, {"balance": 1}, name="b", code=1))
             self.assertEqual(404, self.state(kind, "b"))
             self.assertIn("no rows", self.set(kind, 1, "--map", "m", "--key", "k", code=1))
+        for header in ("If-Match", "Idempotency-Key"):
+            code, text = self.host.request("POST", "/v1/entities/plain/a/set", {"balance": 1}, {header: "0"})
+            self.assertEqual((400, True), (code, "if_match=" in text))
         self.assertIn("SHOAL_FIELDS", self.set("gate", {}, code=1))
         self.assertIn("HTTP 404", self.set("nothing", {}, code=1))
         self.assertNotIn("balanse", self.host.log(10_000))
@@ -134,14 +137,15 @@ class Edits(unittest.TestCase):
     def test_an_import_names_bad_lines_and_can_be_repeated(self):
         bad = ["{", {"id": "x", "stat": {}}, {"id": "x", "state": {"balance": "1"}}, "1" * 2_000_000]
         lines = [*bad, {"id": "x", "state": {"balance": 1}, "state_version": 9}, "", *seeds(30)]
-        invalid = dict.fromkeys(range(1, 6), "invalid")
+        lines.insert(0, {"id": "x", "error": "unreadable"})
+        invalid = dict.fromkeys(range(1, 7), "invalid")
         for kind in KINDS:
-            totals = {"created": 30, "invalid": 5}
+            totals = {"created": 30, "invalid": 6}
             self.assertEqual((1, totals), run_import(self.host, lines, kind)[:2])
             self.assertEqual((1, totals, invalid), run_import(self.host, lines, kind, "--yes"))
             self.assertEqual(101, self.add(kind, 100, name="s1"))
             again = (self.host, lines, kind, "--yes", "--from-line", "7")
-            self.assertEqual((1, {"unchanged": 29, "conflict": 1}, {8: "conflict"}), run_import(*again))
+            self.assertEqual((1, {"unchanged": 29, "conflict": 1}, {9: "conflict"}), run_import(*again))
             self.assertEqual((0, {"unchanged": 29, "changed": 1}, {}), run_import(*again, "--overwrite"))
 
     def test_a_bulk_repair_of_stored_entities_spares_what_has_changed(self):

@@ -193,6 +193,16 @@ TEST_F(AccessTest, AStreamEndsWhenItsTokenIsRevoked) {
   EXPECT_EQ(stream.next(), std::nullopt);
 }
 
+TEST_F(AccessTest, AnEditRevealsNoStateWithoutTheRightToRead) {
+  const std::string set = "/v1/entities/account/a/set";
+  const std::string edits = R"({"edits":[{"id":"a","state":"secret"}],"changes":true})";
+  EXPECT_EQ(send("operate", "POST", set, R"("secret")").status, 200U);
+  EXPECT_EQ(send("operate", "POST", set + "?changes").status, 403U);
+  EXPECT_EQ(send("admin", "POST", set + "?changes").status, 200U);
+  EXPECT_EQ(send("operate", "POST", "/v1/import/account", edits).status, 403U);
+  EXPECT_THAT(lines_, testing::Each(testing::Not(testing::HasSubstr("secret"))));
+}
+
 TEST_F(AccessTest, AnExpiredTokenIsRefusedWithItsExpiry) {
   const auto status_with_expiry = [&](int year) {
     const Caller caller{"ana", {{Right::admin}}, std::chrono::sys_days(std::chrono::year(year) / 3 / 1)};
