@@ -172,10 +172,11 @@ class Commands(LettersCase):
 class Faults(LettersCase):
     def test_many_pages(self):
         """The padding makes the host cut a batch short."""
-        self.start()
+        self.start("none")
         self.send("book", b"ann", range(25_000))
         self.send("book", b"bob", range(100), padding="x" * 500_000)
-        self.wait_pending(25_100)
+        topic = self.topic("book.dead-letters")
+        self.host.wait_equal(25_100, lambda: sum(topics.watermarks(self.bootstrap, topic).values()), topic)
         self.assertEqual([[], []], [self.allow("ann"), self.allow("bob")])
         self.assertEqual({"replayed": 25_100}, self.settle("replay"))
         self.assertTrue([*range(25_000)] == self.allow("ann"))
@@ -213,7 +214,8 @@ class Faults(LettersCase):
         self.produce(topic, [(None, b"new", 0)])
         self.assertEqual(1, self.pending())
 
-    def test_a_silent_broker(self):
+    def test_with_a_silent_broker(self):
+        """This test runs last, because the broker needs time to recover."""
         self.start()
         self.broker.pause()
         self.addCleanup(self.broker.resume)

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <set>
 #include <utility>
 
@@ -24,20 +25,23 @@ constexpr std::array<std::string_view, 6> letter_kind_names{"record", "tell", "r
 using TakeLetter =
     std::function<bool(const lanes::Letter&, management::PendingLetter, management::LetterCause)>;
 
-std::string_view obstacle_of(const lanes::Letter& letter, LetterOutcome outcome) {
+// A check sends only a letter's id, so its outcome says nothing about the letter's content.
+std::string_view obstacle_of(const lanes::Letter& letter, LetterOutcome outcome,
+                             const Result<lanes::Catalogue::Entry>& type) {
   if (letter.type.empty()) return "foreign";
   if (letter.is_truncated) return "truncated";
-  switch (outcome) {
-    case LetterOutcome::obsolete:
-      return "obsolete";
-    case LetterOutcome::no_receiver:
-      return "no_receiver";
-    case LetterOutcome::unknown_type:
-      return "unknown_type";
-    case LetterOutcome::unknown_message:
-      return "unknown_message";
-    default:
+  if (outcome == LetterOutcome::obsolete) return "obsolete";
+  if (outcome == LetterOutcome::unknown_type) return "unknown_type";
+  if (outcome == LetterOutcome::no_receiver) return "no_receiver";
+  switch (letter.kind) {
+    case lanes::LetterKind::record:
+    case lanes::LetterKind::tell:
+      return type && type.value().type->find_message(letter.message) == nullptr ? "unknown_message" : "";
+    case lanes::LetterKind::reply:
+    case lanes::LetterKind::emit:
       return "";
+    default:
+      return "no_receiver";
   }
 }
 
@@ -97,11 +101,14 @@ Result<std::vector<std::string>> scan_page(const LetterParts& parts, const manag
     for (LetterRanges::Range& range : cursor.ranges) range.begin = range.end;
   }
   SHOAL_TRY(results, access.deliver(lanes::LetterAction::check, letters));
+  std::map<std::string, Result<lanes::Catalogue::Entry>> types;
   for (std::size_t i = 0; i < places.size(); ++i) {
     const lanes::Letter& letter = (*letters)[i];
     if (results[i].outcome == LetterOutcome::retry) return access.unanswered(letter);
     if (results[i].outcome == LetterOutcome::settled) continue;
-    auto cause = cause_of(failure_of_letter(letter, obstacle_of(letter, results[i].outcome)));
+    if (!types.contains(letter.type)) types.emplace(letter.type, parts.find_type(letter.type));
+    const std::string_view obstacle = obstacle_of(letter, results[i].outcome, types.at(letter.type));
+    auto cause = cause_of(failure_of_letter(letter, obstacle));
     if (!scan.cause.empty() && cause.cause != scan.cause) continue;
     management::PendingLetter pending = pending_letter(letter, places[i]);
     pending.cause = cause.cause;

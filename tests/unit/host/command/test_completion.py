@@ -12,7 +12,7 @@ import unittest
 SHOAL = os.environ["SHOAL_BINARY"]
 GROUP_NAMES = "app cluster dev feed entity journal kafka key module replica shard source"
 GROUP_NAMES += " strategy token type"
-GROUPS = [[], *([name] for name in GROUP_NAMES.split())]
+GROUPS = [[], ["dead-letters"], *([name] for name in GROUP_NAMES.split())]
 
 
 @functools.cache
