@@ -41,7 +41,7 @@ std::string handler_time(std::int64_t duration_ns) {
 
 std::string turn_text(const management::EntityTurn& turn) {
   constexpr std::string_view indent = "   ";
-  const auto value = [](const std::string& json) { return json.empty() ? "(absent)" : on_one_line(json); };
+  const auto value = [](const std::string& json) { return json.empty() ? "(none)" : on_one_line(json); };
   std::string time = utc_text(turn.time_ms / 1'000 * 1'000);
   time.insert(time.size() - 1, fmt::format(".{:03}", turn.time_ms % 1'000));
   const std::string origin = turn.record ? fmt::format("{}/{} offset {}", turn.record->topic,
@@ -50,8 +50,9 @@ std::string turn_text(const management::EntityTurn& turn) {
   std::string text = escaped_line({time, turn.kind, turn.name, with_label("from ", origin),
                                    handler_time(turn.duration_ns), on_one_line(turn.body)});
   if (turn.outcome != "ok") text += escaped_line({indent, turn.outcome + with_label(": ", turn.error)});
-  for (const management::FieldChange& change : turn.changes)
-    text += escaped_line({indent, change.field + ":", value(change.before), "->", value(change.after)});
+  for (const management::JsonChange& change : turn.changes)
+    text += escaped_line({indent, change.field.empty() ? "value:" : change.field + ":", value(change.before),
+                          "->", value(change.after)});
   for (const management::TurnEffect& effect : turn.effects) {
     text += escaped_line({indent, effect.kind, effect.name, with_label("to ", effect.to),
                           with_label("key ", management::percent_encode(effect.key)),

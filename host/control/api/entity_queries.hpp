@@ -13,6 +13,7 @@
 #include "host/control/control_loop.hpp"
 #include "host/lanes/group/lane_group.hpp"
 #include "host/management/api/callback.hpp"
+#include "host/management/api/captured_turns.hpp"
 #include "host/management/api/entities.hpp"
 #include "journal/state_store.hpp"
 

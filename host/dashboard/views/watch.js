@@ -24,8 +24,8 @@ function party(address) {
 }
 
 function changeRow({ field, before, after }) {
-  const side = (value) => (value === undefined ? "absent" : code(value));
-  return html`<dt><code>${field}</code></dt><dd>${side(before)} → ${side(after)}</dd>`;
+  const side = (value) => (value === undefined ? "(none)" : code(value));
+  return html`<dt><code>${field || "value"}</code></dt><dd>${side(before)} → ${side(after)}</dd>`;
 }
 
 const effectRow = ({ kind, name, to, key, delay_ms, body }) =>

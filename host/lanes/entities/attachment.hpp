@@ -64,6 +64,7 @@ class Turn;
 // An operator's edit. `object` is null if the slot has none. `run` returns whether it has applied the edit.
 struct EditTurn {
   std::function<bool(Turn&, void* slot, const void* object)> run;
+  std::function<void(const Turn&)> on_applied;  // [lane]
 };
 
 // An entity of a blocking type runs its turns in a thread pool. An OwnTurn is such a turn that waits for a

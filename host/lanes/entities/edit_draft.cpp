@@ -94,8 +94,8 @@ bool is_rounded(const management::JsonChange& change) {
 // An edit that repeats what its author has read asks for no change, whatever has happened since.
 Result<EditDraft> decide_edit(const Shown& before, const Shown& after, const Edit& edit,
                               const EditOptions& options) {
-  EditDraft draft{.outcome = {EditStatus::unchanged, "", before.etag},
-                  .json_bytes = before.json.size() + after.json.size()};
+  EditDraft draft{
+      .outcome = {EditStatus::unchanged, "", before.etag}, .before = before.json, .after = after.json};
   const bool is_guarded_copy =
       options.mode != EditMode::overwrite && !edit.etag.empty() && !before.etag.empty() && edit.patch.empty();
   if (after.etag == before.etag || (is_guarded_copy && after.etag == edit.etag)) return draft;

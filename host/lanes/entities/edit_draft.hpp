@@ -3,7 +3,6 @@
 // edits.md). They call only the module, so they may run on any thread that may touch the entity's object. An
 // error becomes the edit's outcome through `management::failed_edit`.
 
-#include <cstddef>
 #include <string>
 
 #include "host/lanes/entities/state_transfer.hpp"
@@ -15,7 +14,8 @@ namespace shoal::lanes {
 struct EditDraft {
   management::EditOutcome outcome;
   bool applies = false;        // it changes something, and is not a dry run
-  std::size_t json_bytes = 0;  // of the old and the new value, as a measure of the work done
+  std::string before{};        // the old value as JSON; empty if it is missing or unreadable
+  std::string after{};         // likewise the new value
   journal::ReadState state{};  // the new state, without a revision
 };
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "host/lanes/entities/constructor_turn.hpp"
+#include "host/lanes/turns/turn_capture.hpp"
 #include "host/management/api/edit_parts.hpp"
 
 namespace shoal::lanes {
@@ -26,6 +27,16 @@ Error entity_is_busy() {
 
 EditOutcome outcome_of_draft(Result<EditDraft> draft) {
   return draft ? std::move(draft).value().outcome : management::failed_edit(draft.error());
+}
+
+void show_edit_to_watch(const ShardContext& context, const Turn& turn, const Edit& edit,
+                        const EditDraft& draft) {
+  EntityWatches& watches = context.shared_state->watches;
+  const auto capture = watches.begin(context.type->name, edit.id, nullptr, turn.steady_now_ns());
+  if (!capture) return;
+  capture->set_edit(turn, edit.is_row() ? fmt::format("{}[{}]", edit.map, edit.key) : "", draft.before,
+                    draft.after);
+  watches.end(*capture);
 }
 
 // Edits a non-durable entity. If it has no `object`, and the draft applies, one is constructed in `in`.
@@ -94,7 +105,8 @@ management::EditOutcomes EntityEdits::apply(Turn& turn, const management::EditBa
       deferred.detail = draft.error().message;
       break;
     }
-    if (draft) bytes += draft.value().json_bytes;
+    if (draft) bytes += draft.value().before.size() + draft.value().after.size();
+    if (draft && draft.value().applies) show_edit_to_watch(needs_.context, turn, edit, draft.value());
     outcomes.push_back(outcome_of_draft(std::move(draft)));
     if (bytes > edit_batch_bytes_max) break;
   }
@@ -113,14 +125,19 @@ void EntityEdits::submit(Turn& turn, const management::EditBatch& batch, OnEdite
       pending->outcomes[index] = management::failed_edit(entity.error());
       continue;
     }
-    const auto run = [pending, index, edit, options = batch.options](Turn& pooled, void* slot,
-                                                                     const void* object) {
+    const auto applied = std::make_shared<EditDraft>();
+    const auto run = [pending, index, applied, edit, options = batch.options](Turn& pooled, void* slot,
+                                                                              const void* object) {
       Result<EditDraft> draft = edit_in_place(pooled, {pooled.entity().type, slot}, object, edit, options);
       const bool is_applied = draft && draft.value().applies;
+      if (is_applied) *applied = draft.value();
       pending->outcomes[index] = outcome_of_draft(std::move(draft));
       return is_applied;
     };
-    needs_.waiting.add_own(*entity.value(), EditTurn{run});
+    const auto on_applied = [this, applied, edit](const Turn& ended) {
+      show_edit_to_watch(needs_.context, ended, edit, *applied);
+    };
+    needs_.waiting.add_own(*entity.value(), EditTurn{run, on_applied});
   }
 }
 

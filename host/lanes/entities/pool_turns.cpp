@@ -241,8 +241,10 @@ TurnResult PoolTurns::settle(Turn& turn, Entity& entity, BlockingTurn& done) {
       return {DeadLetterReason::none, true};
   }
   if (done.on_described) return {};
-  if (std::exchange(done.edit, {}).run) {
-    if (done.is_edited) life_.edited(turn, entity);
+  if (const EditTurn edit = std::exchange(done.edit, {}); edit.run) {
+    if (!done.is_edited) return {};
+    edit.on_applied(turn);
+    life_.edited(turn, entity);
     return {};
   }
   if (done.switches_to.type != nullptr) {

@@ -17,6 +17,7 @@ namespace {
 constexpr std::size_t captured_state_bytes_max = 256 * 1024;
 constexpr std::size_t captured_body_bytes_max = 4 * 1024;
 constexpr std::size_t captured_effects_max = 32;
+constexpr const char* state_too_large_note = "changes are not shown: the state has exceeded 256 KiB as JSON";
 
 // Unlike the steady clock, this does not charge a watch for the time in which its thread was preempted.
 std::int64_t thread_cpu_ns() {
@@ -88,6 +89,8 @@ shoal_status TurnCapture::run(Turn& turn, const modules::EntityType& type, const
   cpu_ns -= thread_cpu_ns();
   discard_results();
   captured.shown.time_ms = turn.abi()->now_ns / ns_per_ms;
+  is_last_ = turn.abi()->phase == SHOAL_PHASE_STOP;
+  if (turn.letter() != nullptr && !is_last_) captured.shown.kind = "replay";
   std::optional<std::string> before = describe(type, slot);
   const Turn::Mark mark = turn.mark_now();
   cpu_ns += thread_cpu_ns();
@@ -102,7 +105,6 @@ shoal_status TurnCapture::run(Turn& turn, const modules::EntityType& type, const
     captured.before = std::move(*before);
     captured.after = std::move(*after);
   }
-  is_last_ = turn.abi()->phase == SHOAL_PHASE_STOP;
   if (turn.durable() != nullptr) add_logged(*turn.durable(), type);
   if (turn.sends()) add_sent(turn, is_last_ ? mark : turn.sending_from());
   if (turn.changed() && !is_last_) add_changes(turn.changes());
@@ -131,6 +133,18 @@ void TurnCapture::set_refusal(DeadLetterReason reason, std::string_view detail, 
   captured.shown.error = beginning_of(detail);
 }
 
+void TurnCapture::set_edit(const Turn& turn, std::string_view row, std::string_view before,
+                           std::string_view after) {
+  captured.shown = {
+      .time_ms = turn.abi()->now_ns / ns_per_ms, .kind = "set", .name = beginning_of(row), .outcome = "ok"};
+  if (before.size() > captured_state_bytes_max || after.size() > captured_state_bytes_max) {
+    captured.shown.notes.emplace_back(state_too_large_note);
+    return;
+  }
+  captured.before = before;
+  captured.after = after;
+}
+
 std::optional<std::string> TurnCapture::describe(const modules::EntityType& type, const void* slot) {
   if (!type.behaviour.describes()) return std::nullopt;
   if (!is_state_too_large) {
@@ -140,7 +154,7 @@ std::optional<std::string> TurnCapture::describe(const modules::EntityType& type
     is_state_too_large = status == SHOAL_STATUS_TOO_LARGE;
   }
   captured.shown.notes.emplace_back(is_state_too_large
-                                        ? "changes are not shown: the state has exceeded 256 KiB as JSON"
+                                        ? state_too_large_note
                                         : "changes are not shown: the type's `describe` function failed");
   return std::nullopt;
 }

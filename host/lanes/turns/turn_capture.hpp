@@ -36,6 +36,9 @@ class TurnCapture {
   void set_outcome(const Turn& turn, shoal_status status);
   // For input that has become a dead letter without reaching a handler.
   void set_refusal(DeadLetterReason reason, std::string_view detail, std::int64_t unix_ns);
+  // For an operator's edit, which calls no handler. `row` is empty for the state. The values are JSON or
+  // empty.
+  void set_edit(const Turn& turn, std::string_view row, std::string_view before, std::string_view after);
 
   std::uint64_t watch = 0;
   bool is_state_too_large = false;

@@ -2,10 +2,7 @@
 
 #include <fmt/core.h>
 
-#include <algorithm>
-#include <cctype>
 #include <charconv>
-#include <map>
 
 #include "host/management/api/body_codec.hpp"
 #include "host/management/api/json_codec.hpp"
@@ -49,72 +46,26 @@ std::string shown_field_value(std::string_view json) {
   return excerpt_of(json, json.size());
 }
 
-std::string member_path(const std::string& path, const std::string& name) {
-  const auto is_word = [](unsigned char c) { return std::isalnum(c) != 0 || c == '_'; };
-  if (!name.empty() && name.front() > '9' && std::ranges::all_of(name, is_word)) return path + "." + name;
-  return fmt::format("{}[{}]", path, write_json(value_of(name)));
+Result<void> add_field_changes(const CapturedTurn& captured, EntityTurn& turn) {
+  if (!captured.before.empty()) SHOAL_TRYV(check_json(captured.before));
+  if (!captured.after.empty()) SHOAL_TRYV(check_json(captured.after));
+  SHOAL_TRY(changes, json_changes(captured.before, captured.after));
+  if (changes.size() > field_changes_max) {
+    turn.notes.push_back(fmt::format("{} more changes", changes.size() - field_changes_max));
+    changes.resize(field_changes_max);
+  }
+  for (const JsonChange& change : changes)
+    turn.changes.push_back({change.field, shown_field_value(change.before), shown_field_value(change.after)});
+  return success();
 }
-
-// Compares JSON as text, so that numbers keep all their digits. An empty text stands for an absent value.
-struct StateComparison {
-  void compare(const std::string& path, std::string_view before, std::string_view after) {
-    if (before == after) return;
-    if (path.size() < excerpt_bytes_max) {
-      if (before.starts_with('[') && after.starts_with('[')) return compare_elements(path, before, after);
-      if (before.starts_with('{') && after.starts_with('{') && compare_members(path, before, after)) return;
-    }
-    if (++count > field_changes_max) return;
-    changes.push_back({(path.starts_with('.') ? "" : ".") + path.substr(0, 2 * excerpt_bytes_max),
-                       shown_field_value(before), shown_field_value(after)});
-  }
-
-  // A common end is skipped, so that removing an element does not change all later ones.
-  void compare_elements(const std::string& path, std::string_view before, std::string_view after) {
-    std::vector<std::string_view> from = split_array(before);
-    std::vector<std::string_view> to = split_array(after);
-    const auto first = static_cast<std::size_t>(std::ranges::mismatch(from, to).in1 - from.begin());
-    while (from.size() > first && to.size() > first && from.back() == to.back()) {
-      from.pop_back();
-      to.pop_back();
-    }
-    from.resize(std::max(from.size(), to.size()));
-    to.resize(from.size());
-    for (std::size_t index = first; index < from.size(); ++index)
-      compare(fmt::format("{}[{}]", path, index), from[index], to[index]);
-  }
-
-  // Returns false if an object has a duplicate name.
-  bool compare_members(const std::string& path, std::string_view before, std::string_view after) {
-    const auto from = split_object(before);
-    const auto to = split_object(after);
-    if (!from || !to) return false;
-    std::map<std::string, std::pair<std::string_view, std::string_view>> members;
-    for (const JsonMember& member : from.value()) members[member.name].first = member.value;
-    for (const JsonMember& member : to.value()) members[member.name].second = member.value;
-    for (const auto& [name, values] : members) {
-      if (values.first != values.second) compare(member_path(path, name), values.first, values.second);
-    }
-    return true;
-  }
-
-  std::vector<FieldChange>& changes;
-  std::size_t count = 0;
-};
 
 EntityTurn shown_turn(const CapturedTurn& captured) {
   EntityTurn turn = captured.shown;
   turn.body = shown_body(captured.body);
   for (std::size_t index = 0; index < turn.effects.size(); ++index)
     turn.effects[index].body = shown_body(captured.effect_bodies[index]);
-  if (captured.before == captured.after) return turn;
-  if (!check_json(captured.before) || !check_json(captured.after)) {
+  if (!add_field_changes(captured, turn))
     turn.notes.emplace_back("changes are not shown: the type's `describe` function returned invalid JSON");
-    return turn;
-  }
-  StateComparison comparison{turn.changes};
-  comparison.compare("", trim_json(captured.before), trim_json(captured.after));
-  if (comparison.count > field_changes_max)
-    turn.notes.push_back(fmt::format("{} more changes", comparison.count - field_changes_max));
   return turn;
 }
 

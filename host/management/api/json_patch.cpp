@@ -1,5 +1,6 @@
 #include "host/management/api/json_patch.hpp"
 
+#include <algorithm>
 #include <map>
 #include <utility>
 
@@ -8,6 +9,8 @@
 
 namespace shoal::management {
 namespace {
+
+constexpr std::size_t change_path_bytes_max = 256;
 
 using MemberPairs = std::map<std::string, std::pair<std::string_view, std::string_view>>;
 
@@ -21,9 +24,10 @@ Result<MemberPairs> pair_members(std::string_view first, std::string_view second
   return pairs;
 }
 
-Result<void> add_json_changes(const std::string& path, std::string_view before, std::string_view after,
+Result<void> add_json_changes(std::string_view path, std::string_view before, std::string_view after,
                               std::vector<JsonChange>& changes) {
   if (before == after) return success();
+  path = path.substr(0, change_path_bytes_max);
   if (after.starts_with('{') && (before.starts_with('{') || (before.empty() && path.empty()))) {
     SHOAL_TRY(pairs, pair_members(before, after));
     for (const auto& [name, values] : pairs)
@@ -32,15 +36,20 @@ Result<void> add_json_changes(const std::string& path, std::string_view before, 
     return success();
   }
   if (before.starts_with('[') && after.starts_with('[')) {
-    const std::vector<std::string_view> left = split_array(before);
-    const std::vector<std::string_view> right = split_array(after);
-    if (left.size() == right.size()) {
-      for (std::size_t index = 0; index < left.size(); ++index)
-        SHOAL_TRYV(add_json_changes(fmt::format("{}[{}]", path, index), left[index], right[index], changes));
-      return success();
+    std::vector<std::string_view> left = split_array(before);
+    std::vector<std::string_view> right = split_array(after);
+    const auto first = static_cast<std::size_t>(std::ranges::mismatch(left, right).in1 - left.begin());
+    while (left.size() > first && right.size() > first && left.back() == right.back()) {
+      left.pop_back();
+      right.pop_back();
     }
+    left.resize(std::max(left.size(), right.size()));
+    right.resize(left.size());
+    for (std::size_t index = first; index < left.size(); ++index)
+      SHOAL_TRYV(add_json_changes(fmt::format("{}[{}]", path, index), left[index], right[index], changes));
+    return success();
   }
-  changes.push_back({path, std::string(before), std::string(after)});
+  changes.push_back({std::string(path), std::string(before), std::string(after)});
   return success();
 }
 

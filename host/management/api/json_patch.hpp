@@ -19,8 +19,8 @@ struct JsonChange {
   std::string after;   // JSON, or empty if the field is removed
 };
 
-// Returns the fields whose text differs. An empty argument stands for an absent value. Arrays of different
-// lengths are one change.
+// Returns the fields whose text differs. An empty argument stands for an absent value. The common end of two
+// arrays is skipped, so that removing an element does not change all later ones. Paths are cut at 256 bytes.
 Result<std::vector<JsonChange>> json_changes(std::string_view before, std::string_view after);
 
 }  // namespace shoal::management

@@ -14,13 +14,6 @@ void describe(Fields& fields, TurnRecord& record) {
   fields.add("offset", record.offset, "The offset.");
 }
 
-void describe(Fields& fields, FieldChange& change) {
-  fields.name("FieldChange", "A field of an entity's state that a turn has changed.");
-  fields.add("field", change.field, "The field's path in the notation of jq, such as `.items[2].price`.");
-  fields.add("before", change.before, "The old value. Absent if the field was added.").json().optional();
-  fields.add("after", change.after, "The new value. Absent if the field was removed.").json().optional();
-}
-
 void describe(Fields& fields, TurnEffect& effect) {
   fields.name("TurnEffect", "Something that a turn has requested.");
   fields.add("kind", effect.kind, "What was requested.")
@@ -45,7 +38,8 @@ void describe(Fields& fields, EntityTurn& turn) {
   fields.add("kind", turn.kind, "What caused the turn.")
       .one_of({"record", "tell", "ask", "reply", "error_reply", "timer", "reminder", "receive_timeout",
                "start", "stop", "set", "replay"});
-  fields.add("name", turn.name, "The name of the message, timer or reminder.").optional();
+  fields.add("name", turn.name, "The name of the message, timer or reminder; or the row that is set.")
+      .optional();
   fields.add("body", turn.body, "The body of the record, message or reply.").json().optional();
   fields.add("sender", turn.sender, "`client`, or TYPE/ID with a percent-encoded id. Absent if unknown.")
       .optional();

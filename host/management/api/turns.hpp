@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "host/management/api/edits.hpp"
 #include "host/management/api/parameters.hpp"
 
 namespace shoal::management {
@@ -23,17 +24,6 @@ struct TurnRecord {
 };
 
 void describe(Fields& fields, TurnRecord& record);
-
-// `before` and `after` are JSON, or empty if the field is absent.
-struct FieldChange {
-  std::string field;
-  std::string before;
-  std::string after;
-
-  bool operator==(const FieldChange&) const = default;
-};
-
-void describe(Fields& fields, FieldChange& change);
 
 struct TurnEffect {
   std::string kind;
@@ -57,7 +47,7 @@ struct EntityTurn {
   std::int64_t duration_ns = 0;
   std::string outcome{};
   std::string error{};
-  std::vector<FieldChange> changes{};
+  std::vector<JsonChange> changes{};
   std::vector<TurnEffect> effects{};
   std::vector<std::string> notes{};
 };

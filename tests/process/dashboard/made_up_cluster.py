@@ -172,7 +172,7 @@ class MadeUpCluster:
     def turns(self, cursor=None):
         turn = {"time_ms": self.began_ms, "kind": "tell", "name": "flight", "sender": "airport/JFK"}
         turn |= {"duration_ns": 8_200, "outcome": "ok", "body": "x" * 300, "dropped_before": 312}
-        turn["changes"] = [{"field": ".id", "after": 2**63 - 1}]
+        turn["changes"] = [{"field": "id", "after": 2**63 - 1}]
         turn |= {"effects": [{"kind": "timer", "name": MARKUP, "delay_ms": 0}], "notes": ["9 more effects"]}
         return {"host": self.names[1], "cursor": "1-313", "turns": [] if cursor else [turn]}
 

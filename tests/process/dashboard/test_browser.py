@@ -150,7 +150,7 @@ class Dashboard(unittest.TestCase):
         self.inspect("dead-letters")
         self.assertEqual(0, browser.run("return document.querySelectorAll('main img').length"))
         bodies, replay = browser.run("return location.hash"), shlex.split(browser.find(".command code").text)
-        self.assertRegex("".join(first.shoal(*replay[1:])[1:]), r"\b2 dead letters")
+        self.assertRegex(first.shoal(*replay[1:])[1], rf"\n2 +{replay[-1]} +aircraft")
 
         browser.open(f"{ingress.url}/ui/{bodies}", "Sign in")
         self.sign_in(token, "2 dead letters", "lacks the right read:aircraft")

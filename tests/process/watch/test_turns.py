@@ -14,7 +14,7 @@ from shoal_host import Host
 
 
 def total(before, after):
-    return [{"field": ".total", "before": before, "after": after}]
+    return [{"field": "total", "before": before, "after": after}]
 
 
 class Turns(unittest.TestCase):
@@ -38,6 +38,11 @@ class Turns(unittest.TestCase):
     def watch(self, kind, name, *options):
         address = f"--management=127.0.0.1:{self.host.port}"
         return self.enterContext(Watcher(kind, name, address, *(options or ["--format=json"])))
+
+    def feed(self, *rows):
+        (self.folder / "acts.csv").write_text("\n".join(["id,verb,amount", *rows, ""]), encoding="utf-8")
+        target = ["--topic", "acts", "--key", "id", "--bootstrap", self.bootstrap]
+        subprocess.run([SHOAL, "feed", "csv", self.folder / "acts.csv", *target], check=True, timeout=120)
 
     def expect(self, watch, **fields):
         turn = watch.next()
@@ -70,13 +75,11 @@ class Turns(unittest.TestCase):
 
     def test_records_emits_and_reminders(self):
         watch = self.watch("stated", "fed")
-        (self.folder / "acts.csv").write_text("id,verb,amount\nfed,emit,2\nfed,remind,0\n", encoding="utf-8")
-        target = ["--topic", "acts", "--key", "id", "--bootstrap", self.bootstrap]
-        subprocess.run([SHOAL, "feed", "csv", self.folder / "acts.csv", *target], check=True, timeout=120)
+        self.feed("fed,emit,2", "fed,remind,0")
         emit = {"kind": "emit", "to": "out", "key": "fed", "body": {"verb": "emit", "amount": 2}}
-        record = {"topic": "acts", "partition": 0, "offset": 0}
-        self.expect(watch, kind="record", record=record, effects=[emit])
-        self.assertEqual(["reminder"], [effect["kind"] for effect in watch.next()["effects"]])
+        offset = self.expect(watch, kind="record", effects=[emit])["record"]["offset"]
+        turn = self.expect(watch, record={"topic": "acts", "partition": 0, "offset": offset + 1})
+        self.assertEqual(["reminder"], [effect["kind"] for effect in turn["effects"]])
         self.expect(watch, kind="reminder", name="later", changes=total(2, 3), effects=[])
 
     def test_events_and_rows(self):
@@ -89,8 +92,18 @@ class Turns(unittest.TestCase):
             {"kind": "put_row", "body": {"map": "verbs", "key": 2, "value": "second"}},
         ]
         self.expect(watch, changes=total(1, 2), effects=effects)
+        self.host.shoal("entity", "set", "evented", "a", "--map=verbs", "--key=2", "--delete", "--yes")
+        self.expect(watch, kind="set", name="verbs[2]", changes=[{"field": "", "before": "second"}])
 
-    def test_a_stop_a_reactivation_and_input_that_reaches_no_handler(self):
+    def test_an_edit_appears_but_its_preview_does_not(self):
+        for kind in ("stated", "blocking"):
+            act(self.host, kind, "edited")
+            watch = self.watch(kind, "edited")
+            self.host.shoal("entity", "set", kind, "edited", "--patch", '{"total": 8}')
+            self.host.shoal("entity", "set", kind, "edited", "--patch", '{"total": 9}', "--yes")
+            self.expect(watch, kind="set", outcome="ok", changes=total(1, 9))
+
+    def test_a_stop_and_the_rejected_and_replayed_input_of_a_parked_entity(self):
         watch = self.watch("stated", "stops")
         act(self.host, "stated", "stops", "stop")
         self.expect(watch, effects=[{"kind": "reply", "body": 1}, {"kind": "stop"}])
@@ -100,6 +113,16 @@ class Turns(unittest.TestCase):
         self.host.shoal("entity", "park", "stated", "stops")
         act(self.host, "stated", "stops")
         self.expect(watch, kind="ask", outcome="parked", body={"verb": "add", "amount": 1})
+        self.feed("stops,add,5")
+        self.expect(watch, kind="record", outcome="parked")
+        self.host.shoal("entity", "unpark", "stated", "stops")
+
+        def is_replayed():
+            self.host.shoal("dead-letters", "replay", "--type=stated", "--id=stops", "--yes")
+            return '"replay"' in watch.text()
+
+        self.host.wait(is_replayed, "the dead letter is stored and replayed", every=0.5)
+        self.expect(watch, kind="replay", name="act", changes=total(2, 7))
 
     def test_each_turn_of_a_hot_entity_is_shown_or_counted(self):
         sender, receiver = self.watch("stated", "teller"), self.watch("stated", "told")
@@ -127,7 +150,7 @@ class Turns(unittest.TestCase):
         act(self.host, "plain", "text", "fail\x1b[2J\x9b\n")
         self.assertEqual(0, counted.process.wait(60))
         self.assertRegex(counted.text(), r"\d\.\d{3}Z ask act from client \(.*s\) \{")
-        self.assertIn(f"\n    .total: 0 -> {2**62 + 1}\n    reply {2**62 + 1}\n", counted.text())
+        self.assertIn(f"\n    total: 0 -> {2**62 + 1}\n    reply {2**62 + 1}\n", counted.text())
         self.assertIn(r"    turn_failed: fail\u001b[2J\u009b\u000a", counted.text())
         self.assertNotRegex(counted.text(), "[\x1b\x9b]")
         self.expect(endless, outcome="ok")

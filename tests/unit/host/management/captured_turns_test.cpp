@@ -20,15 +20,15 @@ EntityTurn as_read_by_client(CapturedTurn turn) {
 }
 
 TEST(CapturedTurns, NameTheChangedFields) {
-  using Changes = std::vector<FieldChange>;
   const auto changes = [](const char* before, const char* after) {
-    return as_read_by_client({.before = before, .after = after}).changes;
+    std::string text;
+    for (const JsonChange& change : as_read_by_client({.before = before, .after = after}).changes)
+      text += change.field + ":" + change.before + ">" + change.after;
+    return text;
   };
-  EXPECT_EQ(changes(R"({"a":{"b":[1,2]},"c d":1,"e":0})", R"({"e": 0,"a":{"b":[1,3]},"f":null})"),
-            (Changes{{".a.b[1]", "2", "3"}, {R"(.["c d"])", "1", ""}, {".f", "", "null"}}));
-  EXPECT_EQ(changes("[1,2,3]", "[2,3]"), (Changes{{".[0]", "1", ""}}));
-  EXPECT_EQ(changes("[1]", "[1,1]"), (Changes{{".[1]", "", "1"}}));
-  EXPECT_EQ(changes("{}", R"({"a":1,"a":2})"), (Changes{{".", "{}", R"({"a":1,"a":2})"}}));
+  EXPECT_EQ(changes("[1,2,3]", "[2,3]"), "[0]:1>");
+  EXPECT_EQ(changes("[1]", "[1,1]"), "[1]:>1");
+  EXPECT_EQ(changes("", R"({"a":null})"), "a:>null");
   EXPECT_EQ(as_read_by_client({.before = "{}", .after = "{"}).notes.size(), 1U);
 }
 

@@ -28,7 +28,7 @@ TEST(JsonPatch, NamesTheChangedFields) {
   std::string text;
   for (const JsonChange& change : changes.value())
     text += fmt::format("{}:{}>{} ", change.field, change.before, change.after);
-  EXPECT_EQ(text, "a[1].b:2>3 c:[1]>[] d:0> e:>0 ");
+  EXPECT_EQ(text, "a[1].b:2>3 c[0]:1> d:0> e:>0 ");
 }
 
 }  // namespace
