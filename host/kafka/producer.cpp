@@ -201,7 +201,8 @@ struct Producer::State {
         one.bytes = static_cast<std::uint32_t>(message.key_len + message.len);
         one.ok = message.err == RD_KAFKA_RESP_ERR_NO_ERROR && !is_presumed;
         if (!one.ok) {
-          one.permanent = is_permanent(message.err);
+          one.permanent =
+              is_permanent(message.err) || message.err == RD_KAFKA_RESP_ERR__INVALID_DIFFERENT_RECORD;
           one.shares_batch = !alone;
           one.too_large = alone && is_size(message.err);
           one.reason = is_presumed ? "the broker may not have written it" : reason_of(message.err);

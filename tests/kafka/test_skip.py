@@ -94,6 +94,10 @@ class SkipCase(HostCase):
         self.assertEqual(0, count)
         return command
 
+    def replay(self):
+        code, out, errors = self.host.shoal("dead-letters", "replay", "--yes", seconds=300)
+        self.assertEqual(0, code, out + errors)
+
     def kill(self):
         self.host.kill()
         self.host.start()
@@ -138,6 +142,9 @@ class SkipCase(HostCase):
         self.expect(self.dead, [])
         letters = json.loads(self.host.get("/v1/dead-letters")[1])["dead_letters"]
         self.assertEqual([("emit", len(LARGE))], [(one["kind"], one["body_bytes"]) for one in letters])
+        topics.alter(self.bootstrap, self.out, {"max.message.bytes": "100000"})
+        self.replay()
+        self.expect(self.out, ["after", LARGE])
 
 
 class Skip(SkipCase):
@@ -253,6 +260,8 @@ class SkipMore(SkipCase):
         self.assertEqual((0, 1), (self.skip(first), self.skip(second)))
         self.expect(self.dead, ["stray 1", "stray 2"])
         self.wait_ready(self.host)
+        self.replay()
+        self.expect(self.out, ["first", "stray 1", "stray 2"])
 
     def test_tells_without_a_receiver(self):
         self.begin(DURABLE)

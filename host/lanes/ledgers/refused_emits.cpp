@@ -17,7 +17,7 @@ namespace {
 constexpr Backoff refused_pauses{1'000, 60'000};
 // In a busy partition, a record never has a batch to itself. It is at fault if it fails with so many
 // different batches.
-constexpr std::uint32_t probes_max = 5;
+constexpr std::uint32_t probes_max = 20;
 constexpr std::size_t at_once_max = 65'536;
 constexpr std::size_t refused_bytes_beside = 256;  // the approximate overhead of strings and a map node
 

@@ -145,6 +145,8 @@ void skip_logged_emits(SkipScope& scope, const BlockageName& name) {
     const journal::EmitId id = one.first;
     emits.replace(id, std::move(*letter), journal::Sequence{journal->appended()});
   }
+  // The lanes' ticks may coincide, and with them the retries of other shards.
+  emits.send_refused(scope.ctx.outbox(), scope.ctx.steady_ns());
 }
 
 void find_in_partitions(const LaneContext& ctx, const OutputSender& outputs, const LaneSources& sources,

@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 #include <spdlog/spdlog.h>
 
+#include <algorithm>
 #include <numeric>
 #include <utility>
 
@@ -196,12 +197,18 @@ void OutputSender::finish(const RefusedEmits::Emits::node_type& output) const {
 void OutputSender::retry_refused() {
   std::string shown;
   std::size_t others = 0;
+  // While an operator skips, other retries would share batches with that shard's, and make valid emits fail.
+  const bool is_any_hurried = std::ranges::any_of(ctx_.shards.durable(), [](const auto& entry) {
+    const RefusedEmits& refused = entry.second.shard->journal()->emits().refused();
+    return refused.is_hurried() && !refused.all().empty();
+  });
   for (const auto& [key, durable] : ctx_.shards.durable()) {
     const Shard* shard = durable.shard;
     ShardJournal& journal = *shard->journal();
     const bool is_stalled = !journal.transactions().stall().empty();
     if (!shard->is_open() || (!is_stalled && journal.emits().refused().all().empty())) continue;
-    if (!is_stalled && !ctx_.is_draining()) journal.emits().send_refused(ctx_.outbox(), ctx_.steady_ns());
+    if (!is_stalled && !ctx_.is_draining() && journal.emits().refused().is_hurried() == is_any_hurried)
+      journal.emits().send_refused(ctx_.outbox(), ctx_.steady_ns());
     if (!is_stalled && journal.emits().refused().stuck() == nullptr) continue;
     if (shown.empty()) {
       shown = is_stalled ? describe_stall(*shard) : describe_refused(*shard);

@@ -74,11 +74,11 @@ TEST_F(RefusedEmitsTest, AnEmitThatAlwaysSharesItsBatchIsAtFaultOnlyAfterSeveral
   for (int ticks = 0; ticks < 2'000; ++ticks) tick();
   std::size_t probes = 0;
   for (int ticks = 0; ticks < 100; ++ticks) {
-    EXPECT_EQ(emits_.may_skip(*emits_.all().begin()), probes == 5);
+    EXPECT_EQ(emits_.may_skip(*emits_.all().begin()), probes == 20);
     emits_.hurry();
     probes += tick().size();
   }
-  EXPECT_EQ(probes, 5U);
+  EXPECT_EQ(probes, 20U);
 }
 
 TEST_F(RefusedEmitsTest, PausesDoubleUpToAMinute) {
