@@ -71,7 +71,7 @@ class Tree(unittest.TestCase):
         used = found(r'\.code = "(\w+)"', *(path for path in ROOT.glob("host/**/*.cpp") if path != table))
         used |= found(r'"([a-z_]+)"', ROOT / "cluster/sharding/protocol/health_issue.hpp")
         self.assertEqual(listed, used)
-        self.assertEqual(listed, found(r"^### (\w+)$", ROOT / "docs/operations/why.md"))
+        self.assertEqual(listed, found(r"^### (\w+)$", ROOT / "docs/troubleshooting/why.md"))
 
     def test_quoted_code_matches_its_file(self):
         quoted = [

@@ -1,7 +1,7 @@
 #pragma once
 // This file lists the kinds of health issues, with the texts that all issues of a kind share. The code that
 // detects an issue supplies only what is specific to the case. Each code has a heading in
-// docs/operations/why.md.
+// docs/troubleshooting/why.md.
 
 #include <string_view>
 
