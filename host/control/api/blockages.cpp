@@ -27,14 +27,14 @@ struct SkipAdvice {
 };
 
 constexpr SkipAdvice skip_advice[] = {
-    {"emits_rejected", {BlockageKind::emits}, true},
-    {"asks_retried", {BlockageKind::ask, BlockageKind::asks}, true},
-    {"tells_undeliverable", {BlockageKind::tells}, true},
-    {"record_misplaced", {BlockageKind::record}, true},
-    {"retrying_asks_full", {BlockageKind::asks}},
-    {"dead_letters_rejected", {BlockageKind::letters}},
-    {"turns_retried", {BlockageKind::turn}},
-    {"records_stashed", {BlockageKind::stash}},
+    {.code = "emits_rejected", .kinds = {BlockageKind::emits}, .is_added = true},
+    {.code = "asks_retried", .kinds = {BlockageKind::ask, BlockageKind::asks}, .is_added = true},
+    {.code = "tells_undeliverable", .kinds = {BlockageKind::tells}, .is_added = true},
+    {.code = "record_misplaced", .kinds = {BlockageKind::record}, .is_added = true},
+    {.code = "retrying_asks_full", .kinds = {BlockageKind::asks}},
+    {.code = "dead_letters_rejected", .kinds = {BlockageKind::letters}},
+    {.code = "turns_retried", .kinds = {BlockageKind::turn}},
+    {.code = "records_stashed", .kinds = {BlockageKind::stash}},
 };
 
 std::string effect_of_skipping(const lanes::BlockageName& name) {
