@@ -46,10 +46,13 @@ class BadNight(HostCase):
             "sharding": {"quiet_ms": 100, "cooldown_ms": 0},
             "journal": journal,
         }
+        key = self.enterContext(tempfile.NamedTemporaryFile(buffering=0))
+        key.write(os.urandom(32).hex().encode())
+        node = {"accept_modules": True, "module_key_file": key.name}
         ports = free_ports(3)
         seeds = [f"127.0.0.1:{port}" for port in ports]
         self.hosts = [
-            self.enterContext(Member(name, port, seeds, PATIENT, tables, accept_modules=True)).start()
+            self.enterContext(Member(name, port, seeds, PATIENT, tables, **node)).start()
             for name, port in zip("abc", ports)
         ]
         for host in self.hosts:
