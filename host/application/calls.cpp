@@ -48,6 +48,7 @@ std::string encode(const MemberStatus& status) {
   out.number(status.applied);
   out.text(status.waits_for);
   out.text(status.file_digest);
+  out.text(status.text_digest);
   out.list(std::vector(status.types.begin(), status.types.end()), [&](const auto& type) {
     out.text(type.first);
     out.text(type.second.module);
@@ -62,8 +63,8 @@ std::string encode(const MemberStatus& status) {
 
 Result<MemberStatus> decode_status(std::string_view bytes) {
   deployment::FieldReader in(bytes);
-  MemberStatus status{read_head(in), in.flag("is_running"), in.number<std::uint64_t>("applied"),
-                      in.text("waits_for"), in.text("file_digest")};
+  MemberStatus status{read_head(in),        in.flag("is_running"),  in.number<std::uint64_t>("applied"),
+                      in.text("waits_for"), in.text("file_digest"), in.text("text_digest")};
   const auto types = in.list("types", cluster::wire_list_max, [&] {
     return RunningTypes::value_type{in.name("type"),
                                     {in.text("module"), in.number<std::uint32_t>("shards"),

@@ -46,6 +46,7 @@ struct MemberStatus {
   std::uint64_t applied = 0;  // the newest revision that it has run completely
   std::string waits_for{};
   std::string file_digest{};  // of the application in its own file
+  std::string text_digest{};  // the same, without the contents of its modules
   RunningTypes types{};
   std::vector<std::string> running_modules{};
   std::vector<std::string> failed_modules{};

@@ -180,8 +180,9 @@ std::optional<std::set<std::string>> Controller::needed_copies() const {
 }
 
 MemberStatus Controller::status() const {
-  MemberStatus status{keeper_.head(), wanted_ && wanted_->revision > 0, applied_, waits_for(),
-                      file_.digest(), environment_.running_types()};
+  MemberStatus status{
+      keeper_.head(),      wanted_ && wanted_->revision > 0, applied_, waits_for(), file_.digest(),
+      file_.text_digest(), environment_.running_types()};
   for (const auto& [module, report] : deployer_.reports()) {
     if (!report.files.empty()) status.running_modules.push_back(module);
     if (!report.failures.empty()) status.failed_modules.push_back(module);

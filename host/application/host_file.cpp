@@ -46,6 +46,24 @@ bool is_same_text(const Document& left, const Document& right) {
   });
 }
 
+Document without_module_hashes(Document document) {
+  for (Document::Element& element : document.elements) {
+    if (is_module(element)) element.keys.erase("sha256");
+  }
+  return document;
+}
+
+// Whether the file differs from the accepted one only by further modules.
+bool only_adds_modules(const OwnFile& file, const std::optional<AcceptedFile>& accepted) {
+  if (!accepted) return false;
+  Document document = readable_part(file, accepted);
+  std::erase_if(document.elements, [&](const Document::Element& one) {
+    return is_module(one) &&
+           std::ranges::count(accepted->document.elements, one.keys, &Document::Element::keys) == 0;
+  });
+  return is_same_text(document, accepted->document);
+}
+
 std::string lines_of(const std::vector<management::ApplicationChange>& changes) {
   std::string text;
   for (const management::ApplicationChange& change : changes) {
@@ -90,6 +108,7 @@ void HostFile::poll(std::int64_t now_ms) {
 void HostFile::take(OwnFile file) {
   is_calling_ = false;
   digest_ = digest_of(config::to_toml(file.document));
+  text_digest_ = digest_of(config::to_toml(without_module_hashes(file.document)));
   failures_ = file.unreadable;
   file_ = std::move(file);
 }
@@ -107,7 +126,10 @@ void HostFile::decide() {
 }
 
 // A file without a higher version is applied only if every member has it, as the only member always does.
+// The accepted file may come from a member that lacks a module, such as a gateway, so a module that is only
+// added need not be readable on every member.
 void HostFile::decide_with(Precedence precedence, const Statuses& statuses) {
+  const bool only_adds = only_adds_modules(*file_, options_.keeper->newest().file);
   bool is_cold = !is_settled_;
   bool is_unanimous = true;
   const StatusOf* unknown = nullptr;
@@ -116,7 +138,8 @@ void HostFile::decide_with(Precedence precedence, const Statuses& statuses) {
     if (!has_file && (one.member.is_up || one.status)) unknown = &one;
     if (!has_file) continue;
     is_cold = is_cold && !one.status->is_running;
-    is_unanimous = is_unanimous && one.status->file_digest == digest_;
+    is_unanimous = is_unanimous &&
+                   (only_adds ? one.status->text_digest == text_digest_ : one.status->file_digest == digest_);
   }
   if (precedence == Precedence::changed && !is_unanimous) return refuse_unless_in_effect();
   if (unknown != nullptr && (precedence == Precedence::changed || unknown->member.is_reachable))

@@ -52,6 +52,8 @@ class HostFile {
   const std::optional<Error>& setback() const { return setback_; }
   // Identifies the file's application; empty until the file has been read.
   const std::string& digest() const { return digest_; }
+  // The same, without the contents of its modules.
+  const std::string& text_digest() const { return text_digest_; }
   // The hashes of the file's uploaded modules.
   std::vector<std::string> module_files() const;
   // Explains why the cluster ignores the file's application; empty if it has accepted it, or there is none.
@@ -72,6 +74,7 @@ class HostFile {
   const Options options_;
   std::optional<OwnFile> file_;
   std::string digest_;
+  std::string text_digest_;
   std::int64_t now_ms_ = 0;
   std::int64_t due_ms_ = 0;
   std::optional<std::int64_t> failing_since_ms_;

@@ -23,7 +23,8 @@ foreach(edition new_field new_state picky crashing)
 endforeach()
 foreach(edition faulty fixed)
   shoal_add_module(payments_${edition} SOURCES payments_module.cpp LINKS shoal::json)
-  target_compile_definitions(payments_${edition} PRIVATE IS_FIXED=$<IF:$<STREQUAL:${edition},fixed>,true,false>)
+  target_compile_definitions(payments_${edition} PRIVATE
+                             IS_FIXED=$<IF:$<STREQUAL:${edition},fixed>,true,false>)
 endforeach()
 add_subdirectory(releases)
 

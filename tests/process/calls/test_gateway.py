@@ -8,7 +8,7 @@ import sys
 import unittest
 
 import calls
-from gateway_cluster import GatewayCluster
+from gateway_cluster import CLUSTER, GatewayCluster, Member, free_ports
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "hot_loading"))
 
@@ -53,6 +53,21 @@ class Gateway(TallyCase):
         for entity, total in clients.sums().items():
             self.assertEqual(total, self.call("look", entity).body["changes"], f"{entity}; {shards}")
         self.wait_annotate(200)
+
+    def test_a_home_can_join_a_gateway_that_has_started_without_the_module(self):
+        tables = self.tables("1", "none")
+        tables["modules"][0] |= {"path": "tally.so", "role": "home"}
+        ports = free_ports(2)
+        seeds = [f"127.0.0.1:{ports[0]}"]
+
+        def member(name, port):
+            settings = {**CLUSTER, "members_min": 1, "roles": [name]}
+            return self.enterContext(Member(name, port, seeds, settings, tables, accept_modules=True))
+
+        self.gateway, home = map(member, ("gateway", "home"), ports)
+        self.gateway.start().wait(lambda: "revision 1 " in self.gateway.log(), "the file is applied")
+        shutil.copy(self.file("1"), home.folder / "tally.so")
+        home.start().wait_equal(200, lambda: self.call("look").status, "the status of a call")
 
     def test_a_hot_load_changes_the_messages_and_an_outage_can_be_retried(self):
         self.start_cluster(accept_modules=True)
