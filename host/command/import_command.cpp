@@ -142,9 +142,6 @@ class EntityImport {
     Clock::time_point progressed = Clock::now();
     while (!batch_.edits.empty()) {
       const auto reply = task_.call(endpoints::import_entities, batch_);
-      // The token may have the right to repair, but not to read.
-      if (!reply && reply.error().http_status == 403 && std::exchange(batch_.options.lists_changes, false))
-        continue;
       if (!reply) return Error(reply.error());
       const std::size_t sent = lines_.size();
       SHOAL_TRY(obstacle, settle_batch(reply.value().value.outcomes));

@@ -39,10 +39,6 @@ Exit run_set(const Client& client, SetArguments& arguments) {
     return error(ErrorCode::invalid_argument, "give either a JSON value or, for a row, --delete");
   request.options = {.dry_run = !arguments.is_confirmed, .lists_changes = true};
   auto reply = client.call(endpoints::set_entity, request);
-  if (!reply && reply.error().http_status == 403) {
-    request.options.lists_changes = false;  // the token may have the right to repair, but not to read
-    reply = client.call(endpoints::set_entity, request);
-  }
   if (!reply && reply.error().http_status == 504)
     reply.error().message.append("\n").append(set_in_doubt_advice);
   if (!reply) return Error(reply.error());

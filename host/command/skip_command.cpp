@@ -108,6 +108,7 @@ Exit run_skip(const Client& client, const management::Skip& request) {
     text += one.skipped == 0 && one.remaining == 0U
                 ? fmt::format("{}: {}\n", printable(one.name), nothing_to_skip)
                 : fmt::format("{}: {} skipped\n", printable(one.name), one.skipped);
+    if (one.skipped > 0) text += "  effect: " + printable(one.effect) + "\n";
   }
   if (!totals.empty())
     std::cout << client.in_format({text}, management::write_json(management::value_of(all))).page

@@ -102,6 +102,10 @@ class SkipCase(HostCase):
         self.host.kill()
         self.host.start()
 
+    def expect_stored(self, is_stored):
+        letters = json.loads(self.host.get("/v1/dead-letters")[1])["dead_letters"]
+        self.assertEqual({is_stored}, {one["stored"] for one in letters if one["reason"] == "skipped"})
+
     def check_emits(self, policy, count):
         good, bad = [f"good {n}" for n in range(count)], [f"keyless {n}" for n in range(count)]
         self.begin(policy, *(text for pair in zip(good, bad) for text in pair))
@@ -109,7 +113,11 @@ class SkipCase(HostCase):
         self.assertEqual((1, []), (code, self.read(self.dead)))
         self.assertIn("become dead letters", out)
         self.assertIn("add --yes", errors)
+        self.assertNotIn("not stored", out)
+        if policy:
+            self.printed("journal_unavailable")
         command = self.skip_all("emits_rejected", count)
+        self.expect_stored(True)
         self.kill()
         self.send("later")
         self.expect(self.out, [*good, "later"])
@@ -162,6 +170,7 @@ class Skip(SkipCase):
         self.begin(DURABLE, "ask 1", "ask 2", "ask 3")
         oldest = self.printed("asks_retried")
         self.assertEqual(1, self.skip(oldest))
+        self.expect_stored(True)
         self.kill()
         self.printed("asks_retried")
         self.assertEqual(0, self.skip(oldest))
@@ -222,6 +231,38 @@ class SkipMore(SkipCase):
 
         self.host.wait(is_refused, "the command stops", 300)
 
+    def test_skipped_input_displaces_no_letter(self):
+        self.prepare(DURABLE)
+        self.tables["types.peer"] |= {"shards": 1, "dead_letter_topic": ""}
+        self.produce(self.name, [(f"k{n % 11}", "tell") for n in range(1_001)])
+        self.start()
+
+        def stashes():
+            names = [word for word in self.host.shoal("skip", "peer")[1].split() if word.startswith("stash:")]
+            return self.host.shoal("skip", "peer", *names)[1].count(" 91 waiting") == 11 and names
+
+        *others, last = self.host.wait(stashes, "all tells are stashed")
+        self.assertEqual(910, self.skip(["skip", "peer", *others]))
+        self.assertIn("no space for more dead letters", self.host.shoal("skip", "peer", last, "--yes")[2])
+        self.assertEqual(0, self.host.shoal("dead-letters", "discard", "--yes", seconds=300)[0])
+        self.assertEqual(91, self.skip(["skip", "peer", last]))
+
+    def check_not_stored(self, policy, text, code):
+        self.prepare(policy)
+        self.tables["sources"][0]["dead_letter_topic"] = ""
+        self.send(text)
+        self.start()
+        command = self.printed(code)
+        self.assertIn("not stored", self.host.shoal(*command)[1])
+        self.assertIn("not stored", self.host.shoal(*command, "--yes", seconds=300)[1])
+        self.expect_stored(False)
+
+    def test_record_without_a_letter_topic(self):
+        self.check_not_stored(DURABLE, "retry", "turns_retried")
+
+    def test_emit_without_a_letter_topic(self):
+        self.check_not_stored({}, "keyless", "emits_rejected")
+
     def test_rejected_letter_without_a_log(self):
         self.begin({}, letters={"cleanup.policy": "compact"})
         self.produce(self.name, [(None, "no key")])
@@ -272,6 +313,7 @@ class SkipMore(SkipCase):
         self.tables["modules"][0]["path"] = os.environ["SHOAL_ALONE_MODULE"]
         self.start()
         self.skip_all("tells_undeliverable", len(texts))
+        self.expect_stored(True)
         self.kill()
         self.wait_ready(self.host)
         self.expect(self.dead, texts)

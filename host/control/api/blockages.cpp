@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "host/control/api/lane_gathering.hpp"
+#include "host/control/letters/recent_letters.hpp"
 #include "host/management/api/issue_text.hpp"
 #include "host/management/api/percent.hpp"
 
@@ -31,6 +32,7 @@ constexpr SkipAdvice skip_advice[] = {
     {.code = "asks_retried", .kinds = {BlockageKind::ask, BlockageKind::asks}, .is_added = true},
     {.code = "tells_undeliverable", .kinds = {BlockageKind::tells}, .is_added = true},
     {.code = "record_misplaced", .kinds = {BlockageKind::record}, .is_added = true},
+    {.code = "journal_unavailable", .kinds = {BlockageKind::emits}},
     {.code = "retrying_asks_full", .kinds = {BlockageKind::asks}},
     {.code = "dead_letters_rejected", .kinds = {BlockageKind::letters}},
     {.code = "turns_retried", .kinds = {BlockageKind::turn}},
@@ -59,6 +61,24 @@ std::string effect_of_skipping(const lanes::BlockageName& name) {
   return fmt::format("the undeliverable tells to type {} become dead letters", name.subject);
 }
 
+// Returns the end of an effect's text: what is lost for lack of a dead-letter topic, if anything.
+std::string loss_by_skipping(const LetterParts& parts, const std::string& type, BlockageKind kind) {
+  const bool is_input = kind == BlockageKind::turn || kind == BlockageKind::stash;
+  std::string lost;
+  const auto add = [&lost](const std::string& what) { lost += (lost.empty() ? "" : " or ") + what; };
+  if (is_input || kind == BlockageKind::record) {
+    const auto config = parts.config->get();
+    for (const config::Source& source : config->sources) {
+      if (source.type == type && source.dead_letter_topic && source.dead_letter_topic->empty())
+        add(fmt::format("a record of source '{}'", source.name));
+    }
+  }
+  if (kind != BlockageKind::record && kind != BlockageKind::letters && !stores_own_letters(parts, type))
+    add(is_input ? "a message" : "a skipped output");
+  if (lost.empty()) return "";
+  return fmt::format("; but without a dead-letter topic, {} is not stored and cannot be replayed", lost);
+}
+
 // A partition's slash is left readable.
 std::string encoded_name(const lanes::BlockageName& name) {
   std::string text = management::percent_encode(text_of(name));
@@ -67,9 +87,13 @@ std::string encoded_name(const lanes::BlockageName& name) {
   return text;
 }
 
-management::Blockage api_blockage(const lanes::BlockageName& name, const std::string& text,
-                                  const std::string& host) {
-  return {.id = text + "@" + host, .name = text, .host = host, .effect = effect_of_skipping(name)};
+management::Blockage api_blockage(const LetterParts& parts, const std::string& type,
+                                  const lanes::BlockageName& name, const std::string& text) {
+  const std::string host = parts.config->get()->node.name;
+  return {.id = text + "@" + host,
+          .name = text,
+          .host = host,
+          .effect = effect_of_skipping(name) + loss_by_skipping(parts, type, name.kind)};
 }
 
 Result<std::vector<lanes::BlockageName>> parse_blockage_names(const lanes::OpenType& type,
@@ -122,17 +146,16 @@ void set_skip_command(const std::string& type, const std::vector<lanes::Blockage
 
 }  // namespace
 
-void serve_blockages(lanes::LaneGroup& lanes, const lanes::OpenType& type, const std::string& host,
-                     const management::Skip& request,
+void serve_blockages(const LetterParts& parts, const lanes::OpenType& type, const management::Skip& request,
                      management::Callback<std::vector<management::Blockage>> done) {
   if (request.names.empty()) {
-    const auto list = [number = type.number, host](lanes::Lane& lane) {
+    const auto list = [number = type.number, name = type.name, parts](lanes::Lane& lane) {
       std::vector<management::Blockage> all;
       for (const lanes::Blockage& one : lane.skips().find(number, lanes::BlockageSearch::all))
-        all.emplace_back(api_blockage(one.name, encoded_name(one.name), host)).cause = one.cause;
+        all.emplace_back(api_blockage(parts, name, one.name, encoded_name(one.name))).cause = one.cause;
       return all;
     };
-    return gather_from_lanes<management::Blockage>(lanes, list, std::move(done));
+    return gather_from_lanes<management::Blockage>(*parts.lanes, list, std::move(done));
   }
   const auto names = parse_blockage_names(type, request);
   if (!names) return done(names.error());
@@ -141,9 +164,9 @@ void serve_blockages(lanes::LaneGroup& lanes, const lanes::OpenType& type, const
   results->done = std::move(done);
   for (std::size_t index = 0; index < request.names.size(); ++index) {
     const lanes::BlockageName& name = names.value()[index];
-    const auto add = [results, one = api_blockage(name, request.names[index], host)](
+    const auto add = [results, one = api_blockage(parts, type.name, name, request.names[index])](
                          const std::optional<lanes::SkipProgress>& progress) { results->add(one, progress); };
-    lanes.lane(type, name.shard)
+    parts.lanes->lane(type, name.shard)
         .put([number = type.number, name, add, applies = request.applies](lanes::Lane& lane) {
           applies ? lane.skips().skip(number, name, add) : add(lane.skips().inspect(number, name));
         });

@@ -2,19 +2,17 @@
 // These functions connect the lanes' blockages (see host/lanes/skipping.md) to the management API and to the
 // health issues. [any-thread]
 
-#include <string>
 #include <vector>
 
-#include "host/lanes/group/lane_group.hpp"
+#include "host/control/letters/letter_parts.hpp"
 #include "host/management/api/blockages.hpp"
 #include "host/management/api/callback.hpp"
 #include "host/management/api/health_issue.hpp"
 
 namespace shoal::control {
 
-// Implements HostApi::blockages. `host` is this host's name.
-void serve_blockages(lanes::LaneGroup& lanes, const lanes::OpenType& type, const std::string& host,
-                     const management::Skip& request,
+// Implements HostApi::blockages.
+void serve_blockages(const LetterParts& parts, const lanes::OpenType& type, const management::Skip& request,
                      management::Callback<std::vector<management::Blockage>> done);
 
 // Gives each issue about one of the type's blockages the command that skips it, and adds the issues that only

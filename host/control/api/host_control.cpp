@@ -440,8 +440,7 @@ void HostControl::blockages(const management::Skip& request,
                             management::Callback<std::vector<management::Blockage>> done) {
   const auto open = find_type(request.type);
   if (!open) return done(open.error());
-  serve_blockages(*options_.lanes, *open.value(), options_.config->get()->node.name, request,
-                  std::move(done));
+  serve_blockages(letters_.parts(), *open.value(), request, std::move(done));
 }
 
 void HostControl::pause_turns(std::chrono::milliseconds duration, management::Callback<void> done) {

@@ -19,14 +19,25 @@ bool is_letter_stored(const LetterParts& parts, const lanes::DeadLetterEntry& le
              sources::dead_letter_topic(source, letter.position->topic);
     });
   }
+  using Kind = lanes::DeadLetterKind;
+  if (letter.kind == Kind::reply || letter.kind == Kind::emit) return stores_own_letters(parts, letter.type);
+  if (!letter.sender) return false;
   const auto type = parts.types->known(letter.type);
-  if (!type) return false;
-  if (letter.kind == lanes::DeadLetterKind::tell) return letter.sender && type->is_durable;
-  return letter.kind == lanes::DeadLetterKind::reply &&
-         (type->is_durable || parts.outputs->get()->routes.find(type->type->number, type->type->number));
+  if (letter.kind == Kind::tell && type && type->is_durable) return true;
+  // An undeliverable tell or a cancelled ask is stored by its sender. The latter is also listed under it.
+  const bool is_output =
+      letter.kind == Kind::tell || (letter.sender->type == letter.type && letter.sender->id == letter.id);
+  return is_output && letter.reason == lanes::DeadLetterReason::skipped &&
+         stores_own_letters(parts, letter.sender->type);
 }
 
 }  // namespace
+
+bool stores_own_letters(const LetterParts& parts, const std::string& name) {
+  const auto type = parts.types->known(name);
+  return type &&
+         (type->is_durable || parts.outputs->get()->routes.find(type->type->number, type->type->number));
+}
 
 management::DeadLetterPage recent_letters(const LetterParts& parts, lanes::DeadLetterLog::Page page) {
   management::DeadLetterPage shown{{}, page.last, page.missed};

@@ -1,5 +1,7 @@
 #include "host/lanes/run/skip_run.hpp"
 
+#include <fmt/core.h>
+
 #include "host/lanes/run/inspection.hpp"
 #include "host/lanes/run/skip_messages.hpp"
 #include "host/lanes/run/skip_outputs.hpp"
@@ -13,12 +15,55 @@ struct SkipMethod {
   void (*skip)(SkipScope&, const BlockageName&);
 };
 
+// Whether a durable shard would keep one more dead letter in its log, for lack of a topic.
+bool adds_letter_to_log(const SkipScope& scope, const Retained& input) {
+  if (input.letter()) return false;  // its new letter replaces the old one
+  if (input.is_message()) {
+    const Envelope& message = input.envelope();
+    return message.has_tell_mark() &&
+           !scope.ctx.table.dead_letter_routes.find(scope.shard.type_number(), message.tell_mark().peer_type);
+  }
+  const bool is_reminder = input.alarm() != nullptr && input.alarm()->phase == SHOAL_PHASE_REMINDER;
+  return (is_reminder || input.reply() != nullptr) && !scope.letter_output();
+}
+
+// Returns why skipping would push older dead letters out of the log, or an empty string. A stash is admitted
+// as a whole, because a later request could not count the letters that are not committed yet.
+std::string input_obstacle(const SkipScope& scope, const BlockageName& name) {
+  constexpr std::size_t header_bytes = 2'048;  // a generous estimate for one letter
+  const Entity* entity = scope.shard.entities().find(name.subject, hash_of(name.subject));
+  const Attachment* attachment = entity == nullptr ? nullptr : scope.shard.entities().attachment_of(*entity);
+  if (attachment == nullptr || !scope.shard.is_durable() || name.number == 0) return "";
+  std::size_t letters = 0;
+  std::size_t bytes = 0;
+  const auto add = [&](const std::list<Retained>& queue, std::uint64_t first) {
+    for (const Retained& input : queue) {
+      const bool is_named = first <= input.stamp() && input.stamp() <= name.number;
+      if (!is_named || input.is_skipped() || !adds_letter_to_log(scope, input)) continue;
+      ++letters;
+      bytes += input.bytes() + header_bytes;
+    }
+  };
+  if (name.kind == BlockageName::Kind::stash) {
+    add(attachment->stash, 0);
+  } else {
+    add(attachment->held, name.number);
+    add(attachment->waiting, name.number);
+  }
+  if (letters <= scope.shard.journal()->emits().letter_capacity(bytes)) return "";
+  return fmt::format(
+      "the shard's log has no space for more dead letters ({} needed): replay or discard some with "
+      "'shoal dead-letters', or set types.{}.dead_letter_topic",
+      letters, scope.shard.type().name);
+}
+
 SkipProgress inspect_input(const SkipScope& scope, const BlockageName& name) {
   return scope.shard.input_skips().inspect(name);
 }
 
 void skip_input(SkipScope& scope, const BlockageName& name) {
-  scope.skipped += scope.shard.input_skips().skip(name);
+  scope.obstacle = input_obstacle(scope, name);
+  if (scope.obstacle.empty()) scope.skipped += scope.shard.input_skips().skip(name);
 }
 
 SkipMethod method_for(const BlockageName& name) {

@@ -182,7 +182,10 @@ DeadLetterEntry entry_of(const kafka::RecordCopy& letter) {
     entry.sender = {std::move(type), header(letter_header::sender_id)};
   entry.kind = entry.sender ? DeadLetterKind::tell : DeadLetterKind::reply;
   if (!header(letter_header::sink).empty()) entry.kind = DeadLetterKind::emit;
-  if (!header(letter_header::asked_type).empty()) entry.kind = DeadLetterKind::ask;
+  if (!header(letter_header::asked_type).empty()) {
+    entry.kind = DeadLetterKind::ask;
+    entry.sender = {entry.type, entry.id};  // a cancelled ask is a letter of its asker
+  }
   if (!header(letter_header::reminder).empty()) entry.kind = DeadLetterKind::turn;
   return entry;
 }

@@ -7,10 +7,7 @@ namespace {
 
 void add_edit_options(Fields& fields, EditOptions& options) {
   fields.add("dry_run", options.dry_run, "Only validate, and report what would happen.").optional();
-  fields
-      .add("changes", options.lists_changes,
-           "List the changed fields. This needs the right to read the type.")
-      .optional();
+  fields.add("changes", options.lists_changes, "List the changed fields.").optional();
 }
 
 }  // namespace

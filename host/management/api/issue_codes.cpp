@@ -67,7 +67,8 @@ constexpr IssueCode all_issue_codes[] = {
      .next_step = "load a module that can read the states",
      .command = "shoal entity parked {type}"},
     {.code = "dead_letters",
-     .next_step = "fix the producer or the module, and then run 'shoal dead-letters replay'",
+     .next_step = "fix the producer or the module, and then run 'shoal dead-letters replay'; this warning "
+                  "ends a minute after the last failure",
      .command = "shoal dead-letters"},
     {.code = "breaker_open",
      .next_step = "load a module that handles the input; or, to turn it into dead letters, run "
@@ -201,7 +202,8 @@ constexpr IssueCode all_issue_codes[] = {
          "give each application its own consumer group, and move offsets only with 'shoal source seek'"},
     {.code = "journal_unavailable",
      .message = "durable shards of this host cannot write or send",
-     .next_step = "remove the cause, or wait if the shards are only being recovered",
+     .next_step = "remove the cause, or wait if the shards are only being recovered; skip outputs that Kafka "
+                  "can never accept",
      .is_routine = true},
     {.code = "journal_refused",
      .message = "a journal topic cannot be used",

@@ -67,7 +67,7 @@ void describe(Fields& fields, SinkStatus& sink) {
       .counter("shoal_sink_records_emitted_total");
   fields.add("acknowledged_total", sink.acknowledged_total, "Records acknowledged by Kafka.")
       .counter("shoal_sink_records_acknowledged_total");
-  fields.add("failed_total", sink.failed_total, "Records whose delivery to Kafka failed.")
+  fields.add("failed_total", sink.failed_total, "Failed attempts to deliver a record, which is then retried.")
       .counter("shoal_sink_records_failed_total");
   fields.add("in_flight", sink.in_flight, "Records emitted but not yet acknowledged or failed.")
       .gauge("shoal_sink_records_in_flight");

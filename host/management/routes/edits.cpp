@@ -1,4 +1,5 @@
-// The handlers that change states and rows.
+// The handlers that change states and rows. They need the right to read as well, because an outcome reveals
+// whether a guess of the data was right.
 
 #include "host/management/api/edit_parts.hpp"
 #include "host/management/api/json_codec.hpp"
@@ -11,12 +12,6 @@
 
 namespace shoal::management {
 namespace {
-
-// The changed fields reveal the state.
-std::optional<Response> refuse_changes(const std::string& type, const EditOptions& options,
-                                       const RouteCall& call) {
-  return options.lists_changes ? refuse_without({Right::read, type}, call.request) : std::nullopt;
-}
 
 Result<EditBatch> batch_of(const SetRequest& request) {
   Edit edit{.id = request.id,
@@ -56,7 +51,8 @@ Response set_response(const EditOutcome& outcome, const std::string& if_match,
 }
 
 Handling handle_set(HostApi& host, const SetRequest& request, const RouteCall& call) {
-  if (auto refusal = refuse_changes(request.type, request.options, call)) return answer(std::move(*refusal));
+  if (auto refusal = refuse_without({Right::read, request.type}, call.request))
+    return answer(std::move(*refusal));
   // Headers are not forwarded to the entity's home, and a caller must not believe that these protect it.
   if (call.request.is_conditional || !call.request.idempotency_keys.empty()) {
     return call.refuse(error(ErrorCode::invalid_argument,
@@ -89,7 +85,8 @@ Result<EditOutcomes> outcomes_of_member(const MemberName& member, const Result<M
 }
 
 Handling handle_import(HostApi& host, EditBatch batch, const RouteCall& call) {
-  if (auto refusal = refuse_changes(batch.type, batch.options, call)) return answer(std::move(*refusal));
+  if (auto refusal = refuse_without({Right::read, batch.type}, call.request))
+    return answer(std::move(*refusal));
   if (batch.edits.size() > edits_max)
     return call.refuse(error(ErrorCode::invalid_argument, "send at most {} edits in a request", edits_max));
   if (const auto known = host.describe_type(batch.type); !known) return call.refuse(known.error());

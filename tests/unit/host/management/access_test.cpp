@@ -36,8 +36,6 @@ const std::set<std::string> open_to_operate{
     "POST /v1/sources/resume",
     "POST /v1/sources/{source}/seek",
     "POST /v1/journal/pause",
-    "POST /v1/entities/{type}/{id}/set",
-    "POST /v1/import/{type}",
     "POST /v1/shards/{type}/{shard}/move",
     "PUT /v1/shards/{type}/{shard}/pin",
     "DELETE /v1/shards/{type}/{shard}/pin",
@@ -88,6 +86,7 @@ class AccessTest : public testing::Test {
     for (const char* right : {"admin", "operate", "monitor", "read:account", "call:account",
                               "call:account/pay", "read:other", "call:other", "call:account/close"})
       header_of_[right] = tokens_.add(std::regex_replace(right, std::regex("[:/]"), "-"), {right});
+    editor_ = tokens_.add("editor", {"operate", "read:account"});
     file_ = TokenFile::open(tokens_.path).value();
     const AuditSink sink = [this](std::string_view line) { lines_.emplace_back(line); };
     routes_.emplace(host_, RouteOptions{.tokens = file_, .is_ingress = true, .audit = sink});
@@ -116,6 +115,7 @@ class AccessTest : public testing::Test {
 
   TemporaryTokens tokens_;
   std::map<std::string, std::string> header_of_;
+  std::string editor_;
   std::shared_ptr<TokenFile> file_;
   FakeHost host_;
   std::vector<std::string> lines_;
@@ -144,9 +144,10 @@ TEST_F(AccessTest, EveryEndpointIsOpenToExactlyTheExpectedRights) {
     const bool is_open = open_to_all.contains(endpoint);
     const bool is_audited =
         !is_open && !open_to_monitor.contains(endpoint) && !open_to_call.contains(endpoint);
+    const char* body = endpoint == "POST /v1/import/{type}" ? R"({"edits": []})" : R"({"message": "pay"})";
     const auto expect = [&](const std::string& right, unsigned refusal) {
       lines_.clear();
-      const unsigned status = send(right, method, target, R"({"message": "pay"})").status;
+      const unsigned status = send(right, method, target, body).status;
       EXPECT_EQ(status == 401 || status == 403 ? status : 0, refusal) << right;
       EXPECT_EQ(lines_.size(), refusal != 0 || is_audited ? 1U : 0U) << right;
     };
@@ -195,10 +196,11 @@ TEST_F(AccessTest, AStreamEndsWhenItsTokenIsRevoked) {
 
 TEST_F(AccessTest, AnEditRevealsNoStateWithoutTheRightToRead) {
   const std::string set = "/v1/entities/account/a/set";
-  const std::string edits = R"({"edits":[{"id":"a","state":"secret"}],"changes":true})";
-  EXPECT_EQ(send("operate", "POST", set, R"("secret")").status, 200U);
-  EXPECT_EQ(send("operate", "POST", set + "?changes").status, 403U);
-  EXPECT_EQ(send("admin", "POST", set + "?changes").status, 200U);
+  const std::string edits = R"({"edits":[{"id":"a","state":"secret"}],"dry_run":true})";
+  EXPECT_EQ(send(editor_, "POST", set, R"("secret")").status, 200U);
+  EXPECT_EQ(send(editor_, "POST", "/v1/import/account", edits).status, 200U);
+  EXPECT_EQ(send(editor_, "POST", "/v1/import/other", edits).status, 403U);
+  EXPECT_EQ(send("operate", "POST", set + "?dry_run").status, 403U);
   EXPECT_EQ(send("operate", "POST", "/v1/import/account", edits).status, 403U);
   EXPECT_THAT(lines_, testing::Each(testing::Not(testing::HasSubstr("secret"))));
 }
