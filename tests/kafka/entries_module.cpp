@@ -1,7 +1,11 @@
 // The module "entries". An entity lists the numbers of its entries, and refuses those at or above its limit,
-// which is 0 at first. An entry with a receiver is passed on to that book as a tell.
+// which is 0 at first. An entry with a receiver is passed on to that book as a tell. An entry with an
+// obstacle is retried while that file exists. A relay asks a book to check each entry.
+#include <chrono>
 #include <cstdint>
+#include <filesystem>
 #include <optional>
+#include <stdexcept>
 #include <string>
 #include <vector>
 
@@ -13,7 +17,12 @@ namespace {
 struct Entry {
   std::int64_t number = 0;
   std::optional<std::string> to;
-  SHOAL_FIELDS(Entry, number, to)
+  std::optional<std::string> obstacle{};
+  SHOAL_FIELDS(Entry, number, to, obstacle)
+};
+struct Check {
+  std::int64_t number = 0;
+  SHOAL_FIELDS(Check, number)
 };
 struct Allow {
   std::int64_t limit = 0;
@@ -26,6 +35,7 @@ struct Book {
   SHOAL_FIELDS(Book, limit, numbers)
 
   void on(shoal::Context& ctx, const Entry& entry) {
+    if (entry.obstacle && std::filesystem::exists(*entry.obstacle)) throw shoal::Retry("obstructed");
     if (entry.to) return ctx.tell({"book", *entry.to}, "entry", Entry{entry.number, {}});
     if (entry.number < limit) return numbers.push_back(entry.number);
     ctx.dead_letter("entry " + std::to_string(entry.number) + " of " + std::string(ctx.id()) +
@@ -35,6 +45,25 @@ struct Book {
     limit = allow.limit;
     ctx.reply(numbers);
   }
+  void on(shoal::Context& ctx, const Check& check) {
+    if (check.number >= limit) throw std::runtime_error("too high");
+    numbers.push_back(check.number);
+    ctx.reply(check);
+  }
+};
+
+// Entry 2 also changes the state, and entry 3 also tells.
+struct Relay {
+  std::int64_t sum = 0;
+  SHOAL_FIELDS(Relay, sum)
+
+  void on(shoal::Context& ctx, const Entry& entry) {
+    if (entry.number == 2) ++sum;
+    if (entry.number == 3) ctx.tell({"book", "bob"}, "entry", Entry{-1, {}});
+    ctx.ask({"book", "ann"}, "check", Check{entry.number},
+            {.timeout = std::chrono::minutes(2), .parallelism = 1});
+  }
+  void on_reply(shoal::Context&, const shoal::Reply& reply) { sum += reply.as<Check>().number; }
 };
 
 }  // namespace
@@ -44,7 +73,9 @@ SHOAL_MODULE("entries", "1.0.0",
                  .on<Entry>("entry", shoal::json)
                  .on<Allow>("allow", shoal::json)
                  .state(shoal::json),
+             shoal::entity<Relay>("relay").on<Entry>("entry", shoal::json).state(shoal::json),
              shoal::entity<Book>("book")
+                 .on<Check>("check", shoal::json)
                  .on<Entry>("entry", shoal::json)
                  .on<Allow>("allow", shoal::json)
                  .state(shoal::json))

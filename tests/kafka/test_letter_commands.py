@@ -33,14 +33,16 @@ class LettersCase(HostCase):
         types = {name: {"durability": durability, "shards": 2} for name in TYPES}
         return {"modules": [{"path": os.environ["SHOAL_ENTRIES_MODULE"]}], "types": types}
 
-    def start(self, durability="state", token_file=None):
+    def start(self, durability="state", token_file=None, flows=()):
         """Each type has a source, and so a dead-letter topic, of its own."""
-        topics.create(self.bootstrap, {self.topic(name): 2 for name in TYPES})
+        names = (*TYPES, *flows)
+        topics.create(self.bootstrap, {self.topic(name): 2 for name in names})
         tables = {**self.without_kafka(durability), "kafka": {"bootstrap_servers": self.bootstrap}}
         tables["sources"] = [
             {"name": name, "type": name, "message": "entry", "topics": [topic], "group": topic}
-            for name, topic in zip(TYPES, map(self.topic, TYPES))
+            for name, topic in zip(names, map(self.topic, names))
         ]
+        tables["types"].update({name: {"durability": durability, "workers": "partitions"} for name in flows})
         node = {"management_auth": "token"} if token_file else {}
         tables["ingress"] = {"token_file": token_file} if token_file else {}
         self.host = self.enterContext(Host(tables, lanes=2, **node)).start()
@@ -170,6 +172,72 @@ class Commands(LettersCase):
 
 
 class Faults(LettersCase):
+    def obstructed_letter(self, durability):
+        """Makes a dead letter, and returns the file that makes its replay retry."""
+        self.start(durability)
+        obstacle = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) / "obstacle"
+        self.send("book", b"ann", [1], obstacle=str(obstacle))
+        self.wait_pending(1)
+        obstacle.touch()
+        return obstacle
+
+    def post(self, verb, letter):
+        return self.host.request("POST", f"/v1/dead-letters/{verb}", {"letters": [letter["place"]]})
+
+    def queue_letter(self):
+        (letter,) = self.letters("show")
+
+        def is_retried():
+            self.assertEqual(503, self.post("replay", letter)[0])
+            return "turn:" in self.host.shoal("skip", "book")[1]
+
+        self.host.wait(is_retried, "the entity retries the letter")
+        return letter
+
+    def test_late_success_outlasts_a_restart(self):
+        obstacle = self.obstructed_letter("none")
+        self.allow("ann")
+        self.queue_letter()
+        obstacle.unlink()
+        self.wait_pending(0)
+        self.assertEqual(0, self.host.stop())
+        self.host.start_ready()
+        self.assertEqual(0, self.pending())
+
+    def test_late_failure_is_reported(self):
+        obstacle = self.obstructed_letter("state")
+        letter = self.queue_letter()
+        obstacle.unlink()
+        self.host.wait(lambda: letter not in self.letters("show"), "the letter has run")
+        self.assertEqual(1, json.loads(self.post("replay", letter)[1])["failed_again"])
+
+    def test_discarding_a_queued_letter(self):
+        self.obstructed_letter("state")
+        self.assertIn("'shoal skip book'", self.post("discard", self.queue_letter())[1])
+        name = next(word for word in self.host.shoal("skip", "book")[1].split() if word.startswith("turn:"))
+        self.assertEqual(0, self.host.shoal("skip", "book", name, "--yes", seconds=300)[0])
+        self.wait_pending(1)
+        self.assertEqual({"discarded": 1}, self.settle("discard"))
+
+    def test_discarded_record_fails_after_a_seek(self):
+        self.start("none")
+        self.send("book", b"ann", [1])
+        self.wait_pending(1)
+        self.assertEqual({"discarded": 1}, self.settle("discard"))
+        for words in ("pause book", "seek book --to earliest --yes", "resume book"):
+            code, _, errors = self.host.shoal("source", *words.split(), seconds=300)
+            self.assertEqual(0, code, errors)
+        self.wait_pending(1)
+
+    def test_flow_reruns_records_without_effects(self):
+        self.start(flows=["relay"])
+        self.send("relay", b"any", range(5))
+        self.wait_pending(5)
+        self.allow("ann")
+        self.assertEqual({"replayed": 3, "failed_again": 2}, self.settle("replay", code=1))
+        self.host.wait_equal([0, 1, 4], lambda: self.allow("ann"), "the checked entries")
+        self.wait_pending(2)
+
     def test_many_pages(self):
         """The padding makes the host cut a batch short."""
         self.start("none")

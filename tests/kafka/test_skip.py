@@ -192,6 +192,16 @@ class SkipMore(SkipCase):
     def test_many_emits_without_a_log(self):
         self.check_emits({}, 200)
 
+    def test_replayed_emit_without_a_log(self):
+        self.begin({}, LARGE)
+        self.skip_all("emits_rejected", 1)
+        self.expect(self.dead, [LARGE])
+        self.assertIn("1 skipped", self.host.shoal("dead-letters", "replay", "--yes", seconds=300)[1])
+        topics.alter(self.bootstrap, self.out, {"max.message.bytes": "100000"})
+        self.host.wait(lambda: self.host.shoal("dead-letters", "replay", "--yes")[0] == 0, "it is replayed")
+        self.replay()
+        self.expect(self.out, [LARGE])
+
     def test_repaired_topic_needs_no_command(self):
         self.begin({}, "keyless")
         self.printed("emits_rejected")

@@ -73,6 +73,24 @@ std::vector<std::string> cursors_of(const std::vector<LetterRanges>& stores) {
   return cursors;
 }
 
+// A shard without a log may settle a letter after its replay has timed out, and forgets that when it closes.
+// Such a letter counts as pending until the settled topic has it.
+void mark_late_letters(LetterAccess& access, const std::vector<lanes::Letter>& letters,
+                       const std::vector<LetterPlace>& places, std::vector<lanes::LetterResult>& results) {
+  const auto is_late = [](const lanes::LetterResult& result) {
+    return result.outcome == LetterOutcome::settled && !result.is_durable;
+  };
+  std::vector<LetterPlace> marks;
+  std::int64_t newest_ms = 0;
+  for (std::size_t i = 0; i < places.size(); ++i) {
+    if (!is_late(results[i])) continue;
+    marks.push_back(places[i]);
+    newest_ms = std::max(newest_ms, letters[i].record.timestamp_ms);
+  }
+  if (!access.topics().mark_settled(std::move(marks), newest_ms))
+    std::ranges::replace_if(results, is_late, lanes::LetterResult{LetterOutcome::pending});
+}
+
 // Returns the cursors that follow the page.
 Result<std::vector<std::string>> scan_page(const LetterParts& parts, const management::LetterScan& scan,
                                            const TakeLetter& take) {
@@ -101,6 +119,7 @@ Result<std::vector<std::string>> scan_page(const LetterParts& parts, const manag
     for (LetterRanges::Range& range : cursor.ranges) range.begin = range.end;
   }
   SHOAL_TRY(results, access.deliver(lanes::LetterAction::check, letters));
+  mark_late_letters(access, *letters, places, results);
   std::map<std::string, Result<lanes::Catalogue::Entry>> types;
   for (std::size_t i = 0; i < places.size(); ++i) {
     const lanes::Letter& letter = (*letters)[i];

@@ -110,6 +110,15 @@ bool count_letter(management::SettledCounts& counts, LetterAction action, const 
   return !result.is_durable;
 }
 
+Error why_unsettled(const LetterAccess& access, LetterAction action, const lanes::Letter& letter) {
+  Error cause = access.unanswered(letter);
+  if (action != LetterAction::discard) return cause;
+  return error(cause.code,
+               "{}. Dead letters that an earlier replay has queued at a blocked entity cannot be discarded, "
+               "and run when it continues: take them out with 'shoal skip {}' first",
+               cause.message, letter.type);
+}
+
 }  // namespace
 
 Result<management::SettledBatch> settle_letters(const LetterParts& parts, LetterAction action,
@@ -142,7 +151,8 @@ Result<management::SettledBatch> settle_letters(const LetterParts& parts, Letter
     }
   }
   SHOAL_TRYV(access.topics().mark_settled(std::move(marks), newest_ms));
-  if (!named.empty() && settled.remaining.size() == named.size()) return access.unanswered(letters->front());
+  if (!named.empty() && settled.remaining.size() == named.size())
+    return why_unsettled(access, action, letters->front());
   for (auto index = static_cast<std::uint32_t>(named.size()); index < batch.letters.size(); ++index)
     settled.remaining.push_back(index);
   return settled;

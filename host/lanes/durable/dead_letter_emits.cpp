@@ -155,8 +155,9 @@ void DeadLetterEmits::add(Turn& turn, const Envelope& tell, DeadLetterReason rea
   issue_next();
 }
 
-void DeadLetterEmits::add(Turn& turn, const AskReply& reply, DeadLetterReason reason) const {
+void DeadLetterEmits::add(Turn& turn, const AskReply& reply, DeadLetterReason reason, bool may_rerun) const {
   DeadLetterRecord letter(reply, {{}, *turn.entity().type, reason, turn.error(), {}, next_stamp(turn)});
+  if (may_rerun) letter.add_header(letter_header::rerun, "true");
   stage(turn, letter, needs_.type);
   issue_next();
 }

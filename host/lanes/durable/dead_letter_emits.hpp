@@ -50,7 +50,8 @@ class DeadLetterEmits {
   bool add_tell_to_turn(Turn& turn) const;
   // Adds a dead letter to the next log record, for a reliable tell or a reply whose turn failed or never ran.
   void add(Turn& turn, const Envelope& tell, DeadLetterReason reason) const;
-  void add(Turn& turn, const AskReply& reply, DeadLetterReason reason) const;
+  // With `may_rerun`, a replay runs the reply's Kafka record instead of the reply.
+  void add(Turn& turn, const AskReply& reply, DeadLetterReason reason, bool may_rerun = false) const;
   // Adds the dead letter for something of the shard's own that an operator has skipped.
   void add(Turn& turn, DeadLetterRecord& letter) const { stage(turn, letter, needs_.type); }
   // Returns the stamp for a record's letter that is too large for the log, and so is sent directly with

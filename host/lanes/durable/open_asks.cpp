@@ -43,7 +43,24 @@ OpenAsks::Recovered read_open_ask(std::string_view content) {
   return ask;
 }
 
+// Whether a Kafka record's turn has made one ordered ask and nothing else, apart from changing its state.
+bool has_only_asked(const Turn& turn) {
+  const EntityChanges& changes = turn.changes();
+  if (changes.ordered_asks != 1 || turn.abi()->record == nullptr || turn.ask_reply() != nullptr ||
+      !turn.sends())
+    return false;
+  std::size_t messages = 0;
+  turn.outgoing().for_each_since(turn.sending_from().outgoing, [&messages](const Envelope&) { ++messages; });
+  return turn.emits() == 0 && messages == 1 && !turn.dead_lettered() && !changes.erase && !changes.stash &&
+         changes.timers.empty() && changes.replies.empty() && turn.durable()->events().empty() &&
+         !turn.durable()->changes_rows_or_reminders();
+}
+
 }  // namespace
+
+void OpenAsks::note_sole_effect(const Turn& turn) {
+  if (has_only_asked(turn)) open_.rbegin()->second.is_sole_effect = true;
+}
 
 std::uint64_t OpenAsks::session_of(TypeNumber type, ShardId shard) const {
   return XXH3_64bits_withSeed(identity_.data(), identity_.size(),

@@ -88,6 +88,12 @@ class OpenAsks {
   // --- The next log record
   // Gives a number to each ask that a successful turn has made, and stages the ask for the next log record.
   void collect(Turn& turn);
+  // Notes whether the turn's ask is all that its Kafka record has caused. The log does not keep this.
+  // Requires: the turn has just been collected, and has not changed its entity's saved state.
+  void note_sole_effect(const Turn& turn);
+  bool is_sole_effect(std::uint64_t number) const {
+    return open_.contains(number) && open_.at(number).is_sole_effect;
+  }
   void stage_end(std::uint64_t number) { staged_.push_back({number, 0, {}}); }
   // Forgets an ask that has ended. Call it once the log record that ends the ask is sure to be appended.
   void accept_end(std::uint64_t number);
@@ -130,6 +136,7 @@ class OpenAsks {
     std::int64_t deadline_ns = 0;  // 0 until `take_recovered` has returned a recovered ask
     Slots* slots = nullptr;        // null if the ask has no AskId, and so cannot be retried
     std::uint32_t slot = 0;
+    bool is_sole_effect = false;
     AskPlace place{};  // set only for a recovered ask
   };
 

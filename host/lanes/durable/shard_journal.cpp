@@ -225,6 +225,7 @@ void ShardJournal::entity_activated(const Turn& turn, const void* slot, DurableS
 shoal_status ShardJournal::turn_ended(Turn& turn, std::string_view id, const void* slot,
                                       DurableState& state) {
   if (options_.turn->has_failed()) return SHOAL_STATUS_FAILED;
+  const std::uint64_t hash_before = state.saved_hash;
   // A Kafka record or a logged effect stores a new entity even if it still has its initial state.
   if (state.revision == 0 && (options_.turn->record() != nullptr || next_.is_needed_by(turn)))
     state.saved_hash = 0;
@@ -245,6 +246,7 @@ shoal_status ShardJournal::turn_ended(Turn& turn, std::string_view id, const voi
   const Recorder::Outcome outcome = recorder_->record(turn, id, slot, state);
   if (requests_.has_prepared()) requests_.drop_prepared();
   if (outcome.status != SHOAL_STATUS_OK) return outcome.status;
+  if (turn.changed() && state.saved_hash == hash_before) asks_.note_sole_effect(turn);
   if (is_fed && state.revision > 0) [[unlikely]]
     feed_->apply({FeedState::present, id, description_});
   options_.turn->rows().keep();

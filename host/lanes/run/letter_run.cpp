@@ -11,6 +11,7 @@ namespace shoal::lanes {
 namespace {
 
 constexpr std::size_t letter_jobs_bytes_max = 16 * 1024 * 1024;
+constexpr std::size_t late_failures_max = 65'536;
 // A request that has not advanced for this long is answered, so that other receivers' letters can follow.
 constexpr std::int64_t letter_stall_ns = 1'000 * ns_per_ms;
 // A replay yields to the same back-pressure as a source, but also runs while the source is paused.
@@ -34,8 +35,7 @@ LetterOutcome check_letter(const Shard& shard, const LetterId& id) {
 std::optional<LetterOutcome> why_skipped(const Shard& shard, const Letter& letter,
                                          const Placement& placement) {
   if (letter.is_truncated) return LetterOutcome::truncated;
-  if (letter.kind == LetterKind::emit)
-    return shard.is_durable() ? std::nullopt : std::optional(LetterOutcome::no_receiver);
+  if (letter.kind == LetterKind::emit) return std::nullopt;
   if (letter.kind == LetterKind::ask || letter.kind == LetterKind::reminder ||
       !is_entity_id(letter.entity, placement))
     return LetterOutcome::no_receiver;
@@ -52,6 +52,11 @@ void mark_settled(const Shard& shard, const LetterId& id) {
 }
 
 }  // namespace
+
+LetterId unsettled_letter_id(const Shard& shard, LetterId id) {
+  while (shard.requests().letters().is_settled(id)) id = derive_letter_id(text_of(id) + "/again");
+  return id;
+}
 
 void LetterRun::add(const Shard& shard, const Envelope& ask) {
   std::optional<LetterRequest> request;
@@ -146,6 +151,8 @@ LetterRun::Step LetterRun::take(const std::shared_ptr<Job>& job, std::size_t ind
     return Step::taken;
   };
   const LetterOutcome state = check_letter(shard, letter.id);
+  const bool has_failed_late = action == LetterAction::replay && late_failures_.erase(letter.id) > 0;
+  if (has_failed_late && state == LetterOutcome::settled) return end_as(LetterOutcome::failed_again);
   if (action == LetterAction::check || state == LetterOutcome::settled ||
       (action == LetterAction::replay && state == LetterOutcome::obsolete))
     return end_as(state);
@@ -162,7 +169,8 @@ LetterRun::Step LetterRun::take(const std::shared_ptr<Job>& job, std::size_t ind
   if (const auto skipped = why_skipped(shard, letter, *ctx_.catalogue.at(shard.type_number()).placement))
     return end_as(*skipped);
   if (letter.kind != LetterKind::emit) return replay(job, index, shard, sources);
-  return end_as(emit_again(shard, ReplayedLetter(letter, {shard.type_number(), shard.id()})));
+  const auto outcome = emit_again(job, index, shard);
+  return outcome ? end_as(*outcome) : Step::taken;
 }
 
 LetterRun::Step LetterRun::replay(const std::shared_ptr<Job>& job, std::size_t index, Shard& shard,
@@ -181,7 +189,7 @@ LetterRun::Step LetterRun::replay(const std::shared_ptr<Job>& job, std::size_t i
 }
 
 // The error that has ended an ask would only fail again. A shard without a log may run a record twice, so it
-// runs the record that the ask has kept instead.
+// runs the record that the ask has kept instead. A durable shard does so only if that repeats no effect.
 ReplayedLetter::Target LetterRun::address(Letter& letter, const Shard& shard, LaneSources& sources) const {
   const TypeNumber type = shard.type_number();
   const Catalogue::Entry* sender =
@@ -196,7 +204,7 @@ ReplayedLetter::Target LetterRun::address(Letter& letter, const Shard& shard, La
     if (partition.plan().topic != topic) return;
     if (letter.kind == LetterKind::record && partition.plan().dead_letters)
       target.dead_letters = partition.plan().dead_letters;
-    if (letter.kind == LetterKind::reply && !shard.is_durable() &&
+    if (letter.kind == LetterKind::reply && (!shard.is_durable() || letter.header(letter_header::rerun)) &&
         letter.number(letter_header::reply_status).value_or(0) != SHOAL_STATUS_OK) {
       letter.kind = LetterKind::record;
       target.message = reader.plan().message;
@@ -205,15 +213,28 @@ ReplayedLetter::Target LetterRun::address(Letter& letter, const Shard& shard, La
   return target;
 }
 
-LetterOutcome LetterRun::emit_again(Shard& shard, const ReplayedLetter& letter) {
-  const auto output = ctx_.table.sinks.find_sink(letter.letter.header(letter_header::sink).value_or(""));
+std::optional<LetterOutcome> LetterRun::emit_again(const std::shared_ptr<Job>& job, std::size_t index,
+                                                   Shard& shard) {
+  const Letter& read = job->request.letters[index];
+  const auto output = ctx_.table.sinks.find_sink(read.header(letter_header::sink).value_or(""));
   if (!output) return LetterOutcome::unknown_message;
-  ctx_.turn.begin({.shard = shard.id(), .entity_id = {}});
-  shard.journal()->begin(ctx_.turn);
-  if (!shard.journal()->dead_letters().add_original(ctx_.turn, letter.emit(*output)))
-    return LetterOutcome::refused;
-  mark_settled(shard, letter.letter.id);
-  return LetterOutcome::done;
+  const std::uint64_t tag = shard.is_durable() ? 0 : ctx_.replay_holds.next_tag();
+  const auto letter = std::make_shared<const ReplayedLetter>(
+      read, ReplayedLetter::Target{.type = shard.type_number(), .shard = shard.id(), .tag = tag});
+  ctx_.turn.begin({.shard = shard.id(), .entity_id = {}, .tag = tag});
+  if (shard.is_durable()) {
+    shard.journal()->begin(ctx_.turn);
+    if (!shard.journal()->dead_letters().add_original(ctx_.turn, letter->emit(*output)))
+      return LetterOutcome::refused;
+    mark_settled(shard, read.id);
+    return LetterOutcome::done;
+  }
+  ctx_.turn.send_to(ctx_.shared_state.outputs, nullptr);
+  if (!ctx_.turn.send(letter->emit(*output))) return LetterOutcome::refused;
+  flights_[read.id] = {letter, job, index};
+  ++job->running;
+  settle_without_log(shard, letter, {});
+  return std::nullopt;
 }
 
 void LetterRun::settle(const std::shared_ptr<const ReplayedLetter>& letter, const TurnResult& result) {
@@ -241,7 +262,8 @@ void LetterRun::settle_without_log(Shard& shard, const std::shared_ptr<const Rep
   if (result.retained) return ctx_.replay_holds.add(target.tag, holds_of_turn(ctx_, shard), {});
   LetterOutcome outcome = LetterOutcome::done;
   if (result.reason != DeadLetterReason::none) {
-    const LetterStamp stamp{derive_letter_id(text_of(letter->letter.id)), letter->letter.order};
+    const LetterStamp stamp{unsettled_letter_id(shard, derive_letter_id(text_of(letter->letter.id))),
+                            letter->letter.order};
     const DeadLetterRecord again(letter->letter,
                                  {{}, *turn.entity().type, result.reason, turn.error(), {}, stamp});
     const bool is_sent = target.dead_letters && turn.send(again.to(*target.dead_letters, 0));
@@ -262,7 +284,11 @@ void LetterRun::settle_without_log(Shard& shard, const std::shared_ptr<const Rep
 void LetterRun::land(const ReplayedLetter& letter, LetterOutcome outcome) {
   const auto flight = flights_.extract(letter.letter.id);
   const std::shared_ptr<Job> job = flight ? flight.mapped().job.lock() : nullptr;
-  if (job == nullptr) return;
+  if (job == nullptr) {
+    if (late_failures_.size() == late_failures_max) late_failures_.erase(late_failures_.begin());
+    if (outcome == LetterOutcome::failed_again) late_failures_.insert(letter.letter.id);
+    return;
+  }
   job->outcomes[flight.mapped().index] = outcome;
   job->advanced_ns = ctx_.steady_ns();
   --job->running;

@@ -10,6 +10,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -20,6 +21,9 @@
 namespace shoal::lanes {
 
 class LaneSources;
+
+// Returns `id` for a new letter of a shard without a log, or a substitute if that id is settled already.
+LetterId unsettled_letter_id(const Shard& shard, LetterId id);
 
 class LetterRun {
  public:
@@ -61,7 +65,8 @@ class LetterRun {
   Step take(const std::shared_ptr<Job>& job, std::size_t index, Shard& shard, LaneSources& sources);
   Step replay(const std::shared_ptr<Job>& job, std::size_t index, Shard& shard, LaneSources& sources);
   ReplayedLetter::Target address(Letter& letter, const Shard& shard, LaneSources& sources) const;
-  LetterOutcome emit_again(Shard& shard, const ReplayedLetter& letter);
+  // Returns nullopt if the outcome depends on Kafka's acknowledgement.
+  std::optional<LetterOutcome> emit_again(const std::shared_ptr<Job>& job, std::size_t index, Shard& shard);
   void settle_without_log(Shard& shard, const std::shared_ptr<const ReplayedLetter>& letter,
                           const TurnResult& result);
   void land(const ReplayedLetter& letter, LetterOutcome outcome);
@@ -73,6 +78,7 @@ class LetterRun {
   std::deque<std::shared_ptr<Job>> jobs_;
   std::size_t bytes_ = 0;
   std::map<LetterId, Flight> flights_;
+  std::set<LetterId> late_failures_;  // letters that have failed again after their request was answered
 };
 
 }  // namespace shoal::lanes

@@ -6,6 +6,7 @@
 #include <fmt/core.h>
 
 #include "host/lanes/run/lane_breakers.hpp"
+#include "host/lanes/run/letter_run.hpp"
 #include "host/lanes/send/record_holds.hpp"
 #include "host/lanes/turns/dead_letter_record.hpp"
 #include "shoal/base/bytes.hpp"
@@ -258,8 +259,10 @@ std::uint32_t RecordRun::add_dead_letter(SourceReader& reader, LanePartition& pa
     journal->add_part(ctx_.turn);  // it reveals the shard's state, so it waits for the commit
   Outbox& outbox = journal == nullptr ? ctx_.outbox() : ctx_.held.open().outputs.records;
   const LetterStamp stamp =
-      journal != nullptr ? journal->dead_letters().add_oversized(ctx_.turn, record, tag)
-                         : LetterStamp{derive_letter_id(record, type.number), ctx_.next_letter_order()};
+      journal != nullptr
+          ? journal->dead_letters().add_oversized(ctx_.turn, record, tag)
+          : LetterStamp{unsettled_letter_id(partition.shard(), derive_letter_id(record, type.number)),
+                        ctx_.next_letter_order()};
   const Worker* worker = partition.shard().worker();
   const DeadLetterRecord letter(record, {partition.plan().topic, *ctx_.turn.entity().type, reason,
                                          ctx_.turn.error(), type.message(reader.plan().message).name, stamp,

@@ -46,6 +46,13 @@ std::optional<ErrorCode> code_of(shoal_status status) {
   }
 }
 
+// Whether the status says that the receiver has not carried out the ask, and never will.
+bool is_definite_failure(shoal_status status) {
+  return status == SHOAL_STATUS_FAILED || status == SHOAL_STATUS_NOT_FOUND ||
+         status == SHOAL_STATUS_UNDECODABLE || status == SHOAL_STATUS_OVERLOADED ||
+         status == SHOAL_STATUS_UNAVAILABLE || status == SHOAL_STATUS_NOT_ACTIVE;
+}
+
 }  // namespace
 
 // Only the latest attempt's reply is accepted, since a turn without an effect may run again with another
@@ -199,7 +206,10 @@ void ReplyRun::end_ask(Shard& shard, const AskReply& reply, const TurnResult& re
     sender_.dead_letters().add_failed_reply(shard.type().name, reply, result.reason, turn.error());
   if (ShardJournal* journal = shard.journal()) {
     if (!has_failed) return;
-    journal->dead_letters().add(turn, reply, result.reason);
+    // An `on_reply` that has refused its reply keeps its effects, but has also ended the ask.
+    const bool may_rerun =
+        is_definite_failure(reply.reply.status) && journal->asks().is_sole_effect(reply.cause);
+    journal->dead_letters().add(turn, reply, result.reason, may_rerun);
     return journal->end_ask(turn, reply.cause);
   }
   shard.ask_ended();

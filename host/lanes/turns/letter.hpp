@@ -38,6 +38,7 @@ inline constexpr std::string_view continuation_id = "shoal-continuation-id";
 inline constexpr std::string_view reply = "shoal-reply";
 inline constexpr std::string_view reply_status = "shoal-reply-status";
 inline constexpr std::string_view reply_codec = "shoal-reply-codec";
+inline constexpr std::string_view rerun = "shoal-rerun";  // the reply's record has had no effect
 inline constexpr std::string_view asked_type = "shoal-asked-type";
 inline constexpr std::string_view sink = "shoal-sink";
 inline constexpr std::string_view shard = "shoal-shard";
