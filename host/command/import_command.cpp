@@ -249,7 +249,7 @@ void add_entity_import(const Command& entity) {
   const Command command = entity.add("import", "Create or change many states and rows from JSON Lines");
   auto& arguments = command.state<ImportArguments>();
   add_entity_type(command, arguments.type);
-  command.option("file", arguments.file, "Lines as from 'shoal entity list --states' (default: stdin)")
+  command.option("file", arguments.file, "Lines as from 'shoal entity list TYPE --states' (default: stdin)")
       .form("FILE");
   command.flag("--create", arguments.creates,
                "Create missing entities and rows even if their lines have etags");
