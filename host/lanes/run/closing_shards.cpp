@@ -153,7 +153,11 @@ bool ClosingShards::send_stop_messages(Shard& shard) {
   return shard.send_stop_messages(ctx_.turn, [this] { return may_run_turn(); });
 }
 
+// The remaining entities still run turns between two slices, and the asks of those turns need a reply too.
 bool ClosingShards::stop_entities(Shard& shard) {
+  if (!shard.is_suspended() && !shard.blocks()) {
+    for (std::uint32_t round = 0; round < cut_offs_max && replies_.cut_off(shard); ++round) continue;
+  }
   const Outflow::Turns turns(outflow_);
   return shard.stop_for_handover(ctx_.turn, [this] { return may_run_turn(); });
 }

@@ -234,6 +234,9 @@ TEST(LaneWorld, HoldsOverSeedsThatOnceFailed) {
     const LaneRun run = run_lanes(seed, LaneBug::none);
     EXPECT_TRUE(run.breaches.empty()) << "seed " << seed << ": " << run.breaches.front();
   }
+  // An entity asks between two slices of its shard's stop.
+  const LaneRun run = run_lane_pipelines(125, LaneBug::none);
+  EXPECT_TRUE(run.breaches.empty()) << run.breaches.front();
 }
 
 TEST(LaneWorld, ReplaysToTheBit) {
