@@ -120,8 +120,12 @@ SkipProgress inspect_logged_emits(const SkipScope& scope, const BlockageName& na
   for (const auto& [id, refused] : journal->emits().refused().all()) {
     if (id.sequence.value <= name.number && progress.remaining++ == 0) progress.cause = why_rejected(refused);
   }
-  // After a recovery, Kafka has yet to reject them again.
-  if (progress.remaining == 0 && journal->emits().awaits_reports_before(journal::Sequence{name.number + 1}))
+  // After a recovery, Kafka has yet to reject them again. But transactional emits are submitted in order, so
+  // the count is exact once a later one waits. Until that one commits, the ledger stays at the last finished
+  // emit, which may precede the named log record.
+  const bool is_exact = journal->transactions().count_through(journal->emits().newest()) > 0;
+  if (progress.remaining == 0 && !is_exact &&
+      journal->emits().awaits_reports_before(journal::Sequence{name.number + 1}))
     progress.remaining = 1;
   if (progress.cause.empty()) progress.cause = "Kafka has not answered yet";
   return progress;
