@@ -1,6 +1,6 @@
 #include "journal/state_store.hpp"
 
-#define XXH_INLINE_ALL
+#define XXH_INLINE_ALL 1
 #include <xxhash.h>
 
 namespace shoal::journal {

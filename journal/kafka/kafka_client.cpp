@@ -29,7 +29,7 @@ constexpr int events_at_once = 256;
 constexpr std::chrono::seconds away_after{2};
 
 // The tag is passed to librdkafka with the message, and is returned with the delivery report.
-void* tag_of(KafkaPlace place, KafkaTicket ticket) {
+void* delivery_tag_of(KafkaPlace place, KafkaTicket ticket) {
   SHOAL_ASSERT(place.value < 1U << place_bits && ticket.value < std::uint64_t{1} << (64 - place_bits));
   return reinterpret_cast<void*>(ticket.value << place_bits | place.value);
 }
@@ -183,7 +183,7 @@ bool KafkaClient::produce(KafkaPlace place, KafkaTicket ticket, std::string_view
   const std::string_view key = kafka_key_of(message);
   const int failed = rd_kafka_produce(at.to_write.get(), at.partition, RD_KAFKA_MSG_F_COPY,
                                       const_cast<char*>(message.data()), message.size(), key.data(),
-                                      key.size(), tag_of(place, ticket));
+                                      key.size(), delivery_tag_of(place, ticket));
   if (failed == 0) {
     if (state_->under_way++ == 0) state_->waits_since = std::chrono::steady_clock::now();
     return true;
