@@ -11,7 +11,7 @@ TEST(EntityLifePart, AStashedMessageGoesToTheNextIncarnation) {
   FakeLife fake;
   Entity& entity = fake.make("a");
   const EntityRef first = fake.context.ref_of(entity);
-  fake.waiting.stash(fake.entities.attach(entity), tell_of(""));
+  fake.waiting.stash(fake.turn, fake.entities.attach(entity), tell_of(""));
   fake.life.leave(fake.turn, entity, SHOAL_STOP_REASON_STOPPED);
   EXPECT_EQ(fake.calls, Texts{"stop a"});
   EXPECT_FALSE(fake.life.take_waiting(first));

@@ -13,7 +13,7 @@ TEST(PassivationPart, AnIdleEntityLeavesUnlessAMessageWaits) {
   policy.passivate_after = std::chrono::seconds(1);
   FakeLife fake(ShardKind::plain, policy);
   Passivation passivation(fake.context, fake.entities, fake.activity, fake.life);
-  fake.waiting.stash(fake.entities.attach(fake.make("a")), tell_of(""));
+  fake.waiting.stash(fake.turn, fake.entities.attach(fake.make("a")), tell_of(""));
   fake.make("b");
   fake.set_time(2'000);
   passivation.passivate_idle(fake.turn);

@@ -11,7 +11,7 @@ TEST(ShardStopPart, EntitiesEndInSlicesWithLastTurnsOnlyInAnOpenShard) {
   for (const ShardKind kind : {ShardKind::durable, ShardKind::recovering}) {
     FakeLife fake(kind);
     ShardStop stop(fake.context, fake.entities, fake.waiting, fake.life);
-    fake.waiting.stash(fake.entities.attach(fake.make("a")), tell_of(""));
+    fake.waiting.stash(fake.turn, fake.entities.attach(fake.make("a")), tell_of(""));
     fake.make("b");
     int dropped = 0;
     stop.begin(SHOAL_STOP_REASON_SHUTDOWN, [&](const Retained&) { ++dropped; });

@@ -15,7 +15,7 @@ struct WaitingTurnsPart : testing::Test, FakeContext {
 };
 
 TEST_F(WaitingTurnsPart, UnstashedMessagesComeFirst) {
-  waiting.stash(attachment, tell_of("old"));
+  waiting.stash(turn, attachment, tell_of("old"));
   EXPECT_FALSE(waiting.has_to_wait(&attachment));
   waiting.add(turn, entity, tell_of("new"));
   waiting.unstash(entity, attachment);
