@@ -239,6 +239,7 @@ bool EntityLife::turns_away(Turn& turn, const Envelope& message) const {
   if (!message.is_outside_call()) return false;
   const FailureBudget::Parked* unreadable = unrecovered_.find(message.id());
   if (unreadable == nullptr || context_.guard().is_parked(message.id())) return false;
+  if (reloads_.includes(message.id())) return false;  // a repair may follow later in the log
   turn.set_error(unreadable->reason);
   return true;
 }

@@ -20,6 +20,7 @@ struct PoolTurnsPart : testing::Test, FakeLife {
   void complete_first() {
     BlockingTurn done(turn.options());
     done.entity = ref;
+    done.turn.entity().type = &context.type_of(*find("a"));
     done.constructs = true;
     done.call = [](const modules::EntityType&, void*, const shoal_turn*) { return SHOAL_STATUS_OK; };
     done.retained = tell_of("first");
