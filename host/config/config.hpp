@@ -251,6 +251,13 @@ struct StartOffset {
 // What a source does if Kafka deleted records before they were read. `hold` pauses the partition.
 enum class LostRecords { hold, skip };
 
+// What a source does with a record whose entity is not in the shard that reads the record's partition.
+enum class MisplacedRecords : std::uint8_t {
+  forward,  // send it to the entity's shard, as a reliable tell
+  hold,     // pause the partition before it
+  refuse,   // make it a dead letter
+};
+
 struct Source {
   bool joins_group() const { return assignment == "group"; }
   bool is_cooperative() const { return assignor == "cooperative-sticky"; }
@@ -274,7 +281,8 @@ struct Source {
   // What to do if the consumer group has offsets but the journal has none, which suggests that the journal
   // was lost: hold (pause the partitions) or continue.
   std::string lost_journal = "hold";
-  std::string misplaced_records = "hold";   // hold (pause) or refuse, if a key belongs to another shard
+  // nullopt selects the default (see misplaced_records_of).
+  std::optional<MisplacedRecords> misplaced_records{};
   std::string crashing_records = "refuse";  // refuse or retry, if a record has crashed a host
   // nullopt selects <topic>.dead-letters. With "", dead letters are only counted and logged.
   std::optional<std::string> dead_letter_topic;

@@ -38,6 +38,12 @@ void put(LostRecords& slot, Parsed&& value) {
   slot = std::get<std::string>(value) == "continue" ? LostRecords::skip : LostRecords::hold;
 }
 
+void put(std::optional<MisplacedRecords>& slot, Parsed&& value) {
+  using enum MisplacedRecords;
+  const std::string& text = std::get<std::string>(value);
+  slot = text == "forward" ? forward : text == "refuse" ? refuse : hold;
+}
+
 void put(Durability& slot, Parsed&& value) {
   const std::string& text = std::get<std::string>(value);
   slot = text == "state" ? Durability::state : text == "events" ? Durability::events : Durability::none;
@@ -151,7 +157,7 @@ constexpr std::array<std::string_view, 2> unstable_answers = {"down-all", "wait"
 constexpr std::array<std::string_view, 2> assignments = {"shards", "group"};
 constexpr std::array<std::string_view, 2> assignors = {"range", "cooperative-sticky"};
 constexpr std::array<std::string_view, 2> lost_records_answers = {"hold", "continue"};
-constexpr std::array<std::string_view, 2> misplaced_records_answers = {"hold", "refuse"};
+constexpr std::array<std::string_view, 3> misplaced_records_answers = {"forward", "hold", "refuse"};
 constexpr std::array<std::string_view, 2> crashing_records_answers = {"retry", "refuse"};
 constexpr std::array<std::string_view, 5> partitioners = {"auto", "murmur2", "crc32", "fnv1a", "number"};
 constexpr std::array<std::string_view, 2> renamed_topics_answers = {"refuse", "accept"};
@@ -977,10 +983,11 @@ constexpr std::array all_keys = {
         .doc = "What happens if the group has offsets but a durable type's journal has none."},
     Key{.section = "sources",
         .name = "misplaced_records",
-        .literal = "\"hold\"",
+        .default_rule = Default::absent,
         .choices = misplaced_records_answers,
         .store = to_source<&Source::misplaced_records>,
-        .doc = "What happens if a record's key hashes to a different shard than its partition feeds."},
+        .doc = "What happens to a record of another shard's entity; default: forward if that is safe, else "
+               "hold."},
     Key{.section = "sources",
         .name = "crashing_records",
         .literal = "\"refuse\"",

@@ -25,6 +25,9 @@ class SourceChecker {
     check_start_offsets();
     source_.joins_group() ? check_group() : check_keys_of_groups();
     if (has_twice(source_.partitions)) report("lists a partition twice");
+    if (const std::string why = why_cannot_forward(config_, source_);
+        source_.misplaced_records == MisplacedRecords::forward && !why.empty())
+      report("has misplaced_records = \"forward\", but " + why);
   }
 
  private:

@@ -1,7 +1,10 @@
 #include "host/config/type_settings.hpp"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 
+#include "host/config/topic_pattern.hpp"
 #include "shoal/detail/partitioners.hpp"
 
 namespace shoal::config {
@@ -14,6 +17,35 @@ const EntityType& settings_of(const Config& config, std::string_view type) {
 
 bool has_source(const Config& config, std::string_view type) {
   return std::ranges::count(config.sources, type, &Source::type) > 0;
+}
+
+bool joins_topics(const Config& config, std::string_view type) {
+  if (settings_of(config, type).source_order != "timestamp") return false;
+  std::string_view first;
+  for (const Source& source : config.sources) {
+    if (source.type != type) continue;
+    for (const std::string& topic : source.topics) {
+      if (first.empty()) first = topic;
+      if (topic != first || is_topic_pattern(topic)) return true;
+    }
+  }
+  return false;
+}
+
+std::string why_cannot_forward(const Config& config, const Source& source) {
+  const EntityType& type = settings_of(config, source.type);
+  if (type.has_workers())
+    return fmt::format("type '{}' takes records by their partition: remove the key", source.type);
+  if (type.durability == Durability::none)
+    return fmt::format("type '{0}' is not durable: set types.{0}.durability, or remove the key", source.type);
+  return source.joins_group() ? "it has assignment = \"group\": remove one of the two keys" : "";
+}
+
+// Nothing waits for a forwarded record, so a join forwards only if the configuration says so.
+MisplacedRecords misplaced_records_of(const Config& config, const Source& source) {
+  if (source.misplaced_records) return *source.misplaced_records;
+  if (!why_cannot_forward(config, source).empty()) return MisplacedRecords::hold;
+  return joins_topics(config, source.type) ? MisplacedRecords::hold : MisplacedRecords::forward;
 }
 
 std::uint32_t shards_without_source(const Config& config, std::string_view type) {

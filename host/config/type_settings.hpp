@@ -22,6 +22,12 @@ std::size_t replica_bytes_max(const EntityType& type);
 
 // Whether a source (a set of Kafka topics) of this host feeds the type.
 bool has_source(const Config& config, std::string_view type);
+// Whether the type runs the records of several topics in timestamp order. A pattern counts as several.
+bool joins_topics(const Config& config, std::string_view type);
+// Returns why the source cannot forward records, with the next step, or an empty string if it can.
+std::string why_cannot_forward(const Config& config, const Source& source);
+// The value of the source's `misplaced_records`, or its default.
+MisplacedRecords misplaced_records_of(const Config& config, const Source& source);
 // The shard count of a type that no source feeds.
 std::uint32_t shards_without_source(const Config& config, std::string_view type);
 

@@ -85,7 +85,8 @@ Result<std::vector<kafka::Partitioner>> FedTypes::choose_partitioners(const Sour
   const detail::ShardFunction function{{}, source.type_settings().id_separator};
   for (kafka::PlacedKey& placed : keys) placed.key.resize(function.key_of(placed.key).size());
   auto fitting = kafka::fitting_partitioners(keys);
-  if (fitting.empty() && source.config->misplaced_records == "refuse")
+  if (fitting.empty() &&
+      misplaced_records_of(*source.snapshot, *source.config) != config::MisplacedRecords::hold)
     fitting = {kafka::closest_partitioner(keys)};
   if (fitting.empty()) {
     return error(ErrorCode::refused,

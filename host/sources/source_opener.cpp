@@ -157,7 +157,7 @@ void SourceOpener::give_to_lanes(const Source& source, const std::vector<lanes::
   plan.connections = source.progress->connections();
   plan.assignment = source.assignment;
   plan.commits = source.config->offsets == config::OffsetStorage::group;
-  plan.holds_misplaced = source.config->misplaced_records == "hold";
+  plan.misplaced = misplaced_records_of(*source.snapshot, *source.config);
   plan.refuses_crashing = source.config->crashing_records == "refuse";
   plan.commit_note = text_of(note_);
   plan.last_commit_note = text_of(last_note);

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "host/config/config.hpp"
 #include "host/lanes/messages/entity_ref.hpp"
 #include "host/lanes/turns/partition_plan.hpp"
 #include "shoal/base/ids.hpp"
@@ -38,9 +39,8 @@ struct SourcePlan {
   bool commits = true;           // if false, no offsets are committed to the consumer group
   std::string commit_note;       // the metadata for the offset commits
   std::string last_commit_note;  // the metadata for the final offset commit
-  // If true, a record whose key belongs to another partition pauses its partition. If false, such a record
-  // becomes a dead letter.
-  bool holds_misplaced = true;
+  config::MisplacedRecords misplaced = config::MisplacedRecords::hold;
+  std::string misplaced_advice;  // the operator's next step if a misplaced record is held
   bool refuses_crashing = true;  // if false, a record that has crashed a host runs again
   bool is_held = false;          // if true, nothing is read before `resume`
   bool is_paused = false;        // an operator has paused the source

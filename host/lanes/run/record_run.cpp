@@ -171,7 +171,8 @@ bool RecordRun::run_batch() {
   RecordEnd end = RecordEnd::done;
   std::uint32_t outputs = journal == nullptr ? holds_of_turn(ctx_, partition.shard()) : 1;
   if (result.reason != DeadLetterReason::none) [[unlikely]] {
-    if (result.reason == DeadLetterReason::misaligned_key && reader.plan().holds_misplaced &&
+    if (result.reason == DeadLetterReason::misaligned_key &&
+        reader.plan().misplaced != config::MisplacedRecords::refuse &&
         !partition.is_skipped(Offset{record.offset}))
       return stop_before(record);
     end = RecordEnd::dead_letter;

@@ -157,7 +157,7 @@ void LetterWorld::open(const shoal_entity_type& table, lanes::Durability durabil
   source.type = journal::type_number(table.name);
   source.message = modules::message_number("do");
   source.commits = false;
-  source.holds_misplaced = false;
+  source.misplaced = config::MisplacedRecords::refuse;
   for (const std::int32_t partition : {0, 1}) {
     source.partitions.push_back({table.name, Partition{partition}, Offset{0}, lanes::OutputIndex{1},
                                  std::make_shared<lanes::PartitionCounters>()});
