@@ -48,7 +48,8 @@ struct PartitionCounters {
   // Called when the partition moves to another host. Only the record totals remain.
   void forget_offsets() {
     reading = Reading::elsewhere;
-    commits = 0;
+    commits = forwards_pending = forwards_gated = 0;
+    oldest_forward = gated_timestamp = unknown_offset;
     committed = position = next_commit = high_watermark = last_timestamp = unknown_offset;
   }
 
@@ -78,6 +79,14 @@ struct PartitionCounters {
   // host. The lane moves the value to `ignored_offset` if the shard's log has another offset.
   std::atomic<std::int64_t> reset_offset{unknown_offset};
   std::atomic<std::int64_t> ignored_offset{unknown_offset};
+  std::atomic<std::uint64_t> forwarded{0};  // records sent on to other shards; they also count as `done`
+  // The forwarded records that are not acknowledged, and the lowest of their offsets. Both include a record
+  // before `next_commit` passes it, and until the tick after its acknowledgement.
+  std::atomic<std::uint64_t> forwards_pending{0};
+  std::atomic<std::int64_t> oldest_forward{unknown_offset};
+  std::atomic<std::uint64_t> forwards_gated{0};  // the pending ones that wait at their receivers' gates
+  // The highest timestamp, in ms, with which a forwarded record waits for this partition at the gate.
+  std::atomic<std::int64_t> gated_timestamp{unknown_offset};
 };
 
 // The counters of one output (sink or dead-letter topic) on one lane.
@@ -140,6 +149,7 @@ struct TypeCounters {
   ShardSet open_breakers;
   ShownBlockages blockages;  // those that health issues mention, as of the last tick
   std::atomic<std::uint64_t> breaker_trips{0};
+  std::atomic<std::uint64_t> gate_waits{0};  // how often a gate has stopped a sender's forwarded records
   // The number of remembered entities, and how many of them have yet to be started, as of the last tick.
   std::atomic<std::uint64_t> remembered{0};
   std::atomic<std::uint64_t> to_start{0};
