@@ -18,6 +18,8 @@ namespace shoal::journal {
 // a journal need not agree on a table. A journal rejects a second name with the same number.
 using TypeNumber = StrongId<struct TypeNumberTag, std::uint32_t>;
 TypeNumber type_number(std::string_view type_name);
+// Identifies a topic in a log's positions. `offsets_name` is the setting of the source, and usually empty.
+std::uint32_t source_number(std::string_view topic, std::string_view offsets_name);
 
 // Identifies the log of one shard of one type, within a journal.
 struct LogShard {

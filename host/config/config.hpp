@@ -194,7 +194,7 @@ struct EntityType {
   bool has_workers() const { return workers || is_flow; }
   bool local = false;                // every host runs all shards of the type for itself
   std::string id_separator{};        // only the part of an id before it determines the shard; empty for none
-  std::string partitioner = "auto";  // maps an id to a shard: auto, murmur2, crc32, fnv1a, number or worker
+  std::string partitioner = "auto";  // maps an id to a shard: auto, or the name of a kafka::Partitioner
   Durability durability = Durability::none;
   std::uint32_t standbys = 0;  // how many other hosts read ahead in each shard's log
   // Whether to refuse or accept an existing journal that was written for different source topics.
@@ -260,6 +260,7 @@ enum class MisplacedRecords : std::uint8_t {
 
 struct Source {
   bool joins_group() const { return assignment == "group"; }
+  bool has_id_in_message() const { return id == "message"; }
   bool is_cooperative() const { return assignor == "cooperative-sticky"; }
   // The module that is asked for start offsets and told of released partitions, or an empty string.
   const std::string& notified_module() const { return listener.empty() ? offsets_module : listener; }
@@ -290,6 +291,10 @@ struct Source {
   std::uint32_t commit_records = 100'000;  // commit early after this many processed records
   // The limit of consumed but unfinished records per partition.
   std::uint32_t in_flight_records_max = 100'000;
+  std::string id = "key";             // where a record has its entity's id: key or message
+  std::string key_format = "string";  // string, int, long, uuid, or the format of a module
+  // Separates the source's offsets in a shard's log from those of another source of the same topic.
+  std::string offsets_name = {};
   // Who decides which host reads a partition: shards (the cluster's coordinator) or group (Kafka).
   std::string assignment = "shards";
   // The remaining members apply only if the source joins its group.

@@ -124,7 +124,7 @@ std::string describe_default(const Key& key) {
     case Default::hardware_threads:
       return "the number of hardware threads";
     case Default::type_of_source:
-      return "the source's `type`";
+      return "the source's `type`, followed by a dot and its `offsets_name` if it has one";
     case Default::start_of_source:
       return "\"committed\" if the consumer group stores the offsets, otherwise \"earliest\"";
   }

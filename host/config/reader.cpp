@@ -251,6 +251,8 @@ class Reader {
       case Default::type_of_source:
         // A missing type has already been reported as an error.
         if (source->type.empty()) break;
+        if (!source->offsets_name.empty())
+          return Value{source->type + "." + source->offsets_name, {}, {}, {}};
         return Value{source->type, {}, {}, {}};
       case Default::start_of_source:
         return Value{source->offsets == OffsetStorage::group ? "committed" : "earliest", {}, {}, {}};

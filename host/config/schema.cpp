@@ -159,7 +159,10 @@ constexpr std::array<std::string_view, 2> assignors = {"range", "cooperative-sti
 constexpr std::array<std::string_view, 2> lost_records_answers = {"hold", "continue"};
 constexpr std::array<std::string_view, 3> misplaced_records_answers = {"forward", "hold", "refuse"};
 constexpr std::array<std::string_view, 2> crashing_records_answers = {"retry", "refuse"};
-constexpr std::array<std::string_view, 5> partitioners = {"auto", "murmur2", "crc32", "fnv1a", "number"};
+constexpr std::array<std::string_view, 11> partitioners = {
+    "auto",      "murmur2",   "crc32",        "fnv1a",      "number",    "murmur2-int",
+    "crc32-int", "fnv1a-int", "murmur2-long", "crc32-long", "fnv1a-long"};
+constexpr std::array<std::string_view, 2> id_origins = {"key", "message"};
 constexpr std::array<std::string_view, 2> renamed_topics_answers = {"refuse", "accept"};
 constexpr std::array<std::string_view, 2> source_orders = {"timestamp", "arrival"};
 
@@ -919,6 +922,24 @@ constexpr std::array all_keys = {
         .problem = empty_problem,
         .store = to_source<&Source::message>,
         .doc = "The message of the type that a record's value is decoded as."},
+    Key{.section = "sources",
+        .name = "id",
+        .literal = "\"key\"",
+        .choices = id_origins,
+        .store = to_source<&Source::id>,
+        .doc = "Where a record has the id of its entity: in its key, or in its message."},
+    Key{.section = "sources",
+        .name = "key_format",
+        .literal = "\"string\"",
+        .problem = type_name_problem,
+        .store = to_source<&Source::key_format>,
+        .doc = "How keys are serialized: string, int, long, uuid, or the name of a module's format."},
+    Key{.section = "sources",
+        .name = "offsets_name",
+        .literal = "\"\"",
+        .problem = element_name_or_empty_problem,
+        .store = to_source<&Source::offsets_name>,
+        .doc = "Gives the source its own offsets, so that one topic can feed a durable type twice."},
     Key{.section = "sources",
         .name = "group",
         .default_rule = Default::type_of_source,

@@ -45,6 +45,7 @@ std::string why_cannot_forward(const Config& config, const Source& source) {
 MisplacedRecords misplaced_records_of(const Config& config, const Source& source) {
   if (source.misplaced_records) return *source.misplaced_records;
   if (!why_cannot_forward(config, source).empty()) return MisplacedRecords::hold;
+  if (source.has_id_in_message()) return MisplacedRecords::forward;
   return joins_topics(config, source.type) ? MisplacedRecords::hold : MisplacedRecords::forward;
 }
 

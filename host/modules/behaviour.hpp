@@ -42,6 +42,17 @@ class Behaviour {
     return table_.admit(state_, &record, reason);
   }
 
+  // Whether the message with this index can supply the id of its entity.
+  bool names_entity(std::uint32_t index) const {
+    return table_.size >= sizeof(shoal_entity_type) && table_.entity_id != nullptr &&
+           (message(index).flags & SHOAL_MESSAGE_TYPE_NAMES_ENTITY) != 0;
+  }
+  // Requires: `names_entity(index)`.
+  shoal_status entity_id(std::uint32_t index, shoal_bytes body, const shoal_writer* id,
+                         const shoal_writer* error) const {
+    return table_.entity_id(state_, index, body, id, error);
+  }
+
   shoal_status construct(void* slot, const shoal_turn* turn) const {
     return table_.construct(state_, slot, turn);
   }
@@ -134,7 +145,7 @@ class Behaviour {
  private:
   // Whether the table includes `state_version_min`, `flags` and `save_as`, which were added together.
   bool has_flags() const { return table_.size >= offsetof(shoal_entity_type, describe_row); }
-  bool has_parsers() const { return table_.size >= sizeof(shoal_entity_type); }
+  bool has_parsers() const { return table_.size >= offsetof(shoal_entity_type, entity_id); }
 
   const shoal_entity_type& table_;
   void* const state_;

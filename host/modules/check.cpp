@@ -125,7 +125,9 @@ void report_type(const shoal_entity_type& type, Report& report) {
   for (std::uint32_t index = 0; index < type.message_count; ++index) {
     const shoal_message_type& message = *table_element(type.messages, index);
     const bool accepts_null = (message.flags & SHOAL_MESSAGE_TYPE_ACCEPTS_NULL) != 0;
+    const bool names_entity = (message.flags & SHOAL_MESSAGE_TYPE_NAMES_ENTITY) != 0;
     report.line("  message", std::string{message.name} + " (" + codec_name(message.codec) +
+                                 (names_entity ? ", has entity_id" : "") +
                                  (accepts_null ? ", may be null)" : ")"));
   }
   for (std::uint32_t index = 0; index < type.event_count; ++index) {

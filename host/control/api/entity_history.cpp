@@ -28,7 +28,8 @@ struct Page {
 RecordNames names_of(const config::Config& config, const modules::Behaviour& behaviour) {
   RecordNames names;
   for (const config::Source& source : config.sources) {
-    for (const std::string& topic : source.topics) names.topics[journal::type_number(topic).value] = topic;
+    for (const std::string& topic : source.topics)
+      names.topics[journal::source_number(topic, source.offsets_name)] = topic;
   }
   for (std::uint32_t index = 0; index < behaviour.event_count(); ++index) {
     const char* name = behaviour.event(index).name;

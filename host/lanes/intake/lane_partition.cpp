@@ -9,7 +9,7 @@ LanePartition::LanePartition(PartitionPlan plan, kafka::PartitionSlot slot, Shar
                              std::uint64_t assignment_id)
     : plan_(std::move(plan)),
       shard_(&shard),
-      source_number_(shard.is_durable() ? journal::type_number(plan_.topic).value : 0),
+      source_number_(shard.is_durable() ? journal::source_number(plan_.topic, plan_.offsets_name) : 0),
       slot_(slot),
       assignment_id_(assignment_id) {}
 

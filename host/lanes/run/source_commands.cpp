@@ -76,7 +76,7 @@ void SourceCommands::seek(SourceIndex source, const std::string& topic, Partitio
     return done(success());
   }
   if (const auto checked = check_log(*journal, outflow_); !checked) return done(checked.error());
-  journal->seek(journal::type_number(topic).value, number, to, ctx_.options.clock.wall_ns());
+  journal->seek(partition->source_number(), number, to, ctx_.options.clock.wall_ns());
   reader->seek(*partition, to);
   reply_after_commit(ctx_, outflow_, *journal, {}, [done](const Result<Reply>& reply) {
     if (reply && reply.value().status == SHOAL_STATUS_OK) return done(success());

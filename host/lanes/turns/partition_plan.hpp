@@ -43,6 +43,7 @@ struct PartitionPlan {
   bool needs_start = false;
   // If set, this offset replaces `start` if the shard's log shows that the partition was added to the source.
   std::optional<Offset> start_if_added{};
+  std::string offsets_name{};  // see config::Source
 };
 
 }  // namespace shoal::lanes

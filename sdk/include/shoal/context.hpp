@@ -428,7 +428,7 @@ class Context {
     if constexpr (NamesEntity<T>) {
       if (!to.has_id()) {
         const std::size_t body_bytes = buffer_.size();
-        buffer_.append(value.entity_id());
+        detail::append_id(value.entity_id(), buffer_);
         bytes = detail::to_abi(buffer_.view().substr(0, body_bytes));
         to.id = buffer_.view().substr(body_bytes);
       }

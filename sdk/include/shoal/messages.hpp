@@ -14,6 +14,7 @@
 #include "shoal/abi/entity.h"
 #include "shoal/codec.hpp"
 #include "shoal/detail/abi_bytes.hpp"
+#include "shoal/detail/message_id.hpp"
 #include "shoal/detail/type_info.hpp"
 #include "shoal/record.hpp"
 
@@ -31,11 +32,13 @@ struct Address {
   static constexpr char left_out[] = "";  // its address distinguishes an omitted id from an empty one
 };
 
-// A message that supplies the id of its target entity. `entity_id` must depend only on the message. If it is
-// empty, sending throws EffectError with Status::invalid_argument.
+// A message that supplies the id of its target entity, when it is sent or is read by a source with
+// id = "message". `entity_id` must depend only on the message, and returns a string, an integer, or a
+// std::optional of either. If the id is empty, sending throws EffectError with Status::invalid_argument, and
+// a record becomes a dead letter.
 template <class Message>
 concept NamesEntity = requires(const Message& message) {
-                        { message.entity_id() } -> std::convertible_to<std::string_view>;
+                        { message.entity_id() } -> detail::IdResult;
                       };
 
 enum class StopReason : shoal_stop_reason {

@@ -18,6 +18,7 @@ shoal_test(sdk_module_test LABEL unit SOURCES module_test.cpp LINKS shoal::testk
 shoal_test(sdk_schema_test LABEL unit SOURCES schema_test.cpp
            LINKS shoal::testkit shoal::json nlohmann_json::nlohmann_json)
 shoal_test(sdk_pipeline_test LABEL unit SOURCES pipeline_test.cpp LINKS shoal::testkit shoal::json)
+shoal_test(sdk_message_id_test LABEL unit SOURCES message_id_test.cpp LINKS shoal::testkit shoal::json)
 shoal_test(sdk_offsets_test LABEL unit SOURCES offsets_test.cpp LINKS shoal::sdk shoal::json)
 shoal_test(sdk_testkit_test LABEL unit SOURCES testkit_test.cpp hand_made_module.cpp LINKS shoal::testkit)
 target_compile_definitions(sdk_testkit_test PRIVATE SHOAL_ABI_PAGE="${PROJECT_SOURCE_DIR}/sdk/ABI.md")

@@ -264,9 +264,11 @@ typedef struct shoal_turn {
   int64_t event_time_ms;
 } shoal_turn;
 
+/* Values for shoal_message_type.flags. */
 enum {
-  SHOAL_MESSAGE_TYPE_ACCEPTS_NULL = 1u
-}; /* shoal_message_type.flags: accepts records with a null value */
+  SHOAL_MESSAGE_TYPE_ACCEPTS_NULL = 1u, /* accepts records with a null value */
+  SHOAL_MESSAGE_TYPE_NAMES_ENTITY = 2u  /* the type's `entity_id` accepts this message */
+};
 
 typedef struct shoal_message_type {
   uint32_t size; /* sizeof(shoal_message_type): also the stride of the table */
@@ -355,7 +357,7 @@ typedef struct shoal_entity_type {
   /* Writes a row as one JSON object with the members "map", "key" and "value", for display. Optional. */
   shoal_status (*describe_row)(void* type, const shoal_row* row, const shoal_writer* writer);
 
-  /* The remaining functions let an operator change data. They are optional, and the struct may end before
+  /* The next three functions let an operator change data. They are optional, and the struct may end before
    * them. The JSON is untrusted: to reject it, return UNDECODABLE with an error that names the field. */
   /* The inverse of `describe`: reads a whole state into a newly constructed slot. `former` is the object that
    * it will replace, or NULL, and supplies whatever `save` writes but `describe` omits. */
@@ -367,6 +369,12 @@ typedef struct shoal_entity_type {
   /* Gives the row with a key from `parse_row_key` this "value", or erases it if `json` is null. It may call
    * only `set_error` and the row functions. */
   shoal_status (*set_row)(void* type, const shoal_turn* turn, shoal_bytes key, shoal_bytes json);
+
+  /* Writes the id of the entity that a message with the flag NAMES_ENTITY is for, or nothing if it names
+   * none. The result must depend only on `body`, which is not null. Returns the status of `id`'s `write`, or
+   * UNDECODABLE or FAILED with an error. Optional, and the struct may end before it. [any-thread] */
+  shoal_status (*entity_id)(void* type, uint32_t message_index, shoal_bytes body, const shoal_writer* id,
+                            const shoal_writer* error);
 } shoal_entity_type;
 
 /* The result of `get_factory("shoal.entity/1")`. */

@@ -21,6 +21,7 @@
 #include "shoal/detail/collection_fields.hpp"
 #include "shoal/detail/entity_storage.hpp"
 #include "shoal/detail/json_writer.hpp"
+#include "shoal/detail/message_table.hpp"
 #include "shoal/detail/module_instance.hpp"
 #include "shoal/detail/preserved_fields.hpp"
 #include "shoal/detail/printable.hpp"
@@ -419,14 +420,9 @@ struct EntityFunctions {
     }
   }
 
-  static constexpr auto message_types() {
-    std::array<shoal_message_type, Entity::Messages::size> types{};
-    for (std::size_t i = 0; i < types.size(); ++i) {
-      constexpr std::uint32_t flags = takes_tombstones ? std::uint32_t{SHOAL_MESSAGE_TYPE_ACCEPTS_NULL} : 0;
-      types[i] = {sizeof(shoal_message_type), flags, entity.messages[i].name, entity.messages[i].codec->id,
-                  0};
-    }
-    return types;
+  static shoal_status entity_id(void*, std::uint32_t message_index, shoal_bytes body, const shoal_writer* id,
+                                const shoal_writer* error) noexcept {
+    return entity_id_in(typename Entity::Messages{}, entity.messages.data(), message_index, body, id, error);
   }
 
   static constexpr auto event_types() {
@@ -438,7 +434,9 @@ struct EntityFunctions {
     return types;
   }
 
-  static constexpr auto messages = message_types();
+  static constexpr auto messages =
+      message_types(typename Entity::Messages{}, entity.messages.data(),
+                    takes_tombstones ? std::uint32_t{SHOAL_MESSAGE_TYPE_ACCEPTS_NULL} : 0);
   static constexpr auto events = event_types();
 
   static constexpr shoal_entity_type table() {
@@ -459,6 +457,7 @@ struct EntityFunctions {
     type.construct = &construct;
     type.destroy = &destroy;
     type.receive = &receive;
+    type.entity_id = &entity_id;
     if constexpr (Entity::Events::size > 0) {
       type.events = events.data();
       type.apply = &apply;

@@ -2,9 +2,12 @@
 // The partitioners of Kafka's clients, which also map entity ids to shards. The host uses librdkafka's
 // implementations; these let the SDK compute the same results without that dependency.
 
+#include <array>
+#include <charconv>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -65,6 +68,19 @@ inline std::optional<std::uint32_t> worker_number(std::string_view id, std::uint
   return number && id == std::to_string(*number) ? number : std::nullopt;
 }
 
+// Writes a decimal id as the big-endian key of Kafka's IntegerSerializer or LongSerializer. Returns
+// std::nullopt unless the id is the shortest text of an `Integer`. Requires: `key` has room for one.
+template <class Integer>
+std::optional<std::string_view> integer_key(std::string_view id, std::span<char> key) {
+  Integer number = 0;
+  const auto [end, failure] = std::from_chars(id.data(), id.data() + id.size(), number);
+  if (failure != std::errc{} || end != id.data() + id.size()) return std::nullopt;
+  if (id != "0" && (id.starts_with('0') || id.starts_with("-0"))) return std::nullopt;
+  for (std::size_t i = 0; i < sizeof number; ++i)
+    key[i] = static_cast<char>(static_cast<std::uint64_t>(number) >> (8 * (sizeof number - 1 - i)));
+  return std::string_view(key.data(), sizeof number);
+}
+
 inline constexpr std::string_view number_partitioner = "number";
 // The partitioner of a type with workers. It is implied by the key `workers`, and cannot be configured.
 inline constexpr std::string_view worker_partitioner = "worker";
@@ -95,10 +111,21 @@ struct ShardFunction {
 inline std::optional<std::uint32_t> shard_of(std::string_view id, std::uint32_t shard_count,
                                              std::string_view shard_function) {
   const ShardFunction function = ShardFunction::parse(shard_function);
-  const std::string_view key = function.key_of(id);
-  if (function.partitioner == "murmur2") return (murmur2(key) & 0x7fffffffU) % shard_count;
-  if (function.partitioner == "crc32") return crc32_ieee(key) % shard_count;
-  if (function.partitioner == "fnv1a") return fnv1a_magnitude(key) % shard_count;
+  std::string_view key = function.key_of(id);
+  // With one of these suffixes, a partitioner hashes a numeric id in the form that it has as a Kafka key.
+  const std::string_view hash = function.partitioner.substr(0, function.partitioner.find('-'));
+  const std::string_view suffix = function.partitioner.substr(hash.size());
+  std::array<char, sizeof(std::int64_t)> bytes{};
+  if (suffix == "-int") {
+    key = integer_key<std::int32_t>(key, bytes).value_or(key);
+  } else if (suffix == "-long") {
+    key = integer_key<std::int64_t>(key, bytes).value_or(key);
+  } else if (!suffix.empty()) {
+    return std::nullopt;
+  }
+  if (hash == "murmur2") return (murmur2(key) & 0x7fffffffU) % shard_count;
+  if (hash == "crc32") return crc32_ieee(key) % shard_count;
+  if (hash == "fnv1a") return fnv1a_magnitude(key) % shard_count;
   if (function.partitioner == number_partitioner) return decimal_remainder(key, shard_count);
   if (function.partitioner == worker_partitioner) return worker_number(key, shard_count);
   return std::nullopt;

@@ -41,7 +41,10 @@ struct KitOptions {
   std::optional<std::uint32_t> workers = {};
 };
 
-// A Kafka record. Its key is the entity id; if the type has workers, its partition is.
+// The value of a source's `id`.
+enum class IdFrom { key, message };
+
+// A Kafka record. Its key or its message has the entity id; if the type has workers, its partition is the id.
 struct RecordInput {
   std::optional<std::string> key = {};
   std::optional<std::string> value = {};
@@ -51,6 +54,7 @@ struct RecordInput {
   std::optional<std::int64_t> offset = {};  // default: the previous offset plus one
   std::optional<Timestamp> timestamp = {};  // default: the kit's current time
   std::optional<std::string> group = {};    // the consumer group, if any
+  IdFrom id = IdFrom::key;
 };
 
 using Body = std::optional<std::string_view>;
@@ -228,10 +232,8 @@ class Kit {
   Turn in_order(const std::string& id, const Attempt& attempt);
   Turn deliver(const std::string& id, const Delivery& delivery);
   Turn receive(const std::string& id, const Delivery& delivery);
-  std::string id_of(const RecordInput& input) const {
-    return workers_ ? std::to_string(input.partition) : input.key.value_or("");
-  }
-  std::optional<Turn> refusal_of(const RecordInput& input, const Delivery& delivery);
+  Turn address(const RecordInput& input, std::uint32_t index) const;
+  std::optional<Turn> refusal_of(const std::string& id, const Delivery& delivery);
   Turn run(Incarnation& entity, TurnStart start, const Call& call, const Delivery* delivery);
   std::optional<Turn> activate(const std::string& id, const Delivery* delivery);
   std::optional<Turn> construct(const std::string& id, const Delivery* delivery);

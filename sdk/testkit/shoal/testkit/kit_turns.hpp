@@ -390,10 +390,36 @@ inline Turn Kit::ask(std::string_view id, std::string_view message, Body body,
   return deliver(std::string(id), delivery);
 }
 
+// Returns a turn that has only the id of the record's entity, or the reason why the record names none.
+inline Turn Kit::address(const RecordInput& input, std::uint32_t index) const {
+  Turn turn;
+  if (input.id == IdFrom::key) {
+    turn.entity_id = workers_ ? std::to_string(input.partition) : input.key.value_or("");
+    return turn;
+  }
+  require(!workers_, "record: a type with workers takes records by their partition");
+  require(
+      type_->entity_id != nullptr && (type_->messages[index].flags & SHOAL_MESSAGE_TYPE_NAMES_ENTITY) != 0,
+      std::string("record: message '") + type_->messages[index].name + "' has no entity_id()");
+  StringWriter id(SHOAL_ENTITY_ID_BYTES_MAX);
+  StringWriter error(4096);
+  if (input.value) {
+    turn.status =
+        Status{type_->entity_id(type_instance_, index, detail::to_abi(*input.value), id.abi(), error.abi())};
+  }
+  turn.entity_id = id.text();
+  turn.error = error.text();
+  if (turn.status == Status::too_large || (turn.ok() && turn.entity_id.empty())) {
+    turn.error = turn.ok() ? "the record names no entity" : "the message's entity id is over 1024 bytes";
+    turn.status = Status::dead_letter;
+  }
+  return turn;
+}
+
 // Applies the module's `admit` hook and then the host's own rules. Returns a turn if the record is rejected.
-inline std::optional<Turn> Kit::refusal_of(const RecordInput& input, const Delivery& delivery) {
+inline std::optional<Turn> Kit::refusal_of(const std::string& id, const Delivery& delivery) {
   Turn refused;
-  refused.entity_id = id_of(input);
+  refused.entity_id = id;
   refused.status = Status::dead_letter;
   if (type_->admit != nullptr) {
     TurnEnvironment none;
@@ -414,7 +440,7 @@ inline std::optional<Turn> Kit::refusal_of(const RecordInput& input, const Deliv
     refused.error = "the record has no key";
   } else if (id_bytes > SHOAL_ENTITY_ID_BYTES_MAX) {
     refused.error = "the record's key is over 1024 bytes";
-  } else if (!input.value && !accepts_null) {
+  } else if (!delivery.body && !accepts_null) {
     refused.error = "the record has no value";
   } else {
     return std::nullopt;
@@ -435,8 +461,10 @@ inline Turn Kit::record(std::string_view message, RecordInput input) {
   next_offset_ = delivery.offset + 1;
   delivery.event_time = input.timestamp.value_or(now());
   delivery.headers = input.headers;
-  if (auto refused = refusal_of(input, delivery)) return *refused;
-  const std::string id = id_of(input);
+  Turn addressed = address(input, delivery.message_index);
+  if (!addressed.ok()) return addressed;
+  const std::string& id = addressed.entity_id;
+  if (auto refused = refusal_of(id, delivery)) return *refused;
   const auto queue = ask_queues_.find(id);
   if (queue == ask_queues_.end() || (!queue->second.is_full() && queue->second.records.empty()))
     return deliver(id, delivery);
