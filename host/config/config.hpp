@@ -272,7 +272,9 @@ struct Source {
   // The entity type that receives the records, and the message that a record's value is decoded as.
   std::string type;
   std::string message;
-  std::string group;  // the consumer group; defaults to the type's name
+  std::string format{};  // converts the values; empty if they are in the message's codec
+  std::map<std::string, std::string> messages{};  // replaces `message`, by the name of a record's type
+  std::string group;                              // the consumer group; defaults to the type's name
   OffsetStorage offsets = OffsetStorage::group;
   std::string offsets_module;  // the id of the module that stores the offsets
   Start start = Start::committed;

@@ -97,7 +97,7 @@ std::string located(std::string_view name, const std::string& text, const std::f
   return is_path ? (base / text).lexically_normal().string() : text;
 }
 
-Result<std::map<std::string, std::string>> read_text_map(const Value& value,
+Result<std::map<std::string, std::string>> read_text_map(const Key& key, const Value& value,
                                                          const std::filesystem::path& base) {
   const auto* table = std::get_if<Table>(&value.data);
   if (table == nullptr) return wrong_kind("a table", value);
@@ -109,7 +109,7 @@ Result<std::map<std::string, std::string>> read_text_map(const Value& value,
     }
     const bool as_written = std::holds_alternative<std::string>(member.data) || !member.written.empty();
     SHOAL_TRY(text, as_written ? read_text(member) : without_nul(write_toml(member)));
-    texts.emplace(name, located(name, text, base));
+    texts.emplace(name, key.holds_secrets ? located(name, text, base) : text);
   }
   return texts;
 }
@@ -190,7 +190,7 @@ Result<Parsed> read_by_kind(const Key& key, const Value& value, const std::files
       return Parsed{std::move(paths)};
     }
     case Kind::text_map: {
-      SHOAL_TRY(texts, read_text_map(value, base));
+      SHOAL_TRY(texts, read_text_map(key, value, base));
       return Parsed{std::move(texts)};
     }
     case Kind::json_table: {

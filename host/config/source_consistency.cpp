@@ -28,6 +28,8 @@ class SourceChecker {
     if (const std::string why = why_cannot_forward(config_, source_);
         source_.misplaced_records == MisplacedRecords::forward && !why.empty())
       report("has misplaced_records = \"forward\", but " + why);
+    if (source_.format.empty() && !source_.messages.empty())
+      report("has messages, but no format that names the types of its records: set format");
   }
 
  private:

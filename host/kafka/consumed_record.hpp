@@ -50,6 +50,10 @@ inline shoal_record record_of(rd_kafka_message_t* message, std::size_t topic_siz
       message,
       read_header,
       group,
+      null_bytes,
+      null_bytes,
+      0,
+      0,
   };
 }
 

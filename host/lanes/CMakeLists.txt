@@ -39,6 +39,7 @@ shoal_library(shoal_lanes PRECOMPILED lanes
     send/output_sender.cpp
     send/message_router.cpp
     run/ready_run.cpp
+    run/preparation_run.cpp
     run/read_aheads.cpp
     run/record_run.cpp
     send/record_holds.cpp
@@ -60,6 +61,7 @@ shoal_library(shoal_lanes PRECOMPILED lanes
     run/waiting_entities.cpp
     context/shard_table.cpp
     run/source_commands.cpp
+    intake/record_preparer.cpp
     intake/shard_joins.cpp
     intake/source_reader.cpp
     intake/timestamp_merge.cpp

@@ -145,6 +145,7 @@ void Lane::tick() {
   ctx_.shared_state.turn_watch.beat();
   const auto now = ctx_.options.clock.now();
   ctx_.wall_clock_ahead_ns = ctx_.options.clock.wall_ns() - ctx_.steady_ns();
+  records_.tick();
   for (const auto& reader : sources_.readers()) reader->tick(now);
   sources_.follow_groups(records_.paused());
   sources_.follow_pauses(records_.paused());

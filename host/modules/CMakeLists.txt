@@ -12,7 +12,7 @@ target_link_libraries(shoal_module_input PRIVATE ${ARCHIVE_LIBRARY} OpenSSL::Cry
 
 shoal_library(shoal_modules
   SOURCES behaviour.cpp bounded_writer.cpp check.cpp decoded_objects.cpp entity_type.cpp event_table.cpp
-          generation.cpp handshake.cpp host_table.cpp known_type.cpp loader.cpp logged_error.cpp
+          format.cpp generation.cpp handshake.cpp host_table.cpp known_type.cpp loader.cpp logged_error.cpp
           mapping.cpp module_interface.cpp noexec.cpp process_libraries.cpp registry.cpp
           temporary_directory.cpp
   LINKS shoal_module_input)

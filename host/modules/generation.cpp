@@ -132,6 +132,19 @@ Result<std::vector<const shoal_entity_type*>> Generation::entity_types() const {
   return types;
 }
 
+Result<std::vector<const shoal_format*>> Generation::formats() const {
+  SHOAL_ASSERT(initialized_);
+  SHOAL_TRY(found, factory(SHOAL_FORMAT_FACTORY_ID));
+  auto formats = check_format_factory(static_cast<const shoal_format_factory*>(found));
+  if (!formats) return not_loaded(source_, formats.error().message);
+  if (found == nullptr) return formats;
+  SHOAL_TRY(entities, factory(SHOAL_ENTITY_FACTORY_ID));
+  SHOAL_TRY(allocation, factory(SHOAL_ALLOCATION_FACTORY_ID));
+  if (entities == nullptr && allocation == nullptr) return formats;
+  return not_loaded(source_,
+                    "it has formats, and also entity types or strategies: split it into two modules");
+}
+
 Result<std::vector<const shoal_strategy*>> Generation::strategies() const {
   SHOAL_ASSERT(initialized_);
   SHOAL_TRY(found, factory(SHOAL_ALLOCATION_FACTORY_ID));

@@ -21,6 +21,7 @@
 #include "shoal/base/ids.hpp"
 #include "shoal/base/result.hpp"
 
+struct shoal_format;           // defined in shoal/abi/format.h
 struct shoal_offsets_factory;  // defined in shoal/abi/offsets.h
 struct shoal_strategy;         // defined in shoal/abi/allocation.h
 
@@ -58,6 +59,9 @@ class Generation {
   // The module's validated shard allocation strategies. The list is empty for a module that provides entity
   // types. Requires: `init` has succeeded.
   Result<std::vector<const shoal_strategy*>> strategies() const;
+
+  // The same for its formats.
+  Result<std::vector<const shoal_format*>> formats() const;
 
   // Runs the module's `quiesce` and `deinit` now. The module's id, version and other metadata stay readable.
   void end();

@@ -291,6 +291,35 @@ Result<std::vector<const shoal_strategy*>> check_allocation_factory(const shoal_
   return strategies;
 }
 
+Result<std::vector<const shoal_format*>> check_format_factory(const shoal_format_factory* factory) {
+  std::vector<const shoal_format*> formats;
+  if (factory == nullptr) return formats;
+  SHOAL_TRYV(check_factory_size(*factory, SHOAL_FORMAT_FACTORY_ID));
+  const std::uint32_t count = factory->format_count;
+  if (count < 1 || count > module_formats_max || factory->formats == nullptr)
+    return bad_table(fmt::format("it has {} formats: 1 to 16 are allowed", count));
+  std::set<std::string_view> names;
+  for (std::uint32_t index = 0; index < count; ++index) {
+    const shoal_format* format = table_element(factory->formats, index);
+    if (format->size != factory->formats->size || !is_stride(format->size, sizeof(shoal_format))) {
+      return bad_table(
+          fmt::format("format {}: its size field is wrong: rebuild the module with this host's SDK", index));
+    }
+    const auto name = bounded_string(format->name, 64);
+    if (!name || !detail::is_type_name(*name))
+      return bad_table(fmt::format("format {}: its name must match [a-z][a-z0-9_-]{{0,63}}", index));
+    if (!names.insert(*name).second) return bad_table(fmt::format("it has two formats named {}", *name));
+    const bool writes = format->encode != nullptr;
+    if (format->create == nullptr || format->destroy == nullptr || (format->decode == nullptr && !writes))
+      return bad_table(
+          fmt::format("format {} needs the functions create, destroy, and decode or encode", *name));
+    if (writes && (format->open_writer == nullptr || format->close_writer == nullptr))
+      return bad_table(fmt::format("format {} has encode, but lacks open_writer or close_writer", *name));
+    formats.push_back(format);
+  }
+  return formats;
+}
+
 Result<void> check_offsets_factory(const shoal_offsets_factory* factory) {
   if (factory == nullptr) return success();
   SHOAL_TRYV(check_factory_size(*factory, SHOAL_OFFSETS_FACTORY_ID, offsetof(shoal_offsets_factory, lost)));

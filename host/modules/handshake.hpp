@@ -9,6 +9,7 @@
 
 #include "shoal/abi/allocation.h"
 #include "shoal/abi/entity.h"
+#include "shoal/abi/format.h"
 #include "shoal/abi/module.h"
 #include "shoal/abi/offsets.h"
 #include "shoal/abi/schema.h"
@@ -18,6 +19,7 @@ namespace shoal::modules {
 
 inline constexpr std::uint32_t entity_types_max = 256;
 inline constexpr std::uint32_t module_strategies_max = 16;
+inline constexpr std::uint32_t module_formats_max = 16;
 inline constexpr std::uint32_t messages_max = 4'096;
 inline constexpr std::uint64_t slot_bytes_max = 1'048'576;
 inline constexpr std::uint64_t slot_alignment_max = 4'096;
@@ -34,6 +36,9 @@ Result<std::vector<const shoal_entity_type*>> check_entity_factory(const shoal_e
 // Like `check_entity_factory`, for shard allocation strategies. A null factory is valid and has no
 // strategies.
 Result<std::vector<const shoal_strategy*>> check_allocation_factory(const shoal_allocation_factory* factory);
+
+// The same for formats.
+Result<std::vector<const shoal_format*>> check_format_factory(const shoal_format_factory* factory);
 
 // A null factory is valid, and means that the module stores no Kafka offsets.
 Result<void> check_offsets_factory(const shoal_offsets_factory* factory);

@@ -3,13 +3,16 @@
 // looks up that message in the entity type.
 
 #include "host/config/config.hpp"
+#include "host/lanes/intake/preparation.hpp"
 #include "host/modules/entity_type.hpp"
 #include "shoal/base/result.hpp"
 
 namespace shoal::sources {
 
-// Fails with bad_config if the type has no message with the configured name.
+// Fails with bad_config if the type lacks one of the messages that the source names.
 Result<modules::MessageNumber> source_message(const config::Source& source, const modules::EntityType& type);
+
+lanes::Preparation preparation_of(const config::Source& source);
 
 // Returns the status reason for a source that is waiting for its entity type to be loaded.
 Error type_not_loaded(const std::string& type);

@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <map>
 
+#include "host/sources/source_message.hpp"
+
 namespace shoal::sources {
 
 namespace {
@@ -154,6 +156,7 @@ void SourceOpener::give_to_lanes(const Source& source, const std::vector<lanes::
   plan.group = source.config->group;
   plan.type = source.type->number;
   plan.message = source.message;
+  plan.preparation = preparation_of(*source.config);
   plan.connections = source.progress->connections();
   plan.assignment = source.assignment;
   plan.commits = source.config->offsets == config::OffsetStorage::group;

@@ -8,6 +8,7 @@
 
 #include "shoal/abi/allocation.h"
 #include "shoal/abi/entity.h"
+#include "shoal/abi/format.h"
 #include "shoal/abi/module.h"
 #include "shoal/abi/offsets.h"
 #include "shoal/abi/schema.h"

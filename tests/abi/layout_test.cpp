@@ -59,7 +59,8 @@ std::set<std::string> names_in_table() {
 
 std::string text_of_headers() {
   std::string text;
-  for (const char* name : {"allocation.h", "base.h", "entity.h", "module.h", "offsets.h", "schema.h"}) {
+  for (const char* name :
+       {"allocation.h", "base.h", "entity.h", "format.h", "module.h", "offsets.h", "schema.h"}) {
     std::ifstream file(std::string(SHOAL_ABI_HEADERS) + "/" + name);
     EXPECT_TRUE(file) << name;
     text.append(std::istreambuf_iterator<char>(file), {});

@@ -32,6 +32,7 @@ constexpr SkipAdvice skip_advice[] = {
     {.code = "asks_retried", .kinds = {BlockageKind::ask, BlockageKind::asks}, .is_added = true},
     {.code = "tells_undeliverable", .kinds = {BlockageKind::tells}, .is_added = true},
     {.code = "record_misplaced", .kinds = {BlockageKind::record}, .is_added = true},
+    {.code = "format_waiting", .kinds = {BlockageKind::format}, .is_added = true},
     {.code = "journal_unavailable", .kinds = {BlockageKind::emits}},
     {.code = "retrying_asks_full", .kinds = {BlockageKind::asks}},
     {.code = "dead_letters_rejected", .kinds = {BlockageKind::letters}},
@@ -47,6 +48,7 @@ std::string effect_of_skipping(const lanes::BlockageName& name) {
     case BlockageKind::letters:
       return fmt::format("the rejected dead letters are lost; their records remain only in {}", name.subject);
     case BlockageKind::record:
+    case BlockageKind::format:
       return fmt::format("the record at {} offset {} becomes a dead letter", name.subject, name.number);
     case BlockageKind::turn:
       return fmt::format("the input that entity {} is retrying becomes a dead letter", entity);
@@ -66,14 +68,15 @@ std::string loss_by_skipping(const LetterParts& parts, const std::string& type, 
   const bool is_input = kind == BlockageKind::turn || kind == BlockageKind::stash;
   std::string lost;
   const auto add = [&lost](const std::string& what) { lost += (lost.empty() ? "" : " or ") + what; };
-  if (is_input || kind == BlockageKind::record) {
+  const bool is_record = kind == BlockageKind::record || kind == BlockageKind::format;
+  if (is_input || is_record) {
     const auto config = parts.config->get();
     for (const config::Source& source : config->sources) {
       if (source.type == type && source.dead_letter_topic && source.dead_letter_topic->empty())
         add(fmt::format("a record of source '{}'", source.name));
     }
   }
-  if (kind != BlockageKind::record && kind != BlockageKind::letters && !stores_own_letters(parts, type))
+  if (!is_record && kind != BlockageKind::letters && !stores_own_letters(parts, type))
     add(is_input ? "a message" : "a skipped output");
   if (lost.empty()) return "";
   return fmt::format("; but without a dead-letter topic, {} is not stored and cannot be replayed", lost);

@@ -35,6 +35,10 @@ std::string_view manner_of(const lanes::Crash& crash) {
   return crash.kind == lanes::CrashKind::exit ? " by calling exit" : "";
 }
 
+std::string culprit_of(const lanes::Crash& crash) {
+  return crash.precedes_entity() ? "record conversion" : "entity " + management::percent_encode(crash.entity);
+}
+
 std::string_view consequence_of(const lanes::Crash& crash, const lanes::CrashList& crashes) {
   if (crash.verdict == lanes::CrashVerdict::rolled_back) return "the module has been rolled back or replaced";
   if (crashes.parks_entity(crash)) return "the entity is parked";
@@ -109,9 +113,8 @@ void CrashMonitor::log_new(const lanes::CrashList& crashes) {
       if (crash.type != type->number || crash.verdict == lanes::CrashVerdict::pending ||
           logged_.has(crash.process) || !logged_.merge(crash))
         continue;
-      spdlog::warn("type {} entity {} has crashed host {}{}: {}", type->name,
-                   management::percent_encode(crash.entity), crash.member, manner_of(crash),
-                   consequence_of(crash, crashes));
+      spdlog::warn("type {} {} has crashed host {}{}: {}", type->name, culprit_of(crash), crash.member,
+                   manner_of(crash), consequence_of(crash, crashes));
       is_suspended = crashes.suspends(crash.type, crash.file);
     }
     if (is_suspended) spdlog::error("{}", lanes::why_suspended(type->name));
@@ -176,9 +179,9 @@ void add_crash_warnings(const lanes::CrashList& crashes, const lanes::TypeDirect
         {.code = "recent_crashes",
          .message = fmt::format("type {} has crashed a host {} in the last hour", type->name,
                                 recent.size() == 1 ? "once" : fmt::format("{} times", recent.size())),
-         .cause = fmt::format(
-             "entity {} crashed host {} at {}{}: {}", management::percent_encode(last.entity), last.member,
-             management::utc_text(last.unix_ms), manner_of(last), consequence_of(last, crashes)),
+         .cause =
+             fmt::format("{} crashed host {} at {}{}: {}", culprit_of(last), last.member,
+                         management::utc_text(last.unix_ms), manner_of(last), consequence_of(last, crashes)),
          .since = management::utc_text(recent.front()->unix_ms),
          .type = type->name});
   }

@@ -20,6 +20,10 @@
 #include "host/lanes/telemetry/dead_letter_log.hpp"
 #include "host/lanes/turns/crash_board.hpp"
 
+namespace shoal::modules {
+class FormatTable;
+}
+
 namespace shoal::lanes {
 
 class SpanQueue;
@@ -81,6 +85,8 @@ struct LaneOptions : OutputTable {
   // how long a message may wait for space in the destination lane's inbox
   std::chrono::milliseconds tell_hold{1'000};
   OnPartitionEvent on_issue;
+  // If null, the host has no formats.
+  const modules::FormatTable* formats = nullptr;
   DeadLetterLog* dead_letters = nullptr;   // may be null
   SpanQueue* spans = nullptr;              // null if tracing is off
   CrashBoard* crashes = nullptr;           // if null, crashes have no consequences

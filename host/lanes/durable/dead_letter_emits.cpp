@@ -53,8 +53,8 @@ LetterStamp DeadLetterEmits::stamp_for(const Turn& turn, const shoal_record& rec
   LetterStamp stamp = next_stamp(turn);
   const Catalogue::Entry* type = find_receiver(turn, needs_.type);
   if (type != nullptr && needs_.recorded->source().worker.empty() &&
-      (!is_entity_id(to_view(record.key), *type->placement) ||
-       type->placement->home(record.key).value != turn.abi()->shard))
+      (!is_entity_id(to_view(entity_id_of(record)), *type->placement) ||
+       type->placement->home(entity_id_of(record)).value != turn.abi()->shard))
     stamp.id = derive_letter_id(record, needs_.type);
   return stamp;
 }
@@ -136,8 +136,9 @@ bool DeadLetterEmits::add(Turn& turn, const shoal_record& record, DeadLetterReas
 bool DeadLetterEmits::send(Turn& turn, const shoal_record& record, DeadLetterReason reason,
                            const LetterStamp& stamp) const {
   const DurableTurn::SourceMark& source = needs_.recorded->source();
-  DeadLetterRecord letter(record, {source.plan->topic, *turn.entity().type, reason, turn.error(),
-                                   message_name_of(turn, needs_.type, source.message), stamp, source.worker});
+  DeadLetterRecord letter(
+      record, {source.plan->topic, *turn.entity().type, reason, turn.error(),
+               message_name_of(turn, needs_.type, message_of(record, source.message)), stamp, source.worker});
   letter.add_header(emit_id_header, needs_.recorded->emit_id(turn.emits()));
   return turn.send(letter.to(*source.plan->dead_letters, 0));
 }

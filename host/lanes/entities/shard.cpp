@@ -94,12 +94,13 @@ template <class Body, class MakeRetained>
         return DeadLetterReason::refused_by_admit;
     }
   }
-  if (record.key.size == 0 && worker() == nullptr) {
-    turn.set_error(is_null(record.key) ? "the key is null" : "the key is empty");
+  const shoal_bytes id = entity_id_of(record);
+  if (id.size == 0 && worker() == nullptr) {
+    turn.set_error(is_null(id) ? "the key is null" : "the key is empty");
     return DeadLetterReason::key_missing;
   }
-  if (record.key.size > SHOAL_ENTITY_ID_BYTES_MAX && worker() == nullptr) {
-    turn.set_error(fmt::format("the key has {} bytes, but an entity id has at most 1024", record.key.size));
+  if (id.size > SHOAL_ENTITY_ID_BYTES_MAX && worker() == nullptr) {
+    turn.set_error(fmt::format("the key has {} bytes, but an entity id has at most 1024", id.size));
     return DeadLetterReason::key_too_long;
   }
   if (is_null(record.value)) {
@@ -139,6 +140,13 @@ TurnResult Shard::refuse(Turn& turn, const shoal_record& record, std::uint64_t t
                         .entity_id = id_of(record),
                         .record = &record,
                         .tag = tag});
+  turn.set_error(why);
+  return {reason};
+}
+
+TurnResult Shard::refuse(Turn& turn, const ReplayedLetter& letter, DeadLetterReason reason,
+                         std::string_view why) const {
+  context_.begin(turn, context_.start_of(letter));
   turn.set_error(why);
   return {reason};
 }

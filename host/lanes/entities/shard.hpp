@@ -155,6 +155,8 @@ class Shard {
   TurnResult run(Turn& turn, const shoal_record& record, const modules::MessageType& message,
                  std::uint64_t hash, Entity* guess, std::uint64_t tag);
   // Makes the Kafka record a dead letter without calling the module. `why` has the details.
+  TurnResult refuse(Turn& turn, const ReplayedLetter& letter, DeadLetterReason reason,
+                    std::string_view why) const;
   TurnResult refuse(Turn& turn, const shoal_record& record, std::uint64_t tag, DeadLetterReason reason,
                     std::string_view why) const;
   // Runs a tell or an ask.

@@ -26,7 +26,6 @@
 #include "host/lanes/turns/turn.hpp"
 #include "shoal/base/ids.hpp"
 #include "shoal/base/result.hpp"
-#include "shoal/detail/schema_framing.hpp"
 
 namespace shoal::lanes {
 
@@ -121,7 +120,7 @@ class ShardContext : public ShardOptions {
   }
   // Returns the id of the entity that handles the Kafka record.
   std::string_view id_of(const shoal_record& record) const {
-    return worker_ == nullptr ? to_view(record.key) : worker_->id();
+    return worker_ == nullptr ? to_view(entity_id_of(record)) : worker_->id();
   }
   ShardTells& tells() const { return journal ? journal->tells() : volatile_->tells; }
   ShardRequests& requests() const { return journal ? journal->requests() : volatile_->requests; }
@@ -292,7 +291,7 @@ inline TurnStart ShardContext::start_of(const Retained& retained, const Entity& 
 
 inline MessageBody ShardContext::body_of(const shoal_record& record,
                                          const modules::MessageType& message) const {
-  return {message.index, message.number, detail::body_of(record, message.codec)};
+  return {message.index, message.number, message_body_of(record)};
 }
 
 inline MessageBody ShardContext::body_of(const Retained& retained) const {

@@ -18,6 +18,7 @@ Blockers LanePartition::blockers(const SourcePlan& source) const {
   if (source.is_held || source.is_paused) found.add(Blocker::source_paused);
   if (has_failed()) found.add(Blocker::partition_failed);
   if (is_leaving_) found.add(Blocker::partition_leaving);
+  if (format_wait() != nullptr) found.add(Blocker::format_waiting);
   // Records that are queued for another reason are counted too, but pause the partition only during a read.
   if (retained_records_ >= partition_store_reads_max && shard_->states().awaits_states())
     found.add(Blocker::store_reads_full);
@@ -57,6 +58,7 @@ void LanePartition::unassigned(std::uint64_t next_assignment_id) {
   is_topic_gone_ = false;
   commit_ = Commit::idle;
   resume_from_ = end_ = std::nullopt;
+  end_format_wait();
 }
 
 // --- Position
@@ -119,6 +121,7 @@ void LanePartition::forget_unfinished(Offset at) {
   retained_records_ = awaited_messages_ = retained_bytes_ = rejected_emits_ = 0;
   misplaced_ = skipped_ = no_offset;
   has_stashed_ = false;
+  end_format_wait();
   counters().in = counters().done + counters().dead_letters;
 }
 

@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <utility>
 
 #include "host/kafka/partition_reader.hpp"
@@ -149,6 +150,26 @@ class LanePartition {
   // offsets are counted as lost. Requires: no batch is out, since its records precede the skipped ones.
   bool resume_if_requested();
 
+  // --- Waiting for a format
+  struct FormatWait {
+    Offset offset;
+    std::string record;  // see StoredRecord
+    std::string why;
+    std::int64_t since_ns = 0;
+  };
+  // Null unless the partition has stopped before a record that cannot be converted yet.
+  const FormatWait* format_wait() const {
+    return format_wait_ && format_wait_->offset == position_ ? &*format_wait_ : nullptr;
+  }
+  void await_format(FormatWait wait) { format_wait_ = std::move(wait); }
+  void explain_format_wait(std::string_view why) { format_wait_->why = why; }
+  void end_format_wait() { format_wait_.reset(); }
+  // Lets the record become a dead letter if it still cannot be converted when it is read again.
+  void skip_format_wait() {
+    skipped_ = position_;
+    end_format_wait();
+  }
+
   // --- Offset commits
   // The offset of the last requested commit, or `no_offset` if it must be committed again.
   Offset requested() const { return requested_; }
@@ -243,6 +264,8 @@ class LanePartition {
   std::uint64_t rejected_emits_ = 0;
   Offset misplaced_ = no_offset;
   Offset skipped_ = no_offset;
+
+  std::optional<FormatWait> format_wait_;
 
   Commit commit_ = Commit::idle;
   Offset requested_ = no_offset;

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "host/config/config.hpp"
+#include "host/lanes/intake/preparation.hpp"
 #include "host/lanes/messages/entity_ref.hpp"
 #include "host/lanes/turns/partition_plan.hpp"
 #include "shoal/base/ids.hpp"
@@ -36,6 +37,7 @@ struct SourcePlan {
   // The entity type that receives the records, and the message as which each record is delivered.
   TypeNumber type;
   MessageNumber message;
+  Preparation preparation{};
   bool commits = true;           // if false, no offsets are committed to the consumer group
   std::string commit_note;       // the metadata for the offset commits
   std::string last_commit_note;  // the metadata for the final offset commit

@@ -26,6 +26,8 @@
 
 namespace shoal::lanes {
 
+class RecordPreparer;
+
 class SourceReader {
  public:
   // The maximum number of records in a batch.
@@ -45,6 +47,9 @@ class SourceReader {
                       const std::function<Shard&(Partition)>& shard_of);
 
   const SourcePlan& plan() const { return plan_; }
+  // Null if the source's records run as they are.
+  RecordPreparer* preparer() const { return preparer_.get(); }
+  void set_preparer(std::shared_ptr<RecordPreparer> preparer) { preparer_ = std::move(preparer); }
   std::vector<std::unique_ptr<LanePartition>>& partitions() { return partitions_; }
 
   // Returns the next batch, round-robin, or nullopt if no partition has both records and capacity. It
@@ -161,6 +166,7 @@ class SourceReader {
 
   SourcePlan plan_;
   std::unique_ptr<kafka::PartitionReader> consumer_;
+  std::shared_ptr<RecordPreparer> preparer_;
   OnPartitionEvent on_issue_;
   const LaneClock clock_;
   std::vector<std::unique_ptr<LanePartition>> partitions_;

@@ -51,6 +51,8 @@ inline constexpr std::size_t crash_bytes_max = crash_entity_bytes_max + 2 * cras
 template <class Text>
 struct BasicCrash {
   bool operator==(const BasicCrash&) const = default;
+  // Whether a record has caused it before reaching an entity, for example in its source's format.
+  bool precedes_entity() const { return turn.cause == CrashCause::record && entity.empty(); }
 
   std::uint64_t process = 0;  // the dead process's host number, which identifies the crash
   std::int64_t unix_ms = 0;   // for a hang, when it began

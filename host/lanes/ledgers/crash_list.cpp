@@ -55,7 +55,8 @@ std::uint32_t CrashList::count_of_entity(const Crash& crash) const {
 }
 
 bool CrashList::parks_entity(const Crash& crash) const {
-  if (crash.is_unparked || crash.verdict == CrashVerdict::rolled_back) return false;
+  if (crash.is_unparked || crash.precedes_entity() || crash.verdict == CrashVerdict::rolled_back)
+    return false;
   return !crash.turn.has_message() || count_of_entity(crash) >= crashes_to_park;
 }
 

@@ -9,6 +9,7 @@
 
 #include "host/kafka/group_reader.hpp"
 #include "host/kafka/lane_consumer.hpp"
+#include "host/lanes/intake/record_preparer.hpp"
 #include "shoal/base/assert.hpp"
 
 namespace shoal::lanes {
@@ -58,7 +59,7 @@ void return_held_records(SourceReader& reader, LanePartition& partition) {
   partition.shard().remove_held_if([&](const Retained& held) {
     const auto ticket = ticket_if_own(held);
     if (!ticket || *ticket < ledger.next_ticket()) return false;
-    partition.release(held.record()->key.size + held.record()->value.size);
+    partition.release(payload_bytes(*held.record()));
     return true;
   });
   reader.rewind(partition, first, returned);
@@ -127,7 +128,10 @@ Result<SourceReader*> LaneSources::reader_of(SourcePlan plan) {
   if (plan.assignment) consumer = std::make_unique<kafka::GroupReader>(std::move(consumer), plan.assignment);
   readers_.push_back(std::make_unique<SourceReader>(std::move(plan), std::move(consumer),
                                                     ctx_.options.on_issue, ctx_.options.clock));
-  return readers_.back().get();
+  SourceReader& reader = *readers_.back();
+  if (const SourcePlan& own = reader.plan(); own.preparation.is_needed())
+    reader.set_preparer(std::make_shared<RecordPreparer>(own.preparation, own.message, ctx_.options.formats));
+  return &reader;
 }
 
 Result<std::unique_ptr<kafka::PartitionReader>> LaneSources::make_consumer(const SourcePlan& plan) {

@@ -3,6 +3,7 @@
 #include <numeric>
 #include <set>
 
+#include "host/lanes/intake/record_preparer.hpp"
 #include "host/lanes/run/lane_sources.hpp"
 #include "host/lanes/send/record_holds.hpp"
 #include "host/lanes/turns/dead_letter_record.hpp"
@@ -49,6 +50,20 @@ void mark_settled(const Shard& shard, const LetterId& id) {
   LetterLedger& ledger = shard.requests().letters().ledger();
   if (!ledger.can_settle(id)) ledger.clear();
   ledger.apply(letter_mark(journal::LetterEvent::settled, id));
+}
+
+// The letter names its entity and its message, so only its value remains to be converted.
+TurnResult convert_and_run(LaneContext& ctx, Shard& shard, const std::shared_ptr<ReplayedLetter>& letter) {
+  const auto format = letter->letter.header(letter_header::format);
+  if (format && letter->record() != nullptr) {
+    RecordPreparer preparer({.format = std::string(*format)}, letter->target.message, ctx.options.formats);
+    shoal_record record = *letter->record();
+    const Prepared prepared = preparer.prepare(record, shard.generations().old_type());
+    if (prepared.must_wait) return {DeadLetterReason::overloaded};
+    if (!prepared.is_ready()) return shard.refuse(ctx.turn, *letter, prepared.reason, prepared.why);
+    if (!is_null(record.body)) letter->set_body(to_view(record.body));
+  }
+  return shard.run(ctx.turn, letter);
 }
 
 }  // namespace
@@ -178,8 +193,8 @@ LetterRun::Step LetterRun::replay(const std::shared_ptr<Job>& job, std::size_t i
   if (shard.ordered_asks().is_full(job->request.letters[index].entity)) return Step::receiver_busy;
   Letter copy = job->request.letters[index];
   const ReplayedLetter::Target target = address(copy, shard, sources);
-  const auto letter = std::make_shared<const ReplayedLetter>(std::move(copy), target);
-  const TurnResult result = shard.run(ctx_.turn, letter);
+  const auto letter = std::make_shared<ReplayedLetter>(std::move(copy), target);
+  const TurnResult result = convert_and_run(ctx_, shard, letter);
   if (is_postponed(result.reason)) return Step::receiver_busy;
   count(ctx_.counters.messages);
   flights_[letter->letter.id] = {letter, job, index};
@@ -207,7 +222,7 @@ ReplayedLetter::Target LetterRun::address(Letter& letter, const Shard& shard, La
     if (letter.kind == LetterKind::reply && (!shard.is_durable() || letter.header(letter_header::rerun)) &&
         letter.number(letter_header::reply_status).value_or(0) != SHOAL_STATUS_OK) {
       letter.kind = LetterKind::record;
-      target.message = reader.plan().message;
+      if (letter.message.empty()) target.message = reader.plan().message;
     }
   });
   return target;

@@ -5,10 +5,12 @@
 
 #include <fmt/core.h>
 
+#include "host/lanes/intake/record_preparer.hpp"
 #include "host/lanes/run/lane_breakers.hpp"
 #include "host/lanes/run/letter_run.hpp"
 #include "host/lanes/send/record_holds.hpp"
 #include "host/lanes/turns/dead_letter_record.hpp"
+#include "host/lanes/turns/stored_record.hpp"
 #include "shoal/base/bytes.hpp"
 
 namespace shoal::lanes {
@@ -150,8 +152,8 @@ bool RecordRun::run_batch() {
   return true;
 }
 
-[[gnu::always_inline]] inline void RecordRun::run_record(LanePartition& partition, const shoal_record& record,
-                                                         const Heading& heading) {
+[[gnu::always_inline]] inline void RecordRun::run_record(LanePartition& partition, shoal_record& record,
+                                                         Heading heading) {
   SourceReader& reader = *running_->reader;
   const ShardJournal* journal = partition.shard().journal();
   if (journal != nullptr && is_replayed(partition, Offset{record.offset})) {
@@ -162,10 +164,15 @@ bool RecordRun::run_batch() {
     return rewind_before(record);
   const std::uint64_t tag = tag_of(partition.origin(), partition.ledger().next_ticket().value);
   TurnResult result;
-  if (running_->has_crashing &&
+  if (reader.preparer() != nullptr) {
+    const auto prepared = prepare(record, heading, tag);
+    if (!prepared) return;
+    result = *prepared;
+  }
+  if (result.reason == DeadLetterReason::none && running_->has_crashing &&
       partition.shard().guard().has_crashed(partition.shard().id_of(record), record)) [[unlikely]] {
     result = heading.shard->refuse(ctx_.turn, record, tag, DeadLetterReason::crashed, why_crashed);
-  } else {
+  } else if (result.reason == DeadLetterReason::none) {
     result = heading.shard->run(ctx_.turn, record, *running_->message, heading.hash, heading.entity, tag);
   }
   RecordEnd end = RecordEnd::done;
@@ -179,14 +186,43 @@ bool RecordRun::run_batch() {
     outputs += add_dead_letter(reader, partition, record, tag, result.reason);
   } else if (result.retained) [[unlikely]] {
     ++outputs;
-    partition.retain(record.key.size + record.value.size);
+    partition.retain(payload_bytes(record));
     if (ctx_.turn.stashes()) partition.note_stash();
   }
-  note_arrival(ctx_, partition.shard(), to_view(record.key), result);
+  note_arrival(ctx_, partition.shard(), to_view(entity_id_of(record)), result);
   const Ticket ticket = partition.ledger().add(Offset{record.offset}, outputs, end);
   if (journal != nullptr) [[unlikely]]
     ctx_.held.add_record(partition.origin(), ticket);
   if (outputs == 0) reader.finished(partition, end);
+}
+
+// Returns nullopt if the partition now waits before the record. Otherwise the result has a reason if the
+// record is a dead letter.
+std::optional<TurnResult> RecordRun::prepare(shoal_record& record, Heading& heading, std::uint64_t tag) {
+  const Shard& shard = *heading.shard;
+  const Prepared prepared = preparations_.prepare(*running_->reader, *running_->partition, record);
+  if (prepared.must_wait) {
+    wait_before(record, prepared.why);
+    return std::nullopt;
+  }
+  if (!prepared.is_ready()) return shard.refuse(ctx_.turn, record, tag, prepared.reason, prepared.why);
+  if (const MessageNumber message = message_of(record, running_->reader->plan().message);
+      message != running_->message->number)
+    running_->message = &shard.generations().known().message(message);
+  if (!is_null(record.entity_id)) heading = {heading.shard, hash_of(shard.id_of(record)), nullptr};
+  return TurnResult{};
+}
+
+// The other partitions of a join give their later records back too, which would otherwise overtake this one.
+void RecordRun::wait_before(const shoal_record& record, std::string_view why) {
+  LanePartition::FormatWait wait{Offset{record.offset}, "", std::string(why), ctx_.steady_ns()};
+  put_stored_record(wait.record, record);
+  running_->partition->await_format(std::move(wait));
+  rewind_before(record);
+  while (running_->next < running_->records.size()) {
+    const std::size_t index = running_->next++;
+    if (select_input(index)) rewind_before(running_->records[index]);
+  }
 }
 
 // The records whose turns follow are this partition's.
@@ -246,12 +282,13 @@ std::uint32_t RecordRun::add_dead_letter(SourceReader& reader, LanePartition& pa
                                          const shoal_record& record, std::uint64_t tag,
                                          DeadLetterReason reason) {
   const modules::KnownType& type = partition.shard().generations().known();
-  if (const auto framing = framing_error(record.value); framing && reason == DeadLetterReason::undecodable)
+  const std::string& message = type.message(message_of(record, reader.plan().message)).name;
+  if (const auto framing = framing_error(record.value);
+      framing && reason == DeadLetterReason::undecodable && reader.plan().preparation.format.empty())
     ctx_.turn.set_error(*framing);
-  outflow_.messages().dead_letters().add_record(
-      record, {reader.plan().name, partition.plan().topic},
-      {type.name, type.message(reader.plan().message).name, partition.shard().id_of(record)}, reason,
-      ctx_.turn.error());
+  outflow_.messages().dead_letters().add_record(record, {reader.plan().name, partition.plan().topic},
+                                                {type.name, message, partition.shard().id_of(record)}, reason,
+                                                ctx_.turn.error());
   ShardJournal* journal = partition.shard().journal();
   if (journal != nullptr && journal->dead_letters().add(ctx_.turn, record, reason)) return 0;
   const auto output = output_of_letter(partition.plan(), record);
@@ -265,9 +302,9 @@ std::uint32_t RecordRun::add_dead_letter(SourceReader& reader, LanePartition& pa
           : LetterStamp{unsettled_letter_id(partition.shard(), derive_letter_id(record, type.number)),
                         ctx_.next_letter_order()};
   const Worker* worker = partition.shard().worker();
-  const DeadLetterRecord letter(record, {partition.plan().topic, *ctx_.turn.entity().type, reason,
-                                         ctx_.turn.error(), type.message(reader.plan().message).name, stamp,
-                                         worker == nullptr ? std::string_view() : worker->id()});
+  const DeadLetterRecord letter(
+      record, {partition.plan().topic, *ctx_.turn.entity().type, reason, ctx_.turn.error(), message, stamp,
+               worker == nullptr ? std::string_view() : worker->id()});
   const OutboxRecord sent = letter.to(*output, tag);
   if (!outbox.add(sent)) {
     outflow_.outputs().retain(
@@ -293,7 +330,7 @@ void RecordRun::finish_retained(Shard& shard, const Retained& retained, const Tu
   const bool is_durable = shard.is_durable();
   std::uint32_t outputs = is_durable ? 1 : holds_of_turn(ctx_, shard);
   if (is_given_back(retained)) return;
-  note_dequeued(ctx_, shard, to_view(retained.record()->key), result);
+  note_dequeued(ctx_, shard, to_view(entity_id_of(*retained.record())), result);
   SourceReader* reader = ctx_.origin_of(retained.tag()).reader;
   LanePartition* partition = ctx_.origin_of(retained.tag()).partition;
   const Ticket ticket = partition->ledger().ticket_of(ticket_of(retained.tag()), ticket_bits);
@@ -311,7 +348,7 @@ void RecordRun::finish_retained(Shard& shard, const Retained& retained, const Tu
     if (ctx_.turn.stashes()) partition->note_stash();
     return;
   }
-  partition->release(retained.record()->key.size + retained.record()->value.size);
+  partition->release(payload_bytes(*retained.record()));
   if (partition->ledger().acknowledge(ticket)) reader->finished(*partition, end);
 }
 

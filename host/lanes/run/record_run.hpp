@@ -13,6 +13,7 @@
 
 #include "host/lanes/run/lane_sources.hpp"
 #include "host/lanes/run/lookahead.hpp"
+#include "host/lanes/run/preparation_run.hpp"
 #include "host/lanes/send/outflow.hpp"
 
 namespace shoal::lanes {
@@ -25,6 +26,7 @@ class RecordRun {
   // Runs the next batch, or the rest of a paused batch. Returns false if there is no batch, or if
   // back-pressure forbids running one.
   bool run();
+  void tick() { preparations_.tick(sources_); }
   // Returns the shard whose batch is paused by back-pressure or by the end of its time slice, or null.
   const Shard* paused() const { return running_ ? &running_->partition->shard() : nullptr; }
   // Abandons the paused batch if it belongs to this shard. The batch's unprocessed records will be consumed
@@ -69,7 +71,9 @@ class RecordRun {
   void note_plain_tells(Shard& shard) {
     if (ctx_.turn.take_plain_tells()) shard.flags().sends_plain_tells = true;
   }
-  void run_record(LanePartition& partition, const shoal_record& record, const Heading& heading);
+  void run_record(LanePartition& partition, shoal_record& record, Heading heading);
+  std::optional<TurnResult> prepare(shoal_record& record, Heading& heading, std::uint64_t tag);
+  void wait_before(const shoal_record& record, std::string_view why);
   std::size_t cut_batch();
   void rewind_before(const shoal_record& record);
   void stop_before(const shoal_record& record);
@@ -79,6 +83,7 @@ class RecordRun {
   LaneContext& ctx_;
   Outflow& outflow_;
   LaneSources& sources_;
+  PreparationRun preparations_{ctx_};
   std::size_t next_reader_ = 0;
   std::optional<Running> running_;
   std::vector<std::uint64_t> hashes_;                         // the hashes of the batch's keys

@@ -10,6 +10,8 @@ namespace shoal::lanes {
 
 namespace {
 
+// A shorter wait is normal, for example while a new schema is fetched.
+constexpr std::int64_t format_wait_shown_ns = 2'000 * ns_per_ms;
 constexpr std::string_view why_misplaced = "the record's key hashes to another partition";
 
 bool is_letter(const RetainedEmit& emit) { return emit.sink.starts_with(dead_letters_prefix); }
@@ -66,7 +68,7 @@ std::vector<const RefusedEmits::Emits::value_type*> retained_through(const SkipS
                                                                      const LanePartition& partition,
                                                                      const BlockageName& name) {
   std::vector<const RefusedEmits::Emits::value_type*> all;
-  if (name.kind == BlockageName::Kind::record) return all;
+  if (name.kind == BlockageName::Kind::record || name.kind == BlockageName::Kind::format) return all;
   for (const auto& one : scope.outflow.outputs().retained().all()) {
     if (scope.ctx.origin_of(one.first.sequence.value).partition == &partition &&
         offset_behind(partition, one.first) <= name.number)
@@ -158,6 +160,14 @@ void find_in_partitions(const LaneContext& ctx, const OutputSender& outputs, con
   using Kind = BlockageName::Kind;
   for (const auto& reader : sources.readers()) {
     for (const auto& partition : reader->partitions()) {
+      if (const auto* wait = partition->format_wait();
+          wait != nullptr && reader->plan().type == type &&
+          ctx.steady_ns() - wait->since_ns >= format_wait_shown_ns) {
+        found.push_back(
+            {{Kind::format, partition->shard().id(), static_cast<std::uint64_t>(wait->offset.value),
+              subject_of(*partition)},
+             fmt::format("{} offset {}: {}", subject_of(*partition), wait->offset.value, wait->why)});
+      }
       if (reader->plan().type != type || partition->misplaced() == no_offset || !partition->has_failed())
         continue;
       const auto offset = static_cast<std::uint64_t>(partition->misplaced().value);
@@ -192,6 +202,8 @@ SkipProgress inspect_in_partition(const SkipScope& scope, const BlockageName& na
           progress = {.remaining = all.size(), .cause = why_rejected(all.front()->second)};
         } else if (partition.misplaced() == named) {
           progress = {.remaining = 1, .cause = std::string(why_misplaced)};
+        } else if (partition.format_wait() != nullptr && partition.position() == named) {
+          progress = {.remaining = 1, .cause = partition.format_wait()->why};
         } else if (partition.ledger().committable() <= named ||
                    (partition.confirmed() <= named && !reader.has_committed(partition))) {
           progress = {.remaining = 1, .cause = "the record's offset is not committed yet"};
@@ -206,6 +218,11 @@ void skip_in_partition(SkipScope& scope, const BlockageName& name) {
     if (subject_of(partition) != name.subject) return;
     if (name.kind == BlockageName::Kind::record && std::cmp_equal(partition.misplaced().value, name.number)) {
       partition.skip_misplaced();
+      ++scope.skipped;
+    }
+    if (name.kind == BlockageName::Kind::format && partition.format_wait() != nullptr &&
+        std::cmp_equal(partition.position().value, name.number)) {
+      partition.skip_format_wait();
       ++scope.skipped;
     }
     for (const auto* one : retained_through(scope, partition, name)) {

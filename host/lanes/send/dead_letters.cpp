@@ -5,9 +5,9 @@
 
 #include <utility>
 
+#include "host/lanes/turns/prepared_record.hpp"
 #include "host/lanes/turns/turn_capture.hpp"
 #include "shoal/base/bytes.hpp"
-#include "shoal/detail/schema_framing.hpp"
 
 namespace shoal::lanes {
 
@@ -31,9 +31,9 @@ std::string text_of(DeadLetterReason reason, std::string_view detail) {
 }
 
 std::optional<std::string_view> framing_error(shoal_bytes value) {
-  if (!detail::has_schema_framing(value) || detail::is_framed_json(value)) return std::nullopt;
-  return "the value has a schema registry's framing and is not JSON, so it is probably Avro or Protobuf: "
-         "write JSON to the topic, or declare the message with the codec `raw` and decode it in the module";
+  constexpr std::size_t framing_bytes = 5;  // a zero byte and a schema id
+  if (value.size < framing_bytes || value.data[0] != 0) return std::nullopt;
+  return "the value seems to have a schema registry's framing: set format = \"registry\" in the source";
 }
 
 // Input that has reached a handler was captured there.
@@ -68,7 +68,7 @@ void DeadLetters::add_record(const shoal_record& record, const Origin& origin, c
   }
   show_to_watch(meant.type, meant.id, nullptr, reason, detail, [&](TurnCapture& capture) {
     capture.set_record(record);
-    capture.set_body(meant.message, record.value, std::nullopt);
+    capture.set_body(meant.message, message_body_of(record), std::nullopt);
   });
   if (lines_.admits()) {
     spdlog::warn("source {}: dead letter: {}/{} offset {}: {}", origin.source, origin.topic, record.partition,

@@ -8,8 +8,8 @@ namespace shoal::lanes {
 
 namespace {
 
-constexpr std::array<std::string_view, 8> blockage_kinds{"emits", "letters", "record", "turn",
-                                                         "stash", "ask",     "asks",   "tells"};
+constexpr std::array<std::string_view, 9> blockage_kinds{"emits", "letters", "record", "turn",  "stash",
+                                                         "ask",   "asks",    "tells",  "format"};
 
 std::string_view take_name_field(std::string_view& text) {
   const std::string_view field = text.substr(0, text.find(':'));

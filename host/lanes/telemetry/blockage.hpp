@@ -25,6 +25,7 @@ struct BlockageName {
     ask,      // the retrying ask `number`
     asks,     // the failing ones among the retrying asks up to `number`
     tells,    // the reliable tells to a type that were found to be undeliverable by the time `number`
+    format,   // a partition's record at offset `number`, for which its format waits
   };
 
   Kind kind = Kind::emits;

@@ -38,6 +38,7 @@ enum class Blocker : std::uint8_t {
   breaker_open,        // too many consecutive inputs have become dead letters (see CircuitBreaker)
   recovering,          // the shard does not own its log, or has not replayed it yet
   outputs_stalled,     // too many of the shard's emits wait for Kafka to accept them
+  format_waiting,      // the source's format cannot convert the partition's next record yet
   crash_tracing,       // each turn is logged before it runs, so CrashRun runs it
   solo_turn,           // a traced turn is running alone
   turns_deferred,      // a durable shard has turns that wait for CrashRun
@@ -142,6 +143,7 @@ inline constexpr auto blocker_rules = [] {
       {Blocker::recovering, service | new_work | EnumSet<Work>{reply, stop_message}, Bottleneck::recovery},
       // Any turn may emit, and Kafka waits for no shard.
       {Blocker::outputs_stalled, new_work | EnumSet<Work>{reliable_tell}, Bottleneck::sink},
+      {Blocker::format_waiting, {record}},
       {Blocker::crash_tracing, {turn, timer, reminder}, Bottleneck::tracing},
       {Blocker::solo_turn, {activation, passivation, reset}},
       {Blocker::turns_deferred, {record}},
@@ -202,6 +204,6 @@ inline constexpr Blockers partition_limits{Blocker::in_flight_full, Blocker::ret
 inline constexpr Blockers partition_pauses =
     suspension | Blockers{Blocker::source_paused, Blocker::partition_failed, Blocker::partition_leaving,
                           Blocker::crash_hold,    Blocker::breaker_open,     Blocker::unassigned,
-                          Blocker::retries_full};
+                          Blocker::retries_full,  Blocker::format_waiting};
 
 }  // namespace shoal::lanes

@@ -154,6 +154,11 @@ std::string_view hash_in(std::string_view path) {
 
 void add_turn(Text& text, const TurnWatch::Snapshot& current, const Turn& turn) {
   const modules::KnownType& type = *turn.options().catalogue->at(current.type).type;
+  if (const shoal_record* record = turn.abi()->record; record != nullptr && current.id_bytes == 0) {
+    text << " while converting the record at offset " << record->offset << " of " << to_view(record->topic)
+         << "/" << std::int64_t{record->partition} << " for type " << type.name;
+    return;
+  }
   text << " in a turn of type " << type.name << ", entity ";
   text.add_id(current.id());
   if (current.id().size() < current.id_bytes) {

@@ -51,7 +51,8 @@ DeadLetterRecord::DeadLetterRecord(const shoal_record& record, const Cause& caus
     : key_(record.key), value_(record.value) {
   add_record(record, cause.origin, cause);
   if (!cause.message.empty()) add_header(letter_header::message, cause.message);
-  if (!cause.worker.empty()) add_header(letter_header::entity_id, cause.worker);
+  if (!cause.worker.empty() || !is_null(record.entity_id))
+    add_header(letter_header::entity_id, cause.worker.empty() ? to_view(record.entity_id) : cause.worker);
   add_entity_type(cause);
 }
 

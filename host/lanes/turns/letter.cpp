@@ -57,6 +57,11 @@ std::optional<std::int64_t> Letter::number(std::string_view name) const {
   return parse_whole_number<std::int64_t>(header(name).value_or(""));
 }
 
+void Letter::set_header(std::string_view name, std::string_view value) {
+  std::erase_if(record.headers, [name](const auto& one) { return one.first == name; });
+  record.headers.emplace_back(name, value);
+}
+
 std::optional<Letter> read_letter(kafka::RecordCopy record) {
   Letter letter{std::move(record)};
   const auto id = letter_id_of(letter.record);

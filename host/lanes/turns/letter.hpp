@@ -22,6 +22,7 @@ inline constexpr std::string_view entity_type = "shoal-entity-type";
 inline constexpr std::string_view entity_id = "shoal-entity-id";  // only if it differs from the key
 inline constexpr std::string_view module = "shoal-module";
 inline constexpr std::string_view message = "shoal-message";
+inline constexpr std::string_view format = "shoal-format";  // set by a replay: converts the value
 inline constexpr std::string_view event_time = "shoal-event-time";
 inline constexpr std::string_view omitted_bytes = "shoal-omitted-bytes";
 inline constexpr std::string_view source_topic = "shoal-source-topic";
@@ -60,6 +61,8 @@ struct Letter {
   // These functions return one of the host's headers, or nullopt if it is absent or malformed.
   std::optional<std::string_view> header(std::string_view name) const;
   std::optional<std::int64_t> number(std::string_view name) const;
+  // Replaces or adds one of the host's headers. The members that were read from it do not change.
+  void set_header(std::string_view name, std::string_view value);
 
   kafka::RecordCopy record;  // only a replay needs it; its timestamp is the time of the failure
   LetterId id{};

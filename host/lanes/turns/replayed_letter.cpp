@@ -19,6 +19,11 @@ ReplayedLetter::ReplayedLetter(Letter read, const Target& to) : letter(std::move
   if (letter.kind == LetterKind::reply) restore_reply();
 }
 
+void ReplayedLetter::set_body(std::string_view body) {
+  body_ = body;
+  record_->body = to_bytes(body_);
+}
+
 OutboxRecord ReplayedLetter::emit(OutputIndex output) const {
   return {output,         0, bytes_or_null(letter.record.key), bytes_or_null(letter.record.value), headers_,
           event_time_ms()};
@@ -67,6 +72,7 @@ void ReplayedLetter::restore_record() {
   record.group = bytes_of(letter_header::source_group);
   record.key = bytes_or_null(letter.record.key);
   record.value = bytes_or_null(letter.record.value);
+  if (letter.header(letter_header::entity_id)) record.entity_id = to_bytes(letter.entity);
   record.state = &headers_;
   record.header = [](const shoal_record* of, std::uint32_t index, shoal_header* header) -> shoal_status {
     const auto& headers = *static_cast<const std::vector<shoal_header>*>(of->state);

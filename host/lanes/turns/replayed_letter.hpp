@@ -34,6 +34,8 @@ class ReplayedLetter {
   const Envelope* tell() const { return letter.kind == LetterKind::tell ? &envelope() : nullptr; }
   const shoal_record* record() const { return record_ ? &*record_ : nullptr; }
   const AskReply* reply() const { return reply_ ? &*reply_ : nullptr; }
+  // Gives the record a copy of its converted value. Requires: there is a record.
+  void set_body(std::string_view body);
   // The original record of an emit.
   OutboxRecord emit(OutputIndex output) const;
 
@@ -51,6 +53,7 @@ class ReplayedLetter {
   std::vector<shoal_header> headers_;  // the original ones
   EnvelopeBuffer envelope_;
   std::optional<shoal_record> record_;
+  std::string body_;
   std::optional<AskReply> reply_;
 };
 

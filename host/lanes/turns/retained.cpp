@@ -44,6 +44,7 @@ Retained::Retained(std::shared_ptr<const ReplayedLetter> letter) : Retained(lett
   bytes_ += sizeof(ReplayedLetter) + (record.value ? record.value->size() : 0);
   for (const auto& header : record.headers)
     bytes_ += sizeof header + (header.second ? header.second->size() : 0);
+  if (letter->record() != nullptr) bytes_ += letter->record()->body.size;
   bytes_ = std::min(bytes_, retained_bytes_max);
   letter_ = std::move(letter);
 }
@@ -61,9 +62,11 @@ Retained::Retained(const shoal_record& record, MessageNumber message, std::uint6
   record_->abi.key = keep(record.key, record_->key);
   record_->abi.value = keep(record.value, record_->value);
   record_->abi.group = keep(record.group, record_->group);
+  record_->abi.entity_id = keep(record.entity_id, record_->entity_id);
+  record_->abi.body = keep(record.body, record_->body);
   record_->message = message;
   record_->tag = tag;
-  bytes_ += record.topic.size + record.key.size + record.value.size + record.group.size;
+  bytes_ += record.topic.size + payload_bytes(record) + record.group.size;
   std::vector<shoal_header> headers;
   shoal_header header{};
   for (std::uint32_t i = 0; record.header(&record, i, &header) == SHOAL_STATUS_OK; ++i)

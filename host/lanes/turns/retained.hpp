@@ -61,6 +61,8 @@ class Retained {
     std::string key;
     std::string value;
     std::string group;
+    std::string entity_id;
+    std::string body;
     std::vector<std::string> header_bytes;  // the name and the value of each header
     std::vector<shoal_header> headers;
     MessageNumber message;

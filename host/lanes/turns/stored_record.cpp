@@ -24,8 +24,10 @@ void put_record_fields(Sink& sink, const shoal_record& record) {
   journal::put_signed(sink, record.partition);
   journal::put_signed(sink, record.offset);
   journal::put_signed(sink, record.timestamp_ms);
-  for (const shoal_bytes bytes : {record.topic, record.group, record.key, record.value})
+  for (const shoal_bytes bytes :
+       {record.topic, record.group, record.key, record.value, record.entity_id, record.body})
     put_nullable_bytes(sink, bytes);
+  sink.put(record.message);
   shoal_header header{};
   for (std::uint32_t i = 0; record.header(&record, i, &header) == SHOAL_STATUS_OK; ++i) {
     put_nullable_bytes(sink, header.name);
@@ -52,8 +54,9 @@ StoredRecord::StoredRecord(std::string_view bytes) {
   abi_.partition = static_cast<std::int32_t>(fields.signed_number());
   abi_.offset = fields.signed_number();
   abi_.timestamp_ms = fields.signed_number();
-  for (shoal_bytes* field : {&abi_.topic, &abi_.group, &abi_.key, &abi_.value})
+  for (shoal_bytes* field : {&abi_.topic, &abi_.group, &abi_.key, &abi_.value, &abi_.entity_id, &abi_.body})
     *field = take_nullable_bytes(fields);
+  abi_.message = static_cast<std::uint32_t>(fields.number());
   abi_.state = this;
   abi_.header = header_of;
   is_valid_ = fields.ok();

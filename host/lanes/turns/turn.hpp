@@ -23,6 +23,7 @@
 #include "host/lanes/turns/catalogue.hpp"
 #include "host/lanes/turns/durable_turn.hpp"
 #include "host/lanes/turns/entity_changes.hpp"
+#include "host/lanes/turns/prepared_record.hpp"
 #include "host/lanes/turns/sink_names.hpp"
 #include "shoal/abi/entity.h"
 #include "shoal/base/bytes.hpp"
@@ -271,7 +272,7 @@ class Turn {
   // The bytes that stashing the turn's message would retain.
   std::size_t message_bytes() const {
     if (message_ != nullptr) return message_->size();
-    return abi_.record == nullptr ? 0 : abi_.record->key.size + abi_.record->value.size;
+    return abi_.record == nullptr ? 0 : payload_bytes(*abi_.record);
   }
 
   Options options_;

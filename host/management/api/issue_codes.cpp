@@ -192,6 +192,10 @@ constexpr IssueCode all_issue_codes[] = {
      .next_step = "wait; if this lasts, provide what the source is waiting for",
      .command = "shoal status",
      .is_routine = true},
+    {.code = "format_waiting",
+     .message =
+         "type {type}: a partition on this host waits, because its next record cannot be converted yet",
+     .next_step = "remove the cause, and it continues; if the record can never be converted, skip it"},
     {.code = "source_blocked",
      .message = "a source of type {type} is blocked",
      .next_step = "remove the cause; the records stay in Kafka until its retention deletes them",

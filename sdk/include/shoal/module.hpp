@@ -7,7 +7,7 @@
 //
 // The first argument is the module's id, which must match `[a-z][a-z0-9_-]{0,63}`. The second is its version,
 // any text of up to 64 bytes. The remaining arguments are either an optional shoal::shared followed by entity
-// types, or strategies (shoal/allocation.hpp).
+// types or by formats (shoal/format.hpp), or strategies (shoal/allocation.hpp).
 
 #include <array>
 #include <cstddef>
@@ -77,18 +77,30 @@ struct StrategyType {
   const char* name;
 };
 
+// Created by shoal::format in shoal/format.hpp.
+template <class T>
+struct FormatType {
+  const char* name;
+};
+
 namespace detail {
+
+template <class Part>
+inline constexpr bool is_format = false;
+template <class T>
+inline constexpr bool is_format<FormatType<T>> = true;
 
 template <class Part>
 inline constexpr bool is_strategy = false;
 template <class T>
 inline constexpr bool is_strategy<StrategyType<T>> = true;
 
-// `Parts` are either entity types or strategies.
+// `Parts` are entity types, strategies or formats.
 template <class SharedType, class... Parts>
 struct ModuleDefinition {
   using Shared = SharedType;
   static constexpr bool has_strategies = (is_strategy<Parts> || ...);
+  static constexpr bool has_formats = (is_format<Parts> || ...);
 
   const char* id = nullptr;
   const char* version = nullptr;
@@ -110,6 +122,8 @@ consteval auto checked_definition(const char* id, const char* version, const Par
   static_assert(sizeof...(Parts) > 0, "a module needs at least one shoal::entity or shoal::strategy");
   static_assert((is_strategy<Parts> && ...) || !(is_strategy<Parts> || ...),
                 "a module has entity types or strategies, not both: put the strategies into a second module");
+  static_assert((is_format<Parts> && ...) || !(is_format<Parts> || ...),
+                "a module with formats has nothing else: put the formats into a second module");
   static_assert(std::is_void_v<Shared> || !(is_strategy<Parts> || ...),
                 "shoal::shared is for entity types: a strategy can only use its settings");
   check_type_name(id);
@@ -165,6 +179,9 @@ struct SchemaFactory {
 // Defined in detail/strategy_functions.hpp, which only strategy modules include.
 template <const auto& definition>
 struct StrategyFactory;
+// Likewise in detail/format_functions.hpp.
+template <const auto& definition>
+struct FormatFactory;
 
 // The module's ABI functions and constant tables. `definition` must have static storage duration.
 template <const auto& definition>
@@ -172,8 +189,9 @@ struct ModuleFunctions {
   using Definition = std::remove_cvref_t<decltype(definition)>;
   using Shared = typename Definition::Shared;
   using Instance = ModuleInstance<Shared>;
-  using Factory =
-      std::conditional_t<Definition::has_strategies, StrategyFactory<definition>, EntityFactory<definition>>;
+  using Factory = std::conditional_t<
+      Definition::has_strategies, StrategyFactory<definition>,
+      std::conditional_t<Definition::has_formats, FormatFactory<definition>, EntityFactory<definition>>>;
 
   static shoal_status init(const shoal_host* host, const shoal_config* config, const shoal_writer* error,
                            void** instance) noexcept {
@@ -203,7 +221,7 @@ struct ModuleFunctions {
   static const void* get_factory(void*, const char* id) noexcept {
     const std::string_view wanted(id);
     if (wanted == Factory::id) return &Factory::table;
-    if constexpr (!Definition::has_strategies) {
+    if constexpr (!Definition::has_strategies && !Definition::has_formats) {
       if (wanted == SHOAL_SCHEMA_FACTORY_ID) return &SchemaFactory<definition>::table;
     }
     if constexpr (StoresOffsets<Shared>) {

@@ -52,6 +52,12 @@ typedef struct shoal_record {
   /* Gets the header at the zero-based `index`. Returns NOT_FOUND if the index is out of range. */
   shoal_status (*header)(const struct shoal_record* record, uint32_t index, shoal_header* header);
   shoal_bytes group; /* the consumer group that the source commits to; may be null */
+  /* What the source has derived from the key and the value. The record of an older host ends before these
+   * fields: check `size`. */
+  shoal_bytes entity_id; /* null if the key is the entity's id */
+  shoal_bytes body;      /* the value in its message's codec; null unless a format has converted it */
+  uint32_t message;      /* private to the host */
+  uint32_t reserved;
 } shoal_record;
 
 /* An id and a payload that the module chooses. The host passes them back unchanged with the reply, timer

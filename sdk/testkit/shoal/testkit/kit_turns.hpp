@@ -5,7 +5,6 @@
 #include <cstdint>
 
 #include "shoal/detail/partitioners.hpp"
-#include "shoal/detail/schema_framing.hpp"
 #include "shoal/testkit/kit.hpp"
 
 namespace shoal::testkit {
@@ -101,7 +100,11 @@ struct RecordView {
            recorder.lend(delivery.body),
            this,
            &header,
-           recorder.lend(delivery.group)};
+           recorder.lend(delivery.group),
+           {},
+           {},
+           0,
+           0};
   }
   RecordView(const RecordView&) = delete;
   RecordView& operator=(const RecordView&) = delete;
@@ -304,9 +307,7 @@ inline Turn Kit::receive(const std::string& id, const Delivery& delivery) {
   entity.last_message_ms = now_ms();
   const Call call = [&](void* slot, TurnRecorder& recorder) {
     const shoal_bytes body =
-        delivery.from_record
-            ? detail::body_of(*recorder.abi()->record, type_->messages[delivery.message_index].codec)
-            : recorder.lend(delivery.body);
+        delivery.from_record ? recorder.abi()->record->value : recorder.lend(delivery.body);
     return type_->receive(type_instance_, slot, recorder.abi(), delivery.message_index, body);
   };
   Turn turn = run(entity, start_of(SHOAL_PHASE_RECEIVE, id), call, &delivery);

@@ -226,19 +226,11 @@ TEST_F(LaneBatchesTest, DeadLettersOfAnySizeCome) {
 }
 
 // A zero byte and the id of a schema stand before the value.
-TEST_F(LaneBatchesTest, OfASchemaRegistrysFramingJsonIsRead) {
-  const std::string framing("\0\0\0\0\7", 5);
-  run({{0,
-        {framing + add(1),
-         framing + "\x06"
-                   "abc",
-         framing + " {\"by\": \"canary\"}", add(1)}}});
-  EXPECT_EQ(state_of("a0"), R"({"sum":2,"changes":2,"filling":""})");
+TEST_F(LaneBatchesTest, TheDeadLetterOfAFramedValueNamesTheFormatToSet) {
+  run({{0, {std::string("\0\0\0\0\7", 5) + add(1), add(1)}}});
   const DeadLetterLog::Page shown = shown_letters_.read({}, 10);
-  ASSERT_EQ(shown.entries.size(), 2U);
-  EXPECT_THAT(shown.entries[0].detail, HasSubstr("Avro or Protobuf: write JSON to the topic, or"));
-  EXPECT_EQ(shown.entries[1].detail,
-            "message 'add': field 'by': expected an integer, found a string (at byte 16 of 17)");
+  ASSERT_EQ(shown.entries.size(), 1U);
+  EXPECT_THAT(shown.entries[0].detail, HasSubstr("set format = \"registry\""));
 }
 
 // Though its first turn makes the entity, and its last one sends something.

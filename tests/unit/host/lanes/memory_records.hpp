@@ -58,7 +58,11 @@ class Records final : public kafka::PartitionReader {
                         [](const shoal_record*, std::uint32_t, shoal_header*) -> shoal_status {
                           return SHOAL_STATUS_NOT_FOUND;
                         },
-                        {}};
+                        {},
+                        {},
+                        {},
+                        0,
+                        0};
     }
     if (count > 0) on_take_(number);
     return count;

@@ -100,10 +100,10 @@ TEST_F(DeadLettersTest, AFloodIsCountedAndItsFirstAreRetained) {
   EXPECT_EQ(last().detail, "after the tick");
 }
 
-TEST(FramingError, NamesOnlyAFramingWithoutJson) {
+TEST(FramingError, NamesOnlyAFramedValue) {
   using std::string_view_literals::operator""sv;
   EXPECT_TRUE(framing_error(to_bytes("\0\0\0\0\x07\x02\x08"sv)));
-  EXPECT_FALSE(framing_error(to_bytes("\0\0\0\0\x07{\"a\":1}"sv)));
+  EXPECT_TRUE(framing_error(to_bytes("\0\0\0\0\x07{\"a\":1}"sv)));
   EXPECT_FALSE(framing_error(to_bytes("{\"a\":1}"sv)));
 }
 

@@ -13,8 +13,20 @@ namespace shoal::lanes {
 namespace {
 
 std::string stored_sample() {
-  shoal_record record{sizeof record, 3,       to_bytes("in"),   7, -1, null_bytes, to_bytes(""),
-                      nullptr,       nullptr, to_bytes("group")};
+  shoal_record record{sizeof record,
+                      3,
+                      to_bytes("in"),
+                      7,
+                      -1,
+                      null_bytes,
+                      to_bytes(""),
+                      nullptr,
+                      nullptr,
+                      to_bytes("group"),
+                      to_bytes("id"),
+                      to_bytes("{}"),
+                      9,
+                      0};
   record.header = [](const shoal_record*, std::uint32_t index, shoal_header* header) -> shoal_status {
     const std::array<shoal_header, 2> headers{{{to_bytes("a"), null_bytes}, {to_bytes("b"), to_bytes("2")}}};
     if (index >= headers.size()) return SHOAL_STATUS_NOT_FOUND;
