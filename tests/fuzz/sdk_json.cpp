@@ -7,6 +7,12 @@
 namespace shoal::fuzz {
 
 void run(std::string_view input) {
+  try {
+    if (const auto value = decoded(json, input, UnknownFields::skip)) encode(json, *value);
+  } catch (const EncodeError&) {
+    require(!decoded(json, input, UnknownFields::refuse), "only a message can have NaN or infinity");
+    return;
+  }
   const std::string_view disagreement = disagreement_with_nlohmann(input);
   require(disagreement.empty(), disagreement);
   const auto value = check_codec(json, input);

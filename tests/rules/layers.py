@@ -128,6 +128,7 @@ LIBRARIES = (
     ("boost/outcome", ("sdk/base/*",), None),
     ("fmt/", ("sdk/base/*", "cluster/*", "journal/*", "host/*"), None),
     ("nlohmann/", ("host/*",), None),
+    ("google/protobuf/", ("plugins/registry/codecs/protobuf_files.*",), 2),
     ("protozero/", ("host/tracing/*",), 1),
     ("toml++", ("host/config/*",), None),
     ("CLI/", ("host/command/*",), None),

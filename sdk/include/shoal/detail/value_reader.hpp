@@ -133,7 +133,7 @@ class ValueReader {
   }
 
   [[gnu::noinline, gnu::cold]] double non_finite_of(Token token) const {
-    if (options_.is_description) {
+    if (options_.is_description || options_.input == Input::message) {
       if (token.text == "NaN") return std::numeric_limits<double>::quiet_NaN();
       if (token.text == "Infinity") return std::numeric_limits<double>::infinity();
       if (token.text == "-Infinity") return -std::numeric_limits<double>::infinity();
