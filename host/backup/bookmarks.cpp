@@ -97,7 +97,9 @@ Result<std::vector<Bookmark>> Bookmarks::of_logs(std::span<const ShardPositions>
   for (const ShardPositions& shard : shards) {
     for (const lanes::SourcePositions::Position& position : shard.positions) {
       const auto topic = names.find(position.source);
-      if (topic == names.end() || position.partition.value < 0) continue;
+      if (topic == names.end() || position.partition.value < 0 ||
+          position.partition == lanes::placeholder_partition)
+        continue;
       const lanes::RecordMark anchor =
           position.last.offset < position.low ? position.last : lanes::RecordMark{};
       bookmarks.push_back({shard.type, topic->second, position.partition, shard.shard, position.low, anchor,

@@ -130,15 +130,23 @@ struct SeekArguments {
 std::string seek_obstacle(const SourceHosts& source) {
   if (std::string why = source_obstacle(source, SourceState::paused); !why.empty()) return why;
   std::uint64_t wanted = 0;
+  std::uint64_t shard_count = 0;
+  std::set<std::uint32_t> shards;
   std::set<std::pair<std::string, std::int32_t>> found;
   for (const management::SourceOnHost& host : source.hosts) {
     wanted = std::max(wanted, host.partition_count);
+    shard_count = std::max(shard_count, host.reset_shard_count);
+    shards.insert(host.reset_shards.begin(), host.reset_shards.end());
     for (const auto& partition : host.partitions) found.emplace(partition.topic, partition.partition);
   }
   if (wanted == 0) return "the source has not started: see 'shoal status'";
-  if (found.size() >= wanted) return "";
-  return fmt::format("{} of its {} partitions are not read by any host now: see 'shoal shard list'",
-                     wanted - found.size(), wanted);
+  if (found.size() < wanted) {
+    return fmt::format("{} of its {} partitions are not read by any host now: see 'shoal shard list'",
+                       wanted - found.size(), wanted);
+  }
+  if (shards.size() >= shard_count) return "";
+  return fmt::format("{} of the shards to reset are not open on any host now: see 'shoal shard list'",
+                     shard_count - shards.size());
 }
 
 std::string seek_text(const SourceHosts& source, const Seek& seek) {

@@ -185,7 +185,7 @@ struct EntityType {
   std::string module;
   // The role that a member needs to run the type's shards; empty for any member.
   std::string role;
-  // The shard count of a type without a source. Otherwise the partition count applies.
+  // The shard count. A type with a source has its first topic's partition count by default.
   std::optional<std::uint32_t> shards;
   // The number of entities that always run. The loader derives `shards` and `partitioner` from it.
   std::optional<std::uint32_t> workers{};

@@ -160,6 +160,7 @@ class Lane {
   void credit(HostIndex host, const Credit& credit) { remote_->credit(host, credit); }
   // See LaneSources::open.
   Result<void> open_source(SourcePlan plan);
+  void outline_source(SourceOutline outline) { sources_.set_outline(std::move(outline)); }
   // Starts consuming a partition whose start offset has been looked up (see LaneSources::begin).
   void begin_partition(const FoundStart& found) { sources_.begin(found); }
   // Calls `act` with the source's reader, if this lane consumes the source.

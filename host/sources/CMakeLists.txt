@@ -6,6 +6,7 @@ shoal_library(shoal_sources PRECOMPILED lanes
     group_memberships.cpp
     group_watch.cpp
     log_identity.cpp
+    misplaced_records.cpp
     module_offsets.cpp
     next_layouts.cpp
     offset_verdict.cpp
@@ -18,6 +19,7 @@ shoal_library(shoal_sources PRECOMPILED lanes
     source_list.cpp
     source_message.cpp
     source_opener.cpp
+    source_outline.cpp
     source_progress.cpp
     source_report.cpp
     start_offsets.cpp

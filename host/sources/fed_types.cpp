@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "host/kafka/newest_keys.hpp"
+#include "host/sources/shard_counts.hpp"
 #include "host/sources/source_message.hpp"
 #include "shoal/detail/partitioners.hpp"
 
@@ -85,8 +86,7 @@ Result<std::vector<kafka::Partitioner>> FedTypes::choose_partitioners(const Sour
   const detail::ShardFunction function{{}, source.type_settings().id_separator};
   for (kafka::PlacedKey& placed : keys) placed.key.resize(function.key_of(placed.key).size());
   auto fitting = kafka::fitting_partitioners(keys);
-  if (fitting.empty() &&
-      misplaced_records_of(*source.snapshot, *source.config) != config::MisplacedRecords::hold)
+  if (fitting.empty() && source.misplaced_records() != config::MisplacedRecords::hold)
     fitting = {kafka::closest_partitioner(keys)};
   if (fitting.empty()) {
     return error(ErrorCode::refused,
@@ -128,6 +128,8 @@ void FedTypes::make_addressable(const std::shared_ptr<const lanes::OpenType>& ty
 // Another module's type is skipped once its source is refused, so that one bad topic does not stop all
 // modules.
 std::string FedTypes::awaited_type(const Source& source) const {
+  // A record must not rule out the partitioner of entities that are still being recovered.
+  if (!is_placement_known(*source.type)) return source.config->type;
   const auto is_expected = [this](const std::string& type) {
     return std::ranges::any_of(
         sources_, [&type](const auto& other) { return other->config->type == type && !other->is_refused; });
@@ -154,6 +156,13 @@ Result<lanes::TypeLayout> FedTypes::choose_layout(const Source& source, std::uin
   SHOAL_TRY(fitting, choose_partitioners(source, sharding));
   std::vector<lanes::PartitionOf> ways;
   for (const kafka::Partitioner& one : fitting) ways.push_back(one.partition_of);
+  // The producers may have changed their partitioner since the stored entities were placed.
+  if (!ctx_.is_in_cluster() && source.type_settings().partitioner == "auto") {
+    SHOAL_TRY(logged, ShardCounts(ctx_).logged_shard_count(source));
+    for (const kafka::Partitioner& one : kafka::partitioners) {
+      if (logged && std::ranges::count(ways, one.partition_of) == 0) ways.push_back(one.partition_of);
+    }
+  }
   if (shard_count == 1) ways.resize(1);
   const detail::ShardFunction function{fitting.front().name, source.type_settings().id_separator};
   return lanes::TypeLayout{std::make_shared<lanes::Placement>(shard_count, ways, lanes::IdFormat(function)),

@@ -1,6 +1,6 @@
 #pragma once
 // ShardCounts determines how many shards a source's entity type has, and whether a topic's partition count
-// fits that number. A new type gets one shard per partition. [sources]
+// fits that number. A new type gets one shard per partition by default. [sources]
 
 #include <cstdint>
 #include <optional>
@@ -21,16 +21,11 @@ class ShardCounts {
   Result<std::optional<std::uint32_t>> logged_shard_count(const Source& source) const;
   // Returns the shard count with which the source opens its type. Fails if one of the topics does not fit.
   Result<std::uint32_t> shards_for(const Source& source, const PartitionCounts& counts) const;
-  // Whether a topic with `partition_count` partitions can feed `shard_count` shards.
-  bool takes(const Source& source, std::uint32_t partition_count, std::uint32_t shard_count) const;
-  // Returns an empty string unless the source feeds workers, and the topic does not have one partition for
-  // each.
-  std::string why_not_for_workers(const Source& source, const std::string& topic,
-                                  std::uint32_t partition_count) const;
-  // Returns an empty string unless the source joins its consumer group, and the topic has too many
-  // partitions.
-  std::string why_not_for_group(const Source& source, const std::string& topic, std::uint32_t partition_count,
-                                std::uint32_t shard_count) const;
+  // Returns why the topic cannot feed `shard_count` shards, or an empty string if it can.
+  std::string why_not_fed(const Source& source, const PartitionCounts::value_type& topic,
+                          std::uint32_t shard_count) const;
+  // Whether the source cannot even go on reading the old partitions of a topic that has grown.
+  static bool needs_equal_counts(const Source& source);
 
  private:
   const SourceContext& ctx_;

@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 #include <spdlog/spdlog.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "host/lanes/lane.hpp"
@@ -51,6 +52,19 @@ Source::Source(const SourceContext& context, std::shared_ptr<const config::Confi
   }
 }
 
+std::shared_ptr<const config::Config> Source::config_in_effect() const {
+  const auto current = ctx.current->get();
+  return current->definition_of(config->type) == definition() ? current : snapshot;
+}
+
+std::string Source::why_forwarding() const {
+  if (!type || !forwards()) return "";
+  if (std::string why = why_scattered(*config, counts, type->shard_count); !why.empty()) return why;
+  if (std::ranges::none_of(partitions, [](const auto& plan) { return plan.counters->forwarded > 0; }))
+    return "";
+  return "a producer uses another partitioner than the type, or wrote them before partitions were added";
+}
+
 void Source::set_state(State new_state, std::string new_reason) {
   const std::lock_guard lock(mutex);
   if (state == new_state && reason == new_reason) return;
@@ -73,6 +87,7 @@ void Source::forget(const lanes::PartitionEvent& left) {
   const std::string name = name_of(left.topic, left.partition);
   const std::lock_guard lock(mutex);
   issues.erase(name);
+  misplaced.erase(name);
   awaiting_start.erase(name);
   std::erase_if(questions, [&left](const lanes::PartitionEvent& one) {
     return one.topic == left.topic && one.partition == left.partition;

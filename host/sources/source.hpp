@@ -21,7 +21,9 @@
 #include "host/config/topic_pattern.hpp"
 #include "host/kafka/group_assignment.hpp"
 #include "host/lanes/intake/source_plan.hpp"
+#include "host/lanes/ledgers/input_time.hpp"
 #include "host/sources/log_identity.hpp"
+#include "host/sources/misplaced_records.hpp"
 #include "host/sources/retry.hpp"
 #include "host/sources/source_context.hpp"
 #include "host/sources/source_progress.hpp"
@@ -33,7 +35,6 @@ class SourceReader;
 namespace shoal::sources {
 
 using Clock = std::chrono::steady_clock;
-using PartitionCounts = std::map<std::string, std::uint32_t>;  // keyed by topic
 
 // The partitions [first, end) of a topic.
 struct PartitionRange {
@@ -52,6 +53,15 @@ struct Source {
   const config::EntityType& type_settings() const { return settings_of(*snapshot, config->type); }
   bool is_durable() const { return type_settings().durability != config::Durability::none; }
   std::uint64_t definition() const { return snapshot->definition_of(config->type); }
+  // `snapshot`, plus the sources that were added since, which may have made the type a join.
+  std::shared_ptr<const config::Config> config_in_effect() const;
+  config::MisplacedRecords misplaced_records() const {
+    return misplaced_records_of(*config_in_effect(), *config);
+  }
+  bool forwards() const { return misplaced_records() == config::MisplacedRecords::forward; }
+  // Returns an empty string unless the source has forwarded records on this host, or is bound to.
+  // Requires: the mutex is locked, or this is the [sources] thread.
+  std::string why_forwarding() const;
 
   // Logs the state if it or its reason has changed. [sources]
   void set_state(State new_state, std::string new_reason);
@@ -77,9 +87,11 @@ struct Source {
   std::string group_reason;  // why the source waits for its consumer group, if it does
   std::unique_ptr<SourceProgress> progress;
   std::map<std::string, std::string> issues;  // keyed by "topic/partition"
+  std::set<std::string> misplaced;            // the keys of `issues` that are about a misplaced record
   // Issues that the [sources] thread has yet to resolve.
   std::vector<lanes::PartitionEvent> questions;
   std::vector<std::string> topics;  // the topics that are consumed
+  PartitionCounts counts;           // their current partition counts
   // For each matching topic that is not consumed, the reason.
   std::map<std::string, std::string> refused;
   std::vector<lanes::PartitionPlan> partitions;  // the partitions that this or another host consumes
@@ -95,7 +107,6 @@ struct Source {
   Retry starting{{500, 5'000}};
   bool is_refused = false;  // the source failed to open, and not because Kafka was unavailable
   std::vector<lanes::PartitionEvent> searched;  // the partitions whose start offsets are being looked up
-  PartitionCounts counts;                       // the current partition count of each consumed topic
   PartitionCounts first_counts;                 // the partition counts at the time when the source was opened
   lanes::MessageNumber message;
   Clock::time_point refresh_due;  // when the topic patterns will be matched again
@@ -103,7 +114,9 @@ struct Source {
   // One for each entry of `partitions`, to detect that Kafka has truncated the partition and so lost
   // records that this host had already consumed at the last check.
   std::vector<LogIdentity> ends;
-  std::set<std::string> gone;  // topics that were missing at the last check
+  lanes::SourceOutline outline;               // as the lanes have it
+  std::vector<lanes::InputTime> input_times;  // one for each entry of `partitions`, if the outline needs them
+  std::set<std::string> gone;                 // topics that were missing at the last check
   // True if a topic was recreated or truncated, so the source is held until a restart.
   bool needs_restart = false;
   bool has_stopped = false;  // the source is ending, and its shards have closed

@@ -10,6 +10,7 @@
 #include "host/lanes/lane.hpp"
 #include "host/sources/partition_name.hpp"
 #include "host/sources/source_message.hpp"
+#include "host/sources/source_outline.hpp"
 
 namespace shoal::sources {
 
@@ -257,6 +258,7 @@ void SourceController::watch(Source& source) {
   types_.make_addressable(source.type, 0ms);
   if (const auto counts = topic_watch_.watch(source)) opener_.read_new_partitions(source, *counts);
   check_progress(source);
+  if (!wakeup_.is_stopping()) publish_outline(source);
 }
 
 // Checks the sinks' topics when no source is making requests to Kafka.
@@ -292,6 +294,11 @@ void SourceController::report_issue(lanes::PartitionEvent issue) {
     source.awaiting_start[name_of(issue.topic, issue.partition)] = issue;
     return wakeup_.wake();
   }
+  if (issue.is_misplaced) {
+    source.misplaced.insert(name_of(issue.topic, issue.partition));
+  } else {
+    source.misplaced.erase(name_of(issue.topic, issue.partition));
+  }
   if (issue.kind == lanes::PartitionEvent::Kind::unblocked) {
     source.issues.erase(name_of(issue.topic, issue.partition));
     return;
@@ -320,13 +327,7 @@ std::vector<management::Check> SourceController::checks() const {
 }
 
 void SourceController::add_warnings(std::vector<management::HealthIssue>& issues) const {
-  for (const auto& source : list_.current()) {
-    for (const std::string& warning : source->progress->warnings()) {
-      issues.push_back({.code = "group_conflict",
-                        .message = fmt::format("source {}: {}", source->config->name, warning),
-                        .type = source->config->type});
-    }
-  }
+  for (const auto& source : list_.current()) SourceReport::add_warnings(*source, issues);
 }
 
 std::vector<management::SourceStatus> SourceController::status() const {

@@ -7,6 +7,7 @@
 #include <map>
 
 #include "host/sources/source_message.hpp"
+#include "host/sources/source_outline.hpp"
 
 namespace shoal::sources {
 
@@ -51,16 +52,18 @@ Result<void> SourceOpener::open(Source& source) {
   {
     const std::lock_guard lock(source.mutex);
     source.partitions = std::move(partitions);
+    source.counts = counts;
     source.awaited_type = config.type;
     source.type = std::move(open_type);
   }
   ctx_.lanes->hold_source(source.index);
-  source.counts = source.first_counts = std::move(counts);
+  source.first_counts = std::move(counts);
   source.message = message;
   source.refresh_due = Clock::now() + std::chrono::milliseconds(config.topic_refresh_interval_ms);
   source.gone.clear();
   source.logs.assign(source.partitions.size(), LogIdentity());
   source.ends = source.logs;
+  publish_outline(source);
   give_to_lanes(source, source.partitions);
   parts_.types.make_addressable(source.type, logs_timeout);
   source.set_state(Source::State::running, "");
@@ -133,14 +136,15 @@ Result<void> SourceOpener::read_more(Source& source, const std::vector<Partition
     const std::lock_guard lock(source.mutex);
     for (const PartitionRange& range : ranges) {
       if (std::ranges::count(source.topics, range.topic) == 0) source.topics.push_back(range.topic);
+      source.counts[range.topic] = range.end;
     }
     source.partitions.insert(source.partitions.end(), partitions.begin(), partitions.end());
   }
   source.logs.resize(source.partitions.size());
   source.ends.resize(source.partitions.size());
+  publish_outline(source);
   give_to_lanes(source, partitions);
   for (const auto& [topic, first, end] : ranges) {
-    source.counts[topic] = end;
     spdlog::info("source {}: now also reads partitions {} to {} of topic {}", source.config->name, first,
                  end - 1, topic);
   }
@@ -160,7 +164,7 @@ void SourceOpener::give_to_lanes(const Source& source, const std::vector<lanes::
   plan.connections = source.progress->connections();
   plan.assignment = source.assignment;
   plan.commits = source.config->offsets == config::OffsetStorage::group;
-  plan.misplaced = misplaced_records_of(*source.snapshot, *source.config);
+  plan.misplaced = source.misplaced_records();
   plan.refuses_crashing = source.config->crashing_records == "refuse";
   plan.commit_note = text_of(note_);
   plan.last_commit_note = text_of(last_note);

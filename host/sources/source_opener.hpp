@@ -1,7 +1,7 @@
 #pragma once
 // SourceOpener hands a source's partitions to the lanes (worker threads): all of them when the source opens,
-// and later those of new topics and those that are added to a topic. Partition n of a topic feeds shard n of
-// the source's entity type. In a cluster, the lanes get a plan for every partition, and read those whose
+// and later those of new topics and those that are added to a topic. Partition n of a topic is read by shard
+// n modulo the shard count. In a cluster, the lanes get a plan for every partition, and read those whose
 // shards are on this host. [sources]
 
 #include <cstdint>

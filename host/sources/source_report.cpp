@@ -5,11 +5,15 @@
 #include <algorithm>
 #include <utility>
 
+#include "host/process/clock.hpp"
+#include "host/sources/partition_name.hpp"
 #include "host/sources/source_message.hpp"
 
 namespace shoal::sources {
 
 namespace {
+
+constexpr std::int64_t producer_clock_skew_ms_max = 60'000;
 
 std::optional<std::int64_t> known(const std::atomic<std::int64_t>& offset) {
   const std::int64_t value = offset.load(std::memory_order_relaxed);
@@ -36,9 +40,24 @@ management::PartitionStatus status_of(const lanes::PartitionPlan& plan) {
   const auto next_commit = known(counters.next_commit);
   // The high watermark may be slightly older than the commit position, so the lag is clamped at 0.
   if (status.high_watermark && next_commit) {
-    status.lag = std::max<std::int64_t>(*status.high_watermark - *next_commit, 0);
+    status.lag = std::max<std::int64_t>(*status.high_watermark - counters.before_forwards(*next_commit), 0);
   }
   return status;
+}
+
+// Requires: the source is open, and its mutex is locked.
+std::string why_misplaced_are_held(const Source& source) {
+  const std::string scattered = why_scattered(*source.config, source.counts, source.type->shard_count);
+  if (scattered.empty() && !source.is_durable()) {
+    return fmt::format(
+        "a producer uses another partitioner or an earlier partition count: name its partitioner in "
+        "types.{}.partitioner with 'shoal apply', or set misplaced_records = \"refuse\" in the source and "
+        "replay the dead letters",
+        source.config->type);
+  }
+  const auto widest = std::ranges::max_element(source.counts, {}, &PartitionCounts::value_type::second);
+  return fmt::format("{}: {}", scattered.empty() ? "a producer uses another partitioner" : scattered,
+                     placement_advice(*source.config_in_effect(), *source.config, widest->second));
 }
 
 }  // namespace
@@ -58,7 +77,7 @@ std::string SourceReport::whole_reason(const Source& source) const {
     return ctx_.is_in_cluster() ? why_no_member_reads(source) : type_not_loaded(source.config->type).message;
   std::string whole = source.state == Source::State::running ? why_no_member_reads(source) : source.reason;
   if (whole.empty() && source.awaited_type == source.config->type)
-    whole = fmt::format("waiting for all sources of type {} to open", source.awaited_type);
+    whole = fmt::format("waiting for all shards and sources of type {} to open", source.awaited_type);
   if (whole.empty() && !source.awaited_type.empty()) {
     whole = fmt::format(
         "waiting for type {} to open, because this source's entities may send messages to it: check that "
@@ -72,6 +91,8 @@ std::string SourceReport::whole_reason(const Source& source) const {
                              source.start_lookup_error.empty() ? "" : ": " + source.start_lookup_error));
   }
   if (!source.group_reason.empty()) whole += (whole.empty() ? "" : "; ") + source.group_reason;
+  if (!source.misplaced.empty() && !source.issues.empty() && !source.forwards())
+    whole += (whole.empty() ? "" : "; ") + why_misplaced_are_held(source);
   for (const auto& [partition, issue] : source.issues) append_issue(whole, partition, issue);
   for (const auto& [topic, why] : source.refused) whole += (whole.empty() ? "" : "; ") + why;
   if (const std::string why = source.progress->reason(); !why.empty())
@@ -83,7 +104,8 @@ std::string SourceReport::whole_reason(const Source& source) const {
 std::string SourceReport::state_of(const Source& source) const {
   if (types_.is_loaded(source.config->type) ? source.state == Source::State::waiting : !ctx_.is_in_cluster())
     return "waiting";
-  if (!source.awaited_type.empty() || !source.group_reason.empty()) return "waiting";
+  if ((!source.awaited_type.empty() && source.issues.empty()) || !source.group_reason.empty())
+    return "waiting";
   const bool is_held =
       source.state == Source::State::held || !source.issues.empty() || !why_no_member_reads(source).empty();
   if (is_held) return "held";
@@ -114,6 +136,7 @@ management::SourceStatus SourceReport::status(const Source& source) const {
   status.state = state_of(source);
   status.reason = whole_reason(source);
   status.warnings = source.progress->warnings();
+  status.forwarding_cause = source.why_forwarding();
   std::int64_t lag = 0;
   bool lag_known = !source.partitions.empty();
   for (const lanes::PartitionPlan& plan : source.partitions) {
@@ -122,8 +145,10 @@ management::SourceStatus SourceReport::status(const Source& source) const {
     status.done_total += plan.counters->done.load(std::memory_order_acquire);
     status.dead_letters_total += plan.counters->dead_letters.load(std::memory_order_acquire);
     status.lost_total += plan.counters->lost.load(std::memory_order_acquire);
+    status.forwarded_total += plan.counters->forwarded;
     status.in_total += plan.counters->in.load(std::memory_order_acquire);
     if (plan.counters->reading == lanes::Reading::elsewhere) continue;
+    status.forwards_pending += plan.counters->forwards_pending;
     status.partitions.push_back(status_of(plan));
     lag_known = lag_known && status.partitions.back().lag.has_value();
     lag += status.partitions.back().lag.value_or(0);
@@ -131,6 +156,26 @@ management::SourceStatus SourceReport::status(const Source& source) const {
   status.in_flight = status.in_total - status.done_total - status.dead_letters_total;
   if (lag_known) status.lag = lag;
   return status;
+}
+
+void SourceReport::add_warnings(const Source& source, std::vector<management::HealthIssue>& issues) {
+  const config::Source& config = *source.config;
+  for (const std::string& warning : source.progress->warnings()) {
+    issues.push_back({.code = "group_conflict",
+                      .message = fmt::format("source {}: {}", config.name, warning),
+                      .type = config.type});
+  }
+  const std::int64_t future_ms = process::unix_ms() + producer_clock_skew_ms_max;
+  const std::lock_guard lock(source.mutex);
+  for (const lanes::PartitionPlan& plan : source.partitions) {
+    const std::int64_t timestamp_ms = plan.counters->gated_timestamp;
+    if (!plan.is_read_here() || timestamp_ms <= future_ms) continue;
+    issues.push_back({.code = "future_timestamp",
+                      .cause = fmt::format("a record with the timestamp {} waits until {} has no lag",
+                                           timestamp_ms, name_of(plan.topic, plan.partition)),
+                      .type = config.type});
+    return;
+  }
 }
 
 }  // namespace shoal::sources

@@ -3,6 +3,7 @@
 // partitions on this host. [any-thread]
 
 #include <string>
+#include <vector>
 
 #include "host/management/api/host_api.hpp"
 #include "host/sources/fed_types.hpp"
@@ -16,6 +17,7 @@ class SourceReport {
 
   management::Check check(const Source& source) const;
   management::SourceStatus status(const Source& source) const;
+  static void add_warnings(const Source& source, std::vector<management::HealthIssue>& issues);
 
  private:
   // These functions require that the source's mutex is locked.

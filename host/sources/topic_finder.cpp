@@ -20,10 +20,6 @@ bool is_of_kafka_itself(const std::string& topic) {
   return topic == "__consumer_offsets" || topic == "__transaction_state";
 }
 
-std::string partitions_of(const std::string& topic, std::uint32_t count) {
-  return fmt::format("topic {} has {} partitions", topic, count);
-}
-
 }  // namespace
 
 std::string TopicFinder::kafka_reason() const {
@@ -113,11 +109,12 @@ PartitionCounts TopicFinder::fitting(Source& source, const PartitionCounts& foun
   std::map<std::string, std::string> refused;
   for (const auto& [topic, count] : found) {
     if (contains(source.topics, topic)) continue;
-    if (!shards_.takes(source, count, shard_count)) {
-      refused[topic] = fmt::format(
-          "{}, but type {} has {} shards, so it is not read: recreate it with that many partitions, or "
-          "exclude it from the pattern",
-          partitions_of(topic, count), source.config->type, shard_count);
+    if (const std::string misfit = shards_.why_not_fed(source, {topic, count}, shard_count);
+        !misfit.empty()) {
+      refused[topic] = fmt::format("{}, so it is not read: exclude it from the pattern, or {}", misfit,
+                                   why_cannot_forward(*source.snapshot, *source.config).empty()
+                                       ? placement_advice(*source.config_in_effect(), *source.config, count)
+                                       : "recreate it with that many partitions");
     } else if (std::string why = why_not_read(source, topic); !why.empty()) {
       refused[topic] = std::move(why);
     } else {

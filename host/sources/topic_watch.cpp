@@ -33,10 +33,9 @@ std::string durable_restart_step(const config::Source& source) {
 std::string TopicWatch::why_hold(const Source& source, const Result<PartitionCounts>& counts_now) const {
   if (!counts_now) return counts_now.error().message;
   for (const auto& [topic, count] : counts_now.value()) {
-    if (std::string why = shards_.why_not_for_workers(source, topic, count); !why.empty()) return why;
-    if (std::string why = shards_.why_not_for_group(source, topic, count, source.type->shard_count);
-        !why.empty())
-      return why;
+    if (const std::string why = shards_.why_not_fed(source, {topic, count}, source.type->shard_count);
+        !why.empty() && count > source.type->shard_count && ShardCounts::needs_equal_counts(source))
+      return fmt::format("{}: {}", why, placement_advice(*source.config_in_effect(), *source.config, count));
     const auto known = source.counts.find(topic);
     if (known == source.counts.end() || count >= known->second) continue;
     return fmt::format(

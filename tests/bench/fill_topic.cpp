@@ -1,7 +1,8 @@
 // fill_topic BOOTSTRAP TOPIC RECORDS KEYS [FIRST_MS]: fills a topic with records of 100 bytes, key included,
 // by the partitioner every producer of a sharded topic uses. The first KEYS records have every key once, the
 // others any of them: no reader can profit from an order that comes again. With FIRST_MS, the timestamps
-// begin there and ascend by 1 ms.
+// begin there and ascend by 1 ms. With `misplaced` in its place, each record goes to the partition after its
+// own.
 
 #include <cstdint>
 #include <cstdio>
@@ -25,19 +26,27 @@ std::uint64_t scattered(std::uint64_t number) {
   return number ^ (number >> 31);
 }
 
+std::int32_t next_partition(const rd_kafka_topic_t* topic, const void* key, std::size_t key_bytes,
+                            std::int32_t count, void*, void*) {
+  return (rd_kafka_msg_partitioner_murmur2(topic, key, key_bytes, count, nullptr, nullptr) + 1) % count;
+}
+
 }  // namespace
 
 int main(int argument_count, char** arguments) {
   if (argument_count != 5 && argument_count != 6) {
-    std::fprintf(stderr, "usage: fill_topic BOOTSTRAP TOPIC RECORDS KEYS [FIRST_MS]\n");
+    std::fprintf(stderr, "usage: fill_topic BOOTSTRAP TOPIC RECORDS KEYS [FIRST_MS | misplaced]\n");
     return 2;
   }
   const std::size_t records = std::stoull(arguments[3]);
   const std::size_t keys = std::stoull(arguments[4]);
-  const std::int64_t first_ms = argument_count == 6 ? std::stoll(arguments[5]) : 0;
+  const bool misplaces = argument_count == 6 && std::string(arguments[5]) == "misplaced";
+  const std::int64_t first_ms = argument_count == 6 && !misplaces ? std::stoll(arguments[5]) : 0;
   const auto producer = shoal::bench::make_producer(
       arguments[1], {{"linger.ms", "20"}, {"queue.buffering.max.messages", "1000000"}}, on_delivery);
-  rd_kafka_topic_t* topic = rd_kafka_topic_new(producer.get(), arguments[2], nullptr);
+  rd_kafka_topic_conf_t* settings = rd_kafka_default_topic_conf_dup(producer.get());
+  if (misplaces) rd_kafka_topic_conf_set_partitioner_cb(settings, next_partition);
+  rd_kafka_topic_t* topic = rd_kafka_topic_new(producer.get(), arguments[2], settings);
   const std::string value(record_bytes, 'v');
   for (std::size_t i = 0; i < records; ++i) {
     const std::string key = "key-" + std::to_string(i < keys ? i : scattered(i) % keys);

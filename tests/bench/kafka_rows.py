@@ -104,13 +104,28 @@ def rekey_row(runs, sizes):
     return pipeline_row("kafka_rekey", runs.rekey, state, ("counted", sizes.counted), sizes)
 
 
+def scattered_row(runs, sizes):
+    runs.fill("counted", sizes.counted, KEYS)
+    runs.fill("scattered", sizes.counted, KEYS, "misplaced")
+
+    def rekey(_, *arguments, lanes):
+        return runs.rekey("counted", *arguments, lanes)
+
+    return pipeline_row("kafka_scattered", runs.scattered, rekey, ("scattered", sizes.counted), sizes)
+
+
 def lookup_row(runs, sizes):
     runs.fill("copied", sizes.copied, KEYS)
     return pipeline_row("kafka_lookup", runs.lookup, runs.transform, ("copied", sizes.copied), sizes)
 
 
 # The rows that can run alone.
-ROWS = {"kafka_transform": transform_row, "kafka_rekey": rekey_row, "kafka_lookup": lookup_row}
+ROWS = {
+    "kafka_transform": transform_row,
+    "kafka_rekey": rekey_row,
+    "kafka_scattered": scattered_row,
+    "kafka_lookup": lookup_row,
+}
 
 
 def start_broker(build):

@@ -24,6 +24,11 @@ def messages_run(host):
     return sum(lane["messages_total"] for lane in host.status()["lanes"])
 
 
+def forwards_acknowledged(host):
+    source = host.source()
+    return source["forwarded_total"] - source["forwards_pending"]
+
+
 def outputs_acknowledged(host):
     return host.status()["sinks"][0]["acknowledged_total"]
 
@@ -41,13 +46,13 @@ class Runs:
 
     # Topics
 
-    def fill(self, topic, records, keys):
+    def fill(self, topic, records, keys, *options):
         """Does nothing if an earlier row has filled the topic."""
         if topic in self.filled:
             return
         self.filled.add(topic)
         self.topics.create(self.bootstrap, {topic: PARTITIONS})
-        self.program("fill_topic", topic, records, keys)
+        self.program("fill_topic", topic, records, keys, *options)
 
     @contextlib.contextmanager
     def new_topic(self):
@@ -132,6 +137,12 @@ class Runs:
     def rekey(self, topic, records, first, lanes):
         host = self.host("rekeyed", topic, lanes, durability="state", receiver="counted")
         return self.rate([host], records, first, messages_run)
+
+    def scattered(self, topic, records, first, lanes):
+        tables = self.tables("counted", topic, durability="state")
+        tables["types.counted"]["partitioner"] = "murmur2"
+        self.shoal_host.SHOAL = str(self.build / "shoal")
+        return self.rate([self.shoal_host.Host(tables, lanes)], records, first, forwards_acknowledged)
 
     def lookup(self, topic, records, first, lanes):
         with self.new_topic() as out:

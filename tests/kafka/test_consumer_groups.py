@@ -244,7 +244,7 @@ class Limits(GroupCase):
         a = self.host("a", self.tables())
         self.wait_reads([a], 2)
         topics.add_partitions(self.bootstrap, "grown", 3)
-        self.wait_unhealthy(a, "topic grown has 3 partitions, but type echo has 2 shards", "echo.shards to 3")
+        self.wait_unhealthy(a, "topic grown has 3 partitions, but type echo has 2 shards", "echo.shards = 3")
         self.wait_reads([self.host("b", self.tables())], 3)
 
     def test_a_revoke_that_outlasts_the_handover_timeout_ends_without_a_commit(self):

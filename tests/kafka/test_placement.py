@@ -102,8 +102,7 @@ class Placement(HostCase):
         self.finish(host, 100)
         topics.add_partitions(self.bootstrap, "growing", GROWN)
         self.produce_by(PYTHON, "growing", records(200))
-        self.wait_unhealthy(host, "growing/", "belongs to partition", "partitions were added",
-                            "shards to the topic's partition count")
+        self.wait_unhealthy(host, "growing/", "belongs to partition", f"types.echo.shards = {GROWN}")
         host.wait(lambda: len(host.source()["partitions"]) == GROWN, "the new partitions are read")
         self.assertEqual(0, host.source()["dead_letters_total"])
         self.assertEqual(0, host.stop())
@@ -180,22 +179,20 @@ class Placement(HostCase):
                 self.assertEqual(PARTITIONS, self.shards_of(host, TYPE))
                 self.check_sums(host, 1)
                 self.produce_by(PYTHON, topic, ONES)
-                self.wait_unhealthy(host, f"{topic}/", "belongs to partition", "partitions were added")
-                source = host.source()
-                self.assertEqual(("held", 0), (source["state"], source["dead_letters_total"]))
-                self.assertEqual(200, host.ask(TYPE, "key-0", "look")[0])
+                self.finish(host, 50)
+                self.check_sums(host, 2)
                 self.assertEqual(0, host.stop())
+                self.produce_by(PYTHON, topic, ONES)
                 self.check_refused_records(host)
 
     def check_refused_records(self, host):
-        """Those that were held are dead letters now, all others have had their turns."""
         self.configure(host, 'message = "add"', 'misplaced_records = "refuse"')
         host.start_ready()
-        host.wait_finished(1)
+        host.wait_finished(50)
         states = [host.ask(TYPE, f"key-{number}", "look")[1]["sum"] for number in range(50)]
         source = host.source()
         self.assertGreater(source["dead_letters_total"], 0)
-        self.assertEqual(100 - source["dead_letters_total"], sum(states))
+        self.assertEqual(150 - source["dead_letters_total"], sum(states))
 
 
 if __name__ == "__main__":

@@ -302,7 +302,10 @@ class SkipMore(SkipCase):
         self.expect(self.dead, ["stash 1", "stash 2"])
 
     def test_misplaced_records(self):
-        self.begin(DURABLE, "first", partitions=2)
+        self.prepare(DURABLE, partitions=2)
+        self.tables["sources"][0]["misplaced_records"] = "hold"
+        self.send("first")
+        self.start()
         wrong = 1 - topics.read(self.bootstrap, self.name)[0].partition
         self.produce(self.name, [("a b", "stray 1", wrong), ("a b", "stray 2", wrong)])
         first = self.skip_all("record_misplaced", 1)

@@ -44,9 +44,9 @@ class Workers(HostCase):
             own = [record.value for record in echoes if record.key == b"echo ticker/%d" % worker]
             self.assertEqual([value for _, value, partition in sent if partition == worker], own)
         topics.add_partitions(self.bootstrap, "keyless", 4)
-        self.wait_unhealthy(host, "topic keyless has 4 partitions, but types.ticker.workers is 3")
+        self.wait_unhealthy(host, "topic keyless has 4 partitions, but type ticker has 3 workers")
         other = self.fed_workers("two").start()
-        self.wait_unhealthy(other, "topic two has 2 partitions, but types.ticker.workers is 3")
+        self.wait_unhealthy(other, "topic two has 2 partitions, but type ticker has 3 workers")
 
     def wait_counting(self, hosts):
         """Returns the one of these hosts that runs the singleton, once Kafka has 20 more of its counts."""

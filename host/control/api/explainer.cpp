@@ -62,6 +62,19 @@ std::string progress_text(const sharding::ReaderStatus& reader) {
                      reader.lag_bytes >> 10, duration_text(static_cast<std::int64_t>(reader.lag_ms)));
 }
 
+// Forwarding is a fact, not an issue. An empty `type` stands for all types.
+void add_forwarding(const management::Status& status, std::string_view type, Why& why) {
+  for (const management::SourceStatus& source : status.sources) {
+    if (source.forwarded_total == 0 || source.forwarding_cause.empty()) continue;
+    if (!type.empty() && source.type != type) continue;
+    const std::uint64_t total = std::max(source.in_total, source.forwarded_total);
+    why.facts.push_back(
+        {fmt::format("source {} on {}", source.name, status.node),
+         fmt::format("has forwarded {} % of its records ({} of {}): {}", source.forwarded_total * 100 / total,
+                     source.forwarded_total, total, source.forwarding_cause)});
+  }
+}
+
 template <class Predicate>
 void add_issues_if(const management::Status& status, Why& why, Predicate affects) {
   std::ranges::copy_if(status.issues, std::back_inserter(why.issues), affects);
@@ -98,6 +111,7 @@ void Explainer::explain(const std::string& about, const management::Status& stat
   if (subject.kind == Kind::cluster) {
     why.issues = status.issues;
     why.facts.push_back({status.node, host_text(status)});
+    add_forwarding(status, "", why);
     add_busy_threads(why);
   } else if (subject.kind == Kind::host) {
     explain_host(subject, status, why);
@@ -243,6 +257,7 @@ void Explainer::explain_type(const Subject& type, const management::Status& stat
   why.facts.push_back(
       {status.node, fmt::format("{} of {} shards, {} active entities, lag {}", here->shards_here,
                                 here->shards, here->entities, duration_text(lag_ms))});
+  add_forwarding(status, type.type, why);
   add_busy_threads(why);
 }
 
@@ -268,6 +283,7 @@ bool Explainer::explain_shard(const Subject& shard, const management::Status& st
   for (const management::SourceStatus& source : status.sources) {
     if (is_here && source.type == shard.type) why.facts.push_back({"source " + source.name, source.state});
   }
+  if (is_here) add_forwarding(status, shard.type, why);
   if (is_here) add_threads(shard, *type, why);
   add_busy_threads(why);  // they may run the receivers of the shard's messages
   return is_here;

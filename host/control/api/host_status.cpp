@@ -93,6 +93,7 @@ management::Status HostControl::status() {
     one.remembered_to_start = type->sum(&lanes::TypeCounters::to_start);
     one.reminders = type->sum(&lanes::TypeCounters::reminders);
     one.reminders_run_total = type->sum(&lanes::TypeCounters::reminders_run);
+    one.gate_waits_total = type->sum(&lanes::TypeCounters::gate_waits);
     one.expired_total = type->sum(&lanes::TypeCounters::expired);
     one.rows = type->sum(&lanes::TypeCounters::rows);
     one.row_memory_bytes = type->sum(&lanes::TypeCounters::row_bytes);

@@ -77,7 +77,8 @@ management::SourceOnHost SourceSeek::run() {
   management::SourceOnHost outcome{config_->node.name,
                                    parts_.lanes->paused_sources().contains(request_.source)};
   Result<void> result = plan(outcome);
-  if (result && request_.applies && !moves_.empty()) result = apply();
+  if (result && request_.applies && (!moves_.empty() || !outcome.reset_shards.empty()))
+    result = apply(outcome.reset_shards);
   if (!result) outcome.obstacle = result.error().message;
   return outcome;
 }
@@ -133,22 +134,56 @@ Result<void> SourceSeek::plan(management::SourceOnHost& outcome) {
                  "request_window_ms has passed: try again in {} s",
                  partition.deduplicated_for.count());
   }
+  return request_.resets_state ? plan_reset(targets, outcome) : success();
+}
+
+// A source that forwards feeds every shard from every partition, including the shards without a partition.
+Result<void> SourceSeek::plan_reset(const sources::SeekTargets& targets,
+                                    management::SourceOnHost& outcome) const {
+  const auto type = parts_.types->find(source().type);
+  if (!type) return error(ErrorCode::unavailable, "type {} is not open yet", source().type);
+  std::set<ShardId> fed;
+  for (const auto& [partition, to] : targets) fed.insert(type->placement->shard_of(partition.second));
+  for (const management::SourceStatus& status : parts_.sources->status()) {
+    if (status.type == source().type && status.forwards_pending > 0) {
+      return error(ErrorCode::refused,
+                   "{} forwarded records are pending, and would run after the reset: to let them run now, "
+                   "first run 'shoal source seek {} --to latest --yes'",
+                   status.forwards_pending, status.name);
+    }
+    if (status.name != source().name || status.forwarding_cause.empty()) continue;
+    if (targets.size() < parts_.sources->partitions_of(index_).size()) {
+      return error(ErrorCode::refused,
+                   "the source forwards records, so an entity's state may come from any partition: seek all "
+                   "partitions, or leave out --reset-state");
+    }
+    for (ShardId shard{0}; shard.value < type->shard_count; ++shard.value) fed.insert(shard);
+  }
+  const auto list_open = [number = type->number, fed](lanes::Lane& lane) {
+    std::vector<std::uint32_t> open;
+    lane.for_each_shard(number, [&](const lanes::Shard& shard) {
+      if (fed.contains(shard.id()) && shard.may<lanes::Work::upkeep>()) open.push_back(shard.id().value);
+    });
+    return open;
+  };
+  SHOAL_TRY(shards, await<std::vector<std::uint32_t>>([&](auto done) {
+              gather_from_lanes<std::uint32_t>(*parts_.lanes, list_open, std::move(done));
+            }));
+  outcome.reset_shard_count = fed.size();
+  outcome.reset_shards = std::move(shards);
   return success();
 }
 
-Result<void> SourceSeek::apply() const {
+Result<void> SourceSeek::apply(const std::vector<std::uint32_t>& reset_shards) const {
   const auto type = parts_.types->find(source().type);
   if (!type) return error(ErrorCode::unavailable, "type {} is not open yet", source().type);
   if (std::ranges::any_of(moves_,
                           [&](const Move& move) { return move.partition.shard.value >= type->shard_count; }))
     return error(ErrorCode::unavailable, "type {} has been reopened meanwhile: try again", type->name);
-  std::set<ShardId> reset_shards;
-  for (const Move& move : moves_) {
-    if (!request_.resets_state || !reset_shards.insert(move.partition.shard).second) continue;
-    if (const auto erased = reset(*type, move.partition.shard); !erased)
-      return of_partition(move.partition, erased.error().message);
-    spdlog::info("type {} shard {}: an operator has reset its entities", type->name,
-                 move.partition.shard.value);
+  for (const std::uint32_t shard : reset_shards) {
+    if (const auto erased = reset(*type, ShardId{shard}); !erased)
+      return error(ErrorCode::unavailable, "shard {}: {}", shard, erased.error().message);
+    spdlog::info("type {} shard {}: an operator has reset its entities", type->name, shard);
   }
   for (const Move& move : moves_) {
     const auto moved = await<void>([&](auto done) {

@@ -1,12 +1,13 @@
 #pragma once
 // SourceSeek moves this host's partitions of a paused source to other offsets, or only reports what that
 // would do. It checks all of them before it changes any. If the state is to be reset, it first erases the
-// entities of their shards. A seek that has failed halfway can simply be repeated, because the source stays
+// entities that they feed. A seek that has failed halfway can simply be repeated, because the source stays
 // paused.
 //
 // It blocks while it waits for Kafka, the state store and the lanes (worker threads). [a thread of its own]
 
 #include <atomic>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <string>
@@ -62,7 +63,8 @@ class SourceSeek {
   Result<std::vector<lanes::PartitionState>> inspect() const;
   Result<void> check_source() const;
   Result<void> plan(management::SourceOnHost& outcome);
-  Result<void> apply() const;
+  Result<void> plan_reset(const sources::SeekTargets& targets, management::SourceOnHost& outcome) const;
+  Result<void> apply(const std::vector<std::uint32_t>& reset_shards) const;
   Result<void> reset(const lanes::OpenType& type, ShardId shard) const;
   Result<void> erase(const lanes::OpenType& type, ShardId shard, std::vector<std::string> ids) const;
   Result<void> await_commits() const;

@@ -65,7 +65,7 @@ HealthIssue cause_of(Bottleneck bottleneck, const LagEvidence& evidence) {
                    (evidence.fullest_output.empty() ? "" : ", mostly of topic " + evidence.fullest_output)};
     case Bottleneck::receiver:
       return {.code = "slow_receiver",
-              .cause = "its entities are waiting for the receivers of their tells or asks"};
+              .cause = "it is waiting for the receivers of its tells, asks or forwarded records"};
     case Bottleneck::stash:
       return {.code = "records_stashed", .cause = "an entity has stashed one of its records"};
     case Bottleneck::join:

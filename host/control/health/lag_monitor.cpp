@@ -53,7 +53,7 @@ ShardCondition condition_of(const host_sharding::ShardingView& view, const lanes
 // the records of open transactions, which cannot be read yet.
 PartitionLag::Sample sample_counters(lanes::PartitionCounters& counters, std::int64_t unix_ms) {
   PartitionLag::Sample sample;
-  const std::int64_t next = counters.next_commit.load(std::memory_order_relaxed);
+  const std::int64_t next = counters.before_forwards(counters.next_commit);
   const std::int64_t position = counters.position.load(std::memory_order_relaxed);
   const std::int64_t probed = counters.probed_end.load(std::memory_order_relaxed);
   const bool has_probe = probed != lanes::unanswered_offset && probed != lanes::unknown_offset;

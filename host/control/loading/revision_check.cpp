@@ -16,6 +16,7 @@
 #include "host/config/type_settings.hpp"
 #include "host/control/loading/module_fit.hpp"
 #include "host/kafka/topics.hpp"
+#include "host/sources/misplaced_records.hpp"
 
 namespace shoal::control {
 
@@ -101,6 +102,7 @@ struct RevisionCheck::Work {
   };
 
   const application::Revision& revision() const { return candidate.revision; }
+  bool joins_new_source(const config::Source& source) const;
   Result<void> check_source_topics(kafka::TopicClient& client, const config::Source& source);
   Result<void> check_topics();
 
@@ -114,7 +116,16 @@ struct RevisionCheck::Work {
   std::optional<Error> setback{};  // the check has to be repeated
 };
 
-// A type keeps its shard count unless it is reopened, and each shard needs a partition.
+// Whether the source would forward by default but for a join, to which the revision adds a source.
+bool RevisionCheck::Work::joins_new_source(const config::Source& source) const {
+  return !source.misplaced_records && why_cannot_forward(config, source).empty() &&
+         joins_topics(config, source.type) && std::ranges::any_of(config.sources, [&](const auto& other) {
+           return other.type == source.type && current.find(Document::Kind::source, other.name) == nullptr;
+         });
+}
+
+// A type keeps its shard count unless it is reopened, and each shard needs a partition unless the source
+// forwards. A new source must not make the type a join that would hold misplaced records by default.
 Result<void> RevisionCheck::Work::check_source_topics(kafka::TopicClient& client,
                                                       const config::Source& source) {
   const auto type = types.find(source.type);
@@ -123,6 +134,8 @@ Result<void> RevisionCheck::Work::check_source_topics(kafka::TopicClient& client
       definition != revision().definitions.end() && definition->second == revision().number;
   const bool keeps_shards =
       type != types.end() && (!is_reopened || durability_of(config, source.type) != config::Durability::none);
+  const bool must_fit =
+      keeps_shards && misplaced_records_of(config, source) != config::MisplacedRecords::forward;
   std::uint64_t partitions = 0;
   for (const std::string& topic : source.topics) {
     if (config::is_topic_pattern(topic)) continue;
@@ -130,15 +143,16 @@ Result<void> RevisionCheck::Work::check_source_topics(kafka::TopicClient& client
     if (!count && count.error().code == ErrorCode::unavailable) return count.error();
     if (!count) {
       verdict.problems.push_back(fmt::format("source '{}': {}", source.name, count.error().message));
-    } else if (keeps_shards && count.value() < type->second.shards) {
-      verdict.problems.push_back(fmt::format(
-          "source '{}': topic {} has {} partitions, but type {} has {} shards: use a topic with that many "
-          "partitions, or feed it into another type",
-          source.name, topic, count.value(), source.type, type->second.shards));
+    } else if (must_fit && (count.value() < type->second.shards || joins_new_source(source))) {
+      const std::string why = sources::why_scattered(source, {{topic, count.value()}}, type->second.shards);
+      if (!why.empty()) {
+        verdict.problems.push_back(fmt::format("source '{}': {}: {}", source.name, why,
+                                               sources::placement_advice(config, source, count.value())));
+      }
     }
     if (count) partitions += source.partitions.empty() ? count.value() : source.partitions.size();
   }
-  if (partitions > 0)
+  if (partitions > 0 && differs(current, revision().document, Document::Kind::source, source.name))
     verdict.sources[source.name] = fmt::format("{} partitions, from {}", partitions, start_text(source));
   return success();
 }
@@ -153,7 +167,9 @@ Result<void> RevisionCheck::Work::check_topics() {
     return success();
   };
   for (const config::Source& source : config.sources) {
-    if (!differs(current, revision().document, Document::Kind::source, source.name)) continue;
+    if (!differs(current, revision().document, Document::Kind::source, source.name) &&
+        !joins_new_source(source))
+      continue;
     SHOAL_TRYV(connect());
     SHOAL_TRYV(check_source_topics(*client, source));
   }

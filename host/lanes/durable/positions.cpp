@@ -56,7 +56,7 @@ void Positions::add_unlogged(const DurableTurn::SourceMark& source, const shoal_
 
 bool Positions::check_overdue(std::int64_t now_ns) {
   if (!has_unlogged()) unlogged_from_ns_ = now_ns;
-  return now_ns - unlogged_from_ns_ > unlogged_ns_max;
+  return unlogged_from_ns_ < now_ns - unlogged_ns_max;
 }
 
 std::span<const journal::SourcePosition> Positions::collect(std::span<const journal::SourcePosition> notes) {

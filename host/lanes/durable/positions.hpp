@@ -73,6 +73,8 @@ class Positions {
   // Returns true if unlogged positions have waited for a minute, which is long before Kafka's retention can
   // delete the records at these positions. Call it at each periodic tick of the lane.
   bool check_overdue(std::int64_t now_ns);
+  // Ends that wait early.
+  void make_overdue() { unlogged_from_ns_ = INT64_MIN; }
 
   // Whether the positions alone require a log record. That is so if positions are staged, if the start of a
   // partition has to be logged, or if many positions are unlogged.

@@ -89,7 +89,9 @@ class LanePartition {
   // A durable shard's log may already cover records below this offset.
   Offset replayed_up_to() const { return replayed_up_to_; }
   // Whether all records that existed when this lane first fetched the partition have finished.
-  bool has_caught_up() const { return first_end_ && ledger_.committable() >= *first_end_; }
+  bool has_caught_up() const {
+    return first_end_ && counters().before_forwards(ledger_.committable().value) >= first_end_->value;
+  }
   InputTime& input_time() { return input_time_; }
   void set_origin(std::uint64_t origin) { origin_ = origin; }
   void set_replayed_up_to(Offset offset) { replayed_up_to_ = offset; }

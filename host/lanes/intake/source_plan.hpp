@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -42,7 +43,6 @@ struct SourcePlan {
   std::string commit_note;       // the metadata for the offset commits
   std::string last_commit_note;  // the metadata for the final offset commit
   config::MisplacedRecords misplaced = config::MisplacedRecords::hold;
-  std::string misplaced_advice;  // the operator's next step if a misplaced record is held
   bool refuses_crashing = true;  // if false, a record that has crashed a host runs again
   bool is_held = false;          // if true, nothing is read before `resume`
   bool is_paused = false;        // an operator has paused the source
@@ -65,6 +65,22 @@ struct SourcePlan {
   std::shared_ptr<kafka::GroupAssignment> assignment;
   // The partitions to consume. For a source that is already open, these are only the new partitions.
   std::vector<PartitionPlan> partitions;
+};
+
+// What every lane knows of a source, even if it reads none of its partitions.
+struct SourceOutline {
+  bool operator==(const SourceOutline&) const = default;
+
+  SourceIndex source;
+  TypeNumber type;
+  std::uint64_t definition = 0;                             // see TypePolicy::definition
+  std::map<std::string, std::uint32_t> partition_counts{};  // by topic
+  bool is_partial = false;                                  // the source reads only some partitions
+  bool starts_at_end = false;                               // it has start = "latest"
+  // Overrides the plan's value, because the default changes when another source makes the type a join.
+  config::MisplacedRecords misplaced = config::MisplacedRecords::hold;
+  // The records that were written before this Unix time are no longer to be forwarded.
+  std::int64_t forwarded_until_ms = INT64_MAX;
 };
 
 // A health issue of a partition, which the lane reports to the SourceController. For example, the partition
@@ -92,6 +108,7 @@ struct PartitionEvent {
   Offset next;  // the next offset to read
   std::string reason;
   std::uint64_t assignment_id = 0;  // distinguishes this assignment of the partition from earlier ones
+  bool is_misplaced = false;        // the partition has stopped before a misplaced record
 };
 
 // The SourceController's answer to `start_wanted`.

@@ -141,7 +141,7 @@ PartitionPlan SourceReader::leave(LanePartition& partition) {
     plan.needs_start = !end;
     plan.counters->forget_offsets();
     on_issue_({PartitionEvent::Kind::left, plan_.source, plan.topic, plan.partition, end.value_or(no_offset),
-               "", partition.assignment_id()});
+               "", partition.assignment_id(), partition.misplaced() != no_offset});
   }
   partition.forget_unfinished(plan.start);
   if (const auto unassigned = unassign(partition); !unassigned)

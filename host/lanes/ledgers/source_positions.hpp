@@ -30,6 +30,9 @@ struct RecordMark {
 // The CRC32C of the key followed by the value. A null key or value is treated as empty.
 std::uint32_t record_crc(const shoal_record& record);
 
+// A position of this partition only says that the topic is read, by other shards of the type.
+inline constexpr Partition placeholder_partition{INT32_MAX};
+
 class SourcePositions {
  public:
   struct Position {

@@ -33,6 +33,7 @@ void ReplicaFollower::on_answer(ShardId shard, std::string_view body, std::int64
     if (!answer)
       return on_failure(shard, "its answer cannot be decoded: run compatible versions on all hosts", now_ns);
   }
+  if (answer && awaited_shards_ > 0) return on_first_answer(shard, now_ns);
   if (answer && (answer->starts_scan || followed.pull.cursor.scanned)) {
     if (answer->starts_scan) followed.scan = {};
     followed.scan_bytes = answer->starts_scan ? 0 : followed.scan_bytes;
@@ -57,6 +58,17 @@ void ReplicaFollower::on_answer(ShardId shard, std::string_view body, std::int64
   if (followed.pull.cursor.scanned) return;  // the table changes only when the scan ends
   followed.answered_ns = now_ns;
   followed.obstacle.clear();
+}
+
+// A shard answers once its backlog has reached its entities, which may be in any shard. So the first answers
+// are dropped, and the scans begin when all have arrived.
+void ReplicaFollower::on_first_answer(ShardId shard, std::int64_t now_ns) {
+  shards_[shard.value].obstacle.clear();
+  if (--awaited_shards_ > 0) return;
+  for (FollowedShard& followed : shards_) {
+    followed.is_pulling = false;
+    followed.due_ns = now_ns;
+  }
 }
 
 void ReplicaFollower::on_failure(ShardId shard, std::string why, std::int64_t now_ns) {

@@ -22,7 +22,9 @@ class ReplicaFollower {
 
   // A scan that exceeds `scan_bytes_max` is refused.
   ReplicaFollower(std::uint32_t shard_count, std::size_t scan_bytes_max)
-      : shards_(shard_count), scan_bytes_max_(scan_bytes_max) {}
+      : shards_(shard_count),
+        scan_bytes_max_(scan_bytes_max),
+        awaited_shards_(shard_count > 1 ? shard_count : 0) {}
   void set_scan_bytes_max(std::size_t bytes) { scan_bytes_max_ = bytes; }
 
   // When the next pull is due, or nullopt while all shards have one outstanding.
@@ -52,10 +54,12 @@ class ReplicaFollower {
   };
 
   void apply(ShardId shard, const PullAnswer& answer, std::vector<ReplicaTable::Update>& updates) const;
+  void on_first_answer(ShardId shard, std::int64_t now_ns);
   void end_scan(ShardId shard);
 
   std::vector<FollowedShard> shards_;
   std::size_t scan_bytes_max_;
+  std::size_t awaited_shards_;  // the shards that have not answered yet, and may still forward records
   std::size_t scanned_shards_ = 0;
   ReplicaTable table_;
 };

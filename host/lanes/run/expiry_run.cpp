@@ -57,7 +57,7 @@ void ExpiryRun::plan(const LaneType& type) {
 // has not started yet may have any backlog.
 std::int64_t ExpiryRun::input_time_ms(const LaneType& type, const Shard& shard) const {
   std::set<SourceIndex> started;
-  std::int64_t time_ms = INT64_MAX;
+  std::int64_t time_ms = sources_.forwarded_until_ms(shard);
   sources_.for_each_partition(shard, [&](const SourceReader& reader, LanePartition& partition) {
     started.insert(reader.plan().source);
     // The time is read first, so the end is at least as recent.
@@ -68,7 +68,8 @@ std::int64_t ExpiryRun::input_time_ms(const LaneType& type, const Shard& shard) 
     const Offset consumed = reader.has_batch_out() ? partition.ledger().committable() : partition.position();
     time_ms = std::min(time_ms, partition.is_assigned() ? partition.input_time().advance_ms(consumed) : 0);
   });
-  return started.size() < sources_feeding(type, shard.id()) ? 0 : time_ms;
+  const std::size_t started_count = started.size() + sources_.sources_without_partition(shard);
+  return started_count < sources_feeding(type, shard.id()) ? 0 : time_ms;
 }
 
 bool ExpiryRun::run_jobs() {

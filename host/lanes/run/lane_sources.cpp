@@ -65,16 +65,71 @@ void return_held_records(SourceReader& reader, LanePartition& partition) {
   reader.rewind(partition, first, returned);
 }
 
-// Whether the source was read before this partition existed. Requires: the shard's log lacks the partition.
-bool is_added(SourceReader& reader, const LanePartition& partition) {
-  return std::ranges::any_of(reader.partitions(), [&partition](const auto& other) {
-    return &other->shard() == &partition.shard() &&
-           (other->plan().topic == partition.plan().topic || !partition.plan().is_named) &&
-           partition.shard().journal()->positions().has_recovered(other->source_number());
+}  // namespace
+
+void LaneSources::set_outline(SourceOutline outline) {
+  std::erase_if(outlines_, [&outline](const auto& other) {
+    return other.second.type == outline.type && other.second.definition != outline.definition;
   });
+  if (SourceReader* reader = find(outline.source)) reader->follow(outline);
+  const LaneType* type = ctx_.shards.find(outline.type);
+  SourceOutline& stored = outlines_[outline.source];
+  const bool has_new_topics = stored.partition_counts.size() != outline.partition_counts.size();
+  stored = std::move(outline);
+  if (type != nullptr && has_new_topics)
+    type->for_each_shard([this](const Shard& shard) { log_topics(shard); });
 }
 
-}  // namespace
+bool LaneSources::feeds(const SourceOutline& outline, const Shard& shard) const {
+  return outline.type == shard.type_number() &&
+         outline.definition == ctx_.shards.find(outline.type)->plan.policy.definition;
+}
+
+std::size_t LaneSources::sources_without_partition(const Shard& shard) const {
+  const auto reaches_shard = [&shard](const auto& topic) { return topic.second > shard.id().value; };
+  std::size_t sources = 0;
+  for (const auto& [source, outline] : outlines_) {
+    if (feeds(outline, shard) && !outline.is_partial &&
+        std::ranges::none_of(outline.partition_counts, reaches_shard))
+      ++sources;
+  }
+  return sources;
+}
+
+std::int64_t LaneSources::forwarded_until_ms(const Shard& shard) const {
+  std::int64_t until_ms = INT64_MAX;
+  for (const auto& [source, outline] : outlines_) {
+    if (feeds(outline, shard)) until_ms = std::min(until_ms, outline.forwarded_until_ms);
+  }
+  return until_ms;
+}
+
+// A shard without a partition of a topic may get one while no host runs. Its log must then show that the
+// topic was read before, or the new partition would start at its end.
+void LaneSources::log_topics(const Shard& shard) const {
+  if (!shard.is_durable() || !shard.journal()->is_open()) return;
+  Positions& positions = shard.journal()->positions();
+  for (const auto& [source, outline] : outlines_) {
+    if (!outline.starts_at_end || !feeds(outline, shard)) continue;
+    for (const auto& [topic, partition_count] : outline.partition_counts) {
+      const std::uint32_t number = journal::type_number(topic).value;
+      if (partition_count > shard.id().value || positions.has_recovered(number)) continue;
+      positions.begin_partition(number, placeholder_partition, Offset{0});
+      positions.make_overdue();
+    }
+  }
+}
+
+// Whether the source was read before this partition existed. Requires: the shard's log lacks the partition.
+bool LaneSources::is_added(const SourceReader& reader, const LanePartition& partition) const {
+  const Positions& positions = partition.shard().journal()->positions();
+  if (positions.has_recovered(partition.source_number())) return true;
+  const auto outline = outlines_.find(reader.plan().source);
+  if (partition.plan().is_named || outline == outlines_.end()) return false;
+  return std::ranges::any_of(outline->second.partition_counts, [&positions](const auto& topic) {
+    return positions.has_recovered(journal::type_number(topic.first).value);
+  });
+}
 
 Result<void> LaneSources::open(SourcePlan plan) {
   std::vector<PartitionPlan> partitions = std::move(plan.partitions);
@@ -84,6 +139,8 @@ Result<void> LaneSources::open(SourcePlan plan) {
     return error(ErrorCode::overloaded, "this lane has too many partitions: give the host more lanes");
   }
   SHOAL_TRY(reader, reader_of(std::move(plan)));
+  if (const auto outline = outlines_.find(reader->plan().source); outline != outlines_.end())
+    reader->follow(outline->second);
   const std::size_t before = reader->partitions().size();
   SHOAL_TRYV(reader->assign(partitions, [this, type = reader->plan().type](Partition partition) -> Shard& {
     Shard* shard = ctx_.shards.find(type, ctx_.catalogue.at(type).placement->shard_of(partition));
@@ -160,6 +217,7 @@ void LaneSources::for_each_partition(const Shard& shard,
 }
 
 void LaneSources::align(const Shard& shard) {
+  log_topics(shard);
   for_each_partition(shard, [this](SourceReader& reader, LanePartition& partition) {
     partition.forget_revoked_position();
     align(reader, partition);
@@ -192,7 +250,10 @@ void LaneSources::align(SourceReader& reader, LanePartition& partition) {
   if (position == nullptr && !partition.can_resume()) {
     if (partition.plan().needs_start) return reader.ask_for_start(partition);
     if (!partition.plan().lost_reason.empty()) return reader.fail(partition, partition.plan().lost_reason);
-    if (partition.plan().start_if_added && is_added(reader, partition)) partition.start_as_added();
+    if (partition.plan().start_if_added) {
+      if (is_added(reader, partition)) partition.start_as_added();
+      journal->positions().make_overdue();  // after a crash, the partition would start at a later end
+    }
     journal->positions().begin_partition(partition.source_number(), number, partition.plan().start);
   }
   const bool has_last = position != nullptr && position->last.offset >= Offset{0};

@@ -9,7 +9,9 @@
 // Only that lane, which owns the object, uses it.
 
 #include <chrono>
+#include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <vector>
 
@@ -28,6 +30,12 @@ class LaneSources {
   // Starts consuming a source, or more partitions of an open source.
   // Requires: the partitions' shards are on this lane.
   Result<void> open(SourcePlan plan);
+  // Adds or replaces a source's outline.
+  void set_outline(SourceOutline outline);
+  // Counts the started sources whose topics have too few partitions for the shard to read one.
+  std::size_t sources_without_partition(const Shard& shard) const;
+  // The earliest SourceOutline::forwarded_until_ms of the sources of the shard's type.
+  std::int64_t forwarded_until_ms(const Shard& shard) const;
   const Readers& readers() const { return readers_; }
   ShardJoins& joins() { return joins_; }
   // Returns null if this lane does not consume the source.
@@ -85,6 +93,9 @@ class LaneSources {
   Result<std::unique_ptr<kafka::PartitionReader>> make_consumer(const SourcePlan& plan);
   Result<SourceReader*> reader_of(SourcePlan plan);
   void align(SourceReader& reader, LanePartition& partition);
+  bool feeds(const SourceOutline& outline, const Shard& shard) const;
+  void log_topics(const Shard& shard) const;
+  bool is_added(const SourceReader& reader, const LanePartition& partition) const;
   bool joins_by_timestamp(TypeNumber type) const;
   void regroup(const Shard& shard);
   void follow_claim(SourceReader& reader, LanePartition& partition, const Shard* busy);
@@ -92,6 +103,7 @@ class LaneSources {
 
   LaneContext& ctx_;
   Readers readers_;
+  std::map<SourceIndex, SourceOutline> outlines_;
   ShardJoins joins_;
 };
 

@@ -263,18 +263,8 @@ void RecordRun::rewind_before(const shoal_record& record) {
 // Stops the partition before the record, as if it and the following ones had not been consumed.
 void RecordRun::stop_before(const shoal_record& record) {
   running_->partition->give_back(Offset{record.offset}, cut_batch());
-  const Shard& shard = running_->partition->shard();
-  const std::string& type = shard.type().name;
-  const std::string first_step =
-      shard.is_durable() ? "" : fmt::format("set types.{}.shards to the topic's partition count, or ", type);
   running_->partition->set_misplaced(Offset{record.offset});
-  running_->reader->block(
-      *running_->partition,
-      fmt::format("{0}: partitions were added to the topic while type {1} kept its shards, or a producer "
-                  "uses another partitioner; with 'shoal apply', {2}name the partitioner in "
-                  "types.{1}.partitioner, or set "
-                  "misplaced_records = \"refuse\" in the source, which turns such records into dead letters",
-                  ctx_.turn.error(), type, first_step));
+  running_->reader->block(*running_->partition, std::string(ctx_.turn.error()));
 }
 
 // Sends the record to the dead-letter topic, if there is one. Returns the number of holds on the record.

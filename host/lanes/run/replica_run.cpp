@@ -215,7 +215,7 @@ bool ReplicaRun::has_caught_up(const Shard& shard, std::uint32_t source_count) c
     sources.insert(reader.plan().source);
     is_behind = is_behind || !partition.has_caught_up();
   });
-  return !is_behind && sources.size() >= source_count;
+  return !is_behind && sources.size() + sources_.sources_without_partition(shard) >= source_count;
 }
 
 }  // namespace shoal::lanes

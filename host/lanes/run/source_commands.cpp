@@ -18,6 +18,10 @@ std::string why_undrained(const SourceReader& reader, const LanePartition& parti
         "{} records are in flight{}", count,
         partition.has_stashed() ? ", and some are stashed: restart the host to return them to Kafka" : "");
   }
+  // Those at a gate wait for older records, which the pause keeps in Kafka.
+  if (const std::uint64_t count = partition.counters().forwards_pending;
+      count > partition.counters().forwards_gated)
+    return fmt::format("{} forwarded records are waiting for their entities", count);
   if (const std::size_t count = partition.open_asks(); count > 0)
     return fmt::format("{} ordered asks of its records wait for their replies", count);
   return reader.has_committed(partition) ? "" : "its offset is not committed yet";

@@ -52,6 +52,11 @@ struct PartitionCounters {
     oldest_forward = gated_timestamp = unknown_offset;
     committed = position = next_commit = high_watermark = last_timestamp = unknown_offset;
   }
+  // Lowers the offset to that of the oldest forwarded record whose entity has not acknowledged it.
+  std::int64_t before_forwards(std::int64_t offset) const {
+    const std::int64_t oldest = oldest_forward;
+    return oldest != unknown_offset && oldest < offset ? oldest : offset;
+  }
 
   std::atomic<Reading> reading{Reading::here};
   std::atomic<std::uint64_t> in{0};            // records consumed

@@ -186,7 +186,11 @@ constexpr IssueCode all_issue_codes[] = {
      .next_step = "repair the topic, and they are sent; if it can never accept them, skip them"},
     {.code = "record_misplaced",
      .message = "type {type}: a partition on this host has stopped before a misplaced record",
-     .next_step = "correct the producer or types.{type}.partitioner; if it is a stray record, skip it"},
+     .next_step = "apply the change that the issue source_blocked names; if it is a stray record, skip it"},
+    {.code = "future_timestamp",
+     .message = "type {type}: forwarded records wait behind a timestamp that lies in the future",
+     .next_step = "correct the producer's clock; if order does not matter, apply types.{type}.source_order = "
+                  "\"arrival\""},
     {.code = "source_waiting",
      .message = "a source of type {type} is waiting to start",
      .next_step = "wait; if this lasts, provide what the source is waiting for",

@@ -14,7 +14,7 @@ void describe(Fields& fields, PartitionStatus& partition) {
       .gauge("shoal_source_partition_position_offset");
   fields.add("high_watermark", partition.high_watermark, "The offset after the partition's last record.")
       .gauge("shoal_source_partition_high_watermark_offset");
-  fields.add("lag", partition.lag, "The high watermark minus the next offset to commit.")
+  fields.add("lag", partition.lag, "The high watermark minus the oldest unfinished offset.")
       .gauge("shoal_source_partition_lag_records");
   fields.add("lag_seconds", partition.lag_seconds, "The age of the oldest unfinished record, or 0.")
       .gauge("shoal_partition_lag_seconds");
@@ -53,6 +53,16 @@ void describe(Fields& fields, SourceStatus& source) {
       .add("lost_total", source.lost_total,
            "Offsets skipped because Kafka deleted their records before they were read.")
       .counter("shoal_source_lost_offsets_total");
+  fields
+      .add("forwarded_total", source.forwarded_total,
+           "Records forwarded to another shard. They also count as processed.")
+      .counter("shoal_source_records_forwarded_total");
+  fields
+      .add("forwards_pending", source.forwards_pending,
+           "Forwarded records that their entities have not acknowledged. They count as lag.")
+      .gauge("shoal_source_forwards_pending");
+  fields.add("forwarding_cause", source.forwarding_cause, "Why records are forwarded, or null if none are.")
+      .null_if_empty();
   fields.add("partitions", source.partitions, "The partitions that this host consumes.")
       .without_label("type");
 }

@@ -37,6 +37,9 @@ struct SourceStatus {
   std::string reason;
   std::vector<std::string> warnings;
   std::vector<PartitionStatus> partitions;
+  std::uint64_t forwarded_total = 0;
+  std::uint64_t forwards_pending = 0;
+  std::string forwarding_cause{};
 };
 
 void describe(Fields& fields, SourceStatus& source);

@@ -82,6 +82,10 @@ void describe(Fields& fields, TypeStatus& type) {
       .counter("shoal_type_reminders_run_total");
   fields.add("expired_total", type.expired_total, "Entities that were erased because of `erase_after`.")
       .counter("shoal_type_expired_total");
+  fields
+      .add("gate_waits_total", type.gate_waits_total,
+           "How often forwarded records had to wait for older records of the receiving shard.")
+      .counter("shoal_type_gate_waits_total");
   fields.add("rows", type.rows, "The rows of its entities.").gauge("shoal_type_rows");
   fields
       .add("row_memory_bytes", type.row_memory_bytes,

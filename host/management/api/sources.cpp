@@ -27,7 +27,7 @@ void describe(Fields& fields, Seek& seek) {
       .optional();
   fields.add("offsets", seek.offsets, "With `offsets`: the partitions that move. The others stay.")
       .optional();
-  fields.add("reset_state", seek.resets_state, "Whether to erase all entities of these partitions' shards.")
+  fields.add("reset_state", seek.resets_state, "Whether to erase all entities that these partitions feed.")
       .optional();
   fields.add("apply", seek.applies, "If false, nothing changes, and the reply shows what would.").optional();
 }
@@ -53,6 +53,9 @@ void describe(Fields& fields, SourceOnHost& host) {
       "partition_count", host.partition_count,
       "How many partitions the request concerns on all hosts together, or 0 if this host does not know.");
   fields.add("partitions", host.partitions, "Those of them that this host consumes.");
+  fields.add("reset_shard_count", host.reset_shard_count,
+             "How many shards a seek resets on all hosts together.");
+  fields.add("reset_shards", host.reset_shards, "Those of them that are open on this host.");
   fields.add("warning", host.warning, "What would undo the seek before the source is resumed, or null.")
       .null_if_empty();
 }

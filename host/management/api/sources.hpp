@@ -62,6 +62,8 @@ struct SourceOnHost {
   std::uint64_t partition_count = 0;
   std::vector<PartitionPosition> partitions{};
   std::string warning{};
+  std::uint64_t reset_shard_count = 0;
+  std::vector<std::uint32_t> reset_shards{};
 };
 
 void describe(Fields& fields, SourceOnHost& host);

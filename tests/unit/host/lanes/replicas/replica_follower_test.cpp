@@ -56,6 +56,24 @@ TEST_F(ReplicaFollowerTest, AScanEndsAlthoughLargeEntitiesKeepChanging) {
   EXPECT_EQ(json_of("b"), "absent");
 }
 
+TEST_F(ReplicaFollowerTest, TheFirstScanHasWhatASlowerShardHasForwarded) {
+  follower_ = ReplicaFollower(2, bytes_max);
+  const ChangeFeed slower(1, bytes_max);
+  const auto pull_slower = [&] {
+    const Pull due = follower_.take_pull(ShardId{1}, now_ns_).value();
+    follower_.on_answer(ShardId{1}, encode_pull_answer(slower.answer(due.cursor)), now_ns_);
+  };
+  pull();
+  EXPECT_FALSE(follower_.take_pull({}, INT64_MAX / 2));
+  put("forwarded", "1");
+  pull_slower();
+  pull_slower();
+  EXPECT_FALSE(follower_.is_complete());
+  pull();
+  EXPECT_TRUE(follower_.is_complete());
+  EXPECT_EQ(json_of("forwarded"), "1");
+}
+
 TEST_F(ReplicaFollowerTest, ASlowHostLearnsOfAnErasureWhoseTombstoneIsGone) {
   put("kept", "1");
   put("erased", "1");

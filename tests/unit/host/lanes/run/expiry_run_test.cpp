@@ -122,6 +122,20 @@ TEST_F(ExpiryPart, ABacklogDoesNotDelayExpiryWhileTheMemoryForRowsIsFull) {
   EXPECT_EQ(expired_after(100), 1U);
 }
 
+TEST_F(ExpiryPart, AShardWithoutAPartitionWaitsForTheRecordsThatOthersForward) {
+  TypePolicy policy;
+  policy.source_count = 1;
+  open(policy);
+  run("a1", "x");
+  SourceOutline outline{
+      .source = {}, .type = type_, .partition_counts = {{"in", 1}}, .forwarded_until_ms = 0};
+  sources_.set_outline(outline);
+  EXPECT_EQ(expired_after(2 * hour_ms), 0U);
+  outline.forwarded_until_ms = now_ns_ / ns_per_ms;
+  sources_.set_outline(outline);
+  EXPECT_EQ(expired_after(100), 1U);
+}
+
 TEST_F(ExpiryPart, ABacklogRunsBeforeItsEntitiesExpire) {
   TypePolicy policy;
   policy.partial_sources = {{0}};

@@ -1,0 +1,39 @@
+#include "host/sources/misplaced_records.hpp"
+
+#include <fmt/core.h>
+
+#include "host/config/type_settings.hpp"
+
+namespace shoal::sources {
+
+// Each partitioner is a hash modulo the count, so a multiple of the shard count keeps a key in its shard.
+std::string why_scattered(const config::Source& source, const PartitionCounts& counts,
+                          std::uint32_t shard_count) {
+  for (const auto& [topic, count] : counts) {
+    if (count % shard_count == 0) continue;
+    return fmt::format("topic {} has {} partitions, but type {} has {} shards", topic, count, source.type,
+                       shard_count);
+  }
+  return "";
+}
+
+std::string placement_advice(const config::Config& config, const config::Source& source,
+                             std::uint32_t partition_count) {
+  const config::EntityType& type = settings_of(config, source.type);
+  const bool is_durable = type.durability != config::Durability::none;
+  if (type.workers || (type.has_workers() && is_durable && !source.joins_group()))
+    return "use a topic with one partition for each worker";
+  if (!is_durable) {
+    return fmt::format("set types.{}.shards = {} with 'shoal apply --allow reset', which resets its entities",
+                       source.type, partition_count);
+  }
+  const bool joins = !type.has_workers() && joins_topics(config, source.type);
+  std::string keys = source.joins_group() ? "assignment = \"shards\"" : "";
+  if (joins || source.misplaced_records)
+    keys += fmt::format("{}misplaced_records = \"forward\"", keys.empty() ? "" : " and ");
+  return fmt::format("{}set {} in source {} with 'shoal apply'{}",
+                     source.joins_group() ? "stop the group's other consumers, and " : "", keys, source.name,
+                     joins ? ", which gives up the timestamp order across topics" : "");
+}
+
+}  // namespace shoal::sources

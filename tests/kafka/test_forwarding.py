@@ -1,0 +1,313 @@
+"""Goal: a durable type gets each record once from topics of any shape, and a source that holds misplaced
+records loses none if the operator follows `shoal why`. Method: each round has one record for each key, and
+each entity lists its rounds."""
+
+import json
+import os
+import pathlib
+import random
+import re
+import sys
+import tempfile
+import unittest
+
+import requirements
+import shoal_host
+import topics
+from broker import free_ports
+from host_case import HostCase
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "process" / "cluster"))
+
+from cluster_hosts import PATIENT, Member  # noqa: E402
+
+KEYS = [str(number) for number in range(60)]
+JAVA, PYTHON, SARAMA = "murmur2_random", "consistent_random", "fnv1a_random"
+YEAR_2200_MS = 7_258_118_400_000
+
+
+class RoundsCase(HostCase):
+    def prepare(self, partitions, **settings):
+        self.topic = self.id().rpartition(".test_")[2][:50]
+        self.out = f"{self.topic}.out"
+        topics.create(self.bootstrap, {self.topic: partitions, self.out: 1})
+        self.source = {"name": "in", "topics": [self.topic], "type": "tally", "message": "round"}
+        self.source |= {"group": self.topic, "dead_letter_topic": ""}
+        module = os.environ["SHOAL_ROUNDS_MODULE"]
+        self.tables = shoal_host.configuration(self.bootstrap, module, self.source, {"out": self.out})
+        self.tables["types.tally"] = {"durability": "state", **settings}
+        self.tables["types.viewer"] = {"shards": 1}
+        directory = self.enterContext(tempfile.TemporaryDirectory())
+        self.tables["journal"] = {"lease_ms": 100, "directory": directory}
+        self.rounds = 0
+
+    def other_topic(self, partitions):
+        topics.create(self.bootstrap, {f"{self.topic}.other": partitions})
+        return f"{self.topic}.other"
+
+    def start(self):
+        self.host = self.enterContext(shoal_host.Host(self.tables, lanes=2))
+        return self.host.start_ready()
+
+    def start_cluster(self):
+        ports = free_ports(2)
+        seeds, cluster = [f"127.0.0.1:{ports[0]}"], {**PATIENT, "members_min": 2}
+        hosts = [Member(name, port, seeds, cluster, self.tables) for name, port in zip("ab", ports)]
+        for host in hosts:
+            self.enterContext(host).start()
+        for host in hosts:
+            self.wait_ready(host)
+        self.host = hosts[0]
+        return hosts
+
+    def send(self, count=1, partitioner=JAVA, topic=None):
+        rounds = range(self.rounds, self.rounds + count)
+        records = [(key, json.dumps({"round": number})) for number in rounds for key in KEYS]
+        topics.produce(self.bootstrap, topic or self.topic, records, partitioner)
+        self.rounds += count
+
+    def grow(self, partitions):
+        topics.add_partitions(self.bootstrap, self.topic, partitions)
+
+    def rounds_of(self, key):
+        code, state = self.host.ask("tally", key, "get")
+        if code != 200:
+            raise OSError(state)
+        return state["rounds"]
+
+    def expect(self, order=list, rounds=None):
+        """Waits until each entity has had each round once. With `sorted`, their order does not matter."""
+        wanted = list(range(self.rounds)) if rounds is None else rounds
+        for key in KEYS:
+            self.host.wait_equal(wanted, lambda key=key: order(self.rounds_of(key)), f"the rounds of {key}")
+
+    def command(self, *words, code=0):
+        exit_code, out, err = self.host.shoal(*words, seconds=120)
+        self.assertEqual(code, exit_code, out + err)
+        return out + err
+
+    def why(self, pattern):
+        """Waits until `shoal why` prints the pattern, and returns the match."""
+
+        def text():
+            return self.host.shoal("why")[1]
+
+        return self.host.wait(lambda: re.search(pattern, text()), lambda: f"{pattern} in {text()}", every=0.2)
+
+    def apply(self, *options, code=0):
+        return self.host.apply(shoal_host.application_of(self.tables), *options, code=code)
+
+
+class Forwarding(RoundsCase):
+    def test_growth_under_a_backlog_keeps_the_order_of_each_key(self):
+        self.prepare(4)
+        self.send()
+        self.start().wait_finished(len(KEYS))
+        self.assertEqual(0, self.host.source()["forwarded_total"])
+        self.command("source", "pause", "in")
+        self.send(50)
+        self.grow(6)
+        self.send(5)
+        self.host.wait_equal(6, lambda: len(self.host.source()["partitions"]), "the partitions")
+        self.command("source", "resume", "in")
+        self.expect()
+        records = topics.read(self.bootstrap, self.topic)
+        homes = {one.key: one.partition for one in records if json.loads(one.value)["round"] == 0}
+        misplaced = sum(one.partition % 4 != homes[one.key] for one in records)
+        self.why(rf"% of its records \({misplaced} of {len(records)}\): .* 6 partitions, .* has 4 shards")
+        self.host.wait(lambda: self.host.shoal("why", "tally")[0] == 0, "forwarding is not an issue")
+        self.assertRegex(self.host.get("/metrics")[1], rf"records_forwarded_total{{.*}} {misplaced}\n")
+
+    def test_topics_with_fewer_and_more_partitions_than_shards(self):
+        self.prepare(2, shards=5, source_order="arrival")
+        other = self.other_topic(7)
+        self.source["topics"].append(other)
+        self.send(3)
+        self.send(3, PYTHON, other)
+        self.start()
+        self.expect(sorted)
+        self.assertEqual(5, next(t["shards"] for t in self.host.status()["types"] if t["name"] == "tally"))
+
+    def test_a_running_type_gets_a_source_with_any_partition_count(self):
+        self.prepare(3, shards=8)
+        self.tables["sources"] = []
+        self.send(2, PYTHON)
+        self.start()
+        self.tables["sources"] = [self.source]
+        self.apply()
+        self.expect()
+
+    def test_producers_change_their_partitioner_while_the_host_is_down(self):
+        self.prepare(4)
+        self.send(1, PYTHON)
+        self.start()
+        self.expect()
+        for partitioner, count in ((SARAMA, 20), (JAVA, 3)):  # the newest keys fit another one, and then none
+            self.host.kill()
+            self.send(count, partitioner)
+            self.host.start_ready()
+            self.expect()
+            self.why("has forwarded .* another partitioner")
+
+    def test_latest_reads_new_partitions_of_shards_that_had_none(self):
+        self.prepare(2, shards=6)
+        self.source["start"] = "latest"
+        self.send()
+        self.start()
+        self.send()
+        self.expect(rounds=[1])
+        self.host.kill()
+        self.grow(9)
+        self.send()
+        self.host.start_ready()
+        self.expect(rounds=[1, 2])
+
+    def test_a_cluster_follows_growth_and_resets_every_shard(self):
+        self.prepare(2, shards=8)
+        self.source["start"] = "latest"
+        hosts = self.start_cluster()
+        for host in hosts:
+            host.wait_finished(0)
+        self.send()
+        self.expect()
+        self.grow(3)
+        self.send()
+        self.expect()
+        for host in reversed(hosts):
+            self.assertEqual(0, host.stop())
+        self.grow(5)
+        self.send()
+        self.start_cluster()
+        self.expect()
+        self.command("source", "pause", "in")
+        refusal = self.command("source", "seek", "in", "--to", "0=0", "--reset-state", "--yes", code=1)
+        self.assertIn("seek all partitions", refusal)
+        reset = ("source", "seek", "in", "--to", "earliest", "--reset-state", "--yes")
+        self.host.wait(lambda: self.host.shoal(*reset)[0] == 0, "the shards have settled, and are reset")
+        self.expect(rounds=[])
+        self.command("source", "resume", "in")
+        self.expect(sorted)
+
+    def test_entities_expire_on_a_host_that_reads_no_partition(self):
+        self.prepare(1, shards=4, erase_after="2s")
+        hosts = self.start_cluster()
+        self.send()
+
+        def expired():
+            return sum(one["expired_total"] for host in hosts for one in host.status()["types"])
+
+        self.host.wait_equal(len(KEYS), expired, "the expired entities")
+
+    def test_lag_and_a_pause_wait_for_a_forwarded_record(self):
+        self.prepare(1, shards=2, partitioner="number")
+        self.start().ask("tally", "1", "close", {"closed": True})
+        self.produce(self.topic, [("1", '{"round": 0}')])
+        self.host.wait_equal(1, lambda: self.host.source()["done_total"], "the logged records")
+        self.assertEqual(1, self.host.source()["lag"])
+        self.host.kill()
+        self.host.start().wait_equal(1, lambda: self.host.source()["forwards_pending"], "the recovered ones")
+        self.host.wait_equal(1, lambda: self.host.source()["lag"], "the lag")
+        pause = ("source", "pause", "in")
+        self.host.wait(lambda: "1 forwarded" in self.host.shoal(*pause, "--timeout", "1s")[2], "no drain")
+        self.assertIn("1 forwarded", self.command("source", "seek", "in", "--to", "latest", "--yes", code=1))
+        self.host.ask("tally", "1", "close", {"closed": False})
+        self.command(*pause)
+        self.assertEqual(([0], 0), (self.rounds_of("1"), self.host.source()["lag"]))
+
+    def test_a_future_timestamp_at_a_gate_is_named_and_prevents_a_reset(self):
+        self.prepare(2, partitioner="number")
+        self.start()
+        oversized = json.dumps({"round": 0, "filling": random.Random(1).randbytes(450_000).hex()})
+        self.produce(self.topic, [("1", oversized, 0)])
+        self.why("record_misplaced")
+        producer = topics.producer(self.bootstrap)
+        producer.produce(self.topic, key="0", value='{"round": 1}', partition=1, timestamp=YEAR_2200_MS)
+        self.assertEqual(0, producer.flush(60))
+        self.why(rf"future_timestamp.*\n.*{YEAR_2200_MS} .*{self.topic}/0")
+        self.command("source", "pause", "in")
+        reset = ("source", "seek", "in", "--to", "latest", "--reset-state", "--yes")
+        self.command(*re.search("'shoal (.*)'", self.command(*reset, code=1))[1].split())
+        self.host.wait_equal([1], lambda: self.rounds_of("0"), "the rounds")
+        self.host.wait_equal(0, lambda: self.host.source()["forwards_pending"], "the pending records")
+        self.command(*reset)
+        self.assertEqual([], self.rounds_of("0"))
+
+    def test_the_first_replica_has_the_forwarded_backlog(self):
+        self.prepare(1, shards=4, replicated=True)
+        views = self.other_topic(1)
+        source = {**self.source, "name": "views", "topics": [views], "type": "viewer", "message": "view"}
+        self.tables["sources"].append(source)
+        self.tables["types.viewer"]["reads"] = ["tally"]
+        self.send(100)
+        self.produce(views, [("all", json.dumps({"ids": KEYS}))])
+        self.start().wait_equal(1, lambda: self.host.status()["sources"][1]["done_total"], "the views")
+        self.assertEqual((200, {"seen": 100 * len(KEYS)}), self.host.ask("viewer", "all", "get"))
+
+
+class Holding(RoundsCase):
+    def start_and_grow(self):
+        self.send()
+        self.start()
+        self.expect()
+        self.grow(6)
+        self.send(3)
+
+    def follow(self, advice):
+        """Applies the keys of the source that the advice names."""
+        self.source.update(re.findall(r'(\w+) = "(\w+)"', advice))
+        self.apply()
+
+    def test_a_type_that_is_not_durable_adopts_the_new_count(self):
+        self.prepare(4, durability="none")
+        self.start_and_grow()
+        count, options = self.why(r"set types.tally.shards = (\d+) with 'shoal apply (.*?)'").groups()
+        self.tables["types.tally"]["shards"] = int(count)
+        self.apply(*options.split())
+
+        def emitted():
+            return sorted((one.key.decode(), int(one.value)) for one in topics.read(self.bootstrap, self.out))
+
+        self.host.wait_equal(sorted((key, n) for key in KEYS for n in range(4)), emitted, "the outputs")
+        self.wait_ready(self.host)
+
+    def test_a_join_opts_into_forwarding(self):
+        self.prepare(4)
+        self.source["topics"].append(self.other_topic(4))
+        self.start_and_grow()
+        self.follow(self.why("set (.*) in source in with 'shoal apply', which gives up")[1])
+        self.expect()
+        self.wait_ready(self.host)
+
+    def test_a_source_leaves_its_group(self):
+        self.prepare(4)
+        self.source["assignment"] = "group"
+        self.start_and_grow()
+        self.follow(self.why("set (.*?) in source in with 'shoal apply'")[1])
+        self.expect()
+        self.wait_ready(self.host)
+
+    def add_source(self):
+        self.tables["sources"].append({**self.source, "name": "more", "topics": [self.other_topic(4)]})
+
+    def test_an_added_source_makes_a_join_that_holds(self):
+        self.prepare(4)
+        self.start()
+        self.add_source()
+        self.apply()
+        self.grow(6)
+        self.send()
+        self.why("which gives up the timestamp order")
+        self.assertEqual(0, self.host.source()["forwarded_total"])
+
+    def test_an_added_source_must_not_stop_one_that_forwards(self):
+        self.prepare(4)
+        self.start_and_grow()
+        self.expect()
+        self.add_source()
+        self.follow(re.search("set (.*) in source in ", self.apply(code=1))[1])
+        self.send()
+        self.expect()
+
+
+if __name__ == "__main__":
+    requirements.main_guard(unittest.main)
