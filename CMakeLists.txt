@@ -13,6 +13,7 @@ set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
 set(CMAKE_UNITY_BUILD_BATCH_SIZE 32)
 
 set(SHOAL_SANITIZER "" CACHE STRING "Sanitizers: empty, \"address,undefined\" or \"thread\"")
+option(SHOAL_REGISTRY "Build the module registry, which needs libprotobuf. The tests need it" ON)
 option(SHOAL_TESTS "Build the tests" ON)
 option(SHOAL_TEST_WARNING_AS_ERROR "Treat warnings in the tests' sources as errors" OFF)
 option(SHOAL_BENCH "Build the programs of ./dev bench" OFF)

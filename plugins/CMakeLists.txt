@@ -19,6 +19,12 @@ target_link_libraries(topic PRIVATE shoal_options)
 add_subdirectory(word-count)
 target_link_libraries(word-count PRIVATE shoal_options)
 
+if(SHOAL_REGISTRY)
+  add_subdirectory(registry)
+  target_link_libraries(registry PRIVATE shoal_options)
+  install(TARGETS registry DESTINATION lib/shoal/modules COMPONENT modules)
+endif()
+
 find_library(XGBOOST_LIBRARY xgboost)
 find_program(XGBOOST_PROGRAM xgboost)
 if(XGBOOST_LIBRARY AND XGBOOST_PROGRAM AND NOT SHOAL_SANITIZER)

@@ -16,6 +16,7 @@ COMPILED_IN = (
     "/usr/include/boost/version.hpp",
     "/usr/include/CLI/CLI.hpp",
     "/usr/include/concurrentqueue",
+    "/usr/include/google/protobuf/descriptor.h",
     "/usr/include/nlohmann/json.hpp",
     "/usr/include/protozero/version.hpp",
     "/usr/include/toml++/toml.h",

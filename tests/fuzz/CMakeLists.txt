@@ -65,6 +65,7 @@ shoal_fuzz_target(sdk_json shoal::json shoal::msgpack nlohmann_json::nlohmann_js
 shoal_fuzz_target(sdk_msgpack shoal::msgpack)
 shoal_fuzz_target(sdk_row shoal::msgpack)
 shoal_fuzz_target(sdk_state shoal::testkit shoal::json shoal::msgpack)
+shoal_fuzz_target(registry_record registry_linked)
 shoal_fuzz_target(tracing shoal_otlp)
 shoal_fuzz_target(section shoal_envelopes)
 set(section_sources messages/entity_ref.cpp messages/hosts.cpp remote/wire.cpp)

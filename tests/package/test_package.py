@@ -129,7 +129,8 @@ class Package(unittest.TestCase):
         cart = "./shoal module check 'my tools/lib/shoal/modules/shopping-cart.so'"
         self.assertIn("libsqlite3.so.0", self.system.run(cart, succeeds=False, user=USER))
 
-        self.system.run("apt-get update && apt-get install -y libssl3")
+        self.system.run("apt-get update && apt-get install -y libssl3 libprotobuf32")
+        run("./shoal module check 'my tools/lib/shoal/modules/registry.so'")
         self.assertRegex(run("ldd 'my tools/bin/shoal'"), r"libssl\.so\.3 => (/usr)?/lib/\w+-linux-gnu/")
 
     def test_a_system_that_is_too_old_is_told_what_it_lacks(self):

@@ -137,7 +137,7 @@ LIBRARIES = (
     ("zlib.h", ("host/kafka/*",), None),
     ("sqlite3.h", ("plugins/shopping-cart/*",), 1),
     ("xgboost/", ("plugins/model-serving/*",), 1),
-    ("curl/", ("plugins/http/*",), 1),
+    ("curl/", ("plugins/http/*", "plugins/registry/rest_client.cpp"), 2),
     ("sodium", ("host/*", "cluster/transport/keys.cpp"), None),
     ("xxhash.h", ("host/*", "journal/state_store.cpp"), None),
     ("mimalloc", ("host/*",), None),

@@ -1,0 +1,15 @@
+# Builds in this tree, and by itself with an installed SDK:
+#   cmake -S . -B build -DCMAKE_PREFIX_PATH=<where it is installed>
+cmake_minimum_required(VERSION 3.22)
+project(shoal_registry LANGUAGES CXX)
+
+if(NOT TARGET shoal::sdk)
+  find_package(shoal CONFIG REQUIRED COMPONENTS sdk json)
+endif()
+find_package(CURL 7.87 REQUIRED)
+add_subdirectory(codecs)
+
+shoal_add_module(registry
+  SOURCES framing.cpp json_rules.cpp json_schema.cpp registered_schema.cpp registry.cpp registry_api.cpp
+          rest_client.cpp schema_cache.cpp settings.cpp sink_schema.cpp
+  LINKS registry_codecs shoal::json CURL::libcurl)

@@ -1,0 +1,56 @@
+#pragma once
+// Sends rate-limited requests to a schema registry with libcurl, and fails over between its URLs. Each
+// request has its own connection, so it uses the current content of all credential files. [any-thread]
+
+#include <atomic>
+#include <condition_variable>
+#include <cstddef>
+#include <mutex>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "rate_limit.hpp"
+#include "settings.hpp"
+
+namespace shoal::registry {
+
+struct RestResponse {
+  enum class Kind {
+    ok,
+    not_found,  // by the registry's own error code, which a proxy or a wrong path does not produce
+    refused,    // the request is invalid, or conflicts with the registry's content
+  };
+
+  Kind kind = Kind::ok;
+  std::string text;  // a JSON object if `ok`, and otherwise the registry's reason
+};
+
+class RestClient {
+ public:
+  // Requires: the settings are valid, and outlive this object.
+  explicit RestClient(const Settings& settings);
+  ~RestClient();
+
+  // Sends GET, or POST if there is a body. Blocks for up to `timeout_ms` per URL. Throws Retry if no URL
+  // gives a definite answer. The result is `not_found` only after all URLs have been tried.
+  RestResponse send(const std::string& path, std::string_view body = {});
+  // Makes current and future requests fail within about a second.
+  void cancel();
+
+ private:
+  void throttle();
+
+  const Settings& settings_;
+  const std::vector<std::string> urls_;
+  std::atomic<std::size_t> preferred_url_ = 0;
+  std::atomic<bool> is_cancelled_ = false;
+  std::mutex mutex_;
+  std::condition_variable cancelled_;
+  RateLimit rate_limit_;
+};
+
+// Percent-encodes a segment of a path.
+std::string path_segment(const std::string& text);
+
+}  // namespace shoal::registry

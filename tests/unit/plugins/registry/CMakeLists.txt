@@ -1,0 +1,1 @@
+shoal_test(plugins_registry_test LABEL unit SOURCES registry_test.cpp LINKS registry_linked)
