@@ -116,6 +116,17 @@ TEST(StandardTypes, InvalidValuesNameTheirField) {
   for (const auto& [text, error] : cases) EXPECT_THAT(error_of<Booking>(text), StartsWith(error));
 }
 
+TEST(StandardTypes, OnlyAMessageMayHaveABareAlternativeOrInfinity) {
+  EXPECT_TRUE(from<Payment>("-7") == Payment(-7));
+  EXPECT_TRUE(from<Payment>(R"("cash")") == Payment("cash"));
+  EXPECT_THAT(error_of<Payment>("true"), StartsWith("expected an object, found a boolean"));
+  EXPECT_LT(from<double>(R"("-Infinity")"), -1e308);
+  for (const auto input : {shoal::detail::Input::stored, shoal::detail::Input::settings}) {
+    EXPECT_THAT(error_of<Payment>("7", {.input = input}), StartsWith("expected an object"));
+    EXPECT_THAT(error_of<double>(R"("Infinity")", {.input = input}), StartsWith("expected a number"));
+  }
+}
+
 TEST(StandardTypes, AStoredAlternativeDoesNotLoseAnUnknownField) {
   shoal::detail::PreservedFields preserved;
   EXPECT_THAT(error_of<Booking>(R"({"last":{"Card":{"digits":"","holder":""}}})",

@@ -21,6 +21,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "shoal/detail/byte_escapes.hpp"
 #include "shoal/detail/iso_time.hpp"
@@ -48,8 +49,9 @@ class ValueReader {
 
   static constexpr std::size_t name_bytes_max = 64;  // the limit for an unknown field's name in an error
 
-  [[gnu::noinline]] void read(ValueSlot slot) {
-    const Token token = in_.next();
+  [[gnu::noinline]] void read(ValueSlot slot) { assign(slot, in_.next()); }
+
+  [[gnu::always_inline]] void assign(ValueSlot slot, const Token token) {
     for (; slot.target->kind == Kind::optional; slot = slot.target->child(slot.value, 0)) {
       if (token.kind == Token::Kind::null) return slot.target->clear(slot.value);
     }
@@ -76,7 +78,7 @@ class ValueReader {
         expect(token, Token::Kind::array);
         return read_array(slot, token.number);
       case Kind::variant:
-        expect(token, Token::Kind::object);
+        if (token.kind != Token::Kind::object) return assign_bare_alternative(slot, token);
         return read_variant(slot, token.number);
       case Kind::dictionary:
         expect(token, Token::Kind::object);
@@ -201,6 +203,21 @@ class ValueReader {
     in_.leave();
     if (index == target.names.size() || in_.has_member(size, 1))
       fail_with_names("expected an object with exactly one of these fields: ", target);
+  }
+
+  // In a message, a scalar or an array selects its alternative by itself, as the value of an Avro union must.
+  [[gnu::noinline, gnu::cold]] void assign_bare_alternative(ValueSlot slot, Token token) {
+    using enum Token::Kind;
+    constexpr std::pair<Token::Kind, std::string_view> choices[] = {
+        {boolean, "boolean"}, {natural, "integer"}, {negative, "integer"}, {natural, "number"},
+        {negative, "number"}, {real, "number"},     {text, "string"},      {bytes, "string"},
+        {text, "time"},       {text, "number"},     {array, "array"}};
+    for (const auto& [kind, name] : choices) {
+      if (kind != token.kind || options_.input != Input::message) continue;
+      const std::size_t index = index_of(name, slot.target->names);
+      if (index < slot.target->names.size()) return assign(slot.target->child(slot.value, index), token);
+    }
+    mismatch("an object", token.kind);
   }
 
   // Error messages may quote the keys of settings, but not those of other input, such as a Kafka record.
