@@ -141,7 +141,7 @@ PartitionPlan SourceReader::leave(LanePartition& partition) {
     plan.needs_start = !end;
     plan.counters->forget_offsets();
     on_issue_({PartitionEvent::Kind::left, plan_.source, plan.topic, plan.partition, end.value_or(no_offset),
-               "", partition.assignment_id(), partition.misplaced() != no_offset});
+               "", partition.assignment_id()});
   }
   partition.forget_unfinished(plan.start);
   if (const auto unassigned = unassign(partition); !unassigned)
@@ -198,7 +198,7 @@ void SourceReader::report(LanePartition& partition, PartitionEvent::Kind kind, s
 void SourceReader::notify(const LanePartition& partition, PartitionEvent::Kind kind,
                           std::string reason) const {
   on_issue_({kind, plan_.source, partition.plan().topic, partition.plan().partition, partition.position(),
-             std::move(reason), partition.assignment_id()});
+             std::move(reason), partition.assignment_id(), partition.misplaced() != no_offset});
 }
 
 void SourceReader::resume_at(const std::string& topic, Partition number, Offset at) {
