@@ -96,7 +96,7 @@ class PartitionReader {
   virtual std::size_t take(PartitionSlot slot, std::span<shoal_record> records) = 0;
 
   // Looks at the partition's next records without consuming them. The result is valid, and `take` is sure to
-  // return these records, until the next other call for this slot or of `limit_prefetch`. Only joins call it.
+  // return these records, until the next other call for this slot or of `limit_prefetch`.
   virtual Preview peek(PartitionSlot) { return {}; }
   // Whether the partition waits for memory. `take` and `peek` then return nothing, and ask for its
   // resumption.

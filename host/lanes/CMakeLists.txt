@@ -23,6 +23,7 @@ shoal_library(shoal_lanes PRECOMPILED lanes
     intake/handover.cpp
     intake/lane_partition.cpp
     intake/offsets_to_commit.cpp
+    run/forward_run.cpp
     run/inspection.cpp
     lane.cpp
     run/lane_checkpoints.cpp
@@ -62,6 +63,7 @@ shoal_library(shoal_lanes PRECOMPILED lanes
     context/shard_table.cpp
     run/source_commands.cpp
     intake/record_preparer.cpp
+    intake/pending_forwards.cpp
     intake/shard_joins.cpp
     intake/source_reader.cpp
     intake/timestamp_merge.cpp
@@ -81,6 +83,7 @@ shoal_library(shoal_lanes PRECOMPILED lanes
     durable/pending_emits.cpp
     durable/positions.cpp
     durable/publisher.cpp
+    durable/record_forwarder.cpp
     durable/remembered_log.cpp
     durable/shard_journal.cpp
     durable/shard_letters.cpp
@@ -178,6 +181,7 @@ shoal_library(shoal_lanes PRECOMPILED lanes
     turns/row_changes.cpp
     turns/retained.cpp
     turns/entity_watches.cpp
+    turns/forwarded_record.cpp
     turns/id_format.cpp
     turns/letter.cpp
     turns/letter_wire.cpp

@@ -114,6 +114,7 @@ bool Lane::work() {
   worked |= messages_.run(rollouts_.has_work() ? batches_while_switching : batches_at_once);
   worked |= messages_.replies().run_ordered();
   worked |= messages_.letters().run(sources_);
+  if (!messages_.slow().is_held()) worked |= forwards_.run();
   if (!messages_.slow().is_held()) worked |= records_.run();
   worked |= expiry_.run();
   worked |= messages_.replica_homes().run();
@@ -158,6 +159,7 @@ void Lane::tick() {
   due_.start_remembered();
   tick_breakers(ctx_);
   tells_.send_again();
+  forwards_.tick();
   messages_.replies().tick();
   ctx_.shards.expire_requests(ctx_.steady_ns());
   outflow_.outputs().retry_refused();

@@ -27,6 +27,7 @@
 #include "host/lanes/run/edit_run.hpp"
 #include "host/lanes/run/entity_details.hpp"
 #include "host/lanes/run/expiry_run.hpp"
+#include "host/lanes/run/forward_run.hpp"
 #include "host/lanes/run/inspection.hpp"
 #include "host/lanes/run/ready_run.hpp"
 #include "host/lanes/run/replica_run.hpp"
@@ -226,6 +227,7 @@ class Lane {
   LaneSources sources_{ctx_};
   RecordRun records_{ctx_, outflow_, sources_};
   ReliableTells tells_{ctx_, outflow_};
+  ForwardRun forwards_{ctx_, outflow_, sources_, records_, tells_};
   MessageRun messages_{ctx_, outflow_, tells_, [this] { run_tasks(); }};
   ReadyRun ready_{ctx_, outflow_, records_, messages_};
   CrashRun crashes_{ctx_, outflow_, ready_};

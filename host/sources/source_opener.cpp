@@ -165,6 +165,7 @@ void SourceOpener::give_to_lanes(const Source& source, const std::vector<lanes::
   plan.assignment = source.assignment;
   plan.commits = source.config->offsets == config::OffsetStorage::group;
   plan.misplaced = source.misplaced_records();
+  plan.is_gated = source.type_settings().source_order == "timestamp" && !source.config->has_id_in_message();
   plan.refuses_crashing = source.config->crashing_records == "refuse";
   plan.commit_note = text_of(note_);
   plan.last_commit_note = text_of(last_note);

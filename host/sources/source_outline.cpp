@@ -41,6 +41,7 @@ std::int64_t forwarded_until_ms(Source& source) {
 void publish_outline(Source& source) {
   lanes::SourceOutline outline{.source = source.index,
                                .type = source.type->number,
+                               .name = source.config->name,
                                .definition = source.definition(),
                                .partition_counts = source.counts,
                                .is_partial = !source.config->partitions.empty(),

@@ -5,6 +5,7 @@
 
 #include "host/lanes/messages/lane_clock.hpp"
 #include "host/lanes/turns/dead_letter_record.hpp"
+#include "host/lanes/turns/forwarded_record.hpp"
 #include "host/lanes/turns/partition_plan.hpp"
 
 namespace shoal::lanes {
@@ -34,6 +35,11 @@ DeadLetterRecord::Cause cause_of(const Turn& turn, const Envelope& tell, DeadLet
           turn.error(),
           message_name_of(turn, tell.type(), tell.message()),
           stamp};
+}
+
+// Whether the tell carries a record whose source has no dead-letter topic.
+bool is_only_counted(const Envelope& tell) {
+  return tell.is_forward() && !ForwardedRecord(to_view(tell.body())).letter_sink();
 }
 
 DeadLetterRecord successor_of(const Turn& turn, const Letter& earlier, DeadLetterReason reason,
@@ -81,6 +87,13 @@ void DeadLetterEmits::oversized_acknowledged(std::uint64_t tag) {
 
 std::optional<OutputIndex> DeadLetterEmits::route(TypeNumber sender) const {
   return needs_.routes == nullptr ? std::nullopt : needs_.routes->find(needs_.type, sender);
+}
+
+// This host may not know the dead-letter topic of a removed source.
+std::optional<OutputIndex> DeadLetterEmits::route(const Turn& turn, const Envelope& tell) const {
+  const auto sink = tell.is_forward() ? ForwardedRecord(to_view(tell.body())).letter_sink() : std::nullopt;
+  const auto output = sink ? turn.options().sinks->find_logged(*sink) : std::nullopt;
+  return output ? output : route(tell.tell_mark().peer_type);
 }
 
 // The letter goes into the turn's own record if both fit, so that no crash can separate them. For a turn with
@@ -145,21 +158,23 @@ bool DeadLetterEmits::send(Turn& turn, const shoal_record& record, DeadLetterRea
 
 bool DeadLetterEmits::add_tell_to_turn(Turn& turn) const {
   const Envelope& tell = *turn.message();
+  if (is_only_counted(tell)) return true;
   DeadLetterRecord letter(tell, cause_of(turn, tell, DeadLetterReason::refused_by_turn, next_stamp(turn)));
   issue_next();
-  return send(turn, letter, route(tell.tell_mark().peer_type));
+  return send(turn, letter, route(turn, tell));
 }
 
 void DeadLetterEmits::add(Turn& turn, const Envelope& tell, DeadLetterReason reason) const {
+  if (is_only_counted(tell)) return;
   DeadLetterRecord letter(tell, cause_of(turn, tell, reason, next_stamp(turn)));
-  stage(turn, letter, tell.tell_mark().peer_type);
+  stage(turn, letter, route(turn, tell));
   issue_next();
 }
 
 void DeadLetterEmits::add(Turn& turn, const AskReply& reply, DeadLetterReason reason, bool may_rerun) const {
   DeadLetterRecord letter(reply, {{}, *turn.entity().type, reason, turn.error(), {}, next_stamp(turn)});
   if (may_rerun) letter.add_header(letter_header::rerun, "true");
-  stage(turn, letter, needs_.type);
+  stage(turn, letter, route(needs_.type));
   issue_next();
 }
 
@@ -194,8 +209,8 @@ bool DeadLetterEmits::send(Turn& turn, DeadLetterRecord& letter, std::optional<O
   return turn.send(record);
 }
 
-void DeadLetterEmits::stage(Turn& turn, DeadLetterRecord& letter, TypeNumber sender) const {
-  const auto send_letter = [&] { return send(turn, letter, route(sender)); };
+void DeadLetterEmits::stage(Turn& turn, DeadLetterRecord& letter, std::optional<OutputIndex> output) const {
+  const auto send_letter = [&] { return send(turn, letter, output); };
   if (stage(turn, send_letter)) return;
   letter.drop_value();
   stage(turn, send_letter);

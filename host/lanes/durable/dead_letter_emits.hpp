@@ -53,7 +53,11 @@ class DeadLetterEmits {
   // With `may_rerun`, a replay runs the reply's Kafka record instead of the reply.
   void add(Turn& turn, const AskReply& reply, DeadLetterReason reason, bool may_rerun = false) const;
   // Adds the dead letter for something of the shard's own that an operator has skipped.
-  void add(Turn& turn, DeadLetterRecord& letter) const { stage(turn, letter, needs_.type); }
+  void add(Turn& turn, DeadLetterRecord& letter) const { stage(turn, letter, route(needs_.type)); }
+  // Likewise, for a tell that the shard cannot deliver.
+  void add_undelivered(Turn& turn, DeadLetterRecord& letter, const Envelope& tell) const {
+    stage(turn, letter, route(turn, tell));
+  }
   // Returns the stamp for a record's letter that is too large for the log, and so is sent directly with
   // `tag`.
   LetterStamp add_oversized(const Turn& turn, const shoal_record& record, std::uint64_t tag);
@@ -72,12 +76,13 @@ class DeadLetterEmits {
   LetterStamp next_stamp(const Turn& turn) const;
   LetterStamp stamp_for(const Turn& turn, const shoal_record& record) const;
   std::optional<OutputIndex> route(TypeNumber sender) const;
+  std::optional<OutputIndex> route(const Turn& turn, const Envelope& tell) const;
   void issue_next() const { needs_.next.letters().issue(LetterId(needs_.next.letters().next_id())); }
   bool send(Turn& turn, const shoal_record& record, DeadLetterReason reason, const LetterStamp& stamp) const;
   bool stage(Turn& turn, const shoal_record& record, DeadLetterReason reason, const LetterStamp& stamp) const;
   bool stage(Turn& turn, const std::function<bool()>& send_letter) const;
   bool send(Turn& turn, DeadLetterRecord& letter, std::optional<OutputIndex> output) const;
-  void stage(Turn& turn, DeadLetterRecord& letter, TypeNumber sender) const;
+  void stage(Turn& turn, DeadLetterRecord& letter, std::optional<OutputIndex> output) const;
 
   Needs needs_;
   std::map<std::uint64_t, std::pair<LetterId, journal::SourcePosition>> oversized_;  // by tag

@@ -194,11 +194,13 @@ bool ShardJournal::give_back(std::int64_t now_ns) const {
 // An emit's id contains the sequence of its record, so that record needs space for the whole turn.
 std::uint64_t ShardJournal::begin(Turn& turn) {
   const std::size_t record_bytes_max = next_.bytes_max();
-  if (next_.bytes() > record_bytes_max / staged_share) flush();
+  // With durability `events`, a turn that is too large would discard the staged forwarded records.
+  if (next_.bytes() > record_bytes_max / staged_share || (options_.takes_events && tells_.staged_bytes() > 0))
+    flush();
   turn.send_to(options_.held->open().outputs, options_.turn);
   options_.turn->begin(reminders_);
   options_.turn->rows().begin(rows_, record_bytes_max / 2);
-  if (turn.ask_reply() == nullptr && turn.letter() == nullptr) [[likely]] {
+  if (turn.ask_reply() == nullptr && turn.letter() == nullptr && turn.message() == nullptr) [[likely]] {
     options_.turn->set_record(turn.abi()->record);
   } else if (turn.abi()->record != nullptr) {
     options_.turn->set_kept_record();

@@ -28,6 +28,7 @@
 #include "host/lanes/durable/pending_emits.hpp"
 #include "host/lanes/durable/positions.hpp"
 #include "host/lanes/durable/publisher.hpp"
+#include "host/lanes/durable/record_forwarder.hpp"
 #include "host/lanes/durable/recorder.hpp"
 #include "host/lanes/durable/remembered_log.hpp"
 #include "host/lanes/durable/shard_requests.hpp"
@@ -104,6 +105,7 @@ class ShardJournal {
   const Checkpoint& checkpoint() const { return checkpoint_; }
   DeadLetterEmits& dead_letters() { return dead_letters_; }
   ShardTells& tells() { return tells_; }
+  RecordForwarder& forwarder() { return forwarder_; }
   OpenAsks& asks() { return asks_; }
   ShardRequests& requests() { return requests_; }
   Remembered& remembered() { return remembered_.entities(); }
@@ -319,6 +321,7 @@ class ShardJournal {
   NextRecord next_;
   std::unique_ptr<Recorder> recorder_;
   DeadLetterEmits dead_letters_;
+  RecordForwarder forwarder_{{next_, positions_, tells_, *recorder_, options_.turn}};
   Checkpoint checkpoint_;
   CrashLog crashes_{appender_};
   std::unique_ptr<ContinuousReplay> continuous_;

@@ -1,6 +1,7 @@
 #include "host/lanes/durable/shard_tells.hpp"
 
 #include "host/lanes/messages/lane_clock.hpp"
+#include "host/lanes/turns/forwarded_record.hpp"
 #include "shoal/base/bytes.hpp"
 
 namespace shoal::lanes {
@@ -62,6 +63,33 @@ std::uint32_t ShardTells::collect(Turn& turn) {
     ++count;
   });
   return count;
+}
+
+TellMark ShardTells::collect_forward(const Turn& turn, ShardId receiver, const StoredTell& tell,
+                                     std::uint64_t cause) {
+  TellWindows::Window& window = windows_.window_of(forward_type, receiver, turn.abi()->now_ns / ns_per_ms);
+  windows_.add(window, tell, turn.steady_now_ns(), cause);
+  stage_last(window);
+  return {.source = window.source,
+          .peer_type = type_number_,
+          .peer_shard = shard_,
+          .number = window.next() - 1,
+          .first_pending = window.first,
+          .is_forward = true};
+}
+
+void ShardTells::recover_forwards(Placement& placement) {
+  for (const auto& [target, window] : windows_.all()) {
+    if (!window.forwards()) continue;
+    TellQueue& queue = windows_.window_of(forward_type, window.shard, window.began_ms).queue;
+    for (std::size_t index = 0; index < queue.size(); ++index) {
+      const StoredTell tell = queue.at(index);
+      const ForwardedRecord forwarded(tell.body.value_or(""));
+      queue.set_cause(index,
+                      forward_cause(forwarded.source_number(), Partition{forwarded.record().partition}));
+      placement.admits(to_bytes(tell.id), window.shard);
+    }
+  }
 }
 
 void ShardTells::stage_last(TellWindows::Window& window) {

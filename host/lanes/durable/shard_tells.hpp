@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "host/lanes/ledgers/forward_queues.hpp"
 #include "host/lanes/ledgers/tell_arrivals.hpp"
 #include "host/lanes/ledgers/tell_windows.hpp"
 #include "host/lanes/turns/turn.hpp"
@@ -42,6 +43,7 @@ class ShardTells {
   TellWindows& windows() { return windows_; }
   const TellWindows& windows() const { return windows_; }
   TellArrivals& arrivals() { return arrivals_; }
+  ForwardQueues& forwards() { return forwards_; }
 
   // Whether the turn finishes handling a received reliable tell that is not in the log yet. A turn that
   // stashes the tell does not finish handling it.
@@ -74,6 +76,10 @@ class ShardTells {
   // Gives a sequence number to each reliable tell that a successful turn has sent, keeps a copy for
   // retransmission, and stages the tell for the next log record. Returns how many tells there were.
   std::uint32_t collect(Turn& turn);
+  // Does the same for a forwarded record, and returns its mark. `cause` is its `forward_cause`.
+  TellMark collect_forward(const Turn& turn, ShardId receiver, const StoredTell& tell, std::uint64_t cause);
+  // Restores the causes of the forwarded records after a recovery, and places their ids again.
+  void recover_forwards(Placement& placement);
   // An upper bound on the size of the tells that are staged, that is, waiting to be written in the next log
   // record. It is 0 if there are none.
   std::size_t staged_bytes() const { return staged_bytes_; }
@@ -89,6 +95,7 @@ class ShardTells {
     recorded();
     windows_.clear();
     arrivals_.clear();
+    forwards_.clear();
   }
 
  private:
@@ -104,6 +111,7 @@ class ShardTells {
   SourcePositions& positions_;
   TellWindows windows_;
   TellArrivals arrivals_;
+  ForwardQueues forwards_;
   std::vector<Staged> staged_;
   std::size_t staged_bytes_ = 0;
   std::vector<journal::TellBlock> blocks_;  // the result of `blocks`

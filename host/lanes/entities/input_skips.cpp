@@ -18,7 +18,7 @@ Attachment* find_attachment(const ShardEntities& entities, std::string_view id) 
 }
 
 std::string describe_input(const ShardContext& context, const Retained& input) {
-  if (const shoal_record* record = input.record())
+  if (const shoal_record* record = input.any_record())
     return fmt::format("the record at {}/{} offset {}", to_view(record->topic), record->partition,
                        record->offset);
   if (input.reply() != nullptr) return "a reply";

@@ -15,6 +15,7 @@ namespace shoal::lanes {
 namespace {
 
 constexpr std::size_t reason_bytes_max = 1024;
+constexpr std::string_view why_unknown_message = "the type has no such message in this host's module";
 // A worker without open asks consumes at least this many records, since they may not lead to asks.
 constexpr std::size_t idle_worker_records_min = 32;
 
@@ -112,17 +113,15 @@ template <class Body, class MakeRetained>
   return DeadLetterReason::none;
 }
 
-TurnResult Shard::run(Turn& turn, const shoal_record& record, const modules::MessageType& message,
-                      std::uint64_t hash, Entity* guess, std::uint64_t tag) {
-  const std::string_view id = id_of(record);
-  const WatchedTurn watch = context_.watched(id);
-  context_.begin(
-      turn,
-      {.phase = SHOAL_PHASE_RECEIVE, .shard = context_.id, .entity_id = id, .record = &record, .tag = tag});
+template <class MakeRetained>
+[[gnu::always_inline]] inline TurnResult Shard::receive_record(Turn& turn, const shoal_record& record,
+                                                               const modules::MessageType& message,
+                                                               std::uint64_t hash, Entity* guess,
+                                                               MakeRetained&& make_retained) {
+  const std::string_view id = to_view(turn.abi()->entity_id);
   if (const auto reason = admit(turn, record, message, hash); reason != DeadLetterReason::none)
     return {reason};
   Entity* entity = entities_.find(id, hash, guess);
-  const auto make_retained = [&] { return Retained(record, message.number, tag); };
   const Blockers blocked = blockers<Work::turn>();
   if (blocked.has_any(crash_gate)) [[unlikely]]
     return defer_message(turn, entity, make_retained());
@@ -131,6 +130,33 @@ TurnResult Shard::run(Turn& turn, const shoal_record& record, const modules::Mes
   if (entity != nullptr && waiting_.has_to_wait_as_record(entities_.attachment_of(*entity))) [[unlikely]]
     return waiting_.add(turn, *entity, make_retained());
   return receive(turn, entity, id, hash, context_.body_of(record, message), make_retained);
+}
+
+TurnResult Shard::run(Turn& turn, const shoal_record& record, const modules::MessageType& message,
+                      std::uint64_t hash, Entity* guess, std::uint64_t tag) {
+  const std::string_view id = id_of(record);
+  const WatchedTurn watch = context_.watched(id);
+  context_.begin(
+      turn,
+      {.phase = SHOAL_PHASE_RECEIVE, .shard = context_.id, .entity_id = id, .record = &record, .tag = tag});
+  return receive_record(turn, record, message, hash, guess,
+                        [&] { return Retained(record, message.number, tag); });
+}
+
+TurnResult Shard::run(Turn& turn, const Envelope& tell, const ForwardedRecord& forwarded, Entity* guess) {
+  const shoal_record& record = forwarded.record();
+  const WatchedTurn watch = context_.watched(tell.id());
+  context_.begin(turn, {.shard = context_.id, .entity_id = tell.id(), .record = &record, .message = &tell});
+  const modules::MessageType* known = generations().known().find_any_message(tell.message());
+  if (known == nullptr) [[unlikely]] {
+    turn.set_error(why_unknown_message);
+    return {DeadLetterReason::unknown_message};
+  }
+  if (guard().screens() && forwarded.refuses_crashing() && guard().has_crashed(tell.id(), record)) {
+    turn.set_error(why_crashed);
+    return {DeadLetterReason::crashed};
+  }
+  return receive_record(turn, record, *known, tell.hash(), guess, [&] { return Retained(tell); });
 }
 
 TurnResult Shard::refuse(Turn& turn, const shoal_record& record, std::uint64_t tag, DeadLetterReason reason,
@@ -158,7 +184,7 @@ TurnResult Shard::run(Turn& turn, const Envelope& message, Entity* guess) {
       {.phase = SHOAL_PHASE_RECEIVE, .shard = context_.id, .entity_id = message.id(), .message = &message});
   const modules::MessageType* known = generations().known().find_any_message(message.message());
   if (known == nullptr) [[unlikely]] {
-    turn.set_error("the type has no such message in this host's module");
+    turn.set_error(why_unknown_message);
     return {DeadLetterReason::unknown_message};
   }
   const MessageBody body{known->index, known->number, message.body()};

@@ -51,6 +51,7 @@ class Shard {
   const Generations& generations() const { return context_.generations(); }
   TypeNumber type_number() const { return context_.type_number; }
   ShardId id() const { return context_.id; }
+  Placement& placement() const { return *context_.placement; }
   // Whether the type's turns run in a separate thread pool. All messages are then queued, and `pool_turns`
   // submits them to the pool.
   bool blocks() const { return context_.blocks(); }
@@ -161,6 +162,8 @@ class Shard {
                     std::string_view why) const;
   // Runs a tell or an ask.
   TurnResult run(Turn& turn, const Envelope& message, Entity* guess);
+  // Runs the Kafka record that `tell` carries.
+  TurnResult run(Turn& turn, const Envelope& tell, const ForwardedRecord& forwarded, Entity* guess);
   // Runs the asker's `on_reply`, and first activates the asker if necessary. The reply overtakes the asker's
   // queued messages.
   TurnResult run(Turn& turn, const AskReply& reply);
@@ -314,6 +317,9 @@ class Shard {
   TurnResult receive_retained(Turn& turn, Entity* entity, std::string_view id, const Retained& retained);
   TurnResult enqueue(Turn& turn, std::string_view id, Retained retained);
   std::size_t worker_capacity() const;
+  template <class MakeRetained>
+  TurnResult receive_record(Turn& turn, const shoal_record& record, const modules::MessageType& message,
+                            std::uint64_t hash, Entity* guess, MakeRetained&& make_retained);
   template <class Body, class MakeRetained>
   TurnResult receive(Turn& turn, Entity* entity, std::string_view id, std::uint64_t hash, const Body& body,
                      MakeRetained&& make_retained);

@@ -284,7 +284,7 @@ inline TurnStart ShardContext::start_of(const Retained& retained, const Entity& 
   const bool is_record = retained.record() != nullptr;
   TurnStart start = start_of(SHOAL_PHASE_RECEIVE, entity);
   if (is_record) start.tag = retained.tag();
-  start.record = retained.record();
+  start.record = retained.any_record();
   start.message = is_record ? nullptr : &retained.envelope();
   return start;
 }
@@ -296,7 +296,8 @@ inline MessageBody ShardContext::body_of(const shoal_record& record,
 
 inline MessageBody ShardContext::body_of(const Retained& retained) const {
   const modules::KnownType& known = generations().known();
-  if (retained.record() != nullptr) return body_of(*retained.record(), known.message(retained.message()));
+  if (retained.any_record() != nullptr)
+    return body_of(*retained.any_record(), known.message(retained.message()));
   const Envelope& message = retained.envelope();
   if (retained.letter() && retained.letter()->record() != nullptr)
     return body_of(*retained.letter()->record(), known.message(message.message()));

@@ -21,6 +21,7 @@ enum class ShardList : std::uint8_t {
   to_fetch,       // the shard needs states from the state store
   resending,      // some of the shard's outputs are unacknowledged
   acknowledging,  // the shard has received tells since the last commit, and must acknowledge them
+  forwarded_to,   // the shard has forwarded records in its queues
   leaving,        // the shard wants to release its log, but cannot yet
   deferring,      // the shard has deferred turns (see CrashGuard)
   replying,       // the shard has replies to ordered asks that are next in their order

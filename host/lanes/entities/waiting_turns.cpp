@@ -32,7 +32,9 @@ bool WaitingTurns::has_capacity(Turn& turn, const Retained& retained,
   const std::size_t bytes = !entity_bytes || (context_.blocks() && *entity_bytes == 0)
                                 ? std::min(retained.bytes(), retained_bytes_max)
                                 : retained.bytes();
-  const RetainedBytes now{entity_bytes.value_or(0), context_.memory->retained_message_bytes()};
+  RetainedBytes now{entity_bytes.value_or(0), context_.memory->retained_message_bytes()};
+  // Forwarded records leave half of the type's limit to the messages for which they may be waiting.
+  if (retained.any_record() != nullptr) now.of_type *= 2;
   if (!retained.is_message() || now.has_capacity_for(bytes)) return true;
   turn.set_error("too many messages are queued for the entity, or for its type");
   return false;
@@ -90,8 +92,8 @@ bool WaitingTurns::has_next(const Entity& entity, Attachment& attachment) const 
   attachment.holds_tells = attachment.has_held_tells();
   while (attachment.holds_records && !waiting.empty()) {
     const Retained& next = waiting.front();
-    const bool is_tell = next.is_message() && next.envelope().has_tell_mark();
-    if (is_tell ? !is_breaker_open && !attachment.holds_tells : next.record() == nullptr) break;
+    const bool is_tell = next.is_message() && next.envelope().has_tell_mark() && next.any_record() == nullptr;
+    if (is_tell ? !is_breaker_open && !attachment.holds_tells : next.any_record() == nullptr) break;
     attachment.holds_tells = attachment.holds_tells || is_tell;
     attachment.retained_bytes -= waiting.front().bytes();
     attachment.held.splice(attachment.held.end(), waiting, waiting.begin());

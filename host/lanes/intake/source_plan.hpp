@@ -43,6 +43,8 @@ struct SourcePlan {
   std::string commit_note;       // the metadata for the offset commits
   std::string last_commit_note;  // the metadata for the final offset commit
   config::MisplacedRecords misplaced = config::MisplacedRecords::hold;
+  // Whether a forwarded record waits for the older records in its receiver's own partitions.
+  bool is_gated = false;
   bool refuses_crashing = true;  // if false, a record that has crashed a host runs again
   bool is_held = false;          // if true, nothing is read before `resume`
   bool is_paused = false;        // an operator has paused the source
@@ -73,6 +75,7 @@ struct SourceOutline {
 
   SourceIndex source;
   TypeNumber type;
+  std::string name{};
   std::uint64_t definition = 0;                             // see TypePolicy::definition
   std::map<std::string, std::uint32_t> partition_counts{};  // by topic
   bool is_partial = false;                                  // the source reads only some partitions

@@ -61,6 +61,11 @@ class SourceReader {
   std::optional<Batch> take_from(LanePartition& partition, std::size_t records_max = batch_records_max);
   // See PartitionReader::peek. Requires: no batch is out, and the partition has no blocker.
   kafka::Preview peek(LanePartition& partition);
+  // Like `peek`, but has no requirements, and resumes no partition. It may show the last finished record.
+  kafka::Preview preview(const LanePartition& partition) {
+    const bool is_fetched = partition.is_assigned() && !partition.has_failed() && !is_suspended(partition);
+    return is_fetched ? consumer_->peek(partition.slot()) : kafka::Preview{};
+  }
   bool is_suspended(const LanePartition& partition) const {
     return consumer_->is_suspended(partition.slot());
   }

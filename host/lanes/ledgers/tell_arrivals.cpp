@@ -11,6 +11,7 @@ TellArrival TellArrivals::classify(const TellMark& tell, HostIndex from) {
   sender.type = tell.peer_type;
   sender.host = from;
   sender.is_ack_due = true;
+  sender.forwards = tell.is_forward;
   // Tells that the sender knows to be acknowledged were committed here, whatever this log has of them.
   const Offset acknowledged{static_cast<std::int64_t>(tell.first_pending)};
   if (acknowledged > low_of(tell))

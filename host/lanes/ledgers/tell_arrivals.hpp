@@ -51,6 +51,11 @@ class TellArrivals {
 
   // Schedules an acknowledgement to the sender.
   void acknowledge_later(const TellMark& tell) { sender_of(tell).is_ack_due = true; }
+  // Asks one sender to retransmit its unacknowledged tells.
+  void want_again(const TellMark& tell) { sender_of(tell).wants_again = sender_of(tell).is_ack_due = true; }
+  // These two functions set TellMark::is_gated in the acknowledgements to the sender.
+  void gate_closed(const TellMark& tell) { sender_of(tell).is_gated = sender_of(tell).is_ack_due = true; }
+  void gate_opened(const TellMark& tell) { sender_of(tell).is_gated = false; }
   // Asks the senders to retransmit the refused tells; call it when there may be capacity again. Returns true
   // if any tells were refused.
   bool want_refused();
@@ -93,6 +98,8 @@ class TellArrivals {
     bool is_ack_due = false;
     bool was_refused = false;
     bool wants_again = false;
+    bool forwards = false;
+    bool is_gated = false;
   };
 
   // Tells arrive in runs from one sender, so a run needs only one search.
@@ -119,6 +126,8 @@ void TellArrivals::take_acknowledgements(Tell&& tell) {
         ShardId{static_cast<std::uint32_t>(mark.is_volatile ? ~key.partition.value : key.partition.value)};
     mark.number = static_cast<std::uint64_t>(low_of(mark).value);
     mark.again = sender.wants_again;
+    mark.is_forward = sender.forwards;
+    mark.is_gated = sender.is_gated;
     sender.wants_again = false;
     tell(mark.peer_shard, sender.type, sender.host, mark);
   }

@@ -25,8 +25,8 @@ class TellQueue {
   bool empty() const { return size() == 0; }
   std::size_t bytes() const { return offset_of(size()) - offset_of(0); }
 
-  // `cause` is set only by a sender without a log. It identifies the Kafka record whose offset commit waits
-  // for the tell.
+  // For a sender without a log, `cause` identifies the Kafka record whose offset commit waits for the tell.
+  // For a forwarded record, it is a `forward_cause`. Otherwise it is 0.
   void push(const StoredTell& tell, std::uint64_t cause = 0);
   void pop_front(std::size_t count);
   void pop_back();
@@ -35,6 +35,7 @@ class TellQueue {
   std::string_view encoded(std::size_t index, std::size_t count) const;
 
   std::uint64_t cause(std::size_t index) const { return tells_[first_ + index].cause; }
+  void set_cause(std::size_t index, std::uint64_t cause) { tells_[first_ + index].cause = cause; }
   // Whether the tell is in a log record whose sequence number is at most `sequence`.
   bool is_logged_by(std::size_t index, std::uint64_t sequence) const {
     const std::uint64_t record = tells_[first_ + index].record;

@@ -17,24 +17,33 @@ std::uint8_t TellWindows::distance() const {
   if (!is_blocked()) return 0;
   std::uint8_t nearest = cycle_distance - 1;
   for (const auto& [target, window] : windows_) {
-    if (!window.queue.empty()) nearest = std::min(nearest, window.distance);
+    if (!window.queue.empty() && !window.forwards()) nearest = std::min(nearest, window.distance);
   }
   return nearest + 1;
+}
+
+std::int64_t TellWindows::stalled_stream_time_ms() const {
+  std::int64_t time_ms = no_event_time;
+  if (forward_bytes_ < forward_limit_) return time_ms;
+  for (const auto& [target, window] : windows_) {
+    if (window.forwards() && !window.queue.empty()) time_ms = std::max(time_ms, window.newest_ms);
+  }
+  return time_ms;
 }
 
 const TellWindows::Window* TellWindows::oldest() const {
   const Window* oldest = nullptr;
   for (const auto& [target, window] : windows_) {
-    if (window.queue.empty() || window.moved_ns == 0) continue;
+    if (window.queue.empty() || window.moved_ns == 0 || window.is_gated) continue;
     if (oldest == nullptr || window.moved_ns < oldest->moved_ns) oldest = &window;
   }
   return oldest;
 }
 
 // Another log of the same shard, which begins with the same numbers, is another source.
-std::uint32_t TellWindows::source_of(std::int64_t began_ms) const {
-  std::string name("from:");
-  name.append(type_).append("/").append(std::to_string(began_ms));
+std::uint32_t TellWindows::source_of(const Window& window) const {
+  std::string name(window.forwards() ? "forwarded:" : "from:");
+  name.append(type_).append("/").append(std::to_string(window.began_ms));
   return journal::type_number(name).value;
 }
 
@@ -60,7 +69,7 @@ TellWindows::Window& TellWindows::open_window(std::string_view type, ShardId sha
     window.began_ms = known->last.timestamp_ms;
     window.first = static_cast<std::uint64_t>(std::max(known->last.offset.value + 1, known->low.value));
   }
-  window.source = source_of(window.began_ms);
+  window.source = source_of(window);
   return window;
 }
 
@@ -69,11 +78,13 @@ void TellWindows::add(Window& window, const StoredTell& tell, std::int64_t now_n
     window.pause_ns = times_.resend_after_ns;
     window.due_ns = now_ns + window.pause_ns;
     window.moved_ns = now_ns;
+    window.newest_ms = no_event_time;
   }
+  window.newest_ms = std::max(window.newest_ms, tell.event_time_ms);
   const std::size_t before = window.queue.bytes();
   window.queue.push(tell, cause);
   ++size_;
-  bytes_ += window.queue.bytes() - before;
+  bytes_of(window) += window.queue.bytes() - before;
   update_hold(window);
 }
 
@@ -81,11 +92,12 @@ void TellWindows::take_back(Window& window) {
   const std::size_t before = window.queue.bytes();
   window.queue.pop_back();
   --size_;
-  bytes_ -= before - window.queue.bytes();
+  bytes_of(window) -= before - window.queue.bytes();
   update_hold(window);
 }
 
 void TellWindows::update_hold(Window& window) {
+  if (window.forwards()) return;
   const bool holds = window.queue.size() >= tell_window_max || window.queue.bytes() >= tell_window_bytes_max;
   if (std::exchange(window.holds, holds) != holds) holding_ = holds ? holding_ + 1 : holding_ - 1;
 }
@@ -100,10 +112,10 @@ TellWindows::Window* TellWindows::acknowledge(const TellTarget& target, const Te
   window.distance = mark.distance;
   if (mark.number > window.first) {
     const std::size_t count = mark.number - window.first;
-    for (std::size_t index = 0; index < count; ++index) {
+    for (std::size_t index = 0; index < count && !window.forwards(); ++index) {
       if (const std::uint64_t cause = window.queue.cause(index); cause != 0) committed(cause);
     }
-    bytes_ -= window.queue.encoded(0, count).size();
+    bytes_of(window) -= window.queue.encoded(0, count).size();
     size_ -= count;
     window.queue.pop_front(count);
     window.first = mark.number;
@@ -117,6 +129,15 @@ TellWindows::Window* TellWindows::acknowledge(const TellTarget& target, const Te
   if (mark.again) {
     window.due_ns = now_ns;
     window.pause_ns = times_.resend_after_ns;
+  }
+  if (mark.again && window.forwards()) {
+    window.resend_from = window.first;
+    window.due_ns += window.pause_ns;
+  }
+  window.is_gated = mark.is_gated;
+  if (mark.is_gated) {
+    window.moved_ns = now_ns;
+    window.due_ns = now_ns + 3 * gate_notice_interval_ns;
   }
   return &window;
 }
@@ -190,14 +211,16 @@ void TellWindows::recovered() {
       window.first = std::max(replayed.blocks.begin()->first, acknowledged_below(target));
     const auto push_new = [&window](const StoredTell& tell, std::uint64_t number) {
       SHOAL_ASSERT(number <= window.next());  // a log has all of them after its last checkpoint
-      if (number == window.next()) window.queue.push(tell);
+      if (number < window.next()) return;
+      window.queue.push(tell);
+      window.newest_ms = std::max(window.newest_ms, tell.event_time_ms);
     };
     for (const auto& [first, block] : replayed.blocks)
       journal::for_each_tell({.type = {}, .first = first, .count = block.count, .tells = block.tells},
                              push_new);
     window.queue.set_record(0, journal::Sequence{1});  // all that has been read is committed
     size_ += window.queue.size();
-    bytes_ += window.queue.bytes();
+    bytes_of(window) += window.queue.bytes();
     update_hold(window);
   }
   replayed_.clear();
@@ -209,7 +232,8 @@ void TellWindows::clear() {
   replayed_.clear();
   to_note_.clear();
   size_ = 0;
-  bytes_ = 0;
+  bytes_ = forward_bytes_ = 0;
+  forward_limit_ = SIZE_MAX;
   holding_ = 0;
 }
 

@@ -44,6 +44,18 @@ inline constexpr std::size_t tell_bytes_each_max = 512 * 1024;
 // reaching this value reveals the cycle. It corresponds to "infinity" in the routing protocol RIP (RFC 2453).
 inline constexpr std::uint8_t cycle_distance = 16;
 
+// Forwarded Kafka records have windows of their own, which name this type and count towards none of the
+// limits above (see ../forwarding.md). At `forward_bytes_max` in all of them, the shard stops consuming.
+inline constexpr std::string_view forward_type;
+inline constexpr std::size_t forward_bytes_max = 4 * 1024 * 1024;
+// How often a receiver repeats that forwarded records wait at its gate.
+inline constexpr std::int64_t gate_notice_interval_ns = 1'000'000'000;
+
+// Identifies the partition of a forwarded record. `source` is as in SourcePositions.
+constexpr std::uint64_t forward_cause(std::uint32_t source, Partition partition) {
+  return std::uint64_t{source} << 32U | static_cast<std::uint32_t>(partition.value);
+}
+
 struct TellTimes {
   std::int64_t resend_after_ns = 1'000'000'000;
   std::int64_t resend_after_max_ns = 30'000'000'000;
@@ -82,8 +94,11 @@ class TellWindows {
     std::uint64_t undeliverable_below = 0;
     // True if acknowledgements have arrived that are not in the shard's log yet.
     bool is_to_be_noted = false;
-    bool is_staged = false;  // some of the tells wait for the shard's next log record
+    bool is_staged = false;                  // some of the tells wait for the shard's next log record
+    bool is_gated = false;                   // from the last acknowledgement; see TellMark
+    std::int64_t newest_ms = no_event_time;  // the highest event time since the window was last empty
 
+    bool forwards() const { return type == forward_type; }
     std::uint64_t next() const { return first + queue.size(); }
     // Returns `count` tells from the queue's `index` on. The block is valid until the queue changes.
     journal::TellBlock block(std::size_t index, std::size_t count) const {
@@ -140,7 +155,14 @@ class TellWindows {
   }
 
   // Whether so many tells are unacknowledged that the shard must pause consuming Kafka records.
-  bool holds() const { return holding_ > 0 || bytes_ >= tell_bytes_max / 2; }
+  bool holds() const {
+    return holding_ > 0 || bytes_ >= tell_bytes_max / 2 || forward_bytes_ >= forward_limit_;
+  }
+  // Sets how many bytes of forwarded records make `holds` true. After a recovery there is no limit until the
+  // next record is forwarded, because the shard may have to consume older records again.
+  void limit_forwards(std::size_t bytes) { forward_limit_ = std::min(bytes, forward_bytes_max); }
+  // If the forwarded records are at their limit, returns a timestamp that covers them all; otherwise -1.
+  std::int64_t stalled_stream_time_ms() const;
   // Whether the shard is blocked. A blocked shard handles only replies, and tells that `admits` allows.
   bool is_blocked() const { return bytes_ >= tell_bytes_max; }
   // Returns the number of hops from this shard to the nearest receiver that is not blocked, or 0 if this
@@ -156,7 +178,9 @@ class TellWindows {
   const Window* oldest() const;
   const std::map<TellTarget, Window>& all() const { return windows_; }
   std::size_t size() const { return size_; }
+  // The size of the tells, without the forwarded records.
   std::size_t bytes() const { return bytes_; }
+  std::size_t forward_bytes() const { return forward_bytes_; }
 
   // Returns all unacknowledged tells. A block has at most `bytes_max` bytes of tells, or a single tell.
   std::vector<journal::TellBlock> blocks(std::size_t bytes_max) const;
@@ -191,7 +215,8 @@ class TellWindows {
   Window& open_window(std::string_view type, ShardId shard, std::int64_t now_ms);
   std::uint64_t acknowledged_below(const TellTarget& target) const;
   void drop_acknowledged(const TellTarget& target, ReplayedWindow& replayed) const;
-  std::uint32_t source_of(std::int64_t began_ms) const;
+  std::uint32_t source_of(const Window& window) const;
+  std::size_t& bytes_of(const Window& window) { return window.forwards() ? forward_bytes_ : bytes_; }
   void update_hold(Window& window);
 
   std::string type_;
@@ -204,6 +229,8 @@ class TellWindows {
   std::vector<journal::SourcePosition> notes_;  // the result of `take_notes`
   std::size_t size_ = 0;
   std::size_t bytes_ = 0;
+  std::size_t forward_bytes_ = 0;
+  std::size_t forward_limit_ = SIZE_MAX;
   std::size_t holding_ = 0;  // the number of full windows
 };
 
@@ -214,6 +241,7 @@ void TellWindows::resend(std::int64_t now_ns, std::uint64_t committed, Send&& se
     if (window.moved_ns == 0) window.moved_ns = now_ns;
     if (now_ns >= window.due_ns) {
       window.resend_from = window.first;
+      window.is_gated = false;
       window.due_ns = now_ns + window.pause_ns;
       if (window.queue.is_logged_by(0, committed))
         window.pause_ns = std::min(2 * window.pause_ns, times_.resend_after_max_ns);

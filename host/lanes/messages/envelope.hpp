@@ -113,6 +113,8 @@ struct TellMark {
   std::uint8_t distance = 0;
   bool is_volatile = false;          // the sender of the tells has no log
   std::uint16_t sender_id_size = 0;  // set by the envelope
+  bool is_forward = false;           // the tells carry forwarded Kafka records (see ../forwarding.md)
+  bool is_gated = false;  // in an acknowledgement, says that the next records wait at the receiver's gate
 };
 
 // The request id that the host gives an ask to a durable type, so that the host can retry the ask. The scheme
@@ -224,6 +226,8 @@ class Envelope {
     return mark;
   }
   void set_tell_mark(TellMark mark);
+  // Whether the body is a ForwardedRecord. `sender_id` is then the name of its source.
+  bool is_forward() const { return has_tell_mark() && tell_mark().is_forward; }
   // Returns the id of the entity that sent a reliable tell. Requires: `has_tell_mark()`.
   std::string_view sender_id() const;
   bool has_ask_id() const { return (flags_ & ask_id_flag) != 0; }

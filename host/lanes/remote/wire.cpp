@@ -49,7 +49,8 @@ void put_tell_mark(journal::FieldWriter& fields, const TellMark& mark) {
   fields.put(mark.source);
   fields.put(mark.peer_type.value);
   fields.put(mark.peer_shard.value);
-  fields.put((mark.again ? 1U : 0U) | (mark.is_volatile ? 2U : 0U));
+  fields.put((mark.again ? 1U : 0U) | (mark.is_volatile ? 2U : 0U) | (mark.is_forward ? 4U : 0U) |
+             (mark.is_gated ? 8U : 0U));
   fields.put(mark.number);
   fields.put(mark.first_pending);
   fields.put(mark.distance);
@@ -63,6 +64,8 @@ TellMark take_tell_mark(journal::FieldReader& fields) {
   const std::uint64_t flags = fields.number();
   mark.again = (flags & 1U) != 0;
   mark.is_volatile = (flags & 2U) != 0;
+  mark.is_forward = (flags & 4U) != 0;
+  mark.is_gated = (flags & 8U) != 0;
   mark.number = fields.number();
   mark.first_pending = fields.number();
   mark.distance = fields.number_of<std::uint8_t>();

@@ -271,6 +271,7 @@ void DurableShards::open(Shard& shard) {
   }
   shard.journal()->recovered();
   shard.recover_ordered_asks();
+  shard.tells().recover_forwards(shard.placement());
   if (TransactionalEmits& transactions = shard.journal()->transactions(); transactions.is_on()) {
     transactions.open(shard.type().log_name,
                       ctx_.shards.find(shard.type_number())->plan.placement->shard_count(),

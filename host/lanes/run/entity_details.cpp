@@ -66,7 +66,7 @@ void show_asks(const LaneContext& ctx, AskTable& asks, const Shard& shard, std::
 }
 
 EntityState::Queued shown_input(const modules::KnownType& type, const Retained& input) {
-  if (const shoal_record* record = input.record()) {
+  if (const shoal_record* record = input.any_record()) {
     return {"record", shown_message_name(type, input.message()), record->value.size,
             management::DeadLetter::Position{std::string(to_view(record->topic)), record->partition,
                                              record->offset}};

@@ -9,6 +9,7 @@
 
 #include "host/kafka/group_reader.hpp"
 #include "host/kafka/lane_consumer.hpp"
+#include "host/lanes/intake/pending_forwards.hpp"
 #include "host/lanes/intake/record_preparer.hpp"
 #include "shoal/base/assert.hpp"
 
@@ -94,6 +95,18 @@ std::size_t LaneSources::sources_without_partition(const Shard& shard) const {
       ++sources;
   }
   return sources;
+}
+
+bool LaneSources::may_feed(const Shard& shard, std::string_view source, const std::string& topic) const {
+  std::size_t started = 0;
+  for (const auto& [index, outline] : outlines_) {
+    if (!feeds(outline, shard) || outline.is_partial) continue;
+    ++started;
+    if (outline.name != source) continue;
+    const auto partitions = outline.partition_counts.find(topic);
+    return partitions != outline.partition_counts.end() && partitions->second > shard.id().value;
+  }
+  return started < ctx_.shards.find(shard.type_number())->plan.policy.source_count;
 }
 
 std::int64_t LaneSources::forwarded_until_ms(const Shard& shard) const {
@@ -245,6 +258,7 @@ void LaneSources::align(SourceReader& reader, LanePartition& partition) {
     return reader.read_from(partition, partition.plan().start, std::nullopt, partition.origin());
   }
   if (!journal->is_open()) return;
+  publish_pending_forwards(partition);
   const Partition number = partition.plan().partition;
   const auto* position = journal->positions().find(partition.source_number(), number);
   if (position == nullptr && !partition.can_resume()) {

@@ -34,6 +34,8 @@ class LaneSources {
   void set_outline(SourceOutline outline);
   // Counts the started sources whose topics have too few partitions for the shard to read one.
   std::size_t sources_without_partition(const Shard& shard) const;
+  // Whether the named source gives the shard a partition of the topic, or may do so once it has started.
+  bool may_feed(const Shard& shard, std::string_view source, const std::string& topic) const;
   // The earliest SourceOutline::forwarded_until_ms of the sources of the shard's type.
   std::int64_t forwarded_until_ms(const Shard& shard) const;
   const Readers& readers() const { return readers_; }

@@ -5,6 +5,7 @@
 
 #include <fmt/core.h>
 
+#include "host/lanes/intake/pending_forwards.hpp"
 #include "host/lanes/intake/record_preparer.hpp"
 #include "host/lanes/run/lane_breakers.hpp"
 #include "host/lanes/run/letter_run.hpp"
@@ -169,6 +170,9 @@ bool RecordRun::run_batch() {
     if (!prepared) return;
     result = *prepared;
   }
+  // An active entity is in the right shard, so its records skip this check.
+  if (heading.entity == nullptr && result.reason == DeadLetterReason::none && forward(record, heading.hash))
+    return;
   if (result.reason == DeadLetterReason::none && running_->has_crashing &&
       partition.shard().guard().has_crashed(partition.shard().id_of(record), record)) [[unlikely]] {
     result = heading.shard->refuse(ctx_.turn, record, tag, DeadLetterReason::crashed, why_crashed);
@@ -178,6 +182,7 @@ bool RecordRun::run_batch() {
   RecordEnd end = RecordEnd::done;
   std::uint32_t outputs = journal == nullptr ? holds_of_turn(ctx_, partition.shard()) : 1;
   if (result.reason != DeadLetterReason::none) [[unlikely]] {
+    if (result.reason == DeadLetterReason::misaligned_key && forward(record, heading.hash)) return;
     if (result.reason == DeadLetterReason::misaligned_key &&
         reader.plan().misplaced != config::MisplacedRecords::refuse &&
         !partition.is_skipped(Offset{record.offset}))
@@ -213,15 +218,79 @@ std::optional<TurnResult> RecordRun::prepare(shoal_record& record, Heading& head
   return TurnResult{};
 }
 
-// The other partitions of a join give their later records back too, which would otherwise overtake this one.
 void RecordRun::wait_before(const shoal_record& record, std::string_view why) {
   LanePartition::FormatWait wait{Offset{record.offset}, "", std::string(why), ctx_.steady_ns()};
   put_stored_record(wait.record, record);
   running_->partition->await_format(std::move(wait));
-  rewind_before(record);
-  while (running_->next < running_->records.size()) {
+  rewind_batch();
+}
+
+// Returns false if the record is not one to forward. Otherwise it is sent, or left in its partition.
+bool RecordRun::forward(const shoal_record& record, std::uint64_t hash) {
+  const SourcePlan& source = running_->reader->plan();
+  LanePartition& partition = *running_->partition;
+  const Shard& shard = partition.shard();
+  const std::string_view id = shard.id_of(record);
+  const Offset offset{record.offset};
+  if (source.misplaced != config::MisplacedRecords::forward || !is_entity_id(id, shard.placement()))
+    return false;
+  const ShardId receiver = shard.placement().place(to_bytes(id));
+  if (receiver == shard.id() || partition.is_skipped(offset)) return false;
+  const auto letters = output_of_letter(partition.plan(), record);
+  encode_forwarded_record(
+      forward_body_, record,
+      {partition.source_number(), letters ? ctx_.table.outputs[*letters].topic : std::string_view(),
+       source.refuses_crashing});
+  shard.tells().windows().limit_forwards(source.waiting_bytes_max);
+  const std::size_t bytes = id.size() + forward_body_.size();
+  if (const std::size_t bytes_max = shard.journal()->forwarder().bytes_max(); bytes > bytes_max) {
+    partition.give_back(offset, cut_batch());
+    partition.set_misplaced(offset);
+    running_->reader->block(
+        partition,
+        fmt::format(
+            "the record at offset {} belongs to shard {}, but has {} bytes, and at most {} can be forwarded: "
+            "make it a dead letter with 'shoal skip {}', and replay that",
+            offset.value, receiver.value, bytes, bytes_max, shard.type().name));
+  } else if (shard.tells().windows().forward_bytes() >= 4 * forward_bytes_max) {
+    rewind_batch();  // back-pressure acts only between batches
+  } else {
+    send_forward(record, hash, receiver);
+  }
+  return true;
+}
+
+// The record finishes, and its tell leaves, when the batch is committed. Requires: `forward_body_` is set.
+void RecordRun::send_forward(const shoal_record& record, std::uint64_t hash, ShardId receiver) {
+  LanePartition& partition = *running_->partition;
+  ShardJournal& journal = *partition.shard().journal();
+  const modules::MessageType& message = *running_->message;
+  const StoredTell tell{.id = partition.shard().id_of(record),
+                        .message = message.name,
+                        .body = forward_body_,
+                        .sender_id = running_->reader->plan().name,
+                        .event_time_ms = record.timestamp_ms};
+  const TellMark mark = journal.forwarder().stage(ctx_.turn, record, receiver, tell);
+  Outputs& outputs = ctx_.held.open().outputs;
+  ctx_.held.add_part(journal, journal.ownership(), outputs.mark());
+  outputs.outgoing.add_unbounded({.type = mark.peer_type,
+                                  .shard = receiver,
+                                  .message = message.number,
+                                  .id = tell.id,
+                                  .hash = hash,
+                                  .body = to_bytes(forward_body_),
+                                  .codec = message.codec,
+                                  .tell = &mark,
+                                  .sender_id = tell.sender_id});
+  count_forward(partition, Offset{record.offset});
+  ctx_.held.add_record(partition.origin(), partition.ledger().add(Offset{record.offset}, 1, RecordEnd::done));
+}
+
+// Leaves the current record and all following ones in Kafka, so that no partition of a join gets ahead.
+void RecordRun::rewind_batch() {
+  for (--running_->next; running_->next < running_->records.size();) {
     const std::size_t index = running_->next++;
-    if (select_input(index)) rewind_before(running_->records[index]);
+    if (!running_->is_joined() || select_input(index)) rewind_before(running_->records[index]);
   }
 }
 

@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <optional>
 #include <span>
+#include <string>
 #include <vector>
 
 #include "host/lanes/run/lane_sources.hpp"
@@ -29,6 +30,8 @@ class RecordRun {
   void tick() { preparations_.tick(sources_); }
   // Returns the shard whose batch is paused by back-pressure or by the end of its time slice, or null.
   const Shard* paused() const { return running_ ? &running_->partition->shard() : nullptr; }
+  // The timestamp of that batch's next record. Requires: a batch is paused.
+  std::int64_t next_timestamp_ms() const { return running_->records[running_->next].timestamp_ms; }
   // Abandons the paused batch if it belongs to this shard. The batch's unprocessed records will be consumed
   // again.
   void abandon(const Shard& shard);
@@ -74,6 +77,9 @@ class RecordRun {
   void run_record(LanePartition& partition, shoal_record& record, Heading heading);
   std::optional<TurnResult> prepare(shoal_record& record, Heading& heading, std::uint64_t tag);
   void wait_before(const shoal_record& record, std::string_view why);
+  bool forward(const shoal_record& record, std::uint64_t hash);
+  void send_forward(const shoal_record& record, std::uint64_t hash, ShardId receiver);
+  void rewind_batch();
   std::size_t cut_batch();
   void rewind_before(const shoal_record& record);
   void stop_before(const shoal_record& record);
@@ -86,6 +92,7 @@ class RecordRun {
   PreparationRun preparations_{ctx_};
   std::size_t next_reader_ = 0;
   std::optional<Running> running_;
+  std::string forward_body_;                                  // a reused buffer
   std::vector<std::uint64_t> hashes_;                         // the hashes of the batch's keys
   std::vector<const modules::MessageType*> joined_messages_;  // by input; invalid while the batch is paused
 };

@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 #include <spdlog/spdlog.h>
 
+#include <algorithm>
 #include <functional>
 #include <optional>
 #include <utility>
@@ -29,16 +30,20 @@ bool cannot_send(const Turn& turn, const Shard& shard, TellWindows::Window& wind
     spdlog::error(
         "type {} shard {}: {} tells are waiting for type {}, which is not open on this host, is not durable, "
         "or has no message '{}': load a module that provides it",
-        shard.type().name, shard.id().value, window.queue.size(), window.type, tell.message);
+        shard.type().name, shard.id().value, window.queue.size(), receiver_of(shard, window), tell.message);
   }
   return false;
 }
 
 }  // namespace
 
-const modules::MessageType* find_receivable(const Catalogue& catalogue, const TellWindows::Window& window,
+const std::string& receiver_of(const Shard& sender, const TellWindows::Window& window) {
+  return window.forwards() ? sender.type().log_name : window.type;
+}
+
+const modules::MessageType* find_receivable(const Catalogue& catalogue, std::string_view type,
                                             const StoredTell& tell) {
-  const Catalogue::Entry* entry = catalogue.find(journal::type_number(window.type));
+  const Catalogue::Entry* entry = catalogue.find(journal::type_number(type));
   if (entry == nullptr || !entry->is_durable) return nullptr;
   return entry->type->find_any_message(modules::message_number(tell.message));
 }
@@ -51,12 +56,14 @@ TellMark mark_of(const Shard& sender, const TellWindows::Window& window, std::ui
           number,
           window.first,
           sender.tells().windows().distance(),
-          !sender.is_durable()};
+          !sender.is_durable(),
+          0,
+          window.forwards()};
 }
 
 EnvelopeParts parts_of(const TellWindows::Window& window, const StoredTell& tell, const TellMark& mark) {
   EnvelopeParts parts;
-  parts.type = journal::type_number(window.type);
+  parts.type = window.forwards() ? mark.peer_type : journal::type_number(window.type);
   parts.shard = window.shard;
   parts.id = tell.id;
   parts.hash = hash_of(tell.id);
@@ -73,8 +80,9 @@ void ReliableTells::run(Shard& shard, const Envelope& message, Entity* guess) {
   if (!shard.is_durable()) return;  // it was sent before the type was reopened, and stays with its sender
   ShardTells& tells = shard.journal()->tells();
   const TellMark mark = message.tell_mark();
-  acknowledge_later(shard);
   const TellArrival arrival = tells.arrivals().classify(mark, message.sender().host);
+  if (mark.is_forward && arrival == TellArrival::next) return queue_forwarded(shard, message);
+  acknowledge_later(shard);
   if (arrival != TellArrival::next) return count(ctx_.counters.tells_repeated);
   if (!tells.windows().admits(mark.distance) || !shard.may<Work::reliable_tell>())
     return tells.arrivals().refused(mark);
@@ -87,6 +95,37 @@ void ReliableTells::run(Shard& shard, const Envelope& message, Entity* guess) {
   finish(shard, message, result);
 }
 
+void ReliableTells::queue_forwarded(Shard& shard, const Envelope& tell) {
+  ForwardQueues& queues = shard.tells().forwards();
+  std::vector<Shard*>& listed = ctx_.shared_state.lists[ShardList::forwarded_to];
+  if (queues.empty() && std::ranges::count(listed, &shard) == 0) listed.push_back(&shard);
+  if (queues.push(tell)) shard.tells().arrivals().taken(tell.tell_mark());
+}
+
+bool ReliableTells::run_forwarded(Shard& shard, const Envelope& tell, const ForwardedRecord& forwarded,
+                                  Entity* guess) {
+  if (shard.tells().arrivals().is_held(tell.tell_mark())) return true;  // its sender has skipped it
+  const TurnResult result = shard.run(ctx_.turn, tell, forwarded, guess);
+  if (result.reason == DeadLetterReason::overloaded) return false;
+  note_arrival(ctx_, shard, tell.id(), result);
+  finish(shard, tell, result);
+  return true;
+}
+
+void ReliableTells::report_letter(const Shard& shard, const Envelope& tell, DeadLetterReason reason) {
+  if (!tell.is_forward())
+    return outflow_.messages().drop(ctx_.turn.outgoing(), tell, reason, ctx_.turn.error());
+  const ForwardedRecord forwarded(to_view(tell.body()));
+  if (const auto framing = framing_error(message_body_of(forwarded.record()));
+      framing && reason == DeadLetterReason::undecodable)
+    ctx_.turn.set_error(*framing);
+  const modules::MessageType* message = shard.generations().known().find_any_message(tell.message());
+  outflow_.messages().dead_letters().add_record(
+      forwarded.record(), {tell.sender_id(), to_view(forwarded.record().topic)},
+      {shard.type().name, message == nullptr ? std::string_view() : message->name, tell.id()}, reason,
+      ctx_.turn.error());
+}
+
 void ReliableTells::settle(Shard& shard, const Envelope& message, const TurnResult& result) {
   note_dequeued(ctx_, shard, message.id(), result);
   finish(shard, message, result);
@@ -95,7 +134,7 @@ void ReliableTells::settle(Shard& shard, const Envelope& message, const TurnResu
 void ReliableTells::finish(Shard& shard, const Envelope& message, const TurnResult& result) {
   if (result.retained) return;
   if (result.reason != DeadLetterReason::none) {
-    outflow_.messages().drop(ctx_.turn.outgoing(), message, result.reason, ctx_.turn.error());
+    report_letter(shard, message, result.reason);
     // The record of a turn that has refused the tell has the letter already.
     if (!shard.tells().arrivals().is_held(message.tell_mark()))
       shard.journal()->dead_letters().add(ctx_.turn, message, result.reason);
@@ -113,7 +152,9 @@ void ReliableTells::run_acknowledgement(const Envelope& acknowledgement) {
   Shard* shard = ctx_.shards.find(acknowledgement.type(), acknowledgement.shard());
   if (shard == nullptr || !shard->is_open()) return;
   const TellMark mark = acknowledgement.tell_mark();
-  const TellTarget target{number_of_sink(ctx_.catalogue.at(mark.peer_type).type->log_name), mark.peer_shard};
+  const TellTarget target{
+      number_of_sink(mark.is_forward ? forward_type : ctx_.catalogue.at(mark.peer_type).type->log_name),
+      mark.peer_shard};
   const std::int64_t now_ns = ctx_.turn.steady_now_ns();
   TellWindows::Window* window = shard->tells().windows().acknowledge(
       target, mark, now_ns, [this](std::uint64_t tag) { release_message(ctx_, tag); });
@@ -156,14 +197,15 @@ std::string ReliableTells::describe_stall(const Shard& shard) const {
       "type {} shard {} has not acknowledged {} tells of type {} shard {} for {} s: find its home with "
       "'shoal shard list', and check whether its entities stash the tells or it is under back-pressure "
       "itself; 'shoal skip {}' lists what blocks it",
-      window->type, window->shard.value, window->queue.size(), shard.type().name, shard.id().value,
-      std::chrono::duration_cast<std::chrono::seconds>(waited).count(), window->type);
+      receiver_of(shard, *window), window->shard.value, window->queue.size(), shard.type().name,
+      shard.id().value, std::chrono::duration_cast<std::chrono::seconds>(waited).count(),
+      receiver_of(shard, *window));
 }
 
 void ReliableTells::hurry(const std::set<ShardKey>& targets) {
   ctx_.shards.for_each([&targets](const Shard& shard) {
-    shard.tells().windows().hurry([&targets](const TellWindows::Window& window) {
-      return targets.contains({journal::type_number(window.type), window.shard});
+    shard.tells().windows().hurry([&](const TellWindows::Window& window) {
+      return targets.contains({journal::type_number(receiver_of(shard, window)), window.shard});
     });
   });
   send_again();
@@ -178,7 +220,7 @@ void ReliableTells::send_again(Shard& shard) {
 
 bool ReliableTells::send(const Shard& shard, TellWindows::Window& window, const StoredTell& tell,
                          std::uint64_t number) {
-  const modules::MessageType* message = find_receivable(ctx_.catalogue, window, tell);
+  const modules::MessageType* message = find_receivable(ctx_.catalogue, receiver_of(shard, window), tell);
   if (message == nullptr) return cannot_send(ctx_.turn, shard, window, tell);
   // Half of the outgoing buffer stays free for turns.
   if (ctx_.outgoing().bytes() >= outgoing_bytes_max / 2) return false;

@@ -13,9 +13,11 @@
 
 namespace shoal::lanes {
 
-// Returns the tell's message, or null if the window's type is not open, is not durable, or lacks that
+// Returns the name by which logs know the window's receiving type.
+const std::string& receiver_of(const Shard& sender, const TellWindows::Window& window);
+// Returns the tell's message, or null if the type is not open, is not durable, or lacks that
 // message.
-const modules::MessageType* find_receivable(const Catalogue& catalogue, const TellWindows::Window& window,
+const modules::MessageType* find_receivable(const Catalogue& catalogue, std::string_view type,
                                             const StoredTell& tell);
 TellMark mark_of(const Shard& sender, const TellWindows::Window& window, std::uint64_t number);
 // Returns a tell's envelope, without its message's number and codec. It refers to the arguments.
@@ -29,6 +31,8 @@ class ReliableTells {
   // back-pressure is retransmitted later. `guess` is the prefetched receiver, which speeds up the look-up; it
   // may be null or wrong. Requires: the shard is open.
   void run(Shard& shard, const Envelope& message, Entity* guess);
+  // Runs a record from the shard's ForwardQueues. Returns false if it has to stay there.
+  bool run_forwarded(Shard& shard, const Envelope& tell, const ForwardedRecord& forwarded, Entity* guess);
   // Called when the entity has handled a queued tell. The tell is not retransmitted, whatever the outcome.
   void settle(Shard& shard, const Envelope& message, const TurnResult& result);
   void run_acknowledgement(const Envelope& acknowledgement);
@@ -37,10 +41,13 @@ class ReliableTells {
   void send_again();
   // Retransmits the tells for these shards immediately, because the shards have moved to other hosts.
   void hurry(const std::set<ShardKey>& targets);
+  // Sends the shard's scheduled acknowledgements with the next commit.
+  void acknowledge_later(Shard& shard);
 
  private:
   void finish(Shard& shard, const Envelope& message, const TurnResult& result);
-  void acknowledge_later(Shard& shard);
+  void queue_forwarded(Shard& shard, const Envelope& tell);
+  void report_letter(const Shard& shard, const Envelope& tell, DeadLetterReason reason);
   void send_again(Shard& shard);
   bool send(const Shard& shard, TellWindows::Window& window, const StoredTell& tell, std::uint64_t number);
   std::string describe_stall(const Shard& shard) const;

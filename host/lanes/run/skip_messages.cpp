@@ -16,11 +16,11 @@ namespace shoal::lanes {
 namespace {
 
 // The letter is the emit of a turn that runs no entity's code.
-void stage_letter(const SkipScope& scope, DeadLetterRecord& letter) {
+DeadLetterEmits& begin_letter(const SkipScope& scope) {
   Turn& turn = scope.ctx.turn;
   turn.begin({.shard = scope.shard.id(), .entity_id = {}});
   turn.set_tag(scope.shard.journal()->begin(turn));
-  scope.shard.journal()->dead_letters().add(turn, letter);
+  return scope.shard.journal()->dead_letters();
 }
 
 bool names_ask(const BlockageName& name, std::uint64_t number) {
@@ -44,24 +44,25 @@ void log_ask_letter(SkipScope& scope, const Ask& ask, std::string_view error) {
   if (const auto* known = receiver == nullptr ? nullptr : receiver->type->find_any_message(message.message()))
     letter.add_header(letter_header::message, known->name);
   scope.report(letter.copy());
-  stage_letter(scope, letter);
+  begin_letter(scope).add(scope.ctx.turn, letter);
   journal.flush();
 }
 
 // Acknowledgements are cumulative, so only a window's first tell can be given up.
 bool is_undeliverable(const SkipScope& scope, const TellWindows::Window& window) {
   return window.first < window.undeliverable_below && !window.queue.empty() &&
-         find_receivable(scope.ctx.catalogue, window, window.queue.at(0)) == nullptr;
+         find_receivable(scope.ctx.catalogue, receiver_of(scope.shard, window), window.queue.at(0)) ==
+             nullptr;
 }
 
-bool names_window(const BlockageName& name, const TellWindows::Window& window) {
-  return window.type == name.subject && window.undeliverable_us <= name.number &&
+bool names_window(const SkipScope& scope, const BlockageName& name, const TellWindows::Window& window) {
+  return receiver_of(scope.shard, window) == name.subject && window.undeliverable_us <= name.number &&
          window.first < window.undeliverable_below && !window.queue.empty();
 }
 
-std::string why_undeliverable(const TellWindows::Window& window) {
-  return fmt::format("type {} is not open, is not durable, or has no message '{}'", window.type,
-                     window.queue.at(0).message);
+std::string why_undeliverable(const SkipScope& scope, const TellWindows::Window& window) {
+  return fmt::format("type {} is not open, is not durable, or has no message '{}'",
+                     receiver_of(scope.shard, window), window.queue.at(0).message);
 }
 
 // The tell counts as acknowledged. Its receiver learns of the gap from the next tell (see
@@ -70,7 +71,7 @@ void skip_first_tell(SkipScope& scope, const TellTarget& target, const TellWindo
   const StoredTell tell = window.queue.at(0);
   TellMark mark = mark_of(scope.shard, window, window.first);
   EnvelopeBuffer envelope;
-  const std::string error = why_undeliverable(window);
+  const std::string error = why_undeliverable(scope, window);
   const std::string identity =
       fmt::format("{}/{}/{}/{}/{}/{}", scope.shard.type().log_name, scope.shard.id().value, window.type,
                   window.shard.value, window.began_ms, window.first);
@@ -78,12 +79,13 @@ void skip_first_tell(SkipScope& scope, const TellTarget& target, const TellWindo
       scope.cause(error, identity, {static_cast<std::uint64_t>(window.began_ms), window.first});
   cause.message = tell.message;
   DeadLetterRecord letter(envelope.add(parts_of(window, tell, mark)), cause);
-  const Catalogue::Entry* receiver = scope.ctx.catalogue.find(journal::type_number(window.type));
+  const Catalogue::Entry* receiver =
+      scope.ctx.catalogue.find(journal::type_number(receiver_of(scope.shard, window)));
   letter.add_header(letter_header::entity_type, receiver == nullptr ? window.type : receiver->type->name);
   scope.report(letter.copy());
   std::uint32_t holds = 0;
   if (scope.shard.is_durable()) {
-    stage_letter(scope, letter);
+    begin_letter(scope).add_undelivered(scope.ctx.turn, letter, envelope.at(0));
   } else if (const auto output = scope.letter_output()) {
     holds = scope.ctx.outbox().add(letter.to(*output, window.queue.cause(0))) ? 1 : 0;
   }
@@ -161,12 +163,12 @@ void find_tells(const SkipScope& scope, BlockageSearch search, std::vector<Block
   std::map<std::string_view, Blockage> by_type;
   for (const auto& [target, window] : scope.shard.tells().windows().all()) {
     if (!is_undeliverable(scope, window)) continue;
-    Blockage& one = by_type[window.type];
+    Blockage& one = by_type[receiver_of(scope.shard, window)];
     one.name = {BlockageName::Kind::tells, scope.shard.id(),
-                std::max(one.name.number, window.undeliverable_us), window.type};
+                std::max(one.name.number, window.undeliverable_us), receiver_of(scope.shard, window)};
     const std::chrono::nanoseconds waited(scope.ctx.turn.steady_now_ns() - window.moved_ns);
     if (one.cause.empty() && (search == BlockageSearch::all || waited >= scope.ctx.options.progress_warning))
-      one.cause = why_undeliverable(window);
+      one.cause = why_undeliverable(scope, window);
   }
   for (auto& [type, one] : by_type) {
     if (!one.cause.empty()) found.push_back(std::move(one));
@@ -176,9 +178,9 @@ void find_tells(const SkipScope& scope, BlockageSearch search, std::vector<Block
 SkipProgress inspect_tells(const SkipScope& scope, const BlockageName& name) {
   SkipProgress progress;
   for (const auto& [target, window] : scope.shard.tells().windows().all()) {
-    if (!names_window(name, window)) continue;
+    if (!names_window(scope, name, window)) continue;
     progress.remaining += window.undeliverable_below - window.first;
-    progress.cause = is_undeliverable(scope, window) ? why_undeliverable(window)
+    progress.cause = is_undeliverable(scope, window) ? why_undeliverable(scope, window)
                                                      : "an earlier tell is not acknowledged yet";
   }
   return progress;
@@ -190,7 +192,8 @@ void skip_tells(SkipScope& scope, const BlockageName& name) {
   ShardJournal* journal = scope.shard.journal();
   if (journal != nullptr) journal->flush_acknowledgements();
   for (const auto& [target, window] : scope.shard.tells().windows().all()) {
-    while (names_window(name, window) && is_undeliverable(scope, window) && !scope.outflow.must_release() &&
+    while (names_window(scope, name, window) && is_undeliverable(scope, window) &&
+           !scope.outflow.must_release() &&
            (journal == nullptr || window.queue.is_logged_by(0, journal->committed())) &&
            scope.admit(scope.letter_output(), window.queue.encoded(0, 1).size()))
       skip_first_tell(scope, target, window);

@@ -12,7 +12,7 @@ namespace {
 
 // A shorter wait is normal, for example while a new schema is fetched.
 constexpr std::int64_t format_wait_shown_ns = 2'000 * ns_per_ms;
-constexpr std::string_view why_misplaced = "the record's key hashes to another partition";
+constexpr std::string_view why_misplaced = "the record belongs to another shard, and cannot be forwarded";
 
 bool is_letter(const RetainedEmit& emit) { return emit.sink.starts_with(dead_letters_prefix); }
 

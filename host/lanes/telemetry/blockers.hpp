@@ -12,12 +12,13 @@
 namespace shoal::lanes {
 
 enum class Work : std::uint8_t {
-  record,           // consuming Kafka records
-  consumed_record,  // starting one that is already in a batch or a mailbox, instead of setting it aside
-  message,          // accepting a plain tell or an ask
-  reliable_tell,    // accepting a reliable tell
-  reply,            // accepting a reply in a durable shard, whose log keeps the ask meanwhile
-  turn,             // running a record, message or reply that has been accepted
+  record,            // consuming Kafka records
+  consumed_record,   // starting one that is already in a batch or a mailbox, instead of setting it aside
+  forwarded_record,  // starting one that another shard has consumed
+  message,           // accepting a plain tell or an ask
+  reliable_tell,     // accepting a reliable tell
+  reply,             // accepting a reply in a durable shard, whose log keeps the ask meanwhile
+  turn,              // running a record, message or reply that has been accepted
   timer,
   reminder,    // also a change message of a replica
   activation,  // starting a worker or a remembered entity
@@ -125,9 +126,10 @@ struct BlockerRule {
 inline constexpr auto blocker_rules = [] {
   using enum Work;
   // What needs the shard to be in service.
-  constexpr EnumSet<Work> service{message, reliable_tell, reminder, activation, rollout, reset, upkeep};
+  constexpr EnumSet<Work> service{forwarded_record, message, reliable_tell, reminder,
+                                  activation,       rollout, reset,         upkeep};
   // What adds to the shard's backlog. Replies and accepted turns must run to reduce it.
-  constexpr EnumSet<Work> new_work{record, message, timer, reminder, activation};
+  constexpr EnumSet<Work> new_work{record, forwarded_record, message, timer, reminder, activation};
   // A suspended shard queues replies, like all accepted turns.
   constexpr EnumSet<Work> suspended =
       service | new_work | EnumSet<Work>{turn, passivation, stop_message, last_turn};
@@ -136,9 +138,10 @@ inline constexpr auto blocker_rules = [] {
       {Blocker::partition_failed, {record}},
       {Blocker::partition_leaving, {record}},
       // Messages are accepted, so that an ask to a suspended type is refused at once.
-      {Blocker::crash_hold, {record, turn, timer, reminder, activation, passivation, stop_message, reset}},
+      {Blocker::crash_hold,
+       {record, forwarded_record, turn, timer, reminder, activation, passivation, stop_message, reset}},
       // It ends with time, and waits for no shard, so refusing reliable tells cannot cause a deadlock.
-      {Blocker::breaker_open, {record, consumed_record, reliable_tell}},
+      {Blocker::breaker_open, {record, forwarded_record, consumed_record, reliable_tell}},
       // Entities are passivated during a replay, or a large shard would not fit into memory.
       {Blocker::recovering, service | new_work | EnumSet<Work>{reply, stop_message}, Bottleneck::recovery},
       // Any turn may emit, and Kafka waits for no shard.
@@ -146,17 +149,17 @@ inline constexpr auto blocker_rules = [] {
       {Blocker::format_waiting, {record}},
       {Blocker::crash_tracing, {turn, timer, reminder}, Bottleneck::tracing},
       {Blocker::solo_turn, {activation, passivation, reset}},
-      {Blocker::turns_deferred, {record}},
+      {Blocker::turns_deferred, {record, forwarded_record}},
       {Blocker::crash_verdict, {rollout}},
       {Blocker::store_reads_full, {record}, Bottleneck::journal},
       {Blocker::unassigned, {record}},
       {Blocker::lease_expired, suspended},
       {Blocker::preparing, suspended},
       // The records in flight may still need messages and timers in order to finish.
-      {Blocker::leaving, {reminder, activation}},
+      {Blocker::leaving, {forwarded_record, reminder, activation}},
       {Blocker::closing, service | EnumSet<Work>{reply}},
       // The retried turns must still run.
-      {Blocker::retries_full, {record, message, reliable_tell}},
+      {Blocker::retries_full, {record, forwarded_record, message, reliable_tell}},
       // TellWindows::admits decides on reliable tells, because that depends on their sender.
       {Blocker::tell_backlog_full, new_work, Bottleneck::receiver},
       // A timer may unstash the tell that the cycle is waiting for.
@@ -165,10 +168,10 @@ inline constexpr auto blocker_rules = [] {
       {Blocker::retrying_asks_full, new_work | EnumSet<Work>{reliable_tell}, Bottleneck::receiver},
       {Blocker::messages_deferred, {message}},
       {Blocker::tell_window_full, {record}, Bottleneck::receiver},
-      {Blocker::lane_congested, {record}, Bottleneck::receiver},
-      {Blocker::ask_window_full, {record}, Bottleneck::receiver},
-      {Blocker::open_asks_full, {record}, Bottleneck::receiver},
-      {Blocker::ordered_asks_full, {record}, Bottleneck::receiver},
+      {Blocker::lane_congested, {record, forwarded_record}, Bottleneck::receiver},
+      {Blocker::ask_window_full, {record, forwarded_record}, Bottleneck::receiver},
+      {Blocker::open_asks_full, {record, forwarded_record}, Bottleneck::receiver},
+      {Blocker::ordered_asks_full, {record, forwarded_record}, Bottleneck::receiver},
       {Blocker::outstanding_full, {record}, Bottleneck::receiver},
       {Blocker::in_flight_full, {record}},
       {Blocker::retained_full, {record}},

@@ -8,6 +8,7 @@
 #include "host/lanes/ledgers/refused_emits.hpp"
 #include "host/lanes/ledgers/source_positions.hpp"
 #include "host/lanes/turns/durable_turn.hpp"
+#include "host/lanes/turns/forwarded_record.hpp"
 #include "host/lanes/turns/partition_plan.hpp"
 #include "shoal/base/bytes.hpp"
 
@@ -49,7 +50,11 @@ LetterId derive_letter_id(const shoal_record& record, TypeNumber type) {
 
 DeadLetterRecord::DeadLetterRecord(const shoal_record& record, const Cause& cause)
     : key_(record.key), value_(record.value) {
-  add_record(record, cause.origin, cause);
+  add_consumed(record, cause.origin, cause);
+}
+
+void DeadLetterRecord::add_consumed(const shoal_record& record, std::string_view topic, const Cause& cause) {
+  add_record(record, topic, cause);
   if (!cause.message.empty()) add_header(letter_header::message, cause.message);
   if (!cause.worker.empty() || !is_null(record.entity_id))
     add_header(letter_header::entity_id, cause.worker.empty() ? to_view(record.entity_id) : cause.worker);
@@ -58,6 +63,13 @@ DeadLetterRecord::DeadLetterRecord(const shoal_record& record, const Cause& caus
 
 DeadLetterRecord::DeadLetterRecord(const Envelope& tell, const Cause& cause)
     : key_(to_bytes(tell.id())), value_(tell.body()) {
+  if (tell.is_forward()) {
+    const ForwardedRecord forwarded(to_view(tell.body()));
+    key_ = forwarded.record().key;
+    value_ = forwarded.record().value;
+    add_consumed(forwarded.record(), to_view(forwarded.record().topic), cause);
+    return;
+  }
   if (!tell.traceparent().empty()) add_header("traceparent", tell.traceparent());
   add_cause(cause);
   if (!cause.message.empty()) add_header(letter_header::message, cause.message);
@@ -182,6 +194,8 @@ DeadLetterEntry entry_of(const kafka::RecordCopy& letter) {
   if (std::string type = header(letter_header::sender_type); !type.empty())
     entry.sender = {std::move(type), header(letter_header::sender_id)};
   entry.kind = entry.sender ? DeadLetterKind::tell : DeadLetterKind::reply;
+  if (!header(letter_header::source_offset).empty() && header(letter_header::reply_status).empty())
+    entry.kind = DeadLetterKind::record;
   if (!header(letter_header::sink).empty()) entry.kind = DeadLetterKind::emit;
   if (!header(letter_header::asked_type).empty()) {
     entry.kind = DeadLetterKind::ask;

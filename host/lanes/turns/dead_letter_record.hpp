@@ -47,6 +47,7 @@ class DeadLetterRecord {
 
   // The arguments must outlive this object.
   DeadLetterRecord(const shoal_record& record, const Cause& cause);
+  // The letter of a forwarded record is that of the record itself.
   DeadLetterRecord(const Envelope& tell, const Cause& cause);
   // If the ask has kept a Kafka record, the letter is a copy of that record, as if its own turn had failed.
   DeadLetterRecord(const AskReply& reply, const Cause& cause);
@@ -73,6 +74,7 @@ class DeadLetterRecord {
 
  private:
   void add_record(const shoal_record& record, std::string_view topic, const Cause& cause);
+  void add_consumed(const shoal_record& record, std::string_view topic, const Cause& cause);
   void add_cause(const Cause& cause);
   void add_entity_type(const Cause& cause);
 

@@ -68,8 +68,8 @@ class DurableTurn {
   // Sets the Kafka record that caused the turn, if the log has to mark that record as processed.
   void set_record(const shoal_record* record) { record_ = record; }
   const shoal_record* record() const { return record_; }
-  // Notes that the turn is the `on_reply` of an ordered ask that has kept a Kafka record. The log has marked
-  // that record as processed together with the ask.
+  // Notes that the turn is the `on_reply` of an ordered ask that has kept a Kafka record, or runs a
+  // forwarded one. A log has marked that record as processed already.
   void set_kept_record() { has_kept_record_ = true; }
 
   // Sets the parts of the turn's emit ids: the log's name, the sequence number of the log record that will

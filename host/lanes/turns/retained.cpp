@@ -20,7 +20,8 @@ shoal_bytes keep(shoal_bytes bytes, std::string& copy) {
 }  // namespace
 
 Retained::Retained(const Envelope& envelope) : bytes_(sizeof(Retained) + envelope.size()) {
-  envelope_.add(envelope);
+  const Envelope& own = envelope_.add(envelope);
+  if (own.is_forward()) forwarded_ = std::make_unique<ForwardedRecord>(to_view(own.body()));
 }
 
 Retained::Retained(const AskReply& reply)

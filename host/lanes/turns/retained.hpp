@@ -11,6 +11,7 @@
 #include "host/lanes/messages/envelope.hpp"
 #include "host/lanes/turns/alarm.hpp"
 #include "host/lanes/turns/ask_reply.hpp"
+#include "host/lanes/turns/forwarded_record.hpp"
 #include "shoal/abi/entity.h"
 
 namespace shoal::lanes {
@@ -30,8 +31,11 @@ class Retained {
 
   // Returns null unless this object holds a Kafka record.
   const shoal_record* record() const { return record_ ? &record_->abi : nullptr; }
+  // Like `record`, but also returns a forwarded record, which is held as a message.
+  const shoal_record* any_record() const { return forwarded_ ? &forwarded_->record() : record(); }
+  // Requires: this object holds a Kafka record or a message.
+  MessageNumber message() const { return record_ ? record_->message : envelope().message(); }
   // Requires: this object holds a Kafka record.
-  MessageNumber message() const { return record_->message; }
   std::uint64_t tag() const { return record_->tag; }
   // Requires: this object holds a message.
   const Envelope& envelope() const { return envelope_.at(0); }
@@ -81,6 +85,7 @@ class Retained {
   static shoal_status header_of(const shoal_record* record, std::uint32_t index, shoal_header* header);
 
   EnvelopeBuffer envelope_;
+  std::unique_ptr<ForwardedRecord> forwarded_;  // a view of `envelope_`
   std::unique_ptr<Record> record_;
   std::unique_ptr<OwnedReply> reply_;
   std::unique_ptr<Alarm> alarm_;

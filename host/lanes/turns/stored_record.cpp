@@ -1,6 +1,5 @@
 #include "host/lanes/turns/stored_record.hpp"
 
-#include "host/lanes/messages/stored_message.hpp"
 #include "shoal/base/bytes.hpp"
 
 namespace shoal::lanes {
@@ -38,7 +37,9 @@ void put_record_fields(Sink& sink, const shoal_record& record) {
 }  // namespace
 
 void put_stored_record(std::string& bytes, const shoal_record& record) {
-  FieldAppender fields(bytes);
+  const std::size_t at = bytes.size();
+  bytes.resize(at + stored_record_bytes(record));
+  journal::FieldWriter fields(bytes.data() + at);
   put_record_fields(fields, record);
 }
 

@@ -28,6 +28,8 @@ class StoredRecord {
 
   // Returns null if the bytes are empty or truncated.
   const shoal_record* get() const { return is_valid_ ? &abi_ : nullptr; }
+  // Like `get`, but missing fields are empty.
+  const shoal_record& fields() const { return abi_; }
 
  private:
   static shoal_status header_of(const shoal_record* record, std::uint32_t index, shoal_header* header);

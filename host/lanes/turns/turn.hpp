@@ -121,7 +121,7 @@ class Turn {
   }
   OutgoingMessages& outgoing() const { return *options_.outgoing; }
   DurableTurn* durable() const { return durable_; }
-  // Null unless a tell or an ask caused the turn.
+  // Null unless a tell or an ask caused the turn. A forwarded record has both a tell and a record.
   const Envelope* message() const { return message_; }
   // Null unless the reply to an ask caused the turn.
   const AskReply* ask_reply() const { return ask_reply_; }
@@ -266,7 +266,8 @@ class Turn {
   ReplyAddress asker() const { return message_ == nullptr ? ReplyAddress{} : message_->asker(); }
   // The W3C traceparent for whatever the turn sends, or an empty view. It names the turn's span, if any.
   std::string_view traceparent() {
-    return message_ != nullptr && span_id_ == 0 ? message_->traceparent() : format_traceparent();
+    return message_ != nullptr && abi_.record == nullptr && span_id_ == 0 ? message_->traceparent()
+                                                                          : format_traceparent();
   }
   std::string_view format_traceparent();
   // The bytes that stashing the turn's message would retain.

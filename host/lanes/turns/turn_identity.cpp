@@ -53,7 +53,7 @@ TurnIdentity identify(const shoal_record& record) {
 
 TurnIdentity identify(const Turn& turn) {
   if (turn.letter() != nullptr) return identify_letter(*turn.letter());
-  if (turn.message() != nullptr) return identify_message(*turn.message());
+  if (turn.message() != nullptr && !turn.message()->is_forward()) return identify_message(*turn.message());
   const AskReply* reply = turn.ask_reply();
   const shoal_record* record = turn.abi()->record;
   if (reply == nullptr) return record == nullptr ? TurnIdentity{} : identify(*record);
@@ -68,7 +68,7 @@ TurnIdentity identify(const Turn& turn) {
 
 TurnIdentity identify(const Retained& retained) {
   if (retained.letter()) return identify_letter(*retained.letter());
-  if (retained.record() != nullptr) return identify(*retained.record());
+  if (retained.any_record() != nullptr) return identify(*retained.any_record());
   if (retained.alarm() != nullptr) return {};
   return retained.is_message() ? identify_message(retained.envelope())
                                : identify_logged_reply(*retained.reply());

@@ -14,6 +14,12 @@ constexpr std::size_t queued_max = 16;
 
 shoal_status no_header(const shoal_record*, std::uint32_t, shoal_header*) { return SHOAL_STATUS_NOT_FOUND; }
 
+shoal_status trace_header(const shoal_record* record, std::uint32_t index, shoal_header* header) {
+  if (index > 0) return SHOAL_STATUS_NOT_FOUND;
+  *header = {to_bytes("traceparent"), to_bytes(static_cast<const SourceRecord*>(record->state)->traceparent)};
+  return SHOAL_STATUS_OK;
+}
+
 }  // namespace
 
 shoal_record record_of(const std::string& topic, std::int32_t partition, std::int64_t offset,
@@ -25,8 +31,9 @@ shoal_record record_of(const std::string& topic, std::int32_t partition, std::in
   record.offset = offset;
   record.timestamp_ms = from.timestamp_ms;
   record.key = to_bytes(std::string_view(from.key));
-  record.value = to_bytes(std::string_view(from.value));
-  record.header = no_header;
+  record.value = from.is_tombstone ? null_bytes : to_bytes(std::string_view(from.value));
+  record.state = const_cast<SourceRecord*>(&from);
+  record.header = from.traceparent.empty() ? no_header : trace_header;
   return record;
 }
 
@@ -82,14 +89,28 @@ std::size_t MemoryReader::take(kafka::PartitionSlot slot, std::span<shoal_record
     assigned.is_out_of_range = true;
     events_.push_back({kafka::ConsumerEvent::Kind::offset_out_of_range, slot, Offset{assigned.next}, ""});
   }
-  if (assigned.next >= end || chance_.once_in(3)) return 0;
-  const std::size_t wanted = std::min<std::size_t>(records.size(), 1 + chance_.below(4));
+  const std::size_t peeked = std::exchange(assigned.peeked, {}).size();
+  const bool is_stalled = topics_.partition(assigned.topic, assigned.number).is_stalled;
+  if (peeked == 0 && (assigned.next >= end || is_stalled || chance_.once_in(3))) return 0;
+  const std::size_t wanted =
+      std::min<std::size_t>(records.size(), peeked > 0 ? peeked : 1 + chance_.below(4));
   std::size_t count = 0;
   while (count < wanted && assigned.next < end) {
     const SourceRecord& from = log[static_cast<std::size_t>(assigned.next)];
     records[count++] = record_of(assigned.topic, assigned.number, assigned.next++, from);
   }
   return count;
+}
+
+kafka::Preview MemoryReader::peek(kafka::PartitionSlot slot) {
+  Assigned& assigned = slots_[slot.value];
+  const MemoryTopics::PartitionLog& log = topics_.partition(assigned.topic, assigned.number);
+  const auto next = static_cast<std::size_t>(assigned.next);
+  if (assigned.peeked.empty() && !log.is_stalled) {
+    const std::size_t end = std::min<std::size_t>(log.records.size(), next + chance_.below(5));
+    for (std::size_t at = next; at < end; ++at) assigned.peeked.push_back(log.records[at].timestamp_ms);
+  }
+  return {assigned.peeked, next >= log.records.size()};
 }
 
 // Also back: a host that was overtaken may do so.

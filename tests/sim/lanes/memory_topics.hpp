@@ -23,6 +23,8 @@ struct SourceRecord {
   std::string key;
   std::string value;
   std::int64_t timestamp_ms;
+  std::string traceparent{};  // the only header, unless it is empty
+  bool is_tombstone = false;
 };
 
 // As a lane gets it. `topic` and `from` outlive it.
@@ -47,6 +49,7 @@ class MemoryTopics {
   struct PartitionLog {
     std::deque<SourceRecord> records;  // those that lanes hold stay where they are
     std::int64_t committed = 0;
+    bool is_stalled = false;  // its broker does not answer
   };
 
   PartitionLog& partition(const std::string& topic, std::int32_t number) {
@@ -79,6 +82,7 @@ class MemoryReader final : public kafka::PartitionReader {
   Result<std::vector<kafka::PartitionSlot>> assign(std::span<const kafka::PartitionStart> starts) override;
   Result<void> unassign(std::span<const kafka::PartitionSlot> slots) override;
   std::size_t take(kafka::PartitionSlot slot, std::span<shoal_record> records) override;
+  kafka::Preview peek(kafka::PartitionSlot slot) override;
   void release() override {}
   kafka::CommitStart commit(std::span<const kafka::CommitPosition> positions) override;
   Result<void> commit_now(std::span<const kafka::CommitPosition> positions,
@@ -93,6 +97,7 @@ class MemoryReader final : public kafka::PartitionReader {
     std::int64_t next;
     bool is_assigned = true;
     bool is_out_of_range = false;
+    std::vector<std::int64_t> peeked{};  // the timestamps of the records that `take` has to return
   };
 
   void apply(const kafka::CommitPosition& position);

@@ -1,0 +1,40 @@
+#include "host/lanes/intake/pending_forwards.hpp"
+
+#include <algorithm>
+
+#include "host/lanes/turns/forwarded_record.hpp"
+
+namespace shoal::lanes {
+
+void count_forward(const LanePartition& partition, Offset offset) {
+  PartitionCounters& counters = partition.counters();
+  if (counters.oldest_forward == unknown_offset) counters.oldest_forward = offset.value;
+  count(counters.forwarded);
+  count(counters.forwards_pending);
+}
+
+void publish_pending_forwards(const LanePartition& partition) {
+  const TellWindows& windows = partition.shard().tells().windows();
+  PartitionCounters& counters = partition.counters();
+  if (!partition.shard().is_open() || (windows.forward_bytes() == 0 && counters.forwards_pending == 0))
+    return;
+  const std::uint64_t cause = forward_cause(partition.source_number(), partition.plan().partition);
+  std::uint64_t pending = 0;
+  std::uint64_t gated = 0;
+  std::int64_t oldest = INT64_MAX;
+  for (const auto& [target, window] : windows.all()) {
+    if (!window.forwards()) continue;
+    std::uint64_t own = 0;
+    for (std::size_t index = 0; index < window.queue.size(); ++index) {
+      if (window.queue.cause(index) == cause && own++ == 0)
+        oldest = std::min(oldest, ForwardedRecord(window.queue.at(index).body.value_or("")).record().offset);
+    }
+    pending += own;
+    if (window.is_gated) gated += own;
+  }
+  counters.oldest_forward = pending == 0 ? unknown_offset : oldest;
+  counters.forwards_gated = gated;
+  counters.forwards_pending = pending;
+}
+
+}  // namespace shoal::lanes

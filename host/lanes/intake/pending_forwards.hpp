@@ -1,0 +1,14 @@
+#pragma once
+// These functions account for the records that a partition's shard has forwarded, and that their receivers
+// have not acknowledged yet. [lane]
+
+#include "host/lanes/intake/lane_partition.hpp"
+
+namespace shoal::lanes {
+
+// Counts a record that has just been forwarded.
+void count_forward(const LanePartition& partition, Offset offset);
+// Sets the partition's counters of pending records from its shard's windows, if the shard is open.
+void publish_pending_forwards(const LanePartition& partition);
+
+}  // namespace shoal::lanes

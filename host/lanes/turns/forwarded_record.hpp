@@ -1,0 +1,48 @@
+#pragma once
+// A forwarded record is a Kafka record that travels to its entity's shard as the body of a reliable tell (see
+// ../forwarding.md). The body also has the settings of the record's source that the receiver needs, since the
+// source may be gone by then. journal/FORMAT.md lists the fields.
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "host/lanes/turns/stored_record.hpp"
+
+namespace shoal::lanes {
+
+struct ForwardSettings {
+  std::uint32_t source_number = 0;  // see LanePartition
+  std::string_view letter_topic;    // empty if the record's dead letter is only counted
+  bool refuses_crashing = true;     // see SourcePlan
+};
+
+// Replaces `body` with the encoded record.
+void encode_forwarded_record(std::string& body, const shoal_record& record, const ForwardSettings& settings);
+
+// A view of a tell's body, which must outlive it. Fields that a truncated body lacks are empty.
+class ForwardedRecord {
+ public:
+  explicit ForwardedRecord(std::string_view body) : ForwardedRecord(journal::FieldReader(body)) {}
+
+  const shoal_record& record() const { return record_.fields(); }
+  std::uint32_t source_number() const { return source_number_; }
+  bool refuses_crashing() const;
+  // The name of the output for the record's dead letter (see SinkNames), or nullopt if it is only counted.
+  std::optional<std::string> letter_sink() const;
+
+ private:
+  explicit ForwardedRecord(journal::FieldReader fields)
+      : flags_(fields.number()),
+        source_number_(fields.number_of<std::uint32_t>()),
+        letter_topic_(fields.text()),
+        record_(fields.rest()) {}
+
+  std::uint64_t flags_;
+  std::uint32_t source_number_;
+  std::string_view letter_topic_;
+  StoredRecord record_;
+};
+
+}  // namespace shoal::lanes

@@ -1,0 +1,326 @@
+#include "tests/sim/lanes/forwarding/forward_world.hpp"
+
+#include <fmt/core.h>
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+
+namespace shoal::sim::forwarding {
+namespace {
+
+using lanes::ns_per_ms;
+
+lanes::TypeNumber book() { return journal::type_number("book"); }
+std::uint32_t shard_of(shoal_bytes id, std::uint32_t shards) {
+  return static_cast<std::uint32_t>(std::stoul(std::string(to_view(id))) % shards);
+}
+ForwardWorld& world_at(void* state) { return *static_cast<ForwardWorld*>(state); }
+std::string& notes_at(void* slot) { return *static_cast<std::string*>(slot); }
+
+shoal_status tell(const shoal_turn* turn, std::string_view type, std::string_view note) {
+  const shoal_message message{sizeof message,    0, to_bytes(type), to_bytes("1"), to_bytes("do"),
+                              SHOAL_CODEC_BYTES, 0, to_bytes(note), null_bytes};
+  return turn->effects->tell(turn, &message);
+}
+
+std::string show(const shoal_turn* turn) {
+  shoal_emit emit{};
+  emit.size = sizeof emit;
+  emit.sink = emit.value = to_bytes("out");
+  turn->effects->emit(turn, &emit);
+  const shoal_record& record = *turn->record;
+  shoal_header header{};
+  record.header(&record, 0, &header);
+  return fmt::format("{}/{}/{}@{}:{}", to_view(record.topic), record.partition, record.offset,
+                     turn->event_time_ms, to_view(header.name));
+}
+
+void drop_tells(std::string& record) {
+  if (record.empty()) return;
+  journal::RecordDecoder decoder;
+  journal::Record decoded = *decoder.decode(record).value();
+  if (auto* states = std::get_if<journal::States>(&decoded.body)) states->effects.tells = {};
+  std::string bytes(journal::encoded_bytes(decoded.body), '\0');
+  journal::encode(decoded.header, decoded.body, bytes.data());
+  journal::sum_up(bytes, bytes.size(), 0);
+  record = std::move(bytes);
+}
+
+}  // namespace
+
+shoal_entity_type ForwardWorld::make_table(const char* name) const {
+  static constexpr shoal_event_type event{sizeof event, 1, "noted", SHOAL_CODEC_BYTES, 0};
+  shoal_entity_type table{};
+  table.name = name;
+  table.slot_size = sizeof(std::string);
+  table.slot_alignment = alignof(std::string);
+  table.state_version = table.message_count = table.event_count = 1;
+  table.messages = &message_;
+  table.events = &event;
+  table.construct = [](void*, void* slot, const shoal_turn*) -> shoal_status {
+    new (slot) std::string;
+    return SHOAL_STATUS_OK;
+  };
+  table.destroy = [](void*, void* slot) { std::destroy_at(&notes_at(slot)); };
+  table.receive = [](void* state, void* slot, const shoal_turn* turn, std::uint32_t, shoal_bytes body) {
+    return world_at(state).receive(notes_at(slot), turn, is_null(body) ? "null" : to_view(body));
+  };
+  table.apply = [](void*, void* slot, std::uint32_t, std::uint32_t, shoal_bytes note) -> shoal_status {
+    notes_at(slot) += to_view(note);
+    return SHOAL_STATUS_OK;
+  };
+  table.save = [](void*, const void* slot, const shoal_writer* to) {
+    return to->write(to->state, to_bytes(*static_cast<const std::string*>(slot)));
+  };
+  table.load = [](void*, void* slot, std::uint32_t, const shoal_reader* from) {
+    shoal_bytes state{};
+    const shoal_status status = from->read(from->state, 1'000'000, &state);
+    notes_at(slot) = to_view(state);
+    return status;
+  };
+  return table;
+}
+
+shoal_status ForwardWorld::receive(std::string& notes, const shoal_turn* turn, std::string_view body) {
+  if (turn->expects_reply != 0) {
+    const shoal_reply reply{sizeof reply, SHOAL_STATUS_OK, SHOAL_CODEC_BYTES, 0, to_bytes(notes)};
+    return turn->effects->reply(turn, &reply);
+  }
+  const std::string_view note = body.substr(0, body.find(' '));
+  if ((is_flaky && chance_.once_in(6)) || (is_broken && note == "retry")) return SHOAL_STATUS_RETRY;
+  active_ns_ = now_ns_;
+  if (is_broken && note == "fail") return SHOAL_STATUS_FAILED;
+  if (is_broken && note == "refuse") return turn->effects->dead_letter(turn, to_bytes("broken"));
+  if (is_broken && note == "stash") return turn->effects->stash(turn);
+  if (note == "unstash") return turn->effects->unstash(turn);
+  if (note == "huge") return take_note(notes, turn, std::string(journal_.record_bytes_max, 'x'));
+  if (note == "show") return take_note(notes, turn, show(turn));
+  if (note == "tell") tell(turn, "relay", "relay");
+  return note == "tell" || note == "relay" ? tell(turn, "book", "told") : take_note(notes, turn, note);
+}
+
+shoal_status ForwardWorld::take_note(std::string& notes, const shoal_turn* turn,
+                                     std::string_view note) const {
+  const std::string noted = std::string(note) + ' ';
+  if (options_.seed % 2 == 1) return turn->effects->persist(turn, 0, to_bytes(noted));
+  notes += noted;
+  return SHOAL_STATUS_OK;
+}
+
+ForwardWorld::ForwardWorld(const Options& options) : options_(options) {
+  spdlog::set_level(spdlog::level::off);
+  journal_.record_bytes_max = 128 * 1024;
+  topics_.on_sunk = [this](const SunkRecord& record) {
+    active_ns_ = now_ns_;
+    if (auto letter = lanes::read_letter(record.whole)) return letters.push_back(std::move(*letter));
+    emitted.push_back(record.whole);
+  };
+  start_host();
+}
+
+ForwardWorld::~ForwardWorld() { end_host(); }
+
+lanes::Lane::Options ForwardWorld::lane_options() {
+  lanes::Lane::Options options;
+  const std::string letter_topic = options_.seed % 2 == 1 ? "in.dead-letters" : "letters";
+  options.outputs = {{"out", {}}};
+  options.sinks = {"out"};
+  if (has_letter_topic) {
+    options.outputs.push_back({letter_topic, {}});
+    options.sinks.add_dead_letters(letter_topic);
+  }
+  options.producer = &*sender_;
+  options.make_reader = [this](const lanes::SourcePlan&) -> Result<std::unique_ptr<kafka::PartitionReader>> {
+    return std::unique_ptr<kafka::PartitionReader>(std::make_unique<MemoryReader>(topics_, chance_));
+  };
+  options.on_issue = [this](const lanes::PartitionEvent& event) {
+    if (event.kind == lanes::PartitionEvent::Kind::blocked) issue = event.reason;
+  };
+  options.crashes = &crashes;
+  options.host_number = ++process_;
+  options.lease = std::chrono::milliseconds(5);
+  options.progress_warning = std::chrono::seconds(2);
+  options.checkpoint_bytes = 1'024;
+  options.clock.context = this;
+  options.clock.wall = options.clock.steady = [](void* state) { return world_at(state).now_ns_; };
+  options.clock.wait = [](void* state, std::chrono::milliseconds) {
+    ForwardWorld& world = world_at(state);
+    world.now_ns_ += (world.now_ns_ - world.active_ns_ < 10 * ns_per_ms ? 1 : 50) * ns_per_ms;
+    world.sender_->go_on();
+  };
+  return options;
+}
+
+void ForwardWorld::start_host() {
+  for (auto& [shard, log] : journal_.logs) {
+    journal_.forget_before_last_end(shard);
+    if (options_.bug == ForwardBug::position_without_tell) std::ranges::for_each(log.records, drop_tells);
+  }
+  active_ns_ = now_ns_;
+  message_.name = message_name;
+  counters_.clear();
+  recovered_.clear();
+  sender_.emplace(
+      MemorySender::Options{&topics_, &chance_, false,
+                            [this](std::span<const kafka::DeliveryReport> reports) { lane_->put(reports); }});
+  lane_ = std::make_unique<lanes::Lane>(lane_options());
+  lane_->use_log(std::make_unique<lanes::MemoryLog>(journal_, [] {}));
+  lane_->connect({lane_.get()});
+  for (const shoal_entity_type* table : {&relay_, &book_}) {
+    lanes::TypePlan type;
+    type.placement = std::make_shared<lanes::Placement>(book_shards, shard_of);
+    type.type = std::make_shared<modules::EntityType>(nullptr, *table, this);
+    type.policy.durability = options_.seed % 2 == 1 ? lanes::Durability::events : lanes::Durability::state;
+    type.policy.joins_by_timestamp = true;
+    type.policy.failure.backoff_min_ms = 1;
+    type.policy.failure.backoff_max_ms = 5;
+    type.policy.source_count = has_source ? 1 : 0;
+    book_entry_ = {type.type, type.placement, true, true};
+    lane_->open_type(std::move(type));
+  }
+  run_rounds(chance_.below(30));  // the shards may open, and retransmit, before the source does
+  if (has_source) grow(partition_count);
+}
+
+void ForwardWorld::grow(std::int32_t count) {
+  partition_count = count;
+  lane_->outline_source({{},
+                         book(),
+                         "in",
+                         0,
+                         {{"in", static_cast<std::uint32_t>(count)}},
+                         false,
+                         false,
+                         config::MisplacedRecords::forward});
+  lanes::SourcePlan source;
+  source.name = "in";
+  source.type = book();
+  source.message = modules::message_number(message_name);
+  source.misplaced = config::MisplacedRecords::forward;
+  source.is_gated = options_.bug != ForwardBug::no_gate;
+  source.waiting_bytes_max = options_.window_bytes;
+  const auto output = has_letter_topic ? std::optional<lanes::OutputIndex>(1) : std::nullopt;
+  for (auto number = static_cast<std::int32_t>(counters_.size()); number < count; ++number) {
+    counters_[number] = std::make_shared<lanes::PartitionCounters>();
+    source.partitions.push_back({"in", Partition{number}, Offset{0}, output, counters_[number]});
+  }
+  SHOAL_ASSERT(lane_->open_source(source).has_value());
+}
+
+void ForwardWorld::end_host() {
+  journal_.fails_next = false;
+  lane_->drain();
+  while (lane_->run_once()) continue;
+  lane_.reset();
+}
+
+// Each log keeps a random prefix of its uncommitted records.
+void ForwardWorld::kill() {
+  Logs committed = journal_.logs;
+  journal_.holds = true;
+  run_rounds(chance_.below(4));
+  Logs kept = journal_.logs;
+  for (auto& [shard, log] : kept) {
+    const std::size_t sure =
+        std::max<std::size_t>(committed[shard].records.size(), log.epochs.back().first.value - 1);
+    log.records.resize(sure + chance_.below(log.records.size() - sure + 1));
+  }
+  journal_.holds = false;
+  restart(std::move(kept));
+}
+
+void ForwardWorld::restart(std::optional<Logs> backup) {
+  end_host();
+  if (backup) journal_.logs = std::move(*backup);
+  start_host();
+}
+
+void ForwardWorld::reopen(ShardId shard) {
+  journal_.fails_next = false;
+  std::optional<lanes::ClosedShard> closed;
+  lane_->close_shard(book(), shard, std::chrono::milliseconds(5),
+                     [&closed](lanes::ClosedShard result) { closed = std::move(result); });
+  while (!closed) run_rounds(1);
+  run_rounds(chance_.below(20));
+  lane_->open_shard(book(), shard);
+  run_rounds(chance_.below(20));
+  for (const lanes::SourcePlan& source : closed->sources)
+    SHOAL_ASSERT(lane_->open_source(source).has_value());
+}
+
+void ForwardWorld::inject_fault() {
+  if (chance_.once_in(2)) return kill();
+  if (chance_.once_in(3)) return restart();
+  if (chance_.once_in(2)) return reopen(ShardId{static_cast<std::uint32_t>(chance_.below(book_shards))});
+  journal_.fails_next = true;
+}
+
+void ForwardWorld::spoil_stream_times() {
+  lane_->for_each_shard(book(), [this](const lanes::Shard& shard) {
+    if (!shard.is_open()) return;
+    if (!recovered_.insert(shard.id()).second && options_.bug == ForwardBug::stream_time_forgotten) return;
+    lanes::TellWindows& windows = shard.tells().windows();
+    for (const auto& [target, window] : windows.all())
+      windows.window_of(window.type, window.shard, 0).newest_ms = lanes::no_event_time;
+  });
+}
+
+void ForwardWorld::run_rounds(std::uint64_t rounds) {
+  for (; rounds > 0; --rounds) {
+    now_ns_ += static_cast<std::int64_t>(1 + chance_.below(4'000)) * 1'000;
+    lane_->run_once();
+    if (options_.bug >= ForwardBug::gate_on_next_timestamp) spoil_stream_times();
+  }
+}
+
+// A retransmission may be backing off.
+void ForwardWorld::settle() {
+  journal_.fails_next = false;
+  active_ns_ = now_ns_;
+  while (now_ns_ - active_ns_ < (lane_->counters().waiting.tells > 0 ? 35'000 : 3'000) * ns_per_ms)
+    run_rounds(1);
+}
+
+bool ForwardWorld::put(lanes::Message& message) {
+  auto batch = std::make_unique<lanes::MessageBatch>();
+  add(*batch, message);
+  return lane_->put(batch);
+}
+
+lanes::Clock::time_point ForwardWorld::deadline() const {
+  return lanes::Clock::time_point(std::chrono::nanoseconds(now_ns_ + 10'000 * ns_per_ms));
+}
+
+std::string ForwardWorld::notes_of(const std::string& id) {
+  std::optional<std::string> answer;
+  lanes::Message message;
+  message.type = book();
+  message.shard = ShardId{shard_of(to_bytes(id), book_shards)};
+  message.id = id;
+  message.message = modules::message_number(message_name);
+  message.body = "";
+  message.deadline = deadline();
+  message.on_reply = [&](Result<lanes::Reply> reply) {
+    answer = reply ? reply.value().body : reply.error().message;
+  };
+  SHOAL_ASSERT(put(message));
+  while (!answer) run_rounds(1);
+  return *answer;
+}
+
+void ForwardWorld::replay_letters() {
+  lanes::deliver_letters(
+      {lanes::LetterAction::replay, std::make_shared<const std::vector<lanes::Letter>>(letters), deadline(),
+       [this](const std::string&) -> Result<lanes::Catalogue::Entry> { return book_entry_; },
+       [this](const lanes::Placement&, lanes::Message& message) { return put(message); },
+       [](const std::vector<lanes::LetterResult>&) {}});
+  settle();
+}
+
+void ForwardWorld::skip_blockages() {
+  for (const lanes::Blockage& one : lane_->skips().find(book(), lanes::BlockageSearch::all))
+    lane_->skips().skip(book(), one.name, [](const auto&) {});
+  settle();
+}
+
+}  // namespace shoal::sim::forwarding

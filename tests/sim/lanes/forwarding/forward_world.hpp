@@ -1,0 +1,111 @@
+#pragma once
+// ForwardWorld runs a succession of hosts on one journal, in virtual time, while the topic "in" grows. Each
+// host is a production lane with two durable types of three shards: "book", which reads the topic, and
+// "relay". An id is a number, and its shard is that number modulo 3. An entity lists the notes that it gets.
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "host/lanes/group/letter_delivery.hpp"
+#include "host/lanes/lane.hpp"
+#include "tests/sim/lanes/memory_topics.hpp"
+#include "tests/unit/host/lanes/memory_log.hpp"
+
+namespace shoal::sim::forwarding {
+
+inline constexpr std::uint32_t book_shards = 3;
+
+enum class ForwardBug : std::uint8_t {
+  none,
+  position_without_tell,
+  no_gate,
+  gate_on_next_timestamp,
+  stream_time_forgotten,  // in a recovery
+};
+
+class ForwardWorld {
+ public:
+  struct Options {
+    std::uint64_t seed = 1;  // the types are event-sourced if it is odd
+    ForwardBug bug = ForwardBug::none;
+    std::size_t window_bytes = SIZE_MAX;  // the forwarded bytes at which a shard stops consuming
+  };
+  using Logs = std::map<journal::LogShard, lanes::MemoryJournal::Log>;
+
+  explicit ForwardWorld(const Options& options);
+  ~ForwardWorld();
+
+  // A record's value is a note, which may be followed by a space and padding. Some notes are also commands:
+  // - "fail" and "refuse" become dead letters, "retry" is retried, and "stash" is stashed while `is_broken`;
+  // - "unstash" unstashes, and "huge" is too large for the log;
+  // - "show" stores the record's fields instead, and emits a record;
+  // - "tell" sends the note "told" to entity 1 of "book", directly and through "relay".
+  MemoryTopics::PartitionLog& partition(std::int32_t number) { return topics_.partition("in", number); }
+  // The host begins to read the partitions below `count`.
+  void grow(std::int32_t count);
+  // Each note is followed by a space.
+  std::string notes_of(const std::string& id);
+  void replay_letters();
+  void skip_blockages();
+
+  void run_rounds(std::uint64_t rounds);
+  // Runs until no turn has run for a while.
+  void settle();
+  // Kills or restarts the host, reopens a shard, or fails the next commit.
+  void inject_fault();
+  // Replaces the host after a graceful shutdown. If there is a backup, the next host starts from it.
+  void restart(std::optional<Logs> backup = {});
+
+  const Logs& logs() const { return journal_.logs; }
+  const lanes::PartitionCounters& counters(std::int32_t number) const { return *counters_.at(number); }
+  lanes::Lane& lane() { return *lane_; }
+  Chance& chance() { return chance_; }
+
+  std::vector<lanes::Letter> letters;      // from the dead-letter topic of the source
+  std::vector<kafka::RecordCopy> emitted;  // what has reached the sink "out"
+  std::string issue;                       // why a partition was last blocked
+  lanes::CrashBoard crashes{"host"};
+  bool is_broken = true;
+  bool is_flaky = false;  // some turns ask for a retry
+  // These apply to the next host.
+  std::int32_t partition_count = book_shards;
+  bool has_source = true;
+  bool has_letter_topic = true;
+  const char* message_name = "do";
+
+ private:
+  shoal_entity_type make_table(const char* name) const;
+  shoal_status receive(std::string& notes, const shoal_turn* turn, std::string_view body);
+  shoal_status take_note(std::string& notes, const shoal_turn* turn, std::string_view note) const;
+  bool put(lanes::Message& message);
+  lanes::Clock::time_point deadline() const;
+  lanes::Lane::Options lane_options();
+  void start_host();
+  void end_host();
+  void kill();
+  void reopen(ShardId shard);
+  void spoil_stream_times();
+
+  const Options options_;
+  SeededChance chance_{options_.seed};
+  shoal_message_type message_{sizeof message_, SHOAL_MESSAGE_TYPE_ACCEPTS_NULL, "", SHOAL_CODEC_BYTES, 0};
+  const shoal_entity_type book_ = make_table("book");
+  const shoal_entity_type relay_ = make_table("relay");
+  std::int64_t now_ns_ = 3'600'000'000'000;
+  std::int64_t active_ns_ = 0;  // the time of the last note, start or output
+  std::uint64_t process_ = 100;
+  std::map<std::int32_t, std::shared_ptr<lanes::PartitionCounters>> counters_;
+  std::set<ShardId> recovered_;
+  lanes::Catalogue::Entry book_entry_;
+  MemoryTopics topics_;
+  lanes::MemoryJournal journal_;
+  std::optional<MemorySender> sender_;
+  std::unique_ptr<lanes::Lane> lane_;
+};
+
+}  // namespace shoal::sim::forwarding
