@@ -29,6 +29,7 @@ shoal_library(shoal_control PRECOMPILED lanes
     http_ports.cpp
     letters/letter_access.cpp
     letters/letter_places.cpp
+    letters/letter_preparation.cpp
     letters/letter_requests.cpp
     letters/letter_scan.cpp
     letters/letter_settlement.cpp

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "host/lanes/turns/prepared_record.hpp"
 #include "host/lanes/turns/stored_record.hpp"
 
 namespace shoal::rehearsal {
@@ -37,7 +38,7 @@ management::RehearsalFinding finding_at(const Sample& sample, const Step& step) 
   const lanes::StoredRecord stored(sampled.bytes);
   const shoal_record& record = *stored.get();
   finding.record = {std::string(to_view(record.topic)), record.partition, record.offset,
-                    example_of({std::string(to_view(record.value)), sampled.codec})};
+                    example_of({std::string(to_view(lanes::message_body_of(record))), sampled.codec})};
   return finding;
 }
 

@@ -256,7 +256,7 @@ Observation EntityRun::receive(std::size_t index) {
   DeadLetterReason reason = admit(record, message);
   if (reason == DeadLetterReason::none) {
     shoal_status status = is_active_ ? shoal_status{SHOAL_STATUS_OK} : activate();
-    if (is_active_) status = run_handler(record.value, *message);
+    if (is_active_) status = run_handler(lanes::message_body_of(record), *message);
     if (status == SHOAL_STATUS_OK) {
       if (turn_->dead_lettered()) reason = DeadLetterReason::refused_by_turn;
       finish(seen);

@@ -9,6 +9,7 @@
 #include "host/kafka/record_scan.hpp"
 #include "host/lanes/lane.hpp"
 #include "host/lanes/turns/stored_record.hpp"
+#include "host/sources/blocking_preparer.hpp"
 
 namespace shoal::rehearsal {
 
@@ -165,24 +166,44 @@ Result<void> Sampler::scan_source(lanes::SourceIndex index, const config::Source
       scans.push_back({&shard->second, 2 * window});
     }
   }
-  const auto known = type_.rollout->known();
-  const modules::MessageType* message = known->find_message(source.message);
-  if (message == nullptr) return success();
+  const auto running = type_.rollout->current()->old_type;
+  if (running == nullptr) return success();
+  sources::BlockingPreparer preparer(source, running, *host_.lanes);
+  std::optional<Error> failure;
   const auto visit = [&](std::size_t at, const kafka::ScannedRecord& scanned) {
+    if (failure) return kafka::ScanStep::stop;
     Scan& scan = scans[at];
     shoal_record record = scanned.whole;
     record.group = to_bytes(std::string_view(source.group));
     scan.timestamp_ms = std::max(scan.timestamp_ms, record.timestamp_ms);
-    TimedRecord timed{scan.timestamp_ms, {message->name, message->codec, ""}};
-    lanes::put_stored_record(timed.record.bytes, record);
-    scan.bytes += timed.record.bytes.size();
-    add_record(*scan.shard, scanned.key, std::move(timed));
+    const auto refused = preparer.prepare(record, [this] { return progress_.is_cancelled(); });
+    const modules::MessageType* message = preparer.message_of(record);
+    if (!refused) {
+      failure = refused.error();
+    } else if (refused.value() != lanes::DeadLetterReason::none) {
+      note("records that their source cannot convert were skipped");
+    } else if (ShardSample* home = home_of(record, *scan.shard); home != nullptr && message != nullptr) {
+      TimedRecord timed{scan.timestamp_ms, {message->name, message->codec, ""}};
+      lanes::put_stored_record(timed.record.bytes, record);
+      add_record(*home, to_view(lanes::entity_id_of(record)), std::move(timed));
+    }
+    scan.bytes += lanes::stored_record_bytes(record);
     const bool has_more = --scan.records_left > 0 && scan.bytes < scanned_bytes_max / scans.size();
     return has_more && !progress_.is_cancelled() ? kafka::ScanStep::next : kafka::ScanStep::stop;
   };
   const auto config = host_.config->get();
-  return kafka::scan_records(config->kafka, "shoal-" + config->node.name + "-rehearsal", starts, visit,
-                             scan_timeout);
+  SHOAL_TRYV(kafka::scan_records(config->kafka, "shoal-" + config->node.name + "-rehearsal", starts, visit,
+                                 scan_timeout));
+  if (failure) note("the sample has fewer records, because " + failure->message);
+  return success();
+}
+
+// Returns null if the record's entity is not on this host. `reader` is the shard of the record's partition.
+Sampler::ShardSample* Sampler::home_of(const shoal_record& record, ShardSample& reader) {
+  const shoal_bytes id = lanes::entity_id_of(record);
+  if (!reader.worker.empty() || id.size == 0) return &reader;
+  const auto home = shards_.find(type_.placement->home(id));
+  return home == shards_.end() ? nullptr : &home->second;
 }
 
 // Returns false if the entity is left out.

@@ -63,6 +63,7 @@ class Sampler {
   Result<T> on_lane(lanes::Lane& lane, std::function<T(lanes::Lane&)> read) const;
   Result<void> list_shard(ShardId shard);
   Result<void> scan_source(lanes::SourceIndex index, const config::Source& source);
+  ShardSample* home_of(const shoal_record& record, ShardSample& reader);
   void add_record(ShardSample& shard, std::string_view key, TimedRecord added);
   Result<bool> copy_state(const ShardSample& shard, SampledEntity& entity);
   void note(std::string_view text) const;

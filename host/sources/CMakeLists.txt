@@ -1,5 +1,6 @@
 shoal_library(shoal_sources PRECOMPILED lanes
   SOURCES
+    blocking_preparer.cpp
     cluster_type.cpp
     commit_note.cpp
     fed_types.cpp

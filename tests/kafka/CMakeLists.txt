@@ -93,6 +93,10 @@ shoal_kafka_test(flows GATE TIMEOUT 600)
 shoal_kafka_test(forwarding TIMEOUT 1200)
 set_property(TEST kafka.forwarding PROPERTY ENVIRONMENT
              SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_ROUNDS_MODULE=$<TARGET_FILE:rounds>)
+shoal_kafka_test(formats GATE TIMEOUT 600 COMMAND test_formats.py Formats)
+shoal_kafka_test(formats_more TIMEOUT 1200 COMMAND test_formats.py MoreFormats)
+set_property(TEST kafka.formats kafka.formats_more PROPERTY ENVIRONMENT SHOAL_BINARY=$<TARGET_FILE:shoal>
+             SHOAL_CLICKS_MODULE=$<TARGET_FILE:clicks> SHOAL_TAGGED_MODULE=$<TARGET_FILE:tagged>)
 shoal_kafka_test(hot_loading GATE TIMEOUT 300)
 shoal_kafka_test(joined_year GATE TIMEOUT 900)
 shoal_kafka_test(joins GATE TIMEOUT 600)

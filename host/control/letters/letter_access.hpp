@@ -37,6 +37,7 @@ class LetterAccess {
   // The error for a letter whose outcome is `retry`.
   Error unanswered(const lanes::Letter& letter) const;
 
+  const config::Config& config() const { return *config_; }
   LetterTopics& topics() { return topics_; }
 
  private:

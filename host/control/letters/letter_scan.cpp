@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "host/control/letters/letter_access.hpp"
+#include "host/control/letters/letter_preparation.hpp"
 #include "host/management/api/body_codec.hpp"
 #include "host/management/api/json_text.hpp"
 #include "host/management/api/letter_causes.hpp"
@@ -125,6 +126,8 @@ Result<std::vector<std::string>> scan_page(const LetterParts& parts, const manag
     const lanes::Letter& letter = (*letters)[i];
     if (results[i].outcome == LetterOutcome::retry) return access.unanswered(letter);
     if (results[i].outcome == LetterOutcome::settled) continue;
+    if (results[i].outcome == LetterOutcome::no_receiver && is_unaddressed(access.config(), letter))
+      results[i].outcome = LetterOutcome::pending;
     if (!types.contains(letter.type)) types.emplace(letter.type, parts.find_type(letter.type));
     const std::string_view obstacle = obstacle_of(letter, results[i].outcome, types.at(letter.type));
     auto cause = cause_of(failure_of_letter(letter, obstacle));

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "host/control/letters/letter_access.hpp"
+#include "host/control/letters/letter_preparation.hpp"
 #include "host/process/clock.hpp"
 
 namespace shoal::control {
@@ -137,8 +138,15 @@ Result<management::SettledBatch> settle_letters(const LetterParts& parts, Letter
       ++(named[index].is_expired ? settled.skipped : settled.already_settled);
     }
   }
-  if (replay_needs_marks(parts, *letters)) SHOAL_TRYV(access.topics().prepare_marks());
+  std::set<std::size_t> unaddressed;
+  for (std::size_t i = 0; i < letters->size(); ++i) {
+    if (is_unaddressed(access.config(), (*letters)[i])) unaddressed.insert(i);
+  }
+  if (!unaddressed.empty() || replay_needs_marks(parts, *letters))
+    SHOAL_TRYV(access.topics().prepare_marks());
+  if (action == LetterAction::replay) SHOAL_TRYV(prepare_letters(parts, access, *letters));
   SHOAL_TRY(results, access.deliver(action, letters));
+  for (const std::size_t i : unaddressed) results[i].is_durable = false;  // a scan needs the mark
   std::vector<LetterPlace> marks;
   std::int64_t newest_ms = process::unix_ms();
   for (std::size_t i = 0; i < results.size(); ++i) {

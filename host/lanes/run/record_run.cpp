@@ -342,12 +342,13 @@ std::uint32_t RecordRun::add_dead_letter(SourceReader& reader, LanePartition& pa
                                          DeadLetterReason reason) {
   const modules::KnownType& type = partition.shard().generations().known();
   const std::string& message = type.message(message_of(record, reader.plan().message)).name;
+  const bool has_format = !reader.plan().preparation.format.empty();
   if (const auto framing = framing_error(record.value);
-      framing && reason == DeadLetterReason::undecodable && reader.plan().preparation.format.empty())
+      framing && reason == DeadLetterReason::undecodable && !has_format)
     ctx_.turn.set_error(*framing);
-  outflow_.messages().dead_letters().add_record(record, {reader.plan().name, partition.plan().topic},
-                                                {type.name, message, partition.shard().id_of(record)}, reason,
-                                                ctx_.turn.error());
+  outflow_.messages().dead_letters().add_record(
+      record, {reader.plan().name, partition.plan().topic, has_format},
+      {type.name, message, partition.shard().id_of(record)}, reason, ctx_.turn.error());
   ShardJournal* journal = partition.shard().journal();
   if (journal != nullptr && journal->dead_letters().add(ctx_.turn, record, reason)) return 0;
   const auto output = output_of_letter(partition.plan(), record);

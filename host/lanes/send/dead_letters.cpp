@@ -36,15 +36,21 @@ std::optional<std::string_view> framing_error(shoal_bytes value) {
   return "the value seems to have a schema registry's framing: set format = \"registry\" in the source";
 }
 
-// Input that has reached a handler was captured there.
+namespace {
+
+// A watch has captured such input in its turn.
+bool has_reached_handler(DeadLetterReason reason) {
+  using enum DeadLetterReason;
+  return reason == turn_failed || reason == undecodable || reason == refused_by_turn;
+}
+
+}  // namespace
+
 template <class SetCause>
 void DeadLetters::show_to_watch(std::string_view type, std::string_view id, const Envelope* message,
                                 DeadLetterReason reason, std::string_view detail,
                                 const SetCause& set_cause) const {
-  using enum DeadLetterReason;
-  if (options_.watches == nullptr || options_.watches->empty() || reason == turn_failed ||
-      reason == undecodable || reason == refused_by_turn)
-    return;
+  if (options_.watches == nullptr || options_.watches->empty()) return;
   const auto capture = options_.watches->begin(type, id, message, options_.clock.steady_ns());
   if (!capture) return;
   set_cause(*capture);
@@ -66,10 +72,13 @@ void DeadLetters::add_record(const shoal_record& record, const Origin& origin, c
     entry.position = {std::string(origin.topic), record.partition, record.offset};
     keep(std::move(entry), reason, detail);
   }
-  show_to_watch(meant.type, meant.id, nullptr, reason, detail, [&](TurnCapture& capture) {
-    capture.set_record(record);
-    capture.set_body(meant.message, message_body_of(record), std::nullopt);
-  });
+  const bool is_unconverted = origin.has_format && !is_null(record.value) && is_null(record.body);
+  if (is_unconverted || !has_reached_handler(reason)) {
+    show_to_watch(meant.type, meant.id, nullptr, reason, detail, [&](TurnCapture& capture) {
+      capture.set_record(record);
+      capture.set_body(meant.message, message_body_of(record), std::nullopt);
+    });
+  }
   if (lines_.admits()) {
     spdlog::warn("source {}: dead letter: {}/{} offset {}: {}", origin.source, origin.topic, record.partition,
                  record.offset, text_of(reason, detail));
@@ -91,8 +100,10 @@ void DeadLetters::add_message(const Envelope& message, const Meant& meant, DeadL
     if (options_.sender_of) entry.sender = options_.sender_of(message);
     keep(std::move(entry), reason, detail);
   }
-  show_to_watch(meant.type, message.id(), &message, reason, detail,
-                [&](TurnCapture& capture) { capture.set_body(meant.message, message.body(), std::nullopt); });
+  if (!has_reached_handler(reason))
+    show_to_watch(meant.type, message.id(), &message, reason, detail, [&](TurnCapture& capture) {
+      capture.set_body(meant.message, message.body(), std::nullopt);
+    });
   if (lines_.admits()) {
     spdlog::warn("dead letter: message {} to type {}: {}", shown(meant.message), shown(meant.type),
                  text_of(reason, detail));
@@ -149,8 +160,9 @@ void DeadLetters::add_failed_reply(std::string_view type, const AskReply& reply,
     entry.body_bytes = reply.continuation.payload.size;
     keep(std::move(entry), reason, detail);
   }
-  show_to_watch(type, reply.asker_id, nullptr, reason, detail,
-                [&](TurnCapture& capture) { capture.set_reply(reply); });
+  if (!has_reached_handler(reason))
+    show_to_watch(type, reply.asker_id, nullptr, reason, detail,
+                  [&](TurnCapture& capture) { capture.set_reply(reply); });
   if (lines_.admits()) spdlog::warn("dead letter: a reply to type {}: {}", type, text_of(reason, detail));
 }
 

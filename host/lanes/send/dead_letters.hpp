@@ -28,9 +28,7 @@ namespace shoal::lanes {
 std::string text_of(DeadLetterReason reason, std::string_view detail);
 
 // Returns advice for a Kafka record whose value could not be decoded, if the value starts with a schema
-// registry's five-byte prefix and the rest is not JSON, but probably Avro or Protobuf. Returns nullopt for
-// any other value. That includes JSON after such a prefix: the JSON codec skips the prefix, so the prefix is
-// not why decoding failed.
+// registry's five-byte prefix. Returns nullopt for any other value.
 std::optional<std::string_view> framing_error(shoal_bytes value);
 
 class DeadLetters {
@@ -54,6 +52,7 @@ class DeadLetters {
   struct Origin {
     std::string_view source;
     std::string_view topic;
+    bool has_format = false;
   };
 
   // `counters` must outlive this object.

@@ -53,6 +53,9 @@ TEST(StoredRecord, HasAllFieldsAndHeadersInAnyOrder) {
   EXPECT_EQ(std::tuple(record.partition, record.offset, record.timestamp_ms), std::tuple(3, 7, -1));
   EXPECT_EQ(to_view(record.topic), "in");
   EXPECT_EQ(to_view(record.group), "group");
+  EXPECT_EQ(to_view(record.entity_id), "id");
+  EXPECT_EQ(to_view(record.body), "{}");
+  EXPECT_EQ(record.message, 9U);
   EXPECT_TRUE(is_null(record.key));
   EXPECT_TRUE(!is_null(record.value) && record.value.size == 0);
   std::string headers;
