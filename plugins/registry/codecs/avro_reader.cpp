@@ -10,7 +10,7 @@ template <class Output>
 class AvroReader {
  public:
   AvroReader(std::string_view bytes, Workspace& workspace, Buffer& out)
-      : in_(bytes), out_(out, in_), text_(workspace.text) {}
+      : in_(bytes), out_(out, in_, workspace), text_(workspace.text) {}
 
   std::string_view read_all(const AvroType& root) {
     const AvroType& type = read_branch(root, in_);

@@ -35,12 +35,12 @@ class AvroWriter : Encoder {
   }
 
  private:
-  // Defaults can contain defaults, and may write nothing, so neither input nor output bounds their number.
-  static constexpr std::size_t default_count_max = converted_bytes_max;
   static constexpr Node null_node{};
 
   bool write(const AvroType& type, const Node& value) {
-    if (is_in_default_ && ++default_count_ > default_count_max) refuse("the defaults have too many values");
+    // Defaults can contain defaults, and may write nothing, so neither input nor output bounds their number.
+    if (is_in_default_ && ++default_count_ > workspace_.bytes_max)
+      refuse("the defaults have too many values");
     switch (type.kind) {
       case AvroKind::null:
         return expect(value, Node::Kind::null, "expected null");
@@ -246,7 +246,7 @@ class AvroWriter : Encoder {
     }
     if (parsed.precision > type.precision)
       return reject("the decimal has more digits than the schema's precision");
-    if (type.size > converted_bytes_max) refuse(too_large);
+    if (type.size > workspace_.bytes_max) refuse(too_large);
     if (type.size > unscaled.size())
       unscaled.insert(0, *type.size - unscaled.size(), (unscaled.front() & 0x80) != 0 ? '\xFF' : '\0');
     out_.append(unscaled);

@@ -64,7 +64,7 @@ class Encoder {
   [[noreturn]] void throw_failure() const;
   [[noreturn]] void refuse(const char* reason);
   void check_size() {
-    if (out_.size() - start_ > converted_bytes_max) refuse(too_large);
+    if (out_.size() - start_ > workspace_.bytes_max) refuse(too_large);
   }
 
   // Each interprets `value`. A view is valid until workspace_.text changes.

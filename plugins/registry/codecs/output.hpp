@@ -63,12 +63,13 @@ inline char* data_of(Buffer& buffer) { return buffer.prepare(0) - buffer.size();
 class BoundedOutput {
  public:
   // Errors get their path from `in`.
-  BoundedOutput(Buffer& out, const WireCursor& in) : out_(out), in_(in), start_(out.size()) {}
+  BoundedOutput(Buffer& out, const WireCursor& in, const Workspace& workspace)
+      : out_(out), in_(in), size_max_(out.size() + workspace.bytes_max) {}
 
   // Fails unless the output is within its limit with `size` more bytes. Requires: size <= 2^63.
   void require_capacity(std::uint64_t size = 0) const {
     // The additional byte is for the comma that follows a JSON value.
-    if (out_.size() - start_ + size > converted_bytes_max + 1) in_.fail(too_large);
+    if (out_.size() + size > size_max_ + 1) in_.fail(too_large);
   }
   void finish() const { require_capacity(1); }
 
@@ -77,7 +78,7 @@ class BoundedOutput {
   const WireCursor& in_;
 
  private:
-  std::size_t start_;
+  std::size_t size_max_;
 };
 
 // Writes a comma after every value, and removes the last one when a container ends.

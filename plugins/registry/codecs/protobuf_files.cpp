@@ -69,15 +69,15 @@ pb::FileDescriptorProto parse_proto(const std::string& name, std::string_view te
   return file;
 }
 
-// Removes the options of a declaration, and returns the value that its text gave the boolean option `name`.
-template <class Declaration>
-std::optional<bool> take_options(Declaration& declaration, std::string_view name, std::optional<bool> value) {
-  for (const pb::UninterpretedOption& option : declaration.options().uninterpreted_option()) {
-    if (option.name_size() == 1 && !option.name(0).is_extension() && option.name(0).name_part() == name)
-      value = option.identifier_value() == "true";
-  }
-  declaration.clear_options();
-  return value;
+// Removes the options that the parser has found, except for the standard option `name`. A descriptor has
+// only interpreted options, which need no imports.
+template <class Options>
+void retain_only(std::string_view name, Options& options) {
+  auto& parsed = *options.mutable_uninterpreted_option();
+  const auto is_other = [&](const pb::UninterpretedOption& option) {
+    return option.name_size() != 1 || option.name(0).is_extension() || option.name(0).name_part() != name;
+  };
+  parsed.erase(std::remove_if(parsed.begin(), parsed.end(), is_other), parsed.end());
 }
 
 void strip(pb::EnumDescriptorProto& type) {
@@ -87,14 +87,11 @@ void strip(pb::EnumDescriptorProto& type) {
 }
 
 void strip(pb::DescriptorProto& type) {
-  if (take_options(type, "map_entry", type.options().map_entry()) == true)
-    type.mutable_options()->set_map_entry(true);
+  retain_only("map_entry", *type.mutable_options());
   type.clear_extension();
   type.clear_extension_range();
   for (pb::FieldDescriptorProto& field : *type.mutable_field()) {
-    const auto given = field.options().has_packed() ? std::optional(field.options().packed()) : std::nullopt;
-    if (const auto packed = take_options(field, "packed", given))
-      field.mutable_options()->set_packed(*packed);
+    retain_only("packed", *field.mutable_options());
     field.clear_proto3_optional();  // such a field is also the only member of a oneof
   }
   for (pb::OneofDescriptorProto& oneof : *type.mutable_oneof_decl()) oneof.clear_options();

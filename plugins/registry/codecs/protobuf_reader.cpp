@@ -28,7 +28,7 @@ class ProtoReader {
  public:
   ProtoReader(std::string_view bytes, Workspace& workspace, Buffer& out)
       : in_(bytes),
-        out_(out, in_),
+        out_(out, in_, workspace),
         occurrences_(workspace.occurrences),
         chains_(workspace.chains),
         entries_(workspace.entries),

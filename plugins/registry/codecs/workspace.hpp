@@ -47,6 +47,7 @@ struct Rejection {
 }  // namespace codecs
 
 struct Workspace {
+  std::size_t bytes_max = codecs::converted_bytes_max;  // of a result; only tests lower it
   std::string text;
 
   // For writing.
