@@ -49,7 +49,7 @@ inline constexpr std::int64_t seek_offset = -2;
 
 // Identifies the Kafka record that a turn consumed.
 struct SourcePosition {
-  std::uint32_t source = 0;  // type_number(topic), or another kind of source (FORMAT.md)
+  std::uint32_t source = 0;  // a source_number(), or another kind of source (FORMAT.md)
   std::int32_t partition = 0;
   std::int64_t offset = 0;
   std::int64_t finished_below = 0;  // all lower offsets are finished, even if the log does not list them

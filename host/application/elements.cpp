@@ -35,7 +35,10 @@ std::string value_of(const Element& element, const std::string& key) {
   if (const auto found = element.keys.find(key); found != element.keys.end()) return found->second;
   const config::Key* const known = config::find_key(config::section_of(element.kind), key);
   if (known == nullptr) return "";
-  if (known->default_rule == config::Default::type_of_source) return value_of(element, "type");
+  if (known->default_rule == config::Default::type_of_source) {
+    if (!element.keys.contains("offsets_name")) return value_of(element, "type");
+    return '"' + text_of(element, "type") + "." + text_of(element, "offsets_name") + '"';
+  }
   if (known->default_rule == config::Default::start_of_source)
     return element.keys.contains("offsets") ? R"("earliest")" : R"("committed")";
   const auto literal = config::read_toml_value(known->literal);

@@ -7,6 +7,7 @@
 #include "host/application/changes.hpp"
 #include "host/application/elements.hpp"
 #include "host/config/schema.hpp"
+#include "host/config/source_keys.hpp"
 #include "host/config/type_settings.hpp"
 
 namespace shoal::application {
@@ -37,6 +38,19 @@ std::string log_of(const Element& type) {
   return type.keys.contains("renamed_from") ? text_of(type, "renamed_from") : type.name;
 }
 
+// See config::fitting_suffix.
+std::optional<std::string_view> key_suffix_of(const Document& document, const std::string& type) {
+  std::vector<config::Source> sources;
+  for (const Element& element : document.elements) {
+    if (element.kind != Kind::source) continue;
+    config::Source& source = sources.emplace_back();
+    source.type = type_of(element);
+    source.id = text_of(element, "id");
+    source.key_format = text_of(element, "key_format");
+  }
+  return fitting_suffix(sources, type);
+}
+
 void require(ApplicationChange& change, const std::string& consent, const std::string& loss) {
   const auto found = std::ranges::find(change.consents, consent);
   if (found != change.consents.end()) {
@@ -58,6 +72,7 @@ class Planner {
 
   Result<Plan> plan() && {
     for (const auto& [name, type] : running_) check_durable(table_of(from_, name), type);
+    for (const Element& element : from_.elements) check_offsets_name(element);
     if (!problems_.empty()) return error(ErrorCode::refused, std::move(problems_));
     for (const Difference& difference : compare(from_, to_)) {
       ApplicationChange change = change_of(difference);
@@ -109,12 +124,13 @@ class Planner {
                                                                : config::shards_default);
   }
 
-  // `auto` detects a Kafka client's partitioner from the topics, and is murmur2 without any.
+  // `auto` detects a Kafka client's partitioner from the keys of the topics, and is murmur2 without any.
   bool keeps_partitioner(const Element& next, const RunningType& running) const {
     const std::string wanted = text_of(next, "partitioner");
     if (wanted != "auto") return wanted == running.partitioner;
-    return running.partitioner == "murmur2" ||
-           (has_source(to_, next.name) && running.partitioner != "number");
+    const auto suffix = key_suffix_of(to_, next.name);
+    if (!suffix) return running.partitioner == "murmur2";
+    return running.partitioner != "number" && config::suffix_of(running.partitioner) == *suffix;
   }
 
   void refuse(const std::string& text) { problems_ += (problems_.empty() ? "" : "\n") + text; }
@@ -140,6 +156,15 @@ class Planner {
     }
   }
 
+  void check_offsets_name(const Element& source) {
+    const Element* next = source.kind == Kind::source ? to_.find(Kind::source, source.name) : nullptr;
+    if (next == nullptr || value_of(*next, "offsets_name") == value_of(source, "offsets_name")) return;
+    refuse(
+        fmt::format("the offsets_name of source '{}' cannot change, because its records would run again: "
+                    "keep offsets_name = {}",
+                    source.name, value_of(source, "offsets_name")));
+  }
+
   void check_shard_function(const Element& type, const Element& next, const RunningType& running) {
     const auto differs = [&](const char* key) { return value_of(type, key) != value_of(next, key); };
     const auto refuse_key = [&](const char* key, const std::string& value) {
@@ -157,7 +182,8 @@ class Planner {
     const bool loses_source = has_source(from_, type.name) && !has_source(to_, next.name);
     if ((differs("shards") || differs("replicated") || loses_source) && !keeps_shards(next, running))
       refuse_key("shards", std::to_string(running.shards));
-    if ((differs("partitioner") || loses_source) && !running.partitioner.empty() &&
+    const bool changes_keys = key_suffix_of(from_, type.name) != key_suffix_of(to_, next.name);
+    if ((differs("partitioner") || changes_keys) && !running.partitioner.empty() &&
         !keeps_partitioner(next, running))
       refuse_key("partitioner", fmt::format("\"{}\"", running.partitioner));
   }
@@ -204,8 +230,15 @@ class Planner {
     return key == "shards" && !adopts && keeps_shards(difference.to, *running);
   }
 
+  // Whether a running type starts or stops hashing its ids as integers.
+  bool adopts_keys(const std::string& type) const {
+    const Element next = table_of(to_, type);
+    return find_running(type) != nullptr && !is_durable(next) && !next.keys.contains("partitioner") &&
+           key_suffix_of(from_, type).value_or("") != key_suffix_of(to_, type).value_or("");
+  }
+
   void plan_source(const Difference& difference, ApplicationChange& change) {
-    if (difference.is_added) return;
+    if (difference.is_added && !adopts_keys(type_of(difference.to))) return;
     if (difference.is_removed) require_removal(change, "stops reading; its offsets are kept");
     for (const std::string& type : std::set{type_of(difference.from), type_of(difference.to)}) {
       if (!type.empty() && !leaves_with_module(type) && heir_of(table_of(from_, type)) == nullptr)

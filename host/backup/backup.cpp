@@ -83,8 +83,8 @@ Result<Seeks> relocate(Bookmarks& sources, const ImportOptions& options, Importe
     repeated += bookmark.finished_ahead;
     if (!bookmark.shard) continue;
     seeks[{journal::type_number(bookmark.type), *bookmark.shard}].push_back(
-        {journal::type_number(bookmark.topic).value, bookmark.partition.value, journal::seek_offset,
-         next.value, -1});
+        {journal::source_number(bookmark.topic, bookmark.offsets_name), bookmark.partition.value,
+         journal::seek_offset, next.value, -1});
   }
   if (!unmatched.empty() && !options.allows_unmatched) {
     return error(ErrorCode::refused,

@@ -83,6 +83,7 @@ Result<std::vector<Bookmark>> Bookmarks::of_groups() {
       const auto& [topic, partition] = question.partitions[i];
       bookmarks.push_back(
           {source.type, topic, partition, std::nullopt, starts[i].committed.value_or(starts[i].start)});
+      bookmarks.back().offsets_name = source.offsets_name;
     }
   }
   return bookmarks;
@@ -91,8 +92,12 @@ Result<std::vector<Bookmark>> Bookmarks::of_groups() {
 // A log identifies a topic by the CRC of its name. Its other positions count reliable tells.
 Result<std::vector<Bookmark>> Bookmarks::of_logs(std::span<const ShardPositions> shards) {
   SHOAL_TRYV(list_topics());
-  std::map<std::uint32_t, std::string> names;
-  for (const auto& [name, count] : topics_) names.emplace(journal::type_number(name).value, name);
+  std::map<std::uint32_t, std::pair<std::string, std::string>> names;  // the topic and the offsets_name
+  for (const auto& [name, count] : topics_) {
+    names.try_emplace(journal::source_number(name, ""), name, "");
+    for (const config::Source& source : config_.sources)
+      names.try_emplace(journal::source_number(name, source.offsets_name), name, source.offsets_name);
+  }
   std::vector<Bookmark> bookmarks;
   for (const ShardPositions& shard : shards) {
     for (const lanes::SourcePositions::Position& position : shard.positions) {
@@ -102,8 +107,8 @@ Result<std::vector<Bookmark>> Bookmarks::of_logs(std::span<const ShardPositions>
         continue;
       const lanes::RecordMark anchor =
           position.last.offset < position.low ? position.last : lanes::RecordMark{};
-      bookmarks.push_back({shard.type, topic->second, position.partition, shard.shard, position.low, anchor,
-                           position.above.size()});
+      bookmarks.push_back({shard.type, topic->second.first, position.partition, shard.shard, position.low,
+                           anchor, position.above.size(), topic->second.second});
     }
   }
   return bookmarks;
@@ -198,7 +203,7 @@ Result<void> Bookmarks::commit(std::span<const Bookmark> bookmarks) {
     std::vector<Offset> offsets;
     for (const Bookmark& bookmark : bookmarks) {
       if (bookmark.type != log_name_of(config_, source.type) || !exists(bookmark) ||
-          !std::ranges::binary_search(topics, bookmark.topic))
+          bookmark.offsets_name != source.offsets_name || !std::ranges::binary_search(topics, bookmark.topic))
         continue;
       partitions.push_back({bookmark.topic, bookmark.partition});
       offsets.push_back(bookmark.next);

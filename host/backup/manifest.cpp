@@ -57,6 +57,7 @@ void put_fields(Sink& sink, const Manifest& manifest) {
     put_signed(sink, bookmark.anchor.timestamp_ms);
     sink.put(bookmark.anchor.crc);
     sink.put(bookmark.finished_ahead);
+    put_text(sink, bookmark.offsets_name);
   }
   if (!manifest.revision) return;
   sink.put(manifest.revision->number);
@@ -114,6 +115,7 @@ Bookmark read_bookmark(FieldReader& reader) {
   bookmark.anchor.timestamp_ms = reader.signed_number();
   bookmark.anchor.crc = reader.number_of<std::uint32_t>();
   bookmark.finished_ahead = reader.number();
+  bookmark.offsets_name = reader.text();
   if (partition > std::numeric_limits<std::int32_t>::max() || bookmark.next.value < 0) reader.fail();
   return bookmark;
 }

@@ -39,6 +39,7 @@ struct Bookmark {
   // is -1 if the partition had neither.
   lanes::RecordMark anchor{};
   std::uint64_t finished_ahead = 0;  // how many records above `next` are finished too
+  std::string offsets_name{};        // see config::Source
 };
 
 // The application's newest revision at the cut, for display. The revision itself is in the logs.

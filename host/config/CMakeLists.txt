@@ -25,6 +25,7 @@ shoal_library(shoal_config
     secrets.cpp
     settings.cpp
     source_consistency.cpp
+    source_keys.cpp
     source_values.cpp
     strategy_consistency.cpp
     strategy_edit.cpp

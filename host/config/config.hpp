@@ -294,7 +294,7 @@ struct Source {
   // The limit of consumed but unfinished records per partition.
   std::uint32_t in_flight_records_max = 100'000;
   std::string id = "key";             // where a record has its entity's id: key or message
-  std::string key_format = "string";  // string, int, long, uuid, or the format of a module
+  std::string key_format = "string";  // string, int, long, uuid, json, or the format of a module
   // Separates the source's offsets in a shard's log from those of another source of the same topic.
   std::string offsets_name = {};
   // Who decides which host reads a partition: shards (the cluster's coordinator) or group (Kafka).

@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "host/config/source_keys.hpp"
 #include "host/config/topic_pattern.hpp"
 #include "host/config/type_settings.hpp"
 
@@ -23,6 +24,7 @@ class SourceChecker {
     check_topics();
     check_offsets();
     check_start_offsets();
+    check_ids();
     source_.joins_group() ? check_group() : check_keys_of_groups();
     if (has_twice(source_.partitions)) report("lists a partition twice");
     if (const std::string why = why_cannot_forward(config_, source_);
@@ -87,6 +89,33 @@ class SourceChecker {
         report(fmt::format(
             "has a start offset for {}, but does not read that partition: add it to its partitions", name));
       }
+    }
+  }
+
+  void check_ids() {
+    if (!source_.offsets_name.empty() && source_.offsets != OffsetStorage::group)
+      report("has an offsets_name, and needs a group to identify its dead letters: set offsets to \"group\"");
+    const EntityType& type = settings_of(config_, source_.type);
+    if (type.has_workers() && (source_.has_id_in_message() || source_.key_format != "string")) {
+      return report(fmt::format(
+          "feeds type '{}', whose workers take records by their partition: remove `id` and `key_format`",
+          source_.type));
+    }
+    const std::string cause = why_keys_scatter(config_, source_);
+    if (cause.empty() || misplaced_records_of(config_, source_) == MisplacedRecords::forward) return;
+    const auto refuse = [&](const std::string& step) {
+      report(fmt::format("has {}, so it must forward records to other shards{}", cause, step));
+    };
+    if (type.durability == Durability::none) {
+      refuse(fmt::format(
+          ", but type '{0}' is not durable: set types.{0}.durability, or feed a flow that tells the entities",
+          source_.type));
+    } else if (source_.joins_group()) {
+      refuse(": remove assignment = \"group\"");
+    } else {
+      refuse(fmt::format(
+          ": set misplaced_records = \"forward\"{}",
+          joins_topics(config_, source_.type) ? ", which gives up the timestamp order across topics" : ""));
     }
   }
 
@@ -168,8 +197,8 @@ void check_pair(const Source& source, const Source& earlier, const std::vector<E
   const std::string how = conflict == Conflict::group
                               ? fmt::format("as group '{}'{}give it its own group", source.group, as_earlier)
                               : fmt::format(
-                                    "into type '{}'{}a durable type stores only one offset per partition, so "
-                                    "merge the two sources",
+                                    "into type '{}'{}merge the two sources or, to process each record twice, "
+                                    "give the new one an offsets_name",
                                     source.type, as_earlier);
   for (const std::string& topic : source.topics) {
     if (std::ranges::any_of(earlier.topics,
@@ -183,13 +212,13 @@ void check_pair(const Source& source, const Source& earlier, const std::vector<E
 
 Conflict conflict_of(const Source& one, const Source& other, const std::vector<EntityType>& types) {
   if (!share_a_partition(one, other)) return Conflict::none;
-  const bool both_commit = one.offsets == OffsetStorage::group && other.offsets == OffsetStorage::group;
-  const bool both_join = one.joins_group() && other.joins_group();
-  if ((both_commit || both_join) && one.group == other.group) return Conflict::group;
   const bool is_durable = std::ranges::any_of(types, [&](const EntityType& type) {
     return type.name == one.type && type.durability != Durability::none;
   });
-  return is_durable && one.type == other.type ? Conflict::type : Conflict::none;
+  if (is_durable && one.type == other.type && one.offsets_name == other.offsets_name) return Conflict::type;
+  const bool both_commit = one.offsets == OffsetStorage::group && other.offsets == OffsetStorage::group;
+  const bool both_join = one.joins_group() && other.joins_group();
+  return (both_commit || both_join) && one.group == other.group ? Conflict::group : Conflict::none;
 }
 
 void check_sources(const Config& config, const Places& places, std::vector<Problem>& problems) {

@@ -16,7 +16,7 @@ void check_sources(const Config& config, const Places& places, std::vector<Probl
 enum class Conflict : std::uint8_t {
   none,
   group,  // they share a consumer group, and would overwrite each other's offsets
-  type,   // they feed the same durable type, whose log stores one offset per partition
+  type,   // they feed the same durable type, whose log stores one offset per partition and offsets_name
 };
 Conflict conflict_of(const Source& one, const Source& other, const std::vector<EntityType>& types);
 

@@ -11,6 +11,7 @@ shoal_library(shoal_kafka
     group_member.cpp
     group_reader.cpp
     handle_config.cpp
+    json_key.cpp
     key_format.cpp
     lane_commits.cpp
     lane_consumer.cpp

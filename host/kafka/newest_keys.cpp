@@ -101,6 +101,7 @@ class Readings {
 Result<std::vector<PlacedKey>> newest_keys(const config::Kafka& kafka, const std::string& client_id,
                                            const std::map<std::string, std::uint32_t>& topics,
                                            std::chrono::milliseconds timeout) {
+  if (topics.empty()) return std::vector<PlacedKey>();
   const auto deadline = Clock::now() + timeout;
   journal::KafkaConnections connections(kafka.bootstrap_servers);
   SHOAL_TRY(client, make_partition_reader(kafka, client_id, sample_queue_bytes, connections));

@@ -36,8 +36,6 @@ std::uint32_t number_partition_of(shoal_bytes key, std::uint32_t partition_count
 constexpr std::array<Partitioner, 2> numeric_partitioners{
     {{detail::number_partitioner, number_partition_of}, {detail::worker_partitioner, number_partition_of}}};
 
-}  // namespace
-
 constexpr std::array<Partitioner, 6> integer_partitioners{
     {{"murmur2-int", integer_partition_of<partition_of, std::int32_t>},
      {"crc32-int", integer_partition_of<crc32_partition_of, std::int32_t>},
@@ -45,6 +43,8 @@ constexpr std::array<Partitioner, 6> integer_partitioners{
      {"murmur2-long", integer_partition_of<partition_of, std::int64_t>},
      {"crc32-long", integer_partition_of<crc32_partition_of, std::int64_t>},
      {"fnv1a-long", integer_partition_of<fnv1a_partition_of, std::int64_t>}}};
+
+}  // namespace
 
 std::uint32_t partition_of(shoal_bytes key, std::uint32_t partition_count) {
   return call<rd_kafka_msg_partitioner_murmur2>(key, partition_count);
@@ -80,6 +80,12 @@ std::string partitioners_with(shoal_bytes key, std::uint32_t partition, std::uin
   for (const Partitioner& one : partitioners) {
     if (one.partition_of(key, partition_count) != partition) continue;
     names.append(names.empty() ? "" : " or ").append(one.name);
+  }
+  std::array<char, sizeof(std::int64_t)> bytes{};
+  for (const Partitioner& one : integer_partitioners) {
+    if (!detail::integer_key<std::int64_t>(to_view(key), bytes)) break;
+    if (one.partition_of(key, partition_count) == partition)
+      names.append(names.empty() ? "" : " or ").append(one.name);
   }
   return names;
 }

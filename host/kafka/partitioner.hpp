@@ -32,11 +32,8 @@ struct Partitioner {
 inline constexpr std::array<Partitioner, 3> partitioners{
     {{"murmur2", partition_of}, {"crc32", crc32_partition_of}, {"fnv1a", fnv1a_partition_of}}};
 
-// For each of those, NAME-int and NAME-long hash a decimal id as the 4 or 8 bytes of its key
-// (key_format.hpp), and any other id like NAME.
-extern const std::array<Partitioner, 6> integer_partitioners;
-
 // Also finds `number` and `worker`, which map a decimal number to its remainder, and any other key to 0.
+// NAME-int and NAME-long hash a decimal id as the 4 or 8 bytes of its key, and any other id like NAME.
 // Returns null for an unknown name, which a cluster member with a later Shoal version may use.
 const Partitioner* find_partitioner(std::string_view name);
 // Requires: the name is known.

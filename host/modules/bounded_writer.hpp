@@ -22,6 +22,7 @@ class BoundedWriter {
   // The result is valid as long as this object exists.
   const shoal_writer* abi() const { return &abi_; }
   std::string_view text() const { return text_; }
+  void clear() { text_.clear(); }
 
  private:
   static shoal_status write(void* state, shoal_bytes chunk);

@@ -253,6 +253,13 @@ Observation EntityRun::receive(std::size_t index) {
   const modules::MessageType* message = type_.find_message(entity_.records[index].message);
   begin(index + 1, &record);
   Observation seen;
+  if (!is_null(record.entity_id) && !is_null(record.value) && message != nullptr &&
+      type_.behaviour.names_entity(message->index)) {
+    modules::BoundedWriter id_or_error(modules::error_bytes_max);
+    type_.behaviour.entity_id(message->index, lanes::message_body_of(record), id_or_error.abi(),
+                              id_or_error.abi());
+    seen["entity_id"].push_back({{"", as_text(id_or_error.text())}});
+  }
   DeadLetterReason reason = admit(record, message);
   if (reason == DeadLetterReason::none) {
     shoal_status status = is_active_ ? shoal_status{SHOAL_STATUS_OK} : activate();

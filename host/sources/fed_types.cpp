@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "host/config/source_keys.hpp"
 #include "host/kafka/newest_keys.hpp"
 #include "host/sources/shard_counts.hpp"
 #include "host/sources/source_message.hpp"
@@ -22,6 +23,11 @@ std::string names_of(const std::vector<kafka::Partitioner>& partitioners) {
   for (const kafka::Partitioner& one : partitioners)
     names.append(names.empty() ? "" : " or ").append(one.name);
   return names;
+}
+
+// Converts a partitioner of keys to the one that gives the same results for the type's ids.
+const kafka::Partitioner& partitioner_of_ids(const kafka::Partitioner& of_keys, std::string_view suffix) {
+  return kafka::partitioner_of(std::string(of_keys.name).append(suffix));
 }
 
 }  // namespace
@@ -69,9 +75,11 @@ Result<std::vector<kafka::Partitioner>> FedTypes::choose_partitioners(const Sour
   const std::string& type = source.config->type;
   const std::string agreed = agreed_spec(*source.snapshot, sharding, type).partitioner;
   if (!agreed.empty()) return std::vector{kafka::partitioner_of(agreed)};
+  const auto suffix = fitting_suffix(source.snapshot->sources, type);
+  if (!suffix) return std::vector{kafka::partitioners.front()};
   std::map<std::string, std::uint32_t> topics;
   for (const auto& other : sources_) {
-    if (other->config->type != type) continue;
+    if (other->config->type != type || fitting_suffix(*other->config) != suffix) continue;
     for (const std::string& topic : other->topics) {
       const auto found_count = ctx_.topics->partition_count(topic, request_timeout);
       if (found_count) topics[topic] = found_count.value();
@@ -83,7 +91,8 @@ Result<std::vector<kafka::Partitioner>> FedTypes::choose_partitioners(const Sour
   // Another member may have registered the type in the meantime.
   if (const AgreedSpec now = agreed_spec(*source.snapshot, sharding, type); !now.partitioner.empty())
     return std::vector{kafka::partitioner_of(now.partitioner)};
-  const detail::ShardFunction function{{}, source.type_settings().id_separator};
+  const detail::ShardFunction function{
+      {}, suffix->empty() ? std::string_view(source.type_settings().id_separator) : ""};
   for (kafka::PlacedKey& placed : keys) placed.key.resize(function.key_of(placed.key).size());
   auto fitting = kafka::fitting_partitioners(keys);
   if (fitting.empty() && source.misplaced_records() != config::MisplacedRecords::hold)
@@ -94,6 +103,7 @@ Result<std::vector<kafka::Partitioner>> FedTypes::choose_partitioners(const Sour
                  "one, or set types.{}.partitioner",
                  source.topics.front(), kafka::describe_fits(keys), type);
   }
+  for (kafka::Partitioner& one : fitting) one = partitioner_of_ids(one, *suffix);
   if (ctx_.is_in_cluster() && fitting.size() > 1) {
     fitting.resize(1);
     spdlog::info(
@@ -157,10 +167,12 @@ Result<lanes::TypeLayout> FedTypes::choose_layout(const Source& source, std::uin
   std::vector<lanes::PartitionOf> ways;
   for (const kafka::Partitioner& one : fitting) ways.push_back(one.partition_of);
   // The producers may have changed their partitioner since the stored entities were placed.
-  if (!ctx_.is_in_cluster() && source.type_settings().partitioner == "auto") {
+  if (const auto suffix = fitting_suffix(source.snapshot->sources, source.config->type);
+      suffix && !ctx_.is_in_cluster() && source.type_settings().partitioner == "auto") {
     SHOAL_TRY(logged, ShardCounts(ctx_).logged_shard_count(source));
     for (const kafka::Partitioner& one : kafka::partitioners) {
-      if (logged && std::ranges::count(ways, one.partition_of) == 0) ways.push_back(one.partition_of);
+      const lanes::PartitionOf way = partitioner_of_ids(one, *suffix).partition_of;
+      if (logged && std::ranges::count(ways, way) == 0) ways.push_back(way);
     }
   }
   if (shard_count == 1) ways.resize(1);

@@ -1,10 +1,18 @@
 #include "host/sources/source_message.hpp"
 
+#include "host/config/source_keys.hpp"
+
 namespace shoal::sources {
 
 Result<modules::MessageNumber> source_message(const config::Source& source, const modules::EntityType& type) {
   const auto require = [&](const std::string& name) -> Result<modules::MessageNumber> {
-    if (const auto* message = type.find_message(name)) return message->number;
+    if (const auto* message = type.find_message(name)) {
+      if (!source.has_id_in_message() || type.behaviour.names_entity(message->index)) return message->number;
+      return error(ErrorCode::bad_config,
+                   "source '{}' has id = \"message\", but message '{}' of type {} has no entity_id(): add a "
+                   "const member function of that name, which returns a string or an integer",
+                   source.name, name, type.name);
+    }
     return error(ErrorCode::bad_config,
                  "source '{}': type {} has no message '{}': `shoal module check` lists its messages",
                  source.name, type.name, name);
@@ -17,6 +25,14 @@ lanes::Preparation preparation_of(const config::Source& source) {
   lanes::Preparation preparation{.format = source.format};
   for (const auto& [record_type, name] : source.messages)
     preparation.messages.emplace(record_type, modules::message_number(name));
+  if (source.has_id_in_message()) {
+    preparation.id = lanes::Preparation::IdFrom::message;
+  } else if (const auto built_in = kafka::built_in_key_format(source.key_format)) {
+    preparation.key_format = *built_in;
+  } else {
+    preparation.id = lanes::Preparation::IdFrom::json_key;
+    preparation.key_module_format = key_module_format(source);
+  }
   return preparation;
 }
 

@@ -9,7 +9,8 @@
 
 namespace shoal::sources {
 
-// Fails with bad_config if the type lacks one of the messages that the source names.
+// Fails with bad_config if the type lacks one of the messages that the source names, or an entity_id() that
+// the source needs.
 Result<modules::MessageNumber> source_message(const config::Source& source, const modules::EntityType& type);
 
 lanes::Preparation preparation_of(const config::Source& source);

@@ -140,6 +140,7 @@ Result<std::vector<lanes::PartitionPlan>> StartOffsets::plan_partitions(
     const auto letters = dead_letter_topic(config, topic);
     lanes::PartitionPlan plan{topic, partition, starts[i].start, std::nullopt,
                               std::make_shared<lanes::PartitionCounters>()};
+    plan.offsets_name = config.offsets_name;
     plan.is_named = std::ranges::count(config.topics, topic) > 0;
     if (letters) plan.dead_letters = ctx_.outputs->get()->dead_letters.at(*letters);
     plan.lost_reason = starts[i].lost_reason;

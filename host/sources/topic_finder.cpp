@@ -94,7 +94,9 @@ std::string TopicFinder::why_not_read(const Source& source, const std::string& t
       case config::Conflict::group:
         return fmt::format("{} as group {}: give one of the sources its own group", is_read, own.group);
       case config::Conflict::type:
-        return fmt::format("{} into the durable type {}: merge the two sources", is_read, own.type);
+        return fmt::format(
+            "{} into the durable type {}: merge the two sources, or give the new one an offsets_name",
+            is_read, own.type);
       case config::Conflict::none:
         break;
     }

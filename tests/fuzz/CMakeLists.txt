@@ -49,6 +49,9 @@ shoal_fuzz_target(letter_places shoal_management_routes)
 target_sources(fuzz_letter_places PRIVATE ${PROJECT_SOURCE_DIR}/host/control/letters/letter_places.cpp
                                           ${PROJECT_SOURCE_DIR}/host/control/letters/retained_wire.cpp)
 shoal_fuzz_target(log_line shoal_process)
+shoal_fuzz_target(record_key shoal::sdk)
+target_sources(fuzz_record_key PRIVATE ${PROJECT_SOURCE_DIR}/host/kafka/json_key.cpp
+                                       ${PROJECT_SOURCE_DIR}/host/kafka/key_format.cpp)
 shoal_fuzz_target(management_body shoal_management_routes)
 shoal_fuzz_target(management_http shoal_management_routes)
 shoal_fuzz_target(management_member shoal_management_routes)

@@ -28,6 +28,10 @@ foreach(edition faulty fixed)
   target_compile_definitions(payments_${edition} PRIVATE
                              IS_FIXED=$<IF:$<STREQUAL:${edition},fixed>,true,false>)
 endforeach()
+foreach(edition faulty fixed keyed)
+  shoal_add_module(trips_${edition} SOURCES trips_module.cpp LINKS shoal::json)
+  target_compile_definitions(trips_${edition} PRIVATE EDITION=${edition})
+endforeach()
 add_subdirectory(releases)
 
 add_executable(moving_host moving_host.cpp)
@@ -84,6 +88,11 @@ set_property(TEST kafka.large_bundle PROPERTY ENVIRONMENT
 shoal_kafka_test(cluster_sources GATE TIMEOUT 600)
 shoal_kafka_test(cluster_year GATE TIMEOUT 900 COMMAND test_cluster_year.py -k in_kafka)
 shoal_kafka_test(dead_letters GATE TIMEOUT 300)
+shoal_kafka_test(entity_ids GATE TIMEOUT 600 COMMAND test_entity_ids.py Ids)
+shoal_kafka_test(entity_ids_more TIMEOUT 900 COMMAND test_entity_ids.py MoreIds)
+set_property(TEST kafka.entity_ids kafka.entity_ids_more PROPERTY ENVIRONMENT
+             SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_TRIPS_MODULES=$<TARGET_FILE_DIR:trips_fixed>
+             SHOAL_TAGGED_MODULE=$<TARGET_FILE:tagged>)
 shoal_kafka_test(letter_commands GATE TIMEOUT 600 COMMAND test_letter_commands.py Commands)
 shoal_kafka_test(letter_faults TIMEOUT 900 COMMAND test_letter_commands.py Faults)
 set_property(TEST kafka.letter_commands kafka.letter_faults PROPERTY ENVIRONMENT

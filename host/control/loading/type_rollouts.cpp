@@ -6,6 +6,7 @@
 #include <numeric>
 #include <utility>
 
+#include "host/config/source_keys.hpp"
 #include "host/config/type_settings.hpp"
 #include "host/control/loading/type_policies.hpp"
 #include "host/kafka/partitioner.hpp"
@@ -52,6 +53,7 @@ bool keeps_partitioner(const config::Config& from, const config::Config& to, con
   const config::EntityType& before = settings_of(from, type);
   const config::EntityType& after = settings_of(to, type);
   if (before.partitioner != after.partitioner || before.id_separator != after.id_separator) return false;
+  if (fitting_suffix(from.sources, type) != fitting_suffix(to.sources, type)) return false;
   return std::ranges::any_of(from.sources, [&](const config::Source& former) {
     return former.type == type && std::ranges::any_of(to.sources, [&](const config::Source& source) {
              return source.type == type &&

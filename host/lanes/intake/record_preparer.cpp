@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "host/kafka/json_key.hpp"
+#include "host/lanes/turns/prepared_record.hpp"
 #include "shoal/base/bytes.hpp"
 
 namespace shoal::lanes {
@@ -32,6 +34,7 @@ void RecordPreparer::follow_formats() {
   if (formats_ == nullptr || formats_->version() == formats_version_) return;
   formats_version_ = formats_->version();
   follow_format(values_, settings_.format);
+  follow_format(keys_, settings_.key_module_format);
 }
 
 void RecordPreparer::follow_format(Converter& converter, const std::string& name) const {
@@ -41,10 +44,77 @@ void RecordPreparer::follow_format(Converter& converter, const std::string& name
   if (format && format->reads()) converter.emplace(std::move(format));
 }
 
-bool RecordPreparer::uses(std::string_view label) const { return is_from_generation(values_, label); }
+bool RecordPreparer::uses(std::string_view label) const {
+  return is_from_generation(values_, label) || is_from_generation(keys_, label);
+}
 
 Prepared RecordPreparer::prepare(shoal_record& record, const modules::EntityType& type) {
-  return convert_value(record, type);
+  const bool is_in_message = settings_.id == Preparation::IdFrom::message;
+  Prepared prepared = settings_.derives_id() && !is_in_message ? convert_key(record) : Prepared{};
+  if (prepared.is_ready()) prepared = convert_value(record, type);
+  return prepared.is_ready() && is_in_message ? read_id(record, type) : prepared;
+}
+
+// The shard rejects a record without a key, as it does for any source.
+Prepared RecordPreparer::convert_key(shoal_record& record) {
+  std::string_view key = to_view(record.key);
+  if (key.empty()) return {};
+  if (settings_.id == Preparation::IdFrom::key) {
+    const auto id = decode_key(settings_.key_format, key, key_id_);
+    if (!id) {
+      return rejection(DeadLetterReason::undecodable,
+                       fmt::format("the key of {} bytes is not {}: check the source's key_format", key.size(),
+                                   describe(settings_.key_format)));
+    }
+    record.entity_id = to_bytes(*id);
+    return {};
+  }
+  if (!settings_.key_module_format.empty()) {
+    const modules::Conversion json = decode_part(keys_, record, SHOAL_RECORD_KEY, SHOAL_CODEC_JSON);
+    if (!json.is_ok()) return failure(settings_.key_module_format + " of the key", json);
+    key = json.bytes;
+  }
+  if (!kafka::id_of_json_key(key, json_key_id_)) {
+    return rejection(DeadLetterReason::undecodable,
+                     "the key is not a string, a number or a record of those: check the source's key_format, "
+                     "or set id = \"message\"");
+  }
+  if (json_key_id_.empty())
+    return rejection(DeadLetterReason::key_missing, "the key is empty, or has a null");
+  if (json_key_id_.size() > SHOAL_ENTITY_ID_BYTES_MAX)
+    return rejection(DeadLetterReason::key_too_long, "the key gives an entity id of over 1024 bytes");
+  record.entity_id = to_bytes(json_key_id_);
+  return {};
+}
+
+Prepared RecordPreparer::read_id(shoal_record& record, const modules::EntityType& type) {
+  const modules::MessageType* message = type.find_message(message_of(record, message_));
+  if (message == nullptr || !type.behaviour.names_entity(message->index))
+    return {.must_wait = true, .why = "the message has no entity_id(): load a module version that has it"};
+  if (is_null(record.value)) {
+    return rejection(DeadLetterReason::null_value,
+                     "a tombstone names no entity, because the source has id = \"message\"");
+  }
+  message_id_.clear();
+  modules::BoundedWriter reason(modules::error_bytes_max);
+  const shoal_status status =
+      type.behaviour.entity_id(message->index, message_body_of(record), message_id_.abi(), reason.abi());
+  const auto reject = [&](DeadLetterReason code, std::string_view what) {
+    return rejection(code,
+                     fmt::format("entity_id() of message '{}' {}{}", message->name, what, reason.text()));
+  };
+  if (status == SHOAL_STATUS_UNDECODABLE)
+    return rejection(DeadLetterReason::undecodable, std::string(reason.text()));
+  if (status == SHOAL_STATUS_TOO_LARGE) return reject(DeadLetterReason::key_too_long, "has over 1024 bytes");
+  if (status != SHOAL_STATUS_OK) return reject(DeadLetterReason::undecodable, "failed: ");
+  if (message_id_.text().empty()) return reject(DeadLetterReason::key_missing, "is empty");
+  record.entity_id = to_bytes(message_id_.text());
+  return {};
+}
+
+Prepared RecordPreparer::rejection(DeadLetterReason reason, std::string why) {
+  why_ = std::move(why);
+  return {.reason = reason, .why = why_};
 }
 
 // The record's type is only known after a conversion, which is repeated if it selects another codec.

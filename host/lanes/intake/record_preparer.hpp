@@ -1,7 +1,7 @@
 #pragma once
-// RecordPreparer derives a Kafka record's message from its bytes, as a source's Preparation says, and adds
-// the result to the record (see turns/prepared_record.hpp). ../formats.md has the design. It never blocks,
-// and only one thread may use it at a time.
+// RecordPreparer derives a Kafka record's message and entity id from its bytes, as a source's Preparation
+// says, and adds the result to the record (see turns/prepared_record.hpp). ../formats.md has the design. It
+// never blocks, and only one thread may use it at a time.
 
 #include <cstdint>
 #include <optional>
@@ -10,6 +10,7 @@
 
 #include "host/lanes/intake/preparation.hpp"
 #include "host/lanes/telemetry/dead_letter.hpp"
+#include "host/modules/bounded_writer.hpp"
 #include "host/modules/entity_type.hpp"
 #include "host/modules/format_table.hpp"
 
@@ -40,6 +41,9 @@ class RecordPreparer {
 
   void follow_format(Converter& converter, const std::string& name) const;
   Prepared convert_value(shoal_record& record, const modules::EntityType& type);
+  Prepared convert_key(shoal_record& record);
+  Prepared read_id(shoal_record& record, const modules::EntityType& type);
+  Prepared rejection(DeadLetterReason reason, std::string why);
   Prepared failure(const std::string& format, const modules::Conversion& conversion);
 
   Preparation settings_;
@@ -47,6 +51,11 @@ class RecordPreparer {
   const modules::FormatTable* formats_;
   std::uint64_t formats_version_ = 0;
   Converter values_;
+  Converter keys_;
+  // One of these three holds the last record's id.
+  kafka::KeyBuffer key_id_{};
+  std::string json_key_id_;
+  modules::BoundedWriter message_id_{SHOAL_ENTITY_ID_BYTES_MAX};
   std::string why_;
 };
 

@@ -19,6 +19,11 @@ Prepared PreparationRun::prepare(const SourceReader& reader, const LanePartition
     ctx_.turn.entity().type = &type;
     prepared = reader.preparer()->prepare(record, type);
   }
+  // The partition of such a record says nothing about the producers' partitioner.
+  if (reader.plan().preparation.id != Preparation::IdFrom::key && !is_null(record.entity_id)) {
+    Placement& placement = *ctx_.shards.find(type.number)->plan.placement;
+    if (!placement.is_settled()) placement.place(record.entity_id);
+  }
   if (prepared.must_wait && partition.is_skipped(Offset{record.offset}))
     return {.reason = DeadLetterReason::skipped, .why = prepared.why};
   return prepared;

@@ -110,7 +110,7 @@ void RecordRun::begin_batch(SourceReader& reader, const SourceReader::Batch& bat
     return;
   }
   for (std::size_t i = 0; i < batch.records.size(); ++i) hashes_[i] = hash_of(to_view(batch.records[i].key));
-  batch.partition->shard().sample_keys(batch.records);
+  if (!reader.plan().preparation.derives_id()) batch.partition->shard().sample_keys(batch.records);
 }
 
 // Returns false if back-pressure or the end of the time slice pauses the batch.

@@ -38,7 +38,7 @@ using PartitionOf = std::uint32_t (*)(shoal_bytes key, std::uint32_t partition_c
 
 class Placement {
  public:
-  static constexpr std::size_t ways_max = 9;
+  static constexpr std::size_t ways_max = 3;
   // The number of former lanes that are remembered per shard. Older decisions map to the oldest remembered
   // lane.
   static constexpr std::size_t former_lanes_max = 16;

@@ -145,6 +145,15 @@ TEST_F(PlanTest, ADefaultMustNotChangeADurableTypesShardFunction) {
   EXPECT_THAT(refusal(durable_type, durable_type + "replicated = true\n"), HasSubstr("set shards = 64"));
 }
 
+TEST_F(PlanTest, ASourceMustNotChangeADurableTypesPartitionerOrOffsets) {
+  const std::string fed = durable_type + source_of_a;
+  EXPECT_EQ(refusal(fed, fed + "id = 'message'\n"), "");
+  EXPECT_THAT(refusal(fed, fed + "key_format = 'long'\n"), HasSubstr("set partitioner = \"murmur2\""));
+  EXPECT_THAT(refusal(fed, fed + "offsets_name = 'x'\n"), HasSubstr("keep offsets_name = \"\""));
+  running_["a"].partitioner = "crc32";
+  EXPECT_THAT(refusal(fed, fed + "id = 'message'\n"), HasSubstr("set partitioner = \"crc32\""));
+}
+
 TEST_F(PlanTest, EachRemovalNeedsItsConsent) {
   const std::string all = durable_type + source_of_a + sink_table("out", "t");
   EXPECT_THAT(consents(all, ""), ElementsAre("remove=in", "remove=m", "remove=out"));

@@ -40,6 +40,37 @@ std::string bad(const std::string& text) {
   return loaded ? "" : loaded.error().message;
 }
 
+TEST(SourceConsistency, ScatteredRecordsNeedForwarding) {
+  const std::string durable = "[types.aircraft]\ndurability = 'state'\n";
+  for (const std::string key : {"id = 'message'\n", "key_format = 'registry'\n", "key_format = 'json'\n"}) {
+    good(key + durable);
+    EXPECT_THAT(bad(source("a", key)), HasSubstr("set types.aircraft.durability"));
+    EXPECT_THAT(bad(source("a", key + "assignment = 'group'") + durable), HasSubstr("remove assignment"));
+    EXPECT_THAT(bad(source("a", key + "misplaced_records = 'refuse'") + durable), HasSubstr("\"forward\""));
+    EXPECT_THAT(bad(source("a", key + "[types.aircraft]\nworkers = 2")), HasSubstr("by their partition"));
+  }
+  const std::string join = "key_format = 'json'\ntopics = ['a', 'b']\n";
+  EXPECT_THAT(bad(source("a", join + durable)), HasSubstr("gives up the timestamp order"));
+  good(join + "misplaced_records = 'forward'\n" + durable);
+  good(join + "[types.aircraft]\nshards = 1");
+}
+
+TEST(SourceConsistency, IntegerKeysNeedTheirPartitioner) {
+  const std::string keys = "key_format = 'long'\ntopics = ['a', 'b']\n";
+  good(keys);
+  good(keys + "[types.aircraft]\npartitioner = 'crc32-long'");
+  EXPECT_THAT(bad(source("a", keys + "[types.aircraft]\npartitioner = 'crc32'")), HasSubstr("crc32-long"));
+  EXPECT_THAT(bad(source("a", keys) + source("b", "")), HasSubstr("unlike another source"));
+}
+
+TEST(SourceConsistency, ATopicFeedsADurableTypeTwiceUnderAnOffsetsName) {
+  const std::string first = "[types.aircraft]\ndurability = 'state'\n" + source("a", "");
+  EXPECT_THAT(bad(first + source("b", "")), HasSubstr("give the new one an offsets_name"));
+  EXPECT_TRUE(load_sources(first + source("b", "offsets_name = 'b'")));
+  EXPECT_EQ(good("offsets_name = 'b'").group, "aircraft.b");
+  EXPECT_THAT(bad(source("b", "offsets_name = 'b'\noffsets = 'none'")), HasSubstr("needs a group"));
+}
+
 TEST(SourceConsistency, EveryKindOfSourceLoads) {
   const Source committed = good("");
   EXPECT_EQ(committed.offsets, OffsetStorage::group);
