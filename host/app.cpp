@@ -163,6 +163,7 @@ class Host {
   std::optional<deployment::DiskStore> deployments_;
   std::optional<application::DiskRevisions> saved_revisions_;
   std::optional<modules::Registry> registry_;
+  std::optional<control::SinkWriters> writers_;
   control::ReplicaMonitor replicas_{replica_options()};
   lanes::TypeDirectory types_;
   lanes::ActiveLimits limits_;
@@ -221,6 +222,7 @@ Result<void> Host::start() {
   registry_.emplace(modules::Registry::Options{.copies_dir = process::module_copies_directory(config_),
                                                .log = log_of_module,
                                                .host_version = process::version});
+  writers_.emplace(registry_->formats(), [this] { control_.put([] {}); });
   SHOAL_TRY(stored_logs, control::StoredLogs::open(config_));
   stored_logs_ = std::move(stored_logs);
   SHOAL_TRY(outputs, control::Outputs::create(
@@ -290,6 +292,7 @@ Result<void> Host::make_lanes() {
     options.lane_count = config_.node.lanes;
     options.spin = std::chrono::microseconds(config_.node.lane_spin_us);
     outputs_->give(options);
+    options.formats = &registry_->formats();
     options.uncommitted_bytes_max = std::min(options.uncommitted_bytes_max, budget_.uncommitted_bytes());
     options.kafka = config_.kafka;
     options.random_seed = process::random_number();
@@ -446,6 +449,7 @@ void Host::make_loading() {
   options.check_host = std::bind_front(&Host::check_application, this);
   options.types = {&current_, lanes_.get(), &types_, sources_.get(), view_of_sharding()};
   options.registry = &*registry_;
+  options.writers = &*writers_;
   options.store = &*deployments_;
   options.wake = [this] { control_.put([] {}); };
   if (strategies_) options.on_strategies = [this](const auto& loaded) { strategies_->follow(loaded); };
@@ -602,7 +606,8 @@ Result<void> Host::start_sharding() {
 
 // The lanes get these changes before the commands for any type or module version that needs them.
 Result<void> Host::follow_outputs(const config::Config& next) {
-  SHOAL_TRYV(outputs_->follow(next));
+  SHOAL_TRYV(outputs_->follow(next, *writers_));
+  lanes_->follow_sinks(outputs_->formats());
   replicas_.follow(next);
   limits_.follow(next);
   return success();
@@ -888,6 +893,7 @@ int Host::end_parts(std::chrono::milliseconds timeout) {
   guard_->enter(module.empty() ? "the module thread"
                                : fmt::format("module {}, which is being loaded,", module));
   loading_.reset();
+  end("a format that is opening a sink", writers_);
   end("the journal's log of revisions", revisions_);
   guard_->enter("a lane thread");
   lanes_->join();

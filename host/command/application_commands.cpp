@@ -103,7 +103,7 @@ Result<config::Document> read_application_file(const std::filesystem::path& file
   if (!input.is_open() || input.bad())
     return error(ErrorCode::bad_config, "{} cannot be read: name an application's file", file.string());
   text.resize(static_cast<std::size_t>(input.gcount()));
-  return config::read_document(text, file.string());
+  return config::read_document(text, file.string(), file.has_parent_path() ? file.parent_path() : ".");
 }
 
 // Reads the modules that the document names only by path, and adds their hashes to it.

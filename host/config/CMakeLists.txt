@@ -21,6 +21,7 @@ shoal_library(shoal_config
     reload.cpp
     replica_consistency.cpp
     schema.cpp
+    schema_files.cpp
     secret_files.cpp
     secrets.cpp
     settings.cpp

@@ -307,8 +307,22 @@ struct Source {
 
 // A named Kafka output topic.
 struct Sink {
+  // How the keys or the values are written. A setting that is absent is empty.
+  struct Encoding {
+    bool operator==(const Encoding&) const = default;
+
+    std::string format{};
+    std::string subject{};
+    std::string schema_file{};  // only a name, because other hosts may not have the file
+    std::string schema{};
+  };
+
+  bool operator==(const Sink&) const = default;
+
   std::string name;
   std::string topic;
+  Encoding key{"string"};
+  Encoding value{};
 };
 
 // The [application] table, which says how the application in a host's file becomes the cluster's.

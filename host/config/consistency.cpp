@@ -7,6 +7,7 @@
 
 #include "host/config/cluster_consistency.hpp"
 #include "host/config/ingress_consistency.hpp"
+#include "host/config/names.hpp"
 #include "host/config/replica_consistency.hpp"
 #include "host/config/source_consistency.hpp"
 #include "host/config/strategy_consistency.hpp"
@@ -72,6 +73,29 @@ void check_renamed(const Config& config, const EntityType& type, std::vector<Pro
     } else if (other.renamed_from == type.renamed_from && other.name < type.name) {
       report(fmt::format("names the same log as types.{}.renamed_from: remove one of them", other.name));
     }
+  }
+}
+
+void check_encodings(const Sink& sink, const Origin& place, std::vector<Problem>& problems) {
+  const auto report = [&](const std::string& text) {
+    problems.push_back({place, fmt::format("sink '{}' {}", sink.name, text)});
+  };
+  for (const Sink::Encoding* part : {&sink.key, &sink.value}) {
+    const bool is_key = part == &sink.key;
+    const char* const prefix = is_key ? "key_" : "";
+    if (is_key ? is_built_in_key_format(part->format) : part->format.empty()) {
+      if (*part != Sink::Encoding{part->format})
+        report(fmt::format("has {0}subject or {0}schema_file, but no format that uses it: set {0}format",
+                           prefix));
+    } else if (part->format == "json") {
+      report(fmt::format("has {}format = \"json\": remove the key, and emit JSON", prefix));
+    } else if (const std::string_view problem = type_name_problem(part->format); !problem.empty()) {
+      report(
+          fmt::format("has {}format = \"{}\", but the name of a format {}", prefix, part->format, problem));
+    }
+    if (!part->schema.empty() && part->schema_file.empty())
+      report(
+          fmt::format("has {0}schema, but no file name that tells its language: set {0}schema_file", prefix));
   }
 }
 
@@ -157,6 +181,8 @@ void check_application(const Config& config, const Places& places, std::vector<P
       problems);
   check_unique(
       config.sinks, "sinks", "sink", [](const Sink& sink) { return sink.name; }, places, problems);
+  for (std::size_t i = 0; i < config.sinks.size(); ++i)
+    check_encodings(config.sinks[i], place_of(places, "sinks", i), problems);
   check_sources(config, places, problems);
   check_durable_only(config, problems);
   check_standbys(config, problems);

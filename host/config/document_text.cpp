@@ -76,7 +76,8 @@ void remove_unresolved(Resolved& resolved) {
 
 }  // namespace
 
-Result<Document> read_document(std::string_view text, const std::string& name) {
+Result<Document> read_document(std::string_view text, const std::string& name,
+                               const std::filesystem::path& directory) {
   if (text.size() > document_bytes_max) {
     return error(ErrorCode::bad_config,
                  "{}: the file has {} bytes, and the limit is {}: move large settings into files that the "
@@ -85,7 +86,7 @@ Result<Document> read_document(std::string_view text, const std::string& name) {
   }
   SHOAL_TRY(root, read_toml(text, name));
   std::vector<Problem> problems;
-  Reading reading = read_application_file(std::get<Table>(root.data), problems);
+  Reading reading = read_application_file(std::get<Table>(root.data), directory, problems);
   check_rules(reading, problems);
   refuse_secrets(reading.elements, problems);
   Document document = document_of(reading.elements, problems);

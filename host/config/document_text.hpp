@@ -14,8 +14,10 @@ namespace shoal::config {
 
 // Parses an application's file, which `name` identifies in messages. Each key is validated, and so are the
 // rules between keys that need no host. Fails with bad_config, with one located line per problem, also for a
-// host's key, a literal secret, or more than `document_bytes_max`.
-Result<Document> read_document(std::string_view text, const std::string& name);
+// host's key, a literal secret, or more than `document_bytes_max`. Schema files are read from `directory`.
+// Without one, the function does no I/O.
+Result<Document> read_document(std::string_view text, const std::string& name,
+                               const std::filesystem::path& directory = {});
 
 // Returns a file from which `read_document` makes the same document, except for the names of its modules.
 std::string to_toml(const Document& document);

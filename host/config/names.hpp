@@ -45,4 +45,9 @@ std::string_view sha256_problem(std::string_view text);
 // Accepts the name of a loss, "pause" or "remove=NAME".
 std::string_view consent_problem(std::string_view text);
 
+// Whether the host itself converts such keys, and not a module's format.
+inline bool is_built_in_key_format(std::string_view name) {
+  return name == "string" || name == "int" || name == "long" || name == "uuid";
+}
+
 }  // namespace shoal::config

@@ -10,6 +10,7 @@
 #include "host/config/names.hpp"
 #include "host/config/references.hpp"
 #include "host/config/schema.hpp"
+#include "host/config/schema_files.hpp"
 #include "host/config/secrets.hpp"
 #include "host/config/suggestion.hpp"
 #include "host/config/toml_text.hpp"
@@ -33,8 +34,13 @@ struct Element {
 // Reads the merged configuration tree according to the schema. Each load uses a new Reader.
 class Reader {
  public:
-  Reader(Input input, const HostConfig& host, const LoadOptions& options, std::vector<Problem>& problems)
-      : input_(input), options_(options), base_(host.base_directory), problems_(problems) {
+  Reader(Input input, const HostConfig& host, const LoadOptions& options, std::vector<Problem>& problems,
+         std::filesystem::path schemas = {})
+      : input_(input),
+        options_(options),
+        base_(host.base_directory),
+        schemas_(std::move(schemas)),
+        problems_(problems) {
     static_cast<HostConfig&>(loaded_.config) = host;
   }
 
@@ -196,6 +202,7 @@ class Reader {
 
   void read_element(Element element) {
     rename_deprecated_keys(element);
+    if (element.target.sink != nullptr) embed_schema_files(element.members, schemas_, problems_);
     for (const auto& [name, value] : element.members) {
       if (find_key(element.section.name, name) == nullptr) unknown_key(element, name, value);
     }
@@ -424,6 +431,7 @@ class Reader {
   Input input_;
   const LoadOptions& options_;
   std::filesystem::path base_;
+  std::filesystem::path schemas_;  // the base of schema files; empty if none may be read
   std::vector<Problem>& problems_;
   Reading reading_;
   Loaded& loaded_ = reading_.loaded;
@@ -436,11 +444,12 @@ Reading read_host_file(const Table& root, const LoadOptions& options, const std:
   HostConfig host;
   host.base_directory = base;
   host.node.is_name_configured = true;
-  return Reader(Input::host_file, host, options, problems).read_root(root);
+  return Reader(Input::host_file, host, options, problems, base.empty() ? "." : base).read_root(root);
 }
 
-Reading read_application_file(const Table& root, std::vector<Problem>& problems) {
-  return Reader(Input::application_file, {}, {}, problems).read_root(root);
+Reading read_application_file(const Table& root, const std::filesystem::path& directory,
+                              std::vector<Problem>& problems) {
+  return Reader(Input::application_file, {}, {}, problems, directory).read_root(root);
 }
 
 Reading read_elements(const Document& document, const HostConfig& host, std::vector<Problem>& problems) {

@@ -24,8 +24,9 @@ struct Reading {
 Reading read_host_file(const Table& root, const LoadOptions& options, const std::filesystem::path& base,
                        std::vector<Problem>& problems);
 
-// Reads an application without a host, and so leaves its references unresolved. It does no I/O.
-Reading read_application_file(const Table& root, std::vector<Problem>& problems);
+// Reads an application without a host, and so leaves its references unresolved. See `read_document`.
+Reading read_application_file(const Table& root, const std::filesystem::path& directory,
+                              std::vector<Problem>& problems);
 
 // Reads a document's application for a host. It does no I/O.
 Reading read_elements(const Document& document, const HostConfig& host, std::vector<Problem>& problems);

@@ -142,6 +142,16 @@ constexpr auto to_source = &store_in<&Target::source, member>;
 template <auto member>
 constexpr auto to_sink = &store_in<&Target::sink, member>;
 
+template <auto part, auto member>
+constexpr Key encoding_key(std::string_view name, std::string_view doc, std::string_view literal = "\"\"") {
+  return {.section = "sinks",
+          .name = name,
+          .literal = literal,
+          .store = [](const Target& to, Parsed&& value) { put(to.sink->*part.*member, std::move(value)); },
+          .effect = Effect::live,
+          .doc = doc};
+}
+
 constexpr std::uint64_t day_ms = 24 * 60 * 60 * 1'000;
 constexpr std::uint64_t memory_bytes_max = std::uint64_t{1} << 50;
 constexpr std::array<std::string_view, 2> authentications = {"none", "token"};
@@ -1075,6 +1085,21 @@ constexpr std::array all_keys = {
         .store = to_sink<&Sink::topic>,
         .effect = Effect::live,
         .doc = "The topic to write to."},
+    encoding_key<&Sink::value, &Sink::Encoding::format>(
+        "format", "The format that converts emitted values; empty: none."),
+    encoding_key<&Sink::value, &Sink::Encoding::subject>(
+        "subject", "The subject of the values' schema; empty: the format's default, such as TOPIC-value."),
+    encoding_key<&Sink::value, &Sink::Encoding::schema_file>(
+        "schema_file", "The values' schema, relative to this file; empty: the subject's newest schema."),
+    encoding_key<&Sink::value, &Sink::Encoding::schema>(
+        "schema", "The content of `schema_file`, which Shoal fills in. If it is set, the file is not read."),
+    encoding_key<&Sink::key, &Sink::Encoding::format>(
+        "key_format", "How keys are written: string, int, long, uuid, or the name of a format.",
+        "\"string\""),
+    encoding_key<&Sink::key, &Sink::Encoding::subject>("key_subject", "Like `subject`, for the keys."),
+    encoding_key<&Sink::key, &Sink::Encoding::schema_file>("key_schema_file",
+                                                           "Like `schema_file`, for the keys."),
+    encoding_key<&Sink::key, &Sink::Encoding::schema>("key_schema", "Like `schema`, for the keys."),
 };
 
 constexpr std::array all_deprecated_keys = {

@@ -68,6 +68,7 @@ shoal_library(shoal_control PRECOMPILED lanes
     api/source_seek.cpp
     start_check.cpp
     api/turn_pause.cpp
+    loading/sink_writers.cpp
     loading/type_policies.cpp
     loading/type_rollouts.cpp
   LINKS shoal_application shoal_host_sharding shoal_journal_kafka shoal_management shoal_node shoal_sources

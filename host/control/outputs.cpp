@@ -84,17 +84,22 @@ Result<void> Outputs::check(const config::Config& next) const {
   return problems.result();
 }
 
-Result<void> Outputs::follow(const config::Config& next) {
+Result<void> Outputs::follow(const config::Config& next, const SinkWriters& writers) {
   SHOAL_TRY(topics, topics_of(next));
   if (!producer_) return success();
   if (!next.sources.empty() || !topics.topics.empty()) SHOAL_TRYV(producer_->connect());
-  SHOAL_TRYV(publish(std::move(topics)));
+  lanes::SinkFormats formats;
+  for (const config::Sink& sink : next.sinks) {
+    lanes::SinkFormat format = writers.format_of(sink);
+    if (format != lanes::SinkFormat{}) formats.emplace(*topics.names.find_sink(sink.name), std::move(format));
+  }
+  SHOAL_TRYV(publish(std::move(topics), std::move(formats)));
   if (transactions_ && uses_transactions(next)) transactions_->activate();
   return success();
 }
 
 // The other threads get the outputs before the lanes, which may pass an index on to them at once.
-Result<void> Outputs::publish(sources::OutputTopics next) {
+Result<void> Outputs::publish(sources::OutputTopics next, lanes::SinkFormats formats) {
   auto table = std::make_shared<lanes::OutputTable>(lanes::OutputTable{next.names, {}, next.routes});
   for (lanes::OutputIndex output = 0; output < next.topics.size(); ++output) {
     const kafka::Producer::TopicOptions options{
@@ -103,6 +108,8 @@ Result<void> Outputs::publish(sources::OutputTopics next) {
     SHOAL_TRY(handle, producer_->resolve(next.topics[output], options));
     table->outputs.push_back({next.topics[output], handle});
   }
+  table->sinks.set_formats(formats);
+  formats_ = std::move(formats);
   current_->set(std::move(next));
   for (std::uint32_t index = 0; index < lane_count_; ++index)
     options_.lane(LaneIndex{index}).put([table](lanes::Lane& lane) { lane.follow_outputs(*table); });
@@ -126,7 +133,7 @@ void Outputs::add_logged_topics() {
       add_dead_letter_topic(next, topic);
   }
   Result<void> added = producer_->connect();
-  if (added) added = publish(std::move(next));
+  if (added) added = publish(std::move(next), formats_);
   if (!added) spdlog::warn("dead letters for a former topic cannot be sent: {}", added.error().message);
 }
 

@@ -17,6 +17,7 @@
 
 #include "host/config/config.hpp"
 #include "host/config/memory_budget.hpp"
+#include "host/control/loading/sink_writers.hpp"
 #include "host/kafka/producer.hpp"
 #include "host/lanes/context/lane_options.hpp"
 #include "host/sources/output_topics.hpp"
@@ -42,7 +43,7 @@ class Outputs {
   Result<void> check(const config::Config& next) const;
   // Any command that a lane gets afterwards finds the new outputs. If the topics are refused, or the Kafka
   // client cannot be created, nothing changes.
-  Result<void> follow(const config::Config& next);
+  Result<void> follow(const config::Config& next, const SinkWriters& writers);
   // Call it periodically.
   void poll(std::chrono::steady_clock::time_point now);
   // These two functions end the threads. Requires: the lanes have been joined.
@@ -52,13 +53,14 @@ class Outputs {
   // Null without Kafka.
   kafka::Producer* producer() const { return producer_.get(); }
   const sources::CurrentOutputs& current() const { return *current_; }
+  const lanes::SinkFormats& formats() const { return formats_; }
 
  private:
   Outputs(Options options, std::uint32_t lane_count)
       : options_(std::move(options)), lane_count_(lane_count) {}
   void make_transactions(const config::Config& config, const config::MemoryBudget& budget);
   Result<sources::OutputTopics> topics_of(const config::Config& next) const;
-  Result<void> publish(sources::OutputTopics next);
+  Result<void> publish(sources::OutputTopics next, lanes::SinkFormats formats);
   void add_logged_topics();
 
   const Options options_;
@@ -67,6 +69,7 @@ class Outputs {
   const std::shared_ptr<sources::CurrentOutputs> current_ = std::make_shared<sources::CurrentOutputs>();
   std::mutex mutex_;                     // guards `logged_topics_`
   std::set<std::string> logged_topics_;  // that the lanes have asked for since the last poll
+  lanes::SinkFormats formats_;
   std::unique_ptr<kafka::Producer> producer_;
   std::optional<transactions::TransactionThread> transactions_;  // empty without Kafka or a journal
 };

@@ -77,6 +77,8 @@ Differences compare(const Signature& old_one, const Signature& new_one) {
   Differences found;
   if (old_one.has_strategies != new_one.has_strategies)
     found.incompatible = "one file has strategies and the other has none: give the new module another id";
+  if (old_one.formats.empty() != new_one.formats.empty())
+    found.incompatible = "one file has formats and the other has none: give the new module another id";
   for (const auto& [name, before] : old_one.types) {
     const auto after = new_one.types.find(name);
     if (after == new_one.types.end()) {

@@ -27,8 +27,11 @@ struct Signature {
     std::set<std::string> handlers{};
   };
 
+  bool is_of_entities() const { return !has_strategies && formats.empty(); }
+
   std::map<std::string, Type> types;
   bool has_strategies = false;
+  std::set<std::string> formats{};
 };
 
 // Each string describes the first entity type with that problem, and is empty if no type has the problem.

@@ -38,7 +38,7 @@ void Follower::add_trial(Plan& plan, Trial trial) const {
   } else if (plan.old_file && !deployment_.new_file && trial == Trial::running) {
     plan.trial = Plan::Trial::of_old;
     const bool has_types =
-        runtime_.is_loaded(*plan.old_file) && !runtime_.signature_of(*plan.old_file).has_strategies;
+        runtime_.is_loaded(*plan.old_file) && runtime_.signature_of(*plan.old_file).is_of_entities();
     if (has_types && failure_of(deployment_.former_file) == nullptr)
       plan.fallback_file = deployment_.former_file;
   }

@@ -180,6 +180,7 @@ shoal_library(shoal_lanes PRECOMPILED lanes
     turns/durable_turn.cpp
     turns/row_changes.cpp
     turns/retained.cpp
+    turns/emit_converter.cpp
     turns/entity_watches.cpp
     turns/forwarded_record.cpp
     turns/id_format.cpp

@@ -1,4 +1,5 @@
 #include "host/modules/check.hpp"
+#include "host/modules/format.hpp"
 
 #include <cxxabi.h>
 #include <fmt/core.h>
@@ -140,6 +141,14 @@ void report_type(const shoal_entity_type& type, Report& report) {
 Result<void> run_module(const std::shared_ptr<Generation>& generation, const CheckOptions& options,
                         Report& report) {
   SHOAL_TRYV(generation->init(options.module_config));
+  SHOAL_TRY(formats, formats_of(generation));
+  for (const auto& format : formats) {
+    const char* const ability = !format->writes() ? "only reads"
+                                : format->reads() ? "reads and writes"
+                                                  : "only writes";
+    report.line("format", fmt::format("{}: {}", format->name, ability));
+  }
+  if (!formats.empty()) return success();
   SHOAL_TRY(strategies, generation->strategies());
   for (const shoal_strategy* strategy : strategies) {
     report.line("strategy", std::string{strategy->name} +

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "cluster/sharding/protocol/policy.hpp"
+#include "host/config/names.hpp"
 #include "host/config/type_settings.hpp"
 #include "shoal/abi/allocation.h"
 #include "shoal/event_number.hpp"
@@ -41,6 +42,7 @@ Registry::Registry(Options options) : options_(std::move(options)) {}
 
 // Destroys the modules in reverse order of loading.
 Registry::~Registry() {
+  formats_.set({});
   while (!loaded_.empty()) {
     loaded_.pop_back();
   }
@@ -127,6 +129,23 @@ Result<void> Registry::refuse_strategies(const Begun& begun) const {
                file, count, sharding::strategies_max);
 }
 
+Result<void> Registry::refuse_duplicate_formats(const Begun& begun) const {
+  const std::lock_guard lock(mutex_);
+  for (const auto& format : begun.formats) {
+    if (config::is_built_in_key_format(format->name) || format->name == "json") {
+      return error(ErrorCode::already_exists, "{}format {} has the name of a built-in key format: rename it",
+                   about_file(begun.generation->source()), format->name);
+    }
+    for (const Begun& loaded : loaded_) {
+      if (replaces(begun, loaded) || std::ranges::count(loaded.formats, format->name, &Format::name) == 0)
+        continue;
+      return error(ErrorCode::already_exists, "{}format {} is already provided by {}: rename one of them",
+                   about_file(begun.generation->source()), format->name, about(*loaded.generation));
+    }
+  }
+  return success();
+}
+
 Result<std::shared_ptr<const Generation>> Registry::load(const std::filesystem::path& path,
                                                          const config::ModuleTable& module_config,
                                                          const TypeConfig& type_config,
@@ -171,6 +190,13 @@ Result<Registry::Begun> Registry::begin_file(const ModuleFile& file, const confi
   }
   SHOAL_TRYV(generation->init(module_config));
   Begun begun{generation, {}, {}, place == Place::beside};
+  SHOAL_TRY(formats, formats_of(generation));
+  if (!formats.empty()) {
+    begun.formats = std::move(formats);
+    SHOAL_TRYV(refuse_loaded_id(begun));
+    return begun;
+  }
+
   SHOAL_TRY(strategies, generation->strategies());
   for (const shoal_strategy* strategy : strategies) {
     begun.strategies.push_back({strategy->name, file.source, generation->copy(), module_config,
@@ -201,6 +227,7 @@ Result<std::shared_ptr<const Generation>> Registry::add(Begun begun, const Accep
   // Another module may have been added since `begin`.
   SHOAL_TRYV(refuse_duplicate_types(begun, type_names_of(begun.types)));
   SHOAL_TRYV(refuse_strategies(begun));
+  SHOAL_TRYV(refuse_duplicate_formats(begun));
   if (accept) SHOAL_TRYV(accept(begun.types));
   begun.generation->finish_loading(next_number());
   const std::lock_guard lock(mutex_);

@@ -24,6 +24,7 @@
 
 #include "host/config/config.hpp"
 #include "host/modules/entity_type.hpp"
+#include "host/modules/format_table.hpp"
 #include "host/modules/generation.hpp"
 
 namespace shoal::modules {
@@ -84,6 +85,7 @@ class Registry {
     Types types;
     std::vector<Strategy> strategies{};
     bool is_beside = false;  // the module's other generations stay loaded
+    Formats formats{};
   };
 
   // Errors: already_exists if the path, the content, the id, or one of the types or strategies is already
@@ -115,6 +117,9 @@ class Registry {
   // Returns the modules in the order in which they were loaded.
   std::vector<ModuleInfo> list() const;
   std::vector<Strategy> strategies() const;
+  // The formats in use. During a replacement, the caller of `use_formats` decides between the generations.
+  const FormatTable& formats() const { return formats_; }
+  void use_formats(Formats formats) { formats_.set(std::move(formats)); }
   // By module id. It includes the generations that have been removed, or whose `init` has failed.
   std::map<std::string, MappedModule> mapped() const;
 
@@ -129,12 +134,14 @@ class Registry {
   Result<void> refuse_loaded_content(const ModuleFile& file) const;
   Result<void> refuse_loaded_id(const Begun& begun) const;
   Result<void> refuse_strategies(const Begun& begun) const;
+  Result<void> refuse_duplicate_formats(const Begun& begun) const;
   Result<void> refuse_duplicate_types(const Begun& begun, const std::vector<std::string>& types) const;
 
   const Options options_;
   mutable std::mutex open_mutex_;  // keeps two loads from mapping the same copy
   mutable std::mutex mutex_;       // never held while a module is called
   std::vector<Begun> loaded_;
+  FormatTable formats_;
   mutable std::map<std::string, MappedModule> mapped_;
   std::uint64_t loads_ = 0;
 };

@@ -13,6 +13,7 @@
 #include <sstream>
 
 #include "host/control/loading/module_trial.hpp"
+#include "host/control/loading/sink_writers.hpp"
 #include "host/management/api/json_codec.hpp"
 #include "host/process/clock.hpp"
 #include "host/process/exit_code.hpp"
@@ -97,9 +98,36 @@ struct StartedVersion {
   std::deque<EntityRun> runs;
 };
 
+// The sinks are those of a committed revision, so opening them registers nothing that the host would not.
+Result<lanes::SinkFormats> open_sinks(const Sample& sample, const lanes::SinkNames& names) {
+  modules::Formats loaded;
+  for (const auto& [copy, settings] : sample.format_modules) {
+    SHOAL_TRY(file, modules::read_module_copy(copy));
+    SHOAL_TRY(begun, control::load_in_child(file, std::filesystem::path(copy).parent_path(), settings));
+    loaded.insert(loaded.end(), begun.formats.begin(), begun.formats.end());
+  }
+  modules::FormatTable table;
+  table.set(std::move(loaded));
+  SHOAL_TRY(settings, control::read_trial_settings(sample.settings));
+  lanes::SinkFormats formats;
+  for (const config::Sink& sink : settings.config.sinks) {
+    const auto output = names.find_sink(sink.name);
+    if (!output) continue;
+    SHOAL_TRY(format, control::open_writers(sink, table));
+    format.only_validates = true;
+    formats.emplace(*output, std::move(format));
+  }
+  return formats;
+}
+
 Result<void> compare_versions(const Sample& sample, StartedVersion& old_one, StartedVersion& new_one) {
   SHOAL_TRYV(old_one.start(sample, sample.old_copy, "of the running version"));
   SHOAL_TRYV(new_one.start(sample, sample.new_copy, sample.new_label));
+  if (const auto formats = open_sinks(sample, new_one.version->sinks)) {
+    for (StartedVersion* one : {&old_one, &new_one}) one->version->sinks.set_formats(formats.value());
+  } else {
+    send_report({.notes = {"emits were not checked against their formats: " + formats.error().message}});
+  }
   Comparison comparison(*old_one.version, *new_one.version, [](const Step& step) {
     send_line(
         fmt::format("{} {} {:d} {:d}", step.entity, step.record, step.is_from_empty, step.is_new_version));

@@ -103,6 +103,18 @@ Result<void> Rehearsals::start(const std::shared_ptr<Job>& job,
       job->request.ignored,
       process::unix_ms(),
       config->node.module_load_timeout_ms};
+  for (const management::ModuleInfo& loaded : loading_.list()) {
+    const auto own = std::ranges::find(config->modules, loaded.id, &config::Module::name);
+    if (loaded.formats.empty() || own == config->modules.end()) continue;
+    if (loaded.id == id) {
+      return error(ErrorCode::refused,
+                   "module {} has formats, but a rehearsal compares entity types: try it on a host with a "
+                   "copy of the topic",
+                   id);
+    }
+    sample.format_modules.emplace_back(modules::copy_path(copies, loaded.sha256),
+                                       control::trial_settings(own->config, {}, *config));
+  }
   std::vector<std::string> types;
   for (const auto& open : host_.types->all()) {
     const auto rollout = open->rollout->current();

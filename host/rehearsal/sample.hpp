@@ -57,7 +57,7 @@ struct SampledType {
 struct Sample {
   auto fields() {
     return std::tie(old_copy, new_copy, new_label, settings, ignored, unix_ms, load_timeout_ms, sinks, types,
-                    replicas, entities);
+                    replicas, entities, format_modules);
   }
 
   std::string old_copy;  // the paths of the host's copies of both files
@@ -71,6 +71,7 @@ struct Sample {
   std::vector<SampledType> types{};
   std::vector<std::pair<std::string, KeysAndValues>> replicas{};  // by type, then by id
   std::vector<SampledEntity> entities{};
+  KeysAndValues format_modules{};  // the path of each one's copy, and its settings
 };
 
 // Does not change the sample. The encoding is private to one executable.

@@ -32,7 +32,9 @@ std::string changed_keys_text(const ApplicationChange& change) {
   std::string text;
   for (const ApplicationChange::Key& key : change.keys) {
     const bool is_version = change.kind == "module" && key.key == "version";
-    if (change.action == "change") {
+    if (change.action == "change" && change.kind == "sink" && key.key.ends_with("schema")) {
+      text += fmt::format("{}{} differs", text.empty() ? "" : ", ", key.key);  // it is a whole file
+    } else if (change.action == "change") {
       text += fmt::format("{}{}{} -> {}", text.empty() ? "" : ", ", is_version ? "" : key.key + " ",
                           toml_value_text(key.from), toml_value_text(key.to));
     } else if (is_version) {

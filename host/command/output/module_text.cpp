@@ -119,10 +119,10 @@ std::string module_text(const ModuleOverview& module) {
 }
 
 std::string modules_text(const management::ModuleList& list) {
-  Rows rows{{"MODULE", "VERSION", "GENERATION", "TYPES", "STRATEGIES", "PATH"}};
+  Rows rows{{"MODULE", "VERSION", "GENERATION", "TYPES", "STRATEGIES", "FORMATS", "PATH"}};
   for (const management::ModuleInfo& module : list.modules) {
     rows.push_back({cell(module.id), cell(module.version), std::to_string(module.generation),
-                    cell(module.types), cell(module.strategies), cell(module.path)});
+                    cell(module.types), cell(module.strategies), cell(module.formats), cell(module.path)});
   }
   return list.modules.empty() ? "no modules\n" : to_table(rows);
 }

@@ -7,6 +7,7 @@ namespace shoal::control {
 
 deployment::Signature signature_of(const modules::Registry::Begun& begun) {
   deployment::Signature signature{{}, !begun.strategies.empty()};
+  for (const auto& format : begun.formats) signature.formats.insert(format->name);
   for (const auto& type : begun.types) {
     const modules::Behaviour& behaviour = type->behaviour;
     deployment::Signature::Type& shown = signature.types[type->name];
@@ -31,6 +32,12 @@ Result<void> check_fit(const config::Config& config, const modules::Registry::Be
   for (const config::Source& source : config.sources) {
     for (const auto& type : begun.types) {
       if (type->name == source.type) SHOAL_TRYV(sources::source_message(source, *type));
+    }
+    for (const auto& format : begun.formats) {
+      if (format->reads() || (format->name != source.format && format->name != source.key_format)) continue;
+      return error(ErrorCode::bad_config,
+                   "source '{}' has format {}, which cannot read records: choose another", source.name,
+                   format->name);
     }
     if (source.notified_module() == begun.generation->id() && begun.generation->offsets() == nullptr) {
       return error(ErrorCode::bad_config, "source '{}' {} module {}, which provides no offset storage",

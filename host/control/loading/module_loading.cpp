@@ -46,7 +46,7 @@ ModuleLoading::ModuleLoading(Options options)
                                  : solo_.emplace(node_.name, *options_.store, *this, options_.wake)),
       files_({&config_, options_.own_file, options_.registry, &peers_, options_.revisions, &file_thread_,
               options_.trial}),
-      runtime_({options_.registry, options_.types.sources, &types_, &thread_, &files_,
+      runtime_({options_.registry, options_.types.sources, &types_, &thread_, &files_, &writers_,
                 std::bind_front(&ModuleLoading::source_of, this),
                 std::bind_front(&ModuleLoading::is_wanted, this), options_.on_strategies,
                 node_.module_load_timeout_ms}),
@@ -95,6 +95,8 @@ void ModuleLoading::follow_wanted(FormerSinks former_sinks) {
   const application::Wanted& wanted = *wanted_;
   const auto running = config_.get();
   has_former_sinks_ = false;
+  const std::uint64_t newest = controller_.keeper().newest().number;
+  if (std::exchange(writers_revision_, newest) != newest) writers_.refresh();
   Result<config::Resolved> resolved = resolve(wanted.document, *running);
   unresolved_.clear();
   if (!resolved) return unresolved_.push_back(resolved.error().message);
@@ -107,10 +109,15 @@ void ModuleLoading::follow_wanted(FormerSinks former_sinks) {
   config::Config& next = resolved.value().config;
   next.revision = wanted.revision;
   next.definitions = wanted.definitions;
+  want_writers(next.sinks);
   for (const config::Sink& sink : running->sinks) {
-    if (former_sinks == FormerSinks::drop ||
-        std::ranges::count(next.sinks, sink.name, &config::Sink::name) > 0)
-      continue;
+    const auto same = std::ranges::find(next.sinks, sink.name, &config::Sink::name);
+    // A changed sink keeps its settings until the new ones can be written.
+    if (same != next.sinks.end() && types_.opens_types() && !writers_.format_of(*same).is_open &&
+        writers_.format_of(sink).is_open)
+      *same = sink;
+    if (former_sinks == FormerSinks::drop || same != next.sinks.end()) continue;
+    if (!writers_.format_of(sink).is_open) continue;  // it would hold back the types that are opening
     next.sinks.push_back(sink);
     has_former_sinks_ = true;
   }
@@ -122,6 +129,12 @@ void ModuleLoading::follow_wanted(FormerSinks former_sinks) {
   types_.poll();
 }
 
+// The newest revision's sinks are opened while its modules load, so that both can take effect together.
+void ModuleLoading::want_writers(const SinkWriters::Sinks& current) {
+  const auto newest = resolve(controller_.keeper().newest().document, *config_.get());
+  writers_.want(current, newest ? newest.value().config.sinks : current);
+}
+
 void ModuleLoading::check(application::Candidate candidate,
                           std::function<void(Result<application::Verdict>)> done) {
   checks_.check(std::move(candidate), controller_.keeper().newest(), running_types(), std::move(done));
@@ -129,6 +142,7 @@ void ModuleLoading::check(application::Candidate candidate,
 
 std::string ModuleLoading::waits_for() const {
   if (!unresolved_.empty()) return unresolved_.front();
+  if (std::string text = writers_.waits_for(); !text.empty()) return text;
   if (!types_.opens_types()) return "its types are not open yet";
   if (std::string text = types_.waits_for(); !text.empty() || !options_.types.sharding) return text;
   const auto view = options_.types.sharding();
@@ -162,6 +176,7 @@ application::RunningTypes ModuleLoading::running_types() const {
 
 // The host's values may have changed, and may have cured a failure.
 void ModuleLoading::reload(application::HostFile::Done done) {
+  writers_.refresh();
   if (wanted_) follow_wanted(FormerSinks::keep);
   runtime_.reload_strategies([this, done = std::move(done)] { controller_.reload(done); });
   options_.wake();
@@ -181,6 +196,8 @@ void ModuleLoading::poll(Clock::time_point now) {
   runtime_.poll();
   controller_.poll(
       {std::chrono::floor<std::chrono::milliseconds>(now.time_since_epoch()).count(), process::unix_ms()});
+  if (wanted_ && writers_revision_ != controller_.keeper().newest().number) follow_wanted(FormerSinks::keep);
+  if (writers_.poll(now, config_.get()->sinks)) follow_wanted(FormerSinks::keep);
   if (has_former_sinks_ && !types_.runs_former_types()) follow_wanted(FormerSinks::drop);
   publish(now);
   if (now < cleanup_due_ || thread_.job_count() > 0) return;
@@ -205,6 +222,13 @@ void ModuleLoading::add_issues(Published& published, Clock::time_point now) {
     }
   }
   runtime_.add_issues(published.issues);
+  // A host whose types are running stays ready, because a revision reaches all hosts at the same time.
+  if (options_.types.lanes->awaits_sinks()) {
+    published.issues.add(Severity::starting, {.code = "sink_not_open", .cause = writers_.waits_for()});
+  } else {
+    for (const std::string& cause : writers_.failures())
+      published.warnings.push_back({.code = "sink_not_updated", .cause = cause});
+  }
   published.has_failure = !failures.empty() || !unresolved_.empty();
   for (const std::string& cause : unresolved_)
     published.issues.add(Severity::unready, {.code = "application_unresolved", .cause = cause});

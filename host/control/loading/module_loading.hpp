@@ -38,6 +38,7 @@ class ModuleLoading final : public deployment::PeerService, private application:
     TypeRollouts::Options types;
     const config::Loaded* own_file = nullptr;  // as last read
     modules::Registry* registry = nullptr;     // only this class modifies the registry
+    SinkWriters* writers = nullptr;
     deployment::Store* store = nullptr;
     application::DiskRevisions* saved_revisions = nullptr;
     application::RevisionStore* revisions = nullptr;  // null without a journal
@@ -129,6 +130,7 @@ class ModuleLoading final : public deployment::PeerService, private application:
   bool is_wanted(const std::string& module) const;
   enum class FormerSinks : std::uint8_t { keep, drop };
   void follow_wanted(FormerSinks former_sinks);
+  void want_writers(const SinkWriters::Sinks& current);
   void add_issues(Published& published, Clock::time_point now);
   void publish(Clock::time_point now);
 
@@ -140,6 +142,7 @@ class ModuleLoading final : public deployment::PeerService, private application:
   std::set<std::string> other_roles_;    // the modules whose role this host lacks
   bool has_former_sinks_ = false;        // the configuration has sinks that `wanted_` lacks
   std::set<std::string> logged_failures_;
+  std::uint64_t writers_revision_ = 0;  // the newest one that `writers_` knows
   std::optional<Clock::time_point> converging_since_;
   Clock::time_point cleanup_due_{};
 
@@ -151,6 +154,7 @@ class ModuleLoading final : public deployment::PeerService, private application:
   std::optional<deployment::SoloPeers> solo_;
   deployment::Peers& peers_;
   ModuleFiles files_;
+  SinkWriters& writers_ = *options_.writers;
   ModuleRuntime runtime_;
   RevisionCheck checks_{{&config_, &files_, &runtime_, &file_thread_, options_.check_host}};
   deployment::Deployer deployer_;

@@ -34,6 +34,7 @@ management::ModuleInfo info_of(const Begun& begun) {
                               {}};
   for (const auto& type : begun.types) info.types.push_back(type->name);
   for (const modules::Strategy& strategy : begun.strategies) info.strategies.push_back(strategy.name);
+  for (const auto& format : begun.formats) info.formats.push_back(format->name);
   return info;
 }
 
@@ -256,10 +257,12 @@ void ModuleRuntime::publish() {
   std::vector<management::ModuleInfo> listed;
   std::vector<std::shared_ptr<const modules::Generation>> measured;
   std::vector<modules::Strategy> strategies;
+  modules::Formats formats;
   for (const auto& [module, running] : running_) {
     const bool runs_new = running.plan.is_switching && running.plan.share == deployment::full_share;
-    const std::vector<modules::Strategy>& own = (runs_new ? running.new_one : running.old_one).strategies;
-    strategies.insert(strategies.end(), own.begin(), own.end());
+    const Begun& used = runs_new ? running.new_one : running.old_one;
+    strategies.insert(strategies.end(), used.strategies.begin(), used.strategies.end());
+    formats.insert(formats.end(), used.formats.begin(), used.formats.end());
     for (const Begun* begun : {&running.old_one, &running.new_one}) {
       if (!begun->generation) continue;
       listed.push_back(info_of(*begun));
@@ -268,6 +271,7 @@ void ModuleRuntime::publish() {
   }
   std::ranges::sort(listed, {}, &management::ModuleInfo::generation);
   if (options_.on_strategies) options_.on_strategies(strategies);
+  options_.registry->use_formats(std::move(formats));
   const std::lock_guard lock(mutex_);
   listed_ = std::move(listed);
   measured_ = std::move(measured);
@@ -282,6 +286,8 @@ deployment::Progress ModuleRuntime::progress(const std::string& module) const {
   }
   progress.old_not_ready = not_ready_reason(running.old_one);
   progress.new_not_ready = not_ready_reason(running.new_one);
+  if (progress.new_not_ready.empty() && !running.new_one.types.empty())
+    progress.new_not_ready = options_.writers->waits_for();
   progress.replaced_mapped = options_.registry->mapped()[module].generations - progress.generations.size();
   if (const auto& newest = (running.new_one.generation ? running.new_one : running.old_one).generation) {
     for (const auto& library : newest->mapping().shared_libraries) {
@@ -323,13 +329,15 @@ void ModuleRuntime::add_issues(management::Check& issues) const {
 void ModuleRuntime::poll() {
   follow_fallbacks();
   for (Begun& begun : std::exchange(retired_, {})) {
-    const bool has_free_types =
-        std::ranges::all_of(begun.types, [](const auto& type) { return type.use_count() == 1; });
+    const auto is_free = [](const auto& part) { return part.use_count() == 1; };
+    const bool has_free_parts =
+        std::ranges::all_of(begun.types, is_free) && std::ranges::all_of(begun.formats, is_free);
     const auto running = running_.find(begun.generation->id());
     const bool is_unloaded = running != running_.end() && !running->second.old_one.generation;
-    if (has_free_types && is_unloaded && options_.sources != nullptr)
+    if (has_free_parts && is_unloaded && options_.sources != nullptr)
       options_.sources->module_unloaded(running->first);
-    if (!has_free_types || std::cmp_greater(begun.generation.use_count(), 1 + begun.types.size())) {
+    if (!has_free_parts ||
+        std::cmp_greater(begun.generation.use_count(), 1 + begun.types.size() + begun.formats.size())) {
       retired_.push_back(std::move(begun));
       continue;
     }

@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "host/control/loading/module_files.hpp"
+#include "host/control/loading/sink_writers.hpp"
 #include "host/control/loading/type_rollouts.hpp"
 #include "host/deployment/runtime.hpp"
 #include "host/management/api/host_api.hpp"
@@ -40,6 +41,7 @@ class ModuleRuntime : public deployment::Runtime {
     TypeRollouts* types = nullptr;
     ModuleThread* thread = nullptr;
     ModuleFiles* files = nullptr;
+    const SinkWriters* writers = nullptr;  // a new generation waits for them
     std::function<Result<Source>(const std::string& module, const deployment::File& file)> source_of;
     std::function<bool(const std::string& module)> is_wanted;
     // Receives all active shard allocation strategies after each plan. The function may be empty.
@@ -117,7 +119,7 @@ class ModuleRuntime : public deployment::Runtime {
   std::string tried_sha256_;
   mutable std::mutex mutex_;  // guards the members below
   std::vector<management::ModuleInfo> listed_;
-  // The generations that have entity types.
+  // The generations that have entity types or formats.
   std::vector<std::shared_ptr<const modules::Generation>> measured_;
 };
 

@@ -17,6 +17,7 @@
 
 #include "host/config/document_text.hpp"
 #include "host/control/loading/module_fit.hpp"
+#include "host/control/loading/sink_writers.hpp"
 #include "host/deployment/fields.hpp"
 #include "host/modules/generation.hpp"
 #include "host/process/clock.hpp"
@@ -57,9 +58,7 @@ std::optional<std::string> unframed(std::string_view bytes) {
 
 }  // namespace
 
-Result<modules::Registry::Begun> load_in_child(const modules::ModuleFile& file,
-                                               const std::filesystem::path& copies, std::string_view settings,
-                                               int earlier_generations) {
+Result<TrialSettings> read_trial_settings(std::string_view settings) {
   FieldReader in(settings);
   const config::ModuleTable of_module{in.blob("module")};
   SHOAL_TRY(document, config::read_document(in.blob("application"), "the application"));
@@ -69,13 +68,20 @@ Result<modules::Registry::Begun> load_in_child(const modules::ModuleFile& file,
   host.journal.mode = in.blob("journal");
   while (!in.at_end()) host.values.insert({in.blob("name"), in.blob("value")});
   SHOAL_TRY(resolved, config::resolve(document, host));
+  return TrialSettings{of_module, std::move(resolved.config)};
+}
+
+Result<modules::Registry::Begun> load_in_child(const modules::ModuleFile& file,
+                                               const std::filesystem::path& copies, std::string_view settings,
+                                               int earlier_generations) {
+  SHOAL_TRY(read, read_trial_settings(settings));
   // The generation is never destroyed, because a `deinit` that hangs is no reason to refuse it.
   static modules::Registry registry({copies, {}, process::version});
   for (; earlier_generations > 0; --earlier_generations)
-    SHOAL_TRYV(registry.begin_beside(file, of_module, resolved.config));
-  SHOAL_TRY(begun, registry.begin_beside(file, of_module, resolved.config));
+    SHOAL_TRYV(registry.begin_beside(file, read.of_module, read.config));
+  SHOAL_TRY(begun, registry.begin_beside(file, read.of_module, read.config));
   SHOAL_TRYV(registry.add(begun));
-  SHOAL_TRYV(check_fit(resolved.config, begun));
+  SHOAL_TRYV(check_fit(read.config, begun));
   return begun;
 }
 
@@ -95,6 +101,8 @@ Result<TriedModule> map_in_child(std::span<char*> arguments, std::string_view se
   if (!settings.empty()) {
     SHOAL_TRY(begun,
               load_in_child(file, copy.parent_path(), settings, arguments[1] == rollback_trial_word ? 1 : 0));
+    SHOAL_TRY(read, read_trial_settings(settings));
+    for (const config::Sink& sink : read.config.sinks) SHOAL_TRYV(check_writers(sink, begun.formats));
     return TriedModule{"", "", signature_of(begun)};
   }
   SHOAL_TRY(generation, modules::Generation::open(file, options));
@@ -114,11 +122,13 @@ void read_available(int descriptor, std::string& text, std::size_t bytes_max) {
 std::string encode_answer(const Result<TriedModule>& tried) {
   FieldWriter out;
   out.choice(tried.has_value());
+  if (!tried) out.choice(tried.error().code == ErrorCode::unavailable);
   out.text(tried ? tried.value().id : tried.error().message);
   if (!tried) return out.bytes();
   out.text(tried.value().version);
   const deployment::Signature& signature = tried.value().signature;
   out.choice(signature.has_strategies);
+  out.texts({signature.formats.begin(), signature.formats.end()});
   for (const auto& [name, type] : signature.types) {
     out.text(name);
     out.choice(type.may_block);
@@ -136,8 +146,13 @@ std::string encode_answer(const Result<TriedModule>& tried) {
 
 Result<TriedModule> read_trial_answer(std::string_view answer) {
   FieldReader in(answer);
-  if (!in.flag("passed")) return error(ErrorCode::refused, in.text("reason"));
+  if (!in.flag("passed")) {
+    const ErrorCode code = in.flag("is_transient") ? ErrorCode::unavailable : ErrorCode::refused;
+    return error(code, in.text("reason"));
+  }
   TriedModule tried{in.text("id"), in.text("version"), {{}, in.flag("has_strategies")}};
+  for (std::size_t left = in.count("formats", 1); left > 0; --left)
+    tried.signature.formats.insert(in.text("format"));
   while (!in.at_end()) {
     deployment::Signature::Type& type = tried.signature.types[in.text("type")];
     type = {in.flag("may_block"), in.flag("keeps_state"), in.number<std::uint32_t>("state_version"),

@@ -35,6 +35,12 @@ struct Trial {
 std::string trial_settings(const config::ModuleTable& of_module, const config::Document& application,
                            const config::HostConfig& host);
 
+struct TrialSettings {
+  config::ModuleTable of_module;
+  config::Config config;  // without modules
+};
+Result<TrialSettings> read_trial_settings(std::string_view settings);
+
 struct TriedModule {
   std::string id;
   std::string version;
@@ -43,8 +49,8 @@ struct TriedModule {
 
 // Waits for the child up to the load timeout, but at most 30 s, because a client is waiting too.
 // Errors: deadline if `init` may still finish within the load timeout; refused if the file failed the trial;
-// unavailable if the child could not be started. [any-thread] Requires: this program calls
-// `try_module_if_asked`.
+// unavailable if the child could not be started, or a format could not check a sink. [any-thread] Requires:
+// this program calls `try_module_if_asked`.
 Result<TriedModule> try_module(const Trial& trial);
 
 // The following two functions are for a child process, in which a crash is an expected result.

@@ -11,6 +11,7 @@
 
 #include "host/application/draft.hpp"
 #include "host/config/document_text.hpp"
+#include "host/config/source_keys.hpp"
 #include "host/config/suggestion.hpp"
 #include "host/config/topic_pattern.hpp"
 #include "host/config/type_settings.hpp"
@@ -69,10 +70,10 @@ void add_losses(const deployment::Target& target, const deployment::Signature& o
   deployment::Differences differences = compare(old_one, new_one);
   if (differences.one_way.empty()) differences.one_way = failed_rollback;
   if (!differences.incompatible.empty()) verdict.problems.push_back(differences.incompatible);
-  if (new_one.has_strategies && target.share != deployment::full_share) {
+  if (!new_one.is_of_entities() && target.share != deployment::full_share) {
     verdict.problems.push_back(
-        fmt::format("module {} has strategies, and so does not support a canary: change it without --share",
-                    target.module));
+        fmt::format("module {} has {}, and so does not support a canary: change it without --share",
+                    target.module, new_one.has_strategies ? "strategies" : "formats"));
   }
   for (const auto& [loss, reason] : losses_of(differences, target.share)) {
     const bool is_implied =
@@ -105,6 +106,8 @@ struct RevisionCheck::Work {
   bool joins_new_source(const config::Source& source) const;
   Result<void> check_source_topics(kafka::TopicClient& client, const config::Source& source);
   Result<void> check_topics();
+  void check_sinks();
+  void check_formats();
 
   application::Candidate candidate;
   Document current;
@@ -112,6 +115,7 @@ struct RevisionCheck::Work {
   Done done;
   config::Config config{};
   std::vector<Module> modules{};
+  modules::Formats loaded_formats{};  // of the modules that need no trial
   Verdict verdict{};
   std::optional<Error> setback{};  // the check has to be repeated
 };
@@ -183,6 +187,54 @@ Result<void> RevisionCheck::Work::check_topics() {
   return success();
 }
 
+// Every member checks the new and changed sinks, because each has its own credentials. [the thread]
+void RevisionCheck::Work::check_sinks() {
+  for (const config::Sink& sink : config.sinks) {
+    if (setback || !differs(current, revision().document, Document::Kind::sink, sink.name)) continue;
+    const Result<void> checked = check_writers(sink, loaded_formats);
+    if (checked) continue;
+    if (checked.error().code == ErrorCode::unavailable) {
+      setback = checked.error();
+    } else {
+      verdict.problems.push_back(checked.error().message);
+    }
+  }
+}
+
+void RevisionCheck::Work::check_formats() {
+  std::map<std::string, std::string> providers;  // by format
+  for (std::size_t index = 0; index < modules.size(); ++index) {
+    const config::Module& module = config.modules[index];
+    const std::optional<deployment::Signature>& signature = modules[index].signature;
+    if (!signature && module.role.empty()) return;  // it may have any format
+    if (!signature || signature->formats.empty()) continue;
+    if (!module.role.empty()) {
+      verdict.problems.push_back(
+          fmt::format("module {} has formats, which every member needs: remove its role", module.name));
+    }
+    for (const std::string& format : signature->formats) {
+      if (providers.emplace(format, module.name).second) continue;
+      verdict.problems.push_back(fmt::format("modules {} and {} both provide format {}: remove one of them",
+                                             providers[format], module.name, format));
+    }
+  }
+  const auto require = [&](const char* kind, const std::string& name, const std::string& format) {
+    if (format.empty() || providers.contains(format)) return;
+    verdict.problems.push_back(
+        fmt::format("{} '{}' needs format {}, which no module would provide: the application must have its "
+                    "module as [[modules]]",
+                    kind, name, format));
+  };
+  for (const config::Source& source : config.sources) {
+    require("source", source.name, source.format);
+    require("source", source.name, config::key_module_format(source));
+  }
+  for (const config::Sink& sink : config.sinks) {
+    require("sink", sink.name, sink.value.format);
+    if (!kafka::built_in_key_format(sink.key.format)) require("sink", sink.name, sink.key.format);
+  }
+}
+
 void RevisionCheck::check(application::Candidate candidate, const application::Revision& current,
                           application::RunningTypes types, Done done) {
   if (options_.thread->job_count() >= check_jobs_max)
@@ -220,6 +272,7 @@ void RevisionCheck::obtain_files(const std::shared_ptr<Work>& work, std::size_t 
       std::ranges::find_if(work->modules, [](const auto& one) { return one.trial.has_value(); });
   options_.thread->put(tried == work->modules.end() ? "" : tried->trial->first.path, [this, work] {
     run_trials(*work);
+    work->check_sinks();
     if (work->candidate.checks_topics) {
       if (const Result<void> checked = work->check_topics(); !checked) work->setback = checked.error();
     }
@@ -247,6 +300,7 @@ void RevisionCheck::examine_modules(Work& work) const {
     }
     if (const auto* loaded = options_.runtime->find(target.file)) {
       examined.signature = signature_of(*loaded);
+      work.loaded_formats.insert(work.loaded_formats.end(), loaded->formats.begin(), loaded->formats.end());
       add_problems(check_fit(work.config, *loaded), work.verdict);
     } else if (is_new) {
       const auto place =
@@ -346,6 +400,7 @@ void RevisionCheck::conclude(Work& work) const {
         "no module provides the type of [types.{}]: {}", type.name,
         meant.empty() ? "add its module, or remove the table" : fmt::format("did you mean {}?", meant)));
   }
+  work.check_formats();
   add_problems(options_.check_host(work.config, types), work.verdict);
   work.done(work.verdict);
 }

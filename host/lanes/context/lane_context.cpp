@@ -22,6 +22,8 @@ LaneContext::LaneContext(LaneOptions given)
 void LaneContext::set_outputs(const OutputTable& next) {
   SHOAL_ASSERT(next.outputs.size() >= table.outputs.size() && next.outputs.size() <= output_indexes);
   table = next;
+  turn.set_sinks(table.sinks);
+  shared_state.are_sinks_open = are_open(table.sinks.formats());
   counters.outputs.grow(table.outputs.size());
   while (table.sinks.size() < table.outputs.size())
     table.sinks.add_dead_letters(table.outputs[table.sinks.size()].topic);

@@ -78,6 +78,9 @@ shoal_status Publisher::emit(Turn& turn, shoal_bytes value, std::span<const shoa
         "the change of entity {} has {} bytes, which is too large to publish to sink {}: make it smaller, or "
         "raise message.max.bytes in [kafka.client]",
         to_view(abi.entity_id), value.size, sink_));
+  } else if (status == SHOAL_STATUS_INVALID_ARGUMENT || status == SHOAL_STATUS_UNAVAILABLE) {
+    turn.set_error(fmt::format("the change of entity {} cannot be published to sink {}: {}",
+                               to_view(abi.entity_id), sink_, turn.error()));
   } else if (status != SHOAL_STATUS_OK) {
     turn.set_error(fmt::format(
         "the change of entity {} cannot be published, because too many outputs are waiting for Kafka: check "

@@ -44,7 +44,7 @@ void BlockingPort::give_back(std::unique_ptr<BlockingTurn> turn) {
   --out_;
   count(counters().turns);
   options_.outgoing->return_asks(turn->lent_asks);
-  if (turn->effect_bytes > reused_bytes_max) return;
+  if (turn->effect_bytes > reused_bytes_max || turn->sinks != sinks_) return;
   turn->clear();
   free_.push_back(std::move(turn));
 }

@@ -35,7 +35,10 @@ class BlockingPort {
   // Sets the entity types that later turns may send messages to.
   void set_catalogue(std::shared_ptr<const Catalogue> catalogue) { catalogue_ = std::move(catalogue); }
   // Sets the sinks that later turns may emit to. The lane's own names may change while a turn runs.
-  void set_sinks(std::shared_ptr<const SinkNames> sinks) { sinks_ = std::move(sinks); }
+  void set_sinks(std::shared_ptr<const SinkNames> sinks) {
+    sinks_ = std::move(sinks);
+    free_.clear();  // they would keep a replaced format loaded
+  }
 
   // Returns an empty turn. Requires: has_capacity().
   std::unique_ptr<BlockingTurn> make();

@@ -35,7 +35,8 @@ struct ShardSharedState {
   ShardLists lists;
   SpanQueue* spans = nullptr;  // null if tracing is off
   TellTimes tell_times;
-  bool is_congested = false;  // messages for another lane or host are backing up
+  bool is_congested = false;   // messages for another lane or host are backing up
+  bool are_sinks_open = true;  // otherwise no further type starts, because any type may emit to any sink
   // The lane looks for workers to start without waiting for its next tick, for example as a shard has opened.
   bool are_workers_due = false;
   bool are_reminders_due = false;  // likewise for reminders, as some that are due have not run yet

@@ -551,6 +551,7 @@ void LaneGroup::roll_out(const OpenType& type, modules::Rollout rollout) {
 }
 
 bool LaneGroup::is_preparing(const OpenType& type) const {
+  if (awaits_sinks_) return true;
   const auto rollout = type.rollout->current();
   const bool awaits_fallback = rollout->fallback && !rollout->fallback->is_ready();
   if (type.needs_ready_module && (!rollout->is_ready() || awaits_fallback)) return true;

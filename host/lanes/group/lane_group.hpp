@@ -25,6 +25,7 @@
 #include "host/lanes/messages/message.hpp"
 #include "host/lanes/messages/task_queue.hpp"
 #include "host/lanes/remote/homes.hpp"
+#include "host/lanes/turns/sink_format.hpp"
 #include "journal/ids.hpp"
 
 namespace shoal::lanes {
@@ -146,7 +147,13 @@ class LaneGroup {
   // It cancels a reopen. Requires: `drain` was not called. [control]
   void withdraw_type(const OpenType& type);
   bool is_withdrawn(const OpenType& type) const;
-  // Whether a replica that the type reads is not complete yet, or its module is not ready.
+  // Call it whenever the lanes get other sinks. [control]
+  void follow_sinks(const SinkFormats& formats) {
+    awaits_sinks_ = !are_open(formats) && (awaits_sinks_ || types().empty());
+  }
+  // Whether no type has started yet, because a sink is not open.
+  bool awaits_sinks() const { return awaits_sinks_; }
+  // Whether the type waits for a replica that it reads, for its module to get ready, or for a sink.
   bool is_preparing(const OpenType& type) const;
   // Whether the type is withdrawn or may be reopened, and all of its local shards have closed.
   bool has_closed(const OpenType& type) const;
@@ -267,6 +274,7 @@ class LaneGroup {
   LaneChoice choice_;
   std::unique_ptr<RemoteReceiver> receiver_;  // null without a cluster
   std::atomic<std::uint64_t> bad_frames_{0};
+  std::atomic<bool> awaits_sinks_{false};
   mutable std::mutex mutex_;  // guards the following members
   std::vector<std::shared_ptr<const OpenType>> types_;
   std::function<void()> type_opened_;

@@ -47,7 +47,7 @@ enum class Blocker : std::uint8_t {
   store_reads_full,    // many of the partition's records wait for states from the state store
   unassigned,          // the partition's start offset is not known, or its consumer group has revoked it
   lease_expired,       // a non-durable shard may be about to run on another host (see TurnLease)
-  preparing,           // a non-durable shard waits for a replica, or for its module to get ready
+  preparing,           // a non-durable shard waits for a replica, a sink, or its module to get ready
   leaving,             // a durable shard is about to release its log
   closing,             // the shard's entities are having their last turns
   retries_full,        // much input waits for retried turns or unreadable states (see TurnRetries)

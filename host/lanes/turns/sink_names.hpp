@@ -17,6 +17,7 @@
 
 #include "host/lanes/messages/outbox.hpp"
 #include "host/lanes/telemetry/dead_letter.hpp"
+#include "host/lanes/turns/sink_format.hpp"
 
 namespace shoal::lanes {
 
@@ -44,6 +45,9 @@ class SinkNames {
     for (const OutputIndex output : sinks_) newest_[names_[output]] = output;
   }
 
+  void set_formats(SinkFormats formats) { formats_ = std::move(formats); }
+
+  const SinkFormats& formats() const { return formats_; }
   std::size_t size() const { return names_.size(); }
   const std::string& operator[](OutputIndex output) const { return names_[output]; }
   bool is_dead_letters(OutputIndex output) const { return names_[output].starts_with(dead_letters_prefix); }
@@ -65,6 +69,7 @@ class SinkNames {
  private:
   std::vector<std::string> names_;
   std::vector<OutputIndex> sinks_;
+  SinkFormats formats_;
   std::map<std::string, OutputIndex, std::less<>> newest_;
 };
 

@@ -9,6 +9,7 @@
 // SHOAL_STATUS_WRONG_PHASE (see abi/phases.h).
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -31,6 +32,7 @@
 
 namespace shoal::lanes {
 
+class EmitConverter;
 class ReplayedLetter;
 
 // The size limit for one stashed message or Kafka record, and also for everything that is stashed or queued
@@ -140,8 +142,11 @@ class Turn {
   bool erases() const { return changed_ && changes_.erase; }
   // Sets the entity types that turns may send to. The catalogue must outlive the turn.
   void set_catalogue(const Catalogue& catalogue) { options_.catalogue = &catalogue; }
-  // Sets the sinks that turns may emit to. They must outlive the turn.
-  void set_sinks(const SinkNames& sinks) { options_.sinks = &sinks; }
+  // Sets the sinks that turns may emit to. They must outlive the turn. Call it again if they change.
+  void set_sinks(const SinkNames& sinks) {
+    options_.sinks = &sinks;
+    converter_.reset();
+  }
   // Sets the replicas that turns may read. They must outlive the turn.
   void set_replicas(const Replicas* replicas) { options_.replicas = replicas; }
 
@@ -291,8 +296,9 @@ class Turn {
   std::string error_;
   std::string request_id_;  // the text of a retrying ask's id, once the behaviour has requested it
   EntityChanges changes_;
-  std::vector<shoal_header> headers_;     // a buffer for an emitted record's headers, reused
-  std::optional<std::size_t> answer_at_;  // the offset of `answer()` in the outgoing messages
+  std::shared_ptr<EmitConverter> converter_;  // null until an emit needs it
+  std::vector<shoal_header> headers_;         // a buffer for an emitted record's headers, reused
+  std::optional<std::size_t> answer_at_;      // the offset of `answer()` in the outgoing messages
   management::TraceContext::Text traceparent_{};
   shoal_status replied_status_ = SHOAL_STATUS_OK;
   bool sends_ = false;

@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "host/lanes/turns/emit_converter.hpp"
 #include "shoal/base/bytes.hpp"
 
 namespace shoal::lanes {
@@ -60,16 +61,38 @@ struct TurnEffects {
     return all;
   }
 
+  [[gnu::noinline]] static shoal_status convert(Turn& turn, OutboxRecord& record) {
+    const SinkFormats& formats = turn.options_.sinks->formats();
+    const auto found = formats.find(record.output);
+    if (found == formats.end()) return SHOAL_STATUS_OK;
+    if (!turn.converter_) turn.converter_ = std::make_shared<EmitConverter>();
+    OutboxRecord converted = record;
+    const Result<void> done = turn.converter_->convert(found->second, converted);
+    if (done) {
+      if (!found->second.only_validates) record = converted;
+      return SHOAL_STATUS_OK;
+    }
+    if (done.error().code == ErrorCode::unavailable) {
+      turn.explain_delay(done.error().message);
+      return SHOAL_STATUS_UNAVAILABLE;
+    }
+    turn.explain_refusal(done.error().message);
+    return SHOAL_STATUS_INVALID_ARGUMENT;
+  }
+
   static shoal_status emit(const shoal_turn* abi, const shoal_emit* emit) {
     if (!legal(abi, SHOAL_EFFECT_EMIT)) return SHOAL_STATUS_WRONG_PHASE;
     Turn& turn = of(abi);
     if (emit->header_count > headers_max) return SHOAL_STATUS_TOO_LARGE;
     OutboxRecord record{0, 0, emit->key, emit->value, headers_of(abi, *emit), emit->timestamp_ms};
     if (record.timestamp_ms < 0 && abi->event_time_ms >= 0) record.timestamp_ms = abi->event_time_ms;
-    if (!fits(record, turn.options_.record_bytes_max)) return SHOAL_STATUS_TOO_LARGE;
     const std::optional<OutputIndex> output = turn.options_.sinks->find_sink(to_view(emit->sink));
     if (!output) return SHOAL_STATUS_NOT_FOUND;
     record.output = *output;
+    if (!turn.options_.sinks->formats().empty()) {
+      if (const shoal_status status = convert(turn, record); status != SHOAL_STATUS_OK) return status;
+    }
+    if (!fits(record, turn.options_.record_bytes_max)) return SHOAL_STATUS_TOO_LARGE;
     return turn.send(record) ? SHOAL_STATUS_OK : SHOAL_STATUS_OVERLOADED;
   }
 

@@ -67,6 +67,7 @@ void describe(Fields& fields, ModuleInfo& module) {
   fields.add("generation", module.generation, "Its number among all generations that the host has loaded.");
   fields.add("types", module.types, "The entity types that it provides.");
   fields.add("strategies", module.strategies, "The allocation strategies that it provides.");
+  fields.add("formats", module.formats, "The record formats that it provides.");
 }
 
 void describe(Fields& fields, ModuleList& list) {

@@ -78,6 +78,7 @@ struct ModuleInfo {
   std::uint64_t generation = 0;
   std::vector<std::string> types;
   std::vector<std::string> strategies{};
+  std::vector<std::string> formats{};
 };
 
 void describe(Fields& fields, ModuleInfo& module);

@@ -83,9 +83,9 @@ TEST(ModulesText, ListsModules) {
       "sha256": "00", "path": "/m/aircraft.so", "generation": 1, "types": ["aircraft", "other"]},
       {"id": "mine", "version": "2", "path": "/m/mine.so", "generation": 2, "strategies": ["a", "b"]}]})")
                              .value()),
-            "MODULE    VERSION  GENERATION  TYPES           STRATEGIES  PATH\n"
-            "aircraft  1        1           aircraft,other  -           /m/aircraft.so\n"
-            "mine      2        2           -               a,b         /m/mine.so\n");
+            "MODULE    VERSION  GENERATION  TYPES           STRATEGIES  FORMATS  PATH\n"
+            "aircraft  1        1           aircraft,other  -           -        /m/aircraft.so\n"
+            "mine      2        2           -               a,b         -        /m/mine.so\n");
   EXPECT_EQ(modules_text({}), "no modules\n");
   EXPECT_FALSE(list("5"));
 }

@@ -5,6 +5,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <fstream>
+
 #include "host/config/loader.hpp"
 
 namespace shoal::config {
@@ -256,6 +258,39 @@ TEST(Resolve, RefusesWhatContradictsTheHost) {
   host = member_host();
   host.cluster.seeds.clear();
   EXPECT_THAT(message_of(resolve(durable, host)), HasSubstr("only within a cluster"));
+}
+
+const std::string sink_out = "[[sinks]]\nname = 'out'\ntopic = 'out'\n";
+
+TEST(DocumentText, CarriesTheContentOfSchemaFiles) {
+  std::string pattern = testing::TempDir() + "shoal-schema-XXXXXX";
+  ASSERT_NE(::mkdtemp(pattern.data()), nullptr);
+  const std::filesystem::path directory = pattern;
+  const std::string text = sink_out + "key_format = 'registry'\nkey_schema_file = 'key.proto'\n";
+  const auto read_with = [&](const std::string& content) {
+    std::ofstream(directory / "key.proto") << content;
+    return read_document(text, "app.toml", directory);
+  };
+  EXPECT_THAT(message_of(read_document(text, "app.toml", directory)), HasSubstr("cannot be read"));
+  EXPECT_THAT(message_of(read_with("")), HasSubstr("must contain a schema"));
+  EXPECT_THAT(message_of(read_with("\xff")), HasSubstr("UTF-8"));
+  EXPECT_THAT(message_of(read_with(std::string(document_bytes_max + 1, ' '))), HasSubstr("is larger"));
+  const std::string schema = "syntax = \"proto3\";\r\n\tmessage Key {} // \\ é\n";
+  const Document sent = valid_document(to_toml(read_with(schema).value()));
+  std::filesystem::remove_all(directory);
+  EXPECT_EQ(resolve(sent, member_host()).value().config.sinks.at(0).key.schema, schema);
+}
+
+TEST(DocumentText, RefusesSchemasThatCannotBeUsed) {
+  // A request must not make a host read its own files.
+  EXPECT_THAT(document_refusal(sink_out + "format = 'f'\nschema_file = '/etc/passwd'"),
+              HasSubstr("set 'schema'"));
+  EXPECT_THAT(document_refusal(sink_out + "format = 'f'\nschema = '{}'"), HasSubstr("set schema_file"));
+  EXPECT_THAT(document_refusal(sink_out + "key_format = 'json'"), HasSubstr("emit JSON"));
+  EXPECT_THAT(document_refusal(sink_out + "subject = 's'"), HasSubstr("set format"));
+  EXPECT_THAT(document_refusal(sink_out + "key_format = 'int'\nkey_subject = 's'"),
+              HasSubstr("set key_format"));
+  EXPECT_THAT(document_refusal(sink_out + "key_format = ''"), HasSubstr("the name of a format"));
 }
 
 }  // namespace

@@ -37,6 +37,7 @@ class ModuleLoadingTest : public testing::Test {
     options.types = {&current_, &lanes_, &types_};
     options.own_file = &own_file_;
     options.registry = &registry_;
+    options.writers = &writers_;
     options.store = &store_;
     options.saved_revisions = &revisions_;
     options.wake = [] {};
@@ -98,6 +99,7 @@ class ModuleLoadingTest : public testing::Test {
                           limits_};
   lanes::TypeDirectory types_;
   std::vector<modules::Strategy> strategies_;
+  SinkWriters writers_{registry_.formats(), [] {}};
   std::optional<ModuleLoading> loading_;
 };
 

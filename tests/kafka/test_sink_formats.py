@@ -1,0 +1,243 @@
+"""Goal: a sink writes its format, and neither a wrong schema nor an outage loses input. Method: real
+hosts with the format `registry` and a fake registry; the topics are compared with hand-encoded Avro."""
+
+import json
+import os
+import pathlib
+import signal
+import sys
+import unittest
+
+import requirements
+import schema_registry
+import topics
+from broker import free_ports
+from fake_registry import FakeRegistry, avro, error, framed
+from host_case import HostCase
+from shoal_host import ECHO_MODULE, Host
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "process" / "cluster"))
+
+from cluster_hosts import Member  # noqa: E402
+
+SCORES, RENAMED = (f"{os.path.dirname(ECHO_MODULE)}/{name}.so" for name in ("scores", "scores_renamed"))
+POINTS = {"name": "points", "type": "int"}
+UNIT = {"name": "unit", "type": "string", "default": "m"}
+KEYS = range(12)
+
+
+def schema(*fields):
+    return json.dumps({"type": "record", "name": "Score", "fields": fields})
+
+
+class SinkCase(HostCase):
+    def setUp(self):
+        self.name = self.id().rpartition(".")[2]
+        self.out, self.changes = f"{self.name}-out", f"{self.name}-changes"
+        topics.create(self.bootstrap, {self.name: 4, self.out: 5, self.changes: 5})
+        self.registry = self.enterContext(FakeRegistry())
+        self.subject = f"{self.out}-value"
+        self.first = self.registry.register(self.subject, schema(POINTS))
+        self.kafka = {"kafka": {"bootstrap_servers": self.bootstrap}}
+        self.sink = {"name": "out", "topic": self.out, "format": "registry"}
+        source = {"name": "in", "topics": [self.name], "type": "score", "message": "add", "group": self.name}
+        self.app = {
+            "modules": [{"path": SCORES}, schema_registry.module(self.registry.url)],
+            "types.score": {"durability": "state", "partitioner": "murmur2"},
+            "sources": [source],
+            "sinks": [self.sink],
+        }
+
+    def host(self, application):
+        journal = {"mode": "on", "kafka_topic_prefix": f"{self.name}-"}
+        tables = {**self.kafka, "journal": journal, **application}
+        return self.enterContext(Host(tables, lanes=2, accept_modules=True))
+
+    def add(self, keys=(1,), points=1):
+        self.produce(self.name, [(str(key), json.dumps({"points": points})) for key in keys])
+
+    def read(self, topic):
+        return topics.read(self.bootstrap, topic, isolation="read_committed")
+
+    def expect(self, host, wanted, topic=None):
+        def read():
+            return sorted(((one.key, one.value) for one in self.read(topic or self.out)), key=repr)
+
+        host.wait_equal(sorted(wanted, key=repr), read, "the sink's records")
+
+    def check_next(self, host, value):
+        before = len(self.read(self.out))
+        self.add()
+        host.wait_equal([value], lambda: [one.value for one in self.read(self.out)[before:]], "the output")
+
+    def set_down(self, is_down):
+        self.registry.intercept = lambda path: error(503, "under repair") if is_down else None
+
+    def wait_why(self, host, *words):
+        def has_words():
+            text = host.shoal("why", "--format", "json")[1]
+            return all(word in text for word in words)
+
+        host.wait(has_words, f"`shoal why` says {words}", every=0.2)
+
+
+class Emits(SinkCase):
+    def test_durable_outputs(self):
+        key_id = self.registry.register(f"{self.changes}-key", '"long"')
+        changes = {"name": "changes", "topic": self.changes, "subject": self.subject}
+        changes["key_format"] = "registry"
+        self.app["sinks"] = [self.sink | {"key_format": "long"}, self.sink | changes]
+        self.app["types.score"] |= {"outputs": "exactly_once", "publish": "changes"}
+        self.app["types.ledger"] = {"durability": "events", "publish": "changes", "shards": 1}
+        host = self.host(self.app).start_ready()
+        self.add([1], points=1 << 40)
+        self.add(["one", *KEYS], points=7)
+        value = framed(self.first, avro(7))
+        wanted = [(key.to_bytes(8, "big"), value) for key in KEYS]
+        self.expect(host, wanted)
+        letters = f"{self.name}.dead-letters"
+        host.wait_equal(2, lambda: len(self.read(letters)), "the dead letters")
+        reasons = {one.key: str(one.headers) for one in self.read(letters)}
+        self.assertRegex(reasons[b"1"], "cannot write the value.*points")
+        self.assertIn("not a 64-bit integer", reasons[b"one"])
+
+        self.assertRegex(str(host.ask("ledger", "98", "add", {"points": 1 << 40})), "be published.*points")
+        for points in (7, 0):
+            self.assertEqual(204, host.ask("ledger", "99", "add", {"points": points})[0])
+        published = [(framed(key_id, avro(key)), value) for key in [*KEYS, 99]]
+        self.expect(host, [*published, (framed(key_id, avro(99)), None)], self.changes)
+
+        # Another client puts the same keys into the same partitions.
+        self.produce(self.out, wanted)
+        self.assertEqual(len(KEYS), len({(one.key, one.partition) for one in self.read(self.out)}))
+
+    def test_raw_values_nulls_and_sizes(self):
+        item = {"type": "record", "name": "Item", "fields": [UNIT | {"default": "x" * 10_000}]}
+        items = {"name": "items", "type": {"type": "array", "items": item}}
+        value_id = self.registry.register(self.subject, schema(items))
+        key_id = self.registry.register(f"{self.out}-key", schema(POINTS))
+        self.sink["key_format"] = "registry"
+        host = self.host(self.app).start_ready()
+
+        def emit(entity, key, raw, spaces=0):
+            return host.ask("relay", entity, "emit", {"key": key, "raw": raw, "spaces": spaces})
+
+        self.assertIn("cannot write the value", str(emit("a", None, "not JSON")))
+        self.assertRegex(str(emit("b", '{"points": "x"}', None)), "cannot write the key.*points")
+        self.assertRegex(str(emit("c", None, json.dumps({"items": [{}] * 120}))), "too.large")
+        self.assertEqual(204, emit("d", None, '{"items": []}', spaces=2 << 20)[0])
+        self.assertEqual(204, emit("d", '{"points": 3}', None)[0])
+        self.expect(host, [(None, framed(value_id, avro(0))), (framed(key_id, avro(3)), None)])
+
+    def test_start_during_an_outage(self):
+        self.app["types.score"]["durability"] = "none"
+        self.add([*KEYS, *KEYS])
+        self.set_down(True)
+        host = self.host(self.app).start()
+        self.wait_why(host, "sink_not_open", "under repair")
+        self.assertEqual(0, host.stop())
+        self.wait_why(host.start(), "sink_not_open", "under repair")
+        self.set_down(False)
+        self.expect(host, [(b"%d" % key, framed(self.first, avro(n))) for key in KEYS for n in (1, 2)])
+        self.assertEqual(0, host.source()["dead_letters_total"])
+        self.wait_ready(host)
+
+
+class Changes(SinkCase):
+    def test_plans(self):
+        host = self.host({}).start_ready()
+
+        def refusal(**keys):
+            return host.apply(self.app | {"sinks": [self.sink | keys]}, code=1)
+
+        # The format is new in the first round, and loaded in the second.
+        for count, unit in enumerate(["m", "km"], 1):
+            (host.folder / "score.avsc").write_text(schema(POINTS, UNIT | {"default": unit}))
+            self.assertIn("Subject 'absent' not found", refusal(subject="absent"))
+            self.assertIn("needs format regsitry", refusal(format="regsitry"))
+            self.registry.incompatibility = "the unit is unwelcome"
+            self.assertIn("the unit is unwelcome", refusal(schema_file="score.avsc"))
+            self.registry.incompatibility = None
+            changed = self.app | {"sinks": [self.sink | {"schema_file": "score.avsc"}]}
+            self.assertEqual(3, host.shoal("apply", host.write_application(changed))[0])
+            self.assertEqual(count, len(self.registry.schemas))
+            host.apply(changed)
+            self.check_next(host, framed(count + 1, avro(count, unit)))
+        self.assertIn("needs format registry", host.shoal("module", "unload", "registry")[2])
+        self.set_down(True)
+        self.assertIn("under repair", host.shoal("apply", host.write_application(self.app), seconds=300)[2])
+
+    def test_correcting_a_sink_that_never_opened(self):
+        host = self.host(self.app | {"sinks": [self.sink | {"subject": "absent"}]}).start()
+        self.wait_why(host, "sink_not_open", "Subject 'absent' not found")
+        host.apply(self.app)
+        self.check_next(host, framed(self.first, avro(1)))
+
+    def test_newest_schema_and_rehearsal(self):
+        host = self.host(self.app).start_ready()
+        second = self.registry.register(self.subject, schema(POINTS, UNIT))
+        self.check_next(host, framed(self.first, avro(1)))
+        self.set_down(True)
+        host.process.send_signal(signal.SIGHUP)
+        self.wait_why(host, "sink_not_updated", "under repair")
+        self.check_next(host, framed(self.first, avro(2)))
+        self.assertIn("emits were not checked", host.shoal("module", "rehearse", RENAMED)[1])
+        self.set_down(False)
+        host.wait(lambda: "under repair" not in host.shoal("why")[1], "the sink is updated")
+        self.check_next(host, framed(second, avro(3, "m")))
+
+        self.assertEqual(0, host.shoal("module", "rehearse", SCORES)[0])
+        self.assertIn("cannot write the value", host.shoal("module", "rehearse", RENAMED)[1])
+        third = self.registry.register(self.subject, schema(POINTS | {"name": "sum"}))
+        self.app["modules"][0] = {"path": RENAMED}
+        host.apply(self.app)
+        self.check_next(host, framed(third, avro(4)))
+
+    def test_replacing_the_format(self):
+        host = self.host(self.app).start_ready()
+        self.check_next(host, framed(self.first, avro(1)))
+        self.assertEqual(204, host.ask("relay", "a", "emit", {"key": "1", "spaces": 0})[0])
+        other = self.enterContext(FakeRegistry())
+        self.app["modules"][1] = schema_registry.module(other.url)
+        self.assertIn("not found", host.apply(self.app, code=1))
+        other_id = other.register(self.subject, schema(POINTS, UNIT))
+        self.assertIn("has formats", host.apply(self.app, "--share", "10", code=1))
+        host.apply(self.app)
+        host.says("of module registry", "has been unloaded")
+        self.check_next(host, framed(other_id, avro(2, "m")))
+        self.assertEqual(0, host.shoal("module", "rollback", "registry")[0])
+        self.assertEqual(0, host.stop())
+
+    def test_takeover_during_an_outage(self):
+        ports = free_ports(3)
+        journal = {"log": "kafka", "kafka_topic_prefix": f"{self.name}-journal-"}
+        tables = {**self.kafka, "journal": journal, "sharding": {"quiet_ms": 100, "cooldown_ms": 0}}
+        seeds, cluster = [f"127.0.0.1:{ports[0]}"], {"downing_stable_after_ms": 600_000}
+        first, second, late = (
+            self.enterContext(Member(f"m{port}", port, seeds, cluster, tables, accept_modules=True))
+            for port in ports
+        )
+        first.start_ready()
+        second.start_ready()
+        file = first.folder / "score.avsc"
+        file.write_text(schema(POINTS, UNIT))
+        self.sink["schema_file"] = file.name
+        first.apply(self.app)
+        file.unlink()
+
+        def totals(*counts):
+            return [(b"%d" % key, framed(2, avro(count, "m"))) for key in KEYS for count in counts]
+
+        self.set_down(True)
+        self.wait_why(late.start(), "sink_not_open", "under repair")
+        self.assertEqual(0, first.stop())
+        self.add(KEYS)
+        self.expect(second, totals(1))
+        self.assertEqual(0, second.stop())
+        self.add(KEYS)
+        self.set_down(False)
+        self.expect(late, totals(1, 2))
+
+
+if __name__ == "__main__":
+    requirements.main_guard(unittest.main)
