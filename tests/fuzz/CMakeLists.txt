@@ -90,6 +90,9 @@ list(TRANSFORM letter_sources PREPEND ${PROJECT_SOURCE_DIR}/host/lanes/)
 target_sources(fuzz_letters PRIVATE ${letter_sources}
                ${PROJECT_SOURCE_DIR}/host/management/api/trace_context.cpp)
 target_compile_definitions(fuzz_letters PRIVATE XXH_INLINE_ALL)
+shoal_fuzz_target(forwarded_record shoal_envelopes)
+target_sources(fuzz_forwarded_record PRIVATE ${PROJECT_SOURCE_DIR}/host/lanes/turns/forwarded_record.cpp
+                                             ${PROJECT_SOURCE_DIR}/host/lanes/turns/stored_record.cpp)
 shoal_fuzz_target(pulls shoal_envelopes)
 set(pull_sources lanes/messages/entity_ref.cpp lanes/replicas/change_feed.cpp lanes/replicas/pull_wire.cpp
     lanes/replicas/replica_follower.cpp lanes/replicas/replica_table.cpp modules/decoded_objects.cpp)

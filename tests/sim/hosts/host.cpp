@@ -41,6 +41,7 @@ lanes::TypePolicy policy_of(const Plan& plan, const modules::EntityType& type) {
     policy.source_count = 1;
   }
   if (type.name == mirror_type.name) policy.change_message = modules::message_number("changed");
+  policy.joins_by_timestamp = plan.workload == Workload::growth;
   policy.requests.window_ms = pipelines::unlimited_ms;
   if (const WorkerType* workers = find_worker_type(type.name)) {
     policy.has_workers = true;
@@ -220,7 +221,11 @@ void Host::open_type(std::uint32_t type) {
   source.type = types_.back()->number;
   source.message = modules::message_number("do");
   source.commit_interval = milliseconds(200);
-  for (std::int32_t partition = 0; partition < std::int32_t{shard_count}; ++partition) {
+  const bool grows = around_.plan.workload == Workload::growth && type > 0;
+  if (grows) source.misplaced = config::MisplacedRecords::forward;
+  source.is_gated = grows;
+  const std::int32_t partition_count = grows ? grown_partition_count : std::int32_t{shard_count};
+  for (std::int32_t partition = 0; partition < partition_count; ++partition) {
     source.partitions.push_back(
         {name, Partition{partition}, Offset{0}, std::nullopt, std::make_shared<lanes::PartitionCounters>()});
   }

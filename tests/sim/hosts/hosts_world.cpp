@@ -80,6 +80,7 @@ HostsWorld::HostsWorld(const Plan& plan)
         if (plan_.trace != nullptr) *plan_.trace << world_.now_ms() << " " << what << "\n";
       }});
   if (plan.workload == Workload::retries) pipelines_->draw_retrying_asks();
+  if (plan.workload == Workload::growth) pipelines_->grow_topics(grown_partition_count);
 }
 
 pipelines::Gateway HostsWorld::gateway(std::size_t node) {

@@ -14,6 +14,7 @@ namespace shoal::sim::hosts {
 
 inline constexpr std::array<const char*, 3> type_names = {"script", "diary", "board"};  // none, events, state
 inline constexpr std::uint32_t shard_count = 6;
+inline constexpr std::int32_t grown_partition_count = 8;
 
 // An entity's shard is the last digit of its id.
 inline std::uint32_t shard_of(std::string_view id) { return static_cast<std::uint32_t>(id.back() - '0'); }
@@ -28,6 +29,7 @@ enum class Workload : std::uint8_t {
   pipelines,  // of the module "stages"
   floods,     // pipelines, some of which send more than blocks a shard
   retries,    // pipelines in which most asks of durable entities have `retry_for`
+  growth,     // pipelines in which the durable types' producers move on to `grown_partition_count` partitions
 };
 
 struct Plan {

@@ -47,6 +47,7 @@ class WatchedTopics::Reader final : public kafka::PartitionReader {
     if (count > 0) watch.taken = std::max(watch.taken, records[count - 1].offset + 1);
     return count;
   }
+  kafka::Preview peek(kafka::PartitionSlot slot) override { return reader_.peek(slot); }
   void release() override {}
   kafka::CommitStart commit(std::span<const kafka::CommitPosition> positions) override {
     if (topics_.holds_commits_) return kafka::CommitStart::busy;

@@ -64,11 +64,17 @@ Pipelines::~Pipelines() { stage_module().on_log = {}; }
 void Pipelines::append(StepNumber record) {
   const Step& step = oracle_.step(record);
   const std::size_t slash = step.entity.find('/');
-  const MemoryTopics::PartitionKey key{step.entity.substr(0, slash) + options_.topic_suffix,
-                                       step.entity.back() - '0'};
+  if (grown_count_ > 0 && step.is_durable() && options_.chance->once_in(2))
+    grown_partitions_.try_emplace(step.entity,
+                                  options_.chance->below(static_cast<std::uint64_t>(grown_count_)));
+  const auto grown = grown_partitions_.find(step.entity);
+  const MemoryTopics::PartitionKey key{
+      step.entity.substr(0, slash) + options_.topic_suffix,
+      grown == grown_partitions_.end() ? step.entity.back() - '0' : grown->second};
   options_.trace("a record for " + step.entity + ": " + step.body);
   options_.topics->partition(key.first, key.second)
-      .records.push_back({step.entity.substr(slash + 1), step.body, 0});
+      .records.push_back({step.entity.substr(slash + 1), step.body,
+                          grown_count_ > 0 ? static_cast<std::int64_t>(record) : 0});
   partitions_[key].records.push_back(record);
 }
 

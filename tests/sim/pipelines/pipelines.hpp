@@ -54,6 +54,8 @@ class Pipelines {
 
   void draw_retrying_asks() { maker_.draw_retrying_asks(); }
   void draw_no_failures() { maker_.draw_no_failures(); }
+  // Each durable entity's producer begins to use that many partitions at some later record.
+  void grow_topics(std::int32_t partition_count) { grown_count_ = partition_count; }
   void add_record() { append(maker_.record()); }
   // A new request, or one more attempt of a request with a key.
   void send_request(const Gateway& gateway);
@@ -82,6 +84,8 @@ class Pipelines {
   PipelineOracle oracle_{options_.oracle};
   PipelineMaker maker_{oracle_, *options_.chance, options_.shard_count};
   std::map<MemoryTopics::PartitionKey, Partition> partitions_;
+  std::int32_t grown_count_ = 0;
+  std::map<std::string, std::int32_t> grown_partitions_;  // by entity
   std::vector<StepNumber> keyed_;
   std::map<std::uint64_t, std::pair<StepNumber, Gateway>> open_;  // attempts, by their number
   std::uint64_t attempt_count_ = 0;

@@ -102,6 +102,17 @@ TEST(ForwardWorld, FullWindowsBetweenAllShardsNeedNoRetransmission) {
   EXPECT_EQ(world.lane().counters().tells_resent, 0U);
 }
 
+TEST(ForwardWorld, APartitionThatIsFullOfStashedRecordsDoesNotCloseTheGate) {
+  ForwardWorld world({2, ForwardBug::none, 500});
+  world.partition(1).records.assign(20, {"1", "stash", 1});
+  world.settle();
+  ASSERT_EQ(world.counters(1).blocker, lanes::Blocker::retained_full);
+  world.is_broken = false;
+  world.partition(0).records.push_back({"1", "unstash", 2});
+  world.settle();
+  EXPECT_EQ(world.counters(1).done, 20U);
+}
+
 // The parameter is the seed. Entity 1 gets its records through partition 0.
 class ForwardStory : public testing::TestWithParam<std::uint64_t> {
  protected:
