@@ -2,8 +2,8 @@
 // ForwardQueues holds the forwarded records that a shard has accepted but not started, in one queue for each
 // sending shard (see ../forwarding.md). They are not acknowledged, so the queues need not survive a crash.
 //
-// When the queues are full, a record is refused unless its sender's queue is empty. The sender is asked to
-// retransmit it once that queue has drained. The object does no I/O, and is owned by the shard. [lane]
+// When the queues are full, a record is refused if its sender's queue exceeds its share. The sender is asked
+// to retransmit it once that queue has drained. The object does no I/O, and is owned by the shard. [lane]
 
 #include <cstddef>
 #include <cstdint>
@@ -21,12 +21,13 @@ class ForwardQueues {
   // A double buffer, so that a queue in a steady state neither allocates nor moves its records.
   struct Queue {
     bool empty() const { return older.empty(); }
+    std::size_t bytes() const { return older.bytes() - front_at + newer.bytes(); }
     const Envelope& front() const { return older.at(front_at); }
 
     EnvelopeBuffer older;
     EnvelopeBuffer newer;
     std::size_t front_at = 0;
-    bool has_overflowed = false;
+    bool lacks_records = false;      // later records were refused or lost
     bool is_gated = false;           // the gate has stopped the first record
     bool is_idle = false;            // nothing was added since the last `free_idle`
     std::int64_t notice_due_ns = 0;  // when the sender is told again that the queue is gated
@@ -47,12 +48,19 @@ class ForwardQueues {
   bool push(const Envelope& tell) {
     const TellMark mark = tell.tell_mark();
     Queue& queue = queues_[{mark.source, mark.peer_shard}];
-    queue.has_overflowed = !queue.empty() && bytes_ >= forward_queue_bytes_max;
-    if (queue.has_overflowed) return false;
+    queue.lacks_records =
+        bytes_ >= forward_queue_bytes_max && queue.bytes() > forward_queue_bytes_max / queues_.size();
+    if (queue.lacks_records) return false;
     (queue.front_at == 0 && queue.newer.empty() ? queue.older : queue.newer).add(tell);
     queue.is_idle = false;
     bytes_ += tell.size();
     return true;
+  }
+  // Notes that the sender has to retransmit when its queue has drained. Returns false if it is empty already.
+  bool postpone_request(const TellMark& mark) {
+    Queue& queue = queues_[{mark.source, mark.peer_shard}];
+    queue.lacks_records = !queue.empty();
+    return queue.lacks_records;
   }
   void pop(Queue& queue) {
     bytes_ -= queue.front().size();

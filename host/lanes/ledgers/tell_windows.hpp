@@ -212,6 +212,8 @@ class TellWindows {
     std::vector<Window*> by_shard;  // null if the window has not been looked up yet
   };
 
+  template <class Send>
+  static bool send_probe(Window& window, std::uint64_t committed, Send&& send);
   Window& open_window(std::string_view type, ShardId shard, std::int64_t now_ms);
   std::uint64_t acknowledged_below(const TellTarget& target) const;
   void drop_acknowledged(const TellTarget& target, ReplayedWindow& replayed) const;
@@ -240,7 +242,7 @@ void TellWindows::resend(std::int64_t now_ns, std::uint64_t committed, Send&& se
     if (window.queue.empty()) continue;
     if (window.moved_ns == 0) window.moved_ns = now_ns;
     if (now_ns >= window.due_ns) {
-      window.resend_from = window.first;
+      if (!window.forwards() || !send_probe(window, committed, send)) window.resend_from = window.first;
       window.is_gated = false;
       window.due_ns = now_ns + window.pause_ns;
       if (window.queue.is_logged_by(0, committed))
@@ -248,6 +250,16 @@ void TellWindows::resend(std::int64_t now_ns, std::uint64_t committed, Send&& se
     }
     resend_burst(window, committed, send);
   }
+}
+
+// Forwarded records are usually late because they are queued, and copies would only add to the load. So only
+// the last one is repeated, as in TCP's tail loss probe (RFC 8985), and the receiver requests what it lacks.
+template <class Send>
+bool TellWindows::send_probe(Window& window, std::uint64_t committed, Send&& send) {
+  window.resend_from.reset();
+  std::size_t count = window.queue.size();
+  while (count > 0 && !window.queue.is_logged_by(count - 1, committed)) --count;
+  return count == 0 || send(window, window.queue.at(count - 1), window.first + count - 1);
 }
 
 template <class Send>

@@ -103,7 +103,8 @@ struct TellMark {
   std::uint32_t source = 0;  // the id under which the receiver's log tracks the sender
   TypeNumber peer_type{};    // with `peer_shard`, identifies the shard that sent this envelope
   ShardId peer_shard{};
-  bool again = false;  // in an acknowledgement, requests retransmission from `number` on
+  // In an acknowledgement, this requests retransmission from `number` on. In a tell, it marks a probe.
+  bool again = false;
   // Tells are numbered consecutively from 0. In an acknowledgement, this says that all lower numbers are
   // committed.
   std::uint64_t number = 0;

@@ -72,7 +72,7 @@ bool ForwardRun::run(Shard& shard, Queue& queue) {
     ran = true;
     const TellMark mark = tell.tell_mark();
     shard.tells().forwards().pop(queue);
-    if (queue.empty() && std::exchange(queue.has_overflowed, false)) {
+    if (queue.empty() && std::exchange(queue.lacks_records, false)) {
       shard.tells().arrivals().want_again(mark);
       tells_.acknowledge_later(shard);
     }

@@ -82,6 +82,8 @@ void ReliableTells::run(Shard& shard, const Envelope& message, Entity* guess) {
   const TellMark mark = message.tell_mark();
   const TellArrival arrival = tells.arrivals().classify(mark, message.sender().host);
   if (mark.is_forward && arrival == TellArrival::next) return queue_forwarded(shard, message);
+  if (mark.again && arrival == TellArrival::out_of_turn && !tells.forwards().postpone_request(mark))
+    tells.arrivals().want_again(mark);
   acknowledge_later(shard);
   if (arrival != TellArrival::next) return count(ctx_.counters.tells_repeated);
   if (!tells.windows().admits(mark.distance) || !shard.may<Work::reliable_tell>())
@@ -224,7 +226,8 @@ bool ReliableTells::send(const Shard& shard, TellWindows::Window& window, const 
   if (message == nullptr) return cannot_send(ctx_.turn, shard, window, tell);
   // Half of the outgoing buffer stays free for turns.
   if (ctx_.outgoing().bytes() >= outgoing_bytes_max / 2) return false;
-  const TellMark mark = mark_of(shard, window, number);
+  TellMark mark = mark_of(shard, window, number);
+  mark.again = !window.resend_from;
   EnvelopeParts parts = parts_of(window, tell, mark);
   parts.message = message->number;
   parts.codec = message->codec;

@@ -275,6 +275,13 @@ TEST_P(ForwardStory, AFullStashHoldsBackTheSender) {
   EXPECT_TRUE(world_.letters.empty());
 }
 
+TEST_P(ForwardStory, ATimeoutDoesNotRepeatWhatTheReceiverHas) {
+  for (int i = 0; i < 50; ++i) forward("stash");
+  world_.settle();
+  EXPECT_THAT(world_.lane().counters().tells_resent.load(),
+              testing::AllOf(testing::Gt(0U), testing::Lt(10U)));
+}
+
 TEST_P(ForwardStory, AStashedOrRetriedRecordCanBeSkipped) {
   for (const char* note : {"stash", "retry"}) {
     forward(note);
