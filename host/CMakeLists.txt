@@ -46,6 +46,8 @@ foreach(file ${demo_files})
   file(CREATE_LINK ${file} ${CMAKE_BINARY_DIR}/share/demo/${name} SYMBOLIC)
 endforeach()
 file(CREATE_LINK ${PROJECT_SOURCE_DIR}/sdk/template ${CMAKE_BINARY_DIR}/share/template SYMBOLIC)
+set(topic_template ${CMAKE_CURRENT_SOURCE_DIR}/command/scaffold/template)
+file(CREATE_LINK ${topic_template} ${CMAKE_BINARY_DIR}/share/topic-template SYMBOLIC)
 
 # An installed program keeps the librdkafka with which it was built.
 cmake_path(NORMAL_PATH RDKAFKA_LIBDIR)
@@ -54,3 +56,4 @@ install(TARGETS shoal DESTINATION bin COMPONENT program)
 install(FILES ${demo_files} DESTINATION share/shoal/demo COMPONENT program)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/sdk/template DESTINATION share/shoal COMPONENT program
         REGEX "/sdk/template/(build|data)$" EXCLUDE)
+install(DIRECTORY ${topic_template}/ DESTINATION share/shoal/topic-template COMPONENT program)

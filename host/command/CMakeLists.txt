@@ -22,6 +22,18 @@ shoal_library(shoal_command_text
   LINKS shoal_config shoal_management_routes nlohmann_json::nlohmann_json
 )
 
+# Generates a project from sampled records, without any I/O.
+shoal_library(shoal_scaffold
+  SOURCES
+    scaffold/connection.cpp
+    scaffold/cpp_names.cpp
+    scaffold/message_structs.cpp
+    scaffold/project_text.cpp
+    scaffold/shape.cpp
+    scaffold/topic_profile.cpp
+  LINKS shoal_config shoal_kafka nlohmann_json::nlohmann_json
+)
+
 shoal_library(shoal_command
   SOURCES
     application_calls.cpp
@@ -60,6 +72,7 @@ shoal_library(shoal_command
     output/watch.cpp
     rehearse_command.cpp
     replica_commands.cpp
+    scaffold/topic_project.cpp
     set_command.cpp
     shard_commands.cpp
     sign_command.cpp
@@ -80,6 +93,7 @@ shoal_library(shoal_command
     watch_command.cpp
     why_command.cpp
   LINKS shoal_app shoal_application shoal_backup shoal_command_text shoal_config shoal_control shoal_feed
-        shoal_journal shoal_management shoal_modules shoal_process shoal_strategies shoal_transport_keys
+        shoal_journal shoal_management shoal_modules shoal_process shoal_scaffold shoal_strategies
+        shoal_transport_keys
 )
 target_link_libraries(shoal_command PRIVATE CLI11::CLI11 spdlog::spdlog)

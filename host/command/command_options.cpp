@@ -149,14 +149,14 @@ void add_entity(const Command& command, management::EntityPath& entity) {
       .required();
 }
 
-void add_assignments(const Command& command, const std::string& name, Assignments& slot,
-                     const std::string& doc) {
+Option add_assignments(const Command& command, const std::string& name, Assignments& slot,
+                       const std::string& doc) {
   const auto parse = [&slot](const std::string& text) -> Result<void> {
     SHOAL_TRY(assignment, read_assignment(text));
     slot.insert_or_assign(assignment.first, assignment.second);
     return success();
   };
-  command.repeated(name, parse, doc).form("KEY=VALUE");
+  return command.repeated(name, parse, doc).form("KEY=VALUE");
 }
 
 }  // namespace shoal::command

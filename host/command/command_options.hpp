@@ -43,7 +43,7 @@ void add_entity(const Command& command, management::EntityPath& entity);
 
 using Assignments = std::map<std::string, std::string>;
 // Adds a repeatable KEY=VALUE option. The last value of a key wins.
-void add_assignments(const Command& command, const std::string& name, Assignments& slot,
-                     const std::string& doc);
+Option add_assignments(const Command& command, const std::string& name, Assignments& slot,
+                       const std::string& doc);
 
 }  // namespace shoal::command

@@ -1,12 +1,18 @@
-// `shoal new`: creates a module project from the SDK's template.
+// `shoal new`: creates a module project from the SDK's template, or one that fits a Kafka topic.
 
+#include <algorithm>
 #include <fstream>
 #include <iostream>
 #include <iterator>
 #include <system_error>
 
+#include "host/command/arguments.hpp"
 #include "host/command/command_line.hpp"
+#include "host/command/command_options.hpp"
 #include "host/command/installation.hpp"
+#include "host/command/output/report.hpp"
+#include "host/command/scaffold/topic_project.hpp"
+#include "host/config/names.hpp"
 #include "host/process/exit_code.hpp"
 
 namespace shoal::command {
@@ -24,23 +30,41 @@ std::string double_quoted(const std::string& text) {
   return quoted + '"';
 }
 
-// Copies a file of the template, and fills in the SDK's location if the file has the placeholder.
-Result<void> instantiate(const fs::path& source, const fs::path& target, const fs::path& sdk) {
-  constexpr std::string_view placeholder = "HINTS \"\"";
+// Replacements are not searched again. One that ends in a line break replaces the template's line break, too.
+std::string filled_in(std::string_view text, const Placeholders& placeholders) {
+  std::string filled;
+  while (!text.empty()) {
+    const auto found =
+        std::ranges::find_if(placeholders, [&](const auto& entry) { return text.starts_with(entry.first); });
+    if (found == placeholders.end()) {
+      filled += text.front();
+      text.remove_prefix(1);
+      continue;
+    }
+    filled += found->second;
+    text.remove_prefix(found->first.size());
+    if (found->second.ends_with('\n') && text.starts_with('\n')) text.remove_prefix(1);
+  }
+  return filled;
+}
+
+// Copies a file of a template into the directory, without the extension `.in`.
+Result<void> instantiate(const fs::path& source, const fs::path& directory,
+                         const Placeholders& placeholders) {
+  const fs::path target = directory / (source.extension() == ".in" ? source.stem() : source.filename());
   std::ifstream in(source);
   if (!in) return error(ErrorCode::failed, "cannot read {}: check its permissions", source.string());
-  std::string text(std::istreambuf_iterator<char>(in), {});
-  if (const std::size_t found = text.find(placeholder); found != std::string::npos)
-    text.replace(found, placeholder.size(), "HINTS " + double_quoted(sdk.string()));
-  if (std::ofstream(target) << text << std::flush) return success();
+  const std::string text(std::istreambuf_iterator<char>(in), {});
+  if (std::ofstream(target) << filled_in(text, placeholders) << std::flush) return success();
   return error(ErrorCode::failed, "cannot write {}: check the directory's permissions and the free space",
                target.string());
 }
 
-Exit create_project(const fs::path& directory) {
+Result<void> write_project(const fs::path& directory, const char* template_name, Placeholders placeholders) {
   const Installation installation = Installation::of_this_program();
+  placeholders["HINTS \"\""] = "HINTS " + double_quoted(installation.sdk.string());
   std::error_code failed;
-  for (const fs::path& needed : {installation.sdk / "share/cmake/shoal", installation.data / "template"}) {
+  for (const fs::path& needed : {installation.sdk / "share/cmake/shoal", installation.data / template_name}) {
     if (fs::is_directory(needed, failed)) continue;
     return error(ErrorCode::not_found, "{} is missing: install the whole package, or run ./dev build",
                  needed.string());
@@ -51,12 +75,20 @@ Exit create_project(const fs::path& directory) {
   if (!is_empty)
     return error(ErrorCode::already_exists, "{} is not empty: name a new or empty directory",
                  directory.string());
-  for (fs::directory_iterator file(installation.data / "template", failed), end; !failed && file != end;
+  for (fs::directory_iterator file(installation.data / template_name, failed), end; !failed && file != end;
        file.increment(failed)) {
-    if (file->is_regular_file(failed))
-      SHOAL_TRYV(instantiate(file->path(), directory / file->path().filename(), installation.sdk));
+    if (file->is_regular_file(failed)) SHOAL_TRYV(instantiate(file->path(), directory, placeholders));
   }
   if (failed) return error(ErrorCode::failed, "cannot read the template: {}", failed.message());
+  return success();
+}
+
+Exit create_counter_project(const fs::path& directory) {
+  if (directory.empty()) {
+    report("name a directory for the project, or a topic with --from-topic");
+    return process::exit_usage;
+  }
+  SHOAL_TRYV(write_project(directory, "template", {}));
   std::cout << "Created a project with the module `counter`. Build it, and see its README.md for more:\n"
             << "  cd " << double_quoted(directory.string()) << "\n"
             << "  cmake -S . -B build\n"
@@ -64,14 +96,76 @@ Exit create_project(const fs::path& directory) {
   return process::exit_ok;
 }
 
+Exit create_topic_project(fs::path directory, const TopicProjectOptions& options, const Process& process) {
+  SHOAL_TRY(project, topic_project(options, process));
+  const std::string& name = project.placeholders.at("@name@");
+  if (directory.empty()) directory = options.topic;
+  SHOAL_TRYV(write_project(directory, "topic-template", project.placeholders));
+  for (const std::string& warning : project.warnings) report("warning: " + warning);
+  std::cout << project.summary << "\nCreated a project with the entity type `" << name
+            << "`. Build and run it:\n"
+            << "  shoal dev module " << double_quoted(directory.string()) << "\n"
+            << "Then see your data from another terminal:\n"
+            << "  shoal entity list " << name << " --states\n";
+  return process::exit_ok;
+}
+
+Result<void> check_sampled_topic(const std::string& topic) {
+  const std::string problem(config::topic_problem(topic));
+  if (problem.empty()) return success();
+  return error(ErrorCode::invalid_argument, problem);
+}
+
+TopicProjectOptions& add_topic_options(const Command& command) {
+  auto& options = command.state<TopicProjectOptions>();
+  ConnectionOptions& connection = options.connection;
+  const std::string from_topic = "--from-topic";
+  command.option(from_topic, options.topic, "Fit the structs and the configuration to a sample of this topic")
+      .check(check_sampled_topic)
+      .form("TOPIC");
+  command
+      .option(
+          "--id-field", options.id_fields,
+          "Take entity ids from this field, such as order.id, instead of the key; repeat it for fallbacks")
+      .needs(from_topic)
+      .form("FIELD");
+  command.option("--bootstrap", connection.bootstrap_servers, "Kafka's bootstrap servers")
+      .needs(from_topic)
+      .form("HOST:PORT,...");
+  add_assignments(command, "--client", connection.client,
+                  "A librdkafka property, or a secret's file as in sasl.password_file=PATH; repeatable")
+      .needs(from_topic);
+  command.option("--registry", connection.registry_url, "The schema registry")
+      .not_empty()
+      .needs(from_topic)
+      .form("URL");
+  add_assignments(command, "--registry-setting", connection.registry,
+                  "A setting of the module `registry`, such as username=NAME; repeatable")
+      .needs("--registry");
+  command
+      .option("--timeout", options.timeout, read_timeout,
+              "How long to wait for a broker or the registry (default 15s)")
+      .needs(from_topic)
+      .form("DURATION");
+  return options;
+}
+
 }  // namespace
 
 void add_new_command(const Command& root) {
-  const Command command = root.add("new", "Create a module project from the template");
+  const Command command = root.add("new", "Create a module project from the template, or for a Kafka topic");
   auto& directory = command.state<fs::path>();
-  command.option("directory", directory, "A new or empty directory").required().not_empty().form("DIR");
-  command.footer("The project uses the SDK that was installed or built with this program.");
-  command.action([&] { return create_project(directory); });
+  command.option("directory", directory, "A new or empty directory (default with --from-topic: TOPIC)")
+      .not_empty()
+      .form("DIR");
+  const TopicProjectOptions& options = add_topic_options(command);
+  command.footer(
+      "The project uses the SDK that was installed or built with this program. Sampling commits no offsets,\n"
+      "and no secret is written into the project.");
+  command.action([&, command] {
+    return options.topic.empty() ? create_counter_project(directory)
+                                 : create_topic_project(directory, options, command.process());
+  });
 }
 
 }  // namespace shoal::command

@@ -25,6 +25,7 @@ shoal_library(shoal_kafka
     read_ahead.cpp
     record_scan.cpp
     topic_name.cpp
+    topic_sample.cpp
     topics.cpp
     transactional_producer.cpp
   LINKS shoal_config shoal_journal_kafka shoal_management_routes Threads::Threads)

@@ -42,6 +42,9 @@ class New(unittest.TestCase):
         cache = (project / "build/CMakeCache.txt").read_text(encoding="utf-8")
         self.assertIn(f"shoal_DIR:PATH={self.prefix}/share/cmake/shoal\n", cache)
 
+    def test_the_template_for_topics_is_installed(self):
+        self.assertTrue((self.prefix / "share/shoal/topic-template/.gitignore.in").exists())
+
     def test_only_an_empty_directory_is_filled(self):
         (self.folder / "mine").mkdir()
         self.assertEqual(self.new("mine").returncode, 0)

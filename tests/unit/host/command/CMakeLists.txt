@@ -22,6 +22,8 @@ target_compile_definitions(test_unit_host_command PRIVATE SHOAL_BINARY="$<TARGET
                            SHOAL_MISBEHAVING_MODULE="$<TARGET_FILE:test_module_misbehaving>")
 add_dependencies(test_unit_host_command shoal test_module_misbehaving)
 
+shoal_test(test_unit_host_scaffold LABEL unit SOURCES scaffold/project_text_test.cpp LINKS shoal_scaffold)
+
 set(scripts application_commands live module_commands)
 if(NOT SHOAL_SANITIZER)  # it starts shoal some hundred times
   list(APPEND scripts completion)

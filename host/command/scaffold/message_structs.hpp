@@ -1,0 +1,90 @@
+#pragma once
+// MessageStructs generates the C++ structs that decode records of given shapes. A field for which the SDK has
+// no type is omitted with a comment, so that decoding skips it instead of rejecting the record.
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "host/command/scaffold/cpp_names.hpp"
+#include "host/command/scaffold/shape.hpp"
+#include "shoal/base/result.hpp"
+
+namespace shoal::command {
+
+// The value of every string and integer in an example, and therefore its entity's id.
+inline constexpr const char* example_id = "1";
+
+class MessageStructs {
+ public:
+  struct Message {
+    std::string struct_name;
+    std::string example;                    // a made-up value, as JSON
+    std::vector<std::string> id_fields{};   // those of the constructor that this message has
+    std::vector<std::string> id_choices{};  // some fields that could be the id
+  };
+
+  // `id_fields` are dotted paths. If there are any, a message's `entity_id` returns the first that is set.
+  explicit MessageStructs(std::vector<std::string> id_fields) : id_fields_(std::move(id_fields)) {}
+
+  // Adds a message's struct, and those of its fields.
+  Message add(const std::string& name, const Shape& shape);
+
+  std::string code() const;
+  std::size_t omitted_count() const;
+
+ private:
+  struct Struct;
+  struct Type {
+    Shape::Kind kind = Shape::Kind::unknown;
+    std::string name;
+    std::string example;  // empty for a recursive reference
+    const Struct* nested = nullptr;
+    bool is_optional = false;
+  };
+  struct Member {
+    std::string field;
+    std::string name;
+    Type type;
+  };
+  struct Struct {
+    std::string title;
+    std::string name{};  // chosen at its first use
+    bool needs_declaration = false;
+    std::vector<Member> members{};
+    std::string declarations{};
+    std::string example{};
+    std::size_t omitted_count = 0;
+    std::string id_function{};
+  };
+  // A string or an integer, with the expression that reads it and the conditions under which that is valid.
+  struct IdAccess {
+    std::string path{};
+    std::string expression{};
+    std::vector<std::string> conditions{};
+  };
+  enum class Position : std::uint8_t { by_value, in_vector };
+
+  // An error is the reason for omitting the field.
+  Result<Type> type_of(const std::string& field, const Shape& shape, Position position);
+  Result<Type> plain_type_of(const std::string& field, const Shape& shape, Position position);
+  Result<Type> variant_type_of(const Shape& shape);
+  Result<Type> container_type_of(const std::string& field, const Shape& shape);
+  Result<Type> struct_type_of(const std::string& field, const Shape& shape, Position position);
+  void add_members(Struct& target, const Shape& shape);
+  bool leads_to_id(const std::string& field) const;
+  const std::string& name_of(Struct& target);
+  static void find_ids(const Struct& owner, const IdAccess& prefix, std::vector<IdAccess>& found);
+
+  std::vector<std::string> id_fields_;
+  CppScope scope_;
+  std::deque<Struct> structs_;                          // each follows those that it contains
+  std::vector<std::pair<const Shape*, Struct*>> open_;  // the structs that are being generated
+  std::size_t depth_ = 0;
+  std::size_t object_count_ = 0;  // in the current message
+};
+
+}  // namespace shoal::command

@@ -1,0 +1,109 @@
+#include "host/command/scaffold/topic_project.hpp"
+
+#include <poll.h>
+#include <spdlog/spdlog.h>
+
+#include <memory>
+#include <utility>
+
+#include "host/command/installation.hpp"
+#include "host/command/output/text_table.hpp"
+#include "host/config/loader.hpp"
+#include "host/kafka/client_config.hpp"
+#include "host/modules/format.hpp"
+#include "host/modules/generation.hpp"
+#include "host/modules/temporary_directory.hpp"
+#include "host/process/version.hpp"
+
+namespace shoal::command {
+namespace {
+
+constexpr int schema_poll_interval_ms = 10;
+
+Result<config::Config> load_connection(const Connection& connection, const Process& process) {
+  config::LoadOptions options;
+  options.file = "options";
+  options.environment = process.environment;
+  options.working_directory = process.working_directory;
+  options.host_name = process.host_name;
+  options.secret_files = config::SecretFiles::read;
+  SHOAL_TRY(loaded, config::load_text(connection.toml, options));
+  SHOAL_TRYV(kafka::check_client_keys(loaded.config.kafka.client));
+  if (loaded.config.kafka.bootstrap_servers.empty())
+    return error(ErrorCode::invalid_argument, "--from-topic needs the brokers: add --bootstrap HOST:PORT");
+  return std::move(loaded.config);
+}
+
+Result<std::shared_ptr<const modules::Format>> load_registry_format(const config::Module& module,
+                                                                    const std::filesystem::path& copies) {
+  if (std::error_code ignored; !std::filesystem::exists(module.path, ignored)) {
+    return error(ErrorCode::not_found, "{} is missing: install the whole package, or run ./dev build",
+                 module.path.string());
+  }
+  SHOAL_TRY(file, modules::read_module_file(module.path));
+  SHOAL_TRY(generation,
+            modules::Generation::open(
+                file, {modules::GenerationNumber{1}, copies, std::string(process::version), {}, "TMPDIR"}));
+  SHOAL_TRYV(generation->init(module.config));
+  SHOAL_TRY(formats, modules::formats_of(generation));
+  if (formats.empty() || !formats.front()->reads() || !formats.front()->describes())
+    return error(ErrorCode::refused, "{} is not Shoal's module `registry`: reinstall it",
+                 module.path.string());
+  return formats.front();
+}
+
+Result<RegistryReply> call_registry(modules::FormatConverter& converter, const TopicProjectOptions& options,
+                                    RegistryRequest request, std::string_view bytes) {
+  modules::FormatConverter::Input input{options.topic, bytes};
+  if (request == RegistryRequest::key) input.part = SHOAL_RECORD_KEY;
+  const auto deadline = std::chrono::steady_clock::now() + options.timeout;
+  while (true) {
+    const modules::Conversion result =
+        request == RegistryRequest::value_schema ? converter.describe(input) : converter.decode(input);
+    if (result.is_ok()) return RegistryReply{std::string(result.bytes), std::string(result.type_name)};
+    if (result.outcome == modules::Conversion::Outcome::invalid)
+      return error(ErrorCode::invalid_argument, printable(result.reason));
+    if (std::chrono::steady_clock::now() >= deadline)
+      return error(ErrorCode::unreachable, "{}\ncheck --registry and --registry-setting",
+                   printable(result.reason));
+    ::poll(nullptr, 0, schema_poll_interval_ms);
+  }
+}
+
+Result<ProjectText> sample_project(const TopicProjectOptions& options, const config::Config& config) {
+  const auto sample = kafka::sample_topic(config.kafka, options.topic, options.timeout);
+  if (!sample && sample.error().code == ErrorCode::not_found) {
+    return error(ErrorCode::not_found, "topic {} does not exist at {}: check its name and --bootstrap",
+                 options.topic, config.kafka.bootstrap_servers);
+  }
+  if (!sample) return sample.error();
+  if (options.connection.registry_url.empty()) return project_text(sample.value(), options.id_fields, {});
+  SHOAL_TRY(copies, modules::TemporaryDirectory::make());
+  SHOAL_TRY(format, load_registry_format(config.modules.at(0), copies.path()));
+  modules::FormatConverter converter(format);
+  return project_text(sample.value(), options.id_fields,
+                      [&](RegistryRequest request, std::string_view bytes) {
+                        return call_registry(converter, options, request, bytes);
+                      });
+}
+
+}  // namespace
+
+Result<ProjectText> topic_project(TopicProjectOptions options, const Process& process) {
+  const auto connect = [&](Secrets secrets) {
+    return connection_of(options.connection, Installation::of_this_program().modules / "registry.so",
+                         process.working_directory, secrets);
+  };
+  SHOAL_TRY(config, load_connection(connect(Secrets::write), process));
+  spdlog::set_level(spdlog::level::off);
+  SHOAL_TRY(project, sample_project(options, config));
+  options.connection.bootstrap_servers = config.kafka.bootstrap_servers;
+  const Connection connection = connect(Secrets::omit);
+  project.placeholders["@connection@"] = connection.toml;
+  for (const std::string& variable : connection.secret_variables)
+    project.warnings.push_back("secrets are not written into the project: set the environment variable " +
+                               variable);
+  return project;
+}
+
+}  // namespace shoal::command
