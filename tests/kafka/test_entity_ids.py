@@ -6,13 +6,19 @@ import json
 import os
 import pathlib
 import struct
+import sys
+import tempfile
 import unittest
 import uuid
 
-import requirements
-import topics
-from host_case import HostCase
-from shoal_host import Host, application_of
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "process" / "cluster"))
+
+import requirements  # noqa: E402
+import topics  # noqa: E402
+from broker import free_ports  # noqa: E402
+from cluster_hosts import PATIENT, Member  # noqa: E402
+from host_case import HostCase  # noqa: E402
+from shoal_host import Host, application_of  # noqa: E402
 
 DURABLE = {"durability": "state", "shards": 4}
 
@@ -174,6 +180,45 @@ class MoreIds(IdsCase):
             code, out, err = self.host.shoal("source", words[0], "arrival", *words[1:])
             self.assertEqual(0, code, out + err)
         self.expect({"a": [2, -2, -2], "nowhere": [1]})
+
+    def test_an_import_restores_the_offsets_of_each_source(self):
+        sources = self.by_both_ends()
+        sources[1]["partitions"] = [1]
+        self.configure(sources, stop=DURABLE).start_ready()
+        self.produce(self.topic, [(None, trip(n, origin="a", destination="a"), n) for n in (1, 2)])
+        self.expect({"a": [1, -1, 2]})
+        self.host.stop()
+        export = str(self.host.folder / "export")
+        code, text = self.host.run_with_configuration("journal", "export", "--to", export)
+        self.assertEqual(0, code, text)
+        for source in sources:
+            topics.commit(self.bootstrap, source["group"], self.topic, {1: 0, 2: 0})
+        self.configure(sources, stop=DURABLE)
+        code, text = self.host.run_with_configuration("journal", "import", "--from", export)
+        self.assertEqual(0, code, text)
+        found = [topics.committed(self.bootstrap, source["group"], self.topic) for source in sources]
+        self.assertEqual([{0: 0, 1: 1, 2: 1}, {0: 0, 1: 1, 2: 0}], found)
+        self.produce(self.topic, [(None, trip(3, origin="a", destination="a"), 1)])
+        self.host.start_ready()
+        self.expect({"a": [1, -1, 2, 3, -3]})
+
+    def test_a_cluster_joins_long_keys_and_forwards_by_message(self):
+        both = [self.topic, f"{self.topic}-more"]
+        topics.create(self.bootstrap, {both[1]: 3})
+        records = [(struct.pack(">q", n), trip(n, origin="a", destination="b", driver=0)) for n in range(30)]
+        for topic in both:
+            topics.produce(self.bootstrap, topic, records, "fnv1a")
+        join = self.source("shift", type="driver", key_format="long", topics=both)
+        self.configure([join, *self.by_both_ends()], stop=DURABLE, driver={"durability": "state"})
+        journal = {"directory": self.enterContext(tempfile.TemporaryDirectory())}
+        tables = {**self.tables, "journal": journal, "sharding": {"quiet_ms": 100}}
+        ports = free_ports(2)
+        seeds, cluster = [f"127.0.0.1:{ports[0]}"], {**PATIENT, "members_min": 2}
+        hosts = [self.enterContext(Member(*one, seeds, cluster, tables)).start() for one in zip("ab", ports)]
+        for self.host in hosts:
+            self.wait_ready(self.host)
+            self.expect({n: [n, n] for n in range(30)}, "driver")
+            self.expect({"a": range(30), "b": range(-29, 1)})
 
     def test_a_crash_in_entity_id(self):
         self.configure([self.source(id="message")], stop=DURABLE).start_ready()
