@@ -9,6 +9,23 @@ constexpr std::size_t numeric_id_bytes = 5;
 constexpr std::size_t guid_bytes = 17;
 constexpr const char* invalid_indexes = "the Protobuf message indexes are truncated or invalid";
 
+std::string encode_zigzag(std::size_t number) {
+  std::string bytes;
+  for (number *= 2; number > 0x7F; number >>= 7) bytes += static_cast<char>(number | 0x80);
+  return bytes + static_cast<char>(number);
+}
+
+std::uint32_t take_varint(std::string_view& bytes) {
+  std::uint32_t number = 0;
+  for (int shift = 0; shift < 28 && !bytes.empty(); shift += 7) {
+    const auto byte = static_cast<std::uint8_t>(bytes.front());
+    bytes.remove_prefix(1);
+    number |= (byte & 0x7FU) << shift;
+    if (byte < 0x80) return number;
+  }
+  throw DecodeError(invalid_indexes);
+}
+
 }  // namespace
 
 std::string SchemaId::text() const {
@@ -67,23 +84,6 @@ std::string encode_indexes(std::span<const int> indexes) {
   std::string bytes = encode_zigzag(indexes.size());
   for (const int index : indexes) bytes += encode_zigzag(static_cast<std::size_t>(index));
   return bytes;
-}
-
-std::string encode_zigzag(std::size_t number) {
-  std::string bytes;
-  for (number *= 2; number > 0x7F; number >>= 7) bytes += static_cast<char>(number | 0x80);
-  return bytes + static_cast<char>(number);
-}
-
-std::uint32_t take_varint(std::string_view& bytes) {
-  std::uint32_t number = 0;
-  for (int shift = 0; shift < 28 && !bytes.empty(); shift += 7) {
-    const auto byte = static_cast<std::uint8_t>(bytes.front());
-    bytes.remove_prefix(1);
-    number |= (byte & 0x7FU) << shift;
-    if (byte < 0x80) return number;
-  }
-  throw DecodeError(invalid_indexes);
 }
 
 }  // namespace shoal::registry

@@ -43,8 +43,5 @@ class Frame {
 
 std::string encode_schema_id(std::uint32_t id);
 std::string encode_indexes(std::span<const int> indexes);
-std::string encode_zigzag(std::size_t number);
-// Consumes an unsigned varint of up to 28 bits. Throws DecodeError.
-std::uint32_t take_varint(std::string_view& bytes);
 
 }  // namespace shoal::registry

@@ -6,14 +6,6 @@
 #include "shoal/detail/printable.hpp"
 
 namespace shoal::registry {
-namespace {
-
-bool is_bytes_schema(std::string text) {
-  std::erase_if(text, [](char c) { return c == ' ' || c == '\t' || c == '\r' || c == '\n'; });
-  return text == R"("bytes")" || text == R"({"type":"bytes"})";
-}
-
-}  // namespace
 
 bool SchemaDocument::requires_encryption() const {
   const auto encrypts = [](const std::optional<std::vector<Rule>>& list) {
@@ -30,10 +22,9 @@ RegisteredSchema::RegisteredSchema(const SchemaDocument& document,
   for (const SchemaReference& reference : references) text_bytes += reference.text.size();
   if (!document.type || document.type == "AVRO") {
     compiled = compile_avro(document.schema, references);
-    if (is_bytes_schema(document.schema)) layout = Layout::bare_bytes;
   } else if (document.type == "PROTOBUF") {
     compiled = compile_protobuf(document.schema, references);
-    layout = Layout::indexed;
+    has_indexes = true;
   } else if (document.type == "JSON") {
     compiled = compile_json_schema(document.schema);
   } else {

@@ -44,18 +44,11 @@ struct SchemaDocument {
 };
 
 struct RegisteredSchema {
-  // What follows the schema id.
-  enum class Layout {
-    plain,
-    indexed,     // Protobuf's message indexes precede the value
-    bare_bytes,  // Confluent's serializers write a value of the Avro schema "bytes" without its length
-  };
-
   // Throws SchemaError.
   RegisteredSchema(const SchemaDocument& document, std::span<const SchemaReference> references);
 
   std::shared_ptr<const Schema> compiled;
-  Layout layout = Layout::plain;
+  bool has_indexes = false;    // Protobuf's message indexes follow the schema id
   std::size_t text_bytes = 0;  // including the references
 };
 

@@ -51,31 +51,23 @@ class RegistryFormat {
   }
 
   void encode(const Writer& writer, const FormatInput& input, Buffer& out) {
-    scratch_.clear();
+    out.append(writer.prefix);
     try {
-      writer.schema.compiled->encode({input.bytes, input.codec, writer.indexes}, workspace_, scratch_);
+      writer.schema.compiled->encode({input.bytes, input.codec, writer.indexes}, workspace_, out);
     } catch (const EncodeError& error) {
       throw EncodeError(writer.name + ": " + error.what());
     }
-    std::string_view value = scratch_.view();
-    if (writer.schema.layout == Layout::bare_bytes) take_varint(value);
-    out.append(writer.prefix);
-    out.append(value);
   }
 
  private:
-  using Layout = RegisteredSchema::Layout;
-
   template <class Convert>
   std::string_view read(const FormatInput& input, const Convert& convert) {
     Frame frame(input);
     try {
       const RegisteredSchema& schema = schema_of(frame.id());
       std::span<const int> indexes;
-      if (schema.layout == Layout::indexed) indexes = frame.take_indexes();
-      const std::string_view bytes =
-          schema.layout == Layout::bare_bytes ? with_length(frame.payload()) : frame.payload();
-      return convert(*schema.compiled, Payload{bytes, input.codec, indexes});
+      if (schema.has_indexes) indexes = frame.take_indexes();
+      return convert(*schema.compiled, Payload{frame.payload(), input.codec, indexes});
     } catch (const DecodeError& error) {
       throw DecodeError("schema id " + frame.id().text() + ": " + error.what());
     }
@@ -87,17 +79,9 @@ class RegistryFormat {
     return schemas_.put(id.bytes, schema, schema.text_bytes);
   }
 
-  std::string_view with_length(std::string_view bytes) {
-    scratch_.clear();
-    scratch_.append(encode_zigzag(bytes.size()));
-    scratch_.append(bytes);
-    return scratch_.view();
-  }
-
   SchemaCache& cache_;
   LruCache<RegisteredSchema> schemas_;  // spares this thread the lock of `cache_`
   Workspace workspace_;
-  Buffer scratch_;
 };
 
 }  // namespace

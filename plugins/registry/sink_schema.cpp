@@ -32,7 +32,7 @@ SinkSchema resolve_subject(RegistryApi& api, const Settings& settings, const For
   const bool has_file = !sink.schema_name.empty();
   SchemaDocument document = has_file ? document_of_file(sink) : api.latest(subject);
   SinkSchema result{api.compile(document)};
-  const bool is_indexed = result.schema.layout == RegisteredSchema::Layout::indexed;
+  const bool is_indexed = result.schema.has_indexes;
   if (is_indexed) result.indexes = message_of(*result.schema.compiled, settings, subject);
   if (has_file) {
     // A registered version needs no permission to write, and need not be compatible with later versions.

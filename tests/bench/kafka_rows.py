@@ -9,6 +9,7 @@ import sys
 
 import kafka_latency
 import overload_rows
+import registry_rows
 from kafka_runs import Runs
 from rows import row
 
@@ -24,6 +25,7 @@ class Sizes:
         self.runs = runs or (9 if long else 5)
         self.counted = 16_000_000 if long else 8_000_000
         self.copied = 4_000_000 if long else 1_500_000
+        self.flights = 6_000_000 if long else 3_000_000
         self.many = MANY_KEYS + self.counted // 2
 
 
@@ -119,6 +121,14 @@ def lookup_row(runs, sizes):
     return pipeline_row("kafka_lookup", runs.lookup, runs.transform, ("copied", sizes.copied), sizes)
 
 
+def format_row(name, runs, sizes):
+    from fake_registry import FakeRegistry
+
+    with FakeRegistry() as registry:
+        figure, floor = registry_rows.runs_of(runs, name, registry, sizes.flights)
+        return pipeline_row(name, figure, floor, (name, sizes.flights), sizes)
+
+
 # The rows that can run alone.
 ROWS = {
     "kafka_transform": transform_row,
@@ -126,6 +136,7 @@ ROWS = {
     "kafka_scattered": scattered_row,
     "kafka_lookup": lookup_row,
 }
+ROWS |= {name: functools.partial(format_row, name) for name in registry_rows.ENCODERS}
 
 
 def start_broker(build):

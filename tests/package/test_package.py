@@ -130,7 +130,9 @@ class Package(unittest.TestCase):
         self.assertIn("libsqlite3.so.0", self.system.run(cart, succeeds=False, user=USER))
 
         self.system.run("apt-get update && apt-get install -y libssl3 libprotobuf32")
-        run("./shoal module check 'my tools/lib/shoal/modules/registry.so'")
+        registry = "my tools/lib/shoal/modules/registry.so"
+        run(f"""echo 'modules = [{{path = "{registry}", config.url = "http://a"}}]' >registry.toml""")
+        run(f"./shoal module check '{registry}' --config registry.toml")
         self.assertRegex(run("ldd 'my tools/bin/shoal'"), r"libssl\.so\.3 => (/usr)?/lib/\w+-linux-gnu/")
 
     def test_a_system_that_is_too_old_is_told_what_it_lacks(self):
