@@ -6,6 +6,7 @@ import os
 import pathlib
 import signal
 import sys
+import tempfile
 import unittest
 
 import requirements
@@ -14,6 +15,7 @@ import topics
 from broker import free_ports
 from fake_registry import FakeRegistry, avro, error, framed
 from host_case import HostCase
+from schema_registry import REGISTRY_MODULE
 from shoal_host import ECHO_MODULE, Host
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "process" / "cluster"))
@@ -173,6 +175,29 @@ class Changes(SinkCase):
         host.apply(self.app)
         self.check_next(host, framed(self.first, avro(1)))
 
+    def test_outage_between_the_plan_and_the_registration(self):
+        host = self.host(self.app).start_ready()
+        route = self.registry.route
+
+        def refuse_registration(method, path, body):
+            is_registration = (method, path) == ("POST", f"/subjects/{self.subject}/versions")
+            return error(503, "read-only") if is_registration else route(method, path, body)
+
+        # First the sink alone changes, and then the module together with it.
+        rounds = [(SCORES, [POINTS, UNIT], avro(1), avro(2, "m"))]
+        rounds += [(RENAMED, [POINTS | {"name": "sum"}], avro(3, "m"), avro(4))]
+        self.sink["schema_file"] = "score.avsc"
+        for old_id, (module, fields, old_value, new_value) in enumerate(rounds, self.first):
+            self.registry.route = refuse_registration
+            (host.folder / "score.avsc").write_text(schema(*fields))
+            self.app["modules"][0] = {"path": module}
+            host.shoal("apply", host.write_application(self.app), "--yes", "--wait", "1s")
+            self.wait_why(host, "sink_not_updated", "read-only")
+            self.check_next(host, framed(old_id, old_value))
+            self.registry.route = route
+            host.apply(self.app)
+            self.check_next(host, framed(old_id + 1, new_value))
+
     def test_newest_schema_and_rehearsal(self):
         host = self.host(self.app).start_ready()
         second = self.registry.register(self.subject, schema(POINTS, UNIT))
@@ -197,6 +222,10 @@ class Changes(SinkCase):
         host = self.host(self.app).start_ready()
         self.check_next(host, framed(self.first, avro(1)))
         self.assertEqual(204, host.ask("relay", "a", "emit", {"key": "1", "spaces": 0})[0])
+        self.expect(host, [(b"1", framed(self.first, avro(1))), (b"1", None)])
+        self.assertIn("compares entity types", str(host.shoal("module", "rehearse", REGISTRY_MODULE)))
+        self.app["modules"][1]["role"] = "writer"
+        self.assertIn("remove its role", host.apply(self.app, code=1))
         other = self.enterContext(FakeRegistry())
         self.app["modules"][1] = schema_registry.module(other.url)
         self.assertIn("not found", host.apply(self.app, code=1))
@@ -205,17 +234,21 @@ class Changes(SinkCase):
         host.apply(self.app)
         host.says("of module registry", "has been unloaded")
         self.check_next(host, framed(other_id, avro(2, "m")))
-        self.assertEqual(0, host.shoal("module", "rollback", "registry")[0])
+        self.assertEqual(0, host.shoal("app", "rollback", "--yes")[0])
+        self.check_next(host, framed(self.first, avro(3)))
         self.assertEqual(0, host.stop())
 
     def test_takeover_during_an_outage(self):
         ports = free_ports(3)
-        journal = {"log": "kafka", "kafka_topic_prefix": f"{self.name}-journal-"}
+        journal = {"mode": "on", "log": "kafka", "kafka_topic_prefix": f"{self.name}-journal-"}
         tables = {**self.kafka, "journal": journal, "sharding": {"quiet_ms": 100, "cooldown_ms": 0}}
         seeds, cluster = [f"127.0.0.1:{ports[0]}"], {"downing_stable_after_ms": 600_000}
+        key = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) / "module.key"
+        key.touch(0o600)
+        key.write_text(os.urandom(32).hex())
+        node = {"accept_modules": True, "module_key_file": str(key)}
         first, second, late = (
-            self.enterContext(Member(f"m{port}", port, seeds, cluster, tables, accept_modules=True))
-            for port in ports
+            self.enterContext(Member(f"m{port}", port, seeds, cluster, tables, **node)) for port in ports
         )
         first.start_ready()
         second.start_ready()

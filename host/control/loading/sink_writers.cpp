@@ -34,6 +34,13 @@ Error writer_error(const config::Sink& sink, const WrittenPart& part, const Erro
                part.options.part == SHOAL_RECORD_KEY ? "keys" : "values", part.format, why.message);
 }
 
+bool has_replaced_writer(const lanes::SinkFormat& format, const modules::FormatTable& formats) {
+  const auto is_replaced = [&](const auto& writer) {
+    return writer && writer->format() != formats.find(writer->format()->name);
+  };
+  return is_replaced(format.key) || is_replaced(format.value);
+}
+
 }  // namespace
 
 Result<lanes::SinkFormat> open_writers(const config::Sink& sink, const modules::FormatTable& formats) {
@@ -87,15 +94,11 @@ bool SinkWriters::poll(Clock::time_point now, const Sinks& running) {
   });
   if (thread_) thread_->poll();
   if (thread_ && thread_->job_count() > 0) return std::exchange(has_changed_, false);
-  const auto is_replaced = [this](const auto& writer) {
-    return writer && writer->format() != formats_.find(writer->format()->name);
-  };
   const bool has_new_formats = std::exchange(formats_version_, formats_.version()) != formats_.version();
   for (const auto& entry : entries_) {
     const lanes::SinkFormat& format = entry->format;
-    const bool is_due =
-        entry->tried_round != round_ || (!entry->failure.empty() && now >= entry->retry_at) ||
-        (has_new_formats && (!format.is_open || is_replaced(format.key) || is_replaced(format.value)));
+    const bool is_due = entry->tried_round != round_ || (!entry->failure.empty() && now >= entry->retry_at) ||
+                        (has_new_formats && (!format.is_open || has_replaced_writer(format, formats_)));
     if (!entry->is_wanted || !is_due) continue;
     if (!thread_) thread_.emplace(wake_, writer_backoff_max);
     thread_->put("", [this, entry, round = round_] {
@@ -137,8 +140,9 @@ std::string SinkWriters::Entry::obstacle() const {
 
 std::string SinkWriters::waits_for() const {
   for (const auto& entry : entries_) {
-    if (entry->is_newest && (!entry->format.is_open || entry->tried_round != round_))
-      return entry->obstacle();
+    const bool awaits_attempt = entry->tried_round != round_ ||
+                                (entry->failure.empty() && has_replaced_writer(entry->format, formats_));
+    if (entry->is_newest && (!entry->format.is_open || awaits_attempt)) return entry->obstacle();
   }
   return "";
 }
