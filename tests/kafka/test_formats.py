@@ -1,5 +1,6 @@
-"""Goal: a source's format converts, waits, fails and crashes as docs/guide/formats.md says, and no record is lost
-or reordered. Method: real hosts run the module "clicks" behind tagged_module.cpp, whose tags select the faults."""
+"""Goal: a source's format converts, waits, fails and crashes as docs/guide/formats.md says, and no record is
+lost or reordered. Method: real hosts run the module "clicks" behind tagged_module.cpp, whose tags select the
+faults."""
 
 import json
 import os
@@ -12,7 +13,7 @@ import child
 import requirements
 import topics
 from clicks_case import BEGIN_MS, MODULE, ClicksCase
-from shoal_host import SHOAL
+from shoal_host import SHOAL, Host
 
 CLICK = "click|{}"
 
@@ -37,7 +38,7 @@ class FormatCase(ClicksCase):
             del self.all["sources"][0]
 
     def start(self):
-        self.running = self.host(self.all).start_ready()
+        self.running = self.enterContext(Host(self.all, lanes=2, accept_modules=True)).start_ready()
         return self.running
 
     def put(self, key, *values):
@@ -51,7 +52,8 @@ class FormatCase(ClicksCase):
     def waiting(self, cause):
         def issue():
             issues = json.loads(self.running.get("/v1/why")[1]).get("issues", [])
-            return next((one for one in issues if one["code"] == "format_waiting" and cause in one["cause"]), None)
+            waits = (one for one in issues if one["code"] == "format_waiting")
+            return next((one for one in waits if cause in one["cause"]), None)
 
         return self.running.wait(issue, f"a partition waits: {cause}", 120, every=0.1)
 
@@ -69,7 +71,10 @@ class FormatCase(ClicksCase):
 
     def fix_format(self):
         self.settings["is_fixed"] = True
-        self.running.apply(self.all)
+        self.apply()
+
+    def apply(self):
+        self.running.apply({name: table for name, table in self.all.items() if name != "kafka"})
 
     def check_letters(self, durability):
         self.prepare(durability)
@@ -78,9 +83,10 @@ class FormatCase(ClicksCase):
         self.start()
         self.expect_clicks("one")
         self.wait_pending(3)
-        letters = topics.read(self.bootstrap, self.topic("dead"))
+        letters = self.wait_emitted(self.running, "dead", 3)
         self.assertEqual([*map(str.encode, refused), None], [one.value for one in letters])
-        self.assertEqual([b"undecodable", b"undecodable", b"null_value"], [one.headers["shoal-reason"] for one in letters])
+        reasons = [one.headers["shoal-reason"] for one in letters]
+        self.assertEqual([b"undecodable", b"undecodable", b"null_value"], reasons)
         self.assertIn(b"16 MiB", letters[0].headers["shoal-error"])
         self.assertEqual(b"format tagged: a bad tag", letters[1].headers["shoal-error"])
         self.shoal("dead-letters", "discard", "--reason", "null_value", "--yes")
@@ -105,7 +111,8 @@ class FormatCase(ClicksCase):
         self.shoal(*shlex.split(self.waiting("never")["command"])[1:], "--yes")
         self.expect_clicks("one", "unknown", "two", "two")
         (letter,) = self.wait_emitted(host, "dead", 1)
-        self.assertEqual((b"skipped", move("three", "never").encode()), (letter.headers["shoal-reason"], letter.value))
+        self.assertEqual(b"skipped", letter.headers["shoal-reason"])
+        self.assertEqual(move("three", "never").encode(), letter.value)
 
 
 class Formats(FormatCase):
@@ -175,7 +182,8 @@ class MoreFormats(FormatCase):
             producer.produce(self.topic("dead"), one.value, one.key, headers=one.headers)
         self.assertEqual(0, producer.flush(60))
         self.assertEqual({"already_settled": len(users)}, self.replay())
-        self.assertCountEqual(users, [one.key.decode() for one in self.expect_clicks(*["unknown"] * len(users))])
+        clicks = self.expect_clicks(*["unknown"] * len(users))
+        self.assertCountEqual(users, [one.key.decode() for one in clicks])
 
     def test_crashes_cost_their_records_and_then_stop_the_partitions(self):
         self.prepare()
@@ -186,7 +194,8 @@ class MoreFormats(FormatCase):
             self.assertIn("while converting the record at offset", host.log())
             host.start_ready()
             if crashes < 5:
-                self.assertEqual(b"crashed", self.wait_emitted(host, "dead", crashes)[-1].headers["shoal-reason"])
+                letters = self.wait_emitted(host, "dead", crashes)
+                self.assertEqual(b"crashed", letters[-1].headers["shoal-reason"])
         self.waiting("shoal type resume user")
         self.assertEqual(0, host.shoal("type", "resume", "user")[0])
         self.wait_pending(5)
@@ -196,11 +205,33 @@ class MoreFormats(FormatCase):
         self.put("a", CLICK)
         self.expect_clicks("one")
 
+    def test_a_replacement_that_crashes_is_rolled_back(self):
+        self.prepare()
+        self.settings["is_fixed"] = True
+        host = self.start()
+        self.settings["is_fixed"] = False
+        self.apply()
+        self.put("a", move("one", "fatal"), CLICK)
+        self.assertNotEqual(0, host.process.wait(120))
+        host.start_ready()
+        self.expect_clicks("one")
+
+    def test_a_forgotten_format_is_added_before_the_replay(self):
+        self.prepare(source={"format": "", "messages": {}})
+        self.put("a", move("one"), CLICK)
+        self.start()
+        self.wait_pending(2)
+        self.source.update(format="tagged", messages={"click": "click"})
+        self.apply()
+        self.assertEqual({"replayed": 2}, self.replay())
+        self.expect_clicks("one")
+
     def test_a_watch_and_a_rehearsal_see_converted_messages(self):
         self.prepare()
         host = self.start()
         shown = self.directory / "watch"
-        watch = child.start([SHOAL, "entity", "watch", "user", "a", f"--management=127.0.0.1:{host.port}"], shown)
+        words = ["entity", "watch", "user", "a", f"--management=127.0.0.1:{host.port}"]
+        watch = child.start([SHOAL, *words], shown)
         self.addCleanup(watch.wait)
         self.addCleanup(watch.kill)
         host.wait(lambda: "watching" in shown.read_text(), "the watch has begun")
@@ -208,7 +239,8 @@ class MoreFormats(FormatCase):
         host.wait(lambda: "there is no tag" in shown.read_text(), "the watch shows the dead letter")
         self.assertNotIn("move|", shown.read_text())
         report = self.shoal("module", "rehearse", MODULE)
-        print(report, shown.read_text())
+        (user,) = [one for one in report["types"] if one["name"] == "user"]
+        self.assertEqual((2, 0), (user["records"], user["rejected"]))
         self.assertEqual("same", report["verdict"])
 
 
