@@ -6,6 +6,7 @@ target_include_directories(echo PRIVATE ${PROJECT_SOURCE_DIR})
 shoal_add_module(flows SOURCES flows_module.cpp LINKS shoal::json)
 shoal_add_module(checkout SOURCES checkout_module.cpp LINKS shoal::json)
 shoal_add_module(clicks SOURCES clicks_module.cpp LINKS shoal::json)
+shoal_add_module(departures SOURCES departures_module.cpp LINKS shoal::json)
 shoal_add_module(entries SOURCES entries_module.cpp LINKS shoal::json)
 shoal_add_module(tagged SOURCES tagged_module.cpp)
 shoal_add_module(overload SOURCES overload_module.cpp LINKS shoal::json)
@@ -86,6 +87,10 @@ set_property(TEST kafka.bad_night PROPERTY ENVIRONMENT
              SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_PAYMENTS_MODULES=$<TARGET_FILE_DIR:payments_fixed>)
 shoal_kafka_test(behaviours GATE TIMEOUT 300)
 shoal_kafka_test(calls GATE TIMEOUT 300)
+shoal_kafka_test(company_topics TIMEOUT 2400)
+set_property(TEST kafka.company_topics PROPERTY ENVIRONMENT SHOAL_BINARY=$<TARGET_FILE:shoal>
+             SHOAL_DEPARTURES_MODULE=$<TARGET_FILE:departures>
+             SHOAL_EXAMPLE_MODULES=$<TARGET_FILE_DIR:registry>)
 shoal_kafka_test(large_bundle TIMEOUT 900)
 set_property(TEST kafka.large_bundle PROPERTY ENVIRONMENT
              SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_TILL_MODULE=$<TARGET_FILE:till>)
