@@ -194,7 +194,7 @@ TEST(StatusJson, Modules) {
   ModuleInfo module{"aircraft", "1.0", "g++ 12", "ab", "/m/aircraft.so", 3, {"aircraft"}};
   const Json expected =
       Json::parse(R"({"id": "aircraft", "version": "1.0", "built_with": "g++ 12", "sha256": "ab",
-    "path": "/m/aircraft.so", "generation": 3, "types": ["aircraft"], "strategies": []})");
+    "path": "/m/aircraft.so", "generation": 3, "types": ["aircraft"], "strategies": [], "formats": []})");
   EXPECT_EQ(Json::parse(write_json(value_of(ModuleList{{module}}))),
             Json({{"modules", Json::array({expected})}}));
   EXPECT_EQ(Json::parse(write_json(value_of(ModuleList{}))), Json({{"modules", Json::array()}}));
