@@ -71,6 +71,7 @@ Result<modules::MessageNumber> FedTypes::require_message(const Source& source) c
 // Returns the partitioners that match the keys in the topics of all the type's sources, with the preferred
 // one first.
 Result<std::vector<kafka::Partitioner>> FedTypes::choose_partitioners(const Source& source,
+                                                                      std::uint32_t shard_count,
                                                                       const ViewOfSharding& sharding) {
   const std::string& type = source.config->type;
   const std::string agreed = agreed_spec(*source.snapshot, sharding, type).partitioner;
@@ -104,6 +105,8 @@ Result<std::vector<kafka::Partitioner>> FedTypes::choose_partitioners(const Sour
                  source.topics.front(), kafka::describe_fits(keys), type);
   }
   for (kafka::Partitioner& one : fitting) one = partitioner_of_ids(one, *suffix);
+  // Scattered records would select a partitioner by coincidence.
+  if (!why_scattered(*source.snapshot, *source.config, topics, shard_count).empty()) fitting.resize(1);
   if (ctx_.is_in_cluster() && fitting.size() > 1) {
     fitting.resize(1);
     spdlog::info(
@@ -163,7 +166,7 @@ std::string FedTypes::awaited_type(const Source& source) const {
 
 Result<lanes::TypeLayout> FedTypes::choose_layout(const Source& source, std::uint32_t shard_count,
                                                   const ViewOfSharding& sharding) {
-  SHOAL_TRY(fitting, choose_partitioners(source, sharding));
+  SHOAL_TRY(fitting, choose_partitioners(source, shard_count, sharding));
   std::vector<lanes::PartitionOf> ways;
   for (const kafka::Partitioner& one : fitting) ways.push_back(one.partition_of);
   // The producers may have changed their partitioner since the stored entities were placed.

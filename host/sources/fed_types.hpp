@@ -58,7 +58,7 @@ class FedTypes {
 
  private:
   modules::Rollout rollout_of(const std::string& type) const;
-  Result<std::vector<kafka::Partitioner>> choose_partitioners(const Source& source,
+  Result<std::vector<kafka::Partitioner>> choose_partitioners(const Source& source, std::uint32_t shard_count,
                                                               const ViewOfSharding& sharding);
   bool is_placement_known(const lanes::OpenType& type) const;
 

@@ -2,13 +2,16 @@
 
 #include <fmt/core.h>
 
+#include "host/config/source_keys.hpp"
 #include "host/config/type_settings.hpp"
 
 namespace shoal::sources {
 
 // Each partitioner is a hash modulo the count, so a multiple of the shard count keeps a key in its shard.
-std::string why_scattered(const config::Source& source, const PartitionCounts& counts,
-                          std::uint32_t shard_count) {
+std::string why_scattered(const config::Config& config, const config::Source& source,
+                          const PartitionCounts& counts, std::uint32_t shard_count) {
+  if (const std::string setting = why_keys_scatter(config, source); !setting.empty() && shard_count > 1)
+    return "the source has " + setting;
   for (const auto& [topic, count] : counts) {
     if (count % shard_count == 0) continue;
     return fmt::format("topic {} has {} partitions, but type {} has {} shards", topic, count, source.type,

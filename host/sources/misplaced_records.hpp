@@ -13,8 +13,8 @@ namespace shoal::sources {
 using PartitionCounts = std::map<std::string, std::uint32_t>;  // keyed by topic
 
 // Returns why records are misplaced even if the producers use the type's partitioner, or an empty string.
-std::string why_scattered(const config::Source& source, const PartitionCounts& counts,
-                          std::uint32_t shard_count);
+std::string why_scattered(const config::Config& config, const config::Source& source,
+                          const PartitionCounts& counts, std::uint32_t shard_count);
 
 // Returns the change of the application after which the source reads a topic with that many partitions.
 // Requires: the source does not forward.

@@ -59,7 +59,8 @@ std::shared_ptr<const config::Config> Source::config_in_effect() const {
 
 std::string Source::why_forwarding() const {
   if (!type || !forwards()) return "";
-  if (std::string why = why_scattered(*config, counts, type->shard_count); !why.empty()) return why;
+  if (std::string why = why_scattered(*snapshot, *config, counts, type->shard_count); !why.empty())
+    return why;
   if (std::ranges::none_of(partitions, [](const auto& plan) { return plan.counters->forwarded > 0; }))
     return "";
   return "a producer uses another partitioner than the type, or wrote them before partitions were added";

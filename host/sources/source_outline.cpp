@@ -44,6 +44,7 @@ void publish_outline(Source& source) {
                                .name = source.config->name,
                                .definition = source.definition(),
                                .partition_counts = source.counts,
+                               .offsets_name = source.config->offsets_name,
                                .is_partial = !source.config->partitions.empty(),
                                .starts_at_end = source.config->start == config::Start::latest,
                                .misplaced = source.misplaced_records()};

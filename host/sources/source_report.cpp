@@ -47,7 +47,8 @@ management::PartitionStatus status_of(const lanes::PartitionPlan& plan) {
 
 // Requires: the source is open, and its mutex is locked.
 std::string why_misplaced_are_held(const Source& source) {
-  const std::string scattered = why_scattered(*source.config, source.counts, source.type->shard_count);
+  const std::string scattered =
+      why_scattered(*source.snapshot, *source.config, source.counts, source.type->shard_count);
   if (scattered.empty() && !source.is_durable()) {
     return fmt::format(
         "a producer uses another partitioner or an earlier partition count: name its partitioner in "

@@ -27,6 +27,8 @@ YEAR_2200_MS = 7_258_118_400_000
 
 
 class RoundsCase(HostCase):
+    SETTINGS = {"log.message.timestamp.after.max.ms": YEAR_2200_MS}
+
     def prepare(self, partitions, **settings):
         self.topic = self.id().rpartition(".test_")[2][:50]
         self.out = f"{self.topic}.out"
@@ -128,6 +130,15 @@ class Forwarding(RoundsCase):
         self.expect(sorted)
         self.assertEqual(5, next(t["shards"] for t in self.host.status()["types"] if t["name"] == "tally"))
 
+    def test_scattered_records_do_not_select_the_partitioner(self):
+        self.prepare(1, shards=4)
+        self.start()
+        self.produce(self.topic, [("d", '{"round": 0}')])  # by crc32, it belongs to shard 0
+        self.host.wait_finished(1)
+        self.grow(4)
+        self.send()
+        self.assertEqual(1, self.host.wait_finished(1 + len(KEYS))["forwarded_total"])
+
     def test_a_running_type_gets_a_source_with_any_partition_count(self):
         self.prepare(3, shards=8)
         self.tables["sources"] = []
@@ -151,7 +162,7 @@ class Forwarding(RoundsCase):
 
     def test_latest_reads_new_partitions_of_shards_that_had_none(self):
         self.prepare(2, shards=6)
-        self.source["start"] = "latest"
+        self.source |= {"start": "latest", "offsets_name": "second"}
         self.send()
         self.start()
         self.send()
@@ -247,7 +258,10 @@ class Forwarding(RoundsCase):
 class Holding(RoundsCase):
     def start_and_grow(self):
         self.send()
-        self.start()
+        if "assignment" in self.source:
+            self.start_cluster()
+        else:
+            self.start()
         self.expect()
         self.grow(6)
         self.send(3)

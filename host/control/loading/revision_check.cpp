@@ -148,7 +148,8 @@ Result<void> RevisionCheck::Work::check_source_topics(kafka::TopicClient& client
     if (!count) {
       verdict.problems.push_back(fmt::format("source '{}': {}", source.name, count.error().message));
     } else if (must_fit && (count.value() < type->second.shards || joins_new_source(source))) {
-      const std::string why = sources::why_scattered(source, {{topic, count.value()}}, type->second.shards);
+      const std::string why =
+          sources::why_scattered(config, source, {{topic, count.value()}}, type->second.shards);
       if (!why.empty()) {
         verdict.problems.push_back(fmt::format("source '{}': {}: {}", source.name, why,
                                                sources::placement_advice(config, source, count.value())));

@@ -78,6 +78,7 @@ struct SourceOutline {
   std::string name{};
   std::uint64_t definition = 0;                             // see TypePolicy::definition
   std::map<std::string, std::uint32_t> partition_counts{};  // by topic
+  std::string offsets_name{};                               // see config::Source
   bool is_partial = false;                                  // the source reads only some partitions
   bool starts_at_end = false;                               // it has start = "latest"
   // Overrides the plan's value, because the default changes when another source makes the type a join.

@@ -125,7 +125,7 @@ void LaneSources::log_topics(const Shard& shard) const {
   for (const auto& [source, outline] : outlines_) {
     if (!outline.starts_at_end || !feeds(outline, shard)) continue;
     for (const auto& [topic, partition_count] : outline.partition_counts) {
-      const std::uint32_t number = journal::type_number(topic).value;
+      const std::uint32_t number = journal::source_number(topic, outline.offsets_name);
       if (partition_count > shard.id().value || positions.has_recovered(number)) continue;
       positions.begin_partition(number, placeholder_partition, Offset{0});
       positions.make_overdue();
@@ -139,8 +139,8 @@ bool LaneSources::is_added(const SourceReader& reader, const LanePartition& part
   if (positions.has_recovered(partition.source_number())) return true;
   const auto outline = outlines_.find(reader.plan().source);
   if (partition.plan().is_named || outline == outlines_.end()) return false;
-  return std::ranges::any_of(outline->second.partition_counts, [&positions](const auto& topic) {
-    return positions.has_recovered(journal::type_number(topic.first).value);
+  return std::ranges::any_of(outline->second.partition_counts, [&](const auto& topic) {
+    return positions.has_recovered(journal::source_number(topic.first, partition.plan().offsets_name));
   });
 }
 
