@@ -36,6 +36,7 @@
 #include "host/control/storage/shard_logs.hpp"
 #include "host/control/storage/stored_logs.hpp"
 #include "host/deployment/disk_store.hpp"
+#include "host/kafka/client_config.hpp"
 #include "host/kafka/credential_watch.hpp"
 #include "host/kafka/topics.hpp"
 #include "host/lanes/group/hang_detector.hpp"
@@ -295,6 +296,7 @@ Result<void> Host::make_lanes() {
     options.formats = &registry_->formats();
     options.uncommitted_bytes_max = std::min(options.uncommitted_bytes_max, budget_.uncommitted_bytes());
     options.kafka = config_.kafka;
+    options.record_bytes_max = kafka::emit_bytes_max(config_.kafka.client);
     options.random_seed = process::random_number();
     options.host_number = host_number_;
     options.tell_hold = std::chrono::milliseconds(config_.node.tell_hold_ms);

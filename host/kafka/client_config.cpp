@@ -162,6 +162,21 @@ Result<void> check_client_keys(const std::map<std::string, std::string>& client)
   return success();
 }
 
+std::size_t emit_bytes_max(const std::map<std::string, std::string>& client) {
+  constexpr std::int64_t default_bytes = 1'000'000;     // fits a topic with Kafka's default limit
+  constexpr std::int64_t framing_bytes = 4096;          // of a batch, a record and its 256 headers
+  constexpr std::int64_t bytes_max = 32 * 1024 * 1024;  // half of a lane's outbox
+  const auto number_of = [&](const std::string& key) {
+    const auto found = client.find(key);
+    return found == client.end() ? std::nullopt : to_number(found->second);
+  };
+  std::int64_t bytes = default_bytes;
+  if (const auto set = number_of("message.max.bytes")) bytes = std::max(*set - framing_bytes, *set / 2);
+  // A record that exceeds the producer's queue would wait forever.
+  if (const auto kbytes = number_of("queue.buffering.max.kbytes")) bytes = std::min(bytes, *kbytes * 1024);
+  return static_cast<std::size_t>(std::min(bytes, bytes_max));
+}
+
 const char* library_version() { return rd_kafka_version_str(); }
 
 KeysByKind keys_by_kind(const std::map<std::string, std::string>& client) {

@@ -2,6 +2,7 @@
 // These functions validate the properties in the configuration section `[kafka.client]` before the properties
 // are passed to librdkafka.
 
+#include <cstddef>
 #include <map>
 #include <string>
 #include <utility>
@@ -15,6 +16,9 @@ namespace shoal::kafka {
 // shards, could lose records, or are set by the host itself. The error is bad_config, with one line per
 // property. librdkafka validates the values, and secret values never appear in a message. [control]
 Result<void> check_client_keys(const std::map<std::string, std::string>& client);
+
+// The size limit of an emit's key, value and headers together. It follows `message.max.bytes`.
+std::size_t emit_bytes_max(const std::map<std::string, std::string>& client);
 
 // The version of the librdkafka that this process has loaded, such as "2.16.0".
 const char* library_version();

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "host/kafka/broker_error.hpp"
+#include "host/kafka/client_config.hpp"
 #include "host/kafka/handle_config.hpp"
 #include "host/kafka/handles.hpp"
 #include "host/kafka/producing.hpp"
@@ -84,12 +85,14 @@ std::shared_ptr<const RecordCopy> record_of(const rd_kafka_message_t& message) {
       bytes_of(message.key, message.key_len), bytes_of(message.payload, message.len), headers, timestamp_ms));
 }
 
-std::vector<Setting> producer_defaults(const Producer::Options& options) {
+std::vector<Setting> producer_defaults(const config::Kafka& kafka, const Producer::Options& options) {
   // Half of the memory is for the values, and half for the keys, the headers and librdkafka's overhead.
   const std::size_t half = options.memory_bytes_max / 2;
   const auto records =
       std::min<std::size_t>(options.queue_records_max, half / journal::kafka_record_overhead_bytes);
-  const auto kbytes = std::min<std::size_t>(options.queue_kbytes_max, half / 1024);
+  // The largest emit must fit, or it would wait forever.
+  const auto kbytes = std::max(std::min<std::size_t>(options.queue_kbytes_max, half / 1024),
+                               emit_bytes_max(kafka.client) / 1024 + 1);
   std::vector<Setting> settings = shared_producer_defaults(options.client_id);
   settings.push_back({"queue.buffering.max.messages", std::to_string(records)});
   settings.push_back({"queue.buffering.max.kbytes", std::to_string(kbytes)});
@@ -259,8 +262,8 @@ Result<std::unique_ptr<Producer>> Producer::create(const config::Kafka& kafka, O
 Result<void> Producer::connect() {
   State& state = *state_;
   if (state.client) return success();
-  SHOAL_TRY(conf,
-            make_conf(ClientKind::producer, state.kafka, producer_defaults(state.options), producer_fixed()));
+  SHOAL_TRY(conf, make_conf(ClientKind::producer, state.kafka, producer_defaults(state.kafka, state.options),
+                            producer_fixed()));
   rd_kafka_conf_set_events(conf.get(), RD_KAFKA_EVENT_DR | RD_KAFKA_EVENT_ERROR);
   SHOAL_TRY(client, make_client(ClientKind::producer, state.kafka, std::move(conf)));
   state.client = std::move(client);

@@ -122,6 +122,7 @@ class Behaviour {
   // True if the type can serialize an entity's state with `save` and `load`.
   bool keeps_state() const { return table_.save != nullptr && table_.load != nullptr; }
   std::uint32_t state_version() const { return table_.state_version; }
+  shoal_codec state_codec() const { return table_.state_codec; }
   // The oldest format version in which the type can write its state.
   std::uint32_t state_version_min() const {
     const bool has_save_as = has_flags() && table_.save_as != nullptr;

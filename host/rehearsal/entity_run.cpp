@@ -4,7 +4,6 @@
 #include <new>
 #include <utility>
 
-#include "host/lanes/context/lane_options.hpp"
 #include "host/lanes/entities/blocking_turn.hpp"
 #include "host/lanes/turns/last_turn.hpp"
 #include "host/lanes/turns/stored_record.hpp"
@@ -123,7 +122,6 @@ void EntityRun::destroy() {
 
 // The clock advances by 1 ms per turn.
 void EntityRun::begin(std::size_t number, const shoal_record* record) {
-  static const std::size_t record_bytes_max = lanes::LaneOptions().record_bytes_max;
   outputs_ = {};
   outputs_.outgoing.set_ask_capacity(UINT32_MAX);
   durable_.begin(reminders_);
@@ -131,7 +129,7 @@ void EntityRun::begin(std::size_t number, const shoal_record* record) {
   durable_.set_kept_record();  // exempts tells from the limit of a shard's unacknowledged ones
   turn_.emplace(lanes::Turn::Options{.sinks = &version_.sinks,
                                      .catalogue = &version_.catalogue,
-                                     .record_bytes_max = record_bytes_max,
+                                     .record_bytes_max = version_.sample.emit_bytes_max,
                                      .random_seed = lanes::hash_of(entity_.id) + number,
                                      .replicas = &version_.replicas});
   turn_->send_to(outputs_, settings_.is_durable ? &durable_ : nullptr);

@@ -7,6 +7,7 @@
 
 #include "host/config/toml_text.hpp"
 #include "host/control/memory/memory_limit.hpp"
+#include "host/kafka/client_config.hpp"
 #include "host/process/clock.hpp"
 
 namespace shoal::rehearsal {
@@ -103,6 +104,7 @@ Result<void> Rehearsals::start(const std::shared_ptr<Job>& job,
       job->request.ignored,
       process::unix_ms(),
       config->node.module_load_timeout_ms};
+  sample.emit_bytes_max = kafka::emit_bytes_max(config->kafka.client);
   for (const management::ModuleInfo& loaded : loading_.list()) {
     const auto own = std::ranges::find(config->modules, loaded.id, &config::Module::name);
     if (loaded.formats.empty() || own == config->modules.end()) continue;

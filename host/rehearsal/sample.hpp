@@ -57,7 +57,7 @@ struct SampledType {
 struct Sample {
   auto fields() {
     return std::tie(old_copy, new_copy, new_label, settings, ignored, unix_ms, load_timeout_ms, sinks, types,
-                    replicas, entities, format_modules);
+                    replicas, entities, format_modules, emit_bytes_max);
   }
 
   std::string old_copy;  // the paths of the host's copies of both files
@@ -72,6 +72,7 @@ struct Sample {
   std::vector<std::pair<std::string, KeysAndValues>> replicas{};  // by type, then by id
   std::vector<SampledEntity> entities{};
   KeysAndValues format_modules{};  // the path of each one's copy, and its settings
+  std::size_t emit_bytes_max = 0;
 };
 
 // Does not change the sample. The encoding is private to one executable.

@@ -37,7 +37,8 @@ static shoal_status fail(const shoal_turn* turn, const char* why, shoal_status s
 
 static shoal_status echo(echo_state* state, const shoal_turn* turn, shoal_bytes body) {
   char text[TEXT_BYTES_MAX];
-  shoal_emit emit = {sizeof(emit), 0, text_bytes("out"), turn->entity_id, {NULL, 0}, NULL, -1};
+  shoal_emit emit = {sizeof(emit),      0, text_bytes("out"), turn->entity_id, {NULL, 0}, NULL, -1,
+                     SHOAL_CODEC_BYTES, 0};
   if (is(body, "fail")) return fail(turn, "told to fail", SHOAL_STATUS_FAILED);
   if (is(body, "undecodable")) return fail(turn, "told that it is undecodable", SHOAL_STATUS_UNDECODABLE);
   if (turn->record == NULL) return fail(turn, "not from a record", SHOAL_STATUS_FAILED);

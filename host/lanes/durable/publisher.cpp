@@ -32,7 +32,7 @@ shoal_status Publisher::publish_events(Turn& turn, const DurableState& state) co
     const std::array headers{published_header("shoal-event", type.name),
                              published_header("shoal-version", version),
                              published_header("shoal-revision", number)};
-    const shoal_status status = emit(turn, to_bytes(recorded.bytes_of(event)), headers);
+    const shoal_status status = emit(turn, to_bytes(recorded.bytes_of(event)), type.codec, headers);
     if (status != SHOAL_STATUS_OK) return status;
   }
   return SHOAL_STATUS_OK;
@@ -49,17 +49,21 @@ shoal_status Publisher::publish_state(Turn& turn, const void* slot, const Durabl
   if (!state.differs_from(state_hash(saved, behaviour.state_version()))) return SHOAL_STATUS_OK;
   const fmt::format_int version(behaviour.state_version());
   if (stream == Stream::states)
-    return emit(turn, to_bytes(saved), std::array{published_header("shoal-version", version)});
+    return emit(turn, to_bytes(saved), behaviour.state_codec(),
+                std::array{published_header("shoal-version", version)});
   const fmt::format_int revision(state.revision + 1);
   const std::array headers{published_header("shoal-event", "$state"),
                            published_header("shoal-version", version),
                            published_header("shoal-revision", revision)};
-  return emit(turn, to_bytes(saved), headers);
+  return emit(turn, to_bytes(saved), behaviour.state_codec(), headers);
 }
 
-shoal_status Publisher::publish_erasure(Turn& turn) const { return emit(turn, null_bytes, {}); }
+shoal_status Publisher::publish_erasure(Turn& turn) const {
+  return emit(turn, null_bytes, SHOAL_CODEC_BYTES, {});
+}
 
-shoal_status Publisher::emit(Turn& turn, shoal_bytes value, std::span<const shoal_header> headers) const {
+shoal_status Publisher::emit(Turn& turn, shoal_bytes value, shoal_codec codec,
+                             std::span<const shoal_header> headers) const {
   const shoal_turn& abi = *turn.abi();
   const shoal_emit record{sizeof(shoal_emit),
                           static_cast<std::uint32_t>(headers.size()),
@@ -67,7 +71,9 @@ shoal_status Publisher::emit(Turn& turn, shoal_bytes value, std::span<const shoa
                           abi.entity_id,
                           value,
                           headers.data(),
-                          -1};
+                          -1,
+                          codec,
+                          0};
   // A state is also saved after a constructor, whose phase allows no emits.
   const shoal_phase phase = abi.phase;
   turn.enter(SHOAL_PHASE_RECEIVE);

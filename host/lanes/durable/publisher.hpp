@@ -33,7 +33,8 @@ class Publisher {
   shoal_status publish_erasure(Turn& turn) const;
 
  private:
-  shoal_status emit(Turn& turn, shoal_bytes value, std::span<const shoal_header> headers) const;
+  shoal_status emit(Turn& turn, shoal_bytes value, shoal_codec codec,
+                    std::span<const shoal_header> headers) const;
 
   std::string sink_;
   std::vector<std::uint8_t> state_;  // a reused buffer

@@ -12,14 +12,6 @@ namespace {
 
 using modules::Conversion;
 
-// The ABI names no codec for an emit or a state. JSON starts with ASCII, and MessagePack does so only for a
-// bare integer. Its other unsigned integers are left to JSON too, so that such an emit fails from the start.
-shoal_codec codec_of_emit(std::string_view value) {
-  const unsigned first = value.empty() ? 0 : static_cast<unsigned char>(value.front());
-  const bool is_unsigned = first >= 0xcc && first <= 0xcf;
-  return first < 0x80 || is_unsigned ? SHOAL_CODEC_JSON : SHOAL_CODEC_MSGPACK;
-}
-
 Result<void> take_conversion(const modules::FormatWriter& writer, const Conversion& done,
                              shoal_bytes& bytes) {
   if (!done.is_ok()) {
@@ -62,7 +54,7 @@ Conversion EmitConverter::encode_key(Part& part, std::string_view key) {
   return done;
 }
 
-Result<void> EmitConverter::convert(const SinkFormat& format, OutboxRecord& record) {
+Result<void> EmitConverter::convert(const SinkFormat& format, shoal_codec codec, OutboxRecord& record) {
   if (!format.is_open) return error(ErrorCode::unavailable, "its format is not open yet: see 'shoal why'");
   if (!is_null(record.key) && format.key) {
     SHOAL_TRYV(
@@ -76,9 +68,15 @@ Result<void> EmitConverter::convert(const SinkFormat& format, OutboxRecord& reco
     record.key = to_bytes(*key);
   }
   if (is_null(record.value) || !format.value) return success();
+  if (codec != SHOAL_CODEC_JSON && codec != SHOAL_CODEC_MSGPACK) {
+    return error(
+        ErrorCode::invalid_argument,
+        "format {} needs the value's codec: emit it with the codec shoal::json or shoal::msgpack, or "
+        "rebuild the module if its SDK is older than the host",
+        format.value->format()->name);
+  }
   const std::string_view value = to_view(record.value);
-  return take_conversion(*format.value,
-                         part_of(*format.value).converter.encode(*format.value, codec_of_emit(value), value),
+  return take_conversion(*format.value, part_of(*format.value).converter.encode(*format.value, codec, value),
                          record.value);
 }
 

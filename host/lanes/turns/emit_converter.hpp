@@ -14,8 +14,9 @@ namespace shoal::lanes {
 class EmitConverter {
  public:
   // Replaces the record's key and value, unless they are null, with bytes that are valid until the next call.
+  // `codec` is that of the value.
   // Fails with unavailable if a later attempt may succeed, and otherwise with invalid_argument.
-  Result<void> convert(const SinkFormat& format, OutboxRecord& record);
+  Result<void> convert(const SinkFormat& format, shoal_codec codec, OutboxRecord& record);
 
  private:
   // A converter's result lasts only until its next call, so keys and values do not share one.

@@ -1,6 +1,7 @@
 #include "host/lanes/turns/turn_effects.hpp"
 
 #include <algorithm>
+#include <cstddef>
 #include <optional>
 #include <span>
 #include <string>
@@ -61,13 +62,15 @@ struct TurnEffects {
     return all;
   }
 
-  [[gnu::noinline]] static shoal_status convert(Turn& turn, OutboxRecord& record) {
+  [[gnu::noinline]] static shoal_status convert(Turn& turn, const shoal_emit& emit, OutboxRecord& record) {
     const SinkFormats& formats = turn.options_.sinks->formats();
     const auto found = formats.find(record.output);
     if (found == formats.end()) return SHOAL_STATUS_OK;
     if (!turn.converter_) turn.converter_ = std::make_shared<EmitConverter>();
+    const shoal_codec codec =
+        emit.size > offsetof(shoal_emit, codec) ? emit.codec : shoal_codec{SHOAL_CODEC_BYTES};
     OutboxRecord converted = record;
-    const Result<void> done = turn.converter_->convert(found->second, converted);
+    const Result<void> done = turn.converter_->convert(found->second, codec, converted);
     if (done) {
       if (!found->second.only_validates) record = converted;
       return SHOAL_STATUS_OK;
@@ -90,7 +93,7 @@ struct TurnEffects {
     if (!output) return SHOAL_STATUS_NOT_FOUND;
     record.output = *output;
     if (!turn.options_.sinks->formats().empty()) {
-      if (const shoal_status status = convert(turn, record); status != SHOAL_STATUS_OK) return status;
+      if (const shoal_status status = convert(turn, *emit, record); status != SHOAL_STATUS_OK) return status;
     }
     if (!fits(record, turn.options_.record_bytes_max)) return SHOAL_STATUS_TOO_LARGE;
     return turn.send(record) ? SHOAL_STATUS_OK : SHOAL_STATUS_OVERLOADED;

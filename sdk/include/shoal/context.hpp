@@ -173,7 +173,9 @@ class Context {
     abi.size = sizeof(abi);
     abi.sink = detail::to_abi(sink);
     abi.key = detail::to_nullable_abi(key);
-    abi.value = body(value, codec_or_default(options.codec));
+    const Codec& codec = codec_or_default(options.codec);
+    abi.value = body(value, codec);
+    abi.codec = codec.id;
     abi.headers = options.headers.empty() ? nullptr : &options.headers.front().abi_;
     abi.header_count = static_cast<std::uint32_t>(options.headers.size());
     abi.timestamp_ms = options.timestamp ? options.timestamp->time_since_epoch().count() : -1;

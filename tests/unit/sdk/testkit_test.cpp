@@ -158,7 +158,8 @@ std::vector<shoal_status> call_every_effect(const shoal_turn* turn) {
   const shoal_effects& effects = *turn->effects;
   const shoal_reply reply{sizeof(reply), SHOAL_STATUS_OK, SHOAL_CODEC_BYTES, 0, bytes("x")};
   shoal_reply_token token{};
-  const shoal_emit emit{sizeof(emit), 0, bytes("sink"), {nullptr, 0}, bytes("x"), nullptr, -1};
+  const shoal_emit emit{sizeof(emit),      0, bytes("sink"), {nullptr, 0}, bytes("x"), nullptr, -1,
+                        SHOAL_CODEC_BYTES, 0};
   shoal_message message{};
   message.size = sizeof(message);
   message.type = bytes("thing");

@@ -93,6 +93,10 @@ typedef struct shoal_emit {
    * none.
    */
   int64_t timestamp_ms;
+  /* The codec of `value`. A sink with a format refuses BYTES. In modules built with older headers, the struct
+   * ends before this field: check `size`. */
+  shoal_codec codec;
+  uint32_t reserved;
 } shoal_emit;
 
 /* Values for shoal_message.flags. Receipt flags are valid only with `ask`. The receiver then sees a tell
@@ -314,7 +318,7 @@ typedef struct shoal_entity_type {
   const shoal_message_type* messages;
   const shoal_event_type* events; /* NULL if event_count is 0 */
   uint32_t event_count;
-  uint32_t reserved;
+  shoal_codec state_codec; /* the codec of what `save` writes */
 
   /* Reads the type's configuration. Called once per loaded module, before the type's other functions.
    * Optional: without it, `type` is the module's instance. [control] */

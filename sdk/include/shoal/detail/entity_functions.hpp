@@ -469,6 +469,7 @@ struct EntityFunctions {
     if constexpr (OnReminder<Behaviour>) type.on_reminder = &on_reminder;
     if constexpr (OnStop<Behaviour>) type.on_stop = &on_stop;
     if constexpr (has_state) {
+      type.state_codec = state_codec->id;
       type.save = &save;
       type.load = &load;
       type.parse = &parse_state<Slot>;

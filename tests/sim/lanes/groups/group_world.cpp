@@ -43,7 +43,8 @@ shoal_entity_type GroupWorld::make_table() {
 shoal_status GroupWorld::receive(const shoal_turn& turn, shoal_bytes body) {
   Record& record = at(turn.record->partition).records.at(static_cast<std::size_t>(turn.record->offset));
   if (++record.turns > 1 && options_.is_durable) breach("a durable entity has got a record twice");
-  const shoal_emit emit{sizeof emit, 0, to_bytes("out"), turn.entity_id, body, nullptr, -1};
+  const shoal_emit emit{sizeof emit,       0, to_bytes("out"), turn.entity_id, body, nullptr, -1,
+                        SHOAL_CODEC_BYTES, 0};
   return turn.effects->emit(&turn, &emit);
 }
 

@@ -49,7 +49,8 @@ shoal_status fake_on_reply(void* turns, void*, const shoal_turn* turn, const sho
                            const shoal_continuation* continuation) {
   note_turn(turns, turn, "on_reply " + std::to_string(reply->status));
   if (to_view(continuation->payload) == "refuse") return SHOAL_STATUS_FAILED;
-  const shoal_emit emit{sizeof emit, 0, to_bytes("out"), null_bytes, turn->entity_id, nullptr, -1};
+  const shoal_emit emit{sizeof emit, 0,  to_bytes("out"),   null_bytes, turn->entity_id,
+                        nullptr,     -1, SHOAL_CODEC_BYTES, 0};
   return turn->effects->emit(turn, &emit);
 }
 
@@ -60,7 +61,8 @@ shoal_status fake_receive(void* turns, void* slot, const shoal_turn* turn, std::
   if (verb == "stash" && entity.unstashes == 0) return effects.stash(turn);
   ++entity.messages;
   note_turn(turns, turn, verb.substr(0, 20));
-  const shoal_emit emit{sizeof emit, 0, to_bytes("out"), null_bytes, turn->entity_id, nullptr, -1};
+  const shoal_emit emit{sizeof emit, 0,  to_bytes("out"),   null_bytes, turn->entity_id,
+                        nullptr,     -1, SHOAL_CODEC_BYTES, 0};
   const shoal_reply reply{sizeof reply, SHOAL_STATUS_OK, SHOAL_CODEC_BYTES, 0, turn->entity_id};
   const shoal_timer timer{sizeof timer, 0, body, 10, 0, {}};
   const shoal_reminder reminder{sizeof reminder, 0, body, turn->now_ns / ns_per_ms + 10, 0, {}};

@@ -77,7 +77,8 @@ class OrderedAskPart : public DeliveryPart {
 
  private:
   static shoal_status emit(const shoal_turn* turn, const std::string& value) {
-    const shoal_emit abi{sizeof abi, 0, to_bytes("out"), null_bytes, to_bytes(value), nullptr, -1};
+    const shoal_emit abi{sizeof abi, 0,  to_bytes("out"),   null_bytes, to_bytes(value),
+                         nullptr,    -1, SHOAL_CODEC_BYTES, 0};
     return turn->effects->emit(turn, &abi);
   }
 

@@ -98,7 +98,8 @@ class TurnRetriesPart : public DeliveryPart, public testing::WithParamInterface<
     if (is_down && (verb.starts_with("db") || verb == "told" || verb == "dirty")) return ask_for_retry(turn);
     if (verb != "count") return fake.receive(turns, slot, turn, 0, body);
     const std::string count = std::to_string(*static_cast<const std::uint32_t*>(slot));
-    const shoal_emit emit{sizeof emit, 0, to_bytes("out"), null_bytes, to_bytes(count), nullptr, -1};
+    const shoal_emit emit{sizeof emit, 0,  to_bytes("out"),   null_bytes, to_bytes(count),
+                          nullptr,     -1, SHOAL_CODEC_BYTES, 0};
     return turn->effects->emit(turn, &emit);
   }
   void wrap_type() {

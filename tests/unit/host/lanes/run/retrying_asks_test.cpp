@@ -72,7 +72,8 @@ class RetryingAskPart : public DeliveryPart {
 
  private:
   static shoal_status emit(const shoal_turn* turn, const std::string& value) {
-    const shoal_emit abi{sizeof abi, 0, to_bytes("out"), null_bytes, to_bytes(value), nullptr, -1};
+    const shoal_emit abi{sizeof abi, 0,  to_bytes("out"),   null_bytes, to_bytes(value),
+                         nullptr,    -1, SHOAL_CODEC_BYTES, 0};
     return turn->effects->emit(turn, &abi);
   }
   static shoal_message message_to(std::string_view type, std::uint32_t timeout_ms, std::string_view body) {
