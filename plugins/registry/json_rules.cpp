@@ -81,7 +81,6 @@ void JsonRules::fill(const codecs::Node& subschema, JsonRule& rule) {
   }
 }
 
-// Returns null if the pointer leaves the schema, or passes through a subschema with its own base URI.
 const codecs::Node* JsonRules::resolve(std::string_view pointer) const {
   if (pointer != "#" && !pointer.starts_with("#/")) return nullptr;
   const codecs::Node* node = &schema_;

@@ -34,11 +34,12 @@ class JsonRules {
   explicit JsonRules(const codecs::Node& schema);
 
   const JsonRule& root() const { return rules_.at(&schema_); }
+  // Returns null if the pointer leaves the schema, or passes through a subschema with its own base URI.
+  const codecs::Node* resolve(std::string_view pointer) const;
 
  private:
   const JsonRule* rule_for(const codecs::Node* subschema);
   void fill(const codecs::Node& subschema, JsonRule& rule);
-  const codecs::Node* resolve(std::string_view pointer) const;
 
   const codecs::Node& schema_;
   std::map<const codecs::Node*, JsonRule> rules_;

@@ -2,7 +2,9 @@
 
 #include <string_view>
 
+#include "codecs/document.hpp"
 #include "framing.hpp"
+#include "key_fields.hpp"
 #include "lru_cache.hpp"
 #include "schema_cache.hpp"
 #include "shoal/format.hpp"
@@ -34,7 +36,11 @@ class RegistryFormat {
  public:
   struct Writer : SinkSchema {
     Writer(Registry& registry, const FormatSink& sink)
-        : SinkSchema(resolve_sink_schema(registry.api, registry.settings, sink)) {}
+        : SinkSchema(resolve_sink_schema(registry.api, registry.settings, sink)) {
+      if (sink.part == RecordPart::key) key_fields = KeyFields(*schema.compiled, indexes);
+    }
+
+    KeyFields key_fields;
   };
 
   explicit RegistryFormat(Registry& registry) : cache_(registry.cache) {}
@@ -53,13 +59,23 @@ class RegistryFormat {
   void encode(const Writer& writer, const FormatInput& input, Buffer& out) {
     out.append(writer.prefix);
     try {
-      writer.schema.compiled->encode({input.bytes, input.codec, writer.indexes}, workspace_, out);
+      const std::string_view bytes =
+          writer.key_fields.empty() ? input.bytes : as_record(writer.key_fields, input.bytes);
+      writer.schema.compiled->encode({bytes, input.codec, writer.indexes}, workspace_, out);
     } catch (const EncodeError& error) {
       throw EncodeError(writer.name + ": " + error.what());
     }
   }
 
  private:
+  // A key arrives in JSON. The host repeats a refused object as a string, which must not pass for an id.
+  std::string_view as_record(const KeyFields& fields, std::string_view key) {
+    if (!key.starts_with('"') || key.starts_with("\"{")) return key;
+    key_record_.clear();
+    fields.write_record(key_.parse(key, {}).text, key_part_, key_record_);
+    return key_record_.view();
+  }
+
   template <class Convert>
   std::string_view read(const FormatInput& input, const Convert& convert) {
     Frame frame(input);
@@ -82,6 +98,9 @@ class RegistryFormat {
   SchemaCache& cache_;
   LruCache<RegisteredSchema> schemas_;  // spares this thread the lock of `cache_`
   Workspace workspace_;
+  codecs::Document key_;
+  std::string key_part_;
+  Buffer key_record_;
 };
 
 }  // namespace
