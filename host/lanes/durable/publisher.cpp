@@ -81,8 +81,7 @@ shoal_status Publisher::emit(Turn& turn, shoal_bytes value, shoal_codec codec,
   turn.enter(phase);
   if (status == SHOAL_STATUS_TOO_LARGE) {
     turn.set_error(fmt::format(
-        "the change of entity {} has {} bytes, which is too large to publish to sink {}: make it smaller, or "
-        "raise message.max.bytes in [kafka.client]",
+        "the change of entity {} has {} bytes, which is too large to publish to sink {}: make it smaller",
         to_view(abi.entity_id), value.size, sink_));
   } else if (status == SHOAL_STATUS_INVALID_ARGUMENT || status == SHOAL_STATUS_UNAVAILABLE) {
     turn.set_error(fmt::format("the change of entity {} cannot be published to sink {}: {}",
