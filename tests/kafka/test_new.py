@@ -120,8 +120,8 @@ class Json(ProjectCase):
         wanted = collections.Counter("unknown" if oracle.is_null(tail) else tail for tail in tails)
         self.assertEqual(dict(wanted), {tail: state["records"] for tail, state in states.items()})
         self.assertEqual("2013-01-31T22:00:00Z", states["N14228"]["last"]["time_hour"])
-        written = {"__consumer_offsets", "flights.dead-letters"}
-        self.assertFalse(written & topics.counts(topics.admin(self.bootstrap)).keys())
+        self.assertNotIn("flights.dead-letters", topics.counts(topics.admin(self.bootstrap)))
+        self.assertEqual({0}, set(topics.committed(self.bootstrap, "flights", "flights").values()))
 
     def test_debezium_envelopes_with_tombstones(self):
         def change(number, op, before, after):
