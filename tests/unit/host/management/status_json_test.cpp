@@ -87,7 +87,7 @@ TEST(StatusJson, HasEveryMember) {
                "retrying_asks": {"open": 2, "retries_total": 7, "oldest_seconds": 1.5,
                                  "last_error": "HTTP status 503"}},
               {"name": "invoice", "module": "invoices", "generation": 3, "shards": 4, "entities": 2,
-               "shards_here": 0, "open_breakers": 0, "breaker_trips_total": 0,
+               "shards_here": 0, "open_breakers": 0, "breaker_trips_total": 0, "gate_waits_total": 0,
                "parked": 0, "retained_bytes": 0, "shed_total": 0, "stop_timeouts_total": 0,
                "remembered": 0, "remembered_to_start": 0, "reminders": 0, "rows": 0, "row_memory_bytes": 0,
                "reminders_run_total": 0, "expired_total": 0,
