@@ -21,6 +21,10 @@ std::int64_t gate_before(std::int64_t next_ms) { return next_ms < 0 ? gate_open 
 std::int64_t gate_of(SourceReader& reader, const LanePartition& partition) {
   // A stashed record may be waiting for a forwarded one.
   if (partition.has_stashed() && reader.blockers(partition).has_any(partition_limits)) return gate_open;
+  // While the topic is verified, the consumer is at the last logged record, which may follow unfinished ones.
+  if (partition.proof() && partition.proof_step() != ProofStep::successor &&
+      partition.proof()->offset > partition.position())
+    return gate_closed;
   const kafka::Preview next = reader.preview(partition);
   if (next.timestamps_ms.empty()) return next.is_at_end ? gate_open : gate_closed;
   return gate_before(next.timestamps_ms.front());

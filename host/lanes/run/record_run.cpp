@@ -26,6 +26,21 @@ bool is_replayed(const LanePartition& partition, Offset offset) {
   return position != nullptr && position->holds(offset);
 }
 
+constexpr std::size_t forward_overdraft_bytes_max = 4 * forward_bytes_max;
+
+// A stalled shard opens its gate up to its stream time. A recovered shard may have older records to consume
+// again, so it must not stall before it has reached that time.
+void restore_forward_limit(TellWindows& windows, std::size_t bytes_max, const shoal_record& next) {
+  const std::size_t bytes = windows.forward_bytes();
+  if (bytes > 0 && (bytes < std::min(bytes_max, forward_bytes_max) || windows.holds())) return;
+  const auto is_ahead = [&next](const auto& entry) {
+    const TellWindows::Window& window = entry.second;
+    return window.forwards() && !window.queue.empty() && window.newest_ms > next.timestamp_ms;
+  };
+  if (bytes == 0 || bytes >= forward_overdraft_bytes_max || std::ranges::none_of(windows.all(), is_ahead))
+    windows.limit_forwards(bytes_max);
+}
+
 }  // namespace
 
 // The lane stays with a busy partition while nothing waits for the lane or for its outputs. Its entities are
@@ -241,7 +256,7 @@ bool RecordRun::forward(const shoal_record& record, std::uint64_t hash) {
       forward_body_, record,
       {partition.source_number(), letters ? ctx_.table.outputs[*letters].topic : std::string_view(),
        source.refuses_crashing});
-  shard.tells().windows().limit_forwards(source.waiting_bytes_max);
+  restore_forward_limit(shard.tells().windows(), source.waiting_bytes_max, record);
   const std::size_t bytes = id.size() + forward_body_.size();
   if (const std::size_t bytes_max = shard.journal()->forwarder().bytes_max(); bytes > bytes_max) {
     partition.give_back(offset, cut_batch());
@@ -252,7 +267,7 @@ bool RecordRun::forward(const shoal_record& record, std::uint64_t hash) {
             "the record at offset {} belongs to shard {}, but has {} bytes, and at most {} can be forwarded: "
             "make it a dead letter with 'shoal skip {}', and replay that",
             offset.value, receiver.value, bytes, bytes_max, shard.type().name));
-  } else if (shard.tells().windows().forward_bytes() >= 4 * forward_bytes_max) {
+  } else if (shard.tells().windows().forward_bytes() >= forward_overdraft_bytes_max) {
     rewind_batch();  // back-pressure acts only between batches
   } else {
     send_forward(record, hash, receiver);

@@ -136,7 +136,7 @@ lanes::Lane::Options ForwardWorld::lane_options() {
   options.on_issue = [this](const lanes::PartitionEvent& event) {
     if (event.kind == lanes::PartitionEvent::Kind::blocked) issue = event.reason;
   };
-  options.crashes = &crashes;
+  if (journal_.logs.empty()) options.crashes = &crashes;  // a board belongs to one process
   options.host_number = ++process_;
   options.lease = std::chrono::milliseconds(5);
   options.progress_warning = std::chrono::seconds(2);
@@ -273,12 +273,14 @@ void ForwardWorld::run_rounds(std::uint64_t rounds) {
   }
 }
 
-// A retransmission may be backing off.
+// A retransmission, or the claim of a log, may be backing off.
 void ForwardWorld::settle() {
   journal_.fails_next = false;
   active_ns_ = now_ns_;
-  while (now_ns_ - active_ns_ < (lane_->counters().waiting.tells > 0 ? 35'000 : 3'000) * ns_per_ms)
+  while (now_ns_ - active_ns_ < (lane_->counters().waiting.tells > 0 ? 35'000 : 3'000) * ns_per_ms) {
     run_rounds(1);
+    if (lane_->counters().shards_closed > 0) active_ns_ = now_ns_;
+  }
 }
 
 bool ForwardWorld::put(lanes::Message& message) {

@@ -69,7 +69,7 @@ class ForwardWorld {
   std::vector<lanes::Letter> letters;      // from the dead-letter topic of the source
   std::vector<kafka::RecordCopy> emitted;  // what has reached the sink "out"
   std::string issue;                       // why a partition was last blocked
-  lanes::CrashBoard crashes{"host"};
+  lanes::CrashBoard crashes{"host"};       // of the first host
   bool is_broken = true;
   bool is_flaky = false;  // some turns ask for a retry
   // These apply to the next host.

@@ -247,6 +247,18 @@ TEST_P(ForwardStory, APauseDoesNotOpenTheGate) {
   EXPECT_EQ(notes(), "later ");
 }
 
+TEST_P(ForwardStory, WaitsForAnOlderRecordThatARecoveryReadsAgain) {
+  world_.partition(1).records = {{"1", "retry", 1}, {"4", "logged", 9}};
+  forward("later");
+  world_.settle();
+  world_.restart();
+  world_.is_broken = false;
+  world_.lane().with_source({}, [](lanes::SourceReader& reader) { reader.hold(); });
+  EXPECT_EQ(notes(), "");
+  world_.lane().with_source({}, [](lanes::SourceReader& reader) { reader.resume(); });
+  EXPECT_EQ(notes(), "retry later ");
+}
+
 // The two senders' windows together overflow the receiver's queues.
 TEST_P(ForwardStory, TellsAndAsksPassAClosedGateWithFullWindows) {
   close_gate();

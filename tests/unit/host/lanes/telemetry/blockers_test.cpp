@@ -45,49 +45,49 @@ class BlockersPart : public DeliveryPart {
   DueTurns due_{ctx_, outflow_};
 };
 
-// The columns: record, consumed record, message, reliable tell, reply, turn, timer, reminder, activation,
-// passivation, stop message, last turn, rollout, reset, upkeep.
+// The columns: record, consumed record, forwarded record, message, reliable tell, reply, turn, timer,
+// reminder, activation, passivation, stop message, last turn, rollout, reset, upkeep.
 
 TEST_F(BlockersPart, AShardThatRecoversOnlyPassivates) {
   TypePolicy policy;
   policy.durability = Durability::state;
   add_shards(policy);
-  EXPECT_EQ(row_of(Blocker::recovering), "x.xxx.xxx.x.xxx");
+  EXPECT_EQ(row_of(Blocker::recovering), "x.xxxx.xxx.x.xxx");
   poll_log();
-  EXPECT_EQ(row_of(Blocker::recovering), "...............");
+  EXPECT_EQ(row_of(Blocker::recovering), "................");
 }
 
 TEST_F(BlockersPart, ASuspendedShardOnlyQueuesReplies) {
   add_shards();
   ctx_.shared_state.is_lease_expired = true;
-  EXPECT_EQ(row_of(Blocker::lease_expired), "x.xx.xxxxxxxxxx");
+  EXPECT_EQ(row_of(Blocker::lease_expired), "x.xxx.xxxxxxxxxx");
   ctx_.shards.find(type_)->memory->is_preparing = true;
-  EXPECT_EQ(row_of(Blocker::preparing), "x.xx.xxxxxxxxxx");
+  EXPECT_EQ(row_of(Blocker::preparing), "x.xxx.xxxxxxxxxx");
 }
 
 TEST_F(BlockersPart, ADurableShardNeedsNoLeaseOfTheLane) {
   open_durable();
   ctx_.shared_state.is_lease_expired = true;
-  EXPECT_EQ(row_of(Blocker::lease_expired), "...............");
+  EXPECT_EQ(row_of(Blocker::lease_expired), "................");
 }
 
 TEST_F(BlockersPart, AShardThatClosesFinishesWhatItHasAccepted) {
   open_durable();
   durable_.begin_close(shard());
-  EXPECT_EQ(row_of(Blocker::leaving), ".......xx......");
+  EXPECT_EQ(row_of(Blocker::leaving), "..x.....xx......");
   shard().begin_stop(SHOAL_STOP_REASON_SHUTDOWN, [](const Retained&) {});
-  EXPECT_EQ(row_of(Blocker::closing), "..xxx..xx...xxx");
+  EXPECT_EQ(row_of(Blocker::closing), "..xxxx..xx...xxx");
 }
 
 TEST_F(BlockersPart, TracingDefersTurnsAndIsReportedAsSuch) {
   open_durable();
   shard().guard().set_traced(true);
-  EXPECT_EQ(row_of(Blocker::crash_tracing), ".....xxx.......");
+  EXPECT_EQ(row_of(Blocker::crash_tracing), "......xxx.......");
   feed({"one"});
   publish_bottlenecks(sources_, outflow_);
   EXPECT_EQ(counters_->bottleneck, Bottleneck::tracing);
   records_.run();
-  EXPECT_EQ(row_of(Blocker::turns_deferred), "x..............");
+  EXPECT_EQ(row_of(Blocker::turns_deferred), "x.x.............");
   EXPECT_THAT(turns_, testing::IsEmpty());
 }
 
@@ -98,15 +98,15 @@ TEST_F(BlockersPart, UnacknowledgedTellsStopRecordsFirstAndThenAllNewWork) {
     tell("a0", "flood b1");
     run_for_ms(0);
   }
-  EXPECT_EQ(row_of(Blocker::tell_window_full), "x..............");
+  EXPECT_EQ(row_of(Blocker::tell_window_full), "x...............");
   while (shard().may<Work::message>()) {
     tell("a0", "flood b1");
     run_for_ms(0);
   }
-  EXPECT_EQ(row_of(Blocker::tell_backlog_full), "x.x...xxx......");
+  EXPECT_EQ(row_of(Blocker::tell_backlog_full), "x.xx...xxx......");
   tell("a0", "later");
   run_for_ms(0);
-  EXPECT_EQ(row_of(Blocker::messages_deferred), "..x............");
+  EXPECT_EQ(row_of(Blocker::messages_deferred), "...x............");
 }
 
 TEST_F(BlockersPart, CongestionAndTheAskWindowStopOnlyTheRecordsOfThoseWhoCauseThem) {
@@ -115,17 +115,17 @@ TEST_F(BlockersPart, CongestionAndTheAskWindowStopOnlyTheRecordsOfThoseWhoCauseT
   EXPECT_TRUE(shard().may<Work::record>());
   shard().flags().sends_plain_tells = true;
   ctx_.shared_state.asking_types.insert(type_);
-  EXPECT_EQ(row_of(Blocker::lane_congested), "x..............");
-  EXPECT_EQ(row_of(Blocker::ask_window_full), "x..............");
+  EXPECT_EQ(row_of(Blocker::lane_congested), "x.x.............");
+  EXPECT_EQ(row_of(Blocker::ask_window_full), "x.x.............");
 }
 
 TEST(BlockerTable, StopsOnlyTheListedWorkAfterCrashesAndAtLimits) {
   const std::map<Blocker, std::string> rows{
-      {Blocker::crash_hold, "x....xxxxxx..x."},         {Blocker::solo_turn, "........xx...x."},
-      {Blocker::crash_verdict, "............x.."},      {Blocker::tell_cycle, "x.x....xx......"},
-      {Blocker::retrying_asks_full, "x.xx..xxx......"}, {Blocker::open_asks_full, "x.............."},
-      {Blocker::breaker_open, "xx.x..........."},       {Blocker::ordered_asks_full, "x.............."},
-      {Blocker::retries_full, "x.xx..........."}};
+      {Blocker::crash_hold, "x.x...xxxxxx..x."},         {Blocker::solo_turn, ".........xx...x."},
+      {Blocker::crash_verdict, ".............x.."},      {Blocker::tell_cycle, "x.xx....xx......"},
+      {Blocker::retrying_asks_full, "x.xxx..xxx......"}, {Blocker::open_asks_full, "x.x............."},
+      {Blocker::breaker_open, "xxx.x..........."},       {Blocker::ordered_asks_full, "x.x............."},
+      {Blocker::retries_full, "x.xxx..........."}};
   for (const auto& [blocker, row] : rows) {
     for (std::size_t work = 0; work < row.size(); ++work)
       EXPECT_EQ(blockers_of(static_cast<Work>(work)).has(blocker), row[work] == 'x') << row << " " << work;
@@ -138,7 +138,7 @@ TEST_F(BlockersPart, NewWorkWaitsWhileOutputsAreStalled) {
   tell("a0", "remind");
   run_for_ms(0);
   stall_outputs();
-  EXPECT_EQ(row_of(Blocker::outputs_stalled), "x.xx..xxx......");
+  EXPECT_EQ(row_of(Blocker::outputs_stalled), "x.xxx..xxx......");
   turns_.clear();
   tell("a0", "emit");
   ask("a0", "emit");
