@@ -60,8 +60,23 @@ struct Relay {
   }
 };
 
+// Its state is in another codec than its messages.
+struct Number {
+  std::int64_t points = 0;
+  SHOAL_FIELDS(Number, points)
+
+  void on(shoal::Context& ctx, const Add& add) {
+    points = add.points;
+    ctx.emit("out", "json", points);
+    ctx.emit("out", "msgpack", points, {.codec = &shoal::msgpack});
+    const std::string packed = shoal::encode(shoal::msgpack, points);
+    ctx.emit("out", "raw", shoal::Raw{packed}, {.codec = points == 0 ? &shoal::raw : &shoal::msgpack});
+  }
+};
+
 }  // namespace
 
 SHOAL_MODULE("scores", "1.0.0", shoal::entity<Score>("score").on<Add>("add", shoal::json),
              shoal::entity<Ledger>("ledger").on<Add>("add", shoal::json).event<Add>("added", shoal::msgpack),
+             shoal::entity<Number>("number").on<Add>("add", shoal::json).state(shoal::msgpack),
              shoal::entity<Relay>("relay").on<Emit>("emit", shoal::json).blocking())

@@ -32,6 +32,10 @@ def schema(*fields):
     return json.dumps({"type": "record", "name": "Score", "fields": fields})
 
 
+def write_only(format_name):
+    return {"path": f"{os.path.dirname(ECHO_MODULE)}/writes_{format_name}.so"}
+
+
 class SinkCase(HostCase):
     def setUp(self):
         self.name = self.id().rpartition(".")[2]
@@ -131,6 +135,20 @@ class Emits(SinkCase):
         self.assertEqual(204, emit("d", '{"points": 3}', None)[0])
         self.expect(host, [(None, framed(value_id, avro(0))), (framed(key_id, avro(3)), None)])
 
+    def test_codecs(self):
+        long_id = self.registry.register("long", '"long"')
+        changes = {"name": "changes", "topic": self.changes, "subject": self.subject}
+        self.app["sinks"] = [self.sink | {"subject": "long"}, self.sink | changes]
+        self.app["types.number"] = {"durability": "state", "publish": "changes", "shards": 1}
+        host = self.host(self.app).start_ready()
+        self.assertIn("needs the value's codec", str(host.ask("number", "a", "add", {"points": 0})))
+        numbers = [-1, 7, 48, 57, 300]  # in MessagePack, 48 to 57 are the bytes of JSON's digits
+        for number in numbers:
+            self.assertEqual(204, host.ask("number", "b", "add", {"points": number})[0])
+        keys = b"json", b"msgpack", b"raw"
+        self.expect(host, [(key, framed(long_id, avro(number))) for key in keys for number in numbers])
+        self.expect(host, [(b"b", framed(self.first, avro(number))) for number in numbers], self.changes)
+
     def test_start_during_an_outage(self):
         self.app["types.score"]["durability"] = "none"
         self.add([*KEYS, *KEYS])
@@ -143,6 +161,46 @@ class Emits(SinkCase):
         self.expect(host, [(b"%d" % key, framed(self.first, avro(n))) for key in KEYS for n in (1, 2)])
         self.assertEqual(0, host.source()["dead_letters_total"])
         self.wait_ready(host)
+
+
+class Keys(SinkCase):
+    def round_trip(self, key_schema, schema_type, keys):
+        """A source turns each key into an id, from which the sink must make the same key."""
+        key_id = self.registry.register(f"{self.out}-key", key_schema, schema_type)
+        self.sink["key_format"] = self.app["sources"][0]["key_format"] = "registry"
+        host = self.host(self.app).start_ready()
+        self.produce(self.name, [(framed(key_id, key), '{"points": 1}') for key in keys])
+        self.expect(host, [(framed(key_id, key), framed(self.first, avro(1))) for key in keys])
+        return host
+
+    def check_refused(self, host, patterns):
+        for number, (key, pattern) in enumerate(patterns.items()):
+            reply = host.ask("relay", str(number), "emit", {"key": key, "spaces": 0})
+            self.assertRegex(str(reply), f"cannot write the key.*{pattern}")
+
+    def test_one_number(self):
+        host = self.round_trip(schema(POINTS), "AVRO", [avro(17), avro(-3)])
+        self.check_refused(host, dict.fromkeys(["x", "", "017", "1/2", '1,"points":2'], "points"))
+
+    def test_one_string(self):
+        host = self.round_trip(schema(UNIT), "AVRO", [avro("17"), avro('a/"b%2F')])
+        self.check_refused(host, {'{"unit": 5}': "unit"})
+
+    def test_composite(self):
+        keys = [avro(unit, 1, 17) for unit in ("acme", "17", "", "a/b%2F")]
+        host = self.round_trip(schema(UNIT, POINTS | {"type": ["null", "long"]}), "AVRO", keys)
+        self.check_refused(host, {"acme": "unit/points", "a/1/2": "unit/points", "a/null": "points"})
+
+    def test_union(self):
+        self.round_trip(["null", "long"], "AVRO", [avro(1, 17)])
+
+    def test_protobuf(self):
+        text = 'syntax = "proto3"; message Key { int64 id = 2; string shop = 1; }'
+        self.round_trip(text, "PROTOBUF", [b"\0\x0a\x04acme\x10\x11", b"\0\x10\x11"])
+
+    def test_json_schema(self):
+        properties = {"shop": {"type": "string"}, "open": {"type": "boolean"}}
+        self.round_trip({"type": "object", "properties": properties}, "JSON", [b'{"shop":"7","open":true}'])
 
 
 class Changes(SinkCase):
@@ -270,6 +328,53 @@ class Changes(SinkCase):
         self.add(KEYS)
         self.set_down(False)
         self.expect(late, totals(1, 2))
+
+
+class Limits(SinkCase):
+    def test_message_max_bytes(self):
+        topics.create(self.bootstrap, {"large": 1}, {"max.message.bytes": "3000000"})
+        self.app["sinks"] = [{"name": "out", "topic": "large"}]
+        raised = {"message.max.bytes": "3000000"}
+        limits = [({}, 1_000_000), (raised, 3_000_000 - 4096), ({"message.max.bytes": "9000"}, 9000 - 4096)]
+        limits += [(raised | {"queue.buffering.max.kbytes": "2048"}, 2 << 20)]
+        written = []
+        for client, limit in limits:
+            self.kafka["kafka"]["client"] = client
+            host = self.host(self.app).start_ready()
+            over = host.ask("relay", "a", "emit", {"raw": "x", "spaces": limit})
+            self.assertRegex(str(over), "too.large")
+            self.assertEqual(204, host.ask("relay", "b", "emit", {"raw": "", "spaces": limit})[0])
+            written.append(limit)
+            host.wait_equal(written, lambda: [len(one.value) for one in self.read("large")], "the sizes")
+            self.assertEqual(0, host.stop())
+
+    def test_reserved_and_duplicate_format_names(self):
+        host = self.host(self.app).start_ready()
+        built_in = "has the name of a built-in"
+        for name, reason in {"json": built_in, "long": built_in, "registry": "is already provided"}.items():
+            changed = self.app | {"modules": [*self.app["modules"], write_only(name)]}
+            in_plan = "both provide format registry" if name == "registry" else reason
+            self.assertIn(in_plan, host.apply(changed, code=1))
+            unplanned = self.host(changed | {"sources": [], "types.score": {}}).start()
+            self.wait_why(unplanned, "module_failed", f"format {name} {reason}")
+        self.check_next(host, framed(self.first, avro(1)))
+
+    def test_write_only_format_on_a_source(self):
+        self.app["modules"][1] = write_only("registry")
+        host = self.host({}).start_ready()
+        # The format is new in the first round, and loaded in the second.
+        for key in ("key_format", "format"):
+            changed = self.app | {"sources": [self.app["sources"][0] | {key: "registry"}]}
+            self.assertIn("source 'in' has format registry, which cannot read", host.apply(changed, code=1))
+            host.apply(self.app)
+        self.assertEqual(0, host.stop())
+
+        # A host's own file has no plan, so the records wait until the source is corrected.
+        host = self.host(changed).start()
+        self.add()
+        self.wait_why(host, "format_waiting", "format registry")
+        host.apply(self.app)
+        self.expect(host, [(b"1", b"\x81\xa6points\x01")])
 
 
 if __name__ == "__main__":
