@@ -13,7 +13,7 @@ struct Relay {
 
   void on(shoal::Context& ctx, const shoal::Raw& value) {
     ++records;
-    ctx.emit("out", ctx.id(), value);
+    ctx.emit("out", ctx.id(), value, {.codec = &shoal::json});
   }
 };
 
