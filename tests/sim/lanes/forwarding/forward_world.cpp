@@ -184,14 +184,11 @@ void ForwardWorld::start_host() {
 
 void ForwardWorld::grow(std::int32_t count) {
   partition_count = count;
-  lane_->outline_source({{},
-                         book(),
-                         "in",
-                         0,
-                         {{"in", static_cast<std::uint32_t>(count)}},
-                         false,
-                         false,
-                         config::MisplacedRecords::forward});
+  lane_->outline_source({.source = {},
+                         .type = book(),
+                         .name = "in",
+                         .partition_counts = {{"in", static_cast<std::uint32_t>(count)}},
+                         .misplaced = config::MisplacedRecords::forward});
   lanes::SourcePlan source;
   source.name = "in";
   source.type = book();
