@@ -19,6 +19,7 @@
 #include "host/control/api/crash_monitor.hpp"
 #include "host/control/api/crash_notifier.hpp"
 #include "host/control/api/host_control.hpp"
+#include "host/control/api/input_exchange.hpp"
 #include "host/control/api/replica_monitor.hpp"
 #include "host/control/control_loop.hpp"
 #include "host/control/http_ports.hpp"
@@ -196,6 +197,7 @@ class Host {
   std::unique_ptr<control::HostControl> host_control_;
   std::optional<control::OtherMembers> other_members_;
   std::optional<control::CrashNotifier> crash_notifier_;
+  std::optional<control::InputExchange> input_exchange_;
 };
 
 Result<void> Host::start() {
@@ -587,6 +589,7 @@ Result<void> Host::make_cluster() {
   peers_->attach(*other_members_);
   crashes_->attach(*other_members_);
   crash_notifier_.emplace(*other_members_);
+  if (sources_) input_exchange_.emplace(*other_members_, *sources_);
   return start_sharding();
 }
 
@@ -685,6 +688,7 @@ void Host::poll_parts() {
   if (peers_) peers_->poll();
   loading_->poll(steady_clock::now());
   crashes_->poll(*loading_, steady_clock::now());
+  if (input_exchange_) input_exchange_->poll(steady_clock::now());
   rehearsals_->poll();
   host_control_->poll(steady_clock::now());
   ports_.poll(steady_clock::now());
@@ -890,6 +894,7 @@ int Host::end_parts(std::chrono::milliseconds timeout) {
   host_control_->pending_letters().stop();
   end("a rehearsal", rehearsals_);
   end("the sender of crash notices", crash_notifier_);
+  input_exchange_.reset();
   end("the handler of requests from other members", other_members_);
   const std::string module = loading_->current();
   guard_->enter(module.empty() ? "the module thread"

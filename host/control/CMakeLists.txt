@@ -44,6 +44,7 @@ shoal_library(shoal_control PRECOMPILED lanes
     storage/journal_lock.cpp
     storage/journal_revisions.cpp
     storage/revision_log.cpp
+    api/input_exchange.cpp
     api/journal_text.cpp
     storage/kafka_requirements.cpp
     storage/kafka_shard_logs.cpp

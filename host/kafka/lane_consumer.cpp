@@ -432,7 +432,7 @@ Preview LaneConsumer::peek(PartitionSlot index) {
   const auto is_at_end = [&slot] { return slot.end && *slot.end >= slot.next; };
   if (!is_at_end() && slot.next > slot.start && high_watermark(index) == slot.next.value)
     slot.end = slot.next;
-  return {.is_at_end = is_at_end()};
+  return {.is_at_end = is_at_end(), .has_unreadable = is_at_end() && high_watermark(index) > slot.end->value};
 }
 
 bool LaneConsumer::is_suspended(PartitionSlot index) const { return state_->limiter.is_suspended(index); }

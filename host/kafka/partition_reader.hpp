@@ -73,6 +73,7 @@ struct Preview {
   // True if there are no records because the partition had no lag at the last fetch. Records of open
   // transactions are not lag.
   bool is_at_end = false;
+  bool has_unreadable = false;  // records follow that end, but an open transaction withholds them
 };
 
 // The owning lane makes all calls. Records do not own their bytes, and are valid from `take` until the next

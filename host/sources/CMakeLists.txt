@@ -6,6 +6,7 @@ shoal_library(shoal_sources PRECOMPILED lanes
     fed_types.cpp
     group_memberships.cpp
     group_watch.cpp
+    input_times.cpp
     log_identity.cpp
     misplaced_records.cpp
     module_offsets.cpp

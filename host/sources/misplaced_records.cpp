@@ -27,8 +27,10 @@ std::string placement_advice(const config::Config& config, const config::Source&
   if (type.workers || (type.has_workers() && is_durable && !source.joins_group()))
     return "use a topic with one partition for each worker";
   if (!is_durable) {
-    return fmt::format("set types.{}.shards = {} with 'shoal apply --allow reset', which resets its entities",
-                       source.type, partition_count);
+    return fmt::format(
+        "wait until each old partition has stopped or has no lag, and then set types.{}.shards = {} with "
+        "'shoal apply --allow reset', which resets its entities",
+        source.type, partition_count);
   }
   const bool joins = !type.has_workers() && joins_topics(config, source.type);
   std::string keys = source.joins_group() ? "assignment = \"shards\"" : "";

@@ -21,7 +21,7 @@
 #include "host/config/topic_pattern.hpp"
 #include "host/kafka/group_assignment.hpp"
 #include "host/lanes/intake/source_plan.hpp"
-#include "host/lanes/ledgers/input_time.hpp"
+#include "host/sources/input_times.hpp"
 #include "host/sources/log_identity.hpp"
 #include "host/sources/misplaced_records.hpp"
 #include "host/sources/retry.hpp"
@@ -59,6 +59,8 @@ struct Source {
     return misplaced_records_of(*config_in_effect(), *config);
   }
   bool forwards() const { return misplaced_records() == config::MisplacedRecords::forward; }
+  // Whether an expiry must wait for all partitions. Any unread record may turn out to be misplaced.
+  bool delays_expiry() const { return type_settings().erase_after != "never" && forwards(); }
   // Returns an empty string unless the source has forwarded records on this host, or is bound to.
   // Requires: the mutex is locked, or this is the [sources] thread.
   std::string why_forwarding() const;
@@ -77,6 +79,7 @@ struct Source {
   const std::shared_ptr<const config::Config> snapshot;
   const config::Source* const config;
   const lanes::SourceIndex index;
+  const std::shared_ptr<InputTimes> input_times = std::make_shared<InputTimes>();  // if `delays_expiry`
   bool is_new_to_journal = false;  // its type was admitted to the journal without this source's topics
   std::vector<config::TopicPattern> patterns;
   std::shared_ptr<kafka::GroupAssignment> assignment;  // null unless the source joins its consumer group
@@ -114,9 +117,8 @@ struct Source {
   // One for each entry of `partitions`, to detect that Kafka has truncated the partition and so lost
   // records that this host had already consumed at the last check.
   std::vector<LogIdentity> ends;
-  lanes::SourceOutline outline;               // as the lanes have it
-  std::vector<lanes::InputTime> input_times;  // one for each entry of `partitions`, if the outline needs them
-  std::set<std::string> gone;                 // topics that were missing at the last check
+  lanes::SourceOutline outline;  // as the lanes have it
+  std::set<std::string> gone;    // topics that were missing at the last check
   // True if a topic was recreated or truncated, so the source is held until a restart.
   bool needs_restart = false;
   bool has_stopped = false;  // the source is ending, and its shards have closed

@@ -51,10 +51,11 @@ std::string why_misplaced_are_held(const Source& source) {
       why_scattered(*source.snapshot, *source.config, source.counts, source.type->shard_count);
   if (scattered.empty() && !source.is_durable()) {
     return fmt::format(
-        "a producer uses another partitioner or an earlier partition count: name its partitioner in "
-        "types.{}.partitioner with 'shoal apply', or set misplaced_records = \"refuse\" in the source and "
-        "replay the dead letters",
-        source.config->type);
+        "the record was written before partitions were added, or with another partitioner: set "
+        "misplaced_records = \"refuse\"{} in source {} with 'shoal apply --allow reset', and replay the dead "
+        "letters; if all producers use another partitioner, name it in types.{}.partitioner instead",
+        dead_letter_topic(*source.config, source.topics.front()) ? "" : " and a dead_letter_topic",
+        source.config->name, source.config->type);
   }
   const auto widest = std::ranges::max_element(source.counts, {}, &PartitionCounts::value_type::second);
   return fmt::format("{}: {}", scattered.empty() ? "a producer uses another partitioner" : scattered,

@@ -22,6 +22,7 @@ struct View {
   SHOAL_FIELDS(View, ids)
 };
 struct Get {};
+struct Tick {};
 
 struct Tally {
   std::vector<std::int64_t> rounds;
@@ -50,6 +51,10 @@ struct Viewer {
       if (const auto* tally = ctx.read<Tally>("tally", id)) seen += tally->rounds.size();
     }
   }
+  void on(shoal::Context& ctx, const Tick&) {
+    ++seen;
+    ctx.reply(*this);
+  }
   void on(shoal::Context& ctx, const Get&) const { ctx.reply(*this); }
 };
 
@@ -60,4 +65,7 @@ SHOAL_MODULE("rounds", "1.0.0",
                  .on<Round>("round", shoal::json)
                  .on<Close>("close", shoal::json)
                  .on<Get>("get", shoal::json),
-             shoal::entity<Viewer>("viewer").on<View>("view", shoal::json).on<Get>("get", shoal::json))
+             shoal::entity<Viewer>("viewer")
+                 .on<View>("view", shoal::json)
+                 .on<Tick>("tick", shoal::json)
+                 .on<Get>("get", shoal::json))

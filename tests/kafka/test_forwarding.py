@@ -11,6 +11,7 @@ import sys
 import tempfile
 import unittest
 
+import confluent_kafka
 import requirements
 import shoal_host
 import topics
@@ -120,6 +121,23 @@ class Forwarding(RoundsCase):
         self.host.wait(lambda: self.host.shoal("why", "tally")[0] == 0, "forwarding is not an issue")
         self.assertRegex(self.host.get("/metrics")[1], rf"records_forwarded_total{{.*}} {misplaced}\n")
 
+    def test_a_record_behind_an_open_transaction_is_not_overtaken(self):
+        self.prepare(2, partitioner="number")
+        settings = {"transactional.id": self.topic, "transaction.timeout.ms": 600_000}
+        producer = confluent_kafka.Producer({"bootstrap.servers": self.bootstrap, **settings})
+        producer.init_transactions()
+        for number, end in ((0, producer.abort_transaction), (2, producer.commit_transaction)):
+            producer.begin_transaction()
+            producer.produce(self.topic, key="3", value='{"round": 0}', partition=1)
+            self.assertEqual(0, producer.flush(60))
+            self.produce(self.topic, [("1", json.dumps({"round": number}), 1)])
+            self.produce(self.topic, [("1", json.dumps({"round": number + 1}), 0)])
+            self.start()
+            self.why(f"{self.topic}/0 is .* late")
+            end()
+            self.host.wait_equal(list(range(number + 2)), lambda: self.rounds_of("1"), "the rounds")
+            self.assertEqual(0, self.host.stop())
+
     def test_topics_with_fewer_and_more_partitions_than_shards(self):
         self.prepare(2, shards=5, source_order="arrival")
         other = self.other_topic(7)
@@ -209,6 +227,34 @@ class Forwarding(RoundsCase):
 
         self.host.wait_equal(len(KEYS), expired, "the expired entities")
 
+    def test_expiry_waits_for_a_backlog_that_another_host_will_forward(self):
+        self.prepare(2, partitioner="number", erase_after="3s")
+        self.source |= {"offsets": "none", "start": "earliest"}
+        self.tables["types.viewer"] |= {"durability": "state", "erase_after": "12s"}
+        hosts = self.start_cluster()
+        for host in hosts:
+            host.wait_equal(1, lambda host=host: len(host.source()["partitions"]), "its partitions")
+
+        def expired(name):
+            types = [one for host in hosts for one in host.status()["types"]]
+            return sum(one["expired_total"] for one in types if one["name"] == name)
+
+        def outlive(viewers):
+            """Changes entity 3, and waits until a younger entity with a longer life has expired."""
+            self.assertEqual(200, self.host.ask("tally", "3", "close", {"closed": viewers == 1})[0])
+            self.assertEqual(200, self.host.ask("viewer", "clock", "tick")[0])
+            self.host.wait_equal(viewers, lambda: expired("viewer"), "the expired viewers")
+            self.assertEqual(0, expired("tally"))
+
+        self.command("source", "pause", "in")
+        self.produce(self.topic, [("1", '{"round": 0}', 0)])
+        self.host.ask("tally", "1", "close", {"closed": True})
+        outlive(1)  # the record is unread
+        self.command("source", "resume", "in")
+        outlive(2)  # it is forwarded, but not acknowledged
+        self.host.ask("tally", "1", "close", {"closed": False})
+        self.host.wait_equal(2, lambda: expired("tally"), "the expired entities")
+
     def test_lag_and_a_pause_wait_for_a_forwarded_record(self):
         self.prepare(1, shards=2, partitioner="number")
         self.start().ask("tally", "1", "close", {"closed": True})
@@ -274,15 +320,39 @@ class Holding(RoundsCase):
     def test_a_type_that_is_not_durable_adopts_the_new_count(self):
         self.prepare(4, durability="none")
         self.start_and_grow()
-        count, options = self.why(r"set types.tally.shards = (\d+) with 'shoal apply (.*?)'").groups()
+        self.adopt_count()
+        self.expect_outputs()
+
+    def adopt_count(self):
+        advice = r"wait until each old .* set types.tally.shards = (\d+) with 'shoal apply (.*?)'"
+        count, options = self.why(advice).groups()
         self.tables["types.tally"]["shards"] = int(count)
         self.apply(*options.split())
 
+    def expect_outputs(self):
         def emitted():
             return sorted((one.key.decode(), int(one.value)) for one in topics.read(self.bootstrap, self.out))
 
-        self.host.wait_equal(sorted((key, n) for key in KEYS for n in range(4)), emitted, "the outputs")
+        wanted = sorted((key, number) for key in KEYS for number in range(self.rounds))
+        self.host.wait_equal(wanted, emitted, "the outputs")
         self.wait_ready(self.host)
+
+    def test_records_of_the_old_count_are_replayed_after_the_new_one_is_adopted(self):
+        self.prepare(4, durability="none")
+        self.send()
+        homes = {one.key.decode(): one.partition for one in topics.read(self.bootstrap, self.topic)}
+        self.start_and_grow()
+        late = json.dumps({"round": self.rounds})  # from a producer that has not noticed the growth
+        self.produce(self.topic, [(key, late, homes[key]) for key in KEYS])
+        self.rounds += 1
+        self.adopt_count()
+        advice = r"""set (\w+) = "(\w+)" and a dead_letter_topic in source in with 'shoal apply (.*?)'"""
+        key, value, options = self.why(advice).groups()
+        self.source |= {key: value, "dead_letter_topic": self.other_topic(1)}
+        self.apply(*options.split())
+        self.host.wait_equal(0, lambda: self.host.source()["lag"], "the lag")
+        self.command("dead-letters", "replay", "--type", "tally", "--yes")
+        self.expect_outputs()
 
     def test_a_join_opts_into_forwarding(self):
         self.prepare(4)

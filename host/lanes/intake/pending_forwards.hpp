@@ -2,7 +2,9 @@
 // These functions account for the records that a partition's shard has forwarded, and that their receivers
 // have not acknowledged yet. [lane]
 
-#include "host/lanes/intake/lane_partition.hpp"
+#include <cstdint>
+
+#include "host/lanes/intake/source_reader.hpp"
 
 namespace shoal::lanes {
 
@@ -10,5 +12,8 @@ namespace shoal::lanes {
 void count_forward(const LanePartition& partition, Offset offset);
 // Sets the partition's counters of pending records from its shard's windows, if the shard is open.
 void publish_pending_forwards(const LanePartition& partition);
+// Returns a Unix time before which all of the partition's records have reached their entities, in whichever
+// shard, or 0 if there is none. Requires: the partition's shard is open.
+std::int64_t delivered_until_ms(const SourceReader& reader, LanePartition& partition);
 
 }  // namespace shoal::lanes

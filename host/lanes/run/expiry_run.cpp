@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <set>
 
+#include "host/lanes/intake/pending_forwards.hpp"
+
 namespace shoal::lanes {
 
 namespace {
@@ -60,13 +62,7 @@ std::int64_t ExpiryRun::input_time_ms(const LaneType& type, const Shard& shard) 
   std::int64_t time_ms = sources_.forwarded_until_ms(shard);
   sources_.for_each_partition(shard, [&](const SourceReader& reader, LanePartition& partition) {
     started.insert(reader.plan().source);
-    // The time is read first, so the end is at least as recent.
-    const std::int64_t probed_ms = partition.counters().probed_ms;
-    const std::int64_t end = partition.counters().probed_end;
-    if (end != unknown_offset && end != unanswered_offset)
-      partition.input_time().probed({probed_ms, Offset{end}});
-    const Offset consumed = reader.has_batch_out() ? partition.ledger().committable() : partition.position();
-    time_ms = std::min(time_ms, partition.is_assigned() ? partition.input_time().advance_ms(consumed) : 0);
+    time_ms = std::min(time_ms, delivered_until_ms(reader, partition));
   });
   const std::size_t started_count = started.size() + sources_.sources_without_partition(shard);
   return started_count < sources_feeding(type, shard.id()) ? 0 : time_ms;

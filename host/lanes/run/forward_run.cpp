@@ -18,7 +18,28 @@ constexpr std::int64_t gate_closed = -1;  // records without a timestamp always 
 // A record with the same timestamp may be older, so it goes first. One without a timestamp delays nothing.
 std::int64_t gate_before(std::int64_t next_ms) { return next_ms < 0 ? gate_open : next_ms - 1; }
 
-std::int64_t gate_of(SourceReader& reader, const LanePartition& partition) {
+// No probe would confirm such a timestamp soon.
+bool is_from_future(const LaneContext& ctx, const shoal_record& record) {
+  constexpr std::int64_t clock_skew_ms_max = 1'000;
+  return record.timestamp_ms > ctx.turn.abi()->now_ns / ns_per_ms + clock_skew_ms_max;
+}
+
+// The consumer's end is as old as its last fetch, so an older record may be on its way. The gate follows the
+// last record, or the last probe that has found nothing beyond it.
+std::int64_t gate_at_end(const LanePartition& partition, const kafka::Preview& next, bool is_future) {
+  const PartitionCounters& counters = partition.counters();
+  const std::int64_t last_ms = std::max<std::int64_t>(counters.last_timestamp, 0);
+  if (next.has_unreadable) return gate_before(last_ms);
+  // The time is read first, so the end is at least as recent.
+  const std::int64_t probed_ms = counters.probed_ms;
+  const std::int64_t end = counters.probed_end;
+  if (is_future || probed_ms == 0) return gate_open;
+  const bool is_confirmed =
+      end != unknown_offset && end != unanswered_offset && Offset{end} <= partition.position();
+  return gate_before(is_confirmed ? std::max(last_ms, probed_ms) : last_ms);
+}
+
+std::int64_t gate_of(SourceReader& reader, const LanePartition& partition, bool is_future) {
   // A stashed record may be waiting for a forwarded one.
   if (partition.has_stashed() && reader.blockers(partition).has_any(partition_limits)) return gate_open;
   // While the topic is verified, the consumer is at the last logged record, which may follow unfinished ones.
@@ -26,8 +47,17 @@ std::int64_t gate_of(SourceReader& reader, const LanePartition& partition) {
       partition.proof()->offset > partition.position())
     return gate_closed;
   const kafka::Preview next = reader.preview(partition);
-  if (next.timestamps_ms.empty()) return next.is_at_end ? gate_open : gate_closed;
+  if (next.timestamps_ms.empty())
+    return next.is_at_end ? gate_at_end(partition, next, is_future) : gate_closed;
   return gate_before(next.timestamps_ms.front());
+}
+
+// A forwarded record can always be stashed, so the type's limit applies before its turn. A sender without
+// unfinished records may exceed it, because its next record may be the one that unstashes the others.
+bool awaits_stash_space(const TypeMemory& memory, const Shard& shard, const Envelope& tell) {
+  if (memory.retained_message_bytes() < type_retained_bytes_max) return false;
+  const TellMark mark = tell.tell_mark();
+  return std::cmp_less(shard.tells().arrivals().low_of(mark).value, mark.number);
 }
 
 }  // namespace
@@ -58,6 +88,7 @@ bool ForwardRun::run() {
 
 // Runs a batch from the queue's older buffer.
 bool ForwardRun::run(Shard& shard, Queue& queue) {
+  const TypeMemory& memory = *ctx_.shards.find(shard.type_number())->memory;
   Lookahead lookahead;
   std::size_t ahead_at = queue.front_at;
   const auto look_ahead = [&] {
@@ -70,7 +101,7 @@ bool ForwardRun::run(Shard& shard, Queue& queue) {
   for (auto left = SourceReader::batch_records_max; left > 0 && shard.may<Work::forwarded_record>(); --left) {
     const Envelope& tell = queue.front();
     const ForwardedRecord forwarded(to_view(tell.body()));
-    if (!passes_gate(shard, queue, forwarded.record())) break;
+    if (!passes_gate(shard, queue, forwarded.record()) || awaits_stash_space(memory, shard, tell)) break;
     for (std::size_t i = 0; !ran && i < Lookahead::steps_ahead; ++i) look_ahead();
     if (!tells_.run_forwarded(shard, tell, forwarded, look_ahead().entity)) break;
     ran = true;
@@ -88,7 +119,10 @@ bool ForwardRun::run(Shard& shard, Queue& queue) {
 
 bool ForwardRun::passes_gate(Shard& shard, Queue& queue, const shoal_record& record) {
   const Envelope& tell = queue.front();
-  if (!gate_ms_ || source_ != tell.sender_id() || topic_ != to_view(record.topic)) {
+  const bool is_future = is_from_future(ctx_, record);
+  if (!gate_ms_ || is_future_ != is_future || source_ != tell.sender_id() ||
+      topic_ != to_view(record.topic)) {
+    is_future_ = is_future;
     source_ = tell.sender_id();
     topic_ = to_view(record.topic);
     gate_ms_ = std::max(find_gate(shard), shard.tells().windows().stalled_stream_time_ms());
@@ -109,7 +143,7 @@ std::int64_t ForwardRun::find_gate(const Shard& shard) const {
     if (!reader->plan().is_gated) return gate_open;
     for (const auto& partition : reader->partitions()) {
       if (&partition->shard() == &shard && partition->plan().topic == topic_)
-        gate_ms = std::min(gate_ms.value_or(gate_open), gate_of(*reader, *partition));
+        gate_ms = std::min(gate_ms.value_or(gate_open), gate_of(*reader, *partition, is_future_));
     }
   }
   // A shard opens before its partitions do.
@@ -128,7 +162,7 @@ void ForwardRun::tick() {
         const ForwardedRecord first(to_view(queue.front().body()));
         const shoal_record& record = first.record();
         if (to_view(record.topic) == partition->plan().topic &&
-            record.timestamp_ms > gate_of(*reader, *partition))
+            record.timestamp_ms > gate_of(*reader, *partition, is_from_future(ctx_, record)))
           gated_ms = std::max(gated_ms, record.timestamp_ms);
       }
       partition->counters().gated_timestamp.store(gated_ms, std::memory_order_relaxed);

@@ -40,10 +40,11 @@ class ForwardRun {
   LaneSources& sources_;
   const RecordRun& records_;
   ReliableTells& tells_;
-  // The highest timestamp that passes the running shard's gate for this source and topic.
+  // The highest timestamp that passes the running shard's gate for records with these properties.
   std::optional<std::int64_t> gate_ms_;
   std::string source_;
   std::string topic_;
+  bool is_future_ = false;
 };
 
 }  // namespace shoal::lanes

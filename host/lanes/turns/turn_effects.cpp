@@ -150,13 +150,10 @@ struct TurnEffects {
     if (!legal(abi, SHOAL_EFFECT_STASH)) return SHOAL_STATUS_WRONG_PHASE;
     Turn& turn = of(abi);
     if (turn.changes_.stash) return SHOAL_STATUS_INVALID_ARGUMENT;
-    if (turn.message_ == nullptr || !turn.message_->is_forward()) {
-      if (!turn.entity_.retained.has_capacity_for(turn.message_bytes())) return SHOAL_STATUS_OVERLOADED;
-    } else if (turn.entity_.retained.of_type >= type_retained_bytes_max) {
-      // Until then, a stashed record holds back its sender, since it is not acknowledged.
-      turn.explain_delay("the type's stashes are full");
+    // ForwardRun limits the forwarded records, which hold back their senders while they are stashed.
+    const bool is_forwarded = turn.message_ != nullptr && turn.message_->is_forward();
+    if (!is_forwarded && !turn.entity_.retained.has_capacity_for(turn.message_bytes()))
       return SHOAL_STATUS_OVERLOADED;
-    }
     turn.change().stash = true;
     return SHOAL_STATUS_OK;
   }

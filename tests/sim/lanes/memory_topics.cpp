@@ -93,7 +93,9 @@ std::size_t MemoryReader::take(kafka::PartitionSlot slot, std::span<shoal_record
   const bool is_stalled = topics_.partition(assigned.topic, assigned.number).is_stalled;
   if (peeked == 0 && (assigned.next >= end || is_stalled || chance_.once_in(3))) return 0;
   const std::size_t wanted =
-      std::min<std::size_t>(records.size(), peeked > 0 ? peeked : 1 + chance_.below(4));
+      topics_.partition(assigned.topic, assigned.number).fills_batches
+          ? records.size()
+          : std::min<std::size_t>(records.size(), peeked > 0 ? peeked : 1 + chance_.below(4));
   std::size_t count = 0;
   while (count < wanted && assigned.next < end) {
     const SourceRecord& from = log[static_cast<std::size_t>(assigned.next)];

@@ -49,7 +49,8 @@ class MemoryTopics {
   struct PartitionLog {
     std::deque<SourceRecord> records;  // those that lanes hold stay where they are
     std::int64_t committed = 0;
-    bool is_stalled = false;  // its broker does not answer
+    bool is_stalled = false;     // its broker does not answer
+    bool fills_batches = false;  // otherwise a batch has only a few records
   };
 
   PartitionLog& partition(const std::string& topic, std::int32_t number) {

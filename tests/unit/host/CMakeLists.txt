@@ -41,6 +41,7 @@ shoal_test(unit_host LABEL unit PRECOMPILED lane_tests
     sources/cluster_type_test.cpp
     sources/commit_note_test.cpp
     sources/group_watch_test.cpp
+    sources/input_times_test.cpp
     sources/seek_targets_test.cpp
     sources/lazy_topic_test.cpp
     sources/log_identity_test.cpp

@@ -88,11 +88,18 @@ shoal_status ForwardWorld::receive(std::string& notes, const shoal_turn* turn, s
   }
   const std::string_view note = body.substr(0, body.find(' '));
   if ((is_flaky && chance_.once_in(6)) || (is_broken && note == "retry")) return SHOAL_STATUS_RETRY;
+  const std::string id(to_view(turn->entity_id));
+  if (is_broken && note == "stash" && !unstashed_.contains(id)) {
+    ++stashes;
+    return turn->effects->stash(turn);
+  }
   active_ns_ = now_ns_;
   if (is_broken && note == "fail") return SHOAL_STATUS_FAILED;
   if (is_broken && note == "refuse") return turn->effects->dead_letter(turn, to_bytes("broken"));
-  if (is_broken && note == "stash") return turn->effects->stash(turn);
-  if (note == "unstash") return turn->effects->unstash(turn);
+  if (note == "unstash") {
+    unstashed_.insert(id);
+    return turn->effects->unstash(turn);
+  }
   if (note == "huge") return take_note(notes, turn, std::string(journal_.record_bytes_max, 'x'));
   if (note == "show") return take_note(notes, turn, show(turn));
   if (note == "tell") tell(turn, "relay", "relay");
@@ -136,7 +143,7 @@ lanes::Lane::Options ForwardWorld::lane_options() {
   options.on_issue = [this](const lanes::PartitionEvent& event) {
     if (event.kind == lanes::PartitionEvent::Kind::blocked) issue = event.reason;
   };
-  if (journal_.logs.empty()) options.crashes = &crashes;  // a board belongs to one process
+  if (options_.traces_crashes) options.crashes = &crashes.emplace("host");
   options.host_number = ++process_;
   options.lease = std::chrono::milliseconds(5);
   options.progress_warning = std::chrono::seconds(2);
@@ -262,10 +269,20 @@ void ForwardWorld::spoil_stream_times() {
   });
 }
 
+// Random kills may convict a traced turn, which holds its type until the control thread gives a verdict.
+void ForwardWorld::void_crashes() {
+  const auto known = crashes->list();
+  for (lanes::Crash crash : known->all()) {
+    if (std::exchange(crash.verdict, lanes::CrashVerdict::rolled_back) == lanes::CrashVerdict::pending)
+      crashes->merge(crash);
+  }
+}
+
 void ForwardWorld::run_rounds(std::uint64_t rounds) {
   for (; rounds > 0; --rounds) {
     now_ns_ += static_cast<std::int64_t>(1 + chance_.below(4'000)) * 1'000;
     lane_->run_once();
+    if (crashes && crashes->version() > 0) void_crashes();
     if (options_.bug >= ForwardBug::gate_on_next_timestamp) spoil_stream_times();
   }
 }
@@ -290,14 +307,25 @@ lanes::Clock::time_point ForwardWorld::deadline() const {
   return lanes::Clock::time_point(std::chrono::nanoseconds(now_ns_ + 10'000 * ns_per_ms));
 }
 
-std::string ForwardWorld::notes_of(const std::string& id) {
-  std::optional<std::string> answer;
+lanes::Message ForwardWorld::message_to(const std::string& id, const std::string& body) const {
   lanes::Message message;
   message.type = book();
   message.shard = ShardId{shard_of(to_bytes(id), book_shards)};
   message.id = id;
   message.message = modules::message_number(message_name);
-  message.body = "";
+  message.body = body;
+  return message;
+}
+
+void ForwardWorld::send(const std::string& id, const std::string& value) {
+  lanes::Message message = message_to(id, value);
+  SHOAL_ASSERT(put(message));
+  run_rounds(2);
+}
+
+std::string ForwardWorld::notes_of(const std::string& id) {
+  std::optional<std::string> answer;
+  lanes::Message message = message_to(id, "");
   message.deadline = deadline();
   message.on_reply = [&](Result<lanes::Reply> reply) {
     answer = reply ? reply.value().body : reply.error().message;

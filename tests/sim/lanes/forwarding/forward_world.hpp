@@ -34,6 +34,7 @@ class ForwardWorld {
     std::uint64_t seed = 1;  // the types are event-sourced if it is odd
     ForwardBug bug = ForwardBug::none;
     std::size_t window_bytes = SIZE_MAX;  // the forwarded bytes at which a shard stops consuming
+    bool traces_crashes = true;  // a shard that has lost two hosts logs its turns before it runs them
   };
   using Logs = std::map<journal::LogShard, lanes::MemoryJournal::Log>;
 
@@ -42,7 +43,7 @@ class ForwardWorld {
 
   // A record's value is a note, which may be followed by a space and padding. Some notes are also commands:
   // - "fail" and "refuse" become dead letters, "retry" is retried, and "stash" is stashed while `is_broken`;
-  // - "unstash" unstashes, and "huge" is too large for the log;
+  // - "unstash" unstashes for good, and "huge" is too large for the log;
   // - "show" stores the record's fields instead, and emits a record;
   // - "tell" sends the note "told" to entity 1 of "book", directly and through "relay".
   MemoryTopics::PartitionLog& partition(std::int32_t number) { return topics_.partition("in", number); }
@@ -50,6 +51,8 @@ class ForwardWorld {
   void grow(std::int32_t count);
   // Each note is followed by a space.
   std::string notes_of(const std::string& id);
+  // Sends the entity a value from outside.
+  void send(const std::string& id, const std::string& value);
   void replay_letters();
   void skip_blockages();
 
@@ -58,18 +61,20 @@ class ForwardWorld {
   void settle();
   // Kills or restarts the host, reopens a shard, or fails the next commit.
   void inject_fault();
+  void kill();
   // Replaces the host after a graceful shutdown. If there is a backup, the next host starts from it.
   void restart(std::optional<Logs> backup = {});
 
   const Logs& logs() const { return journal_.logs; }
-  const lanes::PartitionCounters& counters(std::int32_t number) const { return *counters_.at(number); }
+  lanes::PartitionCounters& counters(std::int32_t number) const { return *counters_.at(number); }
   lanes::Lane& lane() { return *lane_; }
   Chance& chance() { return chance_; }
 
-  std::vector<lanes::Letter> letters;      // from the dead-letter topic of the source
-  std::vector<kafka::RecordCopy> emitted;  // what has reached the sink "out"
-  std::string issue;                       // why a partition was last blocked
-  lanes::CrashBoard crashes{"host"};       // of the first host
+  std::vector<lanes::Letter> letters;        // from the dead-letter topic of the source
+  std::vector<kafka::RecordCopy> emitted;    // what has reached the sink "out"
+  std::string issue;                         // why a partition was last blocked
+  std::optional<lanes::CrashBoard> crashes;  // of the current host
+  std::uint64_t stashes = 0;                 // the turns that have stashed
   bool is_broken = true;
   bool is_flaky = false;  // some turns ask for a retry
   // These apply to the next host.
@@ -82,13 +87,14 @@ class ForwardWorld {
   shoal_entity_type make_table(const char* name) const;
   shoal_status receive(std::string& notes, const shoal_turn* turn, std::string_view body);
   shoal_status take_note(std::string& notes, const shoal_turn* turn, std::string_view note) const;
+  lanes::Message message_to(const std::string& id, const std::string& body) const;
   bool put(lanes::Message& message);
   lanes::Clock::time_point deadline() const;
   lanes::Lane::Options lane_options();
   void start_host();
   void end_host();
-  void kill();
   void reopen(ShardId shard);
+  void void_crashes();
   void spoil_stream_times();
 
   const Options options_;
@@ -100,6 +106,7 @@ class ForwardWorld {
   std::int64_t active_ns_ = 0;  // the time of the last note, start or output
   std::uint64_t process_ = 100;
   std::map<std::int32_t, std::shared_ptr<lanes::PartitionCounters>> counters_;
+  std::set<std::string> unstashed_;  // the ids of the entities that stash no more
   std::set<ShardId> recovered_;
   lanes::Catalogue::Entry book_entry_;
   MemoryTopics topics_;

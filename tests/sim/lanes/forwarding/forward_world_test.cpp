@@ -36,7 +36,7 @@ std::string check(ForwardWorld& world, const Produced& produced) {
 
 // Each key has its own producer. The producers and the host notice the growth at different times.
 std::string run_seed(std::uint64_t seed, Timestamps timestamps, ForwardBug bug = ForwardBug::none) {
-  ForwardWorld world({seed, bug, seed % 5 == 0 ? SIZE_MAX : seed % 5 * 100});
+  ForwardWorld world({seed, bug, seed % 5 == 0 ? SIZE_MAX : seed % 5 * 100, seed % 4 < 2});
   const auto below = [&world](int bound) {
     return static_cast<int>(world.chance().below(static_cast<std::uint64_t>(bound)));
   };
@@ -235,6 +235,21 @@ TEST_P(ForwardStory, AClosedGateIsReportedAndSurvivesABackup) {
   EXPECT_EQ(notes(), "untimed own tied future ");
 }
 
+TEST_P(ForwardStory, WaitsUntilAProbeConfirmsThatThereIsNoLag) {
+  const auto probe = [this](std::int64_t at_ms, std::int64_t end) {
+    world_.counters(1).probed_ms = at_ms;
+    world_.counters(1).probed_end = end;
+  };
+  probe(5, 0);
+  forward("later");
+  forward("future", INT64_MAX);
+  EXPECT_EQ(notes(), "");
+  probe(8, 1);
+  EXPECT_EQ(notes(), "") << "the consumer has not seen that record yet";
+  world_.partition(1).records.push_back({"1", "own", 6});
+  EXPECT_EQ(notes(), "own later future ");
+}
+
 TEST_P(ForwardStory, APauseDoesNotOpenTheGate) {
   close_gate();
   forward("later");
@@ -287,6 +302,58 @@ TEST_P(ForwardStory, AFullStashHoldsBackTheSender) {
   EXPECT_TRUE(world_.letters.empty());
 }
 
+TEST_P(ForwardStory, ABatchIsRewoundAtSixteenMebibytes) {
+  close_gate();
+  world_.partition(0).fills_batches = true;
+  std::string expected = "own ";
+  for (int i = 0; i < 200; ++i) {
+    forward(std::to_string(i) + padding_);
+    expected += std::to_string(i) + " ";
+  }
+  world_.partition(0).records.push_back({"0", "behind", 7});
+  EXPECT_EQ(notes() + world_.notes_of("0"), "");
+  EXPECT_EQ(world_.counters(0).forwards_pending, std::size_t{16} * 1024 * 1024 / padding_.size() + 1);
+  open_gate();
+  EXPECT_EQ(notes(), expected);
+  EXPECT_EQ(world_.notes_of("0"), "behind ");
+  EXPECT_EQ(world_.counters(0).in, 201U);
+}
+
+TEST_P(ForwardStory, WaitsWhileTheStashesOfItsTypeAreFull) {
+  constexpr std::size_t others = 100;  // in the same shard
+  const auto other = [](std::size_t index) { return std::to_string(4 + 3 * (index % others)); };
+  for (std::size_t i = 0; i < lanes::type_retained_bytes_max / padding_.size() - 10; ++i)
+    world_.send(other(i), "stash" + padding_);
+  world_.settle();
+  world_.stashes = 0;
+  for (int i = 0; i < 20; ++i) forward("stash" + padding_);
+  world_.settle();
+  EXPECT_THAT(world_.stashes, testing::AllOf(testing::Gt(0U), testing::Lt(12U)));
+  EXPECT_EQ(world_.counters(0).forwards_pending, 20U);
+  EXPECT_EQ(world_.notes_of("1"), "") << "the entity still answers";
+  world_.partition(2).records.push_back({"1", "unstash", 8});
+  EXPECT_EQ(std::ranges::count(notes(), ' '), 20);
+  EXPECT_EQ(world_.counters(0).forwards_pending, 0U);
+  EXPECT_TRUE(world_.letters.empty());
+}
+
+TEST_P(ForwardStory, IsTracedAfterItsShardHasLostTwoHosts) {
+  close_gate();
+  std::string expected = "own ";
+  for (int i = 0; i < 200; ++i) {
+    forward(std::to_string(i));
+    expected += std::to_string(i) + " ";
+  }
+  world_.settle();
+  for (int kills = 0; kills < 2; ++kills) {
+    world_.kill();
+    world_.run_rounds(100);
+  }
+  open_gate();
+  EXPECT_EQ(notes(), expected);
+  EXPECT_TRUE(world_.lane().find_shard(journal::type_number("book"), ShardId{1})->guard().is_traced());
+}
+
 TEST_P(ForwardStory, ATimeoutDoesNotRepeatWhatTheReceiverHas) {
   for (int i = 0; i < 50; ++i) forward("stash");
   world_.settle();
@@ -327,13 +394,13 @@ TEST_P(ForwardStory, ATurnThatIsTooLargeDiscardsNoForwardedRecord) {
 TEST_P(ForwardStory, ARecordThatHasCrashedAHostIsRefused) {
   forward("poison");
   forward("next");
-  world_.crashes.merge({.process = 1,
-                        .unix_ms = 3'600'000,
-                        .type = journal::type_number("book"),
-                        .shard = ShardId{1},
-                        .entity = "1",
-                        .turn = lanes::identify(record_of("in", 0, 0, world_.partition(0).records.front())),
-                        .verdict = lanes::CrashVerdict::counted});
+  world_.crashes->merge({.process = 1,
+                         .unix_ms = 3'600'000,
+                         .type = journal::type_number("book"),
+                         .shard = ShardId{1},
+                         .entity = "1",
+                         .turn = lanes::identify(record_of("in", 0, 0, world_.partition(0).records.front())),
+                         .verdict = lanes::CrashVerdict::counted});
   EXPECT_EQ(notes(), "next ");
   ASSERT_EQ(world_.letters.size(), 1U);
   EXPECT_EQ(world_.letters[0].header(lanes::letter_header::reason), "crashed");

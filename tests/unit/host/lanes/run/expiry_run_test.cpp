@@ -141,7 +141,9 @@ TEST_F(ExpiryPart, ABacklogRunsBeforeItsEntitiesExpire) {
   policy.partial_sources = {{0}};
   open(policy);
   for (const char* id : {"a0", "b0", "unfed1"}) run(id, "x");
-  EXPECT_EQ(expired_after(2 * hour_ms), 1U) << "the source has not started";
+  EXPECT_EQ(expired_after(2 * hour_ms), 0U) << "the source has not started";
+  sources_.set_outline({.source = {}, .type = type_, .is_partial = true});
+  EXPECT_EQ(expired_after(100), 1U) << "its partition has not started";
   feed({"x"});
   counters_->probed_end = unanswered_offset;
   EXPECT_EQ(expired_after(100), 1U) << "the broker does not answer";

@@ -1,0 +1,39 @@
+#include "host/control/api/input_exchange.hpp"
+
+namespace shoal::control {
+
+namespace {
+
+constexpr const char* input_times_call = "input-times";
+constexpr std::chrono::seconds input_times_interval{1};
+constexpr std::chrono::seconds input_times_timeout{3};
+
+}  // namespace
+
+InputExchange::InputExchange(OtherMembers& others, const sources::SourceController& sources)
+    : others_(others), sources_(sources) {
+  others.serve(input_times_call,
+               [&sources](const management::MemberRequest& request, const management::Deliver& deliver) {
+                 const auto all = sources.input_times();
+                 const auto found = all.find(request.target);
+                 OtherMembers::answer(deliver, found == all.end() ? "" : found->second->encode_own());
+               });
+}
+
+void InputExchange::poll(std::chrono::steady_clock::time_point now) {
+  if (now < due_) return;
+  due_ = now + input_times_interval;
+  const auto view = others_.view();
+  for (const auto& source : sources_.input_times()) {
+    const auto merge = [times = source.second](const Result<management::MemberAnswer>& answer) {
+      if (answer && answer.value().status == 200) times->merge(answer.value().body);
+    };
+    for (const host_sharding::ShardingView::Member& member : view->members) {
+      if (member.uid == view->self || member.presence != sharding::Presence::reachable) continue;
+      others_.calls().call(name_in(*view, member.uid), {input_times_call, source.first, ""},
+                           input_times_timeout, merge);
+    }
+  }
+}
+
+}  // namespace shoal::control
