@@ -4,6 +4,7 @@ find_package(spdlog REQUIRED)
 # How messages are packed. It calls nobody.
 shoal_library(shoal_envelopes SOURCES messages/envelope.cpp messages/outgoing_messages.cpp)
 
+pkg_check_modules(ZSTD REQUIRED IMPORTED_TARGET GLOBAL libzstd)
 shoal_library(shoal_lanes PRECOMPILED lanes
   SOURCES
     send/ask_table.cpp
@@ -196,6 +197,7 @@ shoal_library(shoal_lanes PRECOMPILED lanes
     turns/turn_identity.cpp
   LINKS shoal_config shoal_journal shoal_kafka shoal_envelopes shoal_management_routes shoal_modules
         shoal_process spdlog::spdlog Threads::Threads)
+target_link_libraries(shoal_lanes PRIVATE PkgConfig::ZSTD)
 target_include_directories(shoal_lanes SYSTEM PUBLIC ${MOODYCAMEL_INCLUDE_DIR})
 # xxHash's functions are inlined: ids are short, and a call would cost as much as the hash.
 target_compile_definitions(shoal_lanes PRIVATE XXH_INLINE_ALL)

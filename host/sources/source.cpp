@@ -63,7 +63,9 @@ std::string Source::why_forwarding() const {
     return why;
   if (std::ranges::none_of(partitions, [](const auto& plan) { return plan.counters->forwarded > 0; }))
     return "";
-  return "a producer uses another partitioner than the type, or wrote them before partitions were added";
+  return "a producer uses another partitioner than the type, or wrote them before partitions were added; "
+         "newer records of their keys may overtake those, unless a type is created with the topic's former "
+         "partition count as its shards";
 }
 
 void Source::set_state(State new_state, std::string new_reason) {

@@ -94,7 +94,7 @@ list(TRANSFORM letter_sources PREPEND ${PROJECT_SOURCE_DIR}/host/lanes/)
 target_sources(fuzz_letters PRIVATE ${letter_sources}
                ${PROJECT_SOURCE_DIR}/host/management/api/trace_context.cpp)
 target_compile_definitions(fuzz_letters PRIVATE XXH_INLINE_ALL)
-shoal_fuzz_target(forwarded_record shoal_envelopes)
+shoal_fuzz_target(forwarded_record shoal_envelopes PkgConfig::ZSTD)
 target_sources(fuzz_forwarded_record PRIVATE ${PROJECT_SOURCE_DIR}/host/lanes/turns/forwarded_record.cpp
                                              ${PROJECT_SOURCE_DIR}/host/lanes/turns/stored_record.cpp)
 shoal_fuzz_target(pulls shoal_envelopes)

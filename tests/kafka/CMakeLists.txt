@@ -114,7 +114,8 @@ shoal_kafka_test(exactly_once GATE TIMEOUT 900)
 shoal_kafka_test(flows GATE TIMEOUT 600)
 shoal_kafka_test(forwarding TIMEOUT 1200)
 set_property(TEST kafka.forwarding PROPERTY ENVIRONMENT
-             SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_ROUNDS_MODULE=$<TARGET_FILE:rounds>)
+             SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_ROUNDS_MODULE=$<TARGET_FILE:rounds>
+             SHOAL_TAGGED_MODULE=$<TARGET_FILE:tagged>)
 shoal_kafka_test(formats GATE TIMEOUT 600 COMMAND test_formats.py Formats)
 shoal_kafka_test(formats_more TIMEOUT 1200 COMMAND test_formats.py MoreFormats)
 set_property(TEST kafka.formats kafka.formats_more PROPERTY ENVIRONMENT SHOAL_BINARY=$<TARGET_FILE:shoal>

@@ -138,6 +138,39 @@ class Forwarding(RoundsCase):
             self.host.wait_equal(list(range(number + 2)), lambda: self.rounds_of("1"), "the rounds")
             self.assertEqual(0, self.host.stop())
 
+    def test_a_new_type_keeps_the_order_of_a_grown_topic_with_the_former_count(self):
+        self.prepare(4)
+        self.send(50)
+        self.grow(6)
+        self.send(5)
+        self.start()
+        self.why("may overtake .* former partition count as its shards")
+        self.host.kill()
+        self.tables["journal"]["directory"] = self.enterContext(tempfile.TemporaryDirectory())
+        self.tables["types.tally"]["shards"] = 4
+        self.source["group"] += ".second"
+        self.start()
+        self.expect()
+
+    def test_large_converted_records_are_forwarded_stashed_and_recovered(self):
+        self.prepare(1, shards=2, partitioner="number")
+        self.tables["modules"].append({"path": os.environ["SHOAL_TAGGED_MODULE"]})
+        self.source["format"] = "tagged"
+        filling = random.Random(1).randbytes(350_000).hex()
+        records = [("1", 'large|{"round": 0}'), ("1", "any|" + json.dumps({"filling": filling, "round": 1}))]
+        self.start()
+        self.produce(self.topic, records)
+        self.host.wait_equal([0, 1], lambda: self.rounds_of("1"), "the rounds")
+        self.host.ask("tally", "1", "close", {"closed": True})
+        self.produce(self.topic, records)
+        self.host.wait_equal(4, lambda: self.host.source()["done_total"], "the logged records")
+        self.host.kill()
+        self.host.start_ready()
+        command = self.why(r"slow_receiver.*\n.* 2 forwarded .* stashed(?s:.*?)run: +shoal (.*)")[1]
+        self.host.wait(lambda: "the stash begins" in self.command(*command.split()), "the stash is listed")
+        self.host.ask("tally", "1", "close", {"closed": False})
+        self.host.wait_equal([0, 1, 0, 1], lambda: self.rounds_of("1"), "the rounds")
+
     def test_topics_with_fewer_and_more_partitions_than_shards(self):
         self.prepare(2, shards=5, source_order="arrival")
         other = self.other_topic(7)
@@ -281,6 +314,7 @@ class Forwarding(RoundsCase):
         producer.produce(self.topic, key="0", value='{"round": 1}', partition=1, timestamp=YEAR_2200_MS)
         self.assertEqual(0, producer.flush(60))
         self.why(rf"future_timestamp.*\n.*{YEAR_2200_MS} .*{self.topic}/0")
+        self.why(r"slow_receiver.*/1 is .*\n.*1 of its forwarded records wait until")
         self.command("source", "pause", "in")
         reset = ("source", "seek", "in", "--to", "latest", "--reset-state", "--yes")
         self.command(*re.search("'shoal (.*)'", self.command(*reset, code=1))[1].split())

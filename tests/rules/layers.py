@@ -136,6 +136,7 @@ LIBRARIES = (
     ("spdlog/", ("host/*",), None),
     ("concurrentqueue", ("host/*", "cluster/transport/*"), None),
     ("zlib.h", ("host/kafka/*",), None),
+    ("zstd.h", ("host/lanes/turns/forwarded_record.cpp",), None),
     ("sqlite3.h", ("plugins/shopping-cart/*",), 1),
     ("xgboost/", ("plugins/model-serving/*",), 1),
     ("curl/", ("plugins/http/*", "plugins/registry/rest_client.cpp"), 2),

@@ -46,6 +46,30 @@ HealthIssue busy_cause(const LagEvidence& evidence) {
                                evidence.thread, evidence.arrivals_per_second, evidence.finished_per_second)};
 }
 
+HealthIssue receiver_cause(const LagEvidence& evidence) {
+  HealthIssue issue{.code = "slow_receiver",
+                    .cause = "it is waiting for the receivers of its tells, asks or forwarded records"};
+  if (evidence.forwards_gated > 0) {
+    issue.cause = fmt::format(
+        "{} of its forwarded records wait until their shards have consumed the older "
+        "records of their own partitions",
+        evidence.forwards_gated);
+    issue.next_step =
+        "look for another partition of the topic that is stopped or late, or has an open transaction";
+    issue.command = management::why_command(evidence.type);
+  } else if (evidence.forwards_pending > 0) {
+    issue.cause += fmt::format(
+        "; {} forwarded records are unacknowledged, for example because an entity has "
+        "stashed one",
+        evidence.forwards_pending);
+    issue.next_step =
+        "list the type's stashes and retried turns; if it has none, look for the receivers among "
+        "the busy threads";
+    issue.command = "shoal skip " + evidence.type;
+  }
+  return issue;
+}
+
 HealthIssue cause_of(Bottleneck bottleneck, const LagEvidence& evidence) {
   switch (bottleneck) {
     case Bottleneck::recovery:
@@ -64,8 +88,7 @@ HealthIssue cause_of(Bottleneck bottleneck, const LagEvidence& evidence) {
           .cause = "its lane is waiting for Kafka to acknowledge emitted records" +
                    (evidence.fullest_output.empty() ? "" : ", mostly of topic " + evidence.fullest_output)};
     case Bottleneck::receiver:
-      return {.code = "slow_receiver",
-              .cause = "it is waiting for the receivers of its tells, asks or forwarded records"};
+      return receiver_cause(evidence);
     case Bottleneck::stash:
       return {.code = "records_stashed", .cause = "an entity has stashed one of its records"};
     case Bottleneck::join:

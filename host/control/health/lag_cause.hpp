@@ -44,6 +44,10 @@ struct LagEvidence {
 
   std::int64_t journal_delay_ms = 0;  // the age of the lane's oldest uncommitted batch
   std::string fullest_output{};       // the topic with the most unacknowledged records of the lane, if known
+
+  std::string type{};
+  std::uint64_t forwards_pending = 0;  // see lanes::PartitionCounters
+  std::uint64_t forwards_gated = 0;
 };
 
 // Returns the warning for the partition, with its code, message, cause, lag and catch-up time.

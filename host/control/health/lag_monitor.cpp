@@ -153,6 +153,9 @@ void LagMonitor::sample_source(lanes::SourceIndex source, Round& round, Reports&
                         sample.next.has_value(), evidence.lag_ms, evidence.lag_records});
     if (!lag.late_since_ms()) continue;
     evidence.partition = sources::name_of(plan.topic, plan.partition);
+    evidence.type = type->name;
+    evidence.forwards_pending = plan.counters->forwards_pending;
+    evidence.forwards_gated = plan.counters->forwards_gated;
     evidence.shard = condition.state;
     evidence.shard_detail = std::move(condition.detail);
     if (report.is_read_here) add_lane_evidence(evidence, *type, shard, round);

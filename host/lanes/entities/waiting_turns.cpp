@@ -25,11 +25,12 @@ bool is_obsolete(const ShardContext& context, const Entity& entity, const Retain
 
 }  // namespace
 
-// Every message of a blocking type is queued, so an empty queue has to accept even a large one. Without
-// `entity_bytes`, only the type's limit applies.
+// Every message of a blocking type is queued, and a forwarded record may exceed the limit once converted, so
+// an empty queue has to accept even a large one. Without `entity_bytes`, only the type's limit applies.
 bool WaitingTurns::has_capacity(Turn& turn, const Retained& retained,
                                 std::optional<std::size_t> entity_bytes) const {
-  const std::size_t bytes = !entity_bytes || (context_.blocks() && *entity_bytes == 0)
+  const bool may_be_large = context_.blocks() || retained.any_record() != nullptr;
+  const std::size_t bytes = !entity_bytes || (may_be_large && *entity_bytes == 0)
                                 ? std::min(retained.bytes(), retained_bytes_max)
                                 : retained.bytes();
   RetainedBytes now{entity_bytes.value_or(0), context_.memory->retained_message_bytes()};

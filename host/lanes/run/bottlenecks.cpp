@@ -39,6 +39,7 @@ Bottleneck bottleneck_of(const SourceReader& reader, const LanePartition& partit
       (blocked.has_any(partition_limits) || is_starved || partition.is_stuck()))
     return bottleneck_in_flight(partition);
   if (partition.join() == LanePartition::Join::yielding) return Bottleneck::join;
+  if (is_starved && partition.counters().forwards_pending > 0) return Bottleneck::receiver;
   return is_starved ? Bottleneck::broker : Bottleneck::turns;
 }
 

@@ -100,9 +100,10 @@ bool ForwardRun::run(Shard& shard, Queue& queue) {
   bool ran = false;
   for (auto left = SourceReader::batch_records_max; left > 0 && shard.may<Work::forwarded_record>(); --left) {
     const Envelope& tell = queue.front();
-    const ForwardedRecord forwarded(to_view(tell.body()));
+    ForwardedRecord forwarded(to_view(tell.body()));
     if (!passes_gate(shard, queue, forwarded.record()) || awaits_stash_space(memory, shard, tell)) break;
     for (std::size_t i = 0; !ran && i < Lookahead::steps_ahead; ++i) look_ahead();
+    forwarded.decompress();
     if (!tells_.run_forwarded(shard, tell, forwarded, look_ahead().entity)) break;
     ran = true;
     const TellMark mark = tell.tell_mark();

@@ -202,6 +202,9 @@ bool RecordRun::run_batch() {
         reader.plan().misplaced != config::MisplacedRecords::refuse &&
         !partition.is_skipped(Offset{record.offset}))
       return stop_before(record);
+    if (result.reason == DeadLetterReason::misaligned_key &&
+        reader.plan().misplaced == config::MisplacedRecords::forward)
+      ctx_.turn.set_error("the record was skipped instead of being forwarded to its shard: replay it");
     end = RecordEnd::dead_letter;
     outputs += add_dead_letter(reader, partition, record, tag, result.reason);
   } else if (result.retained) [[unlikely]] {
@@ -252,13 +255,14 @@ bool RecordRun::forward(const shoal_record& record, std::uint64_t hash) {
   const ShardId receiver = shard.placement().place(to_bytes(id));
   if (receiver == shard.id() || partition.is_skipped(offset)) return false;
   const auto letters = output_of_letter(partition.plan(), record);
+  const std::size_t bytes_max = shard.journal()->forwarder().bytes_max();
   encode_forwarded_record(
       forward_body_, record,
       {partition.source_number(), letters ? ctx_.table.outputs[*letters].topic : std::string_view(),
-       source.refuses_crashing});
+       source.refuses_crashing, bytes_max - std::min(bytes_max, id.size())});
   restore_forward_limit(shard.tells().windows(), source.waiting_bytes_max, record);
   const std::size_t bytes = id.size() + forward_body_.size();
-  if (const std::size_t bytes_max = shard.journal()->forwarder().bytes_max(); bytes > bytes_max) {
+  if (bytes > bytes_max) {
     partition.give_back(offset, cut_batch());
     partition.set_misplaced(offset);
     running_->reader->block(

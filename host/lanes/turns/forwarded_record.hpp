@@ -3,6 +3,7 @@
 // ../forwarding.md). The body also has the settings of the record's source that the receiver needs, since the
 // source may be gone by then. journal/FORMAT.md lists the fields.
 
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -13,9 +14,10 @@
 namespace shoal::lanes {
 
 struct ForwardSettings {
-  std::uint32_t source_number = 0;  // see LanePartition
-  std::string_view letter_topic;    // empty if the record's dead letter is only counted
-  bool refuses_crashing = true;     // see SourcePlan
+  std::uint32_t source_number = 0;         // see LanePartition
+  std::string_view letter_topic;           // empty if the record's dead letter is only counted
+  bool refuses_crashing = true;            // see SourcePlan
+  std::size_t plain_bytes_max = SIZE_MAX;  // a larger record has its converted body compressed
 };
 
 // Replaces `body` with the encoded record.
@@ -25,6 +27,10 @@ void encode_forwarded_record(std::string& body, const shoal_record& record, cons
 class ForwardedRecord {
  public:
   explicit ForwardedRecord(std::string_view body) : ForwardedRecord(journal::FieldReader(body)) {}
+
+  // Restores the record's converted body if it is compressed, and returns the bytes allocated for it. Call it
+  // before reading `record().body`. A damaged body becomes empty.
+  std::size_t decompress();
 
   const shoal_record& record() const { return record_.fields(); }
   std::uint32_t source_number() const { return source_number_; }
@@ -43,6 +49,7 @@ class ForwardedRecord {
   std::uint32_t source_number_;
   std::string_view letter_topic_;
   StoredRecord record_;
+  std::string decompressed_;
 };
 
 }  // namespace shoal::lanes

@@ -21,7 +21,9 @@ shoal_bytes keep(shoal_bytes bytes, std::string& copy) {
 
 Retained::Retained(const Envelope& envelope) : bytes_(sizeof(Retained) + envelope.size()) {
   const Envelope& own = envelope_.add(envelope);
-  if (own.is_forward()) forwarded_ = std::make_unique<ForwardedRecord>(to_view(own.body()));
+  if (!own.is_forward()) return;
+  forwarded_ = std::make_unique<ForwardedRecord>(to_view(own.body()));
+  bytes_ += forwarded_->decompress();
 }
 
 Retained::Retained(const AskReply& reply)

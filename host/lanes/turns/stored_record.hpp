@@ -30,6 +30,7 @@ class StoredRecord {
   const shoal_record* get() const { return is_valid_ ? &abi_ : nullptr; }
   // Like `get`, but missing fields are empty.
   const shoal_record& fields() const { return abi_; }
+  void set_body(shoal_bytes body) { abi_.body = body; }
 
  private:
   static shoal_status header_of(const shoal_record* record, std::uint32_t index, shoal_header* header);

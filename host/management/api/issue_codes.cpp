@@ -48,7 +48,7 @@ constexpr IssueCode all_issue_codes[] = {
     {.code = "crash_tracing",
      .next_step = "wait: tracing ends by itself, and identifies the input if it crashes a host again"},
     {.code = "join_waiting",
-     .next_step = "check the other topics of the join",
+     .next_step = "check the shard's other partitions, in this topic or a joined one",
      .command = "shoal why {type}"},
     // Entities and modules.
     {.code = "pool_stuck",
