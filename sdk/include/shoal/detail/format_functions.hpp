@@ -71,8 +71,14 @@ struct FormatFunctions {
     });
   }
 
+  static Converter* new_converter(void* instance) { return new Converter{make<T>(instance)}; }
+  template <class Writer>
+  static Writer* new_writer(void* instance, const FormatSink& sink) {
+    return new Writer(make<Writer>(instance, sink));
+  }
+
   static shoal_status create(void* instance, const shoal_writer* error, void** converter) noexcept {
-    return attempt(error, [&] { *converter = new Converter{make<T>(instance)}; });
+    return attempt(error, [&] { *converter = new_converter(instance); });
   }
   static void destroy(void* converter) noexcept { delete static_cast<Converter*>(converter); }
 
@@ -94,7 +100,7 @@ struct FormatFunctions {
         const FormatSink sink{to_view(abi->topic),   RecordPart{abi->part},
                               to_view(abi->subject), to_view(abi->schema_name),
                               to_view(abi->schema),  (abi->flags & SHOAL_SINK_CHECK_ONLY) != 0};
-        *writer = new typename T::Writer(make<typename T::Writer>(instance, sink));
+        *writer = new_writer<typename T::Writer>(instance, sink);
       }
     });
   }
