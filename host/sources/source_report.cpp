@@ -38,10 +38,9 @@ management::PartitionStatus status_of(const lanes::PartitionPlan& plan) {
   if (const auto probed = known(counters.probed_end); probed != lanes::unanswered_offset)
     status.high_watermark = std::max(status.high_watermark, probed);
   const auto next_commit = known(counters.next_commit);
-  // The high watermark may be slightly older than the commit position, so the lag is clamped at 0.
-  if (status.high_watermark && next_commit) {
-    status.lag = std::max<std::int64_t>(*status.high_watermark - counters.before_forwards(*next_commit), 0);
-  }
+  // The high watermark may be slightly older than the commit position.
+  if (status.high_watermark && next_commit)
+    status.lag = std::max(*status.high_watermark, *next_commit) - counters.before_forwards(*next_commit);
   return status;
 }
 

@@ -126,7 +126,7 @@ class DeadLetters(HostCase):
         code, list_of_letters = host.get("/v1/dead-letters")
         self.assertEqual(200, code)
         self.assertEqual(5, list_of_letters.count('"undecodable"'), list_of_letters)
-        self.assertIn("Avro or Protobuf", list_of_letters)
+        self.assertIn("a schema registry's framing", list_of_letters)
         told = [list_of_letters, host.get("/v1/status")[1], host.get("/metrics")[1], host.log(10_000)]
         self.assertEqual([], [text for text in told if "canary" in text])
 

@@ -117,8 +117,8 @@ std::span<shoal_record> SourceReader::after_proof(LanePartition& partition, std:
 void SourceReader::finished(LanePartition& partition, RecordEnd end, std::uint64_t records) {
   if (records == 0) return;
   PartitionCounters& counters = partition.counters();
-  count(end == RecordEnd::done ? counters.done : counters.dead_letters, records);
   counters.next_commit.store(partition.ledger().committable().value, std::memory_order_relaxed);
+  count(end == RecordEnd::done ? counters.done : counters.dead_letters, records);
   if (finished_since_commit_ == 0) schedule_commit();
   finished_since_commit_ += records;
 }
