@@ -66,7 +66,7 @@ class Refusals(TallyCase):
         host = self.start(settings={"refuse": "2 pass-trial"})
         self.assert_all(host, 1, "1")
         self.post_load(host, 422, "2 pass-trial", "member test", "told to refuse")
-        self.assert_runs(self.show(host), "steady", "1")
+        self.wait_runs(host, "steady", "1")
         self.assert_all(host, 2, "1")
         self.load(host, "3")
         self.assert_all(host, 3, "3")
