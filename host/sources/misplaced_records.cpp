@@ -29,7 +29,7 @@ std::string placement_advice(const config::Config& config, const config::Source&
   if (!is_durable) {
     return fmt::format(
         "wait until each old partition has stopped or has no lag, and then set types.{}.shards = {} with "
-        "'shoal apply --allow reset', which resets its entities",
+        "'shoal apply FILE --allow reset', which resets its entities",
         source.type, partition_count);
   }
   const bool joins = !type.has_workers() && joins_topics(config, source.type);

@@ -51,8 +51,8 @@ std::string why_misplaced_are_held(const Source& source) {
   if (scattered.empty() && !source.is_durable()) {
     return fmt::format(
         "the record was written before partitions were added, or with another partitioner: set "
-        "misplaced_records = \"refuse\"{} in source {} with 'shoal apply --allow reset', and replay the dead "
-        "letters; if all producers use another partitioner, name it in types.{}.partitioner instead",
+        "misplaced_records = \"refuse\"{} in source {} with 'shoal apply FILE --allow reset', and replay the "
+        "dead letters; if all producers use another partitioner, name it in types.{}.partitioner instead",
         dead_letter_topic(*source.config, source.topics.front()) ? "" : " and a dead_letter_topic",
         source.config->name, source.config->type);
   }
