@@ -43,7 +43,7 @@ class ForwardWorld {
 
   // A record's value is a note, which may be followed by a space and padding. Some notes are also commands:
   // - "fail" and "refuse" become dead letters, "retry" is retried, and "stash" is stashed while `is_broken`;
-  // - "unstash" unstashes for good, and "huge" is too large for the log;
+  // - "unstash" unstashes permanently, and "huge" is too large for the log;
   // - "show" stores the record's fields instead, and emits a record;
   // - "tell" sends the note "told" to entity 1 of "book", directly and through "relay".
   MemoryTopics::PartitionLog& partition(std::int32_t number) { return topics_.partition("in", number); }
