@@ -238,7 +238,9 @@ class Planner {
   }
 
   void plan_source(const Difference& difference, ApplicationChange& change) {
-    if (difference.is_added && !adopts_keys(type_of(difference.to))) return;
+    // An open shard's watermark would not wait for the partitions of a new source.
+    const bool is_timed = difference.to.keys.contains("time");
+    if (difference.is_added && !is_timed && !adopts_keys(type_of(difference.to))) return;
     if (difference.is_removed) require_removal(change, "stops reading; its offsets are kept");
     for (const std::string& type : std::set{type_of(difference.from), type_of(difference.to)}) {
       if (!type.empty() && !leaves_with_module(type) && heir_of(table_of(from_, type)) == nullptr)

@@ -16,6 +16,8 @@ shoal_library(shoal_config
     loader.cpp
     memory_budget.cpp
     names.cpp
+    pipeline_consistency.cpp
+    pipelines.cpp
     reader.cpp
     references.cpp
     reload.cpp

@@ -230,6 +230,7 @@ struct EntityType {
   std::uint32_t blocking_threads = 16;           // the pool size, if the type is a blocking type
   std::uint32_t blocking_warning_ms = 60'000;    // 0 disables the warning
   ModuleTable config;
+  std::vector<std::string> upstream{};  // the timed types whose tells this type takes on event time
 };
 
 enum class Start { committed, earliest, latest, time };
@@ -256,6 +257,27 @@ enum class MisplacedRecords : std::uint8_t {
   forward,  // send it to the entity's shard, as a reliable tell
   hold,     // pause the partition before it
   refuse,   // make it a dead letter
+};
+
+// Where a record has its event time: nowhere, in its Kafka timestamp, or in its message's `event_time()`.
+enum class RecordTime : std::uint8_t { none, timestamp, message };
+
+// What a source does with a record whose time is below its partition's watermark.
+enum class LateRecords : std::uint8_t {
+  refuse,  // make it a dead letter
+  run,     // run it as an untimed turn
+};
+
+// How a source derives the watermarks of its partitions.
+struct SourceTime {
+  bool operator==(const SourceTime&) const = default;
+  bool is_on() const { return kind != RecordTime::none; }
+
+  RecordTime kind = RecordTime::none;
+  std::int64_t lateness_ms = 0;  // a partition's watermark is its greatest time so far, less this
+  // After this much silence, the watermark of a fully read partition follows the clock; nullopt means never.
+  std::optional<std::int64_t> idle_after_ms{};
+  LateRecords late_records = LateRecords::refuse;
 };
 
 struct Source {
@@ -297,6 +319,10 @@ struct Source {
   std::string key_format = "string";  // string, int, long, uuid, json, or the format of a module
   // Separates the source's offsets in a shard's log from those of another source of the same topic.
   std::string offsets_name = {};
+  SourceTime time{};
+  // Whether the keys that `time` requires are set.
+  bool has_lateness = false;
+  bool has_idle_after = false;
   // Who decides which host reads a partition: shards (the cluster's coordinator) or group (Kafka).
   std::string assignment = "shards";
   // The remaining members apply only if the source joins its group.

@@ -8,6 +8,7 @@
 #include "host/config/cluster_consistency.hpp"
 #include "host/config/ingress_consistency.hpp"
 #include "host/config/names.hpp"
+#include "host/config/pipeline_consistency.hpp"
 #include "host/config/replica_consistency.hpp"
 #include "host/config/source_consistency.hpp"
 #include "host/config/strategy_consistency.hpp"
@@ -187,6 +188,7 @@ void check_application(const Config& config, const Places& places, std::vector<P
   check_durable_only(config, problems);
   check_standbys(config, problems);
   check_replicas(config, problems);
+  check_pipelines(config, places, problems);
   for (const EntityType& type : config.types) check_published(config, type, problems);
   for (const EntityType& type : config.types) check_renamed(config, type, problems);
   check_outputs(config, problems);

@@ -44,6 +44,14 @@ void put(std::optional<MisplacedRecords>& slot, Parsed&& value) {
   slot = text == "forward" ? forward : text == "refuse" ? refuse : hold;
 }
 
+void put(RecordTime& slot, Parsed&& value) {
+  slot = std::get<std::string>(value) == "message" ? RecordTime::message : RecordTime::timestamp;
+}
+
+void put(LateRecords& slot, Parsed&& value) {
+  slot = std::get<std::string>(value) == "run" ? LateRecords::run : LateRecords::refuse;
+}
+
 void put(Durability& slot, Parsed&& value) {
   const std::string& text = std::get<std::string>(value);
   slot = text == "state" ? Durability::state : text == "events" ? Durability::events : Durability::none;
@@ -80,6 +88,16 @@ void store_start_offsets(const Target& target, Parsed&& value) {
   for (const std::string& text : std::get<std::vector<std::string>>(value)) {
     target.source->start_offsets.push_back(*read_start_offset(text));
   }
+}
+
+void store_lateness(const Target& target, Parsed&& value) {
+  target.source->time.lateness_ms = *read_time_span_ms(std::get<std::string>(value));
+  target.source->has_lateness = true;
+}
+
+void store_idle_after(const Target& target, Parsed&& value) {
+  target.source->time.idle_after_ms = read_time_span_ms(std::get<std::string>(value));
+  target.source->has_idle_after = true;
 }
 
 void store_workers(const Target& target, Parsed&& value) {
@@ -169,6 +187,8 @@ constexpr std::array<std::string_view, 2> assignors = {"range", "cooperative-sti
 constexpr std::array<std::string_view, 2> lost_records_answers = {"hold", "continue"};
 constexpr std::array<std::string_view, 3> misplaced_records_answers = {"forward", "hold", "refuse"};
 constexpr std::array<std::string_view, 2> crashing_records_answers = {"retry", "refuse"};
+constexpr std::array<std::string_view, 2> record_times = {"timestamp", "message"};
+constexpr std::array<std::string_view, 2> late_records_answers = {"refuse", "run"};
 constexpr std::array<std::string_view, 11> partitioners = {
     "auto",      "murmur2",   "crc32",        "fnv1a",      "number",    "murmur2-int",
     "crc32-int", "fnv1a-int", "murmur2-long", "crc32-long", "fnv1a-long"};
@@ -845,6 +865,13 @@ constexpr std::array all_keys = {
         .store = to_type<&EntityType::change_message>,
         .doc = "The message that notifies a worker of changes in the types that it reads; empty: none."},
     Key{.section = "types",
+        .name = "upstream",
+        .kind = Kind::text_list,
+        .literal = "[]",
+        .problem = type_name_problem,
+        .store = to_type<&EntityType::upstream>,
+        .doc = "The timed types whose tells the type processes on event time."},
+    Key{.section = "types",
         .name = "publish",
         .literal = "\"\"",
         .store = to_type<&EntityType::publish>,
@@ -1036,6 +1063,31 @@ constexpr std::array all_keys = {
         .choices = crashing_records_answers,
         .store = to_source<&Source::crashing_records>,
         .doc = "What happens to a record that has crashed a host."},
+    Key{.section = "sources",
+        .name = "time",
+        .default_rule = Default::absent,
+        .choices = record_times,
+        .store = store_in<&Target::source, &Source::time, &SourceTime::kind>,
+        .doc = "Where a record has its event time; with this key, the source's type runs on event time."},
+    Key{.section = "sources",
+        .name = "lateness",
+        .default_rule = Default::absent,
+        .problem = lateness_problem,
+        .store = store_lateness,
+        .doc =
+            "How far a record's time may be behind the greatest time in its partition; required with time."},
+    Key{.section = "sources",
+        .name = "idle_after",
+        .default_rule = Default::absent,
+        .problem = idle_after_problem,
+        .store = store_idle_after,
+        .doc = "How long a silent partition holds back the watermark; required with time."},
+    Key{.section = "sources",
+        .name = "late_records",
+        .literal = "\"refuse\"",
+        .choices = late_records_answers,
+        .store = store_in<&Target::source, &Source::time, &SourceTime::late_records>,
+        .doc = "What happens to a record that is further behind than lateness allows."},
     Key{.section = "sources",
         .name = "dead_letter_topic",
         .default_rule = Default::absent,

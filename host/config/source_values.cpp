@@ -2,6 +2,7 @@
 
 #include <charconv>
 
+#include "host/config/duration.hpp"
 #include "host/config/names.hpp"
 #include "host/config/timestamp.hpp"
 
@@ -10,6 +11,7 @@ namespace {
 
 constexpr std::string_view module_prefix = "module:";
 constexpr std::uint32_t partition_max = 65'535;
+constexpr std::chrono::days time_span_max{36'500};
 
 template <class Number>
 std::optional<Number> read_number(std::string_view text) {
@@ -63,6 +65,21 @@ std::string_view listener_problem(std::string_view text) {
 std::string_view instance_id_problem(std::string_view text) {
   return text.empty() || topic_problem(text).empty() ? ""
                                                      : "must be at most 249 letters, digits, '.', '_' or '-'";
+}
+
+std::optional<std::int64_t> read_time_span_ms(std::string_view text) {
+  const auto span = read_duration(text, time_span_max);
+  return span ? std::optional(span.value().count()) : std::nullopt;
+}
+
+std::string_view lateness_problem(std::string_view text) {
+  if (read_time_span_ms(text)) return "";
+  return R"(must be a duration from "0s" to "36500d": an integer followed by ms, s, m, h or d)";
+}
+
+std::string_view idle_after_problem(std::string_view text) {
+  if (text == "never" || read_time_span_ms(text).value_or(0) >= 1'000) return "";
+  return R"(must be "never" or a duration from "1s" to "36500d": an integer followed by ms, s, m, h or d)";
 }
 
 std::optional<StartOffset> read_start_offset(std::string_view text) {

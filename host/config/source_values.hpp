@@ -34,6 +34,11 @@ std::optional<std::string> read_listener(std::string_view text);
 
 std::string_view instance_id_problem(std::string_view text);
 
+// The values of `lateness` and `idle_after` are durations. The latter may also be "never".
+std::string_view lateness_problem(std::string_view text);
+std::string_view idle_after_problem(std::string_view text);
+std::optional<std::int64_t> read_time_span_ms(std::string_view text);
+
 // These functions accept TOPIC/PARTITION=OFFSET.
 std::string_view start_offset_problem(std::string_view text);
 std::optional<StartOffset> read_start_offset(std::string_view text);

@@ -161,6 +161,7 @@ void SourceOpener::give_to_lanes(const Source& source, const std::vector<lanes::
   plan.type = source.type->number;
   plan.message = source.message;
   plan.preparation = preparation_of(*source.config);
+  plan.time = source.config->time;
   plan.connections = source.progress->connections();
   plan.assignment = source.assignment;
   plan.commits = source.config->offsets == config::OffsetStorage::group;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "host/config/duration.hpp"
+#include "host/config/pipelines.hpp"
 #include "host/config/type_settings.hpp"
 #include "journal/ids.hpp"
 
@@ -84,6 +85,18 @@ Result<void> read_replication(const config::Config& config, const modules::Entit
   return success();
 }
 
+void read_pipeline(const config::Config& config, const std::string& type, lanes::TypePolicy& policy) {
+  policy.is_timed = is_timed(config, type);
+  if (!policy.is_timed) return;
+  for (const std::string& name : settings_of(config, type).upstream)
+    policy.upstream.push_back(journal::type_number(log_name_of(config, name)));
+  for (const std::string& name : pipeline_of(config, type).types)
+    policy.pipeline.push_back(journal::type_number(log_name_of(config, name)));
+  policy.may_forward = std::ranges::any_of(config.sources, [&](const config::Source& source) {
+    return source.type == type && misplaced_records_of(config, source) == config::MisplacedRecords::forward;
+  });
+}
+
 Result<lanes::TypePolicy> read_policy(const config::EntityType& from, const modules::EntityType& type) {
   const std::string prefix = "types." + type.name + ".";
   lanes::TypePolicy policy;
@@ -147,6 +160,7 @@ Result<lanes::TypePolicy> type_policy(const config::Config& config, const module
   }
   SHOAL_TRY(policy, read_policy(config::settings_of(config, type.name), type));
   SHOAL_TRYV(read_replication(config, type, policy));
+  read_pipeline(config, type.name, policy);
   policy.definition = config.definition_of(type.name);
   policy.requests.longest_window_ms = config::EntityType().request_window_ms;
   for (const config::EntityType& other : config.types) {

@@ -37,6 +37,7 @@ struct TypePolicy {
   void follow_additions(const TypePolicy& next) {
     source_count = next.source_count;
     partial_sources = next.partial_sources;
+    pipeline = next.pipeline;
     requests.longest_window_ms = next.requests.longest_window_ms;
   }
 
@@ -90,7 +91,12 @@ struct TypePolicy {
   std::uint32_t blocking_threads = 16;
   // Warn about a handler that runs longer; 0 disables the warning.
   std::chrono::milliseconds blocking_warning{60'000};
-  std::uint64_t definition = 0;  // see config::Application::definition_of
+  // The type runs on event time, and so do all its sources. The next three members are set only then.
+  bool is_timed = false;
+  bool may_forward = false;            // one of its sources forwards misplaced records
+  std::vector<TypeNumber> upstream{};  // the types whose output watermarks bound its input watermark
+  std::vector<TypeNumber> pipeline{};  // the types that `upstream` connects it with, including itself
+  std::uint64_t definition = 0;        // see config::Application::definition_of
 };
 
 // All shards of one type on one lane share this object.

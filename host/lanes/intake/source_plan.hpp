@@ -39,6 +39,7 @@ struct SourcePlan {
   TypeNumber type;
   MessageNumber message;
   Preparation preparation{};
+  config::SourceTime time{};
   bool commits = true;           // if false, no offsets are committed to the consumer group
   std::string commit_note;       // the metadata for the offset commits
   std::string last_commit_note;  // the metadata for the final offset commit
