@@ -19,6 +19,7 @@ struct HostReport {
   std::vector<ShardActivity> shards{};  // the open shards, grouped by type
   std::vector<HealthIssue> issues{};    // the worst ones
   std::uint64_t issues_omitted = 0;
+  EventTimeStatus event_time{};
 };
 
 inline constexpr std::int64_t history_period_ms = 10'000;

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "host/management/api/event_time.hpp"
 #include "host/management/api/fields.hpp"
 
 namespace shoal::management {
@@ -19,6 +20,7 @@ struct PartitionStatus {
   std::optional<std::int64_t> high_watermark;
   std::optional<std::int64_t> lag;
   std::optional<double> lag_seconds{};
+  std::optional<PartitionTimeStatus> event_time{};
 };
 
 void describe(Fields& fields, PartitionStatus& partition);

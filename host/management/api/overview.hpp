@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "host/management/api/endpoint.hpp"
+#include "host/management/api/event_time.hpp"
 #include "host/management/api/health_issue.hpp"
 
 namespace shoal::management {
@@ -132,6 +133,7 @@ struct Overview {
   std::vector<std::uint64_t> levels{};
   std::vector<ShardActivity> shards{};
   std::vector<UnansweredMember> unanswered{};
+  EventTimeStatus event_time{};
 };
 
 void describe(Fields& fields, Overview& overview);

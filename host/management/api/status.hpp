@@ -166,6 +166,7 @@ struct Status {
   std::vector<TypeStatus> types;
   std::vector<MessageStatus> messages;
   std::vector<ReplicaStatus> replicas;
+  EventTimeStatus event_time;
   std::vector<LaneStatus> lanes;
   std::map<std::string, std::uint64_t> message_dead_letters;
   std::map<std::string, std::uint64_t> record_dead_letters;

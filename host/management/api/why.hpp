@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "host/management/api/endpoint.hpp"
+#include "host/management/api/event_time.hpp"
 #include "host/management/api/health_issue.hpp"
 
 namespace shoal::management {
@@ -34,6 +35,7 @@ struct Why {
   std::vector<Fact> facts{};
   std::vector<HealthIssue> issues{};
   std::vector<UnansweredMember> unanswered{};
+  EventTimeStatus event_time{};
 };
 
 void describe(Fields& fields, Why& why);
