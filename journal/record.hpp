@@ -15,6 +15,7 @@
 
 #include "journal/ids.hpp"
 #include "journal/tell_block.hpp"
+#include "journal/watermarks.hpp"
 
 namespace shoal::journal {
 
@@ -34,6 +35,7 @@ enum class RecordKind : std::uint8_t {
   crashes = 11,          // turns that have crashed a host, or are suspected of it
   producer = 12,         // the transactional producer that may send the shard's emits
   change_times = 13,     // when entities last changed; part of a checkpoint
+  watermarks = 14,       // the shard's progress in event time
 };
 
 struct Event {
@@ -251,7 +253,7 @@ struct ChangeTimes {
 // The order of the alternatives is that of RecordKind.
 using RecordBody =
     std::variant<TurnRecord, States, Snapshot, CheckpointBegin, CheckpointPart, CheckpointEnd, Renew, Closed,
-                 EntitiesStarted, EntitiesStopped, Crashes, Producer, ChangeTimes>;
+                 EntitiesStarted, EntitiesStopped, Crashes, Producer, ChangeTimes, Watermarks>;
 
 inline RecordKind kind_of(const RecordBody& body) { return static_cast<RecordKind>(body.index() + 1); }
 

@@ -216,6 +216,12 @@ class BodyWriter {
   }
   void put(const ChangeTimes& times) { put_all(times.entities); }
 
+  void put(const Watermarks& marks) {
+    sink_.put(marks.epoch);
+    for (const std::int64_t time_ms : {marks.partitions_ms, marks.input_ms, marks.output_ms})
+      put_signed(sink_, time_ms);
+  }
+
   void put(const CheckpointBegin&) {}
   void put(const Closed&) {}
 
@@ -544,6 +550,10 @@ bool RecordDecoder::read_body(std::string_view fields, RecordKind kind, RecordBo
       for (std::size_t left = reader.count(); left > 0 && reader.ok(); --left)
         change_times_.push_back({reader.text(), reader.signed_number()});
       body = ChangeTimes{change_times_};
+      break;
+    case RecordKind::watermarks:
+      body =
+          Watermarks{reader.number(), reader.signed_number(), reader.signed_number(), reader.signed_number()};
       break;
   }
   return is_done(reader);

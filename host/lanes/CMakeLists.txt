@@ -61,6 +61,7 @@ shoal_library(shoal_lanes PRECOMPILED lanes
     run/slow_queue.cpp
     run/transaction_events.cpp
     run/waiting_entities.cpp
+    run/watermark_run.cpp
     context/shard_table.cpp
     run/source_commands.cpp
     intake/record_preparer.cpp
@@ -175,6 +176,7 @@ shoal_library(shoal_lanes PRECOMPILED lanes
     telemetry/blockage.cpp
     telemetry/dead_letter_log.cpp
     telemetry/shard_work.cpp
+    telemetry/watermark_board.cpp
     telemetry/save_meter.cpp
     turns/crash_report.cpp
     turns/dead_letter_record.cpp

@@ -39,6 +39,7 @@ void Lane::connect(const std::vector<Lane*>& lanes) {
   std::vector<Inbox*> inboxes;
   inboxes.reserve(lanes.size());
   for (Lane* lane : lanes) inboxes.push_back(&lane->ctx_.inbox);
+  watermarks_.connect(lanes.front()->watermarks_, inboxes);
   outflow_.messages().connect(std::move(inboxes));
 }
 
@@ -88,7 +89,9 @@ bool Lane::run_once() {
   if (!was_idle_) {
     sources_.limit_prefetch();
     catch_up_checkpoints(ctx_, outflow_.backlog());
+    watermarks_.note_work();
   }
+  if (watermarks_.run()) was_idle_ = false;
   if (ctx_.options.clock.now() >= tick_due_) tick();
   return true;
 }
@@ -165,6 +168,7 @@ void Lane::tick() {
   outflow_.outputs().retry_refused();
   due_.passivate_idle();
   expiry_.tick();
+  watermarks_.tick();
   outflow_.backlog().write();
   write_checkpoints(ctx_, outflow_.backlog());
   if (remote_ != nullptr) remote_->tick();
@@ -194,13 +198,13 @@ void Lane::sleep() {
   if (spin_.count() > 0) {
     const auto until = ctx_.options.clock.now() + spin_;
     while (ctx_.options.clock.now() < until) {
-      if (work()) return;
+      if (work()) return watermarks_.note_work();
     }
   }
   const auto now = ctx_.options.clock.now();
   auto due = tick_due_;
-  for (const auto due_ns :
-       {ctx_.shared_state.timers.next_due_ns(), durable_.next_due_ns(), replicas_.next_due_ns()}) {
+  for (const auto due_ns : {ctx_.shared_state.timers.next_due_ns(), durable_.next_due_ns(),
+                            replicas_.next_due_ns(), watermarks_.next_due_ns()}) {
     if (due_ns) due = std::min(due, Clock::time_point(std::chrono::nanoseconds(*due_ns)));
   }
   const auto timeout =

@@ -35,6 +35,7 @@
 #include "host/lanes/run/scan_run.hpp"
 #include "host/lanes/run/skip_run.hpp"
 #include "host/lanes/run/source_commands.hpp"
+#include "host/lanes/run/watermark_run.hpp"
 
 namespace shoal::lanes {
 
@@ -52,6 +53,8 @@ class Lane {
   // Passes all lanes of the host, indexed by lane number.
   // Requires: called before `start`; no lane is destroyed while another lane's thread runs.
   void connect(const std::vector<Lane*>& lanes);
+  // The board that the connected lanes share. [any-thread]
+  WatermarkBoard& watermarks() const { return watermarks_.board(); }
   // Returns a function that wakes the lane. The function is valid as long as the lane exists.
   std::function<void()> waker() {
     return [this] { put(std::span<const kafka::DeliveryReport>{}); };
@@ -233,6 +236,7 @@ class Lane {
   CrashRun crashes_{ctx_, outflow_, ready_};
   BlockingRun blocking_{ctx_, outflow_, records_, messages_};
   DueTurns due_{ctx_, outflow_};
+  WatermarkRun watermarks_{ctx_, outflow_, sources_};
   ExpiryRun expiry_{ctx_, outflow_, sources_};
   ReplicaRun replicas_{ctx_, outflow_, sources_, messages_};
   ScanRun scans_{ctx_, outflow_};

@@ -19,6 +19,10 @@ std::string rewritten(std::string_view bytes, lanes::Hosts& hosts) {
     const Result<bool> next = reader.value().next(entry);
     if (!next) continue;
     if (!next.value()) return std::string(writer.bytes());
+    if (entry.report) {
+      writer.add(*entry.report);
+      continue;
+    }
     if (entry.is_credit) {
       writer.add(entry.lane, entry.credit);
       continue;

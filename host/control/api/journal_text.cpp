@@ -51,6 +51,8 @@ const char* name_of(journal::RecordKind kind) {
       return "producer";
     case journal::RecordKind::change_times:
       return "change_times";
+    case journal::RecordKind::watermarks:
+      return "watermarks";
   }
   return "unknown";
 }
@@ -261,6 +263,12 @@ struct AddBody {
     add_list(object, "change_times", times.entities, [](const journal::ChangeTime& time) {
       return Json{{"entity", management::percent_encode(time.entity)}, {"changed_ms", time.changed_ms}};
     });
+  }
+  void operator()(const journal::Watermarks& marks) const {
+    object["watermarks"] = {{"epoch", marks.epoch},
+                            {"partitions_ms", marks.partitions_ms},
+                            {"input_ms", marks.input_ms},
+                            {"output_ms", marks.output_ms}};
   }
   void operator()(const journal::Crashes& record) const {
     lanes::CrashList crashes;

@@ -79,6 +79,7 @@ void Checkpoint::begin() {
   begin_ = needs_.log.next();
   needs_.log.append_repeated(journal::CheckpointBegin{});
   needs_.transactions.append_to_checkpoint();
+  if (needs_.watermarks != nullptr) needs_.watermarks->append_to_checkpoint(needs_.log);
   newest_emits_ = needs_.emits.newest();
   if (needs_.last_changes != nullptr) needs_.last_changes->begin_walk();
   if (needs_.remembered != nullptr) needs_.remembered->begin_walk();

@@ -17,6 +17,7 @@
 #include "host/lanes/durable/pending_emits.hpp"
 #include "host/lanes/durable/shard_requests.hpp"
 #include "host/lanes/durable/shard_tells.hpp"
+#include "host/lanes/durable/shard_watermarks.hpp"
 #include "host/lanes/durable/transactional_emits.hpp"
 #include "host/lanes/ledgers/remembered.hpp"
 #include "host/lanes/ledgers/reminders.hpp"
@@ -43,6 +44,7 @@ class Checkpoint {
     Rows& rows;
     Remembered* remembered;               // null unless the type uses "remember entities"
     LastChanges* last_changes = nullptr;  // null unless the type's entities expire
+    const ShardWatermarks* watermarks = nullptr;
   };
 
   Checkpoint(const Needs& needs, std::size_t interval_bytes_min)

@@ -95,6 +95,7 @@ std::uint64_t OpenAsks::add(const Turn& turn, Envelope& ask, const AskStart& sta
   }
   const std::uint64_t number = ++last_number_;
   Open& open = add_open(number);
+  open.event_time_ms = ask.event_time_ms();
   const RetryPlan& retry = start.retry;
   open.deadline_ns = retry.is_set() ? retry.until_ns : ask.deadline_ns();
   open.timeout_ms = (open.deadline_ns - turn.steady_now_ns()) / ns_per_ms;
@@ -205,6 +206,7 @@ void OpenAsks::recovered() {
     recovered_.push_back(number);
     bytes_ += open.content.size();
     const Recovered ask = read_open_ask(open.content);
+    open.event_time_ms = ask.event_time_ms;
     if (!ask.message) {
       ++unrepeatable_;
       continue;
@@ -229,6 +231,15 @@ std::vector<std::string_view> OpenAsks::askers() const {
   for (const auto& [number, open] : open_) ids.push_back(read_open_ask(open.content).asker_id);
   std::ranges::sort(ids);
   return ids;
+}
+
+std::optional<OpenAsks::Recovered> OpenAsks::earliest() const {
+  const Open* found = nullptr;
+  for (const auto& [number, open] : open_) {
+    if (open.event_time_ms >= 0 && (found == nullptr || open.event_time_ms < found->event_time_ms))
+      found = &open;
+  }
+  return found == nullptr ? std::nullopt : std::optional(read_open_ask(found->content));
 }
 
 void OpenAsks::place_recovered(const std::function<AskPlace(const Recovered&)>& place) {

@@ -67,6 +67,8 @@ class OpenAsks {
   std::size_t unrepeatable() const { return unrepeatable_; }
   // Returns the sorted ids of the entities that have open asks. The views are valid until an ask ends.
   std::vector<std::string_view> askers() const;
+  // Returns the open ask with the least event time, or nullopt if none has a time. It visits all asks.
+  std::optional<Recovered> earliest() const;
   // Whether the shard must pause consuming Kafka records because of its open asks.
   bool holds() const {
     return size() >= shard_asks_max || bytes_ >= bytes_max || !recovered_.empty() || is_at_limit(2);
@@ -138,6 +140,7 @@ class OpenAsks {
     std::uint32_t slot = 0;
     bool is_sole_effect = false;
     AskPlace place{};  // set only for a recovered ask
+    std::int64_t event_time_ms = no_event_time;
   };
 
   using Table = std::map<std::uint64_t, Open>;  // keyed by ask number

@@ -39,10 +39,10 @@ ShardJournal::ShardJournal(Options options)
       recorder_(make_recorder(options_, next_)),
       dead_letters_({options_.type->number, options_.dead_letter_routes, options_.turn, next_, positions_,
                      *recorder_, options_.takes_events, [this](const Turn& turn) { add_part(turn); }}),
-      checkpoint_(
-          {appender_, ownership_, positions_.logged(), emits_, transactions_, tells_, asks_, requests_,
-           reminders_, rows_, options_.remembers ? &remembered_.entities() : nullptr, last_changes_.get()},
-          options_.checkpoint_bytes) {}
+      checkpoint_({appender_, ownership_, positions_.logged(), emits_, transactions_, tells_, asks_,
+                   requests_, reminders_, rows_, options_.remembers ? &remembered_.entities() : nullptr,
+                   last_changes_.get(), &watermarks_},
+                  options_.checkpoint_bytes) {}
 
 // A reader's answers must not make the host's own shards reject requests.
 void ShardJournal::begin_reading_ahead() {
@@ -162,6 +162,7 @@ void ShardJournal::clear_parts() {
   reminders_.clear();
   rows_.clear();
   remembered_.clear();
+  watermarks_ = {};
   if (last_changes_) last_changes_->clear();
   next_.discard();
   recorder_->drop_staged_states();
@@ -467,6 +468,13 @@ void ShardJournal::append_unlogged(std::int64_t now_ns) {
 void ShardJournal::append_progress() {
   flush();
   if (positions_.has_unlogged()) recorder_->append_staged();
+}
+
+// A record whose position was not logged would run again after a crash, and be late.
+void ShardJournal::append_watermarks(const Watermarks& next) {
+  append_progress();
+  watermarks_.append(appender_, next);
+  ++appended_at_tick_;  // the shard may still be idle
 }
 
 // The state may come from a staged turn. That turn's record goes first, or a crash could leave the state

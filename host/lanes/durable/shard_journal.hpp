@@ -33,6 +33,7 @@
 #include "host/lanes/durable/remembered_log.hpp"
 #include "host/lanes/durable/shard_requests.hpp"
 #include "host/lanes/durable/shard_tells.hpp"
+#include "host/lanes/durable/shard_watermarks.hpp"
 #include "host/lanes/durable/state_recorder.hpp"
 #include "host/lanes/durable/transactional_emits.hpp"
 #include "host/lanes/ledgers/reminders.hpp"
@@ -112,6 +113,8 @@ class ShardJournal {
   Reminders& reminders() { return reminders_; }
   Rows& rows() { return rows_; }
   CrashLog& crashes() { return crashes_; }
+  ShardWatermarks& watermarks() { return watermarks_; }
+  const ShardWatermarks& watermarks() const { return watermarks_; }
   // Null unless the type's entities expire.
   LastChanges* last_changes() const { return last_changes_.get(); }
   // Null unless the type is replicated and the shard has claimed its log.
@@ -280,6 +283,10 @@ class ShardJournal {
   void append_unlogged(std::int64_t now_ns);
   // Appends whatever the turns so far have left unlogged, so that the next owner does not repeat them.
   void append_progress();
+  // Appends new watermarks, behind all turns so far. Requires: `is_open()`.
+  void append_watermarks(const Watermarks& next);
+  // Appends a record that begins this epoch without watermarks. Requires: `is_open()`.
+  void set_epoch(std::uint64_t epoch) { append_watermarks({.epoch = epoch}); }
   void append_snapshot(const journal::StoredState& state);
   // See Checkpoint::try_end.
   bool try_end_checkpoint();
@@ -318,6 +325,7 @@ class ShardJournal {
   Reminders reminders_{options_.row_budget.get()};
   Rows rows_{Rows::Options{options_.row_budget.get()}};
   RememberedLog remembered_;
+  ShardWatermarks watermarks_;
   NextRecord next_;
   std::unique_ptr<Recorder> recorder_;
   DeadLetterEmits dead_letters_;

@@ -44,6 +44,8 @@ void Recovery::replay(Turn& turn, const journal::Record& record, std::string_vie
     journal.emits().replay_done(renew->emits_done);
   } else if (const auto* producer = std::get_if<journal::Producer>(&record.body)) {
     journal.transactions().replay(*producer);
+  } else if (const auto* watermarks = std::get_if<Watermarks>(&record.body)) {
+    journal.watermarks().replay(*watermarks);
   }
 }
 

@@ -87,6 +87,8 @@ void LaneGroup::wake() {
   for (const auto& lane : lanes_) lane->put(std::span<const kafka::DeliveryReport>{});
 }
 
+const WatermarkBoard& LaneGroup::watermarks() const { return lanes_.front()->watermarks(); }
+
 Result<void> LaneGroup::admit_type(const modules::EntityType& type, std::uint32_t shard_count) const {
   if (!admit_) return success();
   return admit_(type.name, shard_count);

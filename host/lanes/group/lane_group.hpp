@@ -50,6 +50,7 @@ struct ShardOpening {
 class Lane;
 class RemoteReceiver;
 class SourceReader;
+class WatermarkBoard;
 struct TypePlan;
 
 class LaneGroup {
@@ -72,6 +73,7 @@ class LaneGroup {
   void join();  // [control]
   // Makes every lane start a round.
   void wake();
+  const WatermarkBoard& watermarks() const;
 
   std::uint32_t count() const { return static_cast<std::uint32_t>(lanes_.size()); }
   Lane& lane(LaneIndex index) { return *lanes_[index.value]; }

@@ -51,11 +51,22 @@ Result<void> RemoteReceiver::receive(std::uint64_t from, std::string_view bytes)
   for (std::size_t lane = 0; lane < lanes_.size(); ++lane) {
     if (message_batches_[lane] != nullptr) lanes_[lane]->put_remote(std::move(message_batches_[lane]));
   }
+  if (!reports_.empty() && lanes_.front()->watermarks().merge(reports_, options.clock.steady_ns())) {
+    for (Lane* lane : lanes_) lane->put(std::span<const kafka::DeliveryReport>{});
+  }
+  reports_.clear();
   return outcome;
 }
 
 // A credit is a task, since a lane that waits for one takes no message batches.
 Result<void> RemoteReceiver::take(const Catalogue& catalogue, const LaneAddress& from, SectionEntry& entry) {
+  if (entry.report) {
+    // The sender may have opened the type before this host. It repeats the report.
+    const Catalogue::Entry* type = catalogue.find(entry.report->type);
+    if (type != nullptr && entry.report->shard.value < type->placement->shard_count())
+      reports_.push_back(*entry.report);
+    return success();
+  }
   if (entry.is_credit) {
     SHOAL_TRY(lane, own_lane(entry.lane));
     lanes_[lane]->put([host = from.host, credit = entry.credit](Lane& self) { self.credit(host, credit); });

@@ -42,6 +42,7 @@ class RemoteReceiver {
   std::vector<std::unique_ptr<MessageBatch>>
       message_batches_;  // the current section's batches, indexed by lane; may be null
   std::size_t section_bytes_ = 0;
+  std::vector<WatermarkReport> reports_;  // of the current section
 
   std::mutex mutex_;  // guards the following members
   std::shared_ptr<const Catalogue> catalogue_ = std::make_shared<Catalogue>();

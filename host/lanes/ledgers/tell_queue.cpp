@@ -1,5 +1,7 @@
 #include "host/lanes/ledgers/tell_queue.hpp"
 
+#include <algorithm>
+
 #include "shoal/base/assert.hpp"
 
 namespace shoal::lanes {
@@ -13,7 +15,7 @@ constexpr std::size_t compacted_at_once = 64;
   journal::FieldSize size;
   journal::put_tell(size, tell);
   const std::size_t at = bytes_.size();
-  tells_.push_back({begin_ + at, cause, 0});
+  tells_.push_back({begin_ + at, cause, 0, tell.event_time_ms < 0 ? INT64_MAX : tell.event_time_ms});
   bytes_.resize(at + size.bytes());
   journal::FieldWriter writer(bytes_.data() + at);
   journal::put_tell(writer, tell);
@@ -49,6 +51,12 @@ std::string_view TellQueue::encoded(std::size_t index, std::size_t count) const 
   SHOAL_ASSERT(index <= size() && count <= size() - index);
   const std::size_t from = offset_of(index);
   return std::string_view(bytes_).substr(from - begin_, offset_of(index + count) - from);
+}
+
+std::int64_t TellQueue::earliest_ms() const {
+  std::int64_t time_ms = INT64_MAX;
+  for (std::size_t at = first_; at < tells_.size(); ++at) time_ms = std::min(time_ms, tells_[at].time_ms);
+  return time_ms;
 }
 
 void TellQueue::set_record(std::size_t index, journal::Sequence record) {

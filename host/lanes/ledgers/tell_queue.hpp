@@ -33,6 +33,8 @@ class TellQueue {
   StoredTell at(std::size_t index) const;
   // Returns the encoding of `count` tells, from `index` on.
   std::string_view encoded(std::size_t index, std::size_t count) const;
+  // Returns the least event time, or INT64_MAX if no tell has one. It visits all tells.
+  std::int64_t earliest_ms() const;
 
   std::uint64_t cause(std::size_t index) const { return tells_[first_ + index].cause; }
   void set_cause(std::size_t index, std::uint64_t cause) { tells_[first_ + index].cause = cause; }
@@ -49,6 +51,7 @@ class TellQueue {
     std::size_t at;  // the offset of the tell's bytes, counted over all bytes ever pushed
     std::uint64_t cause;
     std::uint64_t record;  // 0 until the tell is logged
+    std::int64_t time_ms;  // INT64_MAX if the tell has no event time
   };
 
   std::size_t offset_of(std::size_t index) const {

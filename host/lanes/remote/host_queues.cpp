@@ -92,6 +92,18 @@ std::size_t HostQueues::flush(std::int64_t now_ns) {
   return sent;
 }
 
+void HostQueues::broadcast(std::span<const WatermarkReport> reports) {
+  while (!reports.empty()) {
+    writer_.begin(0);
+    for (; !reports.empty() && writer_.bytes().size() < section_bytes; reports = reports.subspan(1))
+      writer_.add(reports.front());
+    for (const HostIndex host : options_.members->reachable()) {
+      const std::shared_ptr<HostLink>& link = queue_of(host).link;
+      if (link != nullptr && link->is_open()) link->send(writer_.bytes());
+    }
+  }
+}
+
 // Writes envelopes until the section is full or `bytes_max` is reached. Returns the offset of the remainder.
 [[gnu::flatten]] std::size_t HostQueues::write(Backlog& backlog, std::size_t bytes_max) {
   const std::size_t end = backlog.first + std::min(backlog.bytes(), bytes_max);

@@ -17,6 +17,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <span>
 #include <vector>
 
 #include "host/lanes/messages/message_batch.hpp"
@@ -57,6 +58,8 @@ class HostQueues {
   bool is_all_taken() const;
   // Whether the host has consumed all messages that were sent to it.
   bool has_taken_sent(HostIndex host) { return queue_of(host).sent_bytes == 0; }
+  // Sends the reports to all reachable members at once. They are dropped for a member whose link is full.
+  void broadcast(std::span<const WatermarkReport> reports);
   // Whether data is waiting for the transport, which does not signal when it has capacity again.
   bool needs_retry() const;
 

@@ -24,6 +24,7 @@ constexpr std::size_t entry_numbers_bytes_max = 256;
 // The kinds below it are those of EnvelopeKind.
 constexpr std::uint8_t credit_kind = 12;
 static_assert(static_cast<std::uint8_t>(EnvelopeKind::forwarded) + 1 == credit_kind);
+constexpr std::uint8_t watermarks_kind = 13;
 
 constexpr std::uint32_t only_if_active_bit = 1;
 constexpr std::uint32_t from_host_bit = 2;
@@ -86,6 +87,18 @@ AskId take_ask_id(journal::FieldReader& fields) {
   id.is_logged = (flags & 2U) != 0;
   id.is_retrying = (flags & 4U) != 0;
   return id;
+}
+
+std::optional<WatermarkReport> read_report(std::string_view bytes) {
+  journal::FieldReader fields(bytes);
+  const WatermarkReport report{
+      TypeNumber{fields.number_of<std::uint32_t>()}, ShardId{fields.number_of<std::uint32_t>()},
+      Watermarks{fields.number(), fields.signed_number(), fields.signed_number(), fields.signed_number()},
+      fields.number() != 0, fields.number() != 0};
+  const Watermarks& marks = report.watermarks;
+  const bool is_valid = fields.ok() && std::min(marks.partitions_ms, marks.output_ms) >= no_watermark &&
+                        marks.output_ms <= marks.input_ms;
+  return is_valid ? std::optional(report) : std::nullopt;
 }
 
 bool has_what_its_kind_needs(const EnvelopeParts& parts) {
@@ -188,6 +201,21 @@ void SectionWriter::add(std::uint16_t to_lane, const Credit& credit) {
   end_entry(fields.end());
 }
 
+void SectionWriter::add(const WatermarkReport& report) {
+  char* const first = begin_entry(0);
+  first[-1] = static_cast<char>(watermarks_kind);
+  journal::FieldWriter fields(first);
+  const Watermarks& marks = report.watermarks;
+  fields.put(report.type.value);
+  fields.put(report.shard.value);
+  fields.put(marks.epoch);
+  for (const std::int64_t time_ms : {marks.partitions_ms, marks.input_ms, marks.output_ms})
+    journal::put_signed(fields, time_ms);
+  fields.put(report.is_memory_full ? 1U : 0U);
+  fields.put(report.has_stash ? 1U : 0U);
+  end_entry(fields.end());
+}
+
 Result<SectionReader> SectionReader::open(std::string_view bytes, Hosts& hosts, std::int64_t now_ns) {
   if (bytes.size() < section_header_bytes) return unreadable("a section is truncated");
   if (const auto version = journal::load<std::uint8_t>(bytes.data()); version != section_version) {
@@ -211,9 +239,13 @@ Result<bool> SectionReader::next(SectionEntry& entry) {
     const auto kind = journal::load<std::uint8_t>(rest_.data() + entry_header_bytes - 1);
     const std::string_view bytes = rest_.substr(entry_header_bytes, size - entry_header_bytes);
     rest_.remove_prefix(size);
-    if (kind > credit_kind) continue;
+    if (kind > watermarks_kind) continue;
     entry.is_credit = kind == credit_kind;
-    if (entry.is_credit) {
+    entry.report.reset();
+    if (kind == watermarks_kind) {
+      entry.report = read_report(bytes);
+      if (entry.report) return true;
+    } else if (entry.is_credit) {
       journal::FieldReader fields(bytes);
       entry.lane = fields.number_of<std::uint16_t>();
       entry.credit.bytes = fields.number_of<std::uint32_t>();

@@ -3,12 +3,14 @@
 // They do no I/O, and the caller passes the time.
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include "host/lanes/messages/envelope.hpp"
 #include "host/lanes/messages/hosts.hpp"
 #include "host/lanes/messages/message_batch.hpp"
+#include "host/lanes/telemetry/watermark_board.hpp"
 #include "shoal/base/result.hpp"
 
 namespace shoal::lanes {
@@ -25,6 +27,7 @@ class SectionWriter {
   // Requires: the envelope's kind is not `incompatible`.
   void add(const Envelope& envelope);
   void add(std::uint16_t to_lane, const Credit& credit);
+  void add(const WatermarkReport& report);
 
   // The result is valid until the next call of any method.
   std::string_view bytes() const { return {bytes_.data() + first_byte, size_ - first_byte}; }
@@ -57,6 +60,7 @@ struct SectionEntry {
   DecisionStamp decision = 0;
   TellMark tell;
   AskId ask_id;
+  std::optional<WatermarkReport> report;  // if it is set, the entry is neither a credit nor an envelope
 };
 
 // Decodes a section from another host. The reader checks sizes, ranges and the required fields of each

@@ -97,6 +97,25 @@ std::size_t LaneSources::sources_without_partition(const Shard& shard) const {
   return sources;
 }
 
+std::vector<std::uint32_t> LaneSources::partition_counts(const LaneType& type) const {
+  const TypePolicy& policy = type.plan.policy;
+  std::vector<std::uint32_t> counts(type.shards.size());
+  std::size_t started = 0;
+  for (const auto& [source, outline] : outlines_) {
+    if (outline.type != type.name->number || outline.definition != policy.definition) continue;
+    ++started;
+    for (const auto& [topic, count] : outline.partition_counts) {
+      for (std::uint32_t number = 0; number < count && !outline.is_partial; ++number)
+        ++counts[number % counts.size()];
+    }
+  }
+  for (const auto& numbers : policy.partial_sources) {
+    for (const std::uint32_t number : numbers) ++counts[number % counts.size()];
+  }
+  if (started < policy.source_count + policy.partial_sources.size()) std::ranges::fill(counts, 0);
+  return counts;
+}
+
 bool LaneSources::may_feed(const Shard& shard, std::string_view source, const std::string& topic) const {
   std::size_t started = 0;
   for (const auto& [index, outline] : outlines_) {

@@ -34,6 +34,9 @@ class LaneSources {
   void set_outline(SourceOutline outline);
   // Counts the started sources whose topics have too few partitions for the shard to read one.
   std::size_t sources_without_partition(const Shard& shard) const;
+  // Counts the partitions that each of the type's shards has to read, on whichever host. All counts are 0
+  // until each source of the type has started.
+  std::vector<std::uint32_t> partition_counts(const LaneType& type) const;
   // Whether the named source gives the shard a partition of the topic, or may do so once it has started.
   bool may_feed(const Shard& shard, std::string_view source, const std::string& topic) const;
   // The earliest SourceOutline::forwarded_until_ms of the sources of the shard's type.

@@ -66,6 +66,7 @@ class RemoteRouter {
     return queues_.is_busy() || !local_.empty() || !refused_.empty() || has_ended_tells();
   }
   std::vector<Refusal> take_refused() { return std::exchange(refused_, {}); }
+  void broadcast(std::span<const WatermarkReport> reports) { queues_.broadcast(reports); }
 
   // --- Receiving
   // Called when the lane starts on a batch from another host.

@@ -1,0 +1,51 @@
+#pragma once
+// ShardWatermarks holds the watermarks in a durable shard's log (see ../watermarks.md). New values take
+// effect in the shard when they are appended, so they precede the alarms that they fire. Other shards may
+// learn them only after the commit.
+//
+// An instance is owned by the shard's journal and used only on the shard's lane (worker thread).
+
+#include <cstdint>
+
+#include "host/lanes/durable/log_appender.hpp"
+#include "host/lanes/telemetry/watermark_board.hpp"
+
+namespace shoal::lanes {
+
+class ShardWatermarks {
+ public:
+  // What alignment needs to know of the shard's pipeline. It is not logged.
+  struct Pipeline {
+    std::int64_t output_ms = no_watermark;  // the least published output watermark of all its shards
+    bool is_memory_full = false;            // the memory for rows is full on some host
+  };
+
+  const Watermarks& logged() const { return logged_; }
+  // Alarms below this time may fire, and timed input below it is late.
+  std::int64_t input_ms() const { return logged_.input_ms; }
+  std::uint64_t epoch() const { return logged_.epoch; }
+  bool is_resetting() const { return logged_.is_resetting(); }
+  // The sequence number whose commit allows publishing `logged()`.
+  std::uint64_t sequence() const { return sequence_; }
+
+  std::int64_t pipeline_ms() const { return pipeline_.output_ms; }
+  bool is_memory_full() const { return pipeline_.is_memory_full; }
+  void set_pipeline(const Pipeline& pipeline) { pipeline_ = pipeline; }
+
+  void replay(const Watermarks& record) { logged_ = record; }
+  void append(LogAppender& log, const Watermarks& next) {
+    logged_ = next;
+    sequence_ = log.next().value;
+    log.append(logged_);
+  }
+  void append_to_checkpoint(LogAppender& log) const {
+    if (logged_ != Watermarks{}) log.append_repeated(logged_);
+  }
+
+ private:
+  Watermarks logged_;
+  std::uint64_t sequence_ = 0;
+  Pipeline pipeline_;
+};
+
+}  // namespace shoal::lanes

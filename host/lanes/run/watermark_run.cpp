@@ -1,0 +1,249 @@
+#include "host/lanes/run/watermark_run.hpp"
+
+#include <algorithm>
+#include <span>
+#include <utility>
+
+#include "host/lanes/run/lane_checkpoints.hpp"
+
+namespace shoal::lanes {
+
+namespace {
+
+constexpr std::int64_t sweep_pause_ns = 5 * ns_per_ms;
+// The pause after a sweep that has logged something. It limits the log's growth, and each stage's latency.
+constexpr std::int64_t logging_sweep_pause_ns = 25 * ns_per_ms;
+
+// Reads the board's table for one epoch. Values from other epochs promise nothing.
+class EpochTable {
+ public:
+  EpochTable(const WatermarkBoard::Table& table, std::uint64_t epoch) : table_(table), epoch_(epoch) {}
+
+  Watermarks at(TypeNumber type, ShardId shard) const {
+    const auto found = table_.find(type);
+    if (found == table_.end() || shard.value >= found->second.size()) return {};
+    const Watermarks& known = found->second[shard.value];
+    return known.epoch == epoch_ ? known : Watermarks{};
+  }
+
+  InputBound least_output(const Catalogue& catalogue, std::span<const TypeNumber> types) const {
+    InputBound least{InputBound::Kind::upstream, INT64_MAX};
+    for (const TypeNumber type : types) {
+      const Catalogue::Entry* entry = catalogue.find(type);
+      if (entry == nullptr) return {least.kind, no_watermark, type};
+      for (ShardId shard{0}; shard.value < entry->placement->shard_count(); ++shard.value) {
+        const std::int64_t time_ms = at(type, shard).output_ms;
+        if (time_ms < least.time_ms) least = {least.kind, time_ms, type, shard};
+      }
+    }
+    return least;
+  }
+
+  // Only the shards that read partitions count.
+  InputBound least_partitions(TypeNumber type, std::span<const std::uint32_t> partition_counts) const {
+    InputBound least;
+    for (ShardId shard{0}; shard.value < partition_counts.size(); ++shard.value) {
+      if (partition_counts[shard.value] == 0) continue;
+      const std::int64_t time_ms = at(type, shard).partitions_ms;
+      if (least.kind == InputBound::Kind::sources || time_ms < least.time_ms)
+        least = {InputBound::Kind::partitions, time_ms, type, shard};
+    }
+    return least;
+  }
+
+ private:
+  const WatermarkBoard::Table& table_;
+  std::uint64_t epoch_;
+};
+
+// Returns the epoch that the last complete reset of any of these types has begun.
+std::uint64_t newest_epoch_of(const WatermarkBoard::Table& table, std::span<const TypeNumber> types) {
+  std::uint64_t epoch = 0;
+  for (const auto& [type, shards] : table) {
+    if (std::ranges::count(types, type) == 0) continue;
+    for (const Watermarks& known : shards) {
+      if (!known.is_resetting()) epoch = std::max(epoch, known.epoch);
+    }
+  }
+  return epoch;
+}
+
+// The search ends at a hold that keeps the output watermark where it is, since tells and asks may be many.
+OutputHold output_hold_of(ShardJournal& journal, std::int64_t input_ms) {
+  using enum OutputHold::Kind;
+  const std::int64_t output_ms = journal.watermarks().logged().output_ms;
+  OutputHold hold{input, input_ms};
+  for (const auto& [target, window] : journal.tells().windows().all()) {
+    if (hold.time_ms <= output_ms) break;
+    if (window.forwards()) continue;  // those hold the watermarks of their partitions
+    if (const std::int64_t time_ms = window.queue.earliest_ms(); time_ms < hold.time_ms)
+      hold = {tell, time_ms, journal::type_number(window.type), window.shard};
+  }
+  if (hold.time_ms <= output_ms) return hold;
+  if (const auto open = journal.asks().earliest(); open && open->event_time_ms < hold.time_ms)
+    hold = {.kind = ask, .time_ms = open->event_time_ms, .entity = std::string(open->asker_id)};
+  return hold;
+}
+
+}  // namespace
+
+// What is the same for all shards of a type.
+struct WatermarkRun::TypeView {
+  struct OwnPartitions {
+    std::uint32_t count = 0;
+    std::int64_t time_ms = INT64_MAX;
+  };
+
+  const TypePolicy& policy;
+  std::uint64_t epoch = 0;
+  InputBound upstream{};
+  std::int64_t pipeline_ms = no_watermark;
+  std::optional<InputBound> all_partitions{};     // nullopt if the type has no source
+  std::vector<std::uint32_t> partition_counts{};  // see LaneSources::partition_counts
+  std::vector<OwnPartitions> own{};               // what this lane reads, by shard
+};
+
+void WatermarkRun::connect(const WatermarkRun& first, std::vector<Inbox*> inboxes) {
+  board_ = first.board_;
+  inboxes_ = std::move(inboxes);
+}
+
+bool WatermarkRun::advance() {
+  const std::int64_t now_ns = ctx_.steady_ns();
+  publish(now_ns);
+  if (board_->version() != version_) is_stale_ = true;
+  if (!is_stale_ || now_ns < sweep_due_ns_) return false;
+  is_stale_ = false;
+  const std::uint64_t version = board_->version();
+  const bool has_news = std::exchange(version_, version) != version;
+  if (has_news) table_ = board_->table();
+  const bool has_logged = !ctx_.is_draining() && ctx_.log->has_capacity() && sweep(now_ns);
+  if (has_logged) commit_checkpoints(ctx_);
+  sweep_due_ns_ = now_ns + (has_logged ? logging_sweep_pause_ns : sweep_pause_ns);
+  return has_logged || has_news;
+}
+
+// Returns true if anything was logged.
+bool WatermarkRun::sweep(std::int64_t now_ns) {
+  bool has_logged = false;
+  for (const LaneType& type : ctx_.shards.types()) {
+    if (!type.plan.policy.is_timed) continue;
+    const TypeView view = view_of(type);
+    type.for_each_shard([&](Shard& shard) {
+      if (!shard.may<Work::upkeep>()) return;
+      has_logged |= sweep(view, shard);
+      ShardWatermarks& own = shard.journal()->watermarks();
+      own.set_pipeline(
+          {own.epoch() == view.epoch ? view.pipeline_ms : no_watermark, board_->is_memory_full(now_ns)});
+    });
+  }
+  return has_logged;
+}
+
+bool WatermarkRun::sweep(const TypeView& view, Shard& shard) {
+  ShardJournal& journal = *shard.journal();
+  if (shard.flags().is_leaving || journal.committed() < journal.watermarks().sequence()) return false;
+  const Watermarks logged = journal.watermarks().logged();
+  const ShardTimeStatus status = status_of(view, shard);
+  const Watermarks& next = status.watermarks;
+  // No other shard depends on the input watermark, so it is logged for its own sake only to fire an alarm.
+  const bool fires = next.input_ms > logged.input_ms;
+  const bool logs = fires || next.epoch != logged.epoch || next.partitions_ms > logged.partitions_ms ||
+                    next.output_ms > logged.output_ms;
+  if (logs) journal.append_watermarks(next);
+  // The board also lacks the values of a shard that has just recovered, or has been reset.
+  if (logs || EpochTable(table_, logged.epoch).at(status.type, status.shard) != logged)
+    unpublished_.emplace_back(status.type, status.shard);
+  return logs;
+}
+
+WatermarkRun::TypeView WatermarkRun::view_of(const LaneType& type) const {
+  const TypePolicy& policy = type.plan.policy;
+  TypeView view{policy, newest_epoch_of(table_, policy.pipeline)};
+  const EpochTable table(table_, view.epoch);
+  view.upstream = table.least_output(ctx_.catalogue, policy.upstream);
+  view.pipeline_ms = table.least_output(ctx_.catalogue, policy.pipeline).time_ms;
+  if (policy.source_count == 0 && policy.partial_sources.empty()) return view;
+  view.partition_counts = sources_.partition_counts(type);
+  view.all_partitions = table.least_partitions(type.name->number, view.partition_counts);
+  view.own.resize(type.shards.size());
+  for (const auto& reader : sources_.readers()) {
+    if (reader->plan().type != type.name->number) continue;
+    for (const auto& partition : reader->partitions()) {
+      TypeView::OwnPartitions& own = view.own[partition->shard().id().value];
+      own = {own.count + 1, std::min(own.time_ms, no_watermark)};
+    }
+  }
+  return view;
+}
+
+// Returns the watermarks that the shard may log now, and what limits them.
+ShardTimeStatus WatermarkRun::status_of(const TypeView& view, const Shard& shard) const {
+  ShardTimeStatus status{shard.type_number(), shard.id(), shard.journal()->watermarks().logged()};
+  Watermarks& next = status.watermarks;
+  if (next.is_resetting() || next.epoch > view.epoch) {
+    status.bound.kind = InputBound::Kind::reset;
+    return status;
+  }
+  next.epoch = view.epoch;  // the type may have joined its pipeline after a reset
+  status.bound = view.upstream;
+  if (view.all_partitions) {
+    InputBound records = *view.all_partitions;
+    if (const std::uint32_t count = view.partition_counts[shard.id().value]; count > 0) {
+      const TypeView::OwnPartitions& own = view.own[shard.id().value];
+      if (own.count >= count) next.partitions_ms = std::max(next.partitions_ms, own.time_ms);
+      if (!view.policy.may_forward || next.partitions_ms <= records.time_ms)
+        records = {InputBound::Kind::partitions, next.partitions_ms, status.type, status.shard};
+    }
+    if (records.time_ms <= status.bound.time_ms) status.bound = records;
+  }
+  next.input_ms = std::max(next.input_ms, status.bound.time_ms);
+  status.hold = output_hold_of(*shard.journal(), next.input_ms);
+  next.output_ms = std::max(next.output_ms, status.hold.time_ms);
+  return status;
+}
+
+// A replaced owner lacks its successor's alarms and tells. It cannot commit, and so publishes nothing new.
+void WatermarkRun::publish(std::int64_t now_ns) {
+  reports_.clear();
+  std::erase_if(unpublished_, [this](const ShardKey& key) {
+    const Shard* shard = ctx_.shards.find(key.first, key.second);
+    if (shard == nullptr || !shard->is_durable() || !shard->is_open()) return true;
+    const ShardWatermarks& own = shard->journal()->watermarks();
+    if (shard->journal()->committed() < own.sequence()) return false;
+    const auto& budget = ctx_.shards.find(key.first)->plan.policy.row_budget;
+    reports_.push_back({key.first, key.second, own.logged(), budget != nullptr && budget->is_full()});
+    return true;
+  });
+  if (reports_.empty()) return;
+  if (RemoteRouter* remote = outflow_.messages().remote()) remote->broadcast(reports_);
+  if (!board_->merge(reports_, now_ns)) return;
+  for (Inbox* inbox : inboxes_) {
+    if (inbox != &ctx_.inbox) inbox->put(std::span<const kafka::DeliveryReport>{});
+  }
+}
+
+void WatermarkRun::tick() {
+  const auto is_timed = [](const LaneType& type) { return type.plan.policy.is_timed; };
+  const bool was_on = std::exchange(is_on_, std::ranges::any_of(ctx_.shards.types(), is_timed));
+  if (!is_on_ && !was_on) return;
+  is_stale_ = true;
+  const bool repeats = ctx_.steady_ns() >= repeat_due_ns_;
+  if (repeats) {
+    repeat_due_ns_ = ctx_.steady_ns() + watermark_repeat_ns;
+    unpublished_.clear();
+  }
+  std::vector<ShardTimeStatus> statuses;
+  for (const LaneType& type : ctx_.shards.types()) {
+    if (!is_timed(type)) continue;
+    const TypeView view = view_of(type);
+    type.for_each_shard([&](const Shard& shard) {
+      if (!shard.is_open()) return;
+      statuses.push_back(status_of(view, shard));
+      if (repeats) unpublished_.emplace_back(shard.type_number(), shard.id());
+    });
+  }
+  board_->show(ctx_.options.index, std::move(statuses));
+}
+
+}  // namespace shoal::lanes

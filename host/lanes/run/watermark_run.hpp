@@ -1,0 +1,65 @@
+#pragma once
+// WatermarkRun advances the watermarks of the timed shards of one lane (worker thread). A *sweep* computes
+// them and logs those that have risen. After the commit, they are published on the host's WatermarkBoard and
+// sent to the other members. ../watermarks.md describes the protocol.
+//
+// Only that lane, which owns the object, uses it.
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <vector>
+
+#include "host/lanes/run/lane_sources.hpp"
+#include "host/lanes/send/outflow.hpp"
+#include "host/lanes/telemetry/watermark_board.hpp"
+
+namespace shoal::lanes {
+
+class WatermarkRun {
+ public:
+  WatermarkRun(LaneContext& ctx, Outflow& outflow, LaneSources& sources)
+      : ctx_(ctx), outflow_(outflow), sources_(sources) {}
+
+  // Shares the board of the host's first lane. `inboxes` are those of all lanes.
+  void connect(const WatermarkRun& first, std::vector<Inbox*> inboxes);
+  WatermarkBoard& board() const { return *board_; }  // [any-thread]
+
+  // Notes that the lane has done something that may let a watermark rise.
+  void note_work() { is_stale_ = true; }
+  // Publishes and sweeps, as far as that is due. Returns true if the lane may have new work.
+  // Requires: no turn is running.
+  bool run() { return is_on_ && advance(); }
+  // Updates the statuses on the board, and repeats the reports.
+  void tick();
+  // When the next sweep is due, on the steady clock.
+  std::optional<std::int64_t> next_due_ns() const {
+    return is_on_ && is_stale_ ? std::optional(sweep_due_ns_) : std::nullopt;
+  }
+
+ private:
+  struct TypeView;
+
+  bool advance();
+  bool sweep(std::int64_t now_ns);
+  bool sweep(const TypeView& view, Shard& shard);
+  TypeView view_of(const LaneType& type) const;
+  ShardTimeStatus status_of(const TypeView& view, const Shard& shard) const;
+  void publish(std::int64_t now_ns);
+
+  LaneContext& ctx_;
+  Outflow& outflow_;
+  LaneSources& sources_;
+  std::shared_ptr<WatermarkBoard> board_ = std::make_shared<WatermarkBoard>();
+  std::vector<Inbox*> inboxes_;
+  WatermarkBoard::Table table_;  // the board's, as of `version_`
+  std::uint64_t version_ = 0;
+  std::vector<ShardKey> unpublished_;  // the shards to report once their watermarks are committed
+  std::vector<WatermarkReport> reports_;
+  std::int64_t sweep_due_ns_ = 0;
+  std::int64_t repeat_due_ns_ = 0;
+  bool is_on_ = false;  // the lane has a timed type
+  bool is_stale_ = false;
+};
+
+}  // namespace shoal::lanes
