@@ -326,8 +326,8 @@ Result<void> Host::make_lanes() {
   }
   lanes_ = std::make_unique<lanes::LaneGroup>(
       std::move(made),
-      [this,
-       rows = std::make_shared<lanes::RowBudget>(budget_.row_bytes())](const modules::EntityType& type) {
+      [this, rows = std::make_shared<lanes::RowBudget>(budget_.row_bytes(), budget_.row_overdraft_bytes())](
+          const modules::EntityType& type) {
         const auto config = current_.get();
         auto policy = control::type_policy(*config, type);
         if (!policy) return policy;

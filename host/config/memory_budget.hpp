@@ -43,6 +43,8 @@ class MemoryBudget {
   std::size_t store_cache_bytes() const;
   // For the host: rows and reminders. Their percentage applies to the whole limit.
   std::uint64_t row_bytes() const { return limit_bytes_ / 100 * row_percent_; }
+  // For the host: by how much the rows of timed types may exceed that.
+  std::uint64_t row_overdraft_bytes() const { return (limit_bytes_ - row_bytes()) / 4; }
   // For each type: the window that deduplicates requests.
   std::size_t request_window_bytes(const EntityType& type) const;
 

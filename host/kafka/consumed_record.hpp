@@ -53,6 +53,7 @@ inline shoal_record record_of(rd_kafka_message_t* message, std::size_t topic_siz
       null_bytes,
       null_bytes,
       0,
+      SHOAL_TIMING_NONE,
       0,
   };
 }

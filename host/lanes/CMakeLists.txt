@@ -197,6 +197,7 @@ shoal_library(shoal_lanes PRECOMPILED lanes
     turns/turn_capture.cpp
     turns/turn_effects.cpp
     turns/turn_identity.cpp
+    turns/turn_timing.cpp
   LINKS shoal_config shoal_journal shoal_kafka shoal_envelopes shoal_management_routes shoal_modules
         shoal_process spdlog::spdlog Threads::Threads)
 target_link_libraries(shoal_lanes PRIVATE PkgConfig::ZSTD)

@@ -44,13 +44,25 @@ class Behaviour {
 
   // Whether the message with this index can supply the id of its entity.
   bool names_entity(std::uint32_t index) const {
-    return table_.size >= sizeof(shoal_entity_type) && table_.entity_id != nullptr &&
+    return table_.size > offsetof(shoal_entity_type, entity_id) && table_.entity_id != nullptr &&
            (message(index).flags & SHOAL_MESSAGE_TYPE_NAMES_ENTITY) != 0;
   }
   // Requires: `names_entity(index)`.
   shoal_status entity_id(std::uint32_t index, shoal_bytes body, const shoal_writer* id,
                          const shoal_writer* error) const {
     return table_.entity_id(state_, index, body, id, error);
+  }
+
+  // Whether the message with this index can supply its event time.
+  bool has_event_time(std::uint32_t index) const {
+    return table_.size > offsetof(shoal_entity_type, event_time) && table_.event_time != nullptr &&
+           (message(index).flags & SHOAL_MESSAGE_TYPE_HAS_TIME) != 0;
+  }
+  // Sets `time_ms`, which is negative if the message has no time. Unless `id` is null, the same decoding also
+  // does the work of `entity_id`. Requires: `has_event_time(index)`.
+  shoal_status event_time(std::uint32_t index, shoal_bytes body, std::int64_t& time_ms,
+                          const shoal_writer* id, const shoal_writer* error) const {
+    return table_.event_time(state_, index, body, &time_ms, id, error);
   }
 
   shoal_status construct(void* slot, const shoal_turn* turn) const {
@@ -67,6 +79,9 @@ class Behaviour {
   bool takes_timers() const { return table_.on_timer != nullptr; }
   bool takes_receive_timeouts() const { return table_.on_receive_timeout != nullptr; }
   bool takes_reminders() const { return table_.on_reminder != nullptr; }
+  bool takes_alarms() const {
+    return table_.size > offsetof(shoal_entity_type, on_alarm) && table_.on_alarm != nullptr;
+  }
   bool takes_stops() const { return table_.on_stop != nullptr; }
   bool describes() const { return table_.describe != nullptr; }
   bool has_rows() const { return has_flags() && (table_.flags & SHOAL_ENTITY_TYPE_ROWS) != 0; }
@@ -94,6 +109,9 @@ class Behaviour {
   shoal_status on_reminder(void* slot, const shoal_turn* turn, shoal_bytes name,
                            const shoal_continuation& continuation) const {
     return table_.on_reminder(state_, slot, turn, name, &continuation);
+  }
+  shoal_status on_alarm(void* slot, const shoal_turn* turn) const {
+    return table_.on_alarm(state_, slot, turn);
   }
   shoal_status on_stop(void* slot, const shoal_turn* turn, shoal_stop_reason reason) const {
     return table_.on_stop(state_, slot, turn, reason);

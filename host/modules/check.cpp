@@ -111,6 +111,7 @@ std::string optional_functions(const shoal_entity_type& type) {
   add(type.on_timer != nullptr, "on_timer");
   add(type.on_receive_timeout != nullptr, "on_receive_timeout");
   add(type.on_reminder != nullptr, "on_reminder");
+  add(Behaviour(type, nullptr).takes_alarms(), "on_alarm");
   add(type.on_stop != nullptr, "on_stop");
   add(type.apply != nullptr, "apply");
   add(type.save != nullptr, "save");
@@ -127,8 +128,10 @@ void report_type(const shoal_entity_type& type, Report& report) {
     const shoal_message_type& message = *table_element(type.messages, index);
     const bool accepts_null = (message.flags & SHOAL_MESSAGE_TYPE_ACCEPTS_NULL) != 0;
     const bool names_entity = (message.flags & SHOAL_MESSAGE_TYPE_NAMES_ENTITY) != 0;
+    const bool has_time = (message.flags & SHOAL_MESSAGE_TYPE_HAS_TIME) != 0;
     report.line("  message", std::string{message.name} + " (" + codec_name(message.codec) +
                                  (names_entity ? ", has entity_id" : "") +
+                                 (has_time ? ", has event_time" : "") +
                                  (accepts_null ? ", may be null)" : ")"));
   }
   for (std::uint32_t index = 0; index < type.event_count; ++index) {

@@ -59,6 +59,8 @@ constexpr shoal_effects effects = {
     .row_seek = unsupported,
     .row_put = unsupported,
     .row_erase = unsupported,
+    .set_alarm = unsupported,
+    .origin = [](const shoal_turn*) { return std::uint64_t{0}; },
 };
 
 shoal_turn make_turn(shoal_phase phase, std::string_view id, Outcome& outcome) {

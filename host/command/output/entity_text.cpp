@@ -21,6 +21,7 @@ std::string entity_name(const std::string& type, const std::string& id) {
 
 std::string pending_work_text(const management::EntityState& entity) {
   std::string text;
+  if (entity.alarm_ms) text += "\nalarm: when the watermark passes " + utc_text(*entity.alarm_ms);
   for (const management::EntityState::Reminder& reminder : entity.reminders) {
     text += fmt::format("\nreminder {}: due {}", management::percent_encode(reminder.name),
                         utc_text(reminder.due_ms));

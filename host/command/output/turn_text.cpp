@@ -57,6 +57,7 @@ std::string turn_text(const management::EntityTurn& turn) {
     text += escaped_line({indent, effect.kind, effect.name, with_label("to ", effect.to),
                           with_label("key ", management::percent_encode(effect.key)),
                           effect.delay_ms ? fmt::format("in {} ms", *effect.delay_ms) : "",
+                          effect.event_time_ms ? "at " + utc_text(*effect.event_time_ms) : "",
                           on_one_line(effect.body)});
   }
   for (const std::string& note : turn.notes) text += escaped_line({indent, "(" + note + ")"});

@@ -18,6 +18,7 @@ deployment::Signature signature_of(const modules::Registry::Begun& begun) {
     if (behaviour.takes_timers()) shown.handlers.emplace("on_timer");
     if (behaviour.takes_receive_timeouts()) shown.handlers.emplace("on_receive_timeout");
     if (behaviour.takes_reminders()) shown.handlers.emplace("on_reminder");
+    if (behaviour.takes_alarms()) shown.handlers.emplace("on_alarm");
   }
   return signature;
 }

@@ -77,7 +77,7 @@ struct BlockingTurn {
   BlockingCall call;        // empty if the turn only runs `on_stop` or describes the state
   LeaveRule rule;
   shoal_stop_reason last_reason = 0;  // the stop reason of a last turn, or 0 to skip `on_stop`
-  std::optional<Retained> retained;   // the message, reply or Alarm that the turn handles
+  std::optional<Retained> retained;   // the message, reply or ScheduledTurn that the turn handles
   std::int64_t deadline_ns = 0;       // the deadline of that message
   OnDescribed on_described;           // set if the turn only describes the state
   EditTurn edit;                      // set if the turn only applies an edit

@@ -15,7 +15,9 @@ void capture_cause(TurnCapture& capture, const Turn& turn, const MessageBody& bo
     capture.set_body(message->name, body.bytes, message->codec);
 }
 void capture_cause(TurnCapture& capture, const Turn&, const AskReply& reply) { capture.set_reply(reply); }
-void capture_cause(TurnCapture& capture, const Turn&, const Alarm& alarm) { capture.set_alarm(alarm); }
+void capture_cause(TurnCapture& capture, const Turn&, const ScheduledTurn& scheduled) {
+  capture.set_scheduled(scheduled);
+}
 
 BlockingCall captured_call(TurnCapture& capture, Turn& turn, BlockingCall call) {
   return [&capture, &turn, call = std::move(call)](const modules::EntityType& type, void* slot,
@@ -52,7 +54,7 @@ template <class Cause>
 }
 template Handled handle_watched(const ShardContext&, TurnReruns&, Turn&, Entity&, bool, MessageBody);
 template Handled handle_watched(const ShardContext&, TurnReruns&, Turn&, Entity&, bool, AskReply);
-template Handled handle_watched(const ShardContext&, TurnReruns&, Turn&, Entity&, bool, Alarm);
+template Handled handle_watched(const ShardContext&, TurnReruns&, Turn&, Entity&, bool, ScheduledTurn);
 
 void capture_in_pool(const ShardContext& context, const Turn& turn, const Entity& entity,
                      BlockingTurn& next) {

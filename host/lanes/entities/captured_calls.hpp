@@ -11,7 +11,8 @@ namespace shoal::lanes {
 std::shared_ptr<TurnCapture> begin_capture(const ShardContext& context, const Turn& turn,
                                            const Entity& entity, const Envelope* message);
 
-// Like EntityLife::handle, for an entity that may be watched. `Cause` is MessageBody, AskReply or Alarm.
+// Like EntityLife::handle, for an entity that may be watched. `Cause` is MessageBody, AskReply or
+// ScheduledTurn.
 template <class Cause>
 Handled handle_watched(const ShardContext& context, TurnReruns& reruns, Turn& turn, Entity& entity,
                        bool is_new, Cause cause);

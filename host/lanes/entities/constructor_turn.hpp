@@ -15,6 +15,7 @@ class ConstructorTurn {
     turn_.begin_batch(beside.abi()->now_ns, beside.steady_now_ns());
     turn_.begin({.phase = SHOAL_PHASE_CONSTRUCT, .shard = context.id, .entity_id = id});
     turn_.set_shard_count(context.placement->shard_count());
+    if (context.policy.is_timed) turn_.set_timing(SHOAL_TIMING_UNTIMED);
     if (context.journal) durable_.begin(context.journal->reminders());
     turn_.send_to(context.shared_state->outputs, context.journal ? &durable_ : nullptr);
   }

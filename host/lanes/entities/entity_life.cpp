@@ -152,9 +152,9 @@ TurnResult EntityLife::own_ended(Turn& turn, Entity& entity, shoal_status status
   return own_recorded(turn, entity, status);
 }
 
-TurnResult EntityLife::run_alarm(Turn& turn, Entity& entity, bool is_new, Alarm alarm) {
-  const auto [moved, status] = handle(turn, entity, is_new, alarm);
-  if (status == SHOAL_STATUS_RETRY) return retry(turn, *moved, is_new, Retained(std::move(alarm)));
+TurnResult EntityLife::run_scheduled(Turn& turn, Entity& entity, bool is_new, ScheduledTurn scheduled) {
+  const auto [moved, status] = handle(turn, entity, is_new, scheduled);
+  if (status == SHOAL_STATUS_RETRY) return retry(turn, *moved, is_new, Retained(std::move(scheduled)));
   return own_recorded(turn, *moved, status);
 }
 
@@ -220,8 +220,8 @@ TurnResult EntityLife::retry(Turn& turn, Entity& entity, bool is_new, Retained c
     retries_.end(entity, attachment);
     waiting_.make_ready(entity);
   } else {
-    // An empty alarm takes the call's place, so that the entity gets its object back and keeps its timers.
-    retries_.schedule(turn, entity, Retained(Alarm{}), TurnRetries::Cause::handler);
+    // An empty turn takes the call's place, so that the entity gets its object back and keeps its timers.
+    retries_.schedule(turn, entity, Retained(ScheduledTurn{}), TurnRetries::Cause::handler);
   }
   return {DeadLetterReason::overloaded};
 }
@@ -458,7 +458,7 @@ void EntityLife::erased(std::string_view id) {
     attachment->is_reread = false;
     retries_.end(*entity, *attachment);
     // A retried timer or reminder belongs to the erased entity.
-    if (!attachment->waiting.empty() && attachment->waiting.front().alarm() != nullptr)
+    if (!attachment->waiting.empty() && attachment->waiting.front().scheduled() != nullptr)
       waiting_.take(*attachment);
   }
   end(*entity);

@@ -105,8 +105,8 @@ class EntityLife {
   TurnResult own_ended(Turn& turn, Entity& entity, shoal_status status);
   // Like `own_ended`, after `handle`.
   TurnResult own_recorded(Turn& turn, Entity& entity, shoal_status status);
-  // Calls `handle` for an alarm, and ends its turn, which can be retried.
-  TurnResult run_alarm(Turn& turn, Entity& entity, bool is_new, Alarm alarm);
+  // Calls `handle` for a scheduled turn, and ends the turn, which can be retried.
+  TurnResult run_scheduled(Turn& turn, Entity& entity, bool is_new, ScheduledTurn scheduled);
   // Applies the EntityChanges of a turn without a message.
   void apply_own(Turn& turn, Entity& entity);
 

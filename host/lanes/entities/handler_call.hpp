@@ -1,18 +1,18 @@
 #pragma once
 // These overloads find and call the handler for each cause of a turn: a message or Kafka record, the reply to
-// an ask, or an Alarm.
+// an ask, or a ScheduledTurn.
 
 #include <optional>
 
 #include "host/lanes/entities/shard_context.hpp"
-#include "host/lanes/turns/alarm.hpp"
+#include "host/lanes/turns/scheduled_turn.hpp"
 #include "shoal/base/bytes.hpp"
 
 namespace shoal::lanes {
 
 inline std::optional<MessageNumber> number_of(const MessageBody& body) { return body.message; }
 inline std::optional<MessageNumber> number_of(const AskReply&) { return std::nullopt; }
-inline std::optional<MessageNumber> number_of(const Alarm&) { return std::nullopt; }
+inline std::optional<MessageNumber> number_of(const ScheduledTurn&) { return std::nullopt; }
 
 // Returns null if the generation has a handler, or else what it lacks.
 [[gnu::always_inline]] inline const char* missing_handler(const modules::EntityType& type,
@@ -22,14 +22,16 @@ inline std::optional<MessageNumber> number_of(const Alarm&) { return std::nullop
 inline const char* missing_handler(const modules::EntityType& type, const AskReply&) {
   return type.behaviour.takes_replies() ? nullptr : "on_reply";
 }
-inline const char* missing_handler(const modules::EntityType& type, const Alarm& alarm) {
-  switch (alarm.phase) {
+inline const char* missing_handler(const modules::EntityType& type, const ScheduledTurn& scheduled) {
+  switch (scheduled.phase) {
     case SHOAL_PHASE_TIMER:
       return type.behaviour.takes_timers() ? nullptr : "on_timer";
     case SHOAL_PHASE_RECEIVE_TIMEOUT:
       return type.behaviour.takes_receive_timeouts() ? nullptr : "on_receive_timeout";
     case SHOAL_PHASE_REMINDER:
       return type.behaviour.takes_reminders() ? nullptr : "on_reminder";
+    case SHOAL_PHASE_ALARM:
+      return type.behaviour.takes_alarms() ? nullptr : "on_alarm";
     default:
       return nullptr;
   }
@@ -50,21 +52,24 @@ inline shoal_status call_handler(const modules::EntityType& type, void* slot, co
   return without_undecodable(type.behaviour.on_reply(slot, turn, reply.reply, reply.continuation));
 }
 inline shoal_status call_handler(const modules::EntityType& type, void* slot, const shoal_turn* turn,
-                                 const Alarm& alarm) {
-  const shoal_continuation continuation{alarm.continuation_id, 0, to_bytes(alarm.payload)};
-  switch (alarm.phase) {
+                                 const ScheduledTurn& scheduled) {
+  const shoal_continuation continuation{scheduled.continuation_id, 0, to_bytes(scheduled.payload)};
+  switch (scheduled.phase) {
     case SHOAL_PHASE_TIMER:
-      return without_undecodable(type.behaviour.on_timer(slot, turn, to_bytes(alarm.name), continuation));
+      return without_undecodable(type.behaviour.on_timer(slot, turn, to_bytes(scheduled.name), continuation));
     case SHOAL_PHASE_RECEIVE_TIMEOUT:
       return without_undecodable(type.behaviour.on_receive_timeout(slot, turn));
     case SHOAL_PHASE_REMINDER:
-      return without_undecodable(type.behaviour.on_reminder(slot, turn, to_bytes(alarm.name), continuation));
+      return without_undecodable(
+          type.behaviour.on_reminder(slot, turn, to_bytes(scheduled.name), continuation));
+    case SHOAL_PHASE_ALARM:
+      return without_undecodable(type.behaviour.on_alarm(slot, turn));
     default:
       return SHOAL_STATUS_OK;
   }
 }
 
-// Returns a function that calls the handler later. A reply or an Alarm has to outlive the function.
+// Returns a function that calls the handler later. A reply or a ScheduledTurn has to outlive the function.
 inline auto call_of(const MessageBody& body) {
   return [body](const modules::EntityType& type, void* slot, const shoal_turn* turn) {
     return call_handler(type, slot, turn, body);
@@ -83,7 +88,7 @@ template <class Visit>
 auto visit_cause(const ShardContext& context, const Retained& retained, Visit&& visit) {
   if (const AskReply* reply = retained.reply()) return visit(*reply);
   if (retained.letter() && retained.letter()->reply() != nullptr) return visit(*retained.letter()->reply());
-  if (const Alarm* alarm = retained.alarm()) return visit(*alarm);
+  if (const ScheduledTurn* scheduled = retained.scheduled()) return visit(*scheduled);
   return visit(context.body_of(retained));
 }
 

@@ -22,7 +22,8 @@ std::string describe_input(const ShardContext& context, const Retained& input) {
     return fmt::format("the record at {}/{} offset {}", to_view(record->topic), record->partition,
                        record->offset);
   if (input.reply() != nullptr) return "a reply";
-  if (input.alarm() != nullptr) return fmt::format("the scheduled turn '{}'", input.alarm()->name);
+  if (input.scheduled() != nullptr && input.scheduled()->phase == SHOAL_PHASE_ALARM) return "the alarm";
+  if (input.scheduled() != nullptr) return fmt::format("the scheduled turn '{}'", input.scheduled()->name);
   const auto* message = context.generations().known().find_any_message(input.envelope().message());
   return fmt::format("the message '{}'", message == nullptr ? std::string_view("?") : message->name);
 }
@@ -99,14 +100,16 @@ TurnResult InputSkips::reject(Turn& turn, const Entity& entity, const Retained& 
                              : "it was waiting at its entity");
   retries.end(entity, attachment);
   // A reminder whose turn merely fails would fire again.
-  if (const Alarm* alarm = input.alarm(); alarm != nullptr && alarm->phase == SHOAL_PHASE_REMINDER) {
-    const kafka::RecordCopy content{std::string(entity.id()), alarm->payload, {}};
+  if (const ScheduledTurn* scheduled = input.scheduled(); scheduled != nullptr && scheduled->is_durable()) {
+    const kafka::RecordCopy content{std::string(entity.id()), scheduled->payload, {}};
     const LetterStamp stamp{
         derive_letter_id(fmt::format("{}/reminder/{}", context.journal->emits().log_name(), input.stamp())),
         {context.journal->appended(), 0}};
     DeadLetterRecord letter(content,
                             {{}, *turn.entity().type, DeadLetterReason::skipped, turn.error(), {}, stamp});
-    letter.add_header(letter_header::reminder, alarm->name);
+    const bool is_alarm = scheduled->phase == SHOAL_PHASE_ALARM;
+    letter.add_header(letter_header::reminder, is_alarm ? std::string_view("(alarm)") : scheduled->name);
+    if (is_alarm) letter.add_number(letter_header::event_time, scheduled->due_ms);
     context.journal->dead_letters().add(turn, letter);
     context.journal->end_reminder(turn, entity.id());
   }

@@ -36,16 +36,16 @@ void OwnTurns::enter(Turn& turn, Entity& entity) const {
   if (context_.journal) context_.journal->enter(turn, ShardEntities::slot(entity));
 }
 
-TurnResult OwnTurns::run_alarm(Turn& turn, Entity& entity, Alarm alarm) {
+TurnResult OwnTurns::run_scheduled(Turn& turn, Entity& entity, ScheduledTurn scheduled) {
   if (context_.blocks()) {
     std::unique_ptr<BlockingTurn> next = context_.blocking->make();
-    next->call = call_of(*next->retained.emplace(std::move(alarm)).alarm());
+    next->call = call_of(*next->retained.emplace(std::move(scheduled)).scheduled());
     life_.lend_to_pool(turn, entity, std::move(next));
     return {};
   }
   const WatchedTurn watch = context_.watched(entity.id());
   enter(turn, entity);
-  return life_.run_alarm(turn, entity, false, std::move(alarm));
+  return life_.run_scheduled(turn, entity, false, std::move(scheduled));
 }
 
 TurnResult OwnTurns::run_stop_message(Turn& turn, const EntityRef& ready) {
@@ -117,7 +117,7 @@ TurnResult OwnTurns::fire(Turn& turn, Entity& entity, Attachment& attachment, co
     timers_.change(turn, entity, attachment, cancel);
     return life_.unhandled(turn, entity, false, "on_timer");
   }
-  return run_alarm(
+  return run_scheduled(
       turn, entity,
       {SHOAL_PHASE_TIMER, std::move(named->name), named->continuation_id, std::move(named->payload)});
 }
@@ -129,7 +129,7 @@ TurnResult OwnTurns::fire_receive_timeout(Turn& turn, Entity& entity, Attachment
     timers_.set_receive_timeout(turn, entity, attachment, {});
     return life_.unhandled(turn, entity, false, "on_receive_timeout");
   }
-  return run_alarm(turn, entity, {SHOAL_PHASE_RECEIVE_TIMEOUT});
+  return run_scheduled(turn, entity, {SHOAL_PHASE_RECEIVE_TIMEOUT});
 }
 
 // An entity that has not stopped after its stop message is stopped now. One that was backing off may run.

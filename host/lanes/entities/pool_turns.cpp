@@ -123,7 +123,7 @@ TurnResult PoolTurns::start_worker(Turn& turn, Entity& unplaced) {
     return {reason};
   std::unique_ptr<BlockingTurn> next = context_.blocking->make();
   next->constructs = true;
-  next->call = call_of(*next->retained.emplace(Alarm{}).alarm());
+  next->call = call_of(*next->retained.emplace(ScheduledTurn{}).scheduled());
   life_.lend_to_pool(turn, entity, std::move(next));
   return {};
 }
@@ -261,7 +261,7 @@ TurnResult PoolTurns::settle(Turn& turn, Entity& entity, BlockingTurn& done) {
   if (!done.retained) return life_.own_ended(turn, entity, done.status);
   Attachment& attachment = *entities_.attachment_of(entity);
   if (has_message(*done.retained) && !done.constructs) activity_.touch(turn, entity);
-  if (done.retained->alarm() == nullptr) attachment.last_message_ns = turn.steady_now_ns();
+  if (done.retained->scheduled() == nullptr) attachment.last_message_ns = turn.steady_now_ns();
   if (done.status != SHOAL_STATUS_RETRY) life_.retries().end(entity, attachment);
   return life_.received(turn, entity, done.status, done.constructs, [&] { return done.retained->copy(); });
 }

@@ -25,8 +25,8 @@ Shard::Shard(Options options) : context_(std::move(options), this) { follow_cras
 
 Shard::~Shard() { SHOAL_ASSERT(entities_.size() == 0); }
 
-// Runs the turn of a record, message, reply or Alarm. If `entity` is null, it is created. `make_retained`
-// copies the message if it has to wait.
+// Runs the turn of a record, message, reply or ScheduledTurn. If `entity` is null, it is created.
+// `make_retained` copies the message if it has to wait.
 template <class Body, class MakeRetained>
 [[gnu::always_inline]] inline TurnResult Shard::receive(Turn& turn, Entity* entity, std::string_view id,
                                                         std::uint64_t hash, const Body& body,
@@ -74,7 +74,7 @@ template <class Body, class MakeRetained>
   entity = moved;
   if (entity->attachment != Entity::no_attachment) [[unlikely]] {
     Attachment& attachment = *entities_.attachment_of(*entity);
-    if (!std::is_same_v<Body, Alarm>) attachment.last_message_ns = turn.steady_now_ns();
+    if (!std::is_same_v<Body, ScheduledTurn>) attachment.last_message_ns = turn.steady_now_ns();
     if (status != SHOAL_STATUS_RETRY) life_.retries().end(*entity, attachment);
   }
   return life_.received(turn, *entity, status, is_new, make_retained);
@@ -303,8 +303,8 @@ TurnResult Shard::run_retained(Turn& turn, const EntityRef& ready, const Retaine
   SHOAL_ASSERT(entity != nullptr);
   const WatchedTurn watch = context_.watched(entity->id());
   context_.begin(turn, context_.start_of(retained, *entity));
-  const bool is_reminder = retained.alarm() != nullptr && retained.alarm()->phase == SHOAL_PHASE_REMINDER;
-  if (is_reminder) wakeups_.fire_again(turn, *retained.alarm());
+  const bool is_reminder = retained.scheduled() != nullptr && retained.scheduled()->is_durable();
+  if (is_reminder) wakeups_.fire_again(turn, *retained.scheduled());
   // An entity without an object is removed if its state cannot be loaded, but its id is still needed then.
   const std::string kept_id(entities_.is_made(*entity) ? std::string_view() : entity->id());
   const TurnResult result =

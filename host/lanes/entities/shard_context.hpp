@@ -24,6 +24,7 @@
 #include "host/lanes/entities/worker.hpp"
 #include "host/lanes/turns/catalogue.hpp"
 #include "host/lanes/turns/turn.hpp"
+#include "host/lanes/turns/turn_timing.hpp"
 #include "shoal/base/ids.hpp"
 #include "shoal/base/result.hpp"
 
@@ -153,8 +154,11 @@ class ShardContext : public ShardOptions {
     turn.begin(start);
     turn.set_shard_count(shard_count_);
     turn.entity().type = &generations().old_type();  // a placeholder until the entity is known
-    if (journal || turn.durable() != nullptr) [[unlikely]]
+    if (journal || turn.durable() != nullptr) [[unlikely]] {
       direct_outputs(turn);
+      if (policy.is_timed)
+        turn.set_timing(timing_of(turn, policy.upstream, journal->reminders().watermark_ms()));
+    }
   }
   // Directs the turn's outputs to the buffer that is held back until the log commits. For a shard without a
   // log, directs them to the lane's ordinary buffer.
@@ -280,7 +284,11 @@ template <Work work>
 inline TurnStart ShardContext::start_of(const Retained& retained, const Entity& entity) const {
   if (retained.letter()) return start_of(*retained.letter());
   if (retained.reply() != nullptr) return start_of(*retained.reply());
-  if (retained.alarm() != nullptr) return start_of(retained.alarm()->phase, entity);
+  if (const ScheduledTurn* scheduled = retained.scheduled()) {
+    TurnStart start = start_of(scheduled->phase, entity);
+    if (scheduled->phase == SHOAL_PHASE_ALARM) start.alarm_ms = scheduled->due_ms;
+    return start;
+  }
   const bool is_record = retained.record() != nullptr;
   TurnStart start = start_of(SHOAL_PHASE_RECEIVE, entity);
   if (is_record) start.tag = retained.tag();

@@ -34,6 +34,8 @@ std::string cause_of(const Turn& turn, const modules::KnownType& type) {
       return "the receive timeout";
     case SHOAL_PHASE_REMINDER:
       return "a reminder";
+    case SHOAL_PHASE_ALARM:
+      return "an alarm";
     default:
       return "its start or stop";
   }

@@ -23,6 +23,7 @@ struct PseudoMessage {
 constexpr PseudoMessage pseudo_reply("(reply)");
 constexpr PseudoMessage pseudo_timer("(timer)");
 constexpr PseudoMessage pseudo_reminder("(reminder)");
+constexpr PseudoMessage pseudo_alarm("(alarm)");
 constexpr PseudoMessage pseudo_receive_timeout("(receive_timeout)");
 constexpr PseudoMessage pseudo_start("(start)");
 
@@ -55,12 +56,15 @@ const TypeMemory::NamedMeter& TurnTelemetry::meter_of(TypeMemory& memory, const 
   return pseudo_reply.meter_in(memory);
 }
 
-const TypeMemory::NamedMeter& TurnTelemetry::meter_of(TypeMemory& memory, const Turn&, const Alarm& alarm) {
-  switch (alarm.phase) {
+const TypeMemory::NamedMeter& TurnTelemetry::meter_of(TypeMemory& memory, const Turn&,
+                                                      const ScheduledTurn& scheduled) {
+  switch (scheduled.phase) {
     case SHOAL_PHASE_TIMER:
       return pseudo_timer.meter_in(memory);
     case SHOAL_PHASE_REMINDER:
       return pseudo_reminder.meter_in(memory);
+    case SHOAL_PHASE_ALARM:
+      return pseudo_alarm.meter_in(memory);
     case SHOAL_PHASE_RECEIVE_TIMEOUT:
       return pseudo_receive_timeout.meter_in(memory);
     default:

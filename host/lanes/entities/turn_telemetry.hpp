@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "host/lanes/entities/shard_context.hpp"
-#include "host/lanes/turns/alarm.hpp"
+#include "host/lanes/turns/scheduled_turn.hpp"
 
 namespace shoal::lanes {
 
@@ -49,7 +49,7 @@ class TurnTelemetry {
     return memory.add_meter(turn.entity().type->message(body.message).name);
   }
   static const NamedMeter& meter_of(TypeMemory& memory, const Turn&, const AskReply&);
-  static const NamedMeter& meter_of(TypeMemory& memory, const Turn&, const Alarm& alarm);
+  static const NamedMeter& meter_of(TypeMemory& memory, const Turn&, const ScheduledTurn& scheduled);
   static bool begin_span(SpanQueue& spans, Turn& turn);
 
   const ShardContext& context_;

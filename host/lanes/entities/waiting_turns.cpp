@@ -15,12 +15,13 @@ namespace {
 
 // Whether an earlier turn has cancelled or replaced a reminder since it was queued.
 bool is_obsolete(const ShardContext& context, const Entity& entity, const Retained& queued) {
-  const Alarm* alarm = queued.alarm();
-  if (alarm == nullptr || alarm->phase != SHOAL_PHASE_REMINDER) return false;
-  const auto current = context.journal->reminders().find(entity.id(), alarm->name);
+  const ScheduledTurn* scheduled = queued.scheduled();
+  if (scheduled == nullptr || !scheduled->is_durable()) return false;
+  const auto current = context.journal->reminders().find(entity.id(), scheduled->name);
   std::string content;
-  append_content({alarm->interval_ms, alarm->continuation_id, alarm->payload}, content);
-  return !current || current->due_ms != alarm->due_ms || current->content != content;
+  if (scheduled->phase == SHOAL_PHASE_REMINDER)
+    append_content({scheduled->interval_ms, scheduled->continuation_id, scheduled->payload}, content);
+  return !current || current->due_ms != scheduled->due_ms || current->content != content;
 }
 
 }  // namespace

@@ -23,25 +23,41 @@ constexpr std::size_t awaited_states_max = 1'024;
 constexpr std::int64_t state_timeout_ms = 1'000;  // a read is lost if its shard is recovered meanwhile
 
 // Returns nullopt if the reminder's content cannot be decoded.
-std::optional<Alarm> alarm_of(const Reminders::Due& due) {
+std::optional<ScheduledTurn> scheduled_turn_of(const Reminders::Due& due) {
+  if (due.name == alarm_name) return ScheduledTurn{.phase = SHOAL_PHASE_ALARM, .due_ms = due.due_ms};
   const auto content = read_content(due.content);
   if (!content) return std::nullopt;
-  return Alarm{.phase = SHOAL_PHASE_REMINDER,
-               .name = due.name,
-               .continuation_id = content->continuation_id,
-               .payload = std::string(content->payload),
-               .due_ms = due.due_ms,
-               .interval_ms = content->interval_ms};
+  return ScheduledTurn{.phase = SHOAL_PHASE_REMINDER,
+                       .name = due.name,
+                       .continuation_id = content->continuation_id,
+                       .payload = std::string(content->payload),
+                       .due_ms = due.due_ms,
+                       .interval_ms = content->interval_ms};
 }
 
 }  // namespace
+
+void Wakeups::set_watermark(std::int64_t time_ms) const {
+  Reminders& reminders = context_.journal->reminders();
+  reminders.set_watermark(time_ms);
+  if (reminders.has_due_alarm()) context_.shared_state->are_reminders_due = true;
+}
+
+// An alarm overtakes the mailbox, which may never be empty. All timed input in there is later than the alarm.
+bool Wakeups::has_to_wait(const Entity& entity, const Reminders::Due& due) const {
+  const Attachment* attachment = entities_.attachment_of(entity);
+  if (!waiting_.has_to_wait(attachment)) return false;
+  const bool is_running =
+      attachment->mode == EntityMode::running || attachment->mode == EntityMode::replaying;
+  return due.name != alarm_name || !is_running || attachment->retries > 0;
+}
 
 TurnResult Wakeups::run_reminder(Turn& turn, const Reminders::Due& due) {
   Reminders& reminders = context_.journal->reminders();
   const std::int64_t now_ms = turn.abi()->now_ns / ns_per_ms;
   const std::uint64_t hash = hash_of(due.entity);
   Entity* entity = entities_.find(due.entity, hash);
-  if (entity != nullptr && waiting_.has_to_wait(entities_.attachment_of(*entity))) {
+  if (entity != nullptr && has_to_wait(*entity, due)) {
     if (overtake_retry(*entity, due)) {
       reminders.pause(due, now_ms);  // in case its turn fails
     } else {
@@ -66,14 +82,14 @@ bool Wakeups::overtake_retry(const Entity& entity, const Reminders::Due& due) {
   std::list<Retained>& waiting = attachment.waiting;
   auto place = waiting.begin();
   for (std::size_t ahead = 1;
-       place != waiting.end() && place->alarm() != nullptr && place->alarm()->phase == SHOAL_PHASE_REMINDER;
+       place != waiting.end() && place->scheduled() != nullptr && place->scheduled()->is_durable();
        ++place, ++ahead) {
-    if (ahead == overtaking_reminders_max || place->alarm()->name == due.name) return false;
+    if (ahead == overtaking_reminders_max || place->scheduled()->name == due.name) return false;
   }
-  std::optional<Alarm> alarm = alarm_of(due);
-  if (!alarm) return false;
+  std::optional<ScheduledTurn> scheduled = scheduled_turn_of(due);
+  if (!scheduled) return false;
   const bool is_first = place == waiting.begin();
-  waiting_.put_back(attachment, Retained(std::move(*alarm)));
+  waiting_.put_back(attachment, Retained(std::move(*scheduled)));
   if (!is_first) waiting.splice(place, waiting, waiting.begin());
   life_.retries().expedite(due.entity);
   return true;
@@ -93,22 +109,32 @@ bool Wakeups::awaits_many_states(std::int64_t now_ms) const {
   return awaiting_state_.size() >= awaited_states_max && now_ms < last_request_ms_ + state_timeout_ms;
 }
 
-void Wakeups::fire_again(const Turn& turn, const Alarm& reminder) const {
+void Wakeups::fire_again(const Turn& turn, const ScheduledTurn& reminder) const {
   Reminders::Due due{std::string(to_view(turn.abi()->entity_id)), reminder.name, reminder.due_ms, {}};
-  append_content({reminder.interval_ms, reminder.continuation_id, reminder.payload}, due.content);
+  if (reminder.phase == SHOAL_PHASE_ALARM) {
+    context_.shared_state->are_reminders_due = true;  // the turn may set another alarm below the watermark
+  } else {
+    append_content({reminder.interval_ms, reminder.continuation_id, reminder.payload}, due.content);
+  }
   context_.journal->reminder_fires(due, turn.abi()->now_ns / ns_per_ms);
 }
 
-bool Wakeups::can_remind(std::string_view id) const {
+bool Wakeups::can_remind(const Reminders::Due& due) const {
+  const std::string_view id = due.entity;
   const Entity* entity = entities_.find(id, hash_of(id));
   if (entity == nullptr) return !snapshots_.is_in_store(nullptr, id, hash_of(id));
-  return !waiting_.has_to_wait(entities_.attachment_of(*entity));
+  return !has_to_wait(*entity, due);
 }
 
 // If `entity` is null, it is created.
 TurnResult Wakeups::remind(Turn& turn, Entity* entity, const Reminders::Due& due, std::uint64_t hash) {
   const WatchedTurn watch = context_.watched(due.entity);
-  context_.begin(turn, {.phase = SHOAL_PHASE_REMINDER, .shard = context_.id, .entity_id = due.entity});
+  const bool is_alarm = due.name == alarm_name;
+  const shoal_phase phase = is_alarm ? SHOAL_PHASE_ALARM : SHOAL_PHASE_REMINDER;
+  context_.begin(turn, {.phase = phase,
+                        .shard = context_.id,
+                        .entity_id = due.entity,
+                        .alarm_ms = is_alarm ? due.due_ms : no_event_time});
   if (context_.guard().is_parked(due.entity)) return {DeadLetterReason::parked};
   const bool is_new = entity == nullptr;
   if (is_new) {
@@ -122,23 +148,24 @@ TurnResult Wakeups::remind(Turn& turn, Entity* entity, const Reminders::Due& due
   }
   context_.journal->reminder_fires(due, turn.abi()->now_ns / ns_per_ms);
   context_.prepare(turn, *entity, entities_.attachment_of(*entity));
-  std::optional<Alarm> alarm = alarm_of(due);
+  std::optional<ScheduledTurn> scheduled = scheduled_turn_of(due);
   if (is_new) {
     const auto [made, status] = life_.construct(turn, *entity);
     entity = made;
     if (status != SHOAL_STATUS_OK)
-      return life_.not_constructed(turn, *entity, status, Retained(alarm.value_or(Alarm{})));
+      return life_.not_constructed(turn, *entity, status, Retained(scheduled.value_or(ScheduledTurn{})));
     if (!life_.load_state(turn, *entity)) return {DeadLetterReason::unreadable};
   }
   context_.journal->enter(turn, ShardEntities::slot(*entity));
-  turn.enter(SHOAL_PHASE_REMINDER);
+  turn.enter(phase);
   const modules::EntityType& type = context_.type_of(*entity);
-  if (!alarm || !type.behaviour.takes_reminders()) {
-    turn.set_error(alarm ? "the module no longer has an `on_reminder`"
-                         : "the reminder's content cannot be decoded");
+  if (!scheduled || missing_handler(type, *scheduled) != nullptr) {
+    turn.set_error(scheduled
+                       ? fmt::format("the module no longer has an `{}`", missing_handler(type, *scheduled))
+                       : "the reminder's content cannot be decoded");
     return life_.own_ended(turn, *entity, SHOAL_STATUS_FAILED);
   }
-  const TurnResult result = life_.run_alarm(turn, *entity, is_new, std::move(*alarm));
+  const TurnResult result = life_.run_scheduled(turn, *entity, is_new, std::move(*scheduled));
   if (result.reason == DeadLetterReason::none && !result.retained) context_.memory->reminder_ran();
   return result;
 }
@@ -259,13 +286,14 @@ TurnResult Wakeups::make_active(Turn& turn, Entity& unplaced) {
   context_.prepare(turn, placed, entities_.attachment_of(placed));
   const auto [made, status] = life_.construct(turn, placed);
   Entity& entity = *made;
-  if (status != SHOAL_STATUS_OK) return life_.not_constructed(turn, entity, status, Retained(Alarm{}));
+  if (status != SHOAL_STATUS_OK)
+    return life_.not_constructed(turn, entity, status, Retained(ScheduledTurn{}));
   if (context_.journal) {
     if (!life_.load_state(turn, entity)) return {};
     context_.journal->enter(turn, ShardEntities::slot(entity));
   }
   if (entities_.attachment_of(entity) != nullptr) waiting_.make_ready(entity);
-  if (context_.generations().has_fallback()) return life_.run_alarm(turn, entity, true, {});
+  if (context_.generations().has_fallback()) return life_.run_scheduled(turn, entity, true, {});
   return life_.own_ended(turn, entity, SHOAL_STATUS_OK);
 }
 

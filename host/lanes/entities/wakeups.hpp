@@ -34,13 +34,15 @@ class Wakeups {
         snapshots_(snapshots),
         life_(life) {}
 
-  // Runs a reminder, and first activates the entity if necessary. If the reminder cannot run, or its handler
-  // fails, the reminder is retried later. `due` must outlive the turn (the handler's run).
+  // Sets the shard's input watermark. The alarms below it fire from the lane's next round on.
+  void set_watermark(std::int64_t time_ms) const;
+  // Runs a reminder or alarm, and first activates the entity if necessary. If the reminder cannot run, or its
+  // handler fails, the reminder is retried later. `due` must outlive the turn (the handler's run).
   TurnResult run_reminder(Turn& turn, const Reminders::Due& due);
   // Called at the start of each further attempt of a reminder whose handler has asked for a retry.
-  void fire_again(const Turn& turn, const Alarm& reminder) const;
-  // False if `run_reminder` would only postpone a reminder of this entity.
-  bool can_remind(std::string_view id) const;
+  void fire_again(const Turn& turn, const ScheduledTurn& reminder) const;
+  // False if `run_reminder` would only postpone it.
+  bool can_remind(const Reminders::Due& due) const;
   // Whether so many reminders wait for states from the store that no more should be started now.
   bool awaits_many_states(std::int64_t now_ms) const;
 
@@ -66,6 +68,7 @@ class Wakeups {
 
  private:
   TurnResult remind(Turn& turn, Entity* entity, const Reminders::Due& due, std::uint64_t hash);
+  bool has_to_wait(const Entity& entity, const Reminders::Due& due) const;
   bool overtake_retry(const Entity& entity, const Reminders::Due& due);
   void await_state(const Reminders::Due& due, std::uint64_t hash, std::int64_t now_ms);
   TurnResult start_one_remembered(Turn& turn, std::string_view id);

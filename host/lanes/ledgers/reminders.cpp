@@ -11,10 +11,12 @@ namespace shoal::lanes {
 namespace {
 
 // A row's value has the due time, the time of the next attempt, the number of failures, and then the content.
+constexpr std::size_t due_at = 0;
 constexpr std::size_t attempt_at = 8;
 constexpr std::size_t failures_at = 16;
 constexpr std::size_t content_at = 17;
 constexpr std::size_t attempt_bytes = 18;  // in the index by time
+constexpr std::int64_t at_watermark = -1;  // the next attempt of an alarm that is not delayed
 
 std::int64_t time_at(const Row& row, std::size_t at) {
   std::int64_t time_ms = 0;
@@ -23,12 +25,18 @@ std::int64_t time_at(const Row& row, std::size_t at) {
 }
 
 ReminderChange reminder_in(const Row& row) {
-  return {row.key(), time_at(row, 0), row.value().substr(content_at)};
+  return {row.key(), time_at(row, due_at), row.value().substr(content_at)};
+}
+
+Reminders::Due due_in(const Row& row) {
+  const ReminderChange reminder = reminder_in(row);
+  return {std::string(row.entity()), std::string(reminder.name), reminder.due_ms,
+          std::string(reminder.content)};
 }
 
 // The bound of the attempts up to and including this row's. Marks wrap around, so they may be equal.
-auto attempts_through(const Row& row) {
-  return [&row, at_ms = time_at(row, attempt_at)](const auto& attempt) {
+auto attempts_through(const Row& row, std::size_t time_field) {
+  return [&row, at_ms = time_at(row, time_field)](const auto& attempt) {
     if (attempt.at_ms != at_ms) return attempt.at_ms < at_ms;
     if (attempt.row->mark != row.mark) return attempt.row->mark < row.mark;
     return std::less_equal<const Row*>()(attempt.row, &row);
@@ -95,17 +103,37 @@ void Reminders::apply(std::string_view entity, const ReminderChange& change) {
   // A value of the same size is overwritten in place. Any other row is unscheduled when it is freed.
   Row* old = rows_.find(entity, change.name);
   if (old != nullptr && old->value_size == value_.size()) unschedule(*old);
-  schedule(rows_.put(entity, change.name, value_), change.due_ms);
+  schedule(rows_.put(entity, change.name, value_));
 }
 
-std::optional<Reminders::Due> Reminders::due(std::int64_t now_ms) const {
+// The alarm is freed at once, so that it does not hold the watermark.
+void Reminders::erase(std::string_view entity) {
+  if (earliest_alarm()) rows_.erase(entity, alarm_name);
+  rows_.erase(entity);
+}
+
+std::optional<Reminders::Due> Reminders::due_by_clock(std::int64_t now_ms) const {
   const Attempt* first = attempts_.first();
   if (first == nullptr || first->at_ms > now_ms) return std::nullopt;
   const Row& row = *first->row;
   if (rows_.has_erased() && rows_.find(row.entity(), row.key()) != &row) return std::nullopt;
-  const ReminderChange reminder = reminder_in(row);
-  return Due{std::string(row.entity()), std::string(reminder.name), reminder.due_ms,
-             std::string(reminder.content)};
+  return due_in(row);
+}
+
+std::optional<Reminders::Due> Reminders::due(std::int64_t now_ms) const {
+  if (!has_due_alarm()) return due_by_clock(now_ms);
+  if (!is_alarm_next_) {
+    if (auto reminder = due_by_clock(now_ms)) return reminder;
+  }
+  return due_in(*alarms_.first()->row);
+}
+
+std::optional<Reminders::Alarm> Reminders::earliest_alarm() const {
+  const Attempt* first = alarms_.first();
+  const Attempt* delayed = delayed_alarms_.first();
+  if (first == nullptr || (delayed != nullptr && delayed->at_ms <= first->at_ms)) first = delayed;
+  if (first == nullptr) return std::nullopt;
+  return Alarm{first->row->entity(), first->at_ms, first->row->value()[failures_at] != 0};
 }
 
 void Reminders::pause(const Due& due, std::int64_t now_ms) {
@@ -129,7 +157,7 @@ void Reminders::resume(std::string_view entity, std::string_view name) {
   Row* row = rows_.find(entity, name);
   if (row == nullptr) return;
   unschedule(*row);
-  schedule(*row, reminder_in(*row).due_ms);
+  schedule(*row);
 }
 
 void Reminders::walk(std::size_t bytes,
@@ -137,12 +165,25 @@ void Reminders::walk(std::size_t bytes,
   rows_.walk(bytes, [&visit](const Row& row) { visit(row.entity(), reminder_in(row)); });
 }
 
+void Reminders::schedule(Row& row) {
+  schedule(row, row.key() == alarm_name ? at_watermark : time_at(row, due_at));
+}
+
 void Reminders::schedule(Row& row, std::int64_t at_ms) {
   std::memcpy(row.value_data() + attempt_at, &at_ms, sizeof at_ms);
   row.mark = next_mark_++;
-  attempts_.insert(attempts_through(row), {at_ms, &row});
+  const bool is_on_clock = at_ms != at_watermark;
+  if (is_on_clock) attempts_.insert(attempts_through(row, attempt_at), {at_ms, &row});
+  if (row.key() != alarm_name) return;
+  (is_on_clock ? delayed_alarms_ : alarms_)
+      .insert(attempts_through(row, due_at), {time_at(row, due_at), &row});
 }
 
-void Reminders::unschedule(Row& row) { attempts_.erase(attempts_through(row)); }
+void Reminders::unschedule(Row& row) {
+  const bool is_on_clock = time_at(row, attempt_at) != at_watermark;
+  if (is_on_clock) attempts_.erase(attempts_through(row, attempt_at));
+  if (row.key() == alarm_name) (is_on_clock ? delayed_alarms_ : alarms_).erase(attempts_through(row, due_at));
+  is_alarm_next_ = is_on_clock;
+}
 
 }  // namespace shoal::lanes

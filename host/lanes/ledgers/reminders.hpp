@@ -5,6 +5,8 @@
 //
 // An instance is owned by the shard's journal and used only on the shard's lane (worker thread). Each
 // reminder is a row whose value begins with its schedule, and has one item in an index by time.
+//
+// An entity's alarm is a reminder without a name or content, whose clock is the watermark (see alarms.md).
 
 #include <cstddef>
 #include <cstdint>
@@ -18,6 +20,7 @@
 
 namespace shoal::lanes {
 
+inline constexpr std::string_view alarm_name{"", 0};
 inline constexpr std::uint64_t reminder_interval_ms_max = std::uint64_t{1} << 40;
 inline constexpr std::int64_t reminder_pause_first_ms = 1'000;  // the retry delay after a handler fails
 inline constexpr std::int64_t reminder_pause_max_ms = 60'000;   // the delay doubles up to this limit
@@ -56,16 +59,24 @@ class Reminders {
     std::string content;
   };
 
+  struct Alarm {
+    std::string_view entity;
+    std::int64_t time_ms = 0;
+    bool has_failed = false;  // its turn has failed, or its entity is parked or unreadable
+  };
+
   // `budget` may be null, and must outlive this object.
   explicit Reminders(RowBudget* budget = nullptr);
 
   // Sets, replaces or cancels a reminder.
   void apply(std::string_view entity, const ReminderChange& change);
   // Cancels all reminders of the entity. If they are many, `free_erased` has to free their memory.
-  void erase(std::string_view entity) { rows_.erase(entity); }
+  void erase(std::string_view entity);
   void free_erased(std::size_t count) { rows_.free_erased(count); }
   // Returns the earliest reminder that is due, without removing it. Returns nullopt while an earlier one
   // waits for `free_erased`.
+  std::optional<Due> due_by_clock(std::int64_t now_ms) const;
+  // Returns that, or the earliest alarm below the watermark. They alternate if there are both.
   std::optional<Due> due(std::int64_t now_ms) const;
   // Delays a reminder whose handler has failed, with a back-off that doubles. Does nothing if the reminder no
   // longer exists.
@@ -74,6 +85,14 @@ class Reminders {
   void postpone(const Due& due, std::int64_t until_ms);
   // Ends the delay of a reminder, if it exists.
   void resume(std::string_view entity, std::string_view name);
+
+  // The shard's input watermark. It is not logged here, and is 0 after `clear`.
+  std::int64_t watermark_ms() const { return watermark_ms_; }
+  void set_watermark(std::int64_t time_ms) { watermark_ms_ = time_ms; }
+  // Whether an alarm is below the watermark, and is not delayed.
+  bool has_due_alarm() const { return alarms_.first() != nullptr && alarms_.first()->at_ms < watermark_ms_; }
+  // Includes every alarm whose turn has not succeeded. The result is valid until the next change.
+  std::optional<Alarm> earliest_alarm() const;
 
   // The result is valid until the next change.
   std::optional<ReminderChange> find(std::string_view entity, std::string_view name) const;
@@ -89,7 +108,11 @@ class Reminders {
     rows_.for_each_entity(hash_min, visit);
   }
   bool drop_some() { return rows_.drop_some(); }
-  void clear() { rows_.clear(); }
+  void count_as_timed() { rows_.count_as_timed(); }
+  void clear() {
+    rows_.clear();
+    watermark_ms_ = 0;
+  }
   void begin_walk() { rows_.begin_walk(); }
   bool is_walking() const { return rows_.is_walking(); }
   void walk(std::size_t bytes, const std::function<void(std::string_view, const ReminderChange&)>& visit);
@@ -101,13 +124,18 @@ class Reminders {
     Row* row;
   };
 
+  void schedule(Row& row);
   void schedule(Row& row, std::int64_t at_ms);
   void unschedule(Row& row);
 
-  BTree<Attempt> attempts_;
+  BTree<Attempt> attempts_;        // reminders and delayed alarms, by wall-clock time
+  BTree<Attempt> delayed_alarms_;  // by event time
+  BTree<Attempt> alarms_;          // the other alarms, by event time
+  std::int64_t watermark_ms_ = 0;
+  bool is_alarm_next_ = false;
   std::uint32_t next_mark_ = 0;
   std::string value_;  // a reused buffer
-  Rows rows_;          // uses `attempts_` until it is destroyed
+  Rows rows_;          // uses the indexes until it is destroyed
 };
 
 // The size that a new reminder would add, including overhead.

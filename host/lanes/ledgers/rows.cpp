@@ -181,6 +181,7 @@ void Rows::report_bytes() {
   if (bytes_ >= reported_bytes_ && bytes_ < reported_bytes_ + unreported_bytes_max) return;
   const std::size_t rounded = bytes_ - std::min(bytes_, unreported_bytes_max / 2);
   options_.budget->bytes_used.fetch_add(rounded - reported_bytes_, std::memory_order_relaxed);  // may wrap
+  if (is_timed_) options_.budget->timed_bytes.fetch_add(rounded - reported_bytes_, std::memory_order_relaxed);
   reported_bytes_ = rounded;
 }
 

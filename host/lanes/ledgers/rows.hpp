@@ -78,7 +78,12 @@ class Rows {
   // The number of rows and their memory. Both include erased rows that are not freed yet.
   std::size_t size() const { return size_; }
   std::size_t bytes() const { return bytes_; }
-  bool is_over_budget() const { return options_.budget != nullptr && options_.budget->is_full(); }
+  bool is_over_budget() const {
+    return options_.budget != nullptr &&
+           (is_timed_ ? options_.budget->blocks_timed() : options_.budget->blocks_untimed());
+  }
+  // Tells the budget that the rows belong to a timed type. Requires: there are no rows yet.
+  void count_as_timed() { is_timed_ = true; }
 
   // Starts a walk: an iteration in steps, which tolerates changes between the steps. Each row that exists
   // throughout the walk is visited once.
@@ -107,6 +112,7 @@ class Rows {
   std::size_t size_ = 0;
   std::size_t bytes_ = 0;
   std::size_t reported_bytes_ = 0;  // the part of `bytes_` that the budget knows of
+  bool is_timed_ = false;
   bool is_walking_ = false;
   std::optional<std::pair<std::string, std::string>> walked_to_;  // the id and key that were visited last
 };

@@ -69,7 +69,7 @@ void BlockingRun::complete(std::unique_ptr<BlockingTurn> done) {
   const TurnResult result = shard.pool_turns().complete(ctx_.turn, *done);
   if (done->on_described) {
     done->on_described(std::move(*done->description));
-  } else if (!done->retained || done->retained->alarm() != nullptr) {
+  } else if (!done->retained || done->retained->scheduled() != nullptr) {
     outflow_.messages().settle_own(shard, result);
   } else if (done->retained->record() != nullptr) {
     records_.finish_retained(shard, *done->retained, result);
@@ -109,7 +109,7 @@ void BlockingRun::send_retained(Shard& shard, const EntityRef& ready, Retained& 
     if (!result.retained) records_.finish_retained(shard, retained, result);
     return;
   }
-  if (retained.alarm() != nullptr)
+  if (retained.scheduled() != nullptr)
     return outflow_.messages().settle_own(shard, shard.pool_turns().start(ctx_.turn, ready, retained));
   if (const AskReply* reply = retained.reply())
     return messages_.replies().settle(shard, *reply, shard.pool_turns().start(ctx_.turn, ready, retained));

@@ -192,7 +192,7 @@ bool CrashRun::try_run(Shard& shard, NextReminder) {
                      shard.blockers<Work::reminder>().without(crash_gate).empty() &&
                      outflow_.capacity().for_own_turn();
   // A reminder that is only postponed must not clear its entity of suspicion.
-  const bool runs = fires && shard.wakeups().can_remind(due->entity);
+  const bool runs = fires && shard.wakeups().can_remind(*due);
   if (runs && !may_run(shard, due->entity, {})) return false;
   shard.deferred().has_reminder = false;
   if (!fires) return true;

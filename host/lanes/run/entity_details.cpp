@@ -30,6 +30,10 @@ std::string shown_message_name(const modules::KnownType& type, MessageNumber num
 
 void show_reminders(const Shard& shard, std::string_view id, EntityState& shown) {
   shard.journal()->reminders().for_each_of(id, [&shown](const ReminderChange& reminder) {
+    if (reminder.name == alarm_name) {
+      shown.alarm_ms = reminder.due_ms;
+      return true;
+    }
     const std::uint64_t interval_ms = read_content(reminder.content).value_or(ReminderContent{}).interval_ms;
     return add_detail(shown, shown.reminders, {std::string(reminder.name), reminder.due_ms, interval_ms});
   });
@@ -72,9 +76,11 @@ EntityState::Queued shown_input(const modules::KnownType& type, const Retained& 
                                              record->offset}};
   }
   if (const AskReply* reply = input.reply()) return {"reply", "", reply->reply.body.size};
-  if (const Alarm* alarm = input.alarm()) {
-    if (alarm->phase == SHOAL_PHASE_CONSTRUCT) return {"start"};
-    return {alarm->phase == SHOAL_PHASE_REMINDER ? "reminder" : "timer", alarm->name, alarm->payload.size()};
+  if (const ScheduledTurn* scheduled = input.scheduled()) {
+    if (scheduled->phase == SHOAL_PHASE_CONSTRUCT) return {"start"};
+    if (scheduled->phase == SHOAL_PHASE_ALARM) return {"alarm"};
+    return {scheduled->phase == SHOAL_PHASE_REMINDER ? "reminder" : "timer", scheduled->name,
+            scheduled->payload.size()};
   }
   const Envelope& message = input.envelope();
   return {message.asker().is_set() ? "ask" : "tell", shown_message_name(type, message.message()),
@@ -105,7 +111,8 @@ void show_entity(LaneContext& ctx, Outflow& outflow, Shard* shard, std::string_v
     show_asks(ctx, outflow.messages().asks(), *shard, id, shown);
     show_queues(*shard, id, shown);
   }
-  if (stored == nullptr && (!shown.reminders.empty() || !shown.asks.empty() || !shown.queued.empty())) {
+  if (stored == nullptr &&
+      (shown.alarm_ms || !shown.reminders.empty() || !shown.asks.empty() || !shown.queued.empty())) {
     const Entity* entity = shard->entities().find(id, hash_of(id));
     if (entity == nullptr || !shard->entities().is_active(*entity)) {
       return await_commit(ctx, outflow, *shard, [shown, done = std::move(done)](const Result<void>& commit) {

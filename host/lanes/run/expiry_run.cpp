@@ -48,7 +48,8 @@ void ExpiryRun::plan(const LaneType& type) {
     // When the memory for rows is full, the backlog may itself be waiting for these erasures.
     const std::int64_t input_ms = input_time_ms(type, shard);
     std::int64_t done_ms = shard.journal()->rows().is_over_budget() ? now_ms : std::min(now_ms, input_ms);
-    if (const auto due = shard.journal()->reminders().due(done_ms)) done_ms = std::min(done_ms, due->due_ms);
+    if (const auto due = shard.journal()->reminders().due_by_clock(done_ms))
+      done_ms = std::min(done_ms, due->due_ms);
     const std::size_t count = std::max(changes.size() / ticks_a_sweep, examined_a_tick_min);
     if (changes.size() > 0)
       jobs_.push_back({shard.type_number(), shard.id(), {done_ms - erase_after.count(), count}});

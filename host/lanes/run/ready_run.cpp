@@ -101,7 +101,7 @@ void ReadyRun::run_mailbox(const EntityRef& ready) {
 
 void ReadyRun::run_retained(Shard& shard, const EntityRef& ready, const Retained& retained) {
   if (retained.record() != nullptr) return records_.run_retained(shard, ready, retained);
-  if (retained.alarm() != nullptr)
+  if (retained.scheduled() != nullptr)
     return outflow_.messages().settle_own(shard, shard.run_retained(ctx_.turn, ready, retained));
   if (const AskReply* reply = retained.reply())
     return messages_.replies().settle(shard, *reply, shard.run_retained(ctx_.turn, ready, retained));

@@ -23,7 +23,7 @@ bool adds_letter_to_log(const SkipScope& scope, const Retained& input) {
     return message.has_tell_mark() &&
            !scope.ctx.table.dead_letter_routes.find(scope.shard.type_number(), message.tell_mark().peer_type);
   }
-  const bool is_reminder = input.alarm() != nullptr && input.alarm()->phase == SHOAL_PHASE_REMINDER;
+  const bool is_reminder = input.scheduled() != nullptr && input.scheduled()->is_durable();
   return (is_reminder || input.reply() != nullptr) && !scope.letter_output();
 }
 

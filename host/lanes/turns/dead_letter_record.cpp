@@ -87,13 +87,13 @@ DeadLetterRecord::DeadLetterRecord(const AskReply& reply, const Cause& cause)
     if (management::TraceContext::Text text; reply.trace.is_set())
       add_text("traceparent", std::string(reply.trace.format(text)));
     add_cause(cause);
-    if (reply.event_time_ms >= 0) add_number(letter_header::event_time, reply.event_time_ms);
   } else {
     add_record(*reply.record, to_view(reply.record->topic), cause);
     if (reply.asker_id != to_view(key_)) add_header(letter_header::entity_id, reply.asker_id);
     if (reply.continuation.payload.size > 0)
       add_header(letter_header::continuation, to_view(reply.continuation.payload));
   }
+  if (reply.event_time_ms >= 0) add_number(letter_header::event_time, reply.event_time_ms);
   add_number(letter_header::continuation_id, reply.continuation.id);
   add_number(letter_header::reply_status, reply.reply.status);
   add_number(letter_header::reply_codec, reply.reply.codec);

@@ -59,6 +59,19 @@ shoal_status DurableTurn::cancel_reminder(std::string_view entity, std::string_v
   return SHOAL_STATUS_OK;
 }
 
+void DurableTurn::set_alarm(std::string_view entity, std::int64_t time_ms) {
+  const auto last = std::find_if(changes_.rbegin(), changes_.rend(),
+                                 [](const Change& change) { return change.name_size == 0; });
+  if (last == changes_.rend()) {
+    const auto current = reminders_->find(entity, alarm_name);
+    if (current && current->due_ms <= time_ms) return;
+  } else if (last->due_ms != journal::reminder_cancelled) {
+    last->due_ms = std::min(last->due_ms, time_ms);
+    return;
+  }
+  change_reminder(entity, {alarm_name, time_ms, ""});
+}
+
 shoal_status DurableTurn::add_tell(std::size_t bytes) {
   if (bytes > tell_bytes_each_max) return SHOAL_STATUS_TOO_LARGE;
   if (record_ == nullptr && !has_kept_record_ &&

@@ -91,6 +91,8 @@ class DurableTurn {
   shoal_status set_reminder(std::string_view entity, const shoal_reminder& reminder, std::size_t bytes_max);
   // Buffers the cancellation of a reminder. Returns TOO_LARGE if the turn would exceed its limit.
   shoal_status cancel_reminder(std::string_view entity, std::string_view name, std::size_t bytes_max);
+  // Buffers the entity's alarm, unless it has one that is no later.
+  void set_alarm(std::string_view entity, std::int64_t time_ms);
   // Sets the shard's buffers of unacknowledged tells, which limit the turn's tells. `windows` must outlive
   // the turn.
   void send_tells_to(const TellWindows& windows) { windows_ = &windows; }

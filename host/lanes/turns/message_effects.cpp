@@ -186,7 +186,7 @@ shoal_status MessageEffects::address(const shoal_turn* abi, const shoal_message*
   if (known->codec != message->codec && !is_null(message->body)) return SHOAL_STATUS_INVALID_ARGUMENT;
   EnvelopeParts parts = parts_of(*message, *entry, *known, turn.traceparent());
   if (message->request_id.size > 0) turn.has_sent_request_ids_ = true;
-  parts.event_time_ms = abi->event_time_ms;
+  parts.event_time_ms = turn.sent_time_ms();
   return use(parts);
 }
 

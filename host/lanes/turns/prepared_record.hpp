@@ -22,6 +22,11 @@ inline MessageNumber message_of(const shoal_record& record, MessageNumber of_sou
   return record.message == 0 ? of_source : MessageNumber{record.message};
 }
 
+// A timed source sets `timing`, to UNTIMED if the record is late, together with `event_time_ms`.
+inline std::int64_t event_time_of(const shoal_record& record) {
+  return record.timing == SHOAL_TIMING_NONE ? record.timestamp_ms : record.event_time_ms;
+}
+
 // What a copy of the record is charged against memory limits.
 inline std::size_t payload_bytes(const shoal_record& record) {
   return record.key.size + record.value.size + record.entity_id.size + record.body.size;

@@ -52,9 +52,10 @@ Retained::Retained(std::shared_ptr<const ReplayedLetter> letter) : Retained(lett
   letter_ = std::move(letter);
 }
 
-Retained::Retained(Alarm alarm)
-    : alarm_(std::make_unique<Alarm>(std::move(alarm))),
-      bytes_(sizeof(Retained) + sizeof(Alarm) + alarm_->name.size() + alarm_->payload.size()) {}
+Retained::Retained(ScheduledTurn scheduled)
+    : scheduled_(std::make_unique<ScheduledTurn>(std::move(scheduled))),
+      bytes_(sizeof(Retained) + sizeof(ScheduledTurn) + scheduled_->name.size() +
+             scheduled_->payload.size()) {}
 
 Retained::Retained(const shoal_record& record, MessageNumber message, std::uint64_t tag)
     : record_(std::make_unique<Record>()), bytes_(sizeof(Retained) + sizeof(Record)) {
@@ -92,7 +93,7 @@ Retained Retained::copy() const {
 Retained Retained::copy_content() const {
   if (letter_) return Retained(letter_);
   if (reply_) return Retained(reply_->view);
-  if (alarm_) return Retained(*alarm_);
+  if (scheduled_) return Retained(*scheduled_);
   return record_ ? Retained(record_->abi, record_->message, record_->tag) : Retained(envelope());
 }
 

@@ -1,7 +1,7 @@
 #pragma once
-// Retained holds a copy of a Kafka record, message, reply or Alarm that cannot be handled yet, because the
-// entity stashed it or could not run. A retained record's offset is not committed until the entity has
-// handled the record.
+// Retained holds a copy of a Kafka record, message, reply or ScheduledTurn that cannot be handled yet,
+// because the entity stashed it or could not run. A retained record's offset is not committed until the
+// entity has handled the record.
 
 #include <cstdint>
 #include <memory>
@@ -9,9 +9,9 @@
 #include <vector>
 
 #include "host/lanes/messages/envelope.hpp"
-#include "host/lanes/turns/alarm.hpp"
 #include "host/lanes/turns/ask_reply.hpp"
 #include "host/lanes/turns/forwarded_record.hpp"
+#include "host/lanes/turns/scheduled_turn.hpp"
 #include "shoal/abi/entity.h"
 
 namespace shoal::lanes {
@@ -22,7 +22,7 @@ class Retained {
  public:
   explicit Retained(const Envelope& envelope);
   explicit Retained(const AskReply& reply);
-  explicit Retained(Alarm alarm);
+  explicit Retained(ScheduledTurn scheduled);
   // A replayed dead letter is queued as a message, whatever it has been.
   explicit Retained(std::shared_ptr<const ReplayedLetter> letter);
   // `message` is the message type as which the record is delivered. `tag` is the correlation id that links
@@ -42,8 +42,8 @@ class Retained {
   bool is_message() const { return !envelope_.empty(); }
   // Returns null unless this object holds a reply.
   const AskReply* reply() const { return reply_ ? &reply_->view : nullptr; }
-  // Returns null unless this object holds an Alarm.
-  const Alarm* alarm() const { return alarm_.get(); }
+  // Returns null unless this object holds a ScheduledTurn.
+  const ScheduledTurn* scheduled() const { return scheduled_.get(); }
   // Returns null unless this object holds a replayed dead letter.
   const std::shared_ptr<const ReplayedLetter>& letter() const { return letter_; }
 
@@ -88,7 +88,7 @@ class Retained {
   std::unique_ptr<ForwardedRecord> forwarded_;  // a view of `envelope_`
   std::unique_ptr<Record> record_;
   std::unique_ptr<OwnedReply> reply_;
-  std::unique_ptr<Alarm> alarm_;
+  std::unique_ptr<ScheduledTurn> scheduled_;
   std::shared_ptr<const ReplayedLetter> letter_;
   std::size_t bytes_ = 0;
   std::uint64_t stamp_ = 0;

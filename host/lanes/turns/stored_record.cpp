@@ -27,6 +27,8 @@ void put_record_fields(Sink& sink, const shoal_record& record) {
        {record.topic, record.group, record.key, record.value, record.entity_id, record.body})
     put_nullable_bytes(sink, bytes);
   sink.put(record.message);
+  sink.put(record.timing);
+  if (record.timing != SHOAL_TIMING_NONE) journal::put_signed(sink, record.event_time_ms);
   shoal_header header{};
   for (std::uint32_t i = 0; record.header(&record, i, &header) == SHOAL_STATUS_OK; ++i) {
     put_nullable_bytes(sink, header.name);
@@ -58,6 +60,8 @@ StoredRecord::StoredRecord(std::string_view bytes) {
   for (shoal_bytes* field : {&abi_.topic, &abi_.group, &abi_.key, &abi_.value, &abi_.entity_id, &abi_.body})
     *field = take_nullable_bytes(fields);
   abi_.message = static_cast<std::uint32_t>(fields.number());
+  abi_.timing = static_cast<shoal_timing>(fields.number());
+  if (abi_.timing != SHOAL_TIMING_NONE) abi_.event_time_ms = fields.signed_number();
   abi_.state = this;
   abi_.header = header_of;
   is_valid_ = fields.ok();

@@ -78,11 +78,12 @@ void Turn::restart() {
 }
 
 // The check follows the handler, so that a turn which adds one row and erases another can run. A reminder
-// always runs, because that is how rows expire. So does a stop message, which cannot wait.
+// or an alarm always runs, because that is how rows expire. So does a stop message, which cannot wait.
 shoal_status Turn::check_row_budget() {
   const bool is_stop_message =
       abi_.phase == SHOAL_PHASE_RECEIVE && message_ == nullptr && abi_.record == nullptr;
-  exceeds_row_budget_ = abi_.phase != SHOAL_PHASE_REMINDER && !is_stop_message && !erases() &&
+  exceeds_row_budget_ = abi_.phase != SHOAL_PHASE_REMINDER && abi_.phase != SHOAL_PHASE_ALARM &&
+                        !is_stop_message && !erases() &&
                         durable_->exceeds_row_budget(to_view(abi_.entity_id));
   if (!exceeds_row_budget_) return SHOAL_STATUS_OK;
   explain_delay(

@@ -64,6 +64,7 @@ struct TurnStart {
   std::uint64_t tag = 0;
   const AskReply* reply = nullptr;         // set if the reply to an ask caused the turn
   const ReplayedLetter* letter = nullptr;  // set if the cause is a dead letter that is being replayed
+  std::int64_t alarm_ms = no_event_time;   // set if an alarm caused the turn
 };
 
 // The entity whose turn it is, and its current use of bounded resources.
@@ -114,6 +115,13 @@ class Turn {
   void set_tag(std::uint64_t tag) { tag_ = tag; }
   // Sets the shard count of the entity's type.
   void set_shard_count(std::uint32_t count) { abi_.shard_count = count; }
+  // Called after `begin` if the entity's type is timed.
+  void set_timing(shoal_timing timing) { abi_.timing = timing; }
+  // The event time of the turn's tells and asks. In a timed type, it has to be one that holds the watermark.
+  std::int64_t sent_time_ms() const {
+    if (abi_.timing != SHOAL_TIMING_UNTIMED) return abi_.event_time_ms;
+    return ask_reply_ == nullptr ? no_event_time : ask_reply_->event_time_ms;
+  }
   // Sets the buffers for the turn's outputs and for its log data. `durable` is null for a non-durable entity.
   // Both buffers must outlive the turn.
   void send_to(Outputs& outputs, DurableTurn* durable) {
@@ -337,10 +345,11 @@ inline void Turn::begin(const TurnStart& start) {
   abi_.entity_id = to_bytes(start.entity_id);
   abi_.random = next_random();
   abi_.record = start.record;
-  abi_.event_time_ms = no_event_time;
+  abi_.timing = SHOAL_TIMING_NONE;
+  abi_.event_time_ms = start.alarm_ms;
   if (start.reply != nullptr) abi_.event_time_ms = start.reply->event_time_ms;
   if (start.message != nullptr) abi_.event_time_ms = start.message->event_time_ms();
-  if (start.record != nullptr) abi_.event_time_ms = start.record->timestamp_ms;
+  if (start.record != nullptr) abi_.event_time_ms = event_time_of(*start.record);
   abi_.shard = start.shard.value;
   abi_.expects_reply = start.message != nullptr && start.message->asker().is_set() ? 1 : 0;
   message_ = start.message;

@@ -74,12 +74,13 @@ void TurnCapture::set_reply(const AskReply& reply) {
   captured.body = capture_body(to_view(reply.reply.body), reply.reply.codec);
 }
 
-void TurnCapture::set_alarm(const Alarm& alarm) {
-  captured.shown.kind = alarm.phase == SHOAL_PHASE_TIMER             ? "timer"
-                        : alarm.phase == SHOAL_PHASE_REMINDER        ? "reminder"
-                        : alarm.phase == SHOAL_PHASE_RECEIVE_TIMEOUT ? "receive_timeout"
-                                                                     : "start";
-  captured.shown.name = alarm.name;
+void TurnCapture::set_scheduled(const ScheduledTurn& scheduled) {
+  captured.shown.kind = scheduled.phase == SHOAL_PHASE_TIMER             ? "timer"
+                        : scheduled.phase == SHOAL_PHASE_REMINDER        ? "reminder"
+                        : scheduled.phase == SHOAL_PHASE_ALARM           ? "alarm"
+                        : scheduled.phase == SHOAL_PHASE_RECEIVE_TIMEOUT ? "receive_timeout"
+                                                                         : "start";
+  captured.shown.name = scheduled.name;
 }
 
 // A turn's effects include those of the constructor. But `on_stop` may be nested in another turn, whose
@@ -195,6 +196,8 @@ void TurnCapture::add_logged(const DurableTurn& durable, const modules::EntityTy
     const ReminderChange change = durable.reminder(index);
     if (change.due_ms == journal::reminder_cancelled) {
       add({"cancel_reminder", std::string(change.name)});
+    } else if (change.name == alarm_name) {
+      add({.kind = "alarm", .event_time_ms = change.due_ms});
     } else {
       add({.kind = "reminder",
            .name = std::string(change.name),

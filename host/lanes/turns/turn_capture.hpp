@@ -11,7 +11,7 @@
 #include <string_view>
 
 #include "host/lanes/telemetry/dead_letter_log.hpp"
-#include "host/lanes/turns/alarm.hpp"
+#include "host/lanes/turns/scheduled_turn.hpp"
 #include "host/lanes/turns/turn.hpp"
 #include "host/management/api/captured_turns.hpp"
 
@@ -24,7 +24,7 @@ class TurnCapture {
   void set_record(const shoal_record& record);
   void set_body(std::string_view message, shoal_bytes body, std::optional<shoal_codec> codec);
   void set_reply(const AskReply& reply);
-  void set_alarm(const Alarm& alarm);
+  void set_scheduled(const ScheduledTurn& scheduled);
 
   // Calls `handler`, which works on the object in `slot`, and returns its status. A second call, for a rerun,
   // replaces what the first has captured.

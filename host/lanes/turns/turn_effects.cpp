@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "host/lanes/turns/emit_converter.hpp"
+#include "host/lanes/turns/turn_timing.hpp"
 #include "shoal/base/bytes.hpp"
 
 namespace shoal::lanes {
@@ -191,6 +192,18 @@ struct TurnEffects {
     return turn.durable_->cancel_reminder(to_view(abi->entity_id), to_view(name), events_bytes_max);
   }
 
+  static shoal_status set_alarm(const shoal_turn* abi, std::int64_t time_ms) {
+    if (!legal(abi, SHOAL_EFFECT_SET_ALARM)) return SHOAL_STATUS_WRONG_PHASE;
+    const Turn& turn = of(abi);
+    if (abi->timing != SHOAL_TIMING_TIMED) return SHOAL_STATUS_UNSUPPORTED;
+    if (time_ms < abi->event_time_ms || !turn.entity_.type->behaviour.takes_alarms())
+      return SHOAL_STATUS_INVALID_ARGUMENT;
+    turn.durable_->set_alarm(to_view(abi->entity_id), time_ms);
+    return SHOAL_STATUS_OK;
+  }
+
+  static std::uint64_t origin(const shoal_turn* abi) { return origin_hash_of(of(abi)); }
+
   static shoal_status check_rows(const shoal_turn* abi, shoal_effect effect) {
     if (!legal(abi, effect)) return SHOAL_STATUS_WRONG_PHASE;
     const Turn& turn = of(abi);
@@ -299,6 +312,8 @@ const shoal_effects& turn_effects() {
       TurnEffects::row_seek,
       TurnEffects::row_put,
       TurnEffects::row_erase,
+      TurnEffects::set_alarm,
+      TurnEffects::origin,
   };
   return effects;
 }

@@ -69,7 +69,7 @@ TurnIdentity identify(const Turn& turn) {
 TurnIdentity identify(const Retained& retained) {
   if (retained.letter()) return identify_letter(*retained.letter());
   if (retained.any_record() != nullptr) return identify(*retained.any_record());
-  if (retained.alarm() != nullptr) return {};
+  if (retained.scheduled() != nullptr) return {};
   return retained.is_message() ? identify_message(retained.envelope())
                                : identify_logged_reply(*retained.reply());
 }

@@ -108,7 +108,7 @@ void describe(Fields& fields, EntityState::Ask& ask) {
 void describe(Fields& fields, EntityState::Queued& queued) {
   fields.name("QueuedMessage", "Input that waits in an entity's mailbox or stash.");
   fields.add("kind", queued.kind, "What it is.")
-      .one_of({"record", "tell", "ask", "reply", "timer", "reminder", "start"});
+      .one_of({"record", "tell", "ask", "reply", "timer", "reminder", "alarm", "start"});
   fields.add("name", queued.name, "The name of the message, timer or reminder.").optional();
   fields.add("body_bytes", queued.body_bytes, "The size of its body.");
   fields.add("position", queued.position, "Where a Kafka record comes from.").optional();
@@ -125,6 +125,7 @@ void describe(Fields& fields, EntityState& entity) {
            "A hash of the state. Null, like the state, if the entity has no readable state.")
       .null_if_empty();
   fields.add("reminders", entity.reminders, "Its reminders, sorted by name.");
+  fields.add("alarm_ms", entity.alarm_ms, "The event time of its alarm, in Unix time.").optional();
   fields.add("asks", entity.asks, "Its open asks.");
   fields.add("queued", entity.queued, "Its stashed and queued messages, oldest first.");
   fields.add("queued_count", entity.queued_count, "The number of these messages, including unlisted ones.");

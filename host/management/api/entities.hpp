@@ -92,6 +92,7 @@ struct EntityState {
   std::vector<Queued> queued{};
   std::uint64_t queued_count = 0;
   bool is_truncated = false;
+  std::optional<std::int64_t> alarm_ms{};
 };
 
 void describe(Fields& fields, EntityState::Reminder& reminder);

@@ -17,8 +17,8 @@ void describe(Fields& fields, TurnRecord& record) {
 void describe(Fields& fields, TurnEffect& effect) {
   fields.name("TurnEffect", "Something that a turn has requested.");
   fields.add("kind", effect.kind, "What was requested.")
-      .one_of({"event", "put_row", "erase_row", "reminder", "cancel_reminder", "emit", "tell", "ask", "reply",
-               "error_reply", "timer", "cancel_timer", "receive_timeout", "stash", "unstash", "stop",
+      .one_of({"event", "put_row", "erase_row", "reminder", "cancel_reminder", "alarm", "emit", "tell", "ask",
+               "reply", "error_reply", "timer", "cancel_timer", "receive_timeout", "stash", "unstash", "stop",
                "erase"});
   fields.add("name", effect.name, "The name of the message, event, timer or reminder.").optional();
   fields.add("to", effect.to, "The sink, or the receiver as TYPE/ID with a percent-encoded id.").optional();
@@ -26,6 +26,7 @@ void describe(Fields& fields, TurnEffect& effect) {
       .percent_encoded()
       .optional();
   fields.add("delay_ms", effect.delay_ms, "The time until the timer or reminder is due.").optional();
+  fields.add("event_time_ms", effect.event_time_ms, "The time of the alarm, in Unix time.").optional();
   fields.add("body", effect.body, "The message, value, event or row.").json().optional();
 }
 
@@ -36,8 +37,8 @@ void describe(Fields& fields, EntityTurn& turn) {
   fields.add("dropped_before", turn.dropped_before, "How many turns directly before this one were dropped.");
   fields.add("time_ms", turn.time_ms, "When the turn began, in Unix time.");
   fields.add("kind", turn.kind, "What caused the turn.")
-      .one_of({"record", "tell", "ask", "reply", "error_reply", "timer", "reminder", "receive_timeout",
-               "start", "stop", "set", "replay"});
+      .one_of({"record", "tell", "ask", "reply", "error_reply", "timer", "reminder", "alarm",
+               "receive_timeout", "start", "stop", "set", "replay"});
   fields.add("name", turn.name, "The name of the message, timer or reminder; or the row that is set.")
       .optional();
   fields.add("body", turn.body, "The body of the record, message or reply.").json().optional();

@@ -32,6 +32,7 @@ struct TurnEffect {
   std::string key{};
   std::optional<std::int64_t> delay_ms{};
   std::string body{};
+  std::optional<std::int64_t> event_time_ms{};
 };
 
 void describe(Fields& fields, TurnEffect& effect);

@@ -40,6 +40,8 @@ namespace detail {
 template <class T>
 struct ReplicaDecoder;
 class RowAccess;
+class Operator;
+struct AlarmPass;
 }  // namespace detail
 
 class Context {
@@ -67,15 +69,35 @@ class Context {
   std::chrono::sys_time<std::chrono::nanoseconds> now() const {
     return std::chrono::sys_time<std::chrono::nanoseconds>{std::chrono::nanoseconds{turn_.now_ns}};
   }
-  // The timestamp of the Kafka record that has led to this turn. Tells, asks and emits pass it on, and
-  // `on_reply` has that of the turn that asked. It is the present time if there is no such record, as for a
-  // timer or an HTTP request, or if the record has no timestamp. An older host does not pass it on.
+  // The time of the Kafka record or alarm that has led to this turn. Tells, asks and emits pass it on, and
+  // `on_reply` has that of the turn that asked. A turn may have no such time, as for a timer or an HTTP
+  // request. A handler of a timed type then gets an EffectError, and any other caller gets the present time.
   Timestamp event_time() const {
     const bool is_provided = turn_.size >= offsetof(shoal_turn, event_time_ms) + sizeof(turn_.event_time_ms);
     const std::int64_t of_record_ms = turn_.record == nullptr ? -1 : turn_.record->timestamp_ms;
     const std::int64_t time_ms = is_provided ? turn_.event_time_ms : of_record_ms;
-    if (time_ms < 0) return std::chrono::floor<std::chrono::milliseconds>(now());
-    return Timestamp{std::chrono::milliseconds{time_ms}};
+    if (time_ms >= 0) return Timestamp{Milliseconds{time_ms}};
+    // A recovery runs the constructor without a time, and a passivation runs `on_stop` without one.
+    if (is_type_timed() && turn_.phase != SHOAL_PHASE_CONSTRUCT && turn_.phase != SHOAL_PHASE_STOP)
+      throw EffectError(Status::not_found, "event_time()",
+                        "this turn has none: check ctx.is_timed(), or use ctx.now() for the wall clock");
+    return std::chrono::floor<Milliseconds>(now());
+  }
+  // Whether the type has watermarks: it has `upstream`, or its sources have `time`.
+  bool is_type_timed() const { return timing() != SHOAL_TIMING_NONE; }
+  // Whether this turn handles an alarm, or a record or an upstream type's tell that is not late. In a timed
+  // type, only such a turn and the replies to its asks give their messages a time.
+  bool is_timed() const { return timing() == SHOAL_TIMING_TIMED; }
+  // Throws EffectError with Status::unsupported, which names `what` and the remedy, unless `is_timed()`.
+  void require_timed(std::string_view what) const {
+    if (!is_timed()) [[unlikely]]
+      throw EffectError(Status::unsupported, what, why_untimed());
+  }
+  // Identifies the partition of this turn's record, or the entity that sent its reliable tell; otherwise 0.
+  // Input from one origin arrives in order. The number is a hash that is the same in every run.
+  std::uint64_t origin() const {
+    require_effect(offsetof(shoal_effects, origin), "origin");
+    return turn_.effects->origin(&turn_);
   }
   Random& random() { return random_; }
 
@@ -334,13 +356,27 @@ class Context {
                        R"("state" or "events")");
   }
 
+  // Schedules a call to `on_alarm` after all input with an event time up to `time`; later input may have run
+  // too. An entity has one alarm, which keeps the earlier of its old and new time, so `on_alarm` has to set
+  // the next one. An alarm is durable, and takes effect once. Throws EffectError unless `is_timed()`, or if
+  // `time` is before `event_time()`.
+  void set_alarm(Timestamp time) {
+    require_hook(type_.hooks.on_alarm, "set_alarm", "on_alarm");
+    require_timed("set_alarm");
+    const std::int64_t time_ms = time.time_since_epoch().count();
+    if (time_ms < turn_.event_time_ms)
+      throw EffectError(Status::invalid_argument, "set_alarm",
+                        "the time is before that of this turn: use std::max(time, ctx.event_time())");
+    require(turn_.effects->set_alarm(&turn_, time_ms), "set_alarm");
+  }
+
   // Removes the entity from memory after this turn. The next message activates it again.
   void passivate() { require(turn_.effects->passivate(&turn_), "passivate"); }
 
   // Stops the entity after this turn. The next message creates a new incarnation.
   void stop() { require(turn_.effects->stop(&turn_), "stop"); }
 
-  // Ends a durable entity after this turn, and deletes its state, events, rows and reminders, including
+  // Ends a durable entity after this turn, and deletes its state, events, rows, reminders and alarm, even
   // those of this turn. The turn's replies, messages and records are still sent, and `on_stop` is not called.
   // The next message creates a new entity. Throws EffectError if the type is not durable.
   void erase() {
@@ -351,8 +387,20 @@ class Context {
  private:
   friend struct MessageOfTurn;
   friend class detail::RowAccess;
+  friend class detail::Operator;
 
   const Codec& codec_or_default(const Codec* codec) const { return codec != nullptr ? *codec : *type_.codec; }
+
+  shoal_timing timing() const {
+    return turn_.size > offsetof(shoal_turn, timing) ? turn_.timing : shoal_timing{SHOAL_TIMING_NONE};
+  }
+  std::string why_untimed() const {
+    const std::string upstream = "types." + std::string(type_.name) + ".upstream";
+    if (!is_type_timed()) return "the type has no watermark: set `time` in its sources, or " + upstream;
+    return "this turn is not timed: its input is late, or is neither a record nor a timed tell from a type "
+           "in " +
+           upstream + "; check ctx.is_timed() first";
+  }
 
   // An older host's table of effects ends before `offset`.
   void require_effect(std::size_t offset, const char* name) const {
@@ -492,6 +540,7 @@ class Context {
   const Codec* reply_codec_;                       // the codec of this turn's message
   const detail::MessageEntry* message_ = nullptr;  // this turn's message, if any
   shoal_bytes message_body_{nullptr, 0};
+  detail::AlarmPass* alarm_pass_ = nullptr;  // set during `on_alarm`
   Buffer buffer_;
 };
 

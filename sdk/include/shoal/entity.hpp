@@ -25,6 +25,8 @@
 //   void on_timer(shoal::Context&, const shoal::Timer&);
 //   void on_receive_timeout(shoal::Context&);
 //   void on_reminder(shoal::Context&, const shoal::Reminder&);
+//   void on_alarm(shoal::Context&);
+//       Called when the watermark has passed the time of ctx.set_alarm, which ctx.event_time() returns.
 //   void on_stop(shoal::Context&, shoal::StopReason);
 //       The entity's last turn before it leaves memory.
 //   void apply(const Event&);
@@ -145,6 +147,9 @@ concept OnReminder = requires(Behaviour& behaviour, Context& ctx, const Reminder
                      };
 
 template <class Behaviour>
+concept OnAlarm = requires(Behaviour& behaviour, Context& ctx) { behaviour.on_alarm(ctx); };
+
+template <class Behaviour>
 concept OnStop =
     requires(Behaviour& behaviour, Context& ctx, StopReason reason) { behaviour.on_stop(ctx, reason); };
 
@@ -181,6 +186,8 @@ consteval void check_hooks() {
   static_assert(OnReminder<Behaviour> || !DeclaresOnReminder<Behaviour>,
                 "on_reminder has the wrong signature: declare it public, as void "
                 "on_reminder(shoal::Context&, const shoal::Reminder&)");
+  static_assert(OnAlarm<Behaviour> || !DeclaresOnAlarm<Behaviour>,
+                "on_alarm has the wrong signature: declare it public, as void on_alarm(shoal::Context&)");
   static_assert(OnStop<Behaviour> || !DeclaresOnStop<Behaviour>,
                 "on_stop has the wrong signature: declare it public, as void on_stop(shoal::Context&, "
                 "shoal::StopReason)");

@@ -15,6 +15,7 @@
 #include "shoal/codec.hpp"
 #include "shoal/detail/abi_bytes.hpp"
 #include "shoal/detail/message_id.hpp"
+#include "shoal/detail/message_time.hpp"
 #include "shoal/detail/type_info.hpp"
 #include "shoal/record.hpp"
 
@@ -40,6 +41,13 @@ template <class Message>
 concept NamesEntity = requires(const Message& message) {
                         { message.entity_id() } -> detail::IdResult;
                       };
+
+// A message that supplies its own time, when it is read by a source with time = "message". `event_time` must
+// depend only on the message, and returns a std::chrono::sys_time such as Timestamp, a 64-bit number of
+// milliseconds since the Unix epoch, or a std::optional of either. A record whose time is missing or negative
+// becomes a dead letter.
+template <class Message>
+concept HasEventTime = requires(const Message& message) { detail::message_time_ms(message.event_time()); };
 
 enum class StopReason : shoal_stop_reason {
   stopped = SHOAL_STOP_REASON_STOPPED,

@@ -31,7 +31,16 @@ enum {
   SHOAL_PHASE_RECEIVE_TIMEOUT = 5,
   SHOAL_PHASE_REMINDER = 6,
   SHOAL_PHASE_STOP = 7,
-  SHOAL_PHASE_APPLY = 8 /* inside `persist` and during recovery; allows no effects */
+  SHOAL_PHASE_APPLY = 8, /* inside `persist` and during recovery; allows no effects */
+  SHOAL_PHASE_ALARM = 9
+};
+
+/* Whether watermarks cover a turn. A type is timed if it has `upstream`, or its sources have `time`. */
+typedef uint32_t shoal_timing;
+enum {
+  SHOAL_TIMING_NONE = 0,    /* the type is not timed */
+  SHOAL_TIMING_UNTIMED = 1, /* the type is timed, but this turn is not */
+  SHOAL_TIMING_TIMED = 2    /* an alarm; or a record, or an upstream type's reliable tell, that is not late */
 };
 
 typedef struct shoal_header {
@@ -57,7 +66,8 @@ typedef struct shoal_record {
   shoal_bytes entity_id; /* null if the key is the entity's id */
   shoal_bytes body;      /* the value in its message's codec; null unless a format has converted it */
   uint32_t message;      /* private to the host */
-  uint32_t reserved;
+  shoal_timing timing;   /* private to the host */
+  int64_t event_time_ms; /* private to the host */
 } shoal_record;
 
 /* An id and a payload that the module chooses. The host passes them back unchanged with the reply, timer
@@ -251,6 +261,13 @@ typedef struct shoal_effects {
   /* Deletes a row. Returns NOT_FOUND if there is none, and TOO_LARGE if this turn's changes exceed their
    * limit. */
   shoal_status (*row_erase)(const struct shoal_turn* turn, shoal_bytes key);
+  /* Schedules `on_alarm` for when the watermark exceeds `time_ms` (since the Unix epoch). An entity has one
+   * alarm, which keeps the earlier time. Returns UNSUPPORTED unless the turn is TIMED, and INVALID_ARGUMENT
+   * if the time is before the turn's `event_time_ms`, or the type has no `on_alarm`. */
+  shoal_status (*set_alarm)(const struct shoal_turn* turn, int64_t time_ms);
+  /* Returns a hash of the topic and partition of this turn's record, or of the type and id of the sender of
+   * its reliable tell; otherwise 0. It is the same on every host and in every run. Allowed in every phase. */
+  uint64_t (*origin)(const struct shoal_turn* turn);
 } shoal_effects;
 
 /* One call into a behaviour. */
@@ -268,16 +285,18 @@ typedef struct shoal_turn {
   /* The number of shards of the entity's type. An older host's struct ends before this field: check `size`.
    */
   uint32_t shard_count;
-  uint32_t reserved;
-  /* Since the Unix epoch: the timestamp of the Kafka record that has led to this turn, directly or through
-   * tells, asks and replies; negative if there is none. An older host's struct ends before this field. */
+  shoal_timing timing;
+  /* Since the Unix epoch: the time of the Kafka record or alarm that has led to this turn, directly or
+   * through tells, asks and replies; negative if there is none. An older host's struct ends before this
+   * field. */
   int64_t event_time_ms;
 } shoal_turn;
 
 /* Values for shoal_message_type.flags. */
 enum {
   SHOAL_MESSAGE_TYPE_ACCEPTS_NULL = 1u, /* accepts records with a null value */
-  SHOAL_MESSAGE_TYPE_NAMES_ENTITY = 2u  /* the type's `entity_id` accepts this message */
+  SHOAL_MESSAGE_TYPE_NAMES_ENTITY = 2u, /* the type's `entity_id` accepts this message */
+  SHOAL_MESSAGE_TYPE_HAS_TIME = 4u      /* the type's `event_time` accepts this message */
 };
 
 typedef struct shoal_message_type {
@@ -385,6 +404,15 @@ typedef struct shoal_entity_type {
    * UNDECODABLE or FAILED with an error. Optional, and the struct may end before it. [any-thread] */
   shoal_status (*entity_id)(void* type, uint32_t message_index, shoal_bytes body, const shoal_writer* id,
                             const shoal_writer* error);
+
+  /* The next two functions are optional, and the struct may end before them. */
+  /* Gets the time of a message with the flag HAS_TIME, since the Unix epoch; negative if it has none. Unless
+   * `id` is NULL, it also does the work of `entity_id`, whose rules apply in either case. [any-thread] */
+  shoal_status (*event_time)(void* type, uint32_t message_index, shoal_bytes body, int64_t* time_ms,
+                             const shoal_writer* id, const shoal_writer* error);
+  /* Handles the entity's alarm, whose time is the turn's `event_time_ms`. The turn begins without an alarm.
+   */
+  shoal_status (*on_alarm)(void* type, void* slot, const shoal_turn* turn);
 } shoal_entity_type;
 
 /* The result of `get_factory("shoal.entity/1")`. */

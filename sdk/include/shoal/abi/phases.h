@@ -1,7 +1,7 @@
 /* Shoal module ABI: the effects that each life-cycle phase allows.
  *
  * Both hosts and the testkit enforce this table. An effect that is called in any other phase returns
- * SHOAL_STATUS_WRONG_PHASE. `set_error`, `traceparent` and `request_id` are allowed in every phase. */
+ * SHOAL_STATUS_WRONG_PHASE. `set_error`, `traceparent`, `request_id` and `origin` are always allowed. */
 #ifndef SHOAL_ABI_PHASES_H
 #define SHOAL_ABI_PHASES_H
 
@@ -36,16 +36,17 @@ enum {
   SHOAL_EFFECT_ROW_SEEK = 20,
   SHOAL_EFFECT_ROW_PUT = 21,
   SHOAL_EFFECT_ROW_ERASE = 22,
-  SHOAL_EFFECT_COUNT = 23
+  SHOAL_EFFECT_SET_ALARM = 23,
+  SHOAL_EFFECT_COUNT = 24
 };
 
 #define SHOAL_PHASE_BIT(phase) (UINT32_C(1) << (phase))
 
-/* The phases of ordinary turns, which handle a message, a reply, a timer or a reminder. */
+/* The phases of ordinary turns, which handle a message, a reply, a timer, a reminder or an alarm. */
 #define SHOAL_PHASES_TURN                                                              \
   (SHOAL_PHASE_BIT(SHOAL_PHASE_RECEIVE) | SHOAL_PHASE_BIT(SHOAL_PHASE_REPLY) |         \
    SHOAL_PHASE_BIT(SHOAL_PHASE_TIMER) | SHOAL_PHASE_BIT(SHOAL_PHASE_RECEIVE_TIMEOUT) | \
-   SHOAL_PHASE_BIT(SHOAL_PHASE_REMINDER))
+   SHOAL_PHASE_BIT(SHOAL_PHASE_REMINDER) | SHOAL_PHASE_BIT(SHOAL_PHASE_ALARM))
 
 /* Returns a bit mask of the phases that allow `effect`, or 0 for an unknown effect. */
 static inline uint32_t shoal_effect_phases(shoal_effect effect) {
@@ -75,6 +76,8 @@ static inline uint32_t shoal_effect_phases(shoal_effect effect) {
     case SHOAL_EFFECT_ROW_PUT:
     case SHOAL_EFFECT_ROW_ERASE:
       return SHOAL_PHASES_TURN;
+    case SHOAL_EFFECT_SET_ALARM:
+      return SHOAL_PHASE_BIT(SHOAL_PHASE_RECEIVE) | SHOAL_PHASE_BIT(SHOAL_PHASE_ALARM);
     case SHOAL_EFFECT_READ:
       return SHOAL_PHASES_TURN | SHOAL_PHASE_BIT(SHOAL_PHASE_CONSTRUCT) | SHOAL_PHASE_BIT(SHOAL_PHASE_STOP);
     case SHOAL_EFFECT_ROW_SEEK:

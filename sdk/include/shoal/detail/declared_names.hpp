@@ -7,8 +7,8 @@
 namespace shoal::detail {
 
 struct HookNames {
-  int configure, admit, on_reply, on_timer, on_receive_timeout, on_reminder, on_stop, quiesce, start_offsets,
-      lost;
+  int configure, admit, on_reply, on_timer, on_receive_timeout, on_reminder, on_alarm, on_stop, quiesce,
+      start_offsets, lost;
 };
 
 // A name is ambiguous here exactly if T declares it too.
@@ -32,6 +32,7 @@ SHOAL_DETAIL_DECLARES(DeclaresOnReply, on_reply);
 SHOAL_DETAIL_DECLARES(DeclaresOnTimer, on_timer);
 SHOAL_DETAIL_DECLARES(DeclaresOnReceiveTimeout, on_receive_timeout);
 SHOAL_DETAIL_DECLARES(DeclaresOnReminder, on_reminder);
+SHOAL_DETAIL_DECLARES(DeclaresOnAlarm, on_alarm);
 SHOAL_DETAIL_DECLARES(DeclaresOnStop, on_stop);
 SHOAL_DETAIL_DECLARES(DeclaresQuiesce, quiesce);
 SHOAL_DETAIL_DECLARES(DeclaresStartOffsets, start_offsets);

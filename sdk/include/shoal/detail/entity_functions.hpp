@@ -132,7 +132,7 @@ struct EntityFunctions {
       instance->messages = entity.messages;
       instance->events = entity.events;
       instance->hooks = {OnReply<Behaviour>, OnTimer<Behaviour>, OnReceiveTimeout<Behaviour>,
-                         OnReminder<Behaviour>};
+                         OnReminder<Behaviour>, OnAlarm<Behaviour>};
       instance->host = &owner.host;
       instance->shared = owner.shared;
       if constexpr (Configures<Behaviour>) {
@@ -268,6 +268,13 @@ struct EntityFunctions {
     return guarded(turn, [&] {
       Context ctx(*turn, info(type));
       behaviour(slot).on_reminder(ctx, Reminder(name, *continuation, info(type)));
+    });
+  }
+
+  static shoal_status on_alarm(void* type, void* slot, const shoal_turn* turn) noexcept {
+    return guarded(turn, [&] {
+      Context ctx(*turn, info(type));
+      behaviour(slot).on_alarm(ctx);
     });
   }
 
@@ -420,11 +427,6 @@ struct EntityFunctions {
     }
   }
 
-  static shoal_status entity_id(void*, std::uint32_t message_index, shoal_bytes body, const shoal_writer* id,
-                                const shoal_writer* error) noexcept {
-    return entity_id_in(typename Entity::Messages{}, entity.messages.data(), message_index, body, id, error);
-  }
-
   static constexpr auto event_types() {
     std::array<shoal_event_type, Entity::Events::size> types{};
     for (std::size_t i = 0; i < types.size(); ++i) {
@@ -457,7 +459,8 @@ struct EntityFunctions {
     type.construct = &construct;
     type.destroy = &destroy;
     type.receive = &receive;
-    type.entity_id = &entity_id;
+    type.entity_id = &MessageFunctions<EntityFunctions>::entity_id;
+    type.event_time = &MessageFunctions<EntityFunctions>::event_time;
     if constexpr (Entity::Events::size > 0) {
       type.events = events.data();
       type.apply = &apply;
@@ -467,6 +470,7 @@ struct EntityFunctions {
     if constexpr (OnTimer<Behaviour>) type.on_timer = &on_timer;
     if constexpr (OnReceiveTimeout<Behaviour>) type.on_receive_timeout = &on_receive_timeout;
     if constexpr (OnReminder<Behaviour>) type.on_reminder = &on_reminder;
+    if constexpr (OnAlarm<Behaviour>) type.on_alarm = &on_alarm;
     if constexpr (OnStop<Behaviour>) type.on_stop = &on_stop;
     if constexpr (has_state) {
       type.state_codec = state_codec->id;

@@ -16,19 +16,35 @@ template <class... Messages>
 constexpr auto message_types(Types<Messages...>, const MessageEntry* entries, std::uint32_t shared_flags) {
   std::array<shoal_message_type, sizeof...(Messages)> types{};
   const std::array<bool, sizeof...(Messages)> names_entity{NamesEntity<Messages>...};
+  const std::array<bool, sizeof...(Messages)> has_time{HasEventTime<Messages>...};
   for (std::size_t i = 0; i < types.size(); ++i) {
-    const std::uint32_t flags = names_entity[i] ? std::uint32_t{SHOAL_MESSAGE_TYPE_NAMES_ENTITY} : 0;
+    const std::uint32_t flags = (names_entity[i] ? std::uint32_t{SHOAL_MESSAGE_TYPE_NAMES_ENTITY} : 0) |
+                                (has_time[i] ? std::uint32_t{SHOAL_MESSAGE_TYPE_HAS_TIME} : 0);
     types[i] = {sizeof(shoal_message_type), shared_flags | flags, entries[i].name, entries[i].codec->id, 0};
   }
   return types;
 }
 
+// Either output may be null.
 template <class Message>
-shoal_status write_entity_id(const MessageEntry& entry, shoal_bytes body, const shoal_writer* id,
-                             const shoal_writer* error) {
+shoal_status write_time_and_id(const Message& message, std::int64_t* time_ms, const shoal_writer* id) {
+  if (time_ms != nullptr) {
+    *time_ms = -1;
+    if constexpr (HasEventTime<Message>) *time_ms = message_time_ms(message.event_time());
+  }
+  if (id == nullptr) return SHOAL_STATUS_OK;
   Buffer out;
-  if constexpr (Undecoded<Message>) {
-    append_id(Message{to_view(body)}.entity_id(), out);
+  if constexpr (NamesEntity<Message>) append_id(message.entity_id(), out);
+  return id->write(id->state, to_abi(out.view()));
+}
+
+template <class Message>
+shoal_status examine_message(const MessageEntry& entry, shoal_bytes body, std::int64_t* time_ms,
+                             const shoal_writer* id, const shoal_writer* error) {
+  if constexpr (!NamesEntity<Message> && !HasEventTime<Message>) {
+    return SHOAL_STATUS_INVALID_ARGUMENT;
+  } else if constexpr (Undecoded<Message>) {
+    return write_time_and_id(Message{to_view(body)}, time_ms, id);
   } else {
     Message message{};
     try {
@@ -37,26 +53,31 @@ shoal_status write_entity_id(const MessageEntry& entry, shoal_bytes body, const 
       report(error, std::string("message '") + entry.name + "': " + failure.what());
       return SHOAL_STATUS_UNDECODABLE;
     }
-    append_id(message.entity_id(), out);
+    return write_time_and_id(message, time_ms, id);
   }
-  return id->write(id->state, to_abi(out.view()));
 }
 
-// Implements shoal_entity_type.entity_id.
-template <class... Messages>
-shoal_status entity_id_in(Types<Messages...>, const MessageEntry* entries, std::uint32_t index,
-                          shoal_bytes body, const shoal_writer* id, const shoal_writer* error) noexcept {
-  shoal_status status = SHOAL_STATUS_INVALID_ARGUMENT;
-  const auto write = [&]<class Message>() {
-    if constexpr (NamesEntity<Message>) status = write_entity_id<Message>(entries[index], body, id, error);
-  };
-  try {
-    std::uint32_t candidate = 0;
-    ((candidate++ == index ? write.template operator()<Messages>() : void()), ...);
-    return status;
-  } catch (...) {
-    return report_exception(error);
+// Implements shoal_entity_type.event_time and .entity_id for the declaration `Type::entity`.
+template <class Type, class Messages = typename Type::Entity::Messages>
+struct MessageFunctions;
+
+template <class Type, class... Messages>
+struct MessageFunctions<Type, Types<Messages...>> {
+  static shoal_status event_time(void*, std::uint32_t index, shoal_bytes body, std::int64_t* time_ms,
+                                 const shoal_writer* id, const shoal_writer* error) noexcept {
+    static constexpr std::array table{&examine_message<Messages>...};
+    if (index >= table.size()) return SHOAL_STATUS_INVALID_ARGUMENT;
+    try {
+      return table[index](Type::entity.messages[index], body, time_ms, id, error);
+    } catch (...) {
+      return report_exception(error);
+    }
   }
-}
+
+  static shoal_status entity_id(void* type, std::uint32_t index, shoal_bytes body, const shoal_writer* id,
+                                const shoal_writer* error) noexcept {
+    return event_time(type, index, body, nullptr, id, error);
+  }
+};
 
 }  // namespace shoal::detail

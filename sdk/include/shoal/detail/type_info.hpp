@@ -44,6 +44,7 @@ struct Hooks {
   bool on_timer = false;
   bool on_receive_timeout = false;
   bool on_reminder = false;
+  bool on_alarm = false;
 };
 
 // A type-erased pointer to one of the module's objects, checked on access.

@@ -104,6 +104,7 @@ struct RecordView {
            {},
            {},
            0,
+           SHOAL_TIMING_NONE,
            0};
   }
   RecordView(const RecordView&) = delete;

@@ -434,7 +434,9 @@ struct TurnEffects {
                                            &request_id,
                                            &row_seek,
                                            &row_put,
-                                           &row_erase};
+                                           &row_erase,
+                                           nullptr,
+                                           nullptr};
     return &effects;
   }
 };

@@ -1,0 +1,53 @@
+#include "host/lanes/turns/turn_timing.hpp"
+
+#include <xxhash.h>
+
+#include <algorithm>
+#include <optional>
+
+#include "host/lanes/turns/replayed_letter.hpp"
+#include "journal/ids.hpp"
+
+namespace shoal::lanes {
+
+namespace {
+
+struct SendingEntity {
+  TypeNumber type;
+  std::string_view id;
+};
+
+// Returns nullopt unless the turn handles a reliable tell or its dead letter.
+std::optional<SendingEntity> sending_entity_of(const Turn& turn) {
+  const Envelope* tell = turn.message();
+  if (tell == nullptr) return std::nullopt;
+  if (tell->has_tell_mark()) return SendingEntity{tell->tell_mark().peer_type, tell->sender_id()};
+  if (turn.letter() == nullptr) return std::nullopt;
+  const Letter& letter = turn.letter()->letter;
+  return SendingEntity{journal::type_number(letter.header(letter_header::sender_type).value_or("")),
+                       letter.header(letter_header::sender_id).value_or("")};
+}
+
+}  // namespace
+
+// Punctual input holds the watermark until it has run, so the answer is the same after any wait.
+shoal_timing timing_of(const Turn& turn, std::span<const TypeNumber> upstream, std::int64_t watermark_ms) {
+  const shoal_turn& abi = *turn.abi();
+  if (abi.phase == SHOAL_PHASE_ALARM) return SHOAL_TIMING_TIMED;
+  if (abi.phase != SHOAL_PHASE_RECEIVE || abi.event_time_ms < std::max<std::int64_t>(watermark_ms, 0))
+    return SHOAL_TIMING_UNTIMED;
+  if (abi.record != nullptr)
+    return abi.record->timing == SHOAL_TIMING_TIMED ? SHOAL_TIMING_TIMED : SHOAL_TIMING_UNTIMED;
+  const auto sender = sending_entity_of(turn);
+  return sender && std::ranges::count(upstream, sender->type) > 0 ? SHOAL_TIMING_TIMED : SHOAL_TIMING_UNTIMED;
+}
+
+std::uint64_t origin_hash_of(const Turn& turn) {
+  if (const shoal_record* record = turn.abi()->record)
+    return XXH3_64bits(record->topic.data, record->topic.size) +
+           static_cast<std::uint32_t>(record->partition);
+  const auto sender = sending_entity_of(turn);
+  return sender ? XXH3_64bits_withSeed(sender->id.data(), sender->id.size(), sender->type.value) : 0;
+}
+
+}  // namespace shoal::lanes
