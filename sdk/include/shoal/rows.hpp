@@ -143,6 +143,10 @@ class Collection {
     msgpack.encode(value, out);
     row.put(out.view());
   }
+  template <class Value>
+  static void put_preserving(const RowAccess& row, const Value& value, const PreservedFields& unknown) {
+    put_value(row, PreservingView<Value>{&value, unknown.empty() ? nullptr : &unknown}.view());
+  }
 
  private:
   std::string_view name_;
@@ -179,7 +183,7 @@ class Map : public detail::Collection {
     detail::PreservedFields unknown;
     Value value = row ? row->value_as<Value>(unknown) : Value{};
     std::forward<Change>(change)(value);
-    put_value(access, detail::PreservingView<Value>{&value, unknown.empty() ? nullptr : &unknown}.view());
+    put_preserving(access, value, unknown);
     return value;
   }
 

@@ -196,7 +196,8 @@ std::vector<shoal_status> call_every_effect(const shoal_turn* turn) {
           effects.read(turn, bytes("model"), bytes("a"), &decoder, nullptr, &object),
           effects.row_seek(turn, row.key, SHOAL_SEEK_EQUAL, &found),
           effects.row_put(turn, &row),
-          effects.row_erase(turn, row.key)};
+          effects.row_erase(turn, row.key),
+          effects.set_alarm(turn, 1)};
 }
 
 std::vector<shoal_status> statuses;
@@ -255,7 +256,7 @@ TEST(AbiPage, HasTheTableOfPhases) {
     std::getline(cells, cell, '|');
     std::getline(cells, cell, '|');
     const std::string name = cell;
-    for (shoal_phase phase = SHOAL_PHASE_CONSTRUCT; phase <= SHOAL_PHASE_APPLY; ++phase) {
+    for (shoal_phase phase = SHOAL_PHASE_CONSTRUCT; phase <= SHOAL_PHASE_ALARM; ++phase) {
       ASSERT_TRUE(static_cast<bool>(std::getline(cells, cell, '|')));
       const bool legal = (shoal_effect_phases(effect) & SHOAL_PHASE_BIT(phase)) != 0;
       EXPECT_EQ(cell, legal ? " yes " : " - ") << name << "in phase " << phase;

@@ -5,29 +5,41 @@
 #include <tuple>
 #include <type_traits>
 
+#include "shoal/abi/entity.h"
 #include "shoal/fields.hpp"
 
 namespace shoal::detail {
 
-template <class T>
+class Collection;
+class Operator;
+struct TypeInfo;
+
+// Counts the collections that derive from `Kind`.
+template <class T, class Kind = Collection>
 constexpr std::size_t collection_count();
 
-template <class... Fields>
+template <class Kind, class... Fields>
 constexpr std::size_t collection_count_among(const std::tuple<Fields...>*) {
-  return (collection_count<std::remove_cv_t<typename Fields::member_type>>() + ... + 0);
+  return (collection_count<std::remove_cv_t<typename Fields::member_type>, Kind>() + ... + 0);
 }
 
-template <class T>
+template <class T, class Kind>
 constexpr std::size_t collection_count() {
   if constexpr (Described<T>) {
-    return collection_count_among(std::add_pointer_t<decltype(listed_fields<T>())>{});
+    return collection_count_among<Kind>(std::add_pointer_t<decltype(listed_fields<T>())>{});
+  } else if constexpr (is_collection<T>) {
+    return std::is_base_of_v<Kind, T> ? 1 : 0;
   } else {
-    return is_collection<T> ? 1 : 0;
+    return 0;
   }
 }
 
 // Defined in detail/row_functions.hpp, which only modules with rows include.
 template <class Behaviour>
 struct RowFunctions;
+
+// Defined in detail/operator.hpp, which only modules with operators include.
+template <class Behaviour>
+void run_alarm_pass(Behaviour& behaviour, const shoal_turn& turn, const TypeInfo& type);
 
 }  // namespace shoal::detail

@@ -273,6 +273,8 @@ struct EntityFunctions {
 
   static shoal_status on_alarm(void* type, void* slot, const shoal_turn* turn) noexcept {
     return guarded(turn, [&] {
+      if constexpr (collection_count<Behaviour, Operator>() > 0)
+        return detail::run_alarm_pass(behaviour(slot), *turn, info(type));
       Context ctx(*turn, info(type));
       behaviour(slot).on_alarm(ctx);
     });

@@ -40,7 +40,9 @@ class RowAccess {
     return *this;
   }
 
-  std::optional<RowView> find() const { return seek(key_.view(), SHOAL_SEEK_EQUAL); }
+  std::optional<RowView> find(shoal_seek direction = SHOAL_SEEK_EQUAL) const {
+    return seek(key_.view(), direction);
+  }
 
   void put(std::string_view value) const {
     const shoal_row row{to_abi(key_.view()), to_abi(value)};

@@ -57,17 +57,22 @@ void write_row_value([[maybe_unused]] const RowView& row, Buffer& out) {
 }
 
 template <class T>
-void list_collections([[maybe_unused]] const T& object, [[maybe_unused]] CollectionEntry*& next) {
+CollectionEntry entry_of(const T& collection) {
+  using Value = typename T::stored_type;
+  using Key = typename T::stored_key;
+  CollectionEntry entry{collection.name(),       {},
+                        &write_row_value<Value>, &parse_key<Key>,
+                        &parse_value<Value>,     std::is_same_v<Key, DequePosition>};
+  if constexpr (!std::is_void_v<Value>) entry.unlisted = struct_with_unlisted_member<Value>();
+  return entry;
+}
+
+template <class T, class Visit>
+void for_each_collection([[maybe_unused]] const T& object, [[maybe_unused]] const Visit& visit) {
   if constexpr (is_collection<T>) {
-    using Value = typename T::stored_type;
-    using Key = typename T::stored_key;
-    *next = {object.name(),           {},
-             &write_row_value<Value>, &parse_key<Key>,
-             &parse_value<Value>,     std::is_same_v<Key, DequePosition>};
-    if constexpr (!std::is_void_v<Value>) next->unlisted = struct_with_unlisted_member<Value>();
-    ++next;
+    visit(object);
   } else if constexpr (collection_count<T>() > 0) {
-    std::apply([&](const auto&... field) { (list_collections(object.*field.pointer, next), ...); },
+    std::apply([&](const auto&... field) { (for_each_collection(object.*field.pointer, visit), ...); },
                listed_fields<T>());
   }
 }
@@ -123,12 +128,15 @@ struct RowFunctions {
       std::default_initializable<Behaviour>,
       "a behaviour with a shoal::Map, Set or Deque also needs a default constructor, with which the "
       "SDK reads their names when the module is loaded");
+  static_assert(OnAlarm<Behaviour> || collection_count<Behaviour, Operator>() == 0,
+                "a behaviour with an operator, such as shoal::Windows, needs void on_alarm(shoal::Context&)");
 
   static std::span<const CollectionEntry> collections() {
     static const auto all = [] {
       std::array<CollectionEntry, collection_count<Behaviour>()> entries;
       CollectionEntry* next = entries.data();
-      list_collections(*std::make_unique<Behaviour>(), next);
+      for_each_collection(*std::make_unique<Behaviour>(),
+                          [&](const auto& field) { *next++ = detail::entry_of(field); });
       return entries;
     }();
     return all;

@@ -15,18 +15,24 @@ namespace shoal::testkit {
 
 // A record, tell or ask that is to be delivered to an entity.
 struct Delivery {
+  // The time at which it holds the watermark until it has run.
+  Timestamp hold() const { return is_timed ? *event_time : Timestamp::max(); }
+
   std::uint32_t message_index = 0;
   std::optional<std::string> body;
   std::optional<std::uint64_t> ask_number;
   std::optional<std::uint64_t> receipt_number;  // of the Ask that waits for this tell to be processed
   std::optional<std::string> traceparent;
   std::optional<std::string> request_id;
-  std::optional<Timestamp> event_time;  // for a record, its timestamp
+  std::optional<Timestamp> event_time;
+  bool is_timed = false;
+  std::uint64_t origin = 0;
   bool from_record = false;
   // The remaining members apply to records only.
   std::string topic;
   std::int32_t partition = 0;
   std::int64_t offset = 0;
+  Timestamp timestamp;
   std::optional<std::string> group;
   std::optional<std::string> key;
   std::vector<HeaderData> headers;
@@ -56,7 +62,7 @@ struct Incarnation {
   explicit Incarnation(const shoal_entity_type& type) : slot(type) {}
 
   Slot slot;
-  std::map<std::string, Alarm> timers;
+  std::map<std::string, Schedule> timers;
   std::uint64_t receive_timeout_ms = 0;  // 0 disables it
   std::int64_t last_message_ms = 0;
   std::deque<Delivery> stash;

@@ -4,7 +4,7 @@
 //
 // It implements every call of the ABI. Outgoing messages are recorded but not delivered, so the test
 // completes asks with `answer`; Pipeline delivers them. Persisted events are replayed into an entity's next
-// incarnation. Rows and reminders outlive an incarnation, but timers and stashed messages do not.
+// incarnation. Rows, reminders and alarms outlive an incarnation, but timers and stashed messages do not.
 
 #include <chrono>
 #include <cstdint>
@@ -13,6 +13,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -20,6 +21,7 @@
 #include "shoal/abi/entity.h"
 #include "shoal/abi/module.h"
 #include "shoal/messages.hpp"
+#include "shoal/testkit/alarm_table.hpp"
 #include "shoal/testkit/effects.hpp"
 #include "shoal/testkit/fake_host.hpp"
 #include "shoal/testkit/incarnation.hpp"
@@ -30,6 +32,10 @@
 
 namespace shoal::testkit {
 
+// The values of a source's `time` and `late_records`.
+enum class TimeFrom { none, timestamp, message };
+enum class LateRecords { refuse, run };
+
 struct KitOptions {
   Table config = {};                                   // the type's `config` table
   Table module_config = {};                            // the module's `config` table
@@ -39,6 +45,9 @@ struct KitOptions {
   const shoal_module* module = nullptr;                // default: the module linked into this program
   // The value of `types.NAME.workers`. By default, the type has no workers, and one shard.
   std::optional<std::uint32_t> workers = {};
+  // Any value but `none` makes the type timed. A tell with an event time then comes from an upstream type.
+  TimeFrom time = TimeFrom::none;
+  LateRecords late_records = LateRecords::refuse;
 };
 
 // The value of a source's `id`.
@@ -114,11 +123,19 @@ class Kit {
   std::vector<Turn> advance(Milliseconds duration);
   Timestamp now() const { return Timestamp{Milliseconds{now_ns_ / 1'000'000}}; }
 
+  // Promises that no more input has a time below `watermark`; any that does is late. Fires the alarms below
+  // it, and returns their turns in order. An alarm that fails is tried again by the next call. Nothing else
+  // moves the watermark, and it never decreases. `Timestamp::max()` ends the input.
+  std::vector<Turn> advance_watermark(Timestamp watermark);
+  std::optional<Timestamp> alarm(std::string_view id) const { return alarms_.find(std::string(id)); }
+
   // Stops an entity as a host would, and returns its `on_stop` turn.
   Turn stop(std::string_view id, StopReason reason);
 
   bool active(std::string_view id) const { return entities_.contains(std::string(id)); }
   std::size_t active_count() const { return entities_.size(); }
+  // True if no active entity, event, row, reminder or alarm is left.
+  bool empty() const;
 
   // Returns the encoded state in the current version.
   // Requires: the entity is active.
@@ -215,6 +232,7 @@ class Kit {
   struct Attempt {
     shoal_phase phase;
     std::function<Turn()> run;
+    Timestamp hold = Timestamp::max();  // see Delivery::hold
   };
   // Calls one of the type's ABI functions.
   using Call = std::function<shoal_status(void* slot, TurnRecorder& recorder)>;
@@ -255,12 +273,21 @@ class Kit {
   static Turn waiting_turn(shoal_phase phase, const std::string& id);
   std::optional<Due> next_due() const;
   Turn fire(const Due& due);
-  Turn call_on_alarm(const Due& due, shoal_phase phase, const Alarm& alarm);
+  Turn call_scheduled(const Due& due, shoal_phase phase, const Schedule& schedule);
+  std::optional<Turn> time_record(const std::string& id, Delivery& delivery) const;
+  Turn deliver_from_upstream(const std::string& id, Delivery delivery);
+  Timestamp input_watermark() const;
+  bool fire_alarms(std::set<std::string>& failed, const std::function<void(Turn)>& take);
+  Turn call_on_alarm(const std::string& id, Timestamp time);
 
   std::shared_ptr<SharedHost> shared_;
   TableView type_config_;
   std::optional<std::vector<std::string>> sinks_;
   std::optional<std::uint32_t> workers_;
+  TimeFrom time_;
+  LateRecords late_records_;
+  Timestamp watermark_;
+  AlarmTable alarms_;
   const shoal_entity_type* type_;
   void* type_instance_ = nullptr;
   std::int64_t now_ns_;
@@ -272,8 +299,8 @@ class Kit {
   std::map<std::string, std::unique_ptr<Incarnation>> entities_;
   std::map<std::string, std::vector<Event>> events_;
   std::map<std::string, Rows> rows_;
-  std::map<std::pair<std::string, std::string>, Alarm> reminders_;  // keyed by entity id and name
-  std::string misuse_;                                              // the first ABI violation
+  std::map<std::pair<std::string, std::string>, Schedule> reminders_;  // keyed by entity id and name
+  std::string misuse_;                                                 // the first ABI violation
   // Retained until the end, so that using a Context after its turn is reported instead of crashing.
   std::deque<std::unique_ptr<TurnRecorder>> recorders_;
   std::deque<TurnEnvironment> environments_;
@@ -284,3 +311,4 @@ class Kit {
 #include "shoal/testkit/kit_clock.hpp"
 #include "shoal/testkit/kit_state.hpp"
 #include "shoal/testkit/kit_turns.hpp"
+#include "shoal/testkit/kit_watermark.hpp"

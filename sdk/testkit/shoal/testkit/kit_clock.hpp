@@ -13,13 +13,13 @@ inline std::optional<Kit::Due> Kit::next_due() const {
     if (!first || due.at_ms < first->at_ms) first = std::move(due);
   };
   for (const auto& [id, entity] : entities_) {
-    for (const auto& [name, alarm] : entity->timers) consider({alarm.due_ms, DueKind::timer, id, name});
+    for (const auto& [name, schedule] : entity->timers) consider({schedule.due_ms, DueKind::timer, id, name});
     if (entity->receive_timeout_ms == 0) continue;
     const auto timeout_ms = static_cast<std::int64_t>(entity->receive_timeout_ms);
     consider({entity->last_message_ms + timeout_ms, DueKind::receive_timeout, id, {}});
   }
-  for (const auto& [place, alarm] : reminders_) {
-    consider({alarm.due_ms, DueKind::reminder, place.first, place.second});
+  for (const auto& [place, schedule] : reminders_) {
+    consider({schedule.due_ms, DueKind::reminder, place.first, place.second});
   }
   for (const auto& [number, asking] : asking_) {
     consider({asking.deadline_ms, DueKind::deadline, asking.ask.asker, {}, number});
@@ -42,16 +42,16 @@ inline std::vector<Turn> Kit::advance(Milliseconds duration) {
 }
 
 // Returns a due timer or reminder, and removes it or schedules its next occurrence.
-template <class Alarms, class Key>
-Alarm take_alarm(Alarms& alarms, const Key& key) {
-  const auto found = alarms.find(key);
-  const Alarm alarm = found->second;
-  if (alarm.interval_ms == 0) {
-    alarms.erase(found);
+template <class Schedules, class Key>
+Schedule take_schedule(Schedules& schedules, const Key& key) {
+  const auto found = schedules.find(key);
+  const Schedule schedule = found->second;
+  if (schedule.interval_ms == 0) {
+    schedules.erase(found);
   } else {
-    found->second.due_ms += alarm.interval_ms;
+    found->second.due_ms += schedule.interval_ms;
   }
-  return alarm;
+  return schedule;
 }
 
 inline Turn Kit::fire(const Due& due) {
@@ -61,25 +61,25 @@ inline Turn Kit::fire(const Due& due) {
     return resume(open.ask, open.timeout_reply());
   }
   shoal_phase phase = SHOAL_PHASE_RECEIVE_TIMEOUT;
-  Alarm alarm;
+  Schedule schedule;
   if (due.kind == DueKind::timer) {
     phase = SHOAL_PHASE_TIMER;
-    alarm = take_alarm(entities_.at(id)->timers, due.name);
+    schedule = take_schedule(entities_.at(id)->timers, due.name);
   } else if (due.kind == DueKind::reminder) {
     phase = SHOAL_PHASE_REMINDER;
-    alarm = take_alarm(reminders_, std::pair(id, due.name));
+    schedule = take_schedule(reminders_, std::pair(id, due.name));
   } else {
     entities_.at(id)->last_message_ms = now_ms();  // it fires again after the same idle period
   }
-  return in_order(id, {phase, [this, due, phase, alarm] { return call_on_alarm(due, phase, alarm); }});
+  return in_order(id, {phase, [this, due, phase, schedule] { return call_scheduled(due, phase, schedule); }});
 }
 
-inline Turn Kit::call_on_alarm(const Due& due, shoal_phase phase, const Alarm& alarm) {
+inline Turn Kit::call_scheduled(const Due& due, shoal_phase phase, const Schedule& schedule) {
   const std::string& id = due.entity_id;
   if (auto failed = activate(id, nullptr)) return *failed;
   const Call call = [&](void* slot, TurnRecorder& recorder) {
-    const shoal_continuation continuation{alarm.continuation.id, 0,
-                                          recorder.lend(alarm.continuation.payload)};
+    const shoal_continuation continuation{schedule.continuation.id, 0,
+                                          recorder.lend(schedule.continuation.payload)};
     const shoal_bytes name = recorder.lend(due.name);
     if (phase == SHOAL_PHASE_TIMER)
       return type_->on_timer(type_instance_, slot, recorder.abi(), name, &continuation);
@@ -140,7 +140,7 @@ inline Turn Kit::reply_turn(const Ask& ask, const ReplyData& reply, const std::o
   const auto attempt = [this, ask, reply, record] {
     return call_on_reply(ask, reply, record ? &*record : nullptr);
   };
-  return in_order(ask.asker, {SHOAL_PHASE_REPLY, attempt});
+  return in_order(ask.asker, {SHOAL_PHASE_REPLY, attempt, ask.event_time.value_or(Timestamp::max())});
 }
 
 inline Turn Kit::call_on_reply(const Ask& ask, const ReplyData& reply, const Delivery* record) {

@@ -111,6 +111,11 @@ inline const std::vector<Event>& Kit::events(std::string_view id) const {
   return found == events_.end() ? none : found->second;
 }
 
+inline bool Kit::empty() const {
+  return entities_.empty() && events_.empty() && reminders_.empty() && alarms_.by_time().empty() &&
+         std::all_of(rows_.begin(), rows_.end(), [](const auto& entity) { return entity.second.empty(); });
+}
+
 inline Turn Kit::stop(std::string_view id, StopReason reason) {
   in_memory(id);
   return last_turn(std::string(id), reason);

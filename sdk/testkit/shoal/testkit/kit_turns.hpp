@@ -19,6 +19,8 @@ inline Kit::Kit(std::shared_ptr<SharedHost> shared, std::string_view type, const
       type_config_(options.config),
       sinks_(options.sinks),
       workers_(options.workers),
+      time_(options.time),
+      late_records_(options.late_records),
       type_(&shared_->module.type(type)),
       type_instance_(shared_->module.instance()),
       now_ns_(options.now.time_since_epoch().count() * 1'000'000),
@@ -56,6 +58,7 @@ inline std::uint64_t Kit::next_random() {
 
 inline TurnStart Kit::start_of(shoal_phase phase, const std::string& id) {
   TurnStart made{phase, id, now_ns_, next_random(), std::nullopt, std::nullopt};
+  if (time_ != TimeFrom::none) made.timing = SHOAL_TIMING_UNTIMED;
   if (!workers_) return made;
   const auto number = detail::worker_number(id, *workers_);
   require(number.has_value(), "type '" + std::string(type_->name) + "' has no worker '" + id +
@@ -95,7 +98,7 @@ struct RecordView {
            delivery.partition,
            recorder.lend(delivery.topic),
            delivery.offset,
-           abi_time(delivery.event_time),
+           abi_time(delivery.timestamp),
            recorder.lend(delivery.key),
            recorder.lend(delivery.body),
            this,
@@ -130,7 +133,9 @@ inline Turn Kit::run(Incarnation& entity, TurnStart start, const Call& call, con
     start.ask_number = delivery->ask_number;
     start.traceparent = delivery->traceparent;
     start.request_id = delivery->request_id;
-    start.event_time = delivery->event_time;
+    if (start.phase != SHOAL_PHASE_REPLY) start.event_time = delivery->event_time;
+    if (start.phase != SHOAL_PHASE_REPLY && delivery->is_timed) start.timing = SHOAL_TIMING_TIMED;
+    start.origin = delivery->origin;
   }
   recorders_.push_back(std::make_unique<TurnRecorder>(std::move(start), environments_.back()));
   TurnRecorder& recorder = *recorders_.back();
@@ -168,14 +173,16 @@ inline Turn Kit::finish(TurnRecorder& recorder, Incarnation& entity, const Deliv
 inline void Kit::commit(TurnRecorder& recorder, Incarnation& entity, const Delivery* delivery) {
   Turn& turn = recorder.turn;
   PendingEffects& pending_effects = recorder.pending_effects;
-  for (auto& [name, alarm] : pending_effects.timers) {
+  for (auto& [name, schedule] : pending_effects.timers) {
     entity.timers.erase(name);
-    if (alarm) entity.timers.emplace(name, std::move(*alarm));
+    if (schedule) entity.timers.emplace(name, std::move(*schedule));
   }
-  for (auto& [name, alarm] : pending_effects.reminders) {
+  for (auto& [name, schedule] : pending_effects.reminders) {
     reminders_.erase({turn.entity_id, name});
-    if (alarm) reminders_.emplace(std::pair(turn.entity_id, name), std::move(*alarm));
+    if (schedule) reminders_.emplace(std::pair(turn.entity_id, name), std::move(*schedule));
   }
+  if (turn.phase == SHOAL_PHASE_ALARM) alarms_.erase(turn.entity_id);
+  if (pending_effects.alarm) alarms_.set(turn.entity_id, *pending_effects.alarm);
   if (pending_effects.receive_timeout_ms) {
     entity.receive_timeout_ms = *pending_effects.receive_timeout_ms;
     entity.last_message_ms = now_ms();
@@ -293,7 +300,7 @@ inline Turn Kit::deliver(const std::string& id, const Delivery& delivery) {
       turn.late_replies.push_back({*delivery.receipt_number, {turn.status, SHOAL_CODEC_BYTES, turn.error}});
     return turn;
   };
-  return in_order(id, {SHOAL_PHASE_RECEIVE, attempt});
+  return in_order(id, {SHOAL_PHASE_RECEIVE, attempt, delivery.hold()});
 }
 
 inline Turn Kit::receive(const std::string& id, const Delivery& delivery) {
@@ -339,6 +346,7 @@ inline void Kit::erase(Turn& turn) {
   discard(id);
   events_.erase(id);
   rows(id).clear();
+  alarms_.erase(id);
   std::erase_if(reminders_, [&id](const auto& reminder) { return reminder.first.first == id; });
   turn.stopped.reset();
 }
@@ -376,7 +384,7 @@ inline Turn Kit::tell(std::string_view id, std::string_view message, Body body,
   delivery.message_index = message_index(message);
   delivery.body = body;
   delivery.event_time = event_time;
-  return deliver(std::string(id), delivery);
+  return deliver_from_upstream(std::string(id), std::move(delivery));
 }
 
 inline Turn Kit::ask(std::string_view id, std::string_view message, Body body,
@@ -461,12 +469,13 @@ inline Turn Kit::record(std::string_view message, RecordInput input) {
   delivery.partition = input.partition;
   delivery.offset = input.offset.value_or(next_offset_);
   next_offset_ = delivery.offset + 1;
-  delivery.event_time = input.timestamp.value_or(now());
+  delivery.event_time = delivery.timestamp = input.timestamp.value_or(now());
   delivery.headers = input.headers;
   Turn addressed = address(input, delivery.message_index);
   if (!addressed.ok()) return addressed;
   const std::string& id = addressed.entity_id;
   if (auto refused = refusal_of(id, delivery)) return *refused;
+  if (auto refused = time_record(id, delivery)) return *refused;
   const auto queue = ask_queues_.find(id);
   if (queue == ask_queues_.end() || (!queue->second.is_full() && queue->second.records.empty()))
     return deliver(id, delivery);

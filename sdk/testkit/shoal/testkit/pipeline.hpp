@@ -17,6 +17,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -37,6 +38,10 @@ struct PipelineOptions {
   const shoal_module* module = nullptr;
   // The number of workers, by type name. `kit(type).start(id)` starts a worker.
   std::map<std::string, std::uint32_t> workers = {};
+  // The `time` of each type's sources, and each type's `upstream`. Either makes a type timed.
+  std::map<std::string, TimeFrom> time = {};
+  std::map<std::string, std::vector<std::string>> upstream = {};
+  LateRecords late_records = LateRecords::refuse;
 };
 
 // Everything that one call of a Pipeline caused.
@@ -63,16 +68,25 @@ class Pipeline {
  public:
   // Initializes the module once, and configures all of its types. Throws Misuse like Kit's constructor.
   explicit Pipeline(const PipelineOptions& options = {})
-      : shared_(std::make_shared<SharedHost>(options.module, options.module_config)) {
+      : shared_(std::make_shared<SharedHost>(options.module, options.module_config)),
+        upstream_(options.upstream) {
     for (const auto& [type, config] : options.configs) shared_->module.type(type);
     for (const auto& [type, count] : options.workers) shared_->module.type(type);
+    for (const auto& [type, time] : options.time) shared_->module.type(type);
     for (const shoal_entity_type& type : shared_->module.types()) {
       KitOptions own{.sinks = options.sinks, .now = options.now, .seed = options.seed + kits_.size()};
       if (options.configs.contains(type.name)) own.config = options.configs.at(type.name);
       if (options.workers.contains(type.name)) own.workers = options.workers.at(type.name);
+      if (upstream_.contains(type.name)) own.time = TimeFrom::timestamp;
+      if (options.time.contains(type.name)) own.time = options.time.at(type.name);
+      own.late_records = options.late_records;
       kits_.emplace(type.name, std::unique_ptr<Kit>(new Kit(shared_, type.name, own)));
     }
     require(!kits_.empty(), "the module has no entity types");
+    for (const auto& [type, senders] : options.upstream) add_stage(type, 0);
+    for (const auto& [type, one] : kits_) {
+      if (one->time_ != TimeFrom::none) add_stage(type, 0);
+    }
     shared_->host.end_setup();
   }
   Pipeline(const Pipeline&) = delete;
@@ -130,6 +144,30 @@ class Pipeline {
   }
   Timestamp now() const { return kits_.begin()->second->now(); }
 
+  // Like Kit::advance_watermark, for all sources. It fires the alarms of each type, and delivers their
+  // messages, before those of the types downstream. A failed alarm, an open ask or waiting input holds those
+  // types back; call it again after that has ended.
+  Trace advance_watermark(Timestamp watermark) {
+    require(!stages_.empty(), "advance_watermark: no type is timed; set the pipeline's option `time`");
+    Trace trace;
+    for (Kit* stage : stages_) {
+      Timestamp input = watermark;
+      for (const std::string& sender : upstream_[stage->type().name])
+        input = std::min(input, output_watermark(kit(sender)));
+      stage->watermark_ = std::max(stage->watermark_, input);
+      std::set<std::string> failed;
+      while (stage->fire_alarms(failed, [&](Turn turn) { collect(*stage, std::move(turn), trace); }))
+        drain(trace);
+    }
+    return trace;
+  }
+
+  // True if Kit::empty is true for all types but workers.
+  bool empty() const {
+    return std::all_of(kits_.begin(), kits_.end(),
+                       [](const auto& one) { return one.second->workers_ || one.second->empty(); });
+  }
+
  private:
   static constexpr std::size_t turns_max = 100'000;
 
@@ -145,7 +183,31 @@ class Pipeline {
     Message message;
     std::optional<std::uint64_t> ask_number;
     Receipt receipt = Receipt::none;
+    std::string sender_type = {};
+    std::string sender_id = {};
   };
+
+  void add_stage(const std::string& type, std::size_t depth) {
+    Kit* stage = &kit(type);
+    require(stage->time_ != TimeFrom::none, "upstream: type '" + type + "' is not timed");
+    require(depth <= kits_.size(), "upstream: the types form a cycle");
+    if (std::find(stages_.begin(), stages_.end(), stage) != stages_.end()) return;
+    for (const std::string& sender : upstream_[type]) add_stage(sender, depth + 1);
+    stages_.push_back(stage);
+  }
+
+  Timestamp output_watermark(const Kit& stage) const {
+    Timestamp least = stage.input_watermark();
+    const auto hold = [&](std::optional<Timestamp> time) { least = std::min(least, time.value_or(least)); };
+    if (!stage.alarms_.by_time().empty()) hold(stage.alarms_.by_time().begin()->first);
+    for (const auto& [number, pending] : pending_) {
+      if (pending.asker == &stage) hold(pending.open.ask.event_time);
+    }
+    for (const auto& [id, queue] : stage.ask_queues_) {
+      for (const Kit::OrderedAsk& ordered : queue.asks) hold(ordered.ask.event_time);
+    }
+    return least;
+  }
 
   Trace run(Kit& source, Turn first) {
     Trace trace;
@@ -181,13 +243,16 @@ class Pipeline {
   void collect(Kit& source, Turn turn, Trace& trace) {
     require(trace.steps.size() < turns_max, "the module's entities send messages without end");
     trace.emits.insert(trace.emits.end(), turn.emits.begin(), turn.emits.end());
-    for (const Message& tell : turn.tells) queue_.emplace_back(Outgoing{tell, std::nullopt});
+    const auto post = [&](const Message& message, std::optional<std::uint64_t> ask_number) {
+      queue_.emplace_back(Outgoing{message, ask_number, Receipt::none, source.type().name, turn.entity_id});
+    };
+    for (const Message& tell : turn.tells) post(tell, std::nullopt);
     for (const Ask& ask : turn.asks) {
       source.asking_.erase(ask.number);
       pending_.emplace(ask.number, PendingAsk{&source, {ask, source.now_ms()}});
       send(ask);
     }
-    for (const Message& forward : turn.forwards) queue_.emplace_back(Outgoing{forward, turn.ask_number});
+    for (const Message& forward : turn.forwards) post(forward, turn.ask_number);
     for (const LateReply& late : turn.late_replies) complete(late.ask_number, late.reply);
     if (turn.ask_number) collect_reply(*turn.ask_number, turn);
     std::vector<Turn> caused = std::exchange(turn.caused, {});
@@ -252,7 +317,12 @@ class Pipeline {
     } else if (outgoing.ask_number) {
       complete(*outgoing.ask_number, {});
     }
-    collect(target, target.deliver(message.id, delivery), trace);
+    const std::vector<std::string>& upstream = upstream_[message.type];
+    const bool is_reliable = !outgoing.ask_number && message.activation == Activation::start;
+    if (!is_reliable || std::find(upstream.begin(), upstream.end(), outgoing.sender_type) == upstream.end())
+      return collect(target, target.deliver(message.id, delivery), trace);
+    delivery.origin = origin_of(outgoing.sender_type, outgoing.sender_id);
+    collect(target, target.deliver_from_upstream(message.id, std::move(delivery)), trace);
   }
 
   void add_external(const Outgoing& outgoing, Trace& trace) const {
@@ -301,6 +371,8 @@ class Pipeline {
 
   std::shared_ptr<SharedHost> shared_;
   std::map<std::string, std::unique_ptr<Kit>> kits_;
+  std::map<std::string, std::vector<std::string>> upstream_;
+  std::vector<Kit*> stages_;                     // the timed types, each after its upstream types
   std::map<std::uint64_t, PendingAsk> pending_;  // by ask number
   std::deque<std::variant<Outgoing, LateReply>> queue_;
 };

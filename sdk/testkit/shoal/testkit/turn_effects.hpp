@@ -1,6 +1,7 @@
 #pragma once
 // The testkit's implementation of shoal_effects. Included by turn_recorder.hpp.
 
+#include <algorithm>
 #include <cstdint>
 
 #include "shoal/testkit/turn_recorder.hpp"
@@ -169,6 +170,7 @@ struct TurnEffects {
 
   static Message copy(const shoal_turn* turn, const shoal_message& message) {
     const bool only_if_active = (message.flags & SHOAL_MESSAGE_ONLY_IF_ACTIVE) != 0;
+    const bool has_time = turn->timing != SHOAL_TIMING_UNTIMED || turn->phase == SHOAL_PHASE_REPLY;
     return {copy(message.type),
             copy(message.id),
             copy(message.message),
@@ -176,7 +178,7 @@ struct TurnEffects {
             copy_nullable(message.body),
             copy_nullable(message.request_id),
             only_if_active ? Activation::only_if_active : Activation::start,
-            event_time_of(turn)};
+            has_time ? event_time_of(turn) : std::nullopt};
   }
 
   static ContinuationData copy(const shoal_continuation& continuation) {
@@ -267,9 +269,9 @@ struct TurnEffects {
       return SHOAL_STATUS_INVALID_ARGUMENT;
     }
     if (timer->continuation.payload.size > payload_bytes_max) return SHOAL_STATUS_TOO_LARGE;
-    const Alarm alarm{turn->now_ns / 1'000'000 + static_cast<std::int64_t>(timer->delay_ms),
-                      static_cast<std::int64_t>(timer->interval_ms), copy(timer->continuation)};
-    recorder.pending_effects.timers.emplace_back(copy(timer->name), alarm);
+    const Schedule schedule{turn->now_ns / 1'000'000 + static_cast<std::int64_t>(timer->delay_ms),
+                            static_cast<std::int64_t>(timer->interval_ms), copy(timer->continuation)};
+    recorder.pending_effects.timers.emplace_back(copy(timer->name), schedule);
     return SHOAL_STATUS_OK;
   }
 
@@ -325,9 +327,9 @@ struct TurnEffects {
       return SHOAL_STATUS_INVALID_ARGUMENT;
     }
     if (reminder->continuation.payload.size > payload_bytes_max) return SHOAL_STATUS_TOO_LARGE;
-    const Alarm alarm{reminder->due_ms, static_cast<std::int64_t>(reminder->interval_ms),
-                      copy(reminder->continuation)};
-    recorder.pending_effects.reminders.emplace_back(copy(reminder->name), alarm);
+    const Schedule schedule{reminder->due_ms, static_cast<std::int64_t>(reminder->interval_ms),
+                            copy(reminder->continuation)};
+    recorder.pending_effects.reminders.emplace_back(copy(reminder->name), schedule);
     return SHOAL_STATUS_OK;
   }
 
@@ -338,6 +340,18 @@ struct TurnEffects {
     of(turn).pending_effects.reminders.emplace_back(copy(name), std::nullopt);
     return SHOAL_STATUS_OK;
   }
+
+  static shoal_status set_alarm(const shoal_turn* turn, std::int64_t time_ms) {
+    if (const auto status = start(turn, SHOAL_EFFECT_SET_ALARM); status != SHOAL_STATUS_OK) return status;
+    if (turn->timing != SHOAL_TIMING_TIMED) return SHOAL_STATUS_UNSUPPORTED;
+    if (time_ms < turn->event_time_ms || of(turn).environment_.type->on_alarm == nullptr)
+      return SHOAL_STATUS_INVALID_ARGUMENT;
+    std::optional<Timestamp>& alarm = of(turn).pending_effects.alarm;
+    alarm = std::min(alarm.value_or(Timestamp::max()), Timestamp{Milliseconds{time_ms}});
+    return SHOAL_STATUS_OK;
+  }
+
+  static std::uint64_t origin(const shoal_turn* turn) { return of(turn).origin_; }
 
   static shoal_status passivate(const shoal_turn* turn) {
     if (const auto status = start(turn, SHOAL_EFFECT_PASSIVATE); status != SHOAL_STATUS_OK) return status;
@@ -435,8 +449,8 @@ struct TurnEffects {
                                            &row_seek,
                                            &row_put,
                                            &row_erase,
-                                           nullptr,
-                                           nullptr};
+                                           &set_alarm,
+                                           &origin};
     return &effects;
   }
 };
@@ -444,7 +458,8 @@ struct TurnEffects {
 inline TurnRecorder::TurnRecorder(TurnStart start, const TurnEnvironment& environment)
     : environment_(environment),
       traceparent_(std::move(start.traceparent)),
-      request_id_(std::move(start.request_id)) {
+      request_id_(std::move(start.request_id)),
+      origin_(start.origin) {
   turn.phase = start.phase;
   turn.entity_id = start.entity_id;
   turn.ask_number = start.ask_number;
@@ -458,6 +473,7 @@ inline TurnRecorder::TurnRecorder(TurnStart start, const TurnEnvironment& enviro
   abi_.expects_reply = start.ask_number ? 1 : 0;
   abi_.shard = start.shard;
   abi_.shard_count = start.shard_count;
+  abi_.timing = start.timing;
   abi_.event_time_ms = abi_time(start.event_time);
 }
 

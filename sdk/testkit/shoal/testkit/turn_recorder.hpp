@@ -26,7 +26,7 @@
 namespace shoal::testkit {
 
 // A scheduled timer or reminder.
-struct Alarm {
+struct Schedule {
   std::int64_t due_ms = 0;  // since the Unix epoch
   std::int64_t interval_ms = 0;
   ContinuationData continuation;
@@ -37,11 +37,12 @@ struct PendingReply {
   ReplyData reply;
 };
 
-// Effects that are applied when the turn ends. std::nullopt in place of an Alarm cancels it.
+// Effects that are applied when the turn ends. std::nullopt in place of a Schedule cancels it.
 struct PendingEffects {
-  std::vector<std::pair<std::string, std::optional<Alarm>>> timers;
-  std::vector<std::pair<std::string, std::optional<Alarm>>> reminders;
+  std::vector<std::pair<std::string, std::optional<Schedule>>> timers;
+  std::vector<std::pair<std::string, std::optional<Schedule>>> reminders;
   std::optional<std::uint64_t> receive_timeout_ms;
+  std::optional<Timestamp> alarm;
   bool stash = false;
   bool unstash = false;
   std::vector<PendingReply> replies;
@@ -60,6 +61,8 @@ struct TurnStart {
   std::uint32_t shard_count = 1;
   std::optional<Timestamp> event_time = {};
   std::optional<std::string> request_id = {};
+  std::uint32_t timing = SHOAL_TIMING_NONE;
+  std::uint64_t origin = 0;
 };
 
 inline std::int64_t abi_time(std::optional<Timestamp> time) {
@@ -123,6 +126,7 @@ class TurnRecorder {
   shoal_turn abi_{};
   std::optional<std::string> traceparent_;
   std::optional<std::string> request_id_;
+  std::uint64_t origin_;
   std::vector<std::unique_ptr<std::uint8_t[]>> loans_;
   std::vector<std::unique_ptr<void, void (*)(void*)>> decoded_;
   std::optional<TurnRows> rows_;  // created by the first use

@@ -1,0 +1,136 @@
+#pragma once
+// WindowPanes is the part of shoal::Windows that does not depend on the type of its values.
+//
+// Each row holds the value of one pane. That is a whole window, except for hopping windows, which consist of
+// several. Panes never overlap. A row's key is [start, end, size, step, offset], so a window closes with the
+// shape that opened it, whichever version of the module runs by then.
+//
+// The panes of a closed hopping window may remain for later ones. A *bookmark*, which is a pane of length 0,
+// then precedes them, and has the start of the first window that is still open.
+
+#include <algorithm>
+#include <optional>
+#include <tuple>
+
+#include "shoal/detail/operator.hpp"
+#include "shoal/window_shapes.hpp"
+
+namespace shoal::detail {
+
+class WindowPanes : public Operator {
+ public:
+  using stored_key = std::tuple<Timestamp, Timestamp, Milliseconds, Milliseconds, Milliseconds>;
+
+ protected:
+  struct Pane {
+    stored_key key() const { return {span.start, span.end, grid.size, grid.step, grid.offset}; }
+    bool is_bookmark() const { return span.start == span.end; }
+
+    // The first window with this pane that starts at or after `from`.
+    Window window(Timestamp from = Timestamp::min()) const {
+      if (!grid.overlaps()) return span;
+      const Timestamp first = is_bookmark() ? span.start : grid.floor(span.start - grid.size) + grid.step;
+      return {std::max(first, from), std::max(first, from) + grid.size};
+    }
+
+    Window span;
+    WindowGrid grid;
+    RowView row = {};
+  };
+
+  struct OpenWindow {
+    Timestamp next_start() const { return first.grid.overlaps() ? span.start + first.grid.step : span.end; }
+
+    Window span;
+    Pane first;
+    Timestamp due = last_instant(span);
+  };
+
+  WindowPanes(const Operator& named, WindowGrid grid, Window (*function)(Timestamp))
+      : Operator(named), grid_(grid), function_(function) {}
+
+  static Timestamp last_instant(Window window) { return window.end - Milliseconds{1}; }
+
+  // The pane of an input. For a session, it has yet to be merged with those that it overlaps.
+  Pane pane_for(Timestamp time) const {
+    if (grid_.is_session()) return {{time, time + grid_.size}, grid_};
+    if (function_ == nullptr) return {grid_.pane_at(time), grid_};
+    const Window window = function_(time);
+    if (!window.contains(time)) fail("has a window function whose result does not contain the given time");
+    return {window, grid_};
+  }
+
+  std::optional<Pane> pane_before(const Context& ctx, Timestamp start) const {
+    return pane_of(seek(ctx, SHOAL_SEEK_BEFORE, start));
+  }
+  std::optional<Pane> pane_from(const Context& ctx, Timestamp start) const {
+    return pane_of(seek(ctx, SHOAL_SEEK_AT_OR_AFTER, start));
+  }
+  // The next pane, if it starts before `end`.
+  std::optional<Pane> pane_after(const Context& ctx, const Pane& pane, Timestamp end) const {
+    if (pane.span.end >= end) return std::nullopt;
+    const std::optional<Pane> next = pane_of(seek(ctx, SHOAL_SEEK_AFTER, pane.key()));
+    return next && next->span.start < end ? next : std::nullopt;
+  }
+
+  std::optional<OpenWindow> first_window(const Context& ctx, Timestamp from = Timestamp::min()) const {
+    const std::optional<Pane> pane = pane_from(ctx, from);
+    if (!pane) return std::nullopt;
+    return OpenWindow{pane->window(from), *pane};
+  }
+
+  // The first open window that contains `time`.
+  std::optional<OpenWindow> window_at(const Context& ctx, Timestamp time) const {
+    std::optional<OpenWindow> window = first_window(ctx);
+    if (window && window->span.end <= time && time <= Timestamp{2 * time_span_max}) {
+      const WindowGrid grid = window->first.grid;
+      window =
+          first_window(ctx, grid.overlaps() ? grid.floor(time - grid.size) + grid.step
+                                            : pane_before(ctx, time + Milliseconds{1}).value().span.start);
+    }
+    return window && window->span.contains(time) ? window : std::nullopt;
+  }
+
+  // Prepares for a pane that has no row yet.
+  void open(Context& ctx, const Pane& pane) const {
+    if (const std::optional<Pane> first = pane_of(rows(ctx).first())) check_shape(*first);
+    if (function_ != nullptr) {
+      if (function_(pane.span.start) != pane.span || function_(last_instant(pane.span)) != pane.span)
+        fail("has a window function whose windows overlap");
+      if (const std::optional<Pane> previous = pane_before(ctx, pane.span.end)) check_shape(*previous);
+    }
+    ctx.set_alarm(last_instant(pane.window()));
+  }
+
+  void check_shape(const Pane& stored) const {
+    if (stored.grid != grid_ || (function_ != nullptr && function_(stored.span.start) != stored.span)) {
+      fail(
+          "has open windows of another size or kind: roll the module back, and give the changed windows a "
+          "new name");
+    }
+  }
+
+  // Erases the panes that no later window needs. Returns the bookmark to write, if any.
+  std::optional<Pane> erase_window(Context& ctx, const OpenWindow& window) const {
+    const Timestamp next = window.next_start();
+    std::optional<Pane> pane = window.first;
+    do {
+      rows(ctx).at(pane->key()).erase();
+      pane = pane_after(ctx, *pane, window.span.end);
+    } while (pane && pane->span.start < next);
+    if (!pane) return std::nullopt;
+    return Pane{{next, next}, pane->grid};
+  }
+
+ private:
+  static std::optional<Pane> pane_of(const std::optional<RowView>& row) {
+    if (!row) return std::nullopt;
+    const auto [start, end, size, step, offset] = row->key_as<stored_key>();
+    return Pane{{start, end}, {size, step, offset}, *row};
+  }
+
+  WindowGrid grid_;
+  Window (*function_)(Timestamp);
+};
+
+}  // namespace shoal::detail

@@ -1,0 +1,276 @@
+// Goal: operators report mistakes with their remedies, stay within a turn's limits and survive hot-loads; the
+// testkit moves watermarks as a host does. Method: scripted entities in a Kit and a Pipeline.
+#include "allocations.hpp"
+#include "operator_module.hpp"
+
+namespace shoal::tests {
+namespace {
+
+using testing::HasSubstr;
+using testkit::TimeFrom;
+using Outputs = std::vector<Output>;
+
+// By default, it counts items in windows of 10 ms.
+class TimedKit : public testing::Test {
+ protected:
+  TimedKit() {
+    script = {};
+    script.on_item = [](Context& ctx, const Operators& all, const Item& item) { all.count(ctx, item); };
+    script.on_alarm = [this](Context& ctx, const Operators& all) {
+      all.windows.close(ctx, [&](Window window, const Ids& ids) {
+        closed.push_back({ms_of(window.start), ms_of(window.end), std::ssize(ids.all)});
+        if (ctx.id() != "all") ctx.tell({"second", "all"}, "item", Item{});
+      });
+      if (all.windows.empty(ctx)) ctx.erase();
+    };
+  }
+
+  // These return the errors of their turns.
+  std::string feed(const Item& item) { return kit.record("item", record_of(item)).error; }
+  std::string advance(std::int64_t time_ms) {
+    std::string errors;
+    for (const auto& turn : kit.advance_watermark(at(time_ms))) errors += turn.error;
+    return errors;
+  }
+
+  testkit::Kit kit{"first", {.time = TimeFrom::message}};
+  Outputs closed;
+};
+
+TEST_F(TimedKit, ClosesAWindowAtItsEndAndRefusesLateInput) {
+  feed({0});
+  advance(9);
+  EXPECT_EQ(kit.alarm("key"), at(9));
+  EXPECT_THAT(feed({8}), HasSubstr("is late"));
+  EXPECT_THAT(feed({-1}), HasSubstr("has no time"));
+  EXPECT_EQ(kit.tell("key", "item", encode(json, Item{}), at(8)).status, Status::dead_letter);
+  EXPECT_TRUE(kit.tell("key", "item", encode(json, Item{}), at(9)).ok());
+  EXPECT_EQ(kit.describe_rows("key").at(0),
+            R"({"map":"windows","key":[0,10,10,10,0],"value":{"all":[0,0]}})");
+  EXPECT_FALSE(kit.empty());
+  advance(10);
+  EXPECT_EQ(closed, (Outputs{{0, 10, 2}}));
+  EXPECT_TRUE(kit.empty());
+}
+
+TEST_F(TimedKit, AnUntimedTurnCanOnlyRead) {
+  feed({3, 7});
+  const std::string body = encode(json, Item{});
+  EXPECT_THAT(kit.ask("key", "item", body, at(3)).error, HasSubstr("'windows': this turn is not timed"));
+  EXPECT_THAT(testkit::Kit("first").record("item", record_of({})).error,
+              HasSubstr("set `time` in its sources"));
+  testkit::Kit lenient("first", {.time = TimeFrom::message, .late_records = testkit::LateRecords::run});
+  lenient.advance_watermark(at(5));
+  EXPECT_THAT(lenient.record("item", record_of({4})).error, HasSubstr("check ctx.is_timed()"));
+  script.on_item = [](Context& ctx, const Operators& all, const Item&) {
+    EXPECT_FALSE(all.windows.get(ctx, Timestamp::max()) || all.windows.get(ctx, Timestamp::min()));
+    ctx.reply(all.windows.get(ctx, at(9)).value());
+  };
+  EXPECT_EQ(kit.ask("key", "item", body).reply->body, R"({"all":[7]})");
+}
+
+TEST_F(TimedKit, AnAlarmThatMisusesAnOperatorFailsAndLosesNothing) {
+  feed({0});
+  const auto correct = std::exchange(script.on_alarm, [](Context& ctx, const Operators&) { ctx.erase(); });
+  EXPECT_THAT(advance(10), HasSubstr("'windows' was skipped by on_alarm"));
+  script.on_alarm = [](Context& ctx, const Operators& all) {
+    all.windows.close(ctx, ignore);
+    all.count(ctx, {});
+  };
+  EXPECT_THAT(advance(10), HasSubstr("in the order in which data flows"));
+  script.on_item = [](Context& ctx, const Operators& all, const Item&) { all.windows.close(ctx, ignore); };
+  EXPECT_THAT(feed({10}), HasSubstr("only in on_alarm"));
+  script.on_alarm = correct;
+  EXPECT_EQ(advance(10), "");
+  EXPECT_EQ(closed, (Outputs{{0, 10, 1}}));
+}
+
+TEST_F(TimedKit, ChangedWindowsRefuseInputUntilTheOldOnesHaveClosed) {
+  script.declared.windows = {"windows", hopping(20ms, 10ms)};
+  feed({15});
+  const Windows<Ids> changes[] = {{"windows", hopping(30ms, 10ms)},
+                                  {"windows", hopping(20ms, 10ms, 1ms)},
+                                  {"windows", session(20ms)},
+                                  {"windows", tumbling(10ms)}};
+  for (const auto& changed : changes) {
+    script.declared.windows = changed;
+    for (const int time : {0, 15, 100}) EXPECT_THAT(feed({time}), HasSubstr("a new name"));
+  }
+  EXPECT_EQ(advance(30), "");
+  EXPECT_EQ(closed, (Outputs{{0, 20, 1}, {10, 30, 1}}));
+  EXPECT_EQ(feed({30}), "");
+}
+
+TEST_F(TimedKit, ADroppedOperatorKeepsItsRowsForARollback) {
+  feed({0});
+  script.declared.windows = {"renamed", tumbling(20ms)};
+  EXPECT_EQ(feed({15}), "");
+  EXPECT_EQ(advance(15), "");
+  script.declared = {};
+  EXPECT_EQ(advance(20), "");
+  EXPECT_EQ(closed, (Outputs{{0, 10, 1}}));
+}
+
+TEST_F(TimedKit, ChecksAWindowFunction) {
+  const auto feed_with = [&](Window (*function)(Timestamp)) {
+    script.declared.windows = {"windows", windows_by(function)};
+    return feed({5});
+  };
+  EXPECT_THAT(feed_with([](Timestamp time) {
+                return Window{time - 1ms, time};
+              }),
+              HasSubstr("does not contain"));
+  EXPECT_THAT(feed_with([](Timestamp time) { return Window{time, time + 2ms}; }), HasSubstr("overlap"));
+  EXPECT_EQ(feed_with([](Timestamp) { return Window{at(0), at(10)}; }), "");
+  EXPECT_THAT(feed_with([](Timestamp) { return Window{at(0), at(20)}; }), HasSubstr("a new name"));
+}
+
+TEST_F(TimedKit, RefusesArgumentsOutOfRange) {
+  EXPECT_THROW(tumbling(0ms), std::invalid_argument);
+  EXPECT_THROW(session(-1ms), std::invalid_argument);
+  EXPECT_THROW(hopping(1s, 2s), std::invalid_argument);
+  EXPECT_THROW(hopping(1h, 1ms), std::invalid_argument);
+  EXPECT_THROW((Join<Item, Item>{"join", {.from = 1ms, .to = 0ms}}), std::logic_error);
+  EXPECT_THROW((Sequence<Item>{"sequence", "AB", -1ms}), std::logic_error);
+  EXPECT_THAT(feed({INT64_MAX}), HasSubstr("out of range"));
+  script.on_item = [](Context& ctx, const Operators& all, const Item& item) {
+    all.sequence.add(ctx, static_cast<char>(item.kind), item);
+  };
+  EXPECT_THAT(feed({.kind = 'C'}), HasSubstr("no step 'C'"));
+  EXPECT_THAT(feed({.kind = 'A', .padding = std::string(200'000, 'x')}), HasSubstr("200,000 bytes"));
+}
+
+TEST_F(TimedKit, AJoinSpreadsManyOrLargePairsOverTurns) {
+  script.on_item = [](Context& ctx, const Operators& all, const Item& item) {
+    item.kind == 0 ? all.join.add_left(ctx, item) : all.join.add_right(ctx, item);
+  };
+  script.on_alarm = [](Context& ctx, const Operators& all) {
+    all.join.release(ctx, [&](const Item& left, const Item&) { ctx.emit("pairs", "key", Ids{{left.id}}); });
+  };
+  const std::string large(199'900, 'x');
+  for (int id = 0; id < 200; ++id) feed({0, id});
+  feed({1, 0, 1});
+  for (int id = 0; id < 5; ++id) feed({100, id, id / 4, large});
+  std::size_t pairs = 0;
+  for (const auto& turn : kit.advance_watermark(Timestamp::max())) {
+    EXPECT_EQ(turn.error, "");
+    EXPECT_LE(turn.emits.size(), 64U);
+    pairs += turn.emits.size();
+  }
+  EXPECT_EQ(pairs, 204U);
+}
+
+TEST_F(TimedKit, InOrderServesAsTimers) {
+  script.on_item = [](Context& ctx, const Operators& all, const Item& item) {
+    all.sorted.add_at(ctx, at(item.id), item);
+  };
+  script.on_alarm = [&](Context& ctx, const Operators& all) {
+    all.sorted.release(ctx, [&](const Item& item) {
+      closed.push_back({ms_of(ctx.event_time()), item.id});
+      all.sorted.add_at(ctx, ctx.event_time() + 10ms, item);
+    });
+  };
+  feed({1, 8});
+  feed({2, 2});
+  EXPECT_THAT(feed({2, 1}), HasSubstr("before that of this turn"));
+  EXPECT_EQ(advance(18), "");
+  EXPECT_EQ(closed, (Outputs{{2, 2}, {8, 8}, {12, 2}}));
+}
+
+TEST_F(TimedKit, TouchReportsADeadlineThatTheAlarmHasNotReached) {
+  script.on_item = [&](Context& ctx, const Operators& all, const Item& item) {
+    if (all.expiry.touch(ctx, 10ms)) closed.push_back({item.time});
+  };
+  script.on_alarm = [](Context& ctx, const Operators& all) {
+    if (all.expiry.expired(ctx)) ctx.erase();
+  };
+  for (const int time : {0, 10, 21, 15}) feed({time});
+  EXPECT_EQ(closed, Outputs{{21}});
+  advance(31);
+  EXPECT_FALSE(kit.empty());
+  advance(32);
+  EXPECT_TRUE(kit.empty());
+}
+
+TEST_F(TimedKit, WaitingInputHoldsTheWatermark) {
+  feed({0});
+  const auto count =
+      std::exchange(script.on_item, [](Context& ctx, const Operators&, const Item&) { ctx.stash(); });
+  feed({1});
+  EXPECT_TRUE(kit.advance_watermark(at(10)).empty());
+  script.on_item = [&](Context& ctx, const Operators& all, const Item& item) {
+    count(ctx, all, item);
+    ctx.unstash();
+  };
+  feed({10});
+  const auto working = std::exchange(script.on_item, [](auto&&...) { throw Retry("later"); });
+  kit.tell("other", "item", encode(json, Item{}), at(11));
+  advance(20);
+  EXPECT_EQ(closed, (Outputs{{0, 10, 2}}));
+  script.on_item = working;
+  kit.repeat("other");
+  advance(20);
+  EXPECT_TRUE(kit.empty());
+}
+
+TEST_F(TimedKit, AFailedAlarmOrAnOpenAskHoldsTheTypesDownstream) {
+  testkit::Pipeline pipeline({.time = {{"first", TimeFrom::message}}, .upstream = {{"second", {"first"}}}});
+  pipeline.record("first", "item", record_of({1}));
+  const auto close = std::exchange(script.on_alarm, ignore);
+  EXPECT_FALSE(pipeline.advance_watermark(at(10)).ok());
+  script.on_alarm = [&](Context& ctx, const Operators& all) {
+    if (ctx.id() == "key") ctx.ask({"outside", "id"}, "item", Item{});
+    close(ctx, all);
+  };
+  const testkit::Trace asked = pipeline.advance_watermark(at(10));
+  EXPECT_TRUE(asked.ok());
+  EXPECT_TRUE(pipeline.answer(asked.external_asks.at(0), "{}", json).ok());
+  EXPECT_TRUE(pipeline.advance_watermark(at(10)).ok());
+  EXPECT_EQ(closed, (Outputs{{0, 10, 1}, {0, 10, 2}}));
+}
+
+TEST_F(TimedKit, OnlyTellsFromUpstreamAreTimed) {
+  for (const bool is_upstream : {true, false}) {
+    testkit::PipelineOptions options{.time = {{"first", TimeFrom::message}, {"second", TimeFrom::message}}};
+    if (is_upstream) options.upstream["second"] = {"first"};
+    testkit::Pipeline pipeline(options);
+    pipeline.record("first", "item", record_of({1}));
+    EXPECT_EQ(pipeline.advance_watermark(Timestamp::max()).ok(), is_upstream);
+    EXPECT_TRUE(pipeline.empty());
+  }
+  EXPECT_THROW(testkit::Pipeline({.upstream = {{"second", {"first"}}}}), testkit::Misuse);
+  EXPECT_THROW(testkit::Pipeline({.upstream = {{"second", {"second"}}}}), testkit::Misuse);
+}
+
+TEST(Windows, AddingToAnOpenWindowTakesTwoCallsAndNoAllocation) {
+  int calls = 0;
+  shoal_effects effects{};
+  effects.size = sizeof(effects);
+  effects.row_seek = [](const shoal_turn* turn, shoal_bytes key, shoal_seek, shoal_row* row) -> shoal_status {
+    *row = {key, detail::to_abi(std::string_view("\1"))};
+    ++*static_cast<int*>(turn->state);
+    return SHOAL_STATUS_OK;
+  };
+  effects.row_put = [](const shoal_turn* turn, const shoal_row*) -> shoal_status {
+    ++*static_cast<int*>(turn->state);
+    return SHOAL_STATUS_OK;
+  };
+  shoal_turn turn{};
+  turn.size = sizeof(turn);
+  turn.effects = &effects;
+  turn.state = &calls;
+  turn.timing = SHOAL_TIMING_TIMED;
+  const detail::TypeInfo type;
+  Context ctx(turn, type);
+  reset_allocations();
+  Windows<int>{"counts", tumbling(1h)}.add(ctx, [](int& count) { ++count; });
+  EXPECT_EQ(allocations().count, 0U);
+  EXPECT_EQ(calls, 2);
+}
+
+}  // namespace
+}  // namespace shoal::tests
+
+SHOAL_MODULE("operators", "1",
+             shoal::entity<shoal::tests::Scripted>("first").on<shoal::tests::Item>("item", shoal::json),
+             shoal::entity<shoal::tests::Scripted>("second").on<shoal::tests::Item>("item", shoal::json))
