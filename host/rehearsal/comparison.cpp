@@ -10,6 +10,8 @@ namespace shoal::rehearsal {
 
 namespace {
 
+constexpr std::size_t rehearsed_alarms_max = 64;  // for each pass over an entity
+
 bool is_rejection(const Observation::value_type& effects) {
   return effects.first == dead_letter_effect || effects.first == retry_effect;
 }
@@ -111,23 +113,33 @@ void Comparison::run_pass(Runs& runs, management::RehearsedType& counts) {
     if (const Outcomes reverted = on_each(runs, revert); have_succeeded(reverted, Kind::revert))
       compare(reverted);
   }
-  for (step_.record = 0; step_.record < entity.records.size(); ++step_.record) {
+  bool is_comparable = true;
+  for (step_.record = 0; is_comparable && step_.record < entity.records.size(); ++step_.record) {
     Outcomes turns = on_each(runs, [&](auto& run) { return run->receive(step_.record); });
     if (step_.record == counts.records) {
       ++counts.records;
       if (is_rejected(turns[0])) ++counts.rejected;
     }
-    // If only some runs have accepted the record, all further differences would be mere consequences.
-    const bool has_diverged =
-        std::ranges::any_of(turns, is_rejected) && !std::ranges::all_of(turns, is_rejected);
-    if (has_diverged) {
-      for (auto& turn : turns) std::erase_if(turn.value(), std::not_fn(is_rejection));
-    }
-    compare(turns);
-    if (has_diverged) break;
+    is_comparable = compare_turns(turns);
   }
   step_.record = Step::no_record;
   if (!entity.records.empty()) have_succeeded(on_each(runs, revert), Kind::revert);
+  for (std::size_t fired = 0; is_comparable && fired < rehearsed_alarms_max; ++fired) {
+    if (std::ranges::none_of(runs, [](const auto& run) { return run->has_alarm(); })) break;
+    Outcomes turns = on_each(runs, [&](auto& run) { return run->fire_alarm(entity.records.size() + fired); });
+    is_comparable = compare_turns(turns);
+  }
+}
+
+// Returns false if only some of the turns have succeeded. All further differences would be mere consequences.
+bool Comparison::compare_turns(Outcomes& turns) {
+  const bool has_diverged =
+      std::ranges::any_of(turns, is_rejected) && !std::ranges::all_of(turns, is_rejected);
+  if (has_diverged) {
+    for (auto& turn : turns) std::erase_if(turn.value(), std::not_fn(is_rejection));
+  }
+  compare(turns);
+  return !has_diverged;
 }
 
 // A failure is a finding only if the running version succeeds.

@@ -49,6 +49,7 @@ class Comparison {
   Outcomes on_each(Runs& runs, const Call& call);
   void run_pass(Runs& runs, management::RehearsedType& counts);
   bool have_succeeded(const Outcomes& outcomes, Kind failure);
+  bool compare_turns(Outcomes& turns);
   void compare(const Outcomes& outcomes);
   void add(Kind kind, const FieldDifference& difference, const std::string& message = {});
   bool is_ignored(const std::string& field) const;

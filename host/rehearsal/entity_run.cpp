@@ -121,7 +121,7 @@ void EntityRun::destroy() {
 }
 
 // The clock advances by 1 ms per turn.
-void EntityRun::begin(std::size_t number, const shoal_record* record) {
+void EntityRun::begin(std::size_t number, const shoal_record* record, std::int64_t alarm_ms) {
   outputs_ = {};
   outputs_.outgoing.set_ask_capacity(UINT32_MAX);
   durable_.begin(reminders_);
@@ -135,7 +135,10 @@ void EntityRun::begin(std::size_t number, const shoal_record* record) {
   turn_->send_to(outputs_, settings_.is_durable ? &durable_ : nullptr);
   turn_->set_shard_count(settings_.shards);
   turn_->begin_batch((version_.sample.unix_ms + static_cast<std::int64_t>(number)) * lanes::ns_per_ms, 0);
-  turn_->begin({.shard = ShardId{entity_.shard}, .entity_id = entity_.id, .record = record});
+  turn_->begin(
+      {.shard = ShardId{entity_.shard}, .entity_id = entity_.id, .record = record, .alarm_ms = alarm_ms});
+  if (settings_.is_timed)
+    turn_->set_timing(turn_->abi()->event_time_ms >= 0 ? SHOAL_TIMING_TIMED : SHOAL_TIMING_UNTIMED);
   turn_->entity().type = &type_;
 }
 
@@ -172,6 +175,7 @@ Result<Observation> EntityRun::load(const modules::EntityType& running) {
   Observation seen;
   observe_state(seen);
   observe_changes(turn_->changes(), seen);
+  if (entity_.alarm_ms >= 0) reminders_.apply(entity_.id, {lanes::alarm_name, entity_.alarm_ms, ""});
   for (const auto& [key, value] : entity_.rows) {
     rows_.put(entity_.id, key, value);
     seen["row"].push_back(row_effect(type_, key, value));
@@ -234,7 +238,10 @@ DeadLetterReason EntityRun::admit(const shoal_record& record, const modules::Mes
 shoal_status EntityRun::run_handler(shoal_bytes body, const modules::MessageType& message) {
   durable_.enter(type_, slot_, settings_.has_events);
   turn_->enter(SHOAL_PHASE_RECEIVE);
-  const shoal_status status = type_.behaviour.receive(slot_, turn_->abi(), message.index, body);
+  return save_after(type_.behaviour.receive(slot_, turn_->abi(), message.index, body));
+}
+
+shoal_status EntityRun::save_after(shoal_status status) {
   if (status != SHOAL_STATUS_OK || !settings_.is_durable) return status;
   std::optional<journal::ReadState> state = durable_.has_failed() ? std::nullopt : save();
   if (!state) {
@@ -245,12 +252,27 @@ shoal_status EntityRun::run_handler(shoal_bytes body, const modules::MessageType
   return status;
 }
 
+// A rehearsal has no watermark, so no record is late.
+void EntityRun::assign_time(shoal_record& record, const SampledRecord& sampled, Observation& seen) const {
+  record.timing = SHOAL_TIMING_TIMED;
+  record.event_time_ms = record.timestamp_ms;
+  if (!sampled.has_time_in_message || is_null(record.value)) return;
+  const modules::MessageType* message = type_.find_message(sampled.message);
+  const modules::BoundedWriter why(modules::error_bytes_max);
+  if (message == nullptr || !type_.behaviour.has_event_time(message->index) ||
+      type_.behaviour.event_time(message->index, lanes::message_body_of(record), record.event_time_ms,
+                                 nullptr, why.abi()) != SHOAL_STATUS_OK)
+    record.event_time_ms = lanes::no_event_time;
+  seen["event_time_ms"].push_back({{"", as_json(record.event_time_ms)}});
+}
+
 Observation EntityRun::receive(std::size_t index) {
   const lanes::StoredRecord stored(entity_.records[index].bytes);
-  const shoal_record& record = *stored.get();
+  shoal_record record = *stored.get();
   const modules::MessageType* message = type_.find_message(entity_.records[index].message);
-  begin(index + 1, &record);
   Observation seen;
+  if (settings_.is_timed) assign_time(record, entity_.records[index], seen);
+  begin(index + 1, &record);
   if (!is_null(record.entity_id) && !is_null(record.value) && message != nullptr &&
       type_.behaviour.names_entity(message->index)) {
     modules::BoundedWriter id_or_error(modules::error_bytes_max);
@@ -262,24 +284,48 @@ Observation EntityRun::receive(std::size_t index) {
   if (reason == DeadLetterReason::none) {
     shoal_status status = is_active_ ? shoal_status{SHOAL_STATUS_OK} : activate();
     if (is_active_) status = run_handler(lanes::message_body_of(record), *message);
-    if (status == SHOAL_STATUS_OK) {
-      if (turn_->dead_lettered()) reason = DeadLetterReason::refused_by_turn;
-      finish(seen);
-    } else if (status == SHOAL_STATUS_RETRY) {
-      seen[retry_effect].push_back({{"", as_text(turn_->error())}});
-      if (settings_.is_durable) destroy();
-    } else if (status == SHOAL_STATUS_UNDECODABLE) {
-      reason = DeadLetterReason::undecodable;
-    } else {
-      reason = is_active_ ? DeadLetterReason::turn_failed : DeadLetterReason::construct_failed;
-      destroy();
-    }
+    reason = settle(status, seen);
   }
+  end_turn(reason, seen);
+  return seen;
+}
+
+Observation EntityRun::fire_alarm(std::size_t index) {
+  Observation seen;
+  if (!has_alarm()) return seen;
+  begin(index + 1, nullptr, reminders_.earliest_alarm().value().time_ms);
+  reminders_.erase(entity_.id);
+  shoal_status status = is_active_ ? shoal_status{SHOAL_STATUS_OK} : activate();
+  if (is_active_) {
+    durable_.enter(type_, slot_, settings_.has_events);
+    turn_->enter(SHOAL_PHASE_ALARM);
+    status = save_after(type_.behaviour.on_alarm(slot_, turn_->abi()));
+  }
+  end_turn(settle(status, seen), seen);
+  return seen;
+}
+
+DeadLetterReason EntityRun::settle(shoal_status status, Observation& seen) {
+  if (status == SHOAL_STATUS_UNDECODABLE) return DeadLetterReason::undecodable;
+  DeadLetterReason reason = DeadLetterReason::none;
+  if (status == SHOAL_STATUS_OK) {
+    if (turn_->dead_lettered()) reason = DeadLetterReason::refused_by_turn;
+    finish(seen);
+  } else if (status == SHOAL_STATUS_RETRY) {
+    seen[retry_effect].push_back({{"", as_text(turn_->error())}});
+    if (settings_.is_durable) destroy();
+  } else {
+    reason = is_active_ ? DeadLetterReason::turn_failed : DeadLetterReason::construct_failed;
+    destroy();
+  }
+  return reason;
+}
+
+void EntityRun::end_turn(DeadLetterReason reason, Observation& seen) {
   if (reason != DeadLetterReason::none)
     seen[dead_letter_effect].push_back(
         {{"reason", as_text(name_of(reason))}, {"text", as_text(turn_->error())}});
   turn_->roll_back();
-  return seen;
 }
 
 void EntityRun::finish(Observation& seen) {
@@ -293,10 +339,15 @@ void EntityRun::finish(Observation& seen) {
   observe_outputs(seen);
   observe_log(seen);
   durable_.rows().keep();
+  for (std::size_t index = 0; index < durable_.reminders(); ++index) {
+    if (durable_.reminder(index).name == lanes::alarm_name)
+      reminders_.apply(entity_.id, durable_.reminder(index));
+  }
   if (changes.stop_reason != 0 || changes.erase) destroy();
   if (!changes.erase) return;
   saved_.reset();
   rows_.erase(entity_.id);
+  reminders_.erase(entity_.id);
 }
 
 void EntityRun::observe_state(Observation& seen) const {
@@ -343,6 +394,10 @@ void EntityRun::observe_log(Observation& seen) const {
   }
   for (std::size_t index = 0; index < durable_.reminders(); ++index) {
     const lanes::ReminderChange change = durable_.reminder(index);
+    if (change.name == lanes::alarm_name) {
+      seen["alarm_ms"].push_back({{"", as_json(change.due_ms)}});
+      continue;
+    }
     const auto content = lanes::read_content(change.content).value_or(lanes::ReminderContent{});
     seen["reminder"].push_back({{"name", as_text(change.name)},
                                 {"due_ms", as_json(change.due_ms)},

@@ -47,16 +47,25 @@ class EntityRun {
   std::string start_worker();
   // The turn's clock and random numbers depend only on the sample, the entity and `index`.
   Observation receive(std::size_t index);
+  bool has_alarm() const {
+    return reminders_.size() > 0 && settings_.is_timed && type_.behaviour.takes_alarms();
+  }
+  // Fires the entity's alarm, if it has one, as turn number `index`.
+  Observation fire_alarm(std::size_t index);
   // Observes the state that `running` would have after a rollback at this point.
   Result<Observation> revert(const modules::EntityType& running);
 
  private:
-  void begin(std::size_t number, const shoal_record* record);
+  void begin(std::size_t number, const shoal_record* record, std::int64_t alarm_ms = lanes::no_event_time);
+  void assign_time(shoal_record& record, const SampledRecord& sampled, Observation& seen) const;
   shoal_status activate();
   void destroy();
   std::optional<journal::ReadState> save() const;
   lanes::DeadLetterReason admit(const shoal_record& record, const modules::MessageType* message);
   shoal_status run_handler(shoal_bytes body, const modules::MessageType& message);
+  shoal_status save_after(shoal_status status);
+  lanes::DeadLetterReason settle(shoal_status status, Observation& seen);
+  void end_turn(lanes::DeadLetterReason reason, Observation& seen);
   void finish(Observation& seen);
   void observe_state(Observation& seen) const;
   void observe_outputs(Observation& seen);
@@ -70,7 +79,7 @@ class EntityRun {
   bool is_active_ = false;
   std::optional<journal::ReadState> saved_;  // what the next activation loads
   lanes::Rows rows_;
-  const lanes::Reminders reminders_;
+  lanes::Reminders reminders_;  // only the alarm
   lanes::Outputs outputs_;
   lanes::DurableTurn durable_;
   std::optional<lanes::Turn> turn_;

@@ -16,15 +16,18 @@ namespace shoal::rehearsal {
 using KeysAndValues = std::vector<std::pair<std::string, std::string>>;
 
 struct SampledRecord {
-  auto fields() { return std::tie(message, codec, bytes); }
+  auto fields() { return std::tie(message, codec, bytes, has_time_in_message); }
 
   std::string message;
   shoal_codec codec = SHOAL_CODEC_BYTES;
   std::string bytes;  // see lanes::StoredRecord
+  bool has_time_in_message = false;
 };
 
 struct SampledEntity {
-  auto fields() { return std::tie(type, id, shard, has_state, state_version, state, rows, records); }
+  auto fields() {
+    return std::tie(type, id, shard, has_state, state_version, state, rows, records, alarm_ms);
+  }
 
   std::string type;
   std::string id;  // empty for the records without a key
@@ -34,13 +37,14 @@ struct SampledEntity {
   std::string state{};
   KeysAndValues rows{};
   std::vector<SampledRecord> records{};  // oldest first
+  std::int64_t alarm_ms = -1;            // negative if it has no alarm
 };
 
 // A type of any module, to which a turn may send.
 struct SampledType {
   auto fields() {
     return std::tie(name, shards, partitioner, is_durable, has_events, codecs, reads, starts_workers,
-                    change_message);
+                    change_message, is_timed);
   }
 
   std::string name;
@@ -52,6 +56,7 @@ struct SampledType {
   std::vector<std::string> reads{};
   bool starts_workers = false;  // it has local workers, which run before the comparison
   std::string change_message{};
+  bool is_timed = false;
 };
 
 struct Sample {

@@ -5,6 +5,7 @@
 #include <future>
 #include <utility>
 
+#include "host/config/pipelines.hpp"
 #include "host/config/type_settings.hpp"
 #include "host/kafka/record_scan.hpp"
 #include "host/lanes/lane.hpp"
@@ -51,6 +52,7 @@ Result<void> sample_host(const HostParts& host, const std::vector<std::string>& 
                     settings.reads,
                     settings.local && settings.has_workers() && std::ranges::count(running, name) > 0,
                     settings.change_message});
+    type.is_timed = config::is_timed(*config, name);
     for (const modules::MessageType& message : known->type->messages())
       type.codecs.emplace_back(message.name, message.codec);
   }
@@ -184,6 +186,7 @@ Result<void> Sampler::scan_source(lanes::SourceIndex index, const config::Source
       note("records that their source cannot convert were skipped");
     } else if (ShardSample* home = home_of(record, *scan.shard); home != nullptr && message != nullptr) {
       TimedRecord timed{scan.timestamp_ms, {message->name, message->codec, ""}};
+      timed.record.has_time_in_message = source.time.kind == config::RecordTime::message;
       lanes::put_stored_record(timed.record.bytes, record);
       add_record(*home, to_view(lanes::entity_id_of(record)), std::move(timed));
     }
@@ -228,6 +231,7 @@ Result<bool> Sampler::copy_state(const ShardSample& shard, SampledEntity& entity
     entity.state_version = copy->state->version;
     entity.state = std::move(copy->state->bytes);
   }
+  entity.alarm_ms = copy->alarm_ms;
   entity.rows = std::move(copy->rows);
   bytes_ += sizeof entity + entity.id.size() + entity.state.size() + copy->row_bytes;
   return entity.has_state || !entity.rows.empty() || !entity.records.empty();

@@ -21,7 +21,10 @@ constexpr std::size_t idle_worker_records_min = 32;
 
 }  // namespace
 
-Shard::Shard(Options options) : context_(std::move(options), this) { follow_crashes(); }
+Shard::Shard(Options options) : context_(std::move(options), this) {
+  follow_crashes();
+  wakeups_.follow_generations();
+}
 
 Shard::~Shard() { SHOAL_ASSERT(entities_.size() == 0); }
 

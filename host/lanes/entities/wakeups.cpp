@@ -37,6 +37,16 @@ std::optional<ScheduledTurn> scheduled_turn_of(const Reminders::Due& due) {
 
 }  // namespace
 
+void Wakeups::follow_generations() const {
+  if (!context_.journal) return;
+  const auto takes_alarms = [this](Side side) {
+    const auto& type = context_.generations().shared(side);
+    return type != nullptr && type->behaviour.takes_alarms();
+  };
+  context_.journal->reminders().set_alarms_dormant(!context_.policy.is_timed ||
+                                                   (!takes_alarms(0) && !takes_alarms(1)));
+}
+
 void Wakeups::set_watermark(std::int64_t time_ms) const {
   Reminders& reminders = context_.journal->reminders();
   reminders.set_watermark(time_ms);
@@ -54,6 +64,11 @@ bool Wakeups::has_to_wait(const Entity& entity, const Reminders::Due& due) const
 
 TurnResult Wakeups::run_reminder(Turn& turn, const Reminders::Due& due) {
   Reminders& reminders = context_.journal->reminders();
+  // The alarm was delayed before it became dormant, or before a reset lowered the watermark.
+  if (due.name == alarm_name && (reminders.are_alarms_dormant() || due.due_ms >= reminders.watermark_ms())) {
+    reminders.resume(due.entity, alarm_name);
+    return {};
+  }
   const std::int64_t now_ms = turn.abi()->now_ns / ns_per_ms;
   const std::uint64_t hash = hash_of(due.entity);
   Entity* entity = entities_.find(due.entity, hash);
@@ -159,10 +174,10 @@ TurnResult Wakeups::remind(Turn& turn, Entity* entity, const Reminders::Due& due
   context_.journal->enter(turn, ShardEntities::slot(*entity));
   turn.enter(phase);
   const modules::EntityType& type = context_.type_of(*entity);
+  if (is_alarm && !type.behaviour.takes_alarms()) return life_.unhandled(turn, *entity, is_new, "on_alarm");
   if (!scheduled || missing_handler(type, *scheduled) != nullptr) {
-    turn.set_error(scheduled
-                       ? fmt::format("the module no longer has an `{}`", missing_handler(type, *scheduled))
-                       : "the reminder's content cannot be decoded");
+    turn.set_error(scheduled ? "the module no longer has an `on_reminder`"
+                             : "the reminder's content cannot be decoded");
     return life_.own_ended(turn, *entity, SHOAL_STATUS_FAILED);
   }
   const TurnResult result = life_.run_scheduled(turn, *entity, is_new, std::move(*scheduled));

@@ -34,6 +34,8 @@ class Wakeups {
         snapshots_(snapshots),
         life_(life) {}
 
+  // Called when the type's generations change. Alarms are dormant unless one of them can handle alarms.
+  void follow_generations() const;
   // Sets the shard's input watermark. The alarms below it fire from the lane's next round on.
   void set_watermark(std::int64_t time_ms) const;
   // Runs a reminder or alarm, and first activates the entity if necessary. If the reminder cannot run, or its

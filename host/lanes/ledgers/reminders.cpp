@@ -108,7 +108,7 @@ void Reminders::apply(std::string_view entity, const ReminderChange& change) {
 
 // The alarm is freed at once, so that it does not hold the watermark.
 void Reminders::erase(std::string_view entity) {
-  if (earliest_alarm()) rows_.erase(entity, alarm_name);
+  if (size() > 0) rows_.erase(entity, alarm_name);
   rows_.erase(entity);
 }
 
@@ -132,7 +132,7 @@ std::optional<Reminders::Alarm> Reminders::earliest_alarm() const {
   const Attempt* first = alarms_.first();
   const Attempt* delayed = delayed_alarms_.first();
   if (first == nullptr || (delayed != nullptr && delayed->at_ms <= first->at_ms)) first = delayed;
-  if (first == nullptr) return std::nullopt;
+  if (first == nullptr || are_alarms_dormant_) return std::nullopt;
   return Alarm{first->row->entity(), first->at_ms, first->row->value()[failures_at] != 0};
 }
 
@@ -143,7 +143,8 @@ void Reminders::pause(const Due& due, std::int64_t now_ms) {
   char& failures = row->value_data()[failures_at];
   const std::int64_t pause = reminder_pause_first_ms << failures;
   if (failures < doublings_max) ++failures;
-  postpone(due, now_ms + std::min(pause, reminder_pause_max_ms));
+  postpone(due,
+           now_ms + std::min(pause, due.name == alarm_name ? alarm_pause_max_ms : reminder_pause_max_ms));
 }
 
 void Reminders::postpone(const Due& due, std::int64_t until_ms) {

@@ -24,6 +24,7 @@ inline constexpr std::string_view alarm_name{"", 0};
 inline constexpr std::uint64_t reminder_interval_ms_max = std::uint64_t{1} << 40;
 inline constexpr std::int64_t reminder_pause_first_ms = 1'000;  // the retry delay after a handler fails
 inline constexpr std::int64_t reminder_pause_max_ms = 60'000;   // the delay doubles up to this limit
+inline constexpr std::int64_t alarm_pause_max_ms = 8'000;  // lower, because later stages wait for an alarm
 
 // A change to a reminder. The string views point into the buffers of a running handler or into a log record.
 struct ReminderChange {
@@ -89,8 +90,13 @@ class Reminders {
   // The shard's input watermark. It is not logged here, and is 0 after `clear`.
   std::int64_t watermark_ms() const { return watermark_ms_; }
   void set_watermark(std::int64_t time_ms) { watermark_ms_ = time_ms; }
+  // Dormant alarms are kept, but are never due, and `earliest_alarm` omits them.
+  bool are_alarms_dormant() const { return are_alarms_dormant_; }
+  void set_alarms_dormant(bool are_dormant) { are_alarms_dormant_ = are_dormant; }
   // Whether an alarm is below the watermark, and is not delayed.
-  bool has_due_alarm() const { return alarms_.first() != nullptr && alarms_.first()->at_ms < watermark_ms_; }
+  bool has_due_alarm() const {
+    return alarms_.first() != nullptr && alarms_.first()->at_ms < watermark_ms_ && !are_alarms_dormant_;
+  }
   // Includes every alarm whose turn has not succeeded. The result is valid until the next change.
   std::optional<Alarm> earliest_alarm() const;
 
@@ -132,6 +138,7 @@ class Reminders {
   BTree<Attempt> delayed_alarms_;  // by event time
   BTree<Attempt> alarms_;          // the other alarms, by event time
   std::int64_t watermark_ms_ = 0;
+  bool are_alarms_dormant_ = false;
   bool is_alarm_next_ = false;
   std::uint32_t next_mark_ = 0;
   std::string value_;  // a reused buffer

@@ -130,6 +130,7 @@ std::optional<EntityCopy> copy_entity(LaneContext& ctx, Shard* shard, std::strin
     if (const journal::SharedState state = states.find(id)) copy.state = *state;
     copy.is_in_store = states.is_in_store(id, hash_of(id));
   }
+  if (const auto alarm = shard->journal()->reminders().find(id, alarm_name)) copy.alarm_ms = alarm->due_ms;
   const Rows& rows = shard->journal()->rows();
   for (const Row* row = rows.seek(id, {}, SHOAL_SEEK_AT_OR_AFTER); row != nullptr;
        row = rows.seek(id, row->key(), SHOAL_SEEK_AFTER)) {

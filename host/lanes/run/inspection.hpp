@@ -62,6 +62,7 @@ struct EntityCopy {
   bool is_in_store = false;                                 // only the state store can have the state
   std::vector<std::pair<std::string, std::string>> rows{};  // ordered by key
   std::size_t row_bytes = 0;
+  std::int64_t alarm_ms = no_event_time;
 };
 // Copies an entity, active or not, including uncommitted changes. Returns nullopt if `shard` is null, not
 // open or of a blocking type, and if the entity is parked, cannot be saved or exceeds `bytes_max`.

@@ -108,6 +108,7 @@ void RolloutRun::apply(const LaneType& type, const modules::Rollout& rollout) {
   const modules::EntityType& named = generations[generations.side_of(0)];
   type.for_each_with_readers([&](Shard& shard) {
     if (generations.are_two() && !had_two) shard.add_generation();
+    shard.wakeups().follow_generations();
     if (shard.is_durable()) shard.journal()->set_module_version(named.module_version);
     if (generations.is_switching() || !generations.are_two()) shard.breaker().close();
     if (type.plan.policy.has_local_workers() && !generations.has_stand_ins()) shard.end_stand_in();

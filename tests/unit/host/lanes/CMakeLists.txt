@@ -10,6 +10,7 @@ shoal_test(unit_host_lanes LABEL unit PRECOMPILED lane_tests
     lane_journal_test.cpp
     lane_loads_test.cpp
     lost_journal_test.cpp
+    alarm_turns_test.cpp
     row_turns_test.cpp
     send/capacity_test.cpp
     source_commits_test.cpp
