@@ -114,10 +114,10 @@ class WindowPanes : public Operator {
   std::optional<Pane> erase_window(Context& ctx, const OpenWindow& window) const {
     const Timestamp next = window.next_start();
     std::optional<Pane> pane = window.first;
-    do {
+    while (pane && pane->span.start < next) {
       rows(ctx).at(pane->key()).erase();
       pane = pane_after(ctx, *pane, window.span.end);
-    } while (pane && pane->span.start < next);
+    }
     if (!pane) return std::nullopt;
     return Pane{{next, next}, pane->grid};
   }
