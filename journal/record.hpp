@@ -48,6 +48,9 @@ struct Event {
 // A SourcePosition with this offset is an operator's seek. It replaces all that the log has said about the
 // partition, which continues at `finished_below`.
 inline constexpr std::int64_t seek_offset = -2;
+// A SourcePosition with this offset identifies no record. Its `timestamp_ms` is the partition's watermark at
+// the offset `finished_below`.
+inline constexpr std::int64_t watermark_offset = -3;
 
 // Identifies the Kafka record that a turn consumed.
 struct SourcePosition {

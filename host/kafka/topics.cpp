@@ -72,9 +72,12 @@ struct TopicClient::State {
   // By group and isolation level. A handle is kept until a request fails, because each new one must log in,
   // and with OIDC request a token.
   mutable std::map<std::pair<std::string, std::string>, std::unique_ptr<GroupHandle>> groups;
+  std::unique_ptr<State> uncommitted;  // a second client with that isolation level, created on first use
 
   explicit State(const config::Kafka& from) : kafka(from), connections(from.bootstrap_servers) {}
 
+  static Result<std::unique_ptr<State>> connect(const config::Kafka& kafka, const std::string& client_id,
+                                                std::vector<Setting> fixed);
   Error failure(rd_kafka_resp_err_t code, const std::string& what, std::string_view detail = {}) const;
   void answered(std::string_view broker) const;
   Result<std::uint32_t> count(const std::string& topic, const Deadline& deadline);
@@ -100,15 +103,22 @@ TopicClient::~TopicClient() = default;
 
 Result<std::unique_ptr<TopicClient>> TopicClient::create(const config::Kafka& kafka,
                                                          const std::string& client_id) {
+  SHOAL_TRY(state, State::connect(kafka, client_id, {}));
+  return std::unique_ptr<TopicClient>(new TopicClient(std::move(state)));
+}
+
+Result<std::unique_ptr<TopicClient::State>> TopicClient::State::connect(const config::Kafka& kafka,
+                                                                        const std::string& client_id,
+                                                                        std::vector<Setting> fixed) {
   auto state = std::make_unique<State>(kafka);
   state->client_id = client_id;
   // A consumer handle is used, because a producer's metadata requests auto-create topics.
-  const std::vector<Setting> fixed{{"allow.auto.create.topics", "false"}};
+  fixed.push_back({"allow.auto.create.topics", "false"});
   SHOAL_TRY(conf, make_conf(ClientKind::consumer, kafka, topic_defaults(client_id), fixed));
   state->connections.listen(conf.get());
   SHOAL_TRY(client, make_client(ClientKind::consumer, kafka, std::move(conf)));
   state->client = std::move(client);
-  return std::unique_ptr<TopicClient>(new TopicClient(std::move(state)));
+  return state;
 }
 
 // A known topic is requested alone, so that the cost does not grow with the cluster.
@@ -408,6 +418,18 @@ Result<std::vector<std::optional<Offset>>> TopicClient::ends(std::span<const Top
                                                              milliseconds timeout) {
   const std::vector<std::int64_t> times(partitions.size(), RD_KAFKA_OFFSET_END);
   return state_->listed(partitions, times, Deadline(timeout));
+}
+
+Result<std::vector<std::optional<Offset>>> TopicClient::uncommitted_ends(
+    std::span<const TopicPartition> partitions, milliseconds timeout) {
+  if (!state_->uncommitted) {
+    SHOAL_TRY(state,
+              State::connect(state_->kafka, state_->client_id, {{"isolation.level", "read_uncommitted"}}));
+    state_->uncommitted = std::move(state);
+  }
+  static_cast<void>(rd_kafka_poll(state_->uncommitted->client.get(), 0));
+  const std::vector<std::int64_t> times(partitions.size(), RD_KAFKA_OFFSET_END);
+  return state_->uncommitted->listed(partitions, times, Deadline(timeout));
 }
 
 Result<void> TopicClient::check_leader(const std::string& topic, Partition partition, milliseconds timeout) {

@@ -97,9 +97,12 @@ class TopicClient {
   // Returns an empty string if the brokers report no id.
   std::string cluster_id(std::chrono::milliseconds timeout);
 
-  // The end offset of each partition, in order.
+  // The end offset of each partition, in order. It precedes the records of open transactions.
   Result<std::vector<std::optional<Offset>>> ends(std::span<const TopicPartition> partitions,
                                                   std::chrono::milliseconds timeout);
+  // Like `ends`, but returns the high watermarks, which include those records.
+  Result<std::vector<std::optional<Offset>>> uncommitted_ends(std::span<const TopicPartition> partitions,
+                                                              std::chrono::milliseconds timeout);
 
   // Fails with unreachable if the partition has no leader.
   Result<void> check_leader(const std::string& topic, Partition partition, std::chrono::milliseconds timeout);

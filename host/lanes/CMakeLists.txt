@@ -42,6 +42,7 @@ shoal_library(shoal_lanes PRECOMPILED lanes
     send/message_router.cpp
     run/ready_run.cpp
     run/preparation_run.cpp
+    run/partition_times.cpp
     run/read_aheads.cpp
     run/record_run.cpp
     send/record_holds.cpp
@@ -66,6 +67,7 @@ shoal_library(shoal_lanes PRECOMPILED lanes
     run/source_commands.cpp
     intake/record_preparer.cpp
     intake/pending_forwards.cpp
+    intake/partition_time.cpp
     intake/shard_joins.cpp
     intake/source_reader.cpp
     intake/timestamp_merge.cpp

@@ -105,6 +105,7 @@ struct Source {
   std::string awaited_type;
   std::shared_ptr<const lanes::OpenType> type;  // null while the source is waiting
   std::atomic<bool> is_misconfigured{false};    // like `is_refused`, but not for a type that is still loading
+  std::atomic<bool> wants_count{config->time.is_on()};  // see PartitionEvent::Kind::count_wanted
   // Only the [sources] thread uses the remaining members.
   Retry opening{{500, 5'000}};
   Retry starting{{500, 5'000}};
@@ -118,6 +119,7 @@ struct Source {
   // records that this host had already consumed at the last check.
   std::vector<LogIdentity> ends;
   lanes::SourceOutline outline;  // as the lanes have it
+  std::int64_t counted_ns = 0;   // see SourceOutline
   std::set<std::string> gone;    // topics that were missing at the last check
   // True if a topic was recreated or truncated, so the source is held until a restart.
   bool needs_restart = false;

@@ -201,7 +201,11 @@ void SourceController::loop() {
     for (const auto& source : sources_) groups_.follow(*source);
     tried_changes_ = changes;
     ctx_.lanes->close_dropped_readers();
-    has_changed = wakeup_.wait_until(next_check(Clock::now()));
+    const Clock::time_point due = next_check(Clock::now());
+    do {
+      for (const auto& source : sources_) confirm_counts(*source);
+      has_changed = wakeup_.wait_until(due);
+    } while (!has_changed && !wakeup_.is_stopping() && Clock::now() < due);
   }
   has_stopped_.store(true, std::memory_order_release);
 }
@@ -269,6 +273,20 @@ void SourceController::watch(Source& source) {
   if (!wakeup_.is_stopping()) publish_outline(source);
 }
 
+// If a topic has grown, the lanes wait until `watch` has given them its new partitions.
+void SourceController::confirm_counts(Source& source) {
+  if (wakeup_.is_stopping() || source.state == Source::State::waiting || !source.wants_count.exchange(false))
+    return;
+  const std::chrono::nanoseconds began = Clock::now().time_since_epoch();
+  const auto counts = finder_.partition_counts(source);
+  if (!counts || counts.value() != source.counts) {
+    source.wants_count = true;
+    return;
+  }
+  source.counted_ns = began.count();
+  publish_outline(source);
+}
+
 // Checks the sinks' topics when no source is making requests to Kafka.
 void SourceController::check_sinks() {
   const auto found = outputs_.require_sinks();
@@ -292,6 +310,10 @@ void SourceController::report_issue(lanes::PartitionEvent issue) {
   const auto found = list_.find(issue.source);
   if (!found) return;
   Source& source = *found;
+  if (issue.kind == lanes::PartitionEvent::Kind::count_wanted) {
+    source.wants_count = true;
+    return wakeup_.interrupt();
+  }
   if (is_tried_again(issue.kind)) return source.progress->report(issue, Clock::now());
   if (issue.kind == lanes::PartitionEvent::Kind::left || issue.kind == lanes::PartitionEvent::Kind::lost) {
     starts_.release(source, issue);

@@ -116,6 +116,7 @@ class SourceController {
   bool has_ended(Source& source);
   bool awaits_reopen(const Source& source, const Sources& ending) const;
   void watch(Source& source);
+  void confirm_counts(Source& source);
   Clock::time_point next_check(Clock::time_point now) const;
   void step(Source& source, const Sources& ending);
   bool has_a_type() const;

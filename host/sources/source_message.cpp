@@ -22,7 +22,8 @@ Result<modules::MessageNumber> source_message(const config::Source& source, cons
 }
 
 lanes::Preparation preparation_of(const config::Source& source) {
-  lanes::Preparation preparation{.format = source.format};
+  lanes::Preparation preparation{.format = source.format,
+                                 .reads_time = source.time.kind == config::RecordTime::message};
   for (const auto& [record_type, name] : source.messages)
     preparation.messages.emplace(record_type, modules::message_number(name));
   if (source.has_id_in_message()) {

@@ -42,7 +42,9 @@ void publish_outline(Source& source) {
                                .offsets_name = source.config->offsets_name,
                                .is_partial = !source.config->partitions.empty(),
                                .starts_at_end = source.config->start == config::Start::latest,
-                               .misplaced = source.misplaced_records()};
+                               .misplaced = source.misplaced_records(),
+                               .time = source.config->time};
+  if (outline.time.is_on() && !outline.is_partial) outline.counted_ns = source.counted_ns;
   if (source.delays_expiry()) outline.forwarded_until_ms = forwarded_until_ms(source);
   if (std::exchange(source.outline, outline) == outline) return;
   for (std::uint32_t index = 0; index < source.ctx.lanes->count(); ++index)

@@ -90,9 +90,16 @@ void SourceProgress::probe(kafka::TopicClient& topics, const Partitions& partiti
   for (const lanes::PartitionPlan& plan : partitions) asked.push_back({plan.topic, plan.partition});
   const std::int64_t began_ms = lanes::wall_clock_ns() / lanes::ns_per_ms;
   const auto ends = topics.ends(asked, options_.request_timeout);
+  std::vector<std::optional<Offset>> uncommitted(asked.size());
+  if (ends && options_.source->time.idle_after_ms) {
+    if (auto found = topics.uncommitted_ends(asked, options_.request_timeout))
+      uncommitted = std::move(found).value();
+  }
   for (std::size_t i = 0; i < partitions.size(); ++i) {
     partitions[i].counters->probed_end =
         ends ? ends.value()[i].value_or(Offset{lanes::unknown_offset}).value : lanes::unanswered_offset;
+    partitions[i].counters->probed_uncommitted_end =
+        uncommitted[i].value_or(Offset{lanes::unknown_offset}).value;
     if (ends && ends.value()[i]) partitions[i].counters->probed_ms = began_ms;
   }
   if (ends) {

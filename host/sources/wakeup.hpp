@@ -14,6 +14,8 @@ class Wakeup {
   using Clock = std::chrono::steady_clock;
 
   void wake() { raise(is_woken_); }
+  // Ends the current or next `wait_until` as if its deadline had passed.
+  void interrupt() { raise(is_interrupted_); }
   void stop() { raise(is_stopping_); }
   bool is_stopping() const {
     const std::lock_guard lock(mutex_);
@@ -23,7 +25,8 @@ class Wakeup {
   // Waits for `wake` or `stop`. Returns true if `wake` has been called since the previous wait. [sources]
   bool wait_until(Clock::time_point deadline) {
     std::unique_lock lock(mutex_);
-    changed_.wait_until(lock, deadline, [this] { return is_stopping_ || is_woken_; });
+    changed_.wait_until(lock, deadline, [this] { return is_stopping_ || is_woken_ || is_interrupted_; });
+    is_interrupted_ = false;
     return std::exchange(is_woken_, false);
   }
   // Waits for `stop` only, and returns true if it has been called. [sources]
@@ -44,6 +47,7 @@ class Wakeup {
   mutable std::mutex mutex_;
   std::condition_variable changed_;
   bool is_woken_ = false;
+  bool is_interrupted_ = false;
   bool is_stopping_ = false;
 };
 

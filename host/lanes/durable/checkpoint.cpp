@@ -195,6 +195,11 @@ void Checkpoint::append_positions() const {
       sources.push_back({last, piece});
       rest = rest.subspan(piece.size());
     } while (!rest.empty());
+    if (position.watermark_ms >= 0) {
+      sources.push_back({{last.source, last.partition, journal::watermark_offset, last.finished_below,
+                          position.watermark_ms},
+                         {}});
+    }
   }
   append_parts(needs_.log, std::span<const journal::SourceProgress>(sources), [](auto some) {
     return journal::CheckpointPart{some, {}, {}};

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "host/lanes/ledgers/partition_watermark.hpp"
+
 namespace shoal::lanes {
 
 namespace {
@@ -11,6 +13,22 @@ constexpr std::int64_t unlogged_ns_max = 60'000'000'000;
 
 RecordMark mark_of(const journal::SourcePosition& position) {
   return {Offset{position.offset}, position.timestamp_ms, position.crc};
+}
+
+std::int64_t logged_watermark_ms(const SourcePositions::Position* logged) {
+  return logged == nullptr ? -1 : logged->watermark_ms;
+}
+
+// Returns the first offset from `low` on that neither the log nor the runs cover. `logged` may be null.
+Offset first_uncovered(Offset low, const SourcePositions::Position* logged,
+                       std::span<journal::OffsetRange> runs) {
+  std::ranges::sort(runs, {}, &journal::OffsetRange::first);
+  if (logged != nullptr) low = std::max(low, logged->low);
+  for (auto run = runs.begin();; ++run) {
+    while (logged != nullptr && logged->holds(low)) ++low.value;
+    if (run == runs.end() || run->first > low.value) return low;
+    low = std::max(low, Offset{run->end});
+  }
 }
 
 }  // namespace
@@ -29,6 +47,48 @@ void Positions::begin_partition(std::uint32_t source, Partition partition, Offse
   if (!has_recovered(source) && std::ranges::count(new_sources_, source) == 0) new_sources_.push_back(source);
   unlogged_.add({source, partition.value, -1, from.value, -1});
   begins_partition_ = true;
+}
+
+std::shared_ptr<PartitionWatermark> Positions::watermark_of(std::uint32_t source, Partition partition) {
+  std::shared_ptr<PartitionWatermark>& watermark = watermarks_[{source, partition}];
+  if (!watermark)
+    watermark = std::make_shared<PartitionWatermark>(Offset{0}, logged_watermark_ms(find(source, partition)));
+  return watermark;
+}
+
+void Positions::forget_watermarks() {
+  for (const SourcePositions::Position& position : logged_.all()) {
+    if (position.watermark_ms >= 0) watermark_of(position.source, position.partition);
+  }
+  for (const auto& [key, watermark] : watermarks_) watermark->restart(watermark->finished_below(), -1);
+}
+
+bool Positions::has_unlogged_watermark() const {
+  return std::ranges::any_of(watermarks_, [this](const auto& entry) {
+    const auto& [key, watermark] = entry;
+    const SourcePositions::Position* logged = find(key.first, key.second);
+    const Offset low = std::max(watermark->finished_below(), logged == nullptr ? Offset{0} : logged->low);
+    return watermark->at_ms(low) != logged_watermark_ms(logged);
+  });
+}
+
+// The watermarks go first, because they would undo a seek.
+void Positions::stage_watermarks() {
+  for (const auto& [key, watermark] : watermarks_) {
+    const auto [source, partition] = key;
+    const SourcePositions::Position* logged = find(source, partition);
+    if (watermark->newest_ms() == logged_watermark_ms(logged)) continue;
+    Offset low = watermark->finished_below();
+    runs_.clear();
+    for (const journal::SourcePosition& run : staged_) {
+      if (run.source != source || run.partition != partition.value || run.offset < 0) continue;
+      low = std::max(low, Offset{run.finished_below});
+      runs_.push_back({run.offset - run.before, run.offset + 1});
+    }
+    low = first_uncovered(low, logged, runs_);
+    staged_.insert(staged_.begin(),
+                   {source, partition.value, journal::watermark_offset, low.value, watermark->at_ms(low)});
+  }
 }
 
 void Positions::begin_run(const journal::SourcePosition& position) {
@@ -63,6 +123,7 @@ std::span<const journal::SourcePosition> Positions::collect(std::span<const jour
   sum_up_record();
   staged_.insert(staged_.end(), notes.begin(), notes.end());
   staged_.insert(staged_.end(), unlogged_.runs().begin(), unlogged_.runs().end());
+  stage_watermarks();
   return staged_;
 }
 
@@ -75,14 +136,21 @@ void Positions::appended() {
 
 void Positions::add_logged(const journal::SourcePosition& position) {
   const Partition partition{position.partition};
-  if (position.offset == journal::seek_offset)
-    return logged_.reset(position.source, partition, Offset{position.finished_below});
+  const Offset low{position.finished_below};
+  if (position.offset == journal::watermark_offset)
+    return logged_.set_watermark(position.source, partition, low, position.timestamp_ms);
+  if (position.offset == journal::seek_offset) {
+    if (const auto found = watermarks_.find({position.source, partition}); found != watermarks_.end())
+      found->second->restart(low, logged_watermark_ms(find(position.source, partition)));
+    return logged_.reset(position.source, partition, low);
+  }
   logged_.add_run(position.source, partition, Offset{position.offset - position.before},
                   Offset{position.offset});
-  logged_.add(position.source, partition, mark_of(position), Offset{position.finished_below});
+  logged_.add(position.source, partition, mark_of(position), low);
 }
 
 void Positions::add_logged(const journal::SourceProgress& progress) {
+  if (progress.last.offset == journal::watermark_offset) return add_logged(progress.last);
   const Partition partition{progress.last.partition};
   logged_.finished_below(progress.last.source, partition, Offset{progress.last.finished_below},
                          mark_of(progress.last));
@@ -92,6 +160,7 @@ void Positions::add_logged(const journal::SourceProgress& progress) {
 
 void Positions::clear() {
   logged_.clear();
+  watermarks_.clear();
   drop_staged();
   unlogged_.clear();
   begins_partition_ = false;

@@ -12,7 +12,10 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
+#include <memory>
 #include <span>
+#include <utility>
 #include <vector>
 
 #include "host/lanes/durable/log_ownership.hpp"
@@ -22,6 +25,8 @@
 #include "journal/record.hpp"
 
 namespace shoal::lanes {
+
+class PartitionWatermark;
 
 class Positions {
  public:
@@ -42,6 +47,11 @@ class Positions {
   // of the partition finishes. So if a partition has finished records but the log does not mention the
   // partition, the earlier log must have been lost.
   void begin_partition(std::uint32_t source, Partition partition, Offset from);
+  // Returns the partition's watermark, which begins as the logged one. Until `clear`, each log record stores
+  // its value at the offset where a recovery would continue.
+  std::shared_ptr<PartitionWatermark> watermark_of(std::uint32_t source, Partition partition);
+  // Removes the watermarks of all partitions, as of the next log record. Requires: no record is in flight.
+  void forget_watermarks();
 
   // Stages a position. Consecutive positions are merged into one run (a range of offsets). The function is
   // inline, so that the caller's position stays in registers.
@@ -69,7 +79,7 @@ class Positions {
   std::size_t staged_bytes() const { return staged_bytes_; }
 
   void add_unlogged(const DurableTurn::SourceMark& source, const shoal_record& record);
-  bool has_unlogged() const { return !unlogged_.runs().empty(); }
+  bool has_unlogged() const { return !unlogged_.runs().empty() || has_unlogged_watermark(); }
   // Returns true if unlogged positions have waited for a minute, which is long before Kafka's retention can
   // delete the records at these positions. Call it at each periodic tick of the lane.
   bool check_overdue(std::int64_t now_ns);
@@ -114,6 +124,8 @@ class Positions {
   }
   void begin_run(const journal::SourcePosition& position);
   void return_to_run(std::uint32_t source);
+  bool has_unlogged_watermark() const;
+  void stage_watermarks();
 
   const LogOwnership& ownership_;
   SourcePositions logged_;
@@ -121,6 +133,8 @@ class Positions {
   std::size_t staged_bytes_ = 0;
   const shoal_record* unsummed_ = nullptr;  // the last staged Kafka record, until its CRC is computed
   UnloggedRecords unlogged_;
+  std::map<std::pair<std::uint32_t, Partition>, std::shared_ptr<PartitionWatermark>> watermarks_;
+  std::vector<journal::OffsetRange> runs_;  // a reused buffer
   std::int64_t unlogged_from_ns_ = 0;       // the last tick at which no position was unlogged
   bool begins_partition_ = false;           // one of the unlogged positions is the start of a partition
   std::vector<std::uint32_t> new_sources_;  // the topics that the recovered log did not mention

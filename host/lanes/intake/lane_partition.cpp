@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <atomic>
 
+#include "host/lanes/intake/partition_time.hpp"
+#include "host/lanes/intake/pending_forwards.hpp"
+
 namespace shoal::lanes {
 
 LanePartition::LanePartition(PartitionPlan plan, kafka::PartitionSlot slot, Shard& shard,
@@ -28,6 +31,7 @@ Blockers LanePartition::blockers(const SourcePlan& source) const {
   if (retained_memory() >= source.waiting_bytes_max || retained_bytes_ >= partition_retained_bytes_max)
     found.add(Blocker::retained_full);
   if (found.has_any(partition_limits) && awaits_retries()) found.add(Blocker::retries_full);
+  if (admitted_until_ms() == INT64_MIN) found.add(Blocker::aligned);
   return found;
 }
 
@@ -198,6 +202,31 @@ void LanePartition::commit_failed() {
 void LanePartition::committed_last(Offset next) {
   requested_ = confirmed_ = next;
   counters().committed.store(next.value, std::memory_order_relaxed);
+}
+
+// --- Event time
+
+void LanePartition::restore_time(const SourcePlan& source) {
+  if (!source.time.is_on()) return;
+  time_ = std::make_shared<PartitionTime>(
+      source, shard_->journal()->positions().watermark_of(source_number_, plan_.partition), counters());
+}
+
+// The shard's next log record stores the same prefix, so a recovery never goes back behind the result.
+std::int64_t LanePartition::watermark_ms() const {
+  if (time_ == nullptr || !shard_->is_open()) return no_watermark;
+  time_->watermark().finish_below(ledger_.committable());
+  return std::min(time_->watermark().at_ms(ledger_.committable()), forwarded_watermark_ms(*this));
+}
+
+// While the memory for rows is full, only the slowest partitions should open windows.
+std::int64_t LanePartition::admitted_until_ms() const {
+  if (time_ == nullptr) return INT64_MAX;
+  const ShardWatermarks& known = shard_->journal()->watermarks();
+  const AlignmentWindow& recent = time_->alignment();
+  const bool is_ahead =
+      (known.is_memory_full() ? recent.newest_ms() : recent.oldest_ms()) > known.pipeline_ms();
+  return is_ahead ? admitted_until_ms_ : INT64_MAX;
 }
 
 // --- Progress

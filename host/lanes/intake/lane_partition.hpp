@@ -5,6 +5,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -24,6 +25,8 @@ inline constexpr std::size_t partition_retained_bytes_max = 16 * 1024 * 1024;
 // busy, and more would only lengthen the wait of an ask whose entity is in the store, too.
 inline constexpr std::size_t partition_store_reads_max = 2'048;
 inline constexpr Offset no_offset{-1};  // before any offset
+
+class PartitionTime;
 
 class LanePartition {
  public:
@@ -221,6 +224,20 @@ class LanePartition {
   Join join() const { return join_; }
   void set_join(Join join) { join_ = join; }
 
+  // --- Event time (see ../partition_watermarks.md)
+  // Null unless the source has event time, and the partition has started.
+  PartitionTime* time() const { return time_.get(); }
+  // Continues with the watermark in the shard's log. Requires: the log is open.
+  void restore_time(const SourcePlan& source);
+  void forget_time() { time_.reset(); }
+  // No timed record below this time has yet to reach its entity, in whichever shard. The result is -1 if
+  // there is no such time, and may fall after a recovery.
+  std::int64_t watermark_ms() const;
+  // Alignment lets records be consumed up to this timestamp. It is INT64_MAX unless the partition is ahead.
+  std::int64_t admitted_until_ms() const;
+  // Admits records up to this timestamp even if the partition is ahead. INT64_MIN ends that.
+  void admit_until(std::int64_t timestamp_ms) { admitted_until_ms_ = timestamp_ms; }
+
   // --- Progress, for diagnostics
   // Whether the consumer has had no record for the lane at some time since the last tick.
   bool was_empty() const { return was_empty_; }
@@ -246,6 +263,8 @@ class LanePartition {
   std::optional<Offset> end_;
   std::optional<Offset> first_end_;  // the first high watermark that this lane has seen
   InputTime input_time_;
+  std::shared_ptr<PartitionTime> time_;
+  std::int64_t admitted_until_ms_ = INT64_MIN;
 
   kafka::PartitionSlot slot_;
   std::uint64_t assignment_id_;

@@ -37,6 +37,20 @@ void publish_pending_forwards(const LanePartition& partition) {
   counters.forwards_pending = pending;
 }
 
+std::int64_t forwarded_watermark_ms(const LanePartition& partition) {
+  std::int64_t least_ms = INT64_MAX;
+  if (partition.counters().forwards_pending == 0) return least_ms;
+  const std::uint64_t cause = forward_cause(partition.source_number(), partition.plan().partition);
+  for (const auto& [target, window] : partition.shard().tells().windows().all()) {
+    for (std::size_t index = 0; window.forwards() && index < window.queue.size(); ++index) {
+      if (window.queue.cause(index) != cause) continue;
+      least_ms = std::min(least_ms, ForwardedRecord(window.queue.at(index).body.value_or("")).watermark_ms());
+      break;
+    }
+  }
+  return least_ms;
+}
+
 std::int64_t delivered_until_ms(const SourceReader& reader, LanePartition& partition) {
   if (!partition.is_assigned()) return 0;
   const PartitionCounters& counters = partition.counters();

@@ -52,7 +52,8 @@ Prepared RecordPreparer::prepare(shoal_record& record, const modules::EntityType
   const bool is_in_message = settings_.id == Preparation::IdFrom::message;
   Prepared prepared = settings_.derives_id() && !is_in_message ? convert_key(record) : Prepared{};
   if (prepared.is_ready()) prepared = convert_value(record, type);
-  return prepared.is_ready() && is_in_message ? read_id(record, type) : prepared;
+  return prepared.is_ready() && (is_in_message || settings_.reads_time) ? read_message(record, type)
+                                                                        : prepared;
 }
 
 // The shard rejects a record without a key, as it does for any source.
@@ -87,28 +88,51 @@ Prepared RecordPreparer::convert_key(shoal_record& record) {
   return {};
 }
 
-Prepared RecordPreparer::read_id(shoal_record& record, const modules::EntityType& type) {
+// Reads the entity id, the time, or both in one decoding.
+Prepared RecordPreparer::read_message(shoal_record& record, const modules::EntityType& type) {
+  const bool reads_id = settings_.id == Preparation::IdFrom::message;
   const modules::MessageType* message = type.find_message(message_of(record, message_));
-  if (message == nullptr || !type.behaviour.names_entity(message->index))
+  if (reads_id && (message == nullptr || !type.behaviour.names_entity(message->index)))
     return {.must_wait = true, .why = "the message has no entity_id(): load a module version that has it"};
+  if (message == nullptr || (settings_.reads_time && !type.behaviour.has_event_time(message->index)))
+    return {.must_wait = true, .why = "the message has no event_time(): load a module version that has it"};
   if (is_null(record.value)) {
-    return rejection(DeadLetterReason::null_value,
-                     "a tombstone names no entity, because the source has id = \"message\"");
+    if (reads_id) {
+      return rejection(DeadLetterReason::null_value,
+                       "a tombstone names no entity, because the source has id = \"message\"");
+    }
+    record.timing = SHOAL_TIMING_UNTIMED;
+    record.event_time_ms = record.timestamp_ms;
+    return {};
   }
   message_id_.clear();
   modules::BoundedWriter reason(modules::error_bytes_max);
+  const shoal_bytes body = message_body_of(record);
+  std::int64_t time_ms = -1;
   const shoal_status status =
-      type.behaviour.entity_id(message->index, message_body_of(record), message_id_.abi(), reason.abi());
-  const auto reject = [&](DeadLetterReason code, std::string_view what) {
+      settings_.reads_time ? type.behaviour.event_time(message->index, body, time_ms,
+                                                       reads_id ? message_id_.abi() : nullptr, reason.abi())
+                           : type.behaviour.entity_id(message->index, body, message_id_.abi(), reason.abi());
+  const auto reject = [&](DeadLetterReason code, std::string_view function, std::string_view what) {
     return rejection(code,
-                     fmt::format("entity_id() of message '{}' {}{}", message->name, what, reason.text()));
+                     fmt::format("{} of message '{}' {}{}", function, message->name, what, reason.text()));
   };
   if (status == SHOAL_STATUS_UNDECODABLE)
     return rejection(DeadLetterReason::undecodable, std::string(reason.text()));
-  if (status == SHOAL_STATUS_TOO_LARGE) return reject(DeadLetterReason::key_too_long, "has over 1024 bytes");
-  if (status != SHOAL_STATUS_OK) return reject(DeadLetterReason::undecodable, "failed: ");
-  if (message_id_.text().empty()) return reject(DeadLetterReason::key_missing, "is empty");
-  record.entity_id = to_bytes(message_id_.text());
+  if (status == SHOAL_STATUS_TOO_LARGE)
+    return reject(DeadLetterReason::key_too_long, "entity_id()", "has over 1024 bytes");
+  if (status != SHOAL_STATUS_OK) {
+    if (!reads_id) return reject(DeadLetterReason::no_time, "event_time()", "failed: ");
+    return reject(DeadLetterReason::undecodable,
+                  settings_.reads_time ? "entity_id() or event_time()" : "entity_id()", "failed: ");
+  }
+  if (reads_id && message_id_.text().empty())
+    return reject(DeadLetterReason::key_missing, "entity_id()", "is empty");
+  if (reads_id) record.entity_id = to_bytes(message_id_.text());
+  if (!settings_.reads_time) return {};
+  if (time_ms < 0) return reject(DeadLetterReason::no_time, "event_time()", "is missing or negative");
+  record.timing = SHOAL_TIMING_TIMED;
+  record.event_time_ms = time_ms;
   return {};
 }
 

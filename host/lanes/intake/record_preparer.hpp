@@ -1,7 +1,7 @@
 #pragma once
-// RecordPreparer derives a Kafka record's message and entity id from its bytes, as a source's Preparation
-// says, and adds the result to the record (see turns/prepared_record.hpp). ../formats.md has the design. It
-// never blocks, and only one thread may use it at a time.
+// RecordPreparer derives a Kafka record's message, entity id and time from its bytes, as a source's
+// Preparation says, and adds the result to the record (see turns/prepared_record.hpp). ../formats.md has the
+// design. It never blocks, and only one thread may use it at a time.
 
 #include <cstdint>
 #include <optional>
@@ -42,7 +42,7 @@ class RecordPreparer {
   void follow_format(Converter& converter, const std::string& name) const;
   Prepared convert_value(shoal_record& record, const modules::EntityType& type);
   Prepared convert_key(shoal_record& record);
-  Prepared read_id(shoal_record& record, const modules::EntityType& type);
+  Prepared read_message(shoal_record& record, const modules::EntityType& type);
   Prepared rejection(DeadLetterReason reason, std::string why);
   Prepared failure(const std::string& format, const modules::Conversion& conversion);
 

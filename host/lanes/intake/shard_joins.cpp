@@ -74,7 +74,8 @@ void ShardJoins::preview(const Join& join) {
     if (blocked.empty() && !is_postponed) next = input.reader->peek(partition);
     partition.set_join(is_postponed || !next.timestamps_ms.empty() ? Joining::yielding : Joining::joined);
     previews_.push_back({next.timestamps_ms,
-                         next.timestamps_ms.empty() && !next.is_at_end && is_worth_awaiting(input, blocked)});
+                         next.timestamps_ms.empty() && !next.is_at_end && is_worth_awaiting(input, blocked),
+                         partition.admitted_until_ms()});
   }
 }
 

@@ -60,6 +60,8 @@ struct SourcePlan {
   std::uint64_t in_flight_records_max = 100'000;
   // A partition also pauses when this much memory waits for its entities, or for their receivers.
   std::size_t waiting_bytes_max = SIZE_MAX;
+  // With event time, it also pauses when this many of its records are ahead of the pipeline's watermark.
+  std::uint64_t ahead_records_max = 100'000;
   // The memory for the lane's prefetched records, and how many partitions are expected to share it.
   std::size_t prefetch_bytes_max = SIZE_MAX;
   std::size_t partitions_per_lane = 1;
@@ -86,6 +88,9 @@ struct SourceOutline {
   config::MisplacedRecords misplaced = config::MisplacedRecords::hold;
   // The records that were written before this Unix time are no longer to be forwarded.
   std::int64_t forwarded_until_ms = INT64_MAX;
+  config::SourceTime time{};
+  // With event time, the steady time at which `partition_counts` were last known to be current.
+  std::int64_t counted_ns = INT64_MAX;
 };
 
 // A health issue of a partition, which the lane reports to the SourceController. For example, the partition
@@ -101,6 +106,7 @@ struct PartitionEvent {
     commit_failed,  // an offset commit has failed, and is retried
     committed,      // an offset commit has succeeded after a `commit_failed`
     start_wanted,   // the partition arrived with its shard and needs a start offset; a `FoundStart` follows
+    count_wanted,   // a watermark waits for a newer SourceOutline::counted_ns; only `source` is set
     // The partition left this host with its shard or in a rebalance, which clears its issues. `next` is the
     // offset that it had reached, or -1.
     left,

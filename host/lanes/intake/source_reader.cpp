@@ -70,6 +70,12 @@ std::optional<SourceReader::Batch> SourceReader::take() {
 std::optional<SourceReader::Batch> SourceReader::take_from(LanePartition& partition,
                                                            std::size_t records_max) {
   if (!blockers(partition).empty()) return std::nullopt;
+  if (const std::int64_t until_ms = partition.admitted_until_ms(); until_ms != INT64_MAX) [[unlikely]] {
+    const auto next = consumer_->peek(partition.slot()).timestamps_ms;
+    const auto later = std::ranges::find_if(next, [until_ms](std::int64_t ms) { return ms > until_ms; });
+    records_max = std::min(records_max, static_cast<std::size_t>(later - next.begin()));
+    if (records_max == 0) return std::nullopt;
+  }
   std::span<shoal_record> taken(records_.data(), std::min(records_max, partition.shard().record_capacity()));
   taken = taken.first(consumer_->take(partition.slot(), taken));
   if (partition.proof() && !taken.empty()) [[unlikely]] {
@@ -375,6 +381,7 @@ void SourceReader::read_from(LanePartition& partition, Offset at, const std::opt
                              std::uint64_t origin) {
   partition.set_origin(origin);
   partition.restart_at(at, last);
+  partition.restore_time(plan_);
   begin(partition);
   if (partition.has_failed()) return;  // if it resumes, it is assigned again then
   reassign(partition);

@@ -31,7 +31,7 @@ std::size_t merge_by_timestamp(std::span<MergeInput> inputs, std::span<std::uint
       if (is_next_timed(input) && (oldest == nullptr || next_timestamp(input) < next_timestamp(*oldest)))
         oldest = &input;
     }
-    if (oldest == nullptr) break;
+    if (oldest == nullptr || next_timestamp(*oldest) > oldest->until_ms) break;
     choose(*oldest);
     if (!is_next_timed(*oldest)) break;  // its next timestamp is unknown
   }

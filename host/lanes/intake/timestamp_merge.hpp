@@ -15,6 +15,7 @@ namespace shoal::lanes {
 struct MergeInput {
   std::span<const std::int64_t> timestamps_ms{};  // of the next records; negative for a record that has none
   bool is_awaited = false;                        // no record is at hand, but the next one may be the oldest
+  std::int64_t until_ms = INT64_MAX;              // the merge stops before a later record of this input
   std::size_t taken = 0;                          // the result: how many records were chosen
 };
 

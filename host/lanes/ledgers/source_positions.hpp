@@ -38,9 +38,10 @@ class SourcePositions {
   struct Position {
     std::uint32_t source;  // identifies the topic: journal::type_number of the topic's name
     Partition partition;
-    Offset low{0};             // every offset below this value has finished
-    std::deque<Offset> above;  // the higher offsets that the log covers, in ascending order
-    RecordMark last;           // the fingerprint of the highest offset that the log covers
+    Offset low{0};                   // every offset below this value has finished
+    std::deque<Offset> above;        // the higher offsets that the log covers, in ascending order
+    RecordMark last;                 // the fingerprint of the highest offset that the log covers
+    std::int64_t watermark_ms = -1;  // the partition's watermark at `low`, if it has one
 
     // Whether the log covers that offset.
     bool holds(Offset offset) const {
@@ -58,7 +59,12 @@ class SourcePositions {
   void finished_below(std::uint32_t source, Partition partition, Offset low, const RecordMark& last);
   // Forgets which records the log covers, so that all offsets from `low` on run again.
   void reset(std::uint32_t source, Partition partition, Offset low) {
-    at(source, partition) = {source, partition, low, {}, {}};
+    Position& position = at(source, partition);
+    position = {source, partition, low, {}, {}, position.watermark_ms};
+  }
+  void set_watermark(std::uint32_t source, Partition partition, Offset low, std::int64_t watermark_ms) {
+    finished_below(source, partition, low, {});
+    at(source, partition).watermark_ms = watermark_ms;
   }
 
   // Returns null for an unknown partition. The pointer is valid until the next partition is added.

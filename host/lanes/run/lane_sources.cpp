@@ -271,6 +271,7 @@ void LaneSources::begin(const FoundStart& found) {
 }
 
 void LaneSources::align(SourceReader& reader, LanePartition& partition) {
+  partition.forget_time();
   if (!partition.shard().recovery().misplaced().empty())
     return reader.fail(partition, partition.shard().recovery().misplaced());
   if (reader.plan().assignment && partition.plan().needs_start) return;  // `follow_groups` asks for it
@@ -304,7 +305,8 @@ void LaneSources::align(SourceReader& reader, LanePartition& partition) {
   partition.set_replayed_up_to(
       position == nullptr || position->above.empty() ? from : Offset{position->above.back().value + 1});
   const bool is_known = partition.is_assigned() && ctx_.origins[partition.origin()].partition == &partition;
-  if (is_known && !has_last && partition.position() == from && partition.ledger().window() == 0) return;
+  if (is_known && !has_last && partition.position() == from && partition.ledger().window() == 0)
+    return partition.restore_time(reader.plan());
   ctx_.origins.forget(partition.origin());
   reader.read_from(partition, from, last, ctx_.origins.add({&reader, &partition, nullptr}));
 }

@@ -41,6 +41,7 @@ class LaneSources {
   bool may_feed(const Shard& shard, std::string_view source, const std::string& topic) const;
   // The earliest SourceOutline::forwarded_until_ms of the sources of the shard's type.
   std::int64_t forwarded_until_ms(const Shard& shard) const;
+  const std::map<SourceIndex, SourceOutline>& outlines() const { return outlines_; }
   const Readers& readers() const { return readers_; }
   ShardJoins& joins() { return joins_; }
   // Returns null if this lane does not consume the source.

@@ -7,6 +7,7 @@
 #include "host/lanes/run/lane_sources.hpp"
 #include "host/lanes/send/record_holds.hpp"
 #include "host/lanes/turns/dead_letter_record.hpp"
+#include "host/lanes/turns/record_time.hpp"
 
 namespace shoal::lanes {
 namespace {
@@ -52,17 +53,35 @@ void mark_settled(const Shard& shard, const LetterId& id) {
   ledger.apply(letter_mark(journal::LetterEvent::settled, id));
 }
 
-// The letter names its entity and its message, so only its value remains to be converted.
-TurnResult convert_and_run(LaneContext& ctx, Shard& shard, const std::shared_ptr<ReplayedLetter>& letter) {
-  const auto format = letter->letter.header(letter_header::format);
-  if (format && letter->record() != nullptr) {
-    RecordPreparer preparer({.format = std::string(*format)}, letter->target.message, ctx.options.formats);
-    shoal_record record = *letter->record();
-    const Prepared prepared = preparer.prepare(record, shard.generations().old_type());
-    if (prepared.must_wait) return {DeadLetterReason::overloaded};
-    if (!prepared.is_ready()) return shard.refuse(ctx.turn, *letter, prepared.reason, prepared.why);
-    if (!is_null(record.body)) letter->set_body(to_view(record.body));
+// Returns the rules of the source that reads the letter's topic. A removed source has none.
+config::SourceTime time_rules_of(const LaneSources& sources, const ReplayedLetter& letter) {
+  if (letter.letter.kind != LetterKind::record) return {};
+  const std::string topic(to_view(letter.record()->topic));
+  for (const auto& [source, outline] : sources.outlines()) {
+    if (outline.type == letter.target.type && outline.partition_counts.contains(topic)) return outline.time;
   }
+  return {};
+}
+
+// The letter names its entity and its message, so only its value and its time remain to be found.
+TurnResult convert_and_run(LaneContext& ctx, const LaneSources& sources, Shard& shard,
+                           const std::shared_ptr<ReplayedLetter>& letter) {
+  if (letter->record() == nullptr) return shard.run(ctx.turn, letter);
+  const config::SourceTime rules = time_rules_of(sources, *letter);
+  RecordPreparer preparer({.format = std::string(letter->letter.header(letter_header::format).value_or("")),
+                           .reads_time = rules.kind == config::RecordTime::message},
+                          letter->target.message, ctx.options.formats);
+  shoal_record record = *letter->record();
+  const Prepared prepared = preparer.prepare(record, shard.generations().old_type());
+  if (prepared.must_wait) return {DeadLetterReason::overloaded};
+  if (!prepared.is_ready()) return shard.refuse(ctx.turn, *letter, prepared.reason, prepared.why);
+  if (rules.is_on() && shard.is_durable()) {
+    const std::int64_t watermark_ms = shard.journal()->watermarks().input_ms();
+    stamp_record(record, rules);
+    if (const auto reason = judge_record(record, rules, watermark_ms); reason != DeadLetterReason::none)
+      return shard.refuse(ctx.turn, *letter, reason, why_untimely(record, watermark_ms));
+  }
+  letter->set_prepared(record);
   return shard.run(ctx.turn, letter);
 }
 
@@ -194,7 +213,7 @@ LetterRun::Step LetterRun::replay(const std::shared_ptr<Job>& job, std::size_t i
   Letter copy = job->request.letters[index];
   const ReplayedLetter::Target target = address(copy, shard, sources);
   const auto letter = std::make_shared<ReplayedLetter>(std::move(copy), target);
-  const TurnResult result = convert_and_run(ctx_, shard, letter);
+  const TurnResult result = convert_and_run(ctx_, sources, shard, letter);
   if (is_postponed(result.reason)) return Step::receiver_busy;
   count(ctx_.counters.messages);
   flights_[letter->letter.id] = {letter, job, index};

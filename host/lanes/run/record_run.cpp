@@ -5,12 +5,14 @@
 
 #include <fmt/core.h>
 
+#include "host/lanes/intake/partition_time.hpp"
 #include "host/lanes/intake/pending_forwards.hpp"
 #include "host/lanes/intake/record_preparer.hpp"
 #include "host/lanes/run/lane_breakers.hpp"
 #include "host/lanes/run/letter_run.hpp"
 #include "host/lanes/send/record_holds.hpp"
 #include "host/lanes/turns/dead_letter_record.hpp"
+#include "host/lanes/turns/record_time.hpp"
 #include "host/lanes/turns/stored_record.hpp"
 #include "shoal/base/bytes.hpp"
 
@@ -24,6 +26,10 @@ bool is_replayed(const LanePartition& partition, Offset offset) {
   const auto* position =
       partition.shard().journal()->positions().find(partition.source_number(), partition.plan().partition);
   return position != nullptr && position->holds(offset);
+}
+
+PartitionTime::Now now_for_judging(const LaneContext& ctx, const Shard& shard) {
+  return {ctx.turn.abi()->now_ns / ns_per_ms, shard.journal()->watermarks().input_ms()};
 }
 
 constexpr std::size_t forward_overdraft_bytes_max = 4 * forward_bytes_max;
@@ -172,10 +178,7 @@ bool RecordRun::run_batch() {
                                                          Heading heading) {
   SourceReader& reader = *running_->reader;
   const ShardJournal* journal = partition.shard().journal();
-  if (journal != nullptr && is_replayed(partition, Offset{record.offset})) {
-    partition.ledger().add(Offset{record.offset}, 0, RecordEnd::done);
-    return reader.finished(partition, RecordEnd::done);
-  }
+  if (journal != nullptr && is_replayed(partition, Offset{record.offset})) return skip_replayed(record);
   if (!partition.shard().may<Work::consumed_record>()) [[unlikely]]
     return rewind_before(record);
   const std::uint64_t tag = tag_of(partition.origin(), partition.ledger().next_ticket().value);
@@ -185,6 +188,7 @@ bool RecordRun::run_batch() {
     if (!prepared) return;
     result = *prepared;
   }
+  if (partition.time() != nullptr) result = judge_time(record, tag, result);
   // An active entity is in the right shard, so its records skip this check.
   if (heading.entity == nullptr && result.reason == DeadLetterReason::none && forward(record, heading.hash))
     return;
@@ -217,6 +221,33 @@ bool RecordRun::run_batch() {
   if (journal != nullptr) [[unlikely]]
     ctx_.held.add_record(partition.origin(), ticket);
   if (outputs == 0) reader.finished(partition, end);
+}
+
+// The record still advances the watermark, by which the following ones are judged.
+void RecordRun::skip_replayed(shoal_record& record) {
+  LanePartition& partition = *running_->partition;
+  if (running_->reader->plan().preparation.reads_time) {
+    const Prepared prepared = preparations_.prepare(*running_->reader, partition, record);
+    if (prepared.must_wait) return wait_before(record, prepared.why);
+  }
+  if (PartitionTime* time = partition.time()) time->observe(record, now_for_judging(ctx_, partition.shard()));
+  partition.ledger().add(Offset{record.offset}, 0, RecordEnd::done);
+  running_->reader->finished(partition, RecordEnd::done);
+}
+
+// The result has a reason if the record is a dead letter, because of its time or its preparation.
+TurnResult RecordRun::judge_time(shoal_record& record, std::uint64_t tag, const TurnResult& prepared) {
+  const LanePartition& partition = *running_->partition;
+  PartitionTime& time = *partition.time();
+  const PartitionTime::Now now = now_for_judging(ctx_, partition.shard());
+  time.observe(record, now);
+  const DeadLetterReason reason =
+      prepared.reason == DeadLetterReason::none ? time.judge(record, now) : prepared.reason;
+  if (reason == DeadLetterReason::no_time) count(partition.counters().no_time);
+  if (reason == prepared.reason) return prepared;
+  const std::string why =
+      why_untimely(record, std::max(time.watermark().newest_ms(), now.shard_watermark_ms));
+  return partition.shard().refuse(ctx_.turn, record, tag, reason, why);
 }
 
 // Returns nullopt if the partition now waits before the record. Otherwise the result has a reason if the
@@ -259,7 +290,8 @@ bool RecordRun::forward(const shoal_record& record, std::uint64_t hash) {
   encode_forwarded_record(
       forward_body_, record,
       {partition.source_number(), letters ? ctx_.table.outputs[*letters].topic : std::string_view(),
-       source.refuses_crashing, bytes_max - std::min(bytes_max, id.size())});
+       source.refuses_crashing, bytes_max - std::min(bytes_max, id.size()),
+       partition.time() == nullptr ? no_watermark : partition.time()->watermark().newest_ms()});
   restore_forward_limit(shard.tells().windows(), source.waiting_bytes_max, record);
   const std::size_t bytes = id.size() + forward_body_.size();
   if (bytes > bytes_max) {

@@ -76,6 +76,8 @@ class RecordRun {
   }
   void run_record(LanePartition& partition, shoal_record& record, Heading heading);
   std::optional<TurnResult> prepare(shoal_record& record, Heading& heading, std::uint64_t tag);
+  void skip_replayed(shoal_record& record);
+  TurnResult judge_time(shoal_record& record, std::uint64_t tag, const TurnResult& prepared);
   void wait_before(const shoal_record& record, std::string_view why);
   bool forward(const shoal_record& record, std::uint64_t hash);
   void send_forward(const shoal_record& record, std::uint64_t hash, ShardId receiver);

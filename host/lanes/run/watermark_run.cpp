@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "host/lanes/run/lane_checkpoints.hpp"
+#include "host/lanes/run/partition_times.hpp"
 
 namespace shoal::lanes {
 
@@ -157,7 +158,7 @@ bool WatermarkRun::sweep(const TypeView& view, Shard& shard) {
   return logs;
 }
 
-WatermarkRun::TypeView WatermarkRun::view_of(const LaneType& type) const {
+WatermarkRun::TypeView WatermarkRun::view_of(const LaneType& type) {
   const TypePolicy& policy = type.plan.policy;
   TypeView view{policy, newest_epoch_of(table_, policy.pipeline)};
   const EpochTable table(table_, view.epoch);
@@ -171,10 +172,31 @@ WatermarkRun::TypeView WatermarkRun::view_of(const LaneType& type) const {
     if (reader->plan().type != type.name->number) continue;
     for (const auto& partition : reader->partitions()) {
       TypeView::OwnPartitions& own = view.own[partition->shard().id().value];
-      own = {own.count + 1, std::min(own.time_ms, no_watermark)};
+      own = {own.count + 1, std::min(own.time_ms, partition->watermark_ms())};
     }
   }
+  await_counts(type, view);
   return view;
+}
+
+// Lowers the watermarks of the view's partitions to those that no unknown partition can be behind.
+void WatermarkRun::await_counts(const LaneType& type, TypeView& view) {
+  std::vector<SourceIndex> sources;
+  std::int64_t counted_ns = INT64_MAX;
+  for (const auto& [source, outline] : sources_.outlines()) {
+    if (outline.type != type.name->number) continue;
+    sources.push_back(source);
+    counted_ns = std::min(counted_ns, outline.counted_ns);
+  }
+  std::vector<std::int64_t> times_ms(view.own.size() + 1, view.all_partitions->time_ms);
+  for (std::size_t i = 0; i < view.own.size(); ++i)
+    times_ms[i] = view.own[i].count == 0 ? no_watermark : view.own[i].time_ms;
+  if (guards_[type.name->number].limit(times_ms, {ctx_.steady_ns(), counted_ns})) {
+    for (const SourceIndex source : sources)
+      ctx_.options.on_issue({PartitionEvent::Kind::count_wanted, source, "", {}, {}, ""});
+  }
+  for (std::size_t i = 0; i < view.own.size(); ++i) view.own[i].time_ms = times_ms[i];
+  view.all_partitions->time_ms = times_ms.back();
 }
 
 // Returns the watermarks that the shard may log now, and what limits them.
@@ -227,6 +249,7 @@ void WatermarkRun::tick() {
   const auto is_timed = [](const LaneType& type) { return type.plan.policy.is_timed; };
   const bool was_on = std::exchange(is_on_, std::ranges::any_of(ctx_.shards.types(), is_timed));
   if (!is_on_ && !was_on) return;
+  tick_partition_times(sources_, table_, ctx_.options.clock.wall_ns() / ns_per_ms);
   is_stale_ = true;
   const bool repeats = ctx_.steady_ns() >= repeat_due_ns_;
   if (repeats) {

@@ -6,10 +6,12 @@
 // Only that lane, which owns the object, uses it.
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <vector>
 
+#include "host/lanes/ledgers/growth_guard.hpp"
 #include "host/lanes/run/lane_sources.hpp"
 #include "host/lanes/send/outflow.hpp"
 #include "host/lanes/telemetry/watermark_board.hpp"
@@ -43,7 +45,8 @@ class WatermarkRun {
   bool advance();
   bool sweep(std::int64_t now_ns);
   bool sweep(const TypeView& view, Shard& shard);
-  TypeView view_of(const LaneType& type) const;
+  TypeView view_of(const LaneType& type);
+  void await_counts(const LaneType& type, TypeView& view);
   ShardTimeStatus status_of(const TypeView& view, const Shard& shard) const;
   void publish(std::int64_t now_ns);
 
@@ -56,6 +59,7 @@ class WatermarkRun {
   std::uint64_t version_ = 0;
   std::vector<ShardKey> unpublished_;  // the shards to report once their watermarks are committed
   std::vector<WatermarkReport> reports_;
+  std::map<TypeNumber, GrowthGuard> guards_;
   std::int64_t sweep_due_ns_ = 0;
   std::int64_t repeat_due_ns_ = 0;
   bool is_on_ = false;  // the lane has a timed type

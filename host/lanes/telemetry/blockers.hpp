@@ -63,6 +63,7 @@ enum class Blocker : std::uint8_t {
   outstanding_full,    // the shard's tells and asks have used up the partition's share of memory
   in_flight_full,      // the partition is at its limit of in-flight records
   retained_full,       // too many bytes of the partition's records are queued at their entities
+  aligned,             // the partition is too far ahead of its pipeline's watermark
   none,
 };
 
@@ -175,6 +176,7 @@ inline constexpr auto blocker_rules = [] {
       {Blocker::outstanding_full, {record}, Bottleneck::receiver},
       {Blocker::in_flight_full, {record}},
       {Blocker::retained_full, {record}},
+      {Blocker::aligned, {record}},
       {Blocker::none, {}},
   });
 }();
@@ -207,6 +209,6 @@ inline constexpr Blockers partition_limits{Blocker::in_flight_full, Blocker::ret
 inline constexpr Blockers partition_pauses =
     suspension | Blockers{Blocker::source_paused, Blocker::partition_failed, Blocker::partition_leaving,
                           Blocker::crash_hold,    Blocker::breaker_open,     Blocker::unassigned,
-                          Blocker::retries_full,  Blocker::format_waiting};
+                          Blocker::retries_full,  Blocker::format_waiting,   Blocker::aligned};
 
 }  // namespace shoal::lanes

@@ -51,6 +51,8 @@ struct PartitionCounters {
     commits = forwards_pending = forwards_gated = 0;
     oldest_forward = gated_timestamp = unknown_offset;
     committed = position = next_commit = high_watermark = last_timestamp = unknown_offset;
+    watermark_ms = read_watermark_ms = -1;
+    is_idle = false;
   }
   // Lowers the offset to that of the oldest forwarded record whose entity has not acknowledged it.
   std::int64_t before_forwards(std::int64_t offset) const {
@@ -71,7 +73,10 @@ struct PartitionCounters {
   // The partition's end according to the last probe, or `unanswered_offset` if that failed. The
   // SourceController writes it.
   std::atomic<std::int64_t> probed_end{unknown_offset};
-  // The Unix time at which the last successful probe began. It is written after `probed_end`.
+  // Likewise, but including open transactions. It is `unknown_offset` after a failure, or without
+  // `idle_after`.
+  std::atomic<std::int64_t> probed_uncommitted_end{unknown_offset};
+  // The Unix time at which the last successful probe began. It is written after the two ends.
   std::atomic<std::int64_t> probed_ms{0};
   // The lane sets this at each tick, and its one reader resets it to `turns`. A lane that is too busy to tick
   // therefore never shows a stale value.
@@ -92,6 +97,14 @@ struct PartitionCounters {
   std::atomic<std::uint64_t> forwards_gated{0};  // the pending ones that wait at their receivers' gates
   // The highest timestamp, in ms, with which a forwarded record waits for this partition at the gate.
   std::atomic<std::int64_t> gated_timestamp{unknown_offset};
+  // The rest is for sources with event time. The watermarks are as of the last tick, or -1 if there are none.
+  std::atomic<std::int64_t> watermark_ms{-1};       // see LanePartition::watermark_ms
+  std::atomic<std::int64_t> read_watermark_ms{-1};  // after the last consumed record
+  std::atomic<std::int64_t> disorder_max_ms{0};     // the lateness with which no record would have been late
+  std::atomic<std::uint64_t> late{0};               // includes those that ran
+  std::atomic<std::uint64_t> no_time{0};
+  std::atomic<std::uint64_t> future{0};  // records whose time was over a minute ahead of the clock
+  std::atomic<bool> is_idle{false};      // the watermark follows the clock
 };
 
 // The counters of one output (sink or dead-letter topic) on one lane.

@@ -34,9 +34,11 @@ enum class DeadLetterReason : std::uint8_t {
   suspended,         // the type runs no turns after repeated crashes
   unreadable,        // no loaded module can read the entity's state; only external calls fail for that
   skipped,           // it blocked other work, and an operator has skipped it
+  late,              // its event time is below the watermark
+  no_time,           // its source uses event time, but the record has none
 };
 
-inline constexpr std::size_t dead_letter_reasons = 25;
+inline constexpr std::size_t dead_letter_reasons = 27;
 
 // Whether the dead letter is a sign of trouble, because neither the module nor the sender has asked for it.
 constexpr bool is_unintended(DeadLetterReason reason) {
@@ -101,6 +103,10 @@ constexpr std::string_view name_of(DeadLetterReason reason) {
       return "unreadable";
     case DeadLetterReason::skipped:
       return "skipped";
+    case DeadLetterReason::late:
+      return "late";
+    case DeadLetterReason::no_time:
+      return "no_time";
   }
   return "unknown";
 }

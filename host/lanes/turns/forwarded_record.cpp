@@ -55,6 +55,7 @@ void put_forwarded_fields(std::string& body, const shoal_record& record, const F
   fields.put(flags | (settings.refuses_crashing ? refuses_crashing_flag : 0) |
              (is_default ? default_letter_topic_flag : 0));
   fields.put(settings.source_number);
+  journal::put_signed(fields, settings.watermark_ms);
   journal::put_text(fields, is_default ? std::string_view() : settings.letter_topic);
   put_stored_record(body, record);
 }

@@ -18,6 +18,7 @@ struct ForwardSettings {
   std::string_view letter_topic;           // empty if the record's dead letter is only counted
   bool refuses_crashing = true;            // see SourcePlan
   std::size_t plain_bytes_max = SIZE_MAX;  // a larger record has its converted body compressed
+  std::int64_t watermark_ms = -1;          // of the record's partition, after the record
 };
 
 // Replaces `body` with the encoded record.
@@ -34,6 +35,7 @@ class ForwardedRecord {
 
   const shoal_record& record() const { return record_.fields(); }
   std::uint32_t source_number() const { return source_number_; }
+  std::int64_t watermark_ms() const { return watermark_ms_; }
   bool refuses_crashing() const;
   // The name of the output for the record's dead letter (see SinkNames), or nullopt if it is only counted.
   std::optional<std::string> letter_sink() const;
@@ -42,11 +44,13 @@ class ForwardedRecord {
   explicit ForwardedRecord(journal::FieldReader fields)
       : flags_(fields.number()),
         source_number_(fields.number_of<std::uint32_t>()),
+        watermark_ms_(fields.signed_number()),
         letter_topic_(fields.text()),
         record_(fields.rest()) {}
 
   std::uint64_t flags_;
   std::uint32_t source_number_;
+  std::int64_t watermark_ms_;
   std::string_view letter_topic_;
   StoredRecord record_;
   std::string decompressed_;

@@ -19,8 +19,11 @@ ReplayedLetter::ReplayedLetter(Letter read, const Target& to) : letter(std::move
   if (letter.kind == LetterKind::reply) restore_reply();
 }
 
-void ReplayedLetter::set_body(std::string_view body) {
-  body_ = body;
+void ReplayedLetter::set_prepared(const shoal_record& prepared) {
+  record_->timing = prepared.timing;
+  record_->event_time_ms = prepared.event_time_ms;
+  if (is_null(prepared.body)) return;
+  body_ = to_view(prepared.body);
   record_->body = to_bytes(body_);
 }
 

@@ -34,8 +34,8 @@ class ReplayedLetter {
   const Envelope* tell() const { return letter.kind == LetterKind::tell ? &envelope() : nullptr; }
   const shoal_record* record() const { return record_ ? &*record_ : nullptr; }
   const AskReply* reply() const { return reply_ ? &*reply_ : nullptr; }
-  // Gives the record a copy of its converted value. Requires: there is a record.
-  void set_body(std::string_view body);
+  // Gives the record a copy of its converted value, and its time. Requires: there is a record.
+  void set_prepared(const shoal_record& prepared);
   // The original record of an emit.
   OutboxRecord emit(OutputIndex output) const;
 

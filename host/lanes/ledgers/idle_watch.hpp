@@ -1,0 +1,37 @@
+#pragma once
+// IdleWatch measures for how long producers have written nothing to a Kafka partition although they could
+// have. That takes an unbroken series of probes that find the same end. After a broker outage the series
+// begins anew, so that producers have time to send what they have buffered.
+//
+// The class reads no clock, and is not thread-safe.
+
+#include <algorithm>
+#include <cstdint>
+
+#include "shoal/base/ids.hpp"
+
+namespace shoal::lanes {
+
+class IdleWatch {
+ public:
+  struct Probe {
+    std::int64_t sent_ms = 0;  // Unix time
+    Offset end{-1};            // includes open transactions; negative if the probe has failed
+  };
+
+  // Returns whether the partition was idle at the time of the probe, which may be passed repeatedly.
+  bool is_idle_at(const Probe& probe, std::int64_t idle_after_ms) {
+    const bool is_unbroken = probe.sent_ms - last_.sent_ms <= std::max(idle_after_ms / 2, usual_gap_ms_max);
+    if (probe.end < Offset{0} || probe.end != last_.end || !is_unbroken) since_ms_ = probe.sent_ms;
+    last_ = probe;
+    return probe.sent_ms > since_ms_ && probe.sent_ms - since_ms_ >= idle_after_ms;
+  }
+
+ private:
+  static constexpr std::int64_t usual_gap_ms_max = 5'000;  // probes are about a second apart
+
+  Probe last_;
+  std::int64_t since_ms_ = 0;
+};
+
+}  // namespace shoal::lanes

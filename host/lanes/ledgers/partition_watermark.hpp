@@ -1,0 +1,58 @@
+#pragma once
+// PartitionWatermark is a Kafka partition's watermark as a function of the offset. Records finish out of
+// order, and a recovery continues at the oldest unfinished one, so the log needs the watermark at that offset
+// instead of the newest. See ../partition_watermarks.md.
+//
+// The object has at most one step for each record in flight. It does no I/O. [lane]
+
+#include <algorithm>
+#include <cstdint>
+#include <vector>
+
+#include "shoal/base/ids.hpp"
+
+namespace shoal::lanes {
+
+class PartitionWatermark {
+ public:
+  PartitionWatermark(Offset start, std::int64_t watermark_ms) { restart(start, watermark_ms); }
+
+  // The watermark after the newest record.
+  std::int64_t newest_ms() const { return steps_.back().watermark_ms; }
+  // The watermark by which the record at `offset` is judged. A finished offset counts as `finished_below`.
+  std::int64_t at_ms(Offset offset) const { return step_at(offset)->watermark_ms; }
+  Offset finished_below() const { return finished_below_; }
+
+  // Undoes the records from `offset` on, if there are any, because they are consumed again.
+  void rewind(Offset offset) {
+    while (steps_.back().from > offset && steps_.size() > 1) steps_.pop_back();
+  }
+  // Raises the watermark for the records from `from` on. Requires: no later record has raised it.
+  void raise(Offset from, std::int64_t watermark_ms) {
+    if (watermark_ms > newest_ms()) steps_.push_back({from, watermark_ms});
+  }
+  // Notes that all records below `offset` have finished.
+  void finish_below(Offset offset) {
+    finished_below_ = std::max(finished_below_, offset);
+    steps_.erase(steps_.begin(), step_at(finished_below_));
+  }
+  void restart(Offset start, std::int64_t watermark_ms) {
+    steps_.assign(1, {start, watermark_ms});
+    finished_below_ = start;
+  }
+
+ private:
+  struct Step {
+    Offset from;
+    std::int64_t watermark_ms;
+  };
+
+  std::vector<Step>::const_iterator step_at(Offset offset) const {
+    return std::ranges::upper_bound(steps_.begin() + 1, steps_.end(), offset, {}, &Step::from) - 1;
+  }
+
+  std::vector<Step> steps_;  // in ascending order, and never empty
+  Offset finished_below_;
+};
+
+}  // namespace shoal::lanes

@@ -1,0 +1,14 @@
+#pragma once
+// The periodic work for the partitions that have event time. See ../partition_watermarks.md. [lane]
+
+#include "host/lanes/run/lane_sources.hpp"
+#include "host/lanes/telemetry/watermark_board.hpp"
+
+namespace shoal::lanes {
+
+// Advances the watermarks of idle partitions, exempts records from alignment where it would cause a deadlock,
+// and publishes the counters. Call it at each tick.
+void tick_partition_times(const LaneSources& sources, const WatermarkBoard::Table& board,
+                          std::int64_t wall_ms);
+
+}  // namespace shoal::lanes
