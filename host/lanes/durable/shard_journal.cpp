@@ -143,6 +143,7 @@ void ShardJournal::recovered() {
   asks_.recovered();
   emits_.recovered();
   transactions_.recovered();
+  reminders_.set_watermark(watermarks_.input_ms());
 }
 
 void ShardJournal::revoke() {
@@ -474,6 +475,7 @@ void ShardJournal::append_progress() {
 void ShardJournal::append_watermarks(const Watermarks& next) {
   append_progress();
   watermarks_.append(appender_, next);
+  reminders_.set_watermark(next.input_ms);
   ++appended_at_tick_;  // the shard may still be idle
 }
 

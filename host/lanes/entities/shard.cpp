@@ -37,6 +37,9 @@ template <class Body, class MakeRetained>
   if (guard().screens()) [[unlikely]] {
     if (const auto reason = guard().screen(turn); reason != DeadLetterReason::none) return {reason};
   }
+  if (turn.abi()->timing == SHOAL_TIMING_UNTIMED &&
+      refuse_late_tell(turn, context_.policy.upstream, journal()->watermarks().input_ms())) [[unlikely]]
+    return {DeadLetterReason::late};
   const bool is_new = entity == nullptr || !entities_.is_made(*entity);
   if (is_new) {
     // Only a key's first record pays for the check of its partition.

@@ -74,6 +74,8 @@ OutputHold output_hold_of(ShardJournal& journal, std::int64_t input_ms) {
   using enum OutputHold::Kind;
   const std::int64_t output_ms = journal.watermarks().logged().output_ms;
   OutputHold hold{input, input_ms};
+  if (const auto first = journal.reminders().earliest_alarm(); first && first->time_ms < hold.time_ms)
+    hold = {.kind = alarm, .time_ms = first->time_ms, .entity = std::string(first->entity)};
   for (const auto& [target, window] : journal.tells().windows().all()) {
     if (hold.time_ms <= output_ms) break;
     if (window.forwards()) continue;  // those hold the watermarks of their partitions
@@ -130,12 +132,15 @@ bool WatermarkRun::sweep(std::int64_t now_ns) {
   for (const LaneType& type : ctx_.shards.types()) {
     if (!type.plan.policy.is_timed) continue;
     const TypeView view = view_of(type);
+    ShardWatermarks::Pipeline pipeline{view.pipeline_ms, board_->is_memory_full(now_ns)};
+    // Stashed input holds the watermark, so alignment could pause the very record that unstashes it.
+    if (!pipeline.is_memory_full && board_->has_stash(view.policy.pipeline, now_ns))
+      pipeline.output_ms = INT64_MAX;
     type.for_each_shard([&](Shard& shard) {
       if (!shard.may<Work::upkeep>()) return;
       has_logged |= sweep(view, shard);
       ShardWatermarks& own = shard.journal()->watermarks();
-      own.set_pipeline(
-          {own.epoch() == view.epoch ? view.pipeline_ms : no_watermark, board_->is_memory_full(now_ns)});
+      own.set_pipeline(own.epoch() == view.epoch ? pipeline : ShardWatermarks::Pipeline{});
     });
   }
   return has_logged;
@@ -148,10 +153,12 @@ bool WatermarkRun::sweep(const TypeView& view, Shard& shard) {
   const ShardTimeStatus status = status_of(view, shard);
   const Watermarks& next = status.watermarks;
   // No other shard depends on the input watermark, so it is logged for its own sake only to fire an alarm.
-  const bool fires = next.input_ms > logged.input_ms;
+  const auto alarm = journal.reminders().earliest_alarm();
+  const bool fires = next.input_ms > logged.input_ms && alarm && alarm->time_ms < next.input_ms;
   const bool logs = fires || next.epoch != logged.epoch || next.partitions_ms > logged.partitions_ms ||
                     next.output_ms > logged.output_ms;
   if (logs) journal.append_watermarks(next);
+  if (fires) shard.wakeups().set_watermark(next.input_ms);
   // The board also lacks the values of a shard that has just recovered, or has been reset.
   if (logs || EpochTable(table_, logged.epoch).at(status.type, status.shard) != logged)
     unpublished_.emplace_back(status.type, status.shard);
@@ -164,7 +171,7 @@ WatermarkRun::TypeView WatermarkRun::view_of(const LaneType& type) {
   const EpochTable table(table_, view.epoch);
   view.upstream = table.least_output(ctx_.catalogue, policy.upstream);
   view.pipeline_ms = table.least_output(ctx_.catalogue, policy.pipeline).time_ms;
-  if (policy.source_count == 0 && policy.partial_sources.empty()) return view;
+  if (policy.source_count == 0 && policy.partial_sources.empty() && !policy.upstream.empty()) return view;
   view.partition_counts = sources_.partition_counts(type);
   view.all_partitions = table.least_partitions(type.name->number, view.partition_counts);
   view.own.resize(type.shards.size());
@@ -234,7 +241,8 @@ void WatermarkRun::publish(std::int64_t now_ns) {
     const ShardWatermarks& own = shard->journal()->watermarks();
     if (shard->journal()->committed() < own.sequence()) return false;
     const auto& budget = ctx_.shards.find(key.first)->plan.policy.row_budget;
-    reports_.push_back({key.first, key.second, own.logged(), budget != nullptr && budget->is_full()});
+    reports_.push_back({key.first, key.second, own.logged(), budget != nullptr && budget->is_full(),
+                        !shard->input_skips().waiting.stashes().empty()});
     return true;
   });
   if (reports_.empty()) return;

@@ -1,5 +1,6 @@
 #include "host/lanes/turns/turn_timing.hpp"
 
+#include <fmt/core.h>
 #include <xxhash.h>
 
 #include <algorithm>
@@ -40,6 +41,18 @@ shoal_timing timing_of(const Turn& turn, std::span<const TypeNumber> upstream, s
     return abi.record->timing == SHOAL_TIMING_TIMED ? SHOAL_TIMING_TIMED : SHOAL_TIMING_UNTIMED;
   const auto sender = sending_entity_of(turn);
   return sender && std::ranges::count(upstream, sender->type) > 0 ? SHOAL_TIMING_TIMED : SHOAL_TIMING_UNTIMED;
+}
+
+bool refuse_late_tell(Turn& turn, std::span<const TypeNumber> upstream, std::int64_t watermark_ms) {
+  const auto sender = turn.abi()->record == nullptr ? sending_entity_of(turn) : std::nullopt;
+  if (!sender || std::ranges::count(upstream, sender->type) == 0) return false;
+  const std::int64_t time_ms = turn.message()->event_time_ms();
+  if (time_ms < 0 || time_ms >= watermark_ms) return false;
+  turn.set_error(
+      fmt::format("the tell's event time is {} ms below its shard's watermark, so its windows may "
+                  "have closed: discard it, or reset the pipeline to process all input again",
+                  watermark_ms - time_ms));
+  return true;
 }
 
 std::uint64_t origin_hash_of(const Turn& turn) {

@@ -79,6 +79,7 @@ TEST(RecordCodecTest, EachKindComesBack) {
   comes_back(Producer{"shoal-journal-producer-a-1", Sequence{300}});
   const std::vector<ChangeTime> times{{"N14228", 1'700'000'000'000}, {"N24211", 0}};
   comes_back(ChangeTimes{times});
+  comes_back(Watermarks{2, no_watermark, 1'800'000'000'000, 5});
 }
 
 // Two tells: one with every field, and one with a null body.

@@ -168,3 +168,6 @@ shoal_test(unit_host_lanes_replacement LABEL unit PRECOMPILED lane_tests
 shoal_test(unit_host_lanes_read_ahead LABEL unit PRECOMPILED lane_tests
            SOURCES expiry_test.cpp read_ahead_test.cpp
            LINKS shoal_lanes shoal_journal_sim)
+shoal_test(unit_host_lanes_watermarks LABEL unit PRECOMPILED lane_tests
+           SOURCES run/watermark_run_test.cpp
+           LINKS shoal_lanes shoal_module_fixtures)

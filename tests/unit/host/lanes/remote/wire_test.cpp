@@ -66,6 +66,16 @@ TEST_F(SectionTest, AReliableTellKeepsItsEventTime) {
   EXPECT_EQ(entry_.parts.sender_id, "from");
 }
 
+TEST_F(SectionTest, WatermarksKeepTheirFieldsUnlessTheyAreInconsistent) {
+  const WatermarkReport report{
+      TypeNumber{UINT32_MAX}, ShardId{9}, {4, no_watermark, INT64_MAX, 7}, false, true};
+  writer_.add(report);
+  read_first();
+  EXPECT_EQ(entry_.report, report);
+  writer_.add(WatermarkReport{.watermarks = {.input_ms = 5, .output_ms = 6}});
+  EXPECT_THAT(read(writer_.bytes()), testing::ElementsAre("taken", testing::HasSubstr("malformed")));
+}
+
 TEST_F(SectionTest, TheLargestAskKeepsItsFieldsAndTheTimeThatIsLeft) {
   const std::string id(SHOAL_ENTITY_ID_BYTES_MAX, 'i');
   const std::string body(body_bytes_max, 'b');
