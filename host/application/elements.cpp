@@ -59,6 +59,23 @@ std::string type_of(const Element& element) {
 
 bool is_durable(const Element& type) { return type.keys.contains("durability"); }
 
+std::set<std::string> upstream_of(const Element& type) {
+  std::set<std::string> names;
+  const auto value = config::read_toml_value(value_of(type, "upstream"));
+  const auto* const list = value ? std::get_if<config::List>(&value->data) : nullptr;
+  if (list == nullptr) return names;
+  for (const config::Value& entry : *list) {
+    if (const auto* const name = std::get_if<std::string>(&entry.data)) names.insert(*name);
+  }
+  return names;
+}
+
+bool is_timed(const Document& document, const std::string& type) {
+  return std::ranges::any_of(document.elements, [&](const Element& element) {
+    return type_of(element) == type && (element.keys.contains("time") || element.keys.contains("upstream"));
+  });
+}
+
 bool has_source(const Document& document, const std::string& type) {
   return std::ranges::any_of(document.elements, [&](const Element& element) {
     return element.kind == Kind::source && type_of(element) == type;

@@ -1,6 +1,7 @@
 #pragma once
 // These functions read and compare the elements of documents, for changes.hpp.
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -18,6 +19,9 @@ std::string text_of(const config::Document::Element& element, const std::string&
 std::string type_of(const config::Document::Element& element);
 bool is_durable(const config::Document::Element& type);
 bool has_source(const config::Document& document, const std::string& type);
+std::set<std::string> upstream_of(const config::Document::Element& type);
+// See config::is_timed.
+bool is_timed(const config::Document& document, const std::string& type);
 
 // An element that differs between two documents. On the side that lacks it, it has no keys.
 struct Difference {

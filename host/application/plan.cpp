@@ -65,6 +65,12 @@ void require_removal(ApplicationChange& change, std::string_view loss) {
   require(change, "remove=" + change.name, fmt::format("The {} {} {}.", change.kind, change.name, loss));
 }
 
+void require_late(ApplicationChange& change, const std::string& input, const std::string& type) {
+  require(
+      change, "dead-letters",
+      fmt::format("The {} are late if they are behind the watermark that type {} has reached.", input, type));
+}
+
 class Planner {
  public:
   Planner(const Document& from, const Document& to, const RunningTypes& running)
@@ -217,6 +223,37 @@ class Planner {
       reopens = reopens || (effect == Effect::reopen && !is_in_effect(difference, key));
     }
     if (reopens) reopen(name, change);
+    plan_upstream(difference, change);
+  }
+
+  // Whether the type has watermarks already, and keeps them.
+  bool stays_timed(const std::string& type) const {
+    return find_running(type) != nullptr && is_timed(from_, type) && is_timed(to_, type);
+  }
+
+  void plan_upstream(const Difference& difference, ApplicationChange& change) const {
+    const std::string& name = difference.name();
+    if (!stays_timed(name)) return;
+    const std::set<std::string> before = upstream_of(difference.from);
+    const std::set<std::string> after = upstream_of(difference.to);
+    for (const std::string& sender : after) {
+      if (!before.contains(sender)) require_late(change, "tells of type " + sender, name);
+    }
+    for (const std::string& sender : before) {
+      if (after.contains(sender)) continue;
+      require(
+          change, "dead-letters",
+          fmt::format("Any further tells of type {} fail if type {} needs their event time.", sender, name));
+    }
+  }
+
+  void plan_source_time(const Difference& difference, ApplicationChange& change) const {
+    const std::string type = type_of(difference.to);
+    if (difference.is_removed || !stays_timed(type)) return;
+    for (const char* key : {"type", "topics", "partitions", "time"}) {
+      if (value_of(difference.from, key) != value_of(difference.to, key))
+        return require_late(change, "records of source " + difference.name(), type);
+    }
   }
 
   // Whether the key only spells out, or stops spelling out, what the type already runs with.
@@ -238,9 +275,10 @@ class Planner {
   }
 
   void plan_source(const Difference& difference, ApplicationChange& change) {
+    plan_source_time(difference, change);
     // An open shard's watermark would not wait for the partitions of a new source.
-    const bool is_timed = difference.to.keys.contains("time");
-    if (difference.is_added && !is_timed && !adopts_keys(type_of(difference.to))) return;
+    const bool has_time = difference.to.keys.contains("time");
+    if (difference.is_added && !has_time && !adopts_keys(type_of(difference.to))) return;
     if (difference.is_removed) require_removal(change, "stops reading; its offsets are kept");
     for (const std::string& type : std::set{type_of(difference.from), type_of(difference.to)}) {
       if (!type.empty() && !leaves_with_module(type) && heir_of(table_of(from_, type)) == nullptr)

@@ -63,6 +63,7 @@ shoal_library(shoal_command
     module_project.cpp
     new_command.cpp
     open_journal.cpp
+    pipeline_steps.cpp
     reference_pages.cpp
     output/progress_line.cpp
     output/report.cpp

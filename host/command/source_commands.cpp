@@ -1,11 +1,12 @@
 // `shoal source`: pauses, resumes and seeks sources.
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <charconv>
 #include <chrono>
 #include <iostream>
+#include <map>
 #include <set>
 
 #include "host/command/command_line.hpp"
@@ -13,6 +14,7 @@
 #include "host/command/output/entity_text.hpp"
 #include "host/command/output/terminal.hpp"
 #include "host/command/output/text_table.hpp"
+#include "host/command/pipeline_steps.hpp"
 #include "host/config/timestamp.hpp"
 #include "host/management/api/sources.hpp"
 #include "host/process/exit_code.hpp"
@@ -102,8 +104,9 @@ std::optional<management::SeekOffset> read_seek_offset(std::string_view text) {
 struct SeekArguments {
   Result<void> add_target(const std::string& text) {
     const auto offset = read_seek_offset(text);
-    if (++targets > 1 && (!offset || seek.offsets.empty()))
+    if (!targets.empty() && (!offset || seek.offsets.empty()))
       return error(ErrorCode::invalid_argument, "only PARTITION=OFFSET may be given several times");
+    targets += " --to " + text;
     if (offset) {
       seek.to = Seek::To::offsets;
       seek.offsets.push_back(*offset);
@@ -121,8 +124,9 @@ struct SeekArguments {
     return success();
   }
 
+  std::set<std::string> sources;
   Seek seek;
-  std::size_t targets = 0;
+  std::string targets;  // as on the command line
   bool is_confirmed = false;
 };
 
@@ -149,6 +153,14 @@ std::string seek_obstacle(const SourceHosts& source) {
                      shard_count - shards.size());
 }
 
+// The sources that have to be reset together with this one, including itself. Empty unless its type is timed.
+std::set<std::string> pipeline_sources(const SourceHosts& source) {
+  std::set<std::string> all;
+  for (const management::SourceOnHost& host : source.hosts)
+    all.insert(host.pipeline_sources.begin(), host.pipeline_sources.end());
+  return all;
+}
+
 std::string seek_text(const SourceHosts& source, const Seek& seek) {
   Rows rows{{"PARTITION", "HOST", "FROM", "TO", "EFFECT"}};
   std::string warning;
@@ -164,6 +176,7 @@ std::string seek_text(const SourceHosts& source, const Seek& seek) {
                                  : fmt::format("skip {}", -back)});
     }
   }
+  if (seek.resets_state && !pipeline_sources(source).empty()) return to_table(rows);
   return to_table(rows) +
          fmt::format(seek.resets_state ? fmt::runtime("All entities of type {} in these shards are erased.\n")
                                        : fmt::runtime("The entities of type {} keep their state.\n"),
@@ -171,29 +184,98 @@ std::string seek_text(const SourceHosts& source, const Seek& seek) {
          warning;
 }
 
-// The dry run keeps one host from seeking when another would refuse.
-Exit run_seek(const Client& client, const SeekArguments& arguments) {
-  Seek seek = arguments.seek;
-  SHOAL_TRY(plan, client.call(endpoints::seek_source, seek));
-  if (const std::string why = seek_obstacle(plan.value); !why.empty())
-    return error(ErrorCode::failed, "nothing was changed: {}", why);
-  if (!arguments.is_confirmed) {
-    std::cout << client.in_format({seek_text(plan.value, seek)}, plan.json).page << std::flush;
-    return error(ErrorCode::failed, "nothing was changed: add --yes to do this");
-  }
-  seek.applies = true;
-  const auto done = client.call(endpoints::seek_source, seek);
-  if (const std::string why = done ? seek_obstacle(done.value().value) : done.error().message; !why.empty())
-    return error(ErrorCode::failed,
-                 "the seek may be incomplete: {}; run this command again before you resume", why);
-  const std::string next = fmt::format("Done. Run 'shoal source resume {}' to continue.\n", seek.source);
-  std::cout << client.in_format({seek_text(done.value().value, seek) + next}, done.value().json).page;
-  return process::exit_ok;
+std::string spaced(const std::set<std::string>& names) {
+  return printable(fmt::to_string(fmt::join(names, " ")));
 }
+
+// One run of `shoal source seek`. The dry run keeps one host from seeking when another would refuse.
+class SeekRun {
+ public:
+  SeekRun(const Client& client, const SeekArguments& arguments)
+      : client_(client), arguments_(arguments), seek_(arguments.seek) {}
+
+  Exit run() {
+    if (seek_.to == Seek::To::offsets && arguments_.sources.size() > 1)
+      return error(ErrorCode::invalid_argument,
+                   "several sources can only seek to earliest, latest or a time");
+    if (const auto planned = plan(); !planned)
+      return error(planned.error().code, "nothing was changed: {}", planned.error().message);
+    if (!arguments_.is_confirmed) {
+      std::cout << page_ << note(erased_) << std::flush;
+      return error(ErrorCode::failed, "nothing was changed: add --yes to do this");
+    }
+    std::cout << note(erased_) << std::flush;
+    if (const auto done = apply(); !done)
+      return error(ErrorCode::failed,
+                   "the seek may be incomplete: {}; run this command again before you resume",
+                   done.error().message);
+    std::cout << page_
+              << note(fmt::format("Done. Run 'shoal source resume {}' to continue.\n",
+                                  spaced(arguments_.sources)));
+    return process::exit_ok;
+  }
+
+ private:
+  std::string note(const std::string& text) const { return client_.format == Format::text ? text : ""; }
+
+  Result<void> plan() {
+    SHOAL_TRYV(seek_all());
+    for (auto& [sources, pipeline] : pipelines_) {
+      SHOAL_TRY(text, pipeline.inspect());
+      erased_ += text;
+    }
+    return success();
+  }
+
+  Result<void> apply() {
+    seek_.applies = true;
+    for (auto& [sources, pipeline] : pipelines_) SHOAL_TRYV(pipeline.erase());
+    SHOAL_TRYV(seek_all());
+    for (auto& [sources, pipeline] : pipelines_) SHOAL_TRYV(pipeline.finish());
+    return success();
+  }
+
+  Result<void> seek_all() {
+    page_.clear();
+    for (const std::string& source : arguments_.sources) {
+      seek_.source = source;
+      SHOAL_TRY(reply, client_.call(endpoints::seek_source, seek_));
+      if (seek_.resets_state) SHOAL_TRYV(add_pipeline(reply.value));
+      if (std::string why = seek_obstacle(reply.value); !why.empty())
+        return error(ErrorCode::failed, std::move(why));
+      page_ += client_.in_format({seek_text(reply.value, seek_)}, reply.json).page;
+    }
+    return success();
+  }
+
+  Result<void> add_pipeline(const SourceHosts& source) {
+    const std::set<std::string> sources = pipeline_sources(source);
+    if (!std::ranges::includes(arguments_.sources, sources)) {
+      return error(ErrorCode::failed,
+                   "the sources of a pipeline can only be reset together: run 'shoal source pause {0}' and "
+                   "'shoal source seek {0}{1} --reset-state'",
+                   spaced(sources), seek_.to == Seek::To::offsets ? " --to earliest" : arguments_.targets);
+    }
+    if (!sources.empty()) pipelines_.try_emplace(sources, client_, source.type);
+    return success();
+  }
+
+  const Client& client_;
+  const SeekArguments& arguments_;
+  Seek seek_;
+  std::map<std::set<std::string>, PipelineSteps> pipelines_;  // by their sources
+  std::string page_;                                          // the hosts' last replies
+  std::string erased_;                                        // lists the types of the pipelines
+};
 
 void add_source_seek(const Command& command) {
   auto& arguments = command.state<SeekArguments>();
-  command.option("source", arguments.seek.source, "The source").required().not_empty();
+  const auto add = [&arguments](const std::string& name) -> Result<void> {
+    if (name.empty()) return error(ErrorCode::invalid_argument, "a source's name must not be empty");
+    arguments.sources.insert(name);
+    return success();
+  };
+  command.variadic("source", add, "The sources").required();
   command
       .repeated(
           "--to", [&arguments](const std::string& text) { return arguments.add_target(text); },
@@ -202,10 +284,10 @@ void add_source_seek(const Command& command) {
       .required()
       .form("TARGET");
   command.flag("--reset-state", arguments.seek.resets_state,
-               "Also erase all entities of these partitions' shards");
+               "Also erase all entities of these partitions' shards; on event time, of the whole pipeline");
   command.flag("--yes", arguments.is_confirmed, "Do it; otherwise only show what would happen");
   const Client& client = add_client(command, seek_timeout);
-  command.action([&] { return run_seek(client, arguments); });
+  command.action([&] { return SeekRun(client, arguments).run(); });
 }
 
 }  // namespace

@@ -61,10 +61,12 @@ shoal_library(shoal_control PRECOMPILED lanes
     api/other_members.cpp
     outputs.cpp
     api/parked_entities.cpp
+    api/pipeline_reset.cpp
     api/replica_monitor.cpp
     api/shard_directory.cpp
     storage/shard_logs.cpp
     storage/stored_logs.cpp
+    api/shard_reset.cpp
     api/source_operations.cpp
     api/source_seek.cpp
     start_check.cpp

@@ -7,6 +7,12 @@ namespace shoal::sources {
 Result<modules::MessageNumber> source_message(const config::Source& source, const modules::EntityType& type) {
   const auto require = [&](const std::string& name) -> Result<modules::MessageNumber> {
     if (const auto* message = type.find_message(name)) {
+      if (source.time.kind == config::RecordTime::message && !type.behaviour.has_event_time(message->index)) {
+        return error(ErrorCode::bad_config,
+                     "source '{}' has time = \"message\", but message '{}' of type {} has no event_time(): "
+                     "add a const member function of that name, or set time = \"timestamp\"",
+                     source.name, name, type.name);
+      }
       if (!source.has_id_in_message() || type.behaviour.names_entity(message->index)) return message->number;
       return error(ErrorCode::bad_config,
                    "source '{}' has id = \"message\", but message '{}' of type {} has no entity_id(): add a "

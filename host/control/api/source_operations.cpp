@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "host/control/api/lane_gathering.hpp"
+#include "host/control/api/pipeline_reset.hpp"
 #include "host/lanes/lane.hpp"
 #include "host/modules/module_file.hpp"
 #include "host/process/data_directory.hpp"
@@ -117,19 +118,35 @@ void SourceOperations::inspect(const std::string& source,
       });
 }
 
-void SourceOperations::seek(management::Seek seek, management::Callback<management::SourceOnHost> done) {
-  const auto found = find(seek.source);
-  if (!found) return done(found.error());
+template <class T>
+void SourceOperations::run_on_seek_thread(std::function<T()> work, management::Callback<T> done) {
   if (is_seeking_.exchange(true))
     return done(error(ErrorCode::overloaded, "another seek is still running on this host: try again later"));
   const std::lock_guard lock(mutex_);
   if (seeker_.joinable()) seeker_.join();
-  seeker_ = std::thread([this, source = found.value(), seek = std::move(seek), done = std::move(done)] {
+  seeker_ = std::thread([this, work = std::move(work), done = std::move(done)] {
     pthread_setname_np(pthread_self(), "seek");
-    management::SourceOnHost outcome = SourceSeek(parts_, source, seek, is_stopping_).run();
+    T outcome = work();
     is_seeking_ = false;
     done(std::move(outcome));
   });
+}
+
+void SourceOperations::seek(management::Seek seek, management::Callback<management::SourceOnHost> done) {
+  const auto found = find(seek.source);
+  if (!found) return done(found.error());
+  run_on_seek_thread<management::SourceOnHost>(
+      [this, source = found.value(), seek = std::move(seek)] {
+        return SourceSeek(parts_, source, seek, is_stopping_).run();
+      },
+      std::move(done));
+}
+
+void SourceOperations::reset(management::PipelineReset reset,
+                             management::Callback<management::PipelineOnHost> done) {
+  run_on_seek_thread<management::PipelineOnHost>(
+      [this, reset = std::move(reset)] { return reset_pipeline(parts_, reset, is_stopping_); },
+      std::move(done));
 }
 
 }  // namespace shoal::control

@@ -32,8 +32,11 @@ class SourceOperations final : public management::SourcesApi {
   void resume(management::SourceNames names, management::Callback<management::SourceNames> done) override;
   void inspect(const std::string& source, management::Callback<management::SourceOnHost> done) override;
   void seek(management::Seek seek, management::Callback<management::SourceOnHost> done) override;
+  void reset(management::PipelineReset reset, management::Callback<management::PipelineOnHost> done) override;
 
  private:
+  template <class T>
+  void run_on_seek_thread(std::function<T()> work, management::Callback<T> done);
   Result<SourceSeek::Source> find(const std::string& source) const;
   void change_paused(std::function<void(std::set<std::string>&)> change,
                      const management::Callback<management::SourceNames>& done);

@@ -1,27 +1,23 @@
 #include "host/control/api/source_seek.hpp"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <poll.h>
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
 #include <chrono>
-#include <future>
 #include <memory>
 #include <set>
 #include <utility>
 
 #include "host/control/api/lane_gathering.hpp"
+#include "host/control/api/shard_reset.hpp"
 #include "host/lanes/lane.hpp"
 #include "host/sources/partition_name.hpp"
 
 namespace shoal::control {
 
 namespace {
-
-constexpr std::chrono::seconds seek_step_timeout{30};  // for a lane's answer, and for the offset commits
-constexpr std::chrono::milliseconds seek_poll_interval{20};
-constexpr std::size_t erased_at_once = 1'000;
 
 Error of_partition(const lanes::PartitionState& partition, const std::string& why) {
   return error(ErrorCode::unavailable, "{}: {}", sources::name_of(partition.topic, partition.partition), why);
@@ -50,23 +46,8 @@ management::PartitionPosition position_of(const lanes::PartitionState& partition
           partition.position ? std::optional(partition.position->value) : std::nullopt};
 }
 
-// Calls `begin`, and waits for the result that it passes to its callback.
-template <class T>
-Result<T> SourceSeek::await(const std::function<void(management::Callback<T>)>& begin) const {
-  const auto promise = std::make_shared<std::promise<Result<T>>>();
-  std::future<Result<T>> future = promise->get_future();
-  begin([promise](Result<T> result) { promise->set_value(std::move(result)); });
-  const auto until = std::chrono::steady_clock::now() + seek_step_timeout;
-  while (future.wait_for(seek_poll_interval) != std::future_status::ready) {
-    if (is_stopping_) return error(ErrorCode::unavailable, "the host is shutting down");
-    if (std::chrono::steady_clock::now() >= until)
-      return error(ErrorCode::deadline, "a lane has not answered: see the host's health checks");
-  }
-  return future.get();
-}
-
 Result<std::vector<lanes::PartitionState>> SourceSeek::inspect() const {
-  return await<std::vector<lanes::PartitionState>>([this](auto done) {
+  return await_lanes<std::vector<lanes::PartitionState>>(is_stopping_, [this](auto done) {
     gather_from_lanes<lanes::PartitionState>(
         *parts_.lanes, [index = index_](lanes::Lane& lane) { return lane.source_commands().inspect(index); },
         std::move(done));
@@ -76,6 +57,7 @@ Result<std::vector<lanes::PartitionState>> SourceSeek::inspect() const {
 management::SourceOnHost SourceSeek::run() {
   management::SourceOnHost outcome{config_->node.name,
                                    parts_.lanes->paused_sources().contains(request_.source)};
+  outcome.pipeline_sources = pipeline_.sources;
   Result<void> result = plan(outcome);
   if (result && request_.applies && (!moves_.empty() || !outcome.reset_shards.empty()))
     result = apply(outcome.reset_shards);
@@ -93,7 +75,7 @@ Result<void> SourceSeek::check_source() const {
                  "module {} stores the source's offsets: change them there while no host runs",
                  source().offsets_module);
   }
-  if (!request_.resets_state) return success();
+  if (!request_.resets_state || source().time.is_on()) return success();
   for (const config::Source& other : config_->sources) {
     if (other.type != source().type || paused.contains(other.name)) continue;
     return error(ErrorCode::refused,
@@ -126,6 +108,7 @@ Result<void> SourceSeek::plan(management::SourceOnHost& outcome) {
     outcome.partitions.back().target = target->second.value;
     moves_.push_back({partition, target->second});
   }
+  if (source().time.is_on()) SHOAL_TRYV(check_timed(targets));
   for (const auto& [partition, to] : moves_) {
     if (!partition.unseekable.empty()) return of_partition(partition, partition.unseekable);
     if (partition.deduplicated_for.count() == 0 || to >= partition.position.value_or(to)) continue;
@@ -134,7 +117,30 @@ Result<void> SourceSeek::plan(management::SourceOnHost& outcome) {
                  "request_window_ms has passed: try again in {} s",
                  partition.deduplicated_for.count());
   }
-  return request_.resets_state ? plan_reset(targets, outcome) : success();
+  return request_.resets_state && !source().time.is_on() ? plan_reset(targets, outcome) : success();
+}
+
+// The entities of a timed type are erased with their whole pipeline, before the seek (see
+// pipeline_reset.hpp).
+Result<void> SourceSeek::check_timed(const sources::SeekTargets& targets) const {
+  const auto refuse = [this](const std::string& why) {
+    return error(ErrorCode::refused,
+                 "{0}: to reprocess the whole pipeline, run 'shoal source pause {1}' and 'shoal source seek "
+                 "{1} --to earliest --reset-state'",
+                 why, fmt::to_string(fmt::join(pipeline_.sources, " ")));
+  };
+  if (request_.resets_state && targets.size() < parts_.sources->partitions_of(index_).size())
+    return refuse("a reset of only some partitions would leave windows incomplete");
+  for (const auto& [partition, to] : moves_) {
+    if (request_.resets_state) {
+      if (request_.applies && !partition.is_resetting)
+        return refuse("the reset of the source's pipeline has not begun");
+    } else if (to < partition.position.value_or(to) && !partition.is_stopped) {
+      return refuse(fmt::format("{} cannot move backwards, because watermarks have passed its records",
+                                sources::name_of(partition.topic, partition.partition)));
+    }
+  }
+  return success();
 }
 
 // A source that forwards feeds every shard from every partition, including the shards without a partition.
@@ -166,7 +172,7 @@ Result<void> SourceSeek::plan_reset(const sources::SeekTargets& targets,
     });
     return open;
   };
-  SHOAL_TRY(shards, await<std::vector<std::uint32_t>>([&](auto done) {
+  SHOAL_TRY(shards, await_lanes<std::vector<std::uint32_t>>(is_stopping_, [&](auto done) {
               gather_from_lanes<std::uint32_t>(*parts_.lanes, list_open, std::move(done));
             }));
   outcome.reset_shard_count = fed.size();
@@ -181,12 +187,13 @@ Result<void> SourceSeek::apply(const std::vector<std::uint32_t>& reset_shards) c
                           [&](const Move& move) { return move.partition.shard.value >= type->shard_count; }))
     return error(ErrorCode::unavailable, "type {} has been reopened meanwhile: try again", type->name);
   for (const std::uint32_t shard : reset_shards) {
-    if (const auto erased = reset(*type, ShardId{shard}); !erased)
+    if (const auto erased = reset_shard(*parts_.lanes, parts_.store, *type, ShardId{shard}, is_stopping_);
+        !erased)
       return error(ErrorCode::unavailable, "shard {}: {}", shard, erased.error().message);
     spdlog::info("type {} shard {}: an operator has reset its entities", type->name, shard);
   }
   for (const Move& move : moves_) {
-    const auto moved = await<void>([&](auto done) {
+    const auto moved = await_lanes<void>(is_stopping_, [&](auto done) {
       parts_.lanes->lane(*type, move.partition.shard).put([index = index_, move, done](lanes::Lane& lane) {
         lane.source_commands().seek(index, move.partition.topic, move.partition.partition, move.to, done);
       });
@@ -197,51 +204,6 @@ Result<void> SourceSeek::apply(const std::vector<std::uint32_t>& reset_shards) c
                  sources::name_of(move.partition.topic, move.partition.partition), move.to.value);
   }
   return await_commits();
-}
-
-// Memory is listed before the store, because a state stays in the store while its entity is active.
-Result<void> SourceSeek::reset(const lanes::OpenType& type, ShardId shard) const {
-  SHOAL_TRY(in_memory, await<std::vector<std::string>>([&](auto done) {
-              parts_.lanes->lane(type, shard).put([number = type.number, shard, done](lanes::Lane& lane) {
-                done(lane.source_commands().begin_reset(number, shard));
-              });
-            }));
-  std::vector<std::string> ids;
-  const auto add = [&](std::string id) -> Result<void> {
-    ids.push_back(std::move(id));
-    return ids.size() < erased_at_once ? success() : erase(type, shard, std::exchange(ids, {}));
-  };
-  const bool has_store = parts_.store != nullptr && type.durability != lanes::Durability::none;
-  const auto walk = has_store ? parts_.store->walk({type.number, shard}) : nullptr;
-  for (std::string& id : in_memory) SHOAL_TRYV(add(std::move(id)));
-  while (walk != nullptr) {
-    SHOAL_TRY(state, walk->next());
-    if (!state) break;
-    SHOAL_TRYV(add(std::move(state->entity)));
-  }
-  return ids.empty() ? success() : erase(type, shard, std::move(ids));
-}
-
-// All callbacks run on the shard's lane. Requires: `ids` is not empty.
-Result<void> SourceSeek::erase(const lanes::OpenType& type, ShardId shard,
-                               std::vector<std::string> ids) const {
-  struct Progress {
-    std::size_t outstanding = 0;
-    Result<void> result = success();
-  };
-  return await<void>([&](auto done) {
-    parts_.lanes->lane(type, shard)
-        .put([number = type.number, shard, all = std::move(ids), done](lanes::Lane& lane) {
-          const auto progress = std::make_shared<Progress>();
-          progress->outstanding = all.size();
-          for (const std::string& id : all) {
-            lane.erase_entity(number, shard, id, [progress, done](const Result<void>& erased) {
-              if (!erased && erased.error().code != ErrorCode::not_found) progress->result = erased;
-              if (--progress->outstanding == 0) done(progress->result);
-            });
-          }
-        });
-  });
 }
 
 // Without a log, a seek survives a crash only once the consumer group has it.

@@ -1,19 +1,19 @@
 #pragma once
 // SourceSeek moves this host's partitions of a paused source to other offsets, or only reports what that
 // would do. It checks all of them before it changes any. If the state is to be reset, it first erases the
-// entities that they feed. A seek that has failed halfway can simply be repeated, because the source stays
-// paused.
+// entities that they feed, unless their type is timed. A seek that has failed halfway can simply be repeated,
+// because the source stays paused.
 //
 // It blocks while it waits for Kafka, the state store and the lanes (worker threads). [a thread of its own]
 
 #include <atomic>
 #include <cstdint>
-#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
 
 #include "host/config/current_config.hpp"
+#include "host/config/pipelines.hpp"
 #include "host/lanes/group/lane_group.hpp"
 #include "host/lanes/group/type_directory.hpp"
 #include "host/lanes/run/source_commands.hpp"
@@ -58,21 +58,19 @@ class SourceSeek {
   };
 
   const config::Source& source() const { return *settings_; }
-  template <class T>
-  Result<T> await(const std::function<void(management::Callback<T>)>& begin) const;
   Result<std::vector<lanes::PartitionState>> inspect() const;
   Result<void> check_source() const;
+  Result<void> check_timed(const sources::SeekTargets& targets) const;
   Result<void> plan(management::SourceOnHost& outcome);
   Result<void> plan_reset(const sources::SeekTargets& targets, management::SourceOnHost& outcome) const;
   Result<void> apply(const std::vector<std::uint32_t>& reset_shards) const;
-  Result<void> reset(const lanes::OpenType& type, ShardId shard) const;
-  Result<void> erase(const lanes::OpenType& type, ShardId shard, std::vector<std::string> ids) const;
   Result<void> await_commits() const;
 
   const Parts& parts_;
   const std::shared_ptr<const config::Config> config_ = parts_.config->get();
   const lanes::SourceIndex index_;
   const std::shared_ptr<const config::Source> settings_;
+  const config::Pipeline pipeline_ = pipeline_of(*config_, settings_->type);
   const management::Seek& request_;
   const std::atomic<bool>& is_stopping_;
   std::vector<Move> moves_;

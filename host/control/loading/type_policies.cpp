@@ -161,6 +161,12 @@ Result<lanes::TypePolicy> type_policy(const config::Config& config, const module
   SHOAL_TRY(policy, read_policy(config::settings_of(config, type.name), type));
   SHOAL_TRYV(read_replication(config, type, policy));
   read_pipeline(config, type.name, policy);
+  if (type.behaviour.takes_alarms() && !policy.is_timed) {
+    return error(ErrorCode::bad_config,
+                 "type {0} has on_alarm, but does not run on event time: set `time` in its sources, or set "
+                 "types.{0}.upstream",
+                 type.name);
+  }
   policy.definition = config.definition_of(type.name);
   policy.requests.longest_window_ms = config::EntityType().request_window_ms;
   for (const config::EntityType& other : config.types) {

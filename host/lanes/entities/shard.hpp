@@ -80,6 +80,8 @@ class Shard {
   // Null unless the type has workers.
   Worker* worker() const { return context_.worker(); }
   bool is_local() const { return context_.policy.is_local; }
+  // Whether the reset of the shard's pipeline has begun, and has not finished (see ../resetting.md).
+  bool is_resetting() const { return context_.policy.is_timed && journal()->watermarks().is_resetting(); }
   // Returns the id of the entity that handles the Kafka record.
   std::string_view id_of(const shoal_record& record) const { return context_.id_of(record); }
   // Whether the shard may run a message that was routed by this decision (a numbered assignment of the shard

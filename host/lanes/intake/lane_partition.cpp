@@ -18,7 +18,7 @@ LanePartition::LanePartition(PartitionPlan plan, kafka::PartitionSlot slot, Shar
 
 Blockers LanePartition::blockers(const SourcePlan& source) const {
   Blockers found = shard_->blockers<Work::record>();
-  if (source.is_held || source.is_paused) found.add(Blocker::source_paused);
+  if (source.is_held || source.is_paused || shard_->is_resetting()) found.add(Blocker::source_paused);
   if (has_failed()) found.add(Blocker::partition_failed);
   if (is_leaving_) found.add(Blocker::partition_leaving);
   if (format_wait() != nullptr) found.add(Blocker::format_waiting);

@@ -138,6 +138,7 @@ bool ForwardRun::passes_gate(Shard& shard, Queue& queue, const shoal_record& rec
 }
 
 std::int64_t ForwardRun::find_gate(const Shard& shard) const {
+  if (shard.is_resetting()) return gate_open;
   std::optional<std::int64_t> gate_ms;
   for (const auto& reader : sources_.readers()) {
     if (reader->plan().name != source_) continue;

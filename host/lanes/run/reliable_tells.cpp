@@ -35,6 +35,13 @@ bool cannot_send(const Turn& turn, const Shard& shard, TellWindows::Window& wind
   return false;
 }
 
+// Whether the tell has data from before the reset that its receiver is in (see ../resetting.md).
+bool precedes_reset(LaneContext& ctx, const Shard& shard, const Envelope& tell) {
+  return shard.is_resetting() &&
+         std::ranges::count(ctx.shards.find(shard.type_number())->plan.policy.pipeline,
+                            tell.tell_mark().peer_type) > 0;
+}
+
 }  // namespace
 
 const std::string& receiver_of(const Shard& sender, const TellWindows::Window& window) {
@@ -86,6 +93,10 @@ void ReliableTells::run(Shard& shard, const Envelope& message, Entity* guess) {
     tells.arrivals().want_again(mark);
   acknowledge_later(shard);
   if (arrival != TellArrival::next) return count(ctx_.counters.tells_repeated);
+  if (precedes_reset(ctx_, shard, message) && shard.may<Work::upkeep>()) [[unlikely]] {
+    tells.arrivals().taken(mark);
+    return finish(shard, message, {});
+  }
   if (!tells.windows().admits(mark.distance) || !shard.may<Work::reliable_tell>())
     return tells.arrivals().refused(mark);
   const TurnResult result = shard.run(ctx_.turn, message, guess);
@@ -107,6 +118,10 @@ void ReliableTells::queue_forwarded(Shard& shard, const Envelope& tell) {
 bool ReliableTells::run_forwarded(Shard& shard, const Envelope& tell, const ForwardedRecord& forwarded,
                                   Entity* guess) {
   if (shard.tells().arrivals().is_held(tell.tell_mark())) return true;  // its sender has skipped it
+  if (shard.is_resetting()) [[unlikely]] {
+    finish(shard, tell, {});
+    return true;
+  }
   const TurnResult result = shard.run(ctx_.turn, tell, forwarded, guess);
   if (result.reason == DeadLetterReason::overloaded) return false;
   note_arrival(ctx_, shard, tell.id(), result);

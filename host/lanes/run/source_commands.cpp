@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "host/lanes/run/inspection.hpp"
+#include "host/lanes/run/reliable_tells.hpp"
 
 namespace shoal::lanes {
 
@@ -34,6 +35,14 @@ std::string why_unseekable(const LanePartition& partition) {
   return partition.is_assigned() || partition.has_failed() ? "" : "its start offset is not known yet";
 }
 
+Result<Shard*> find_timed_shard(LaneContext& ctx, TypeNumber type, ShardId number) {
+  Shard* shard = ctx.shards.find(type, number);
+  if (shard == nullptr || ctx.is_draining() || !shard->may<Work::upkeep>() ||
+      !ctx.shards.find(type)->plan.policy.is_timed)
+    return error(ErrorCode::unavailable, "it is not open on this host");
+  return shard;
+}
+
 }  // namespace
 
 void SourceCommands::set_paused(const std::set<std::string>& names) const {
@@ -59,6 +68,8 @@ PartitionState SourceCommands::inspect(SourceReader& reader, const LanePartition
                        why_undrained(reader, partition),
                        ctx_.is_draining() ? "the host is shutting down" : why_unseekable(partition)};
   if (found.unseekable.empty()) found.unseekable = found.undrained;
+  found.is_resetting = partition.shard().is_resetting();
+  found.is_stopped = partition.failure() == LanePartition::Failure::stopped;
   if (!ctx_.turn.has_sent_request_ids()) return found;
   const std::chrono::milliseconds window(
       ctx_.shards.find(reader.plan().type)->plan.policy.requests.longest_window_ms);
@@ -117,6 +128,56 @@ Result<std::vector<std::string>> SourceCommands::begin_reset(TypeNumber type, Sh
   });
   ctx_.shared_state.are_workers_due = true;
   return std::vector<std::string>();
+}
+
+std::vector<ShardEpoch> SourceCommands::epochs(TypeNumber type) const {
+  std::vector<ShardEpoch> all;
+  ctx_.shards.for_each([&](const Shard& shard) {
+    if (shard.type_number() == type && find_timed_shard(ctx_, type, shard.id()))
+      all.push_back({shard.id(), shard.journal()->watermarks().epoch()});
+  });
+  return all;
+}
+
+void SourceCommands::set_epoch(TypeNumber type, const ShardEpoch& next, const Done& done) const {
+  const Result<Shard*> found = find_timed_shard(ctx_, type, next.shard);
+  if (!found) return done(found.error());
+  Shard& shard = *found.value();
+  ShardJournal& journal = *shard.journal();
+  const std::uint64_t epoch = journal.watermarks().epoch();
+  const bool finishes = next.epoch % 2 == 0;
+  if (epoch > next.epoch || (finishes && epoch + 1 < next.epoch))
+    return done(error(ErrorCode::refused, "it is not part of this reset"));
+  if (const auto checked = check_log(journal, outflow_); !checked) return done(checked);
+  if (epoch < next.epoch) {
+    if (finishes) journal.positions().forget_watermarks();
+    journal.set_epoch(next.epoch);
+    shard.wakeups().set_watermark(0);
+  }
+  await_commit(ctx_, outflow_, shard, done);
+}
+
+// The acknowledgements are logged, or a recovery would let the old tells hold back the new watermarks.
+void SourceCommands::confirm_drained(TypeNumber type, ShardId number, const Done& done) const {
+  const Result<Shard*> found = find_timed_shard(ctx_, type, number);
+  if (!found) return done(found.error());
+  const Shard& shard = *found.value();
+  if (const std::size_t asks = shard.journal()->asks().size(); asks > 0)
+    return done(error(ErrorCode::unavailable,
+                      "{} asks wait for their replies: 'shoal skip {}' lists those that are being retried",
+                      asks, shard.type().name));
+  for (const auto& [target, window] : shard.tells().windows().all()) {
+    const std::string& receiver = receiver_of(shard, window);
+    if (window.queue.empty() ||
+        std::ranges::count(ctx_.shards.find(type)->plan.policy.pipeline, journal::type_number(receiver)) == 0)
+      continue;
+    return done(error(ErrorCode::unavailable,
+                      "type {0} has not acknowledged {1} tells: 'shoal skip {0}' lists what blocks them",
+                      receiver, window.queue.size()));
+  }
+  if (const auto checked = check_log(*shard.journal(), outflow_); !checked) return done(checked);
+  shard.journal()->flush_acknowledgements();
+  await_commit(ctx_, outflow_, shard, done);
 }
 
 }  // namespace shoal::lanes

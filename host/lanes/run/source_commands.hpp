@@ -24,6 +24,13 @@ struct PartitionState {
   // For this long, receivers may still drop a reprocessed record's messages as duplicates by their request
   // ids.
   std::chrono::seconds deduplicated_for{0};
+  bool is_resetting = false;  // the reset of its shard's pipeline has begun
+  bool is_stopped = false;    // only a seek restarts it, for example because its topic was recreated
+};
+
+struct ShardEpoch {
+  ShardId shard;
+  std::uint64_t epoch = 0;
 };
 
 class SourceCommands {
@@ -47,6 +54,15 @@ class SourceCommands {
   // result is empty. For a durable shard, the result has the ids that the caller must erase, besides those in
   // the state store.
   Result<std::vector<std::string>> begin_reset(TypeNumber type, ShardId number) const;
+
+  // --- The reset of a pipeline (see ../resetting.md). The type must be timed. `done` is called after the
+  // shard's next commit, and gets unavailable if the shard is not open here.
+  std::vector<ShardEpoch> epochs(TypeNumber type) const;
+  // An odd epoch begins a reset, and the next one finishes it. Fails with refused if the shard has a higher
+  // epoch, or has not begun that reset.
+  void set_epoch(TypeNumber type, const ShardEpoch& next, const Done& done) const;
+  // Fails with unavailable while the shard has open asks, or unacknowledged tells to its pipeline.
+  void confirm_drained(TypeNumber type, ShardId number, const Done& done) const;
 
  private:
   PartitionState inspect(SourceReader& reader, const LanePartition& partition) const;

@@ -27,7 +27,10 @@ void describe(Fields& fields, Seek& seek) {
       .optional();
   fields.add("offsets", seek.offsets, "With `offsets`: the partitions that move. The others stay.")
       .optional();
-  fields.add("reset_state", seek.resets_state, "Whether to erase all entities that these partitions feed.")
+  fields
+      .add("reset_state", seek.resets_state,
+           "Whether to erase all entities that these partitions feed. For a timed type, this requires that "
+           "the reset of the pipeline has erased them.")
       .optional();
   fields.add("apply", seek.applies, "If false, nothing changes, and the reply shows what would.").optional();
 }
@@ -56,6 +59,8 @@ void describe(Fields& fields, SourceOnHost& host) {
   fields.add("reset_shard_count", host.reset_shard_count,
              "How many shards a seek resets on all hosts together.");
   fields.add("reset_shards", host.reset_shards, "Those of them that are open on this host.");
+  fields.add("pipeline_sources", host.pipeline_sources,
+             "For a seek of a timed type: the sources that can only be reset together. Otherwise empty.");
   fields.add("warning", host.warning, "What would undo the seek before the source is resumed, or null.")
       .null_if_empty();
 }
@@ -66,6 +71,46 @@ void describe(Fields& fields, SourceHosts& source) {
   fields.add("hosts", source.hosts, "Sorted by name.");
   fields.add("truncated", source.is_truncated, "Whether more hosts have the source.");
   add_unanswered(fields, source.unanswered);
+}
+
+void describe(Fields& fields, PipelineReset& reset) {
+  fields.name("PipelineReset", "One step of the reset of a pipeline whose sources are paused.");
+  describe(fields, static_cast<TypePath&>(reset));
+  fields
+      .add("step", reset.step,
+           "Take the steps in this order, and seek all sources with `reset_state` before `finish`. Only "
+           "`inspect` changes nothing.")
+      .one_of({"inspect", "begin", "drain", "erase", "finish"});
+  fields
+      .add("epoch", reset.epoch,
+           "Identifies the reset: an odd number above all epochs that `inspect` has returned.")
+      .range(0, INT32_MAX)
+      .optional();
+}
+
+void describe(Fields& fields, ResetType& type) {
+  fields.name("ResetType", "One host's part of a type in a pipeline.");
+  fields.add("name", type.name, "The name of the type.");
+  fields.add("shard_count", type.shard_count,
+             "Its shards on all hosts together, or 0 if this host does not know.");
+  fields.add("shards", type.shards, "Those of them that have taken the step on this host.");
+  fields.add("epoch", type.epoch, "Their highest epoch before the step.");
+}
+
+void describe(Fields& fields, PipelineOnHost& host) {
+  fields.name("PipelineOnHost", "One host's part of a pipeline.");
+  fields.add("id", host.id, "The name of the host.");
+  fields.add("obstacle", host.obstacle, "Why the step was refused or has not completed, or null.")
+      .null_if_empty();
+  fields.add("types", host.types, "The types of the pipeline, sorted by name.");
+}
+
+void describe(Fields& fields, PipelineHosts& pipeline) {
+  fields.name("PipelineHosts", "A pipeline on each host.");
+  fields.add("type", pipeline.type, "The type that the request has named.");
+  fields.add("hosts", pipeline.hosts, "Sorted by name.");
+  fields.add("truncated", pipeline.is_truncated, "Whether there are more hosts.");
+  add_unanswered(fields, pipeline.unanswered);
 }
 
 }  // namespace shoal::management

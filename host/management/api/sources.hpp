@@ -64,6 +64,7 @@ struct SourceOnHost {
   std::string warning{};
   std::uint64_t reset_shard_count = 0;
   std::vector<std::uint32_t> reset_shards{};
+  std::vector<std::string> pipeline_sources{};
 };
 
 void describe(Fields& fields, SourceOnHost& host);
@@ -76,6 +77,44 @@ struct SourceHosts {
 };
 
 void describe(Fields& fields, SourceHosts& source);
+
+// One step of the reset of the pipeline that `type` is part of (see host/lanes/resetting.md).
+struct PipelineReset : TypePath {
+  enum class Step : std::uint8_t { inspect, begin, drain, erase, finish };
+
+  bool is_dry_run() const { return step == Step::inspect; }
+
+  Step step = Step::inspect;
+  std::uint64_t epoch = 0;
+};
+
+void describe(Fields& fields, PipelineReset& reset);
+
+struct ResetType {
+  std::string name;
+  std::uint32_t shard_count = 0;
+  std::vector<std::uint32_t> shards{};
+  std::uint64_t epoch = 0;
+};
+
+void describe(Fields& fields, ResetType& type);
+
+struct PipelineOnHost {
+  std::string id;
+  std::string obstacle{};
+  std::vector<ResetType> types{};
+};
+
+void describe(Fields& fields, PipelineOnHost& host);
+
+struct PipelineHosts {
+  std::string type;
+  std::vector<PipelineOnHost> hosts;
+  bool is_truncated = false;
+  Unanswered unanswered{};
+};
+
+void describe(Fields& fields, PipelineHosts& pipeline);
 
 // The threading rules of HostApi apply. The functions concern only this host.
 class SourcesApi {
@@ -91,6 +130,8 @@ class SourcesApi {
   virtual void inspect(const std::string& source, Callback<SourceOnHost> done) = 0;
   // Fails with `overloaded` while another seek is running. Other failures are the result's `obstacle`.
   virtual void seek(Seek seek, Callback<SourceOnHost> done) = 0;
+  // Fails like `seek`, but also runs on a host that has none of the pipeline's sources.
+  virtual void reset(PipelineReset reset, Callback<PipelineOnHost> done) = 0;
 };
 
 namespace endpoints {
@@ -140,6 +181,21 @@ inline constexpr Endpoint<Seek, SourceHosts> seek_source{{
     .responses = {{{200,
                     "The outcome on each host. Repeat the request until no host has an obstacle, and all "
                     "partitions are listed."}}},
+    .errors = {504},
+    .timeout_factor = 20,
+}};
+
+inline constexpr Endpoint<PipelineReset, PipelineHosts> reset_pipeline{{
+    .method = Method::post,
+    .path = "/v1/pipelines/{type}/reset",
+    .id = "resetPipeline",
+    .summary = "Take one step of the reset of a timed type, and of all types that are connected to it",
+    .access = Access::change,
+    .right = Right::operate,
+    .served_by = ServedBy::all_members,
+    .responses = {{{200,
+                    "The outcome on each host. Take the next step only if no host has an obstacle, and all "
+                    "shards of all types are listed."}}},
     .errors = {504},
     .timeout_factor = 20,
 }};

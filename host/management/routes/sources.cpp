@@ -58,6 +58,19 @@ Handling seek_on_each_host(HostApi& host, const Seek& seek, const RouteCall& cal
                       [&](Callback<SourceOnHost> done) { host.sources().seek(seek, std::move(done)); });
 }
 
+Handling reset_on_each_host(HostApi& host, const PipelineReset& reset, const RouteCall& call) {
+  if (!reset.is_dry_run() && reset.epoch % 2 == 0)
+    return call.refuse(error(ErrorCode::invalid_argument, R"(this step needs an odd "epoch")"));
+  const auto run_here = [&] {
+    const auto wrap = [type = reset.type](PipelineOnHost own) {
+      return PipelineHosts{type, {std::move(own)}};
+    };
+    host.sources().reset(reset, Responder<PipelineHosts>(call).with<PipelineOnHost>(wrap));
+    return wait_for(call.timeout);
+  };
+  return at_all_members(host.shards(), call, list_merger("hosts", page_limit_max), run_here, call.timeout);
+}
+
 }  // namespace
 
 void add_source_routes(Router& router, HostApi& host) {
@@ -74,6 +87,9 @@ void add_source_routes(Router& router, HostApi& host) {
   });
   router.add_plain(endpoints::seek_source, [&host](const Seek& seek, const RouteCall& call) {
     return seek_on_each_host(host, seek, call);
+  });
+  router.add_plain(endpoints::reset_pipeline, [&host](const PipelineReset& reset, const RouteCall& call) {
+    return reset_on_each_host(host, reset, call);
   });
 }
 

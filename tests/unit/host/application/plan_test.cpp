@@ -62,6 +62,24 @@ TEST_F(PlanTest, AdditionsAndLiveKeysPauseNothing) {
   EXPECT_THAT(made.replaced_modules, IsEmpty());
 }
 
+TEST_F(PlanTest, NewInputBehindAWatermarkNeedsConsent) {
+  const std::string keys = "time = 'timestamp'\nlateness = '1s'\nidle_after = 'never'\n";
+  const std::string other = "[types.b]\ndurability = 'state'\n";
+  const std::string timed = durable_type + source_of_a + keys;
+  EXPECT_THAT(consents(durable_type + source_of_a, timed), IsEmpty());
+  EXPECT_THAT(consents(timed, timed + "late_records = 'run'"), IsEmpty());
+  EXPECT_THAT(plan(timed, timed + other + "upstream = ['a']").reopened_types, ElementsAre("b"));
+
+  const std::string two_sources = timed + source_table("more", "a") + keys;
+  EXPECT_THAT(plan(timed, two_sources).reopened_types, ElementsAre("a"));
+  EXPECT_THAT(consents(timed, two_sources), ElementsAre("dead-letters"));
+
+  const std::string sender = other + source_table("more", "b") + keys;
+  const std::string connected = durable_type + "upstream = ['b']\n" + source_of_a + keys + sender;
+  EXPECT_THAT(consents(timed + sender, connected), ElementsAre("dead-letters"));
+  EXPECT_THAT(consents(connected, timed + sender), ElementsAre("dead-letters"));
+}
+
 TEST_F(PlanTest, FilesAndSettingsNeedANewGeneration) {
   for (const std::string& to : {with_module + "config.fee = 2\n", plain_type + "config.fee = 2\n",
                                 with_module + "sha256 = '" + std::string(64, 'a') + "'\n"}) {

@@ -35,6 +35,26 @@ TEST_F(SourceCommands, ASeekIsNotAppliedWhileAPartitionHasNoHost) {
   EXPECT_EQ(host_.fake_sources.seeks.front().time_ms, 1'000U);
 }
 
+TEST_F(SourceCommands, APartialResetOfAPipelineIsRefusedWithTheWholeCommand) {
+  host_.fake_sources.host.pipeline_sources = {"flights", "weather"};
+  EXPECT_THAT(run({"source", "seek", "flights", "--to", "latest", "--reset-state", "--yes"}).err,
+              HasSubstr("'shoal source seek flights weather --to latest --reset-state'"));
+  stopped_host();
+  EXPECT_TRUE(host_.fake_sources.resets.empty());
+}
+
+TEST_F(SourceCommands, AResetStopsAtTheFirstStepThatAShardHasMissed) {
+  host_.fake_sources.host.pipeline_sources = {"flights"};
+  host_.fake_sources.incomplete_step = management::PipelineReset::Step::begin;
+  const Outcome outcome = run({"source", "seek", "flights", "--to", "earliest", "--reset-state", "--yes"});
+  EXPECT_THAT(outcome.out, HasSubstr("aircraft (2 shards)"));
+  EXPECT_THAT(outcome.err, HasSubstr("run this command again"));
+  stopped_host();
+  EXPECT_EQ(host_.fake_sources.seeks.size(), 1U);
+  ASSERT_EQ(host_.fake_sources.resets.size(), 2U);
+  EXPECT_EQ(host_.fake_sources.resets.back().epoch, 5U);
+}
+
 TEST_F(SourceCommands, BadTargetsAreUsageErrors) {
   EXPECT_EQ(run({"source", "seek", "flights", "--to", "yesterday"}).exit_code, 2);
   EXPECT_EQ(run({"source", "seek", "flights", "--to", "0=-1"}).exit_code, 2);

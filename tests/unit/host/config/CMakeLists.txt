@@ -6,6 +6,7 @@ shoal_test(test_unit_host_config LABEL unit
     duration_test.cpp
     explain_test.cpp
     loader_test.cpp
+    pipeline_consistency_test.cpp
     publish_test.cpp
     reference_test.cpp
     references_test.cpp

@@ -88,7 +88,7 @@ TEST(Reference, WithItsExamplesLoads) {
   const auto file =
       std::filesystem::path{testing::TempDir()} / ("shoal_reference_" + std::to_string(::getpid()) + ".toml");
   LoadOptions options = options_for(file);
-  options.sets = {"kafka.bootstrap_servers=127.0.0.1:9092"};
+  options.sets = {"kafka.bootstrap_servers=127.0.0.1:9092", "types.aircraft.durability=state"};
   // These two groups of examples exclude each other, and a host's file has no hashes.
   for (const char* omitted : {"\n(sha256|workers) = .*", "\n(sha256|shards|active_entities_max) = .*"}) {
     std::ofstream(file) << std::regex_replace(with_examples(reference_text()), std::regex(omitted), "");

@@ -35,6 +35,7 @@ const std::set<std::string> open_to_operate{
     "POST /v1/sources/pause",
     "POST /v1/sources/resume",
     "POST /v1/sources/{source}/seek",
+    "POST /v1/pipelines/{type}/reset",
     "POST /v1/journal/pause",
     "POST /v1/shards/{type}/{shard}/move",
     "PUT /v1/shards/{type}/{shard}/pin",

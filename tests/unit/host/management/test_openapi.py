@@ -161,6 +161,8 @@ class OpenApi(unittest.TestCase):
                 body = json.dumps({"note": name, "letters": ["letters/0/1"]})
             if path.endswith("/skip"):
                 body = '{"names": ["emits:0:7"], "apply": true}'
+            if path.endswith("/reset"):
+                body = '{"step": "begin", "epoch": 1}'
             if path.endswith("/seek"):
                 body = '{"to": "offsets", "offsets": [{"partition": 1, "offset": 5}], "apply": true}'
             if path == "/v1/journal/pause":
@@ -253,6 +255,11 @@ class OpenApi(unittest.TestCase):
                     exchanges.append(self.ask_for(path, method))
             if "{source}" in path:
                 exchanges.append(self.ask_for(path, method, name="other"))
+            if path.endswith("/reset"):
+                for body in ('{"step": "begin"}', '{"step": "inspect", "epoch": 504}'):
+                    exchanges.append(self.ask_for(path, method, body=body))
+                self.ask_for("/cluster/members", "POST", name="go-later")
+                exchanges.append(self.ask_for(path, method))
             if path.endswith("/seek"):
                 for body in ('{"to": "time"}', '{"to": "time", "time_ms": 504}'):
                     exchanges.append(self.ask_for(path, method, body=body))
