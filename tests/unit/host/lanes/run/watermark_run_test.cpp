@@ -12,7 +12,7 @@ namespace {
 class WatermarkRunTest : public testing::Test {
  protected:
   WatermarkRunTest() {
-    EXPECT_TRUE(registry_.load(tests::test_module("stages"), {}, {}).has_value());
+    EXPECT_TRUE(registry_.load(tests::test_module("timed_stages"), {}, {}).has_value());
     start();
   }
   ~WatermarkRunTest() override { stop(); }
