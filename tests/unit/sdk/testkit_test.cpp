@@ -267,7 +267,9 @@ TEST(AbiPage, HasTheTableOfPhases) {
 TEST_F(Testkit, ServesEveryEffectInATurnOfAnAsk) {
   const Turn turn = poke(&call_all);
   ASSERT_TRUE(turn.ok() || turn.status == Status::dead_letter) << turn.error;
+  EXPECT_EQ(statuses[SHOAL_EFFECT_SET_ALARM], SHOAL_STATUS_UNSUPPORTED);  // an ask is never timed
   for (shoal_effect effect = 0; effect < SHOAL_EFFECT_COUNT; ++effect) {
+    if (effect == SHOAL_EFFECT_SET_ALARM) continue;
     // A second answer to one ask: by its token, and by handing it on.
     const bool second = effect == SHOAL_EFFECT_REPLY_TO || effect == SHOAL_EFFECT_FORWARD;
     const bool finds_nothing = effect == SHOAL_EFFECT_READ || effect == SHOAL_EFFECT_ROW_SEEK;

@@ -13,6 +13,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <cstring>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -81,9 +82,12 @@ struct KeyInteger {
 
 inline void append_key_integer(KeyInteger integer, Buffer& out) {
   const unsigned size = integer.size();
-  out.append(static_cast<char>(integer.is_negative ? key_tag_minus_one - size : key_tag_zero + size));
-  for (unsigned left = size; left > 0; --left)
-    out.append(static_cast<char>(integer.bits >> (8 * (left - 1))));
+  const std::uint64_t bits = size == 0 ? 0 : integer.bits << (64 - 8 * size);
+  const std::uint64_t big_endian = std::endian::native == std::endian::big ? bits : __builtin_bswap64(bits);
+  char* const to = out.prepare(1 + sizeof(big_endian));
+  *to = static_cast<char>(integer.is_negative ? key_tag_minus_one - size : key_tag_zero + size);
+  std::memcpy(to + 1, &big_endian, sizeof(big_endian));
+  out.commit(to + 1 + size);
 }
 
 inline void append_key_text(std::string_view text, Buffer& out) {

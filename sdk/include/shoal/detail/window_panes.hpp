@@ -105,8 +105,8 @@ class WindowPanes : public Operator {
   void check_shape(const Pane& stored) const {
     if (stored.grid != grid_ || (function_ != nullptr && function_(stored.span.start) != stored.span)) {
       fail(
-          "has open windows of another size or kind: roll the module back, and give the changed windows a "
-          "new name");
+          "has open windows of another size or kind: give the changed windows a new name, and keep closing "
+          "the old ones");
     }
   }
 
