@@ -160,6 +160,9 @@ shoal_kafka_test(new_json TIMEOUT 1800 COMMAND test_new.py Json)
 shoal_kafka_test(new_registry TIMEOUT 1800 COMMAND test_new.py Registry)
 set_property(TEST kafka.new kafka.new_json kafka.new_registry PROPERTY ENVIRONMENT
              SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_REGISTRY_MODULE=$<TARGET_FILE:registry>)
+shoal_kafka_test(nexmark TIMEOUT 2400)
+set_property(TEST kafka.nexmark PROPERTY ENVIRONMENT
+             SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_NEXMARK_MODULE=$<TARGET_FILE:nexmark>)
 shoal_kafka_test(odd_brokers TIMEOUT 600)
 shoal_kafka_test(offset_storage TIMEOUT 300)
 shoal_kafka_test(output_faults TIMEOUT 300)
