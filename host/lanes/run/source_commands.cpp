@@ -152,7 +152,6 @@ void SourceCommands::set_epoch(TypeNumber type, const ShardEpoch& next, const Do
   if (epoch < next.epoch) {
     if (finishes) journal.positions().forget_watermarks();
     journal.set_epoch(next.epoch);
-    shard.wakeups().set_watermark(0);
   }
   await_commit(ctx_, outflow_, shard, done);
 }

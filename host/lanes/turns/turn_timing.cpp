@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <optional>
 
+#include "host/lanes/turns/catalogue.hpp"
 #include "host/lanes/turns/replayed_letter.hpp"
-#include "journal/ids.hpp"
 
 namespace shoal::lanes {
 
@@ -25,8 +25,11 @@ std::optional<SendingEntity> sending_entity_of(const Turn& turn) {
   if (tell->has_tell_mark()) return SendingEntity{tell->tell_mark().peer_type, tell->sender_id()};
   if (turn.letter() == nullptr) return std::nullopt;
   const Letter& letter = turn.letter()->letter;
-  return SendingEntity{journal::type_number(letter.header(letter_header::sender_type).value_or("")),
-                       letter.header(letter_header::sender_id).value_or("")};
+  // The number of a renamed type comes from its former name.
+  const Catalogue::Entry* sender =
+      turn.options().catalogue->find_receiver(letter.header(letter_header::sender_type).value_or(""));
+  if (sender == nullptr) return std::nullopt;
+  return SendingEntity{sender->type->number, letter.header(letter_header::sender_id).value_or("")};
 }
 
 }  // namespace

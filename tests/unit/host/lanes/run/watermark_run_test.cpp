@@ -67,7 +67,7 @@ class WatermarkRunTest : public testing::Test {
     run_ms(500);
   }
   void send(EnvelopeParts parts, const std::string& word) {
-    const std::string body = '"' + word + '"';
+    const std::string body = R"({"word":")" + word + R"("})";
     parts.message = modules::message_number("do");
     parts.hash = hash_of(parts.id);
     parts.body = to_bytes(std::string_view(body));
