@@ -471,14 +471,6 @@ void ShardJournal::append_progress() {
   if (positions_.has_unlogged()) recorder_->append_staged();
 }
 
-// A record whose position was not logged would run again after a crash, and be late.
-void ShardJournal::append_watermarks(const Watermarks& next) {
-  append_progress();
-  watermarks_.append(appender_, next);
-  reminders_.set_watermark(next.input_ms);
-  ++appended_at_tick_;  // the shard may still be idle
-}
-
 // The state may come from a staged turn. That turn's record goes first, or a crash could leave the state
 // without the turn's position and emits.
 void ShardJournal::append_snapshot(const journal::StoredState& state) {

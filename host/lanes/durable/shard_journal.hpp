@@ -283,8 +283,14 @@ class ShardJournal {
   void append_unlogged(std::int64_t now_ns);
   // Appends whatever the turns so far have left unlogged, so that the next owner does not repeat them.
   void append_progress();
-  // Appends new watermarks, behind all turns so far. Requires: `is_open()`.
-  void append_watermarks(const Watermarks& next);
+  // Appends new watermarks, behind all turns so far: a Kafka record whose position was not logged would run
+  // again after a crash, and be late. Requires: `is_open()`.
+  void append_watermarks(const Watermarks& next) {
+    append_progress();
+    watermarks_.append(appender_, next);
+    reminders_.set_watermark(next.input_ms);
+    ++appended_at_tick_;  // the shard may still be idle
+  }
   // Appends a record that begins this epoch without watermarks. Requires: `is_open()`.
   void set_epoch(std::uint64_t epoch) { append_watermarks({.epoch = epoch}); }
   void append_snapshot(const journal::StoredState& state);

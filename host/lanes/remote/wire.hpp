@@ -10,7 +10,7 @@
 #include "host/lanes/messages/envelope.hpp"
 #include "host/lanes/messages/hosts.hpp"
 #include "host/lanes/messages/message_batch.hpp"
-#include "host/lanes/telemetry/watermark_board.hpp"
+#include "host/lanes/messages/watermark_report.hpp"
 #include "shoal/base/result.hpp"
 
 namespace shoal::lanes {

@@ -3,6 +3,7 @@
 // `done` is called once, on the shard's lane (worker thread). [lane]
 
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <string>
 #include <string_view>

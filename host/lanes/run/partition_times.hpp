@@ -1,6 +1,8 @@
 #pragma once
 // The periodic work for the partitions that have event time. See ../partition_watermarks.md. [lane]
 
+#include <cstdint>
+
 #include "host/lanes/run/lane_sources.hpp"
 #include "host/lanes/telemetry/watermark_board.hpp"
 

@@ -3,6 +3,7 @@
 // pauses the source, reports how far it has drained, and moves its partitions to other offsets. [lane]
 
 #include <chrono>
+#include <cstdint>
 #include <functional>
 #include <optional>
 #include <set>

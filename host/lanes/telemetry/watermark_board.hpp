@@ -14,26 +14,9 @@
 #include <string>
 #include <vector>
 
-#include "host/lanes/messages/entity_ref.hpp"
-#include "journal/watermarks.hpp"
+#include "host/lanes/messages/watermark_report.hpp"
 
 namespace shoal::lanes {
-
-using journal::no_watermark;
-using journal::Watermarks;
-
-// A lane repeats its reports to the other members at this interval.
-inline constexpr std::int64_t watermark_repeat_ns = 1'000'000'000;
-
-struct WatermarkReport {
-  TypeNumber type{};
-  ShardId shard{};
-  Watermarks watermarks{};
-  bool is_memory_full = false;  // the memory for rows is full on the shard's host
-  bool has_stash = false;       // an entity of the type has stashed input
-
-  bool operator==(const WatermarkReport&) const = default;
-};
 
 // The least of the values that limit a shard's input watermark.
 struct InputBound {

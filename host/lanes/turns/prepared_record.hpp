@@ -3,6 +3,7 @@
 // message to it, and these functions return the ones that are in effect. [any-thread]
 
 #include <cstddef>
+#include <cstdint>
 
 #include "host/lanes/messages/entity_ref.hpp"
 #include "shoal/abi/entity.h"
