@@ -235,8 +235,7 @@ shoal_status ShardJournal::turn_ended(Turn& turn, std::string_view id, const voi
     state.saved_hash = 0;
   const bool is_fed = feed_ && !turn.erases();
   if (is_fed) [[unlikely]] {
-    if (const shoal_status status = describe_for_feed(turn, id, slot); status != SHOAL_STATUS_OK)
-      return status;
+    if (const auto status = describe_for_feed(turn, id, slot); status != SHOAL_STATUS_OK) return status;
   }
   if (publisher_) [[unlikely]] {
     if (const shoal_status status = publish(turn, slot, state); status != SHOAL_STATUS_OK) return status;
