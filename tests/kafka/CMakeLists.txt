@@ -12,6 +12,7 @@ shoal_add_module(entries SOURCES entries_module.cpp LINKS shoal::json)
 shoal_add_module(tagged SOURCES tagged_module.cpp)
 shoal_add_module(overload SOURCES overload_module.cpp LINKS shoal::json)
 shoal_add_module(rounds SOURCES rounds_module.cpp LINKS shoal::json)
+shoal_add_module(meters SOURCES meters_module.cpp LINKS shoal::json shoal::msgpack)
 shoal_add_module(planted SOURCES planted_module.cpp LINKS shoal::json)
 shoal_add_module(tolls SOURCES tolls_module.cpp LINKS shoal::json)
 shoal_add_module(tolls_untimed SOURCES tolls_module.cpp LINKS shoal::json)
@@ -120,6 +121,9 @@ shoal_kafka_test(forwarding TIMEOUT 1200)
 set_property(TEST kafka.forwarding PROPERTY ENVIRONMENT
              SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_ROUNDS_MODULE=$<TARGET_FILE:rounds>
              SHOAL_TAGGED_MODULE=$<TARGET_FILE:tagged>)
+shoal_kafka_test(partition_watermarks TIMEOUT 1200)
+set_property(TEST kafka.partition_watermarks PROPERTY ENVIRONMENT
+             SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_METERS_MODULE=$<TARGET_FILE:meters>)
 shoal_kafka_test(formats GATE TIMEOUT 600 COMMAND test_formats.py Formats)
 shoal_kafka_test(formats_more TIMEOUT 1200 COMMAND test_formats.py MoreFormats)
 set_property(TEST kafka.formats kafka.formats_more PROPERTY ENVIRONMENT SHOAL_BINARY=$<TARGET_FILE:shoal>

@@ -62,6 +62,7 @@ shoal_test(unit_host_lanes LABEL unit PRECOMPILED lane_tests
     ledgers/circuit_breaker_test.cpp
     ledgers/crash_list_test.cpp
     ledgers/failure_budget_test.cpp
+    ledgers/growth_guard_test.cpp
     ledgers/input_time_test.cpp
     ledgers/last_changes_test.cpp
     ledgers/log_retention_test.cpp
@@ -108,6 +109,7 @@ shoal_test(unit_host_lanes LABEL unit PRECOMPILED lane_tests
     run/source_commands_test.cpp
     intake/shard_joins_test.cpp
     intake/source_reader_test.cpp
+    intake/partition_time_test.cpp
     intake/timestamp_merge_test.cpp
     send/store_backlog_test.cpp
     remote/wire_test.cpp

@@ -4,6 +4,11 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
+#include <numeric>
+#include <random>
+
+#include "host/lanes/ledgers/partition_watermark.hpp"
 #include "tests/unit/host/lanes/durable/journal_fakes.hpp"
 
 namespace shoal::lanes::journal_parts_test {
@@ -29,6 +34,46 @@ TEST_F(PositionsTest, NeighboursBecomeOneRunWithACrc) {
   positions_.appended();
   EXPECT_EQ(positions_.find(7, {})->low.value, 2);
   EXPECT_TRUE(positions_.find(7, {})->holds(Offset{3}));
+}
+
+TEST_F(PositionsTest, TheLogHasTheWatermarkAtWhichARecoveryContinues) {
+  for (unsigned seed = 0; seed < 50; ++seed) {
+    std::mt19937 random(seed);
+    positions_.clear();
+    Positions recovered(ownership_);
+    std::vector<std::int64_t> offsets(12);
+    std::iota(offsets.begin(), offsets.end(), 0);
+    for (const std::int64_t offset : offsets) positions_.watermark_of(7, {})->raise(Offset{offset + 1}, offset);
+    std::ranges::shuffle(offsets, random);
+    for (const std::int64_t offset : offsets) {
+      const shoal_record record = record_at(offset);
+      random() % 2 == 0 ? positions_.stage(source_, record) : positions_.add_unlogged(source_, record);
+      positions_.sum_up_record();
+      if (random() % 2 == 0) continue;
+      for (const journal::SourcePosition& position : positions_.collect({})) recovered.add_logged(position);
+      positions_.appended();
+      ASSERT_EQ(recovered.find(7, {})->watermark_ms, recovered.find(7, {})->low.value - 1) << "seed " << seed;
+      ASSERT_FALSE(positions_.has_unlogged()) << "seed " << seed;
+    }
+  }
+}
+
+TEST_F(PositionsTest, ASeekKeepsTheWatermarkAndAResetForgetsIt) {
+  const auto watermark = positions_.watermark_of(7, {});
+  const auto append = [this] {
+    EXPECT_TRUE(positions_.has_unlogged());
+    positions_.collect({});
+    positions_.appended();
+    return std::pair(positions_.find(7, {})->low.value, positions_.find(7, {})->watermark_ms);
+  };
+  watermark->raise(Offset{9}, 500);
+  EXPECT_FALSE(positions_.has_unlogged());
+  watermark->finish_below(Offset{9});
+  positions_.stage({7, 0, journal::seek_offset, 2, -1});
+  EXPECT_EQ(append(), std::pair(2L, 500L));
+  positions_.forget_watermarks();
+  EXPECT_EQ(append(), std::pair(2L, -1L));
+  EXPECT_EQ(watermark->newest_ms(), -1);
 }
 
 TEST_F(PositionsTest, AlternatingTopicsKeepOneRunEach) {

@@ -35,6 +35,14 @@ TEST(TimestampMerge, AnAwaitedInputHoldsOnlyRecordsWithTimestamps) {
   EXPECT_EQ(merged({{1, 2}, {-1, 3}}, true), "b");
 }
 
+TEST(TimestampMerge, StopsAtAnInputsLimitAndLetsNoOtherOvertakeIt) {
+  const std::vector<std::int64_t> limited{1, 3, 5};
+  const std::vector<std::int64_t> other{4, 6};
+  std::vector<MergeInput> inputs{{.timestamps_ms = limited, .until_ms = 3}, {other}};
+  std::vector<std::uint32_t> order(6);
+  EXPECT_EQ(merge_by_timestamp(inputs, order), 3U);
+}
+
 TEST(TimestampMerge, ABacklogWithoutTimestampsLeavesCapacityForTheOthers) {
   EXPECT_EQ(merged({{-1, -1, -1, -1, -1, -1, -1}, {1, 2, 3, 4}}), "aaabbb");
 }
