@@ -1,5 +1,5 @@
-// The module "meters". A `meter` counts its readings in windows of one second, and adds up the closed windows.
-// While it is shut, it stashes the readings.
+// The module "meters". A `meter` counts its readings in windows of one second, and adds up the closed
+// windows. While it is shut, it stashes the readings.
 #include <chrono>
 #include <cstdint>
 #include <optional>

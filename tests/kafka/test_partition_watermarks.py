@@ -117,6 +117,27 @@ class PartitionWatermarks(HostCase):
         self.send(1, 0, [10])
         self.expect(0, timed=5, untimed=2)
 
+    def test_a_burst_of_late_records_opens_no_circuit_breaker(self):
+        self.prepare(1)
+        self.send(0, 0, [5_000])
+        for meter in (1, 2):
+            self.send(0, meter, [10] * 500)
+        self.send(0, 0, [9_000])
+        self.start()
+        self.expect(0, timed=2, closed=1)
+
+    def test_a_record_is_not_forwarded_into_a_closed_window(self):
+        self.prepare(2)
+        self.source["misplaced_records"] = "hold"
+        self.tables["sources"] = [self.source]
+        self.send(1, 1, [5_000, 9_000])
+        self.start()
+        self.expect(1, closed=1)
+        self.source["misplaced_records"] = "forward"
+        self.host.apply(shoal_host.application_of(self.tables))
+        self.send(0, 1, [5_000])
+        self.expect_letters((0, "late"))
+
     def test_a_stashed_record_is_punctual_after_a_crash_and_its_successors_still_count(self):
         self.prepare(1)
         self.start()

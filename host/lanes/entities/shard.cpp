@@ -38,7 +38,7 @@ template <class Body, class MakeRetained>
     if (const auto reason = guard().screen(turn); reason != DeadLetterReason::none) return {reason};
   }
   if (turn.abi()->timing == SHOAL_TIMING_UNTIMED &&
-      refuse_late_tell(turn, context_.policy.upstream, journal()->watermarks().input_ms())) [[unlikely]]
+      refuse_late_input(turn, context_.policy.upstream, journal()->watermarks().input_ms())) [[unlikely]]
     return {DeadLetterReason::late};
   const bool is_new = entity == nullptr || !entities_.is_made(*entity);
   if (is_new) {

@@ -12,6 +12,8 @@ namespace shoal::lanes {
 void note_rejection(const LaneContext& ctx, const Shard& shard, std::string_view key, DeadLetterReason reason,
                     CircuitBreaker::Rejected when) {
   if (reason == DeadLetterReason::refused_by_turn) return shard.breaker().succeeded();
+  // No repair makes late input punctual, and an open breaker would hold the watermark of the whole pipeline.
+  if (reason == DeadLetterReason::late) return;
   // An entity is parked in this way so that the others can continue.
   if (reason == DeadLetterReason::parked && shard.guard().is_parked(key)) return;
   if (!is_unintended(reason) || !shard.breaker().rejected(key, when, ctx.turn.steady_now_ns() / ns_per_ms))

@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "host/lanes/turns/catalogue.hpp"
+#include "host/lanes/turns/record_time.hpp"
 #include "host/lanes/turns/replayed_letter.hpp"
 
 namespace shoal::lanes {
@@ -46,8 +47,13 @@ shoal_timing timing_of(const Turn& turn, std::span<const TypeNumber> upstream, s
   return sender && std::ranges::count(upstream, sender->type) > 0 ? SHOAL_TIMING_TIMED : SHOAL_TIMING_UNTIMED;
 }
 
-bool refuse_late_tell(Turn& turn, std::span<const TypeNumber> upstream, std::int64_t watermark_ms) {
-  const auto sender = turn.abi()->record == nullptr ? sending_entity_of(turn) : std::nullopt;
+bool refuse_late_input(Turn& turn, std::span<const TypeNumber> upstream, std::int64_t watermark_ms) {
+  if (const shoal_record* record = turn.abi()->record) {
+    if (turn.ask_reply() != nullptr || !is_record_late(*record, watermark_ms)) return false;
+    turn.set_error(why_untimely(*record, watermark_ms));
+    return true;
+  }
+  const auto sender = sending_entity_of(turn);
   if (!sender || std::ranges::count(upstream, sender->type) == 0) return false;
   const std::int64_t time_ms = turn.message()->event_time_ms();
   if (time_ms < 0 || time_ms >= watermark_ms) return false;

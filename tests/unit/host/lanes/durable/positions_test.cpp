@@ -43,7 +43,8 @@ TEST_F(PositionsTest, TheLogHasTheWatermarkAtWhichARecoveryContinues) {
     Positions recovered(ownership_);
     std::vector<std::int64_t> offsets(12);
     std::iota(offsets.begin(), offsets.end(), 0);
-    for (const std::int64_t offset : offsets) positions_.watermark_of(7, {})->raise(Offset{offset + 1}, offset);
+    for (const std::int64_t offset : offsets)
+      positions_.watermark_of(7, {})->raise(Offset{offset + 1}, offset);
     std::ranges::shuffle(offsets, random);
     for (const std::int64_t offset : offsets) {
       const shoal_record record = record_at(offset);
