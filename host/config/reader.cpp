@@ -58,6 +58,7 @@ class Reader {
         read_section(section, Value{Table{}, {}, {}, {}});
       }
     }
+    choose_source_orders();
     return std::move(reading_);
   }
 
@@ -75,10 +76,25 @@ class Reader {
         read_element({section, std::get<Table>(table.value().data), {}, path, path, target});
       }
     }
+    choose_source_orders();
     return std::move(reading_);
   }
 
  private:
+  // Timestamps say nothing about the times in messages. If one topic was loaded after another, their order
+  // would keep all windows of the first open until it has been read to its end.
+  void choose_source_orders() {
+    Config& config = loaded_.config;
+    for (const GivenElement& given : reading_.elements) {
+      if (given.kind != Document::Kind::type || given.keys.contains("source_order")) continue;
+      const auto times_messages = [&given](const Source& source) {
+        return source.type == given.name && source.time.kind == RecordTime::message;
+      };
+      if (std::ranges::any_of(config.sources, times_messages))
+        std::ranges::find(config.types, given.name, &EntityType::name)->source_order = "arrival";
+    }
+  }
+
   void refuse_host_section(const Section& section, const Value& value) {
     const char* const advice =
         section.name == "application"

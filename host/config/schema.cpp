@@ -771,10 +771,11 @@ constexpr std::array all_keys = {
         .doc = "How often a consumer sees each of the type's emits and dead letters, whatever crashes."},
     Key{.section = "types",
         .name = "source_order",
-        .literal = "\"timestamp\"",
+        .default_rule = Default::absent,
         .choices = source_orders,
         .store = to_type<&EntityType::source_order>,
-        .doc = "The order in which a shard runs the records of several topics."},
+        .doc = "The order of the records of several topics; default: timestamp, or arrival if times come "
+               "from messages."},
     Key{.section = "types",
         .name = "remember_entities",
         .kind = Kind::boolean,

@@ -221,7 +221,8 @@ class PartitionWatermarks(HostCase):
                 self.send(partition, partition, [time_ms + 5_000])
             self.expect(added, timed=2, closed=1)
 
-    def check_backfill_beside_an_empty_partition(self):
+    def check_backfill_beside_an_empty_partition(self, **settings):
+        self.tables["types.meter"] |= settings
         self.send(0, 0, range(5_000, 5_000 + BACKLOG))
         self.start()
         self.host.wait(lambda: self.time_of(0).get("is_aligned"), "the partition pauses", 300, every=0.2)
@@ -229,15 +230,23 @@ class PartitionWatermarks(HostCase):
         # This record is the oldest in event time, and the newest by its Kafka timestamp.
         self.send(1, 2, [2_000, 9_000])
         self.expect(2, timed=2, closed=1)
+
+    def test_a_backfill_follows_its_slowest_partition_whatever_the_timestamps(self):
+        self.prepare(2, shards=1)
+        self.check_backfill_beside_an_empty_partition()
+        self.assertLess(self.host.source()["in_total"], AHEAD_RECORDS_MAX + 6_000)
+        self.send(1, 2, [BACKLOG])
         self.expect(0, timed=BACKLOG)
 
     def test_alignment_bounds_a_backfill_and_yields_to_the_gate(self):
         self.prepare(2)
-        self.check_backfill_beside_an_empty_partition()
+        self.check_backfill_beside_an_empty_partition(source_order="timestamp")
+        self.expect(0, timed=BACKLOG)
 
     def test_alignment_bounds_a_backfill_and_yields_to_a_join(self):
         self.prepare(2, shards=1)
-        self.check_backfill_beside_an_empty_partition()
+        self.check_backfill_beside_an_empty_partition(source_order="timestamp")
+        self.expect(0, timed=BACKLOG)
 
 
 if __name__ == "__main__":

@@ -27,6 +27,15 @@ Result<Loaded> load_with_stage(const std::string& text) {
   return load_text("kafka.bootstrap_servers = 'k:1'\n" + stage("a") + text, options);
 }
 
+TEST(PipelineConsistency, TimesFromMessagesTurnOffTheOrderByTimestampUnlessItIsGiven) {
+  const auto order = [](const std::string& text) {
+    return load_with_stage(text).value().config.types[0].source_order;
+  };
+  EXPECT_EQ(order(fed_by("s", "a")), "arrival");
+  EXPECT_EQ(order("source_order = 'timestamp'\n" + fed_by("s", "a")), "timestamp");
+  EXPECT_EQ(order(fed_by("s", "a", "time = 'timestamp'\nlateness = '0s'\nidle_after = '1m'")), "timestamp");
+}
+
 TEST(PipelineConsistency, NamesTheKeyToChange) {
   const std::string timed = fed_by("s", "a");
   const std::pair<std::string, const char*> cases[] = {
