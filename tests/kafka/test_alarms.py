@@ -38,7 +38,7 @@ class Alarms(HostCase):
         tables["types.ledger"] = {"durability": "state", "shards": 1}
         tables["journal"] = {"lease_ms": 100, "kafka_topic_prefix": self.name}
         tables["journal"]["directory"] = self.enterContext(tempfile.TemporaryDirectory())
-        self.host = self.enterContext(shoal_host.Host(tables, lanes=2, progress_warning_ms=2_000, **node))
+        self.host = self.enterContext(shoal_host.Host(tables, lanes=2, accept_modules=True, **node))
 
     def send(self, ticks, size=0):
         self.counts.update((key, time // 1000 * 1000) for key, time in ticks if time < END_MS)
@@ -103,7 +103,7 @@ class Alarms(HostCase):
         self.host.start()
         self.expect(but=("throw", "abort"))
         self.wait_alarm("throw", 999)
-        self.assertIn("alarm: when the watermark passes 1970", self.shoal("entity", "get", "count", "throw"))
+        self.assertIn("alarm: when the watermark passes 1970", self.shoal("entity", "show", "count", "throw"))
         self.shoal("module", "load", module("good"))
         self.expect()
 

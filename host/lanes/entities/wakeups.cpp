@@ -110,8 +110,8 @@ bool Wakeups::overtake_retry(const Entity& entity, const Reminders::Due& due) {
   return true;
 }
 
-// When the state arrives, the reminder is due again at once. Behind a long backlog, its entity could be
-// evicted again before it has run.
+// When the state arrives, the reminder goes first. Behind a long backlog, such as the alarms of one window
+// of all keys, its entity would be evicted again before it has run.
 void Wakeups::await_state(const Reminders::Due& due, std::uint64_t hash, std::int64_t now_ms) {
   snapshots_.await_state(nullptr, due.entity, hash);
   context_.journal->reminders().postpone(due, now_ms + retry_after_ms);
@@ -267,7 +267,7 @@ void Wakeups::states_fetched(Turn& turn, const journal::StatesRead& outcome) {
   static const auto nothing = std::make_shared<const journal::ReadState>();
   for (const auto& [id, state] : outcome.states) {
     if (const auto awaited = awaiting_state_.extract(id)) {
-      context_.journal->reminders().resume(id, awaited.mapped());
+      context_.journal->reminders().postpone({id, awaited.mapped(), 0, {}}, 0);
       context_.shared_state->are_reminders_due = true;
     }
     Entity* entity = entities_.find(id, hash_of(id));

@@ -30,6 +30,22 @@ TEST(WakeupsPart, AReminderWaitsForTheStateOfItsEntity) {
   EXPECT_EQ(reminders.size(), 0U);
 }
 
+TEST(WakeupsPart, AnAlarmWhoseStateHasArrivedDoesNotWaitBehindThoseOfTheSameTime) {
+  FakeLife fake(ShardKind::durable);
+  Wakeups wakeups = wakeups_of(fake);
+  Reminders& reminders = fake.context.journal->reminders();
+  for (const char* id : {"a", "b", "c"}) {
+    reminders.apply(id, {alarm_name, 5, ""});
+    fake.states.ledger().note_in_store(id);
+  }
+  wakeups.set_watermark(6);
+  wakeups.run_reminder(fake.turn, reminders.due(0).value());
+  fake.states.fetch();
+  wakeups.states_fetched(fake.turn, answer_of("a", "stored"));
+  wakeups.run_reminder(fake.turn, reminders.due(0).value());
+  EXPECT_EQ(reminders.due(0).value().entity, "a");
+}
+
 // The entity's message runs only after the rollback has ended, and the store has taken the converted state.
 TEST(WakeupsPart, AFetchedStateIsConvertedBeforeItsGenerationEnds) {
   for (const bool arrives_first : {true, false}) {
