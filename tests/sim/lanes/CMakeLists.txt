@@ -16,11 +16,13 @@ shoal_test(sim_groups LABEL sim TIMEOUT 300 COMPUTES PRECOMPILED lane_tests
            LINKS shoal_journal_sim shoal_lanes)
 
 shoal_test(sim_letters LABEL sim TIMEOUT 300 COMPUTES PRECOMPILED lane_tests
-           SOURCES letters/letter_world.cpp letters/letter_world_test.cpp memory_topics.cpp
+           SOURCES letters/letter_world.cpp letters/letter_world_test.cpp host_succession.cpp
+                   memory_topics.cpp
            LINKS shoal_journal_sim shoal_lanes)
 
 shoal_test(sim_forwarding LABEL sim TIMEOUT 300 COMPUTES PRECOMPILED lane_tests
-           SOURCES forwarding/forward_world.cpp forwarding/forward_world_test.cpp memory_topics.cpp
+           SOURCES forwarding/forward_world.cpp forwarding/forward_world_test.cpp host_succession.cpp
+                   memory_topics.cpp
            LINKS shoal_journal_sim shoal_lanes)
 
 shoal_test(sim_rows LABEL sim COMPUTES PRECOMPILED lane_tests

@@ -1,7 +1,6 @@
 #include "tests/sim/lanes/forwarding/forward_world.hpp"
 
 #include <fmt/core.h>
-#include <spdlog/spdlog.h>
 
 #include <algorithm>
 
@@ -15,7 +14,6 @@ std::uint32_t shard_of(shoal_bytes id, std::uint32_t shards) {
   return static_cast<std::uint32_t>(std::stoul(std::string(to_view(id))) % shards);
 }
 ForwardWorld& world_at(void* state) { return *static_cast<ForwardWorld*>(state); }
-std::string& notes_at(void* slot) { return *static_cast<std::string*>(slot); }
 
 shoal_status tell(const shoal_turn* turn, std::string_view type, std::string_view note) {
   const shoal_message message{sizeof message,    0, to_bytes(type), to_bytes("1"), to_bytes("do"),
@@ -49,34 +47,9 @@ void drop_tells(std::string& record) {
 }  // namespace
 
 shoal_entity_type ForwardWorld::make_table(const char* name) const {
-  static constexpr shoal_event_type event{sizeof event, 1, "noted", SHOAL_CODEC_BYTES, 0};
-  shoal_entity_type table{};
-  table.name = name;
-  table.slot_size = sizeof(std::string);
-  table.slot_alignment = alignof(std::string);
-  table.state_version = table.message_count = table.event_count = 1;
-  table.messages = &message_;
-  table.events = &event;
-  table.construct = [](void*, void* slot, const shoal_turn*) -> shoal_status {
-    new (slot) std::string;
-    return SHOAL_STATUS_OK;
-  };
-  table.destroy = [](void*, void* slot) { std::destroy_at(&notes_at(slot)); };
+  shoal_entity_type table = notes_table(name, message_);
   table.receive = [](void* state, void* slot, const shoal_turn* turn, std::uint32_t, shoal_bytes body) {
     return world_at(state).receive(notes_at(slot), turn, is_null(body) ? "null" : to_view(body));
-  };
-  table.apply = [](void*, void* slot, std::uint32_t, std::uint32_t, shoal_bytes note) -> shoal_status {
-    notes_at(slot) += to_view(note);
-    return SHOAL_STATUS_OK;
-  };
-  table.save = [](void*, const void* slot, const shoal_writer* to) {
-    return to->write(to->state, to_bytes(*static_cast<const std::string*>(slot)));
-  };
-  table.load = [](void*, void* slot, std::uint32_t, const shoal_reader* from) {
-    shoal_bytes state{};
-    const shoal_status status = from->read(from->state, 1'000'000, &state);
-    notes_at(slot) = to_view(state);
-    return status;
   };
   return table;
 }
@@ -114,8 +87,7 @@ shoal_status ForwardWorld::take_note(std::string& notes, const shoal_turn* turn,
   return SHOAL_STATUS_OK;
 }
 
-ForwardWorld::ForwardWorld(const Options& options) : options_(options) {
-  spdlog::set_level(spdlog::level::off);
+ForwardWorld::ForwardWorld(const Options& options) : HostSuccession(options.seed), options_(options) {
   journal_.record_bytes_max = 128 * 1024;
   topics_.on_sunk = [this](const SunkRecord& record) {
     active_ns_ = now_ns_;
@@ -136,25 +108,12 @@ lanes::Lane::Options ForwardWorld::lane_options() {
     options.outputs.push_back({letter_topic, {}});
     options.sinks.add_dead_letters(letter_topic);
   }
-  options.producer = &*sender_;
-  options.make_reader = [this](const lanes::SourcePlan&) -> Result<std::unique_ptr<kafka::PartitionReader>> {
-    return std::unique_ptr<kafka::PartitionReader>(std::make_unique<MemoryReader>(topics_, chance_));
-  };
   options.on_issue = [this](const lanes::PartitionEvent& event) {
     if (event.kind == lanes::PartitionEvent::Kind::blocked) issue = event.reason;
   };
   if (options_.traces_crashes) options.crashes = &crashes.emplace("host");
-  options.host_number = ++process_;
-  options.lease = std::chrono::milliseconds(5);
   options.progress_warning = std::chrono::seconds(2);
   options.checkpoint_bytes = 1'024;
-  options.clock.context = this;
-  options.clock.wall = options.clock.steady = [](void* state) { return world_at(state).now_ns_; };
-  options.clock.wait = [](void* state, std::chrono::milliseconds) {
-    ForwardWorld& world = world_at(state);
-    world.now_ns_ += (world.now_ns_ - world.active_ns_ < 10 * ns_per_ms ? 1 : 50) * ns_per_ms;
-    world.sender_->go_on();
-  };
   return options;
 }
 
@@ -163,16 +122,10 @@ void ForwardWorld::start_host() {
     journal_.forget_before_last_end(shard);
     if (options_.bug == ForwardBug::position_without_tell) std::ranges::for_each(log.records, drop_tells);
   }
-  active_ns_ = now_ns_;
   message_.name = message_name;
   counters_.clear();
   recovered_.clear();
-  sender_.emplace(
-      MemorySender::Options{&topics_, &chance_, false,
-                            [this](std::span<const kafka::DeliveryReport> reports) { lane_->put(reports); }});
-  lane_ = std::make_unique<lanes::Lane>(lane_options());
-  lane_->use_log(std::make_unique<lanes::MemoryLog>(journal_, [] {}));
-  lane_->connect({lane_.get()});
+  make_lane(lane_options());
   for (const shoal_entity_type* table : {&relay_, &book_}) {
     lanes::TypePlan type;
     type.placement = std::make_shared<lanes::Placement>(book_shards, shard_of);
@@ -209,34 +162,6 @@ void ForwardWorld::grow(std::int32_t count) {
     source.partitions.push_back({"in", Partition{number}, Offset{0}, output, counters_[number]});
   }
   SHOAL_ASSERT(lane_->open_source(source).has_value());
-}
-
-void ForwardWorld::end_host() {
-  journal_.fails_next = false;
-  lane_->drain();
-  while (lane_->run_once()) continue;
-  lane_.reset();
-}
-
-// Each log keeps a random prefix of its uncommitted records.
-void ForwardWorld::kill() {
-  Logs committed = journal_.logs;
-  journal_.holds = true;
-  run_rounds(chance_.below(4));
-  Logs kept = journal_.logs;
-  for (auto& [shard, log] : kept) {
-    const std::size_t sure =
-        std::max<std::size_t>(committed[shard].records.size(), log.epochs.back().first.value - 1);
-    log.records.resize(sure + chance_.below(log.records.size() - sure + 1));
-  }
-  journal_.holds = false;
-  restart(std::move(kept));
-}
-
-void ForwardWorld::restart(std::optional<Logs> backup) {
-  end_host();
-  if (backup) journal_.logs = std::move(*backup);
-  start_host();
 }
 
 void ForwardWorld::reopen(ShardId shard) {
@@ -297,16 +222,6 @@ void ForwardWorld::settle() {
   }
 }
 
-bool ForwardWorld::put(lanes::Message& message) {
-  auto batch = std::make_unique<lanes::MessageBatch>();
-  add(*batch, message);
-  return lane_->put(batch);
-}
-
-lanes::Clock::time_point ForwardWorld::deadline() const {
-  return lanes::Clock::time_point(std::chrono::nanoseconds(now_ns_ + 10'000 * ns_per_ms));
-}
-
 lanes::Message ForwardWorld::message_to(const std::string& id, const std::string& body) const {
   lanes::Message message;
   message.type = book();
@@ -323,17 +238,7 @@ void ForwardWorld::send(const std::string& id, const std::string& value) {
   run_rounds(2);
 }
 
-std::string ForwardWorld::notes_of(const std::string& id) {
-  std::optional<std::string> answer;
-  lanes::Message message = message_to(id, "");
-  message.deadline = deadline();
-  message.on_reply = [&](Result<lanes::Reply> reply) {
-    answer = reply ? reply.value().body : reply.error().message;
-  };
-  SHOAL_ASSERT(put(message));
-  while (!answer) run_rounds(1);
-  return *answer;
-}
+std::string ForwardWorld::notes_of(const std::string& id) { return ask(message_to(id, "")); }
 
 void ForwardWorld::replay_letters() {
   lanes::deliver_letters(

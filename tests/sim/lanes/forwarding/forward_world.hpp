@@ -12,9 +12,7 @@
 #include <vector>
 
 #include "host/lanes/group/letter_delivery.hpp"
-#include "host/lanes/lane.hpp"
-#include "tests/sim/lanes/memory_topics.hpp"
-#include "tests/unit/host/lanes/memory_log.hpp"
+#include "tests/sim/lanes/host_succession.hpp"
 
 namespace shoal::sim::forwarding {
 
@@ -28,7 +26,7 @@ enum class ForwardBug : std::uint8_t {
   stream_time_forgotten,  // in a recovery
 };
 
-class ForwardWorld {
+class ForwardWorld final : public HostSuccession {
  public:
   struct Options {
     std::uint64_t seed = 1;  // the types are event-sourced if it is odd
@@ -36,10 +34,9 @@ class ForwardWorld {
     std::size_t window_bytes = SIZE_MAX;  // the forwarded bytes at which a shard stops consuming
     bool traces_crashes = true;  // a shard that has lost two hosts logs its turns before it runs them
   };
-  using Logs = std::map<journal::LogShard, lanes::MemoryJournal::Log>;
 
   explicit ForwardWorld(const Options& options);
-  ~ForwardWorld();
+  ~ForwardWorld() override;
 
   // A record's value is a note, which may be followed by a space and padding. Some notes are also commands:
   // - "fail" and "refuse" become dead letters, "retry" is retried, and "stash" is stashed while `is_broken`;
@@ -56,19 +53,13 @@ class ForwardWorld {
   void replay_letters();
   void skip_blockages();
 
-  void run_rounds(std::uint64_t rounds);
+  void run_rounds(std::uint64_t rounds) override;
   // Runs until no turn has run for a while.
   void settle();
   // Kills or restarts the host, reopens a shard, or fails the next commit.
   void inject_fault();
-  void kill();
-  // Replaces the host after a graceful shutdown. If there is a backup, the next host starts from it.
-  void restart(std::optional<Logs> backup = {});
 
-  const Logs& logs() const { return journal_.logs; }
   lanes::PartitionCounters& counters(std::int32_t number) const { return *counters_.at(number); }
-  lanes::Lane& lane() { return *lane_; }
-  Chance& chance() { return chance_; }
 
   std::vector<lanes::Letter> letters;        // from the dead-letter topic of the source
   std::vector<kafka::RecordCopy> emitted;    // what has reached the sink "out"
@@ -88,31 +79,20 @@ class ForwardWorld {
   shoal_status receive(std::string& notes, const shoal_turn* turn, std::string_view body);
   shoal_status take_note(std::string& notes, const shoal_turn* turn, std::string_view note) const;
   lanes::Message message_to(const std::string& id, const std::string& body) const;
-  bool put(lanes::Message& message);
-  lanes::Clock::time_point deadline() const;
   lanes::Lane::Options lane_options();
-  void start_host();
-  void end_host();
+  void start_host() override;
   void reopen(ShardId shard);
   void void_crashes();
   void spoil_stream_times();
 
   const Options options_;
-  SeededChance chance_{options_.seed};
   shoal_message_type message_{sizeof message_, SHOAL_MESSAGE_TYPE_ACCEPTS_NULL, "", SHOAL_CODEC_BYTES, 0};
   const shoal_entity_type book_ = make_table("book");
   const shoal_entity_type relay_ = make_table("relay");
-  std::int64_t now_ns_ = 3'600'000'000'000;
-  std::int64_t active_ns_ = 0;  // the time of the last note, start or output
-  std::uint64_t process_ = 100;
   std::map<std::int32_t, std::shared_ptr<lanes::PartitionCounters>> counters_;
   std::set<std::string> unstashed_;  // the ids of the entities that stash no more
   std::set<ShardId> recovered_;
   lanes::Catalogue::Entry book_entry_;
-  MemoryTopics topics_;
-  lanes::MemoryJournal journal_;
-  std::optional<MemorySender> sender_;
-  std::unique_ptr<lanes::Lane> lane_;
 };
 
 }  // namespace shoal::sim::forwarding

@@ -1,7 +1,6 @@
 #include "tests/sim/lanes/letters/letter_world.hpp"
 
 #include <fmt/core.h>
-#include <spdlog/spdlog.h>
 
 #include <algorithm>
 
@@ -12,7 +11,6 @@ using lanes::ns_per_ms;
 
 std::uint32_t shard_of(shoal_bytes id, std::uint32_t shards) { return id.data[id.size - 1] % shards; }
 LetterWorld& world_at(void* state) { return *static_cast<LetterWorld*>(state); }
-std::string& notes_at(void* slot) { return *static_cast<std::string*>(slot); }
 
 shoal_message message_to(std::string_view id, std::string_view body) {
   return {sizeof(shoal_message), 0, to_bytes("book"), to_bytes(id), to_bytes("do"),
@@ -23,37 +21,12 @@ shoal_message message_to(std::string_view id, std::string_view body) {
 
 shoal_entity_type LetterWorld::make_table(const char* name) {
   static constexpr shoal_message_type message{sizeof message, 0, "do", SHOAL_CODEC_BYTES, 0};
-  static constexpr shoal_event_type event{sizeof event, 1, "noted", SHOAL_CODEC_BYTES, 0};
-  shoal_entity_type table{};
-  table.name = name;
-  table.slot_size = sizeof(std::string);
-  table.slot_alignment = alignof(std::string);
-  table.state_version = table.message_count = table.event_count = 1;
-  table.messages = &message;
-  table.events = &event;
-  table.construct = [](void*, void* slot, const shoal_turn*) -> shoal_status {
-    new (slot) std::string;
-    return SHOAL_STATUS_OK;
-  };
-  table.destroy = [](void*, void* slot) { std::destroy_at(&notes_at(slot)); };
+  shoal_entity_type table = notes_table(name, message);
   table.receive = [](void* state, void* slot, const shoal_turn* turn, std::uint32_t, shoal_bytes body) {
     return world_at(state).receive(notes_at(slot), turn, to_view(body));
   };
   table.on_reply = [](void* state, void* slot, const shoal_turn* turn, const shoal_reply* reply, auto) {
     return world_at(state).take_note(notes_at(slot), turn, to_view(reply->body));
-  };
-  table.apply = [](void*, void* slot, std::uint32_t, std::uint32_t, shoal_bytes note) -> shoal_status {
-    notes_at(slot) += to_view(note);
-    return SHOAL_STATUS_OK;
-  };
-  table.save = [](void*, const void* slot, const shoal_writer* to) {
-    return to->write(to->state, to_bytes(*static_cast<const std::string*>(slot)));
-  };
-  table.load = [](void*, void* slot, std::uint32_t, const shoal_reader* from) {
-    shoal_bytes state{};
-    const shoal_status status = from->read(from->state, 1'000'000, &state);
-    notes_at(slot) = to_view(state);
-    return status;
   };
   return table;
 }
@@ -90,8 +63,7 @@ shoal_status LetterWorld::take_note(std::string& notes, const shoal_turn* turn, 
   return SHOAL_STATUS_OK;
 }
 
-LetterWorld::LetterWorld(const Options& options) : options_(options) {
-  spdlog::set_level(spdlog::level::off);
+LetterWorld::LetterWorld(const Options& options) : HostSuccession(options.seed), options_(options) {
   journal_.record_bytes_max = 16 * 1024;
   topics_.on_sunk = [this](const SunkRecord& record) {
     active_ns_ = now_ns_;
@@ -109,33 +81,13 @@ void LetterWorld::start_host() {
     journal_.forget_before_last_end(shard);
     for (std::string& record : log.records) plant_bug(record);
   }
-  active_ns_ = now_ns_;
-  is_dead_ = false;
-  sender_.emplace(
-      MemorySender::Options{&topics_, &chance_, false,
-                            [this](std::span<const kafka::DeliveryReport> reports) { lane_->put(reports); }});
   lanes::Lane::Options options;
   options.outputs = {{"out", {}}, {"letters", {}}};
   options.sinks = {"out"};
   if (!options_.retains_letters) options.dead_letter_routes.defaults[journal::type_number("book")] = 1;
-  options.producer = &*sender_;
-  options.make_reader = [this](const lanes::SourcePlan&) -> Result<std::unique_ptr<kafka::PartitionReader>> {
-    return std::unique_ptr<kafka::PartitionReader>(std::make_unique<MemoryReader>(topics_, chance_));
-  };
   options.on_issue = [](const lanes::PartitionEvent&) {};
-  options.host_number = ++process_;
-  options.lease = std::chrono::milliseconds(5);
   options.checkpoint_bytes = 2'048;
-  options.clock.context = this;
-  options.clock.wall = options.clock.steady = [](void* state) { return world_at(state).now_ns_; };
-  options.clock.wait = [](void* state, std::chrono::milliseconds) {
-    LetterWorld& world = world_at(state);
-    world.now_ns_ += (world.now_ns_ - world.active_ns_ < 10 * ns_per_ms ? 1 : 50) * ns_per_ms;
-    world.sender_->go_on();
-  };
-  lane_ = std::make_unique<lanes::Lane>(std::move(options));
-  lane_->use_log(std::make_unique<lanes::MemoryLog>(journal_, [] {}));
-  lane_->connect({lane_.get()});
+  make_lane(std::move(options));
   open(book_, options_.seed % 2 == 1 ? lanes::Durability::events : lanes::Durability::state);
   open(relay_, lanes::Durability::none);
 }
@@ -165,38 +117,9 @@ void LetterWorld::open(const shoal_entity_type& table, lanes::Durability durabil
   SHOAL_ASSERT(lane_->open_source(source).has_value());
 }
 
-void LetterWorld::end_host() {
-  journal_.fails_next = false;
-  lane_->drain();
-  while (lane_->run_once()) continue;
-  lane_.reset();
-}
-
-// Each log keeps a random prefix of its uncommitted records.
-void LetterWorld::kill() {
-  Logs committed = journal_.logs;
-  journal_.holds = true;
-  run_rounds(chance_.below(4));
-  Logs kept = journal_.logs;
-  for (auto& [shard, log] : kept) {
-    const std::size_t sure =
-        std::max<std::size_t>(committed[shard].records.size(), log.epochs.back().first.value - 1);
-    log.records.resize(sure + chance_.below(log.records.size() - sure + 1));
-  }
-  is_dead_ = true;
-  journal_.holds = false;
-  move(std::move(kept));
-}
-
-void LetterWorld::move(std::optional<Logs> backup) {
-  end_host();
-  if (backup) journal_.logs = std::move(*backup);
-  start_host();
-}
-
 void LetterWorld::inject_fault() {
   if (chance_.once_in(2)) return kill();
-  if (chance_.once_in(2)) return move();
+  if (chance_.once_in(2)) return restart();
   journal_.fails_next = true;
 }
 
@@ -237,31 +160,14 @@ void LetterWorld::settle() {
   while (now_ns_ - active_ns_ < 5'000 * ns_per_ms) run_rounds(1);
 }
 
-bool LetterWorld::put(lanes::Message& message) {
-  auto batch = std::make_unique<lanes::MessageBatch>();
-  add(*batch, message);
-  return lane_->put(batch);
-}
-
-lanes::Clock::time_point LetterWorld::deadline() const {
-  return lanes::Clock::time_point(std::chrono::nanoseconds(now_ns_ + 10'000 * ns_per_ms));
-}
-
 std::string LetterWorld::notes_of(const std::string& id) {
-  std::optional<std::string> answer;
   lanes::Message message;
   message.type = journal::type_number("book");
   message.shard = ShardId{shard_of(to_bytes(id), 2)};
   message.id = id;
   message.message = modules::message_number("do");
   message.body = "";
-  message.deadline = deadline();
-  message.on_reply = [&](Result<lanes::Reply> reply) {
-    answer = reply ? reply.value().body : reply.error().message;
-  };
-  SHOAL_ASSERT(put(message));
-  while (!answer) run_rounds(1);
-  return *answer;
+  return ask(std::move(message));
 }
 
 std::vector<lanes::Letter> LetterWorld::letters() const {

@@ -85,7 +85,7 @@ std::string run_seed(std::uint64_t seed, LetterBug bug) {
   for (const std::string& noted : relayed) {
     if (world.notes_of("relayed1").find(noted) == std::string::npos) return "the relay has lost " + noted;
   }
-  world.move();
+  world.restart();
   operate(world, replay, letters);
   for (const auto& [id, notes] : expected) {
     if (const std::string found = world.notes_of(id); found != notes)
@@ -122,7 +122,7 @@ TEST_F(LetterStory, ALetterThatFailsAgainIsReplacedInItsLog) {
   const Letter first = fail("a0", "tell x");
   EXPECT_THAT(world_.apply(check, {first}), ElementsAre(pending));
   EXPECT_THAT(world_.apply(replay, {first, first}), ElementsAre(failed_again, settled));
-  world_.move();
+  world_.restart();
   world_.settle();
   ASSERT_EQ(world_.letters().size(), 1);
   const Letter second = world_.letters().front();
@@ -138,7 +138,7 @@ TEST_F(LetterStory, ALetterFromAfterARestoredBackupIsObsolete) {
   const LetterWorld::Logs backup = world_.logs();
   const Letter after = fail("a0", "y");
   world_.is_broken = false;
-  world_.move(backup);
+  world_.restart(backup);
   world_.settle();
   EXPECT_THAT(world_.apply(replay, {before, after}), ElementsAre(done, obsolete));
   EXPECT_EQ(world_.notes_of("a0"), "y@7 x@7 ");
@@ -148,7 +148,7 @@ TEST_F(LetterStory, AResetMakesEarlierLettersObsolete) {
   const Letter before = fail("a0", "x");
   world_.lane().source_commands().set_paused({""});
   ASSERT_TRUE(world_.lane().source_commands().begin_reset(journal::type_number("book"), ShardId{0}));
-  world_.move();
+  world_.restart();
   EXPECT_THAT(world_.apply(check, {before, fail("a0", "y")}), ElementsAre(obsolete, pending));
 }
 
@@ -169,7 +169,7 @@ TEST_F(LetterStory, OneDiscardTakesManyRequestsAndLogRecords) {
   for (std::size_t i = 0; i < letters.size(); ++i) letters[i].id = lanes::derive_letter_id(std::to_string(i));
   EXPECT_THAT(world_.apply(discard, letters), testing::Each(done));
   world_.settle();
-  world_.move();
+  world_.restart();
   EXPECT_THAT(world_.apply(check, letters), testing::Each(settled));
 }
 
