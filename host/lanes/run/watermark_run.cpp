@@ -14,6 +14,10 @@ namespace {
 constexpr std::int64_t sweep_pause_ns = 5 * ns_per_ms;
 // The pause after a sweep that has logged something. It limits the log's growth, and each stage's latency.
 constexpr std::int64_t logging_sweep_pause_ns = 25 * ns_per_ms;
+// While memory is full and a stash may hold the pipeline, partitions may lead it by this much event time.
+constexpr std::int64_t stash_lead_first_ms = 1'000;
+constexpr std::int64_t stash_doubling_ns = 250 * ns_per_ms;
+constexpr std::int64_t stash_doublings_max = 32;
 
 // Reads the board's table for one epoch. Values from other epochs promise nothing.
 class EpochTable {
@@ -132,10 +136,7 @@ bool WatermarkRun::sweep(std::int64_t now_ns) {
   for (const LaneType& type : ctx_.shards.types()) {
     if (!type.plan.policy.is_timed) continue;
     const TypeView view = view_of(type);
-    ShardWatermarks::Pipeline pipeline{view.pipeline_ms, board_->is_memory_full(now_ns)};
-    // Stashed input holds the watermark, so alignment could pause the very record that unstashes it.
-    if (!pipeline.is_memory_full && board_->has_stash(view.policy.pipeline, now_ns))
-      pipeline.output_ms = INT64_MAX;
+    const ShardWatermarks::Pipeline pipeline = alignment_of(type.name->number, view, now_ns);
     type.for_each_shard([&](Shard& shard) {
       if (!shard.may<Work::upkeep>()) return;
       has_logged |= sweep(view, shard);
@@ -144,6 +145,22 @@ bool WatermarkRun::sweep(std::int64_t now_ns) {
     });
   }
   return has_logged;
+}
+
+// Stashed input holds the watermark, so alignment could pause the very record that unstashes it. If memory is
+// full, the limit rises gradually, so that the partitions that are least ahead resume first.
+ShardWatermarks::Pipeline WatermarkRun::alignment_of(TypeNumber type, const TypeView& view,
+                                                     std::int64_t now_ns) {
+  const bool is_full = board_->is_memory_full(now_ns);
+  const bool has_stash = board_->has_stash(view.policy.pipeline, now_ns);
+  if (!has_stash || !is_full) {
+    stalls_.erase(type);
+    return {has_stash ? INT64_MAX : view.pipeline_ms, is_full};
+  }
+  Stall& stall = stalls_[type];
+  if (stall.pipeline_ms != view.pipeline_ms) stall = {view.pipeline_ms, now_ns};
+  const std::int64_t doublings = std::min((now_ns - stall.since_ns) / stash_doubling_ns, stash_doublings_max);
+  return {view.pipeline_ms + (stash_lead_first_ms << doublings), is_full};
 }
 
 bool WatermarkRun::sweep(const TypeView& view, Shard& shard) {
@@ -241,8 +258,12 @@ void WatermarkRun::publish(std::int64_t now_ns) {
     const ShardWatermarks& own = shard->journal()->watermarks();
     if (shard->journal()->committed() < own.sequence()) return false;
     const auto& budget = ctx_.shards.find(key.first)->plan.policy.row_budget;
-    reports_.push_back({key.first, key.second, own.logged(), budget != nullptr && budget->is_full(),
-                        !shard->input_skips().waiting.stashes().empty()});
+    // The rest of the overdraft is for the turns that run after the unstashing.
+    const bool awaits_unstash =
+        !shard->input_skips().waiting.stashes().empty() &&
+        (budget == nullptr || budget->bytes_used < budget->bytes_max + budget->overdraft_bytes / 2);
+    reports_.push_back(
+        {key.first, key.second, own.logged(), budget != nullptr && budget->is_full(), awaits_unstash});
     return true;
   });
   if (reports_.empty()) return;

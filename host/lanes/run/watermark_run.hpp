@@ -41,10 +41,16 @@ class WatermarkRun {
 
  private:
   struct TypeView;
+  // Since when a pipeline with a stash and full memory has had this watermark.
+  struct Stall {
+    std::int64_t pipeline_ms = INT64_MIN;
+    std::int64_t since_ns = 0;
+  };
 
   bool advance();
   bool sweep(std::int64_t now_ns);
   bool sweep(const TypeView& view, Shard& shard);
+  ShardWatermarks::Pipeline alignment_of(TypeNumber type, const TypeView& view, std::int64_t now_ns);
   TypeView view_of(const LaneType& type);
   void await_counts(const LaneType& type, TypeView& view);
   ShardTimeStatus status_of(const TypeView& view, const Shard& shard) const;
@@ -60,6 +66,7 @@ class WatermarkRun {
   std::vector<ShardKey> unpublished_;  // the shards to report once their watermarks are committed
   std::vector<WatermarkReport> reports_;
   std::map<TypeNumber, GrowthGuard> guards_;
+  std::map<TypeNumber, Stall> stalls_;
   std::int64_t sweep_due_ns_ = 0;
   std::int64_t repeat_due_ns_ = 0;
   bool is_on_ = false;  // the lane has a timed type
