@@ -45,6 +45,8 @@ std::vector<Entry> entries_of(std::string_view section) {
     entry.section = std::string(section.substr(0, header_bytes)).append(rest.substr(0, size));
     rest.remove_prefix(size);
     const lanes::SectionEntry& read = only_entry(entry.section);
+    entry.is_report = read.report.has_value();
+    if (entry.is_report) continue;
     entry.is_credit = read.is_credit;
     entry.kind = read.parts.kind;
     entry.is_awaited = read.parts.reply_to.is_set();

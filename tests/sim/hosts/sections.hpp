@@ -14,6 +14,7 @@ namespace shoal::sim::hosts {
 struct Entry {
   std::string section;  // that has only this entry
   bool is_credit = false;
+  bool is_report = false;  // of watermarks
   lanes::EnvelopeKind kind = lanes::EnvelopeKind::tell;
   bool is_awaited = false;
   bool is_reliable = false;  // a tell
@@ -22,7 +23,7 @@ struct Entry {
   std::string body;
   lanes::DecisionStamp decision = 0;
 
-  bool is(lanes::EnvelopeKind wanted) const { return !is_credit && kind == wanted; }
+  bool is(lanes::EnvelopeKind wanted) const { return !is_credit && !is_report && kind == wanted; }
 };
 
 // Requires: the production code has written it.

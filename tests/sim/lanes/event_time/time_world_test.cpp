@@ -1,0 +1,41 @@
+// Three stages of windows equal a batch calculation, whatever happens to their hosts and messages.
+#include "tests/sim/lanes/event_time/time_world.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "tests/sim/seeds.hpp"
+
+namespace shoal::sim::event_time {
+namespace {
+
+std::set<std::string> expect_no_violation(const TimeOptions& options) {
+  const TimeOutcome outcome = run_time_world(options);
+  EXPECT_TRUE(outcome.violation.empty()) << "seed " << options.seed << ": " << outcome.violation << "\n"
+                                         << TimeRun{options}.plan.text();
+  return outcome.situations;
+}
+
+TEST(TimeWorld, EqualsABatchCalculation) {
+  if (const char* seed = std::getenv("SHOAL_SIM_SEED")) {
+    expect_no_violation({.seed = std::stoull(seed), .traces = true});
+    return;
+  }
+  std::set<std::string> situations;
+  for (const std::uint64_t seed : seed_batch(seed_count({50, 5})))
+    situations.merge(expect_no_violation({seed}));
+  if (is_sanitized) return;
+  EXPECT_THAT(situations, testing::ElementsAre("alignment", "full memory", "gate", "idleness",
+                                               "replaced owner", "standby", "stash"));
+}
+
+// In these, alignment paused the record that would have unstashed the input that held the watermark.
+TEST(TimeWorld, AStashDoesNotDeadlockWithFullMemory) {
+  for (const std::uint64_t seed : {66U, 76U, 168U, 280U})
+    EXPECT_THAT(expect_no_violation({seed}), testing::IsSupersetOf({"stash", "full memory"}));
+}
+
+TEST(TimeWorld, ASeedDeterminesItsRun) { EXPECT_EQ(run_time_world({}), run_time_world({})); }
+
+}  // namespace
+}  // namespace shoal::sim::event_time
