@@ -2,6 +2,7 @@
 // TimeBugs plants a run's bug in one host, without a switch in the product. It alters the records that a lane
 // logs, or the lane's state between two rounds or two Kafka records.
 
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <set>

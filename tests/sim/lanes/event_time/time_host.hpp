@@ -2,6 +2,7 @@
 // TimeHost is one process of a cluster: one or two production lanes with production logs. It also does the
 // work of the shard reconciler and of the source controller. Destroying it is a crash.
 
+#include <cstdint>
 #include <deque>
 #include <map>
 #include <memory>

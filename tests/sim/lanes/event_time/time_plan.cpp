@@ -113,7 +113,7 @@ void TimePlan::sum_windows(const std::vector<std::size_t>& punctual) {
   for (std::size_t stage = 0; stage < stages.size(); ++stage) {
     for (const auto& [window, sum] : sums[stage]) {
       outputs.insert(result_text(stage, window.first, window.second, sum));
-      if (stage + 1 < stages.size()) add(stage + 1, window.first, window.second - 1, passed_on(sum));
+      if (stage + 1 < stages.size()) add(stage + 1, window.first, window.second - 1, next_value(sum));
     }
   }
 }

@@ -32,7 +32,7 @@ inline constexpr std::int64_t faults_end_ms = start_ms + 6'000;
 // What a stage emits for a window.
 std::string result_text(std::size_t stage, std::uint64_t key, std::int64_t end_ms, std::uint64_t sum);
 // What it tells the next stage. The function is not linear, so two halves of a window give another result.
-inline std::uint64_t passed_on(std::uint64_t sum) { return sum * sum % 1'000'003; }
+inline std::uint64_t next_value(std::uint64_t sum) { return sum * sum % 1'000'003; }
 
 // The only topic of the source with the same name.
 struct Topic {
@@ -65,7 +65,7 @@ class TimePlan {
   config::SourceTime time;
   bool forwards;
   bool orders_by_timestamp;  // joins and the gate are on
-  bool asks;                 // a window's result is passed on by the reply to an ask
+  bool asks;                 // a window's result is sent on the reply to an ask
   bool stashes;
   bool has_standbys;
   bool has_kafka_log;

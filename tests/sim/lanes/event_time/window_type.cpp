@@ -60,7 +60,7 @@ WindowType::WindowType(TimeRun& run, TimeBugs& bugs, std::size_t stage)
     return type_at(state).close_window(turn);
   };
   table_.on_reply = [](void* state, void*, const shoal_turn* turn, auto, const shoal_continuation* asked) {
-    type_at(state).pass_on(turn, asked->payload);  // even if the ask has failed
+    type_at(state).tell_next(turn, asked->payload);  // even if the ask has failed
     return type_at(state).end(turn);
   };
 }
@@ -109,14 +109,14 @@ shoal_status WindowType::close_window(const shoal_turn* turn) {
   if (!window) return emit_text(turn, "an alarm without a window");
   check(turn->effects->row_erase(turn, to_bytes(window->key())));
   check(emit_text(turn, result_text(stage_, number_in(turn->entity_id), window->end_ms, window->sum)));
-  const std::string value = std::to_string(passed_on(window->sum));
+  const std::string value = std::to_string(next_value(window->sum));
   if (run_.plan.asks && run_.chance.once_in(3)) {
     shoal_message question = addition(stages.back().name, "9", to_bytes(value));
     question.timeout_ms = 1'000;
     const shoal_continuation continuation{1, 0, to_bytes(value)};
     check(turn->effects->ask(turn, &question, &continuation));
   } else {
-    pass_on(turn, to_bytes(value));
+    tell_next(turn, to_bytes(value));
   }
   if (const auto next = find_window(turn, SHOAL_SEEK_AFTER)) set_alarm(turn, next->end_ms);
   return run_.strikes(100) ? shoal_status{SHOAL_STATUS_FAILED} : end(turn);
@@ -126,7 +126,7 @@ void WindowType::set_alarm(const shoal_turn* turn, std::int64_t window_end_ms) {
   check(turn->effects->set_alarm(turn, window_end_ms - (run_.has(TimeBug::alarm_at_window_end) ? 0 : 1)));
 }
 
-void WindowType::pass_on(const shoal_turn* turn, shoal_bytes value) {
+void WindowType::tell_next(const shoal_turn* turn, shoal_bytes value) {
   if (stage_ + 1 == stages.size()) return;
   const Stage& next = stages.at(stage_ + 1);
   const std::string id = std::to_string(number_in(turn->entity_id) % next.key_count);

@@ -1,7 +1,8 @@
 #pragma once
 // WindowType is the code of one stage's entities on one host. An entity has a row for each open window. Its
-// alarm emits the window's sum and passes it on to the next stage, and erases an entity without windows.
+// alarm emits the window's sum and tells the next stage, and erases an entity without windows.
 
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string_view>
@@ -26,7 +27,7 @@ class WindowType {
   shoal_status close_window(const shoal_turn* turn);
   void add(const shoal_turn* turn, std::uint64_t value);
   void set_alarm(const shoal_turn* turn, std::int64_t window_end_ms);
-  void pass_on(const shoal_turn* turn, shoal_bytes value);
+  void tell_next(const shoal_turn* turn, shoal_bytes value);
   shoal_status end(const shoal_turn* turn);
   void check(shoal_status status);
 
