@@ -107,6 +107,9 @@ shoal_kafka_test(company_topics TIMEOUT 2400)
 set_property(TEST kafka.company_topics PROPERTY ENVIRONMENT SHOAL_BINARY=$<TARGET_FILE:shoal>
              SHOAL_DEPARTURES_MODULE=$<TARGET_FILE:departures>
              SHOAL_EXAMPLE_MODULES=$<TARGET_FILE_DIR:registry>)
+shoal_kafka_test(delays TIMEOUT 1200)
+set_property(TEST kafka.delays PROPERTY ENVIRONMENT
+             SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_DELAYS_MODULE=$<TARGET_FILE:delays>)
 shoal_kafka_test(large_bundle TIMEOUT 900)
 set_property(TEST kafka.large_bundle PROPERTY ENVIRONMENT
              SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_TILL_MODULE=$<TARGET_FILE:till>)
