@@ -55,6 +55,6 @@ file(CONFIGURE OUTPUT aircraft-1.1.cpp CONTENT "${source}" @ONLY)
 shoal_add_module(aircraft-1.1 SOURCES ${CMAKE_CURRENT_BINARY_DIR}/aircraft-1.1.cpp LINKS shoal::json)
 target_link_libraries(aircraft-1.1 PRIVATE shoal_options)
 
-install(TARGETS aircraft aircraft-1.1 airport connected-car http least-load order-lookup shopping-cart
+install(TARGETS aircraft aircraft-1.1 airport connected-car delays http least-load order-lookup shopping-cart
                 stream-patterns topic word-count
         DESTINATION lib/shoal/modules COMPONENT modules)

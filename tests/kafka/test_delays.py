@@ -137,9 +137,9 @@ class Delays(HostCase):
 
         def left():
             pages = "".join(host.get("/metrics")[1] for host in self.hosts)
-            lists = "".join(self.shoal("entity", "list", name, "--states") for name in EXAMPLE["types"])
+            lists = "".join(self.shoal("entity", "list", name) for name in EXAMPLE["types"])
             counts = re.findall(r"^shoal_type_rows\{.* (\d+)$", pages, re.M)
-            return [json.loads(line)["id"] for line in lists.splitlines()], sum(map(int, counts))
+            return lists.split(), sum(map(int, counts))
 
         for sink, expected in self.expected.items():
             self.outputs(sink, len(expected))
