@@ -12,7 +12,7 @@ import shoal_host
 import topics
 from host_case import HostCase
 
-KEYS = int(os.environ.get("SHOAL_ALARM_KEYS", "5000"))
+KEYS = 5_000  # more than a shard reads from the state store at once
 END_MS = 10**9
 
 

@@ -6,6 +6,7 @@ shoal_test(sdk_codec_test LABEL unit
            LINKS shoal::sdk shoal::json shoal::msgpack nlohmann_json::nlohmann_json)
 shoal_test(sdk_context_test LABEL unit
            SOURCES context_test.cpp context_refusals_test.cpp context_module.cpp allocations.cpp
+                   event_time_test.cpp
            LINKS shoal::testkit shoal::json)
 # Its operators new and delete must not be seen where they are used.
 set_source_files_properties(allocations.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

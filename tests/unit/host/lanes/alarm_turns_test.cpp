@@ -2,11 +2,14 @@
 // only timed turns set alarms and pass on their time. Method: fakes, with the watermark set by hand.
 
 #include <functional>
+#include <map>
 #include <memory>
+#include <set>
 #include <string>
 
 #include "host/lanes/run/due_turns.hpp"
 #include "host/lanes/run/entity_details.hpp"
+#include "host/management/api/entities.hpp"
 #include "tests/unit/host/lanes/run/delivery_part.hpp"
 
 namespace shoal::lanes {
@@ -52,7 +55,9 @@ class AlarmTurnsPart : public DeliveryPart {
                                        .body = to_bytes(bytes),
                                        .tell = &mark});
     const Outflow::Turns turns(outflow_);
-    shard().run(ctx_.turn, tell, ForwardedRecord(bytes), nullptr);
+    shard().tells().arrivals().classify(mark);
+    shard().tells().arrivals().taken(mark);
+    ASSERT_TRUE(tells_.run_forwarded(shard(), tell, ForwardedRecord(bytes), nullptr));
   }
   void advance(std::int64_t watermark_ms, std::int64_t for_ms = 0) {
     shard().wakeups().set_watermark(watermark_ms);
