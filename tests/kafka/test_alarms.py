@@ -52,7 +52,8 @@ class Alarms(HostCase):
 
     def expect(self, but=()):
         def lines():
-            unique = {one.headers["shoal-emit-id"]: one.value for one in topics.read(self.bootstrap, self.out)}
+            records = topics.read(self.bootstrap, self.out)
+            unique = {one.headers["shoal-emit-id"]: one.value for one in records}
             return sorted(value.decode() for value in unique.values())
 
         wanted = sorted(f"{key} {start} {n}" for (key, start), n in self.counts.items() if key not in but)
@@ -85,7 +86,7 @@ class Alarms(HostCase):
         self.check_passivated("events")
 
     def test_a_backfill_that_exceeds_the_row_memory(self):
-        # The sparse key's partition is far ahead of the dense one's, and its windows exceed even the overdraft.
+        # The sparse key's partition runs far ahead, and its windows exceed even the overdraft.
         self.prepare(partitions=2, policy={"shards": 1}, memory_limit_bytes=512 << 20, row_memory_percent=1)
         self.send([("a", time * 10) for time in range(100_000)])
         self.send([("d", time * 1_000) for time in range(40_000)], size=5_000)
