@@ -71,7 +71,8 @@ class PartitionWatermarks(HostCase):
     def expect_letters(self, *wanted):
         def read():
             letters = [one.headers for one in topics.read(self.bootstrap, self.letter_topic)]
-            return sorted({(int(one["shoal-source-offset"]), one["shoal-reason"]) for one in letters})
+            found = {(int(one["shoal-source-offset"]), one["shoal-reason"].decode()) for one in letters}
+            return sorted(found)
 
         self.host.wait_equal(list(wanted), read, "the dead letters")
 
@@ -200,10 +201,10 @@ class PartitionWatermarks(HostCase):
         self.addCleanup(self.broker.resume)
         pause = [lambda verb=verb: self.command("source", verb, "in") for verb in ("pause", "resume")]
         for begin, end in ((self.broker.pause, self.broker.resume), pause):
-            self.host.wait(lambda: self.time_of(0).get("is_idle"), "the partition is idle")
+            self.host.wait(lambda: self.time_of(0).get("idle"), "the partition is idle")
             begin()
             began_ms = now_ms()
-            self.host.wait(lambda: not self.time_of(0)["is_idle"], "the partition is not idle", every=0.1)
+            self.host.wait(lambda: not self.time_of(0)["idle"], "the partition is not idle", every=0.1)
             self.assertLess(self.watermark(0), began_ms)
             end()
             self.wait_watermark(0, began_ms)
@@ -225,7 +226,7 @@ class PartitionWatermarks(HostCase):
         self.tables["types.meter"] |= settings
         self.send(0, 0, range(5_000, 5_000 + BACKLOG))
         self.start()
-        self.host.wait(lambda: self.time_of(0).get("is_aligned"), "the partition pauses", 300, every=0.2)
+        self.host.wait(lambda: self.time_of(0).get("aligned"), "the partition pauses", 300, every=0.2)
         self.assertLess(self.host.source()["in_total"], AHEAD_RECORDS_MAX + 1_000)
         # This record is the oldest in event time, and the newest by its Kafka timestamp.
         self.send(1, 2, [2_000, 9_000])
