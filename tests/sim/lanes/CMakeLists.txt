@@ -31,8 +31,9 @@ shoal_test(sim_rows LABEL sim COMPUTES PRECOMPILED lane_tests
 
 shoal_test(sim_event_time LABEL sim TIMEOUT 300 COMPUTES PRECOMPILED lane_tests
            SOURCES ../hosts/host_logs.cpp ../hosts/sections.cpp event_time/time_bugs.cpp
-                   event_time/time_host.cpp event_time/time_plan.cpp event_time/time_world.cpp
-                   event_time/time_world_test.cpp event_time/window_type.cpp memory_topics.cpp
+                   event_time/time_host.cpp event_time/time_plan.cpp event_time/time_reset.cpp
+                   event_time/time_world.cpp event_time/time_world_test.cpp event_time/window_type.cpp
+                   memory_topics.cpp
            ONCE event_time/time_planted_bugs_test.cpp
            LINKS shoal_journal_sim shoal_lanes)
 if(NOT SHOAL_SANITIZER)

@@ -104,6 +104,7 @@ void TimeHost::receive(std::uint64_t from, std::string_view section) {
 
 void TimeHost::step() {
   if (run_.now_ms < paused_until_ms) return;
+  group_->set_paused_sources(run_.paused_sources);
   if (!std::exchange(is_reconciled_, true)) {
     for (const auto& type : types_) {
       for (ShardId shard{0}; shard.value < type->shard_count; ++shard.value) reconcile(*type, shard);

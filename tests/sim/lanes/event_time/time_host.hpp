@@ -36,6 +36,9 @@ class TimeHost {
   bool has(const lanes::ShardKey& key) const { return stays_.contains(key); }
   // Returns null unless the shard is open here, by this decision.
   lanes::Shard* find_open(const lanes::ShardKey& key, std::uint64_t decision);
+  lanes::Lane& lane_of(const lanes::Shard& shard) {
+    return group_->lane(shard.placement().lane_of(shard.id()));
+  }
   // Describes the watermarks of the host's shards and partitions.
   std::string text();
 

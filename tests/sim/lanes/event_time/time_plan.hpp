@@ -27,7 +27,6 @@ inline constexpr std::array<Stage, 3> stages{
     {{"first", 3, 6, 400}, {"second", 2, 4, 400}, {"third", 1, 1, 800}}};
 
 inline constexpr std::int64_t start_ms = 1'000'000;
-inline constexpr std::int64_t faults_end_ms = start_ms + 6'000;
 
 // What a stage emits for a window.
 std::string result_text(std::size_t stage, std::uint64_t key, std::int64_t end_ms, std::uint64_t sum);

@@ -48,6 +48,7 @@ struct TimeOptions {
   std::uint64_t seed = 1;
   TimeBug bug = TimeBug::none;
   bool traces = false;
+  bool resets = false;  // the pipeline is reset in the middle; requires a plan without stashes
 };
 
 struct TimeRun {
@@ -66,6 +67,8 @@ struct TimeRun {
   SeededChance chance{options.seed};
   const TimePlan plan{chance};
   std::int64_t now_ms = start_ms;
+  std::int64_t faults_end_ms = start_ms + 6'000;
+  std::set<std::string> paused_sources{};
   MemoryTopics topics{};
   std::set<std::size_t> seen_inputs{};  // the indexes of those that an entity has got, on any host
   std::set<std::string> situations{};   // the rare situations that the run has reached

@@ -7,6 +7,7 @@
 #include "host/lanes/turns/letter.hpp"
 #include "tests/sim/hosts/sections.hpp"
 #include "tests/sim/lanes/event_time/time_host.hpp"
+#include "tests/sim/lanes/event_time/time_reset.hpp"
 
 namespace shoal::sim::event_time {
 namespace {
@@ -54,6 +55,8 @@ class TimeWorld {
     bool has_opened = false;
   };
 
+  void run_until(std::int64_t time_ms);
+  void reset();
   void step();
   void produce();
   void inject_fault();
@@ -98,12 +101,40 @@ TimeWorld::TimeWorld(const TimeOptions& options) : run_{options} {
 }
 
 TimeOutcome TimeWorld::run() {
-  while (run_.now_ms < faults_end_ms && run_.violation.empty()) step();
+  if (run_.options.resets) reset();
+  run_until(run_.faults_end_ms);
   for (const auto& host : hosts_) host->logs().heal();
   settle();
   for (auto& host : hosts_) replace(host);  // nothing may come back from the logs
   settle();
   return {run_.violation, run_.situations, run_.now_ms};
+}
+
+void TimeWorld::run_until(std::int64_t time_ms) {
+  while (run_.now_ms < time_ms && run_.violation.empty()) step();
+}
+
+void TimeWorld::reset() {
+  run_until(run_.plan.growth_ms + draw_ms(run_.chance, 2'000));
+  run_.faults_end_ms = run_.now_ms + 10'000;
+  for (const Topic& topic : run_.plan.topics) run_.paused_sources.insert(topic.name);
+  TimeReset steps(run_, shards_.size());
+  while (!steps.has_ended() && run_.violation.empty()) {
+    step();
+    for (const Assignment& shard : shards_) {
+      const lanes::Shard* open = find_open(shard);
+      if (open != nullptr && run_.chance.once_in(4))
+        steps.visit(find_host(shard.host)->lane_of(*open), shard.key);
+    }
+    if (run_.now_ms > run_.faults_end_ms + stuck_after_ms)
+      run_.breach("the reset is stuck: " + steps.obstacle());
+  }
+  missing_ = run_.plan.outputs;
+  // The dead letter of a record whose key is in another shard gets the same id again.
+  std::erase_if(outputs_,
+                [](const auto& output) { return lanes::parse_letter_id(output.first).has_value(); });
+  run_.paused_sources.clear();
+  run_.faults_end_ms = run_.now_ms + 3'000;
 }
 
 void TimeWorld::step() {
@@ -217,7 +248,8 @@ void TimeWorld::check_recovery(Assignment& shard) {
     std::vector<journal::Watermarks> published = host->board().table()[shard.key.first];
     published.resize(stages[shard.stage].shard_count);
     const journal::Watermarks& known = published[shard.key.second.value];
-    if (own.partitions_ms < known.partitions_ms || own.input_ms < known.input_ms ||
+    if (own.epoch > known.epoch) continue;
+    if (own.epoch < known.epoch || own.partitions_ms < known.partitions_ms || own.input_ms < known.input_ms ||
         own.output_ms < known.output_ms)
       run_.breach("a recovery has lowered a published watermark");
   }

@@ -29,6 +29,16 @@ TEST(TimeWorld, EqualsABatchCalculation) {
                                                "replaced owner", "standby", "stash"));
 }
 
+TEST(TimeWorld, GivesAllOutputsAgainAfterAReset) {
+  if (const char* seed = std::getenv("SHOAL_SIM_SEED")) {
+    expect_no_violation({.seed = std::stoull(seed), .traces = true, .resets = true});
+    return;
+  }
+  for (const std::uint64_t seed : seed_batch(seed_count({20, 3}))) {
+    if (!TimeRun{{seed}}.plan.stashes) expect_no_violation({.seed = seed, .resets = true});
+  }
+}
+
 // In these, alignment paused the record that would have unstashed the input that held the watermark.
 TEST(TimeWorld, AStashDoesNotDeadlockWithFullMemory) {
   for (const std::uint64_t seed : {66U, 76U, 168U, 280U})
