@@ -3,7 +3,7 @@
     bench.py --build DIR [GROUP] [--json FILE] [--long] [--row ID]… [--runs N] [--against DIR]
 
 Groups: apply, cluster, dashboard, ingress, jobs, journal, kafka, large, local, repair, replicas, sharding,
-strategies, streams, swap.
+strategies, streams, swap, windows.
 The figures are medians; no speed fails a run. The JSON is an array of {id, value, unit, floor, ratio,
 command}; the ratio is value by floor, over variants of a row (1 and 2 lanes) the worst counts.
 """
@@ -34,6 +34,7 @@ import shoal_host  # noqa: E402
 import strategy_rows  # noqa: E402
 import stream_rows  # noqa: E402
 import swap_rows  # noqa: E402
+import window_rows  # noqa: E402
 
 GROUPS = {
     "apply": apply_rows.measure,
@@ -51,6 +52,7 @@ GROUPS = {
     "strategies": strategy_rows.measure,
     "streams": stream_rows.measure,
     "swap": swap_rows.measure,
+    "windows": window_rows.measure,
 }
 # The rows that can run alone.
 SINGLE_ROWS = {
@@ -66,6 +68,7 @@ SINGLE_ROWS = {
     "strategies": strategy_rows.ROWS,
     "streams": stream_rows.ROWS,
     "swap": swap_rows.ROWS,
+    "windows": window_rows.ROWS,
 }
 
 
