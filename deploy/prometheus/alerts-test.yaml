@@ -99,6 +99,10 @@ tests:
         values: _x14 270+60x26
       - series: 'shoal_partition_lag_seconds{job="shoal",host="h1",topic="flights",partition="3"}'
         values: 30x40
+      - series: 'shoal_partition_lag_seconds{job="shoal",host="h1",topic="flights",partition="4"}'
+        values: 900x40
+      - series: 'shoal_partition_aligned{job="shoal",host="h1",topic="flights",partition="4"}'
+        values: 1x40
     alert_rule_test:
       - {alertname: ShoalPartitionLate, eval_time: 3m}
       - {alertname: ShoalPartitionLate, eval_time: 15m}
@@ -284,3 +288,48 @@ tests:
             exp_annotations:
               summary: "The certificate of h1 expires within 14 days."
               command: shoal why h1
+
+  - interval: 1m
+    input_series:
+      - series: 'shoal_type_watermark_stuck{job="shoal",host="h1",type="driver"}'
+        values: 0 1 0x8 1x30
+    alert_rule_test:
+      - {alertname: ShoalWatermarkStuck, eval_time: 3m}
+      - {alertname: ShoalWatermarkStuck, eval_time: 12m}
+      - alertname: ShoalWatermarkStuck
+        eval_time: 13m
+        exp_alerts:
+          - exp_labels: {job: shoal, type: driver, severity: critical}
+            exp_annotations:
+              summary: "The watermark of the type driver is stuck, so its windows do not close."
+              command: shoal why driver
+
+  - interval: 1m
+    input_series:
+      - series: 'shoal_source_late_records_total{job="shoal",host="h1",source="fares",type="driver"}'
+        values: 7 7 0x8 3x30
+    alert_rule_test:
+      - {alertname: ShoalRecordsLate, eval_time: 3m}
+      - {alertname: ShoalRecordsLate, eval_time: 10m}
+      - alertname: ShoalRecordsLate
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: {job: shoal, source: fares, type: driver, severity: warning}
+            exp_annotations:
+              summary: "Records of the source fares have arrived below the watermark."
+              command: shoal why driver
+
+  - interval: 1m
+    input_series:
+      - series: 'shoal_source_future_records_total{job="shoal",host="h1",source="fares",type="driver"}'
+        values: 7 7 0x8 3x30
+    alert_rule_test:
+      - {alertname: ShoalRecordsFromFuture, eval_time: 3m}
+      - {alertname: ShoalRecordsFromFuture, eval_time: 10m}
+      - alertname: ShoalRecordsFromFuture
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: {job: shoal, source: fares, type: driver, severity: warning}
+            exp_annotations:
+              summary: "Records of the source fares have event times in the future."
+              command: shoal why driver

@@ -47,8 +47,9 @@ groups:
           summary: "The cluster reports the error {{ $labels.code }}."
           command: "shoal why"
 
+      # A partition that alignment pauses is ahead in event time, and waits on purpose.
       - alert: ShoalPartitionLate
-        expr: max by (job, topic, partition) (shoal_partition_lag_seconds) > 60
+        expr: max by (job, topic, partition) (shoal_partition_lag_seconds unless shoal_partition_aligned == 1) > 60
         for: 5m
         labels:
           severity: critical
@@ -148,3 +149,28 @@ groups:
         annotations:
           summary: "The certificate of {{ $labels.host }} expires within 14 days."
           command: "shoal why {{ $labels.host }}"
+
+      - alert: ShoalWatermarkStuck
+        expr: max by (job, type) (shoal_type_watermark_stuck) > 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The watermark of the type {{ $labels.type }} is stuck, so its windows do not close."
+          command: "shoal why {{ $labels.type }}"
+
+      - alert: ShoalRecordsLate
+        expr: sum by (job, source, type) (increase(shoal_source_late_records_total[10m])) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "Records of the source {{ $labels.source }} have arrived below the watermark."
+          command: "shoal why {{ $labels.type }}"
+
+      - alert: ShoalRecordsFromFuture
+        expr: sum by (job, source, type) (increase(shoal_source_future_records_total[10m])) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "Records of the source {{ $labels.source }} have event times in the future."
+          command: "shoal why {{ $labels.type }}"

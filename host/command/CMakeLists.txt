@@ -10,6 +10,7 @@ shoal_library(shoal_command_text
     output/cluster_text.cpp
     output/edit_text.cpp
     output/entity_text.cpp
+    output/event_time_text.cpp
     output/json_line.cpp
     output/json_table.cpp
     output/letter_text.cpp

@@ -2,6 +2,7 @@
 
 #include "host/command/command_line.hpp"
 #include "host/command/command_options.hpp"
+#include "host/command/output/event_time_text.hpp"
 #include "host/command/output/status_text.hpp"
 #include "host/management/api/health.hpp"
 #include "host/process/exit_code.hpp"
@@ -17,8 +18,9 @@ void add_status_command(const Command& root) {
     return show(watch, client.format, [&]() -> Result<Frame> {
       SHOAL_TRY(reply, client.call(endpoints::show_status, {}));
       const auto status = nlohmann::ordered_json::parse(reply.json, nullptr, false);
-      return client.in_format(
-          {status_text(status), is_healthy(status) ? process::exit_ok : process::exit_unhealthy}, reply.json);
+      const std::string text = status_text(status) + event_time_tables(reply.value.event_time);
+      return client.in_format({text, is_healthy(status) ? process::exit_ok : process::exit_unhealthy},
+                              reply.json);
     });
   });
 }

@@ -26,6 +26,8 @@ shoal_library(shoal_control PRECOMPILED lanes
     health/rejection_monitor.cpp
     health/slow_commits.cpp
     health/turn_sampler.cpp
+    health/watermark_cause.cpp
+    health/watermark_monitor.cpp
     http_ports.cpp
     letters/letter_access.cpp
     letters/letter_places.cpp

@@ -5,6 +5,7 @@ const short = new Intl.NumberFormat("en", { notation: "compact", maximumSignific
 const clock = new Intl.DateTimeFormat("en-GB", { timeStyle: "medium" });
 const calendar = new Intl.DateTimeFormat("en-GB", { dateStyle: "full" });
 const shortDate = new Intl.DateTimeFormat("en-GB", { day: "numeric", month: "short" });
+const dateAndTime = new Intl.DateTimeFormat("en-GB", { dateStyle: "medium", timeStyle: "medium" });
 
 export const count = (number) => (number >= 1e6 ? short : whole).format(number);
 export const rate = (number, unit = "") =>
@@ -12,6 +13,7 @@ export const rate = (number, unit = "") =>
 export const plural = (number, one, many = `${one}s`) => `${count(number)} ${number === 1 ? one : many}`;
 export const time = (ms) => clock.format(ms);
 export const day = (ms) => calendar.format(ms);
+export const instant = (ms) => dateAndTime.format(ms);
 // The time, with its date unless that is today.
 export const moment = (ms) => (day(ms) === day(Date.now()) ? "" : `${shortDate.format(ms)}, `) + time(ms);
 

@@ -19,6 +19,7 @@ shoal_library(shoal_management_routes
     api/pending_letters.cpp
     api/endpoint.cpp
     api/entities.cpp
+    api/event_time.cpp
     api/fields.cpp
     api/health.cpp
     api/health_issue.cpp

@@ -85,7 +85,7 @@ class WindowRuns(Runs):
             with self.job_host("stages", topic, out, lateness="0s", idle_after="never") as host:
                 host.start_ready()
                 for hour in range(CLOSINGS + 1):
-                    time.sleep(random.uniform(0.05, 0.15))  # the rounds must not fall in step with the ticks
+                    producer.poll(random.uniform(0.05, 0.15))  # keeps the rounds out of step with the ticks
                     began = time.perf_counter()
                     for key in keys:
                         producer.produce(topic, event(START_MS + hour * HOUR_MS), key)

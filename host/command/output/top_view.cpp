@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "host/command/output/event_time_text.hpp"
 #include "host/command/output/text_table.hpp"
 
 namespace shoal::command {
@@ -89,7 +90,8 @@ std::string pipeline_tables(const Overview& overview) {
   Rows sinks{{"SINK", "TOPIC", "EMITTED/S"}};
   for (const management::SinkActivity& sink : overview.sinks)
     sinks.push_back({sink.name, sink.topic, rate_text(sink.emitted)});
-  return table_below(sources) + table_below(types) + table_below(sinks);
+  return table_below(sources) + table_below(types) + table_below(sinks) +
+         event_time_tables(overview.event_time);
 }
 
 Rows host_rows(const Overview& overview) {

@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <string>
 
+#include "host/command/output/event_time_text.hpp"
 #include "host/command/output/text_table.hpp"
 #include "host/management/api/issue_text.hpp"
 #include "host/process/exit_code.hpp"
@@ -58,6 +59,7 @@ Frame why_frame(const management::Why& why) {
                           cell(member.reason));
   add(silent);
   add(facts_block(why.facts));
+  text += event_time_tables(why.event_time);
   return {text, why.issues.empty() && why.unanswered.empty() ? process::exit_ok : process::exit_unhealthy};
 }
 

@@ -9,6 +9,7 @@
 #include <set>
 #include <utility>
 
+#include "host/config/pipelines.hpp"
 #include "host/config/suggestion.hpp"
 #include "host/config/type_settings.hpp"
 #include "host/control/api/parked_entities.hpp"
@@ -46,6 +47,16 @@ std::string backlog_text(const LagMonitor::PartitionReport& report) {
                      report.lag_records == 1 ? "" : "s");
 }
 
+std::string event_time_text(const LagMonitor::PartitionReport& report) {
+  if (!report.time.is_on()) return "";
+  const lanes::PartitionCounters& counters = *report.counters;
+  const std::int64_t watermark_ms = counters.watermark_ms;
+  return fmt::format(", watermark {}, disorder {} ms{}{}",
+                     watermark_ms < 0 ? "none" : management::utc_text(watermark_ms),
+                     counters.disorder_max_ms.load(), counters.is_idle ? ", idle" : "",
+                     counters.blocker == lanes::Blocker::aligned ? ", paused by alignment" : "");
+}
+
 std::string host_text(const management::Status& status) {
   std::uint32_t shards = 0;
   for (const management::TypeStatus& type : status.types) shards += type.shards_here;
@@ -77,7 +88,21 @@ void add_forwarding(const management::Status& status, std::string_view type, Why
 
 template <class Predicate>
 void add_issues_if(const management::Status& status, Why& why, Predicate affects) {
-  std::ranges::copy_if(status.issues, std::back_inserter(why.issues), affects);
+  std::ranges::copy_if(status.issues, std::back_inserter(why.issues), [&](const HealthIssue& issue) {
+    const bool is_of_pipeline =
+        std::ranges::count(why.event_time.types, issue.type, &management::WatermarkStatus::type) > 0;
+    return affects(issue) || (is_of_pipeline && issue.code.starts_with("watermark_"));
+  });
+}
+
+// A watermark delays the windows downstream of it, and through alignment the rest of its pipeline.
+management::EventTimeStatus part_of(management::EventTimeStatus all, const config::Pipeline& pipeline) {
+  const auto is_unconnected = [&](const auto& one) {
+    return !std::ranges::binary_search(pipeline.types, one.type);
+  };
+  std::erase_if(all.types, is_unconnected);
+  std::erase_if(all.sources, is_unconnected);
+  return all;
 }
 
 }  // namespace
@@ -108,6 +133,9 @@ void Explainer::explain(const std::string& about, const management::Status& stat
   if (!resolved) return done(resolved.error());
   const Subject& subject = resolved.value();
   Why why{about, subject.kind};
+  why.event_time = subject.kind == Kind::cluster
+                       ? status.event_time
+                       : part_of(status.event_time, pipeline_of(*options_.config->get(), subject.type));
   if (subject.kind == Kind::cluster) {
     why.issues = status.issues;
     why.facts.push_back({status.node, host_text(status)});
@@ -278,7 +306,7 @@ bool Explainer::explain_shard(const Subject& shard, const management::Status& st
   });
   for (const auto reports = options_.lag->partitions(); const auto& report : *reports) {
     if (report.is_read_here && report.type == shard.type && report.shard == shard.shard)
-      why.facts.push_back({partition_name(report), backlog_text(report)});
+      why.facts.push_back({partition_name(report), backlog_text(report) + event_time_text(report)});
   }
   for (const management::SourceStatus& source : status.sources) {
     if (is_here && source.type == shard.type) why.facts.push_back({"source " + source.name, source.state});

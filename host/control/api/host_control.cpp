@@ -58,6 +58,7 @@ void HostControl::poll(ForeignTypes::Clock::time_point now) {
   activity_.poll();
   if (!has_been_ready_) health();  // notices the end of startup even if nobody probes the host
   lag_.poll(shards_.view().get(), process::steady_ms(), process::unix_ms());
+  watermarks_.poll(shards_.view().get(), process::steady_ms());
   for (std::uint32_t index = 0; index < options_.lanes->count(); ++index) {
     const std::uint64_t delay_ms = options_.lanes->lane(LaneIndex{index}).counters().log_delay_ms;
     slow_commits_.add({LaneIndex{index}, static_cast<std::int64_t>(delay_ms), process::steady_ms()});
@@ -111,6 +112,7 @@ std::vector<Check> HostControl::health() {
   if (Check types = check_suspensions(*options_.crashes, *options_.types); !types.ok)
     checks.push_back(std::move(types));
   if (Check breakers = rejections_.check_breakers(); !breakers.ok) checks.push_back(std::move(breakers));
+  if (Check watermarks = watermarks_.check(); !watermarks.ok) checks.push_back(std::move(watermarks));
   options_.replicas->add_check(checks);
   options_.ports->add_check(checks);
   if (options_.credentials != nullptr) checks.push_back(options_.credentials->check());
@@ -129,6 +131,7 @@ std::vector<management::HealthIssue> HostControl::issues(const std::vector<Check
   for (const Check& check : checks) all.insert(all.end(), check.issues.begin(), check.issues.end());
   for (const auto& type : options_.types->all()) add_type_warnings(*type, all);
   rejections_.add_warnings(all);
+  watermarks_.add_warnings(all);
   add_crash_warnings(*options_.crashes->list(), *options_.types, process::unix_ms(), all);
   if (const auto commit_ms = slow_commits_.recent_ms(process::steady_ms()))
     add_slow_journal_warnings(*options_.types, *commit_ms, all);

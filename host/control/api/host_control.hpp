@@ -33,6 +33,7 @@
 #include "host/control/health/lag_monitor.hpp"
 #include "host/control/health/rejection_monitor.hpp"
 #include "host/control/health/slow_commits.hpp"
+#include "host/control/health/watermark_monitor.hpp"
 #include "host/control/http_ports.hpp"
 #include "host/control/letters/letter_requests.hpp"
 #include "host/control/loading/module_loading.hpp"
@@ -168,6 +169,8 @@ class HostControl : public management::HostApi {
   ShardDirectory shards_{{options_.config, options_.lanes, options_.types, options_.loading,
                           options_.sharding, &issue_log_, options_.use_strategy}};
   LagMonitor lag_{{options_.config, options_.lanes, options_.types, options_.sources, options_.outputs}};
+  WatermarkMonitor watermarks_{
+      {options_.config, options_.lanes, options_.types, &lag_, options_.dead_letters}};
   RejectionMonitor rejections_{{options_.config->get()->node.name, options_.types, options_.dead_letters}};
   SlowCommits slow_commits_{options_.lanes->count()};
   Explainer explainer_{{options_.config, options_.lanes, options_.types, &shards_, &lag_}};

@@ -111,6 +111,7 @@ management::Status HostControl::status() {
   if (options_.traces != nullptr) status.tracing = options_.traces->status();
   if (options_.sources != nullptr) status.sources = options_.sources->status();
   lag_.add_status(status.sources);
+  status.event_time = watermarks_.status();
   status.sinks = sink_status();
   status.record_latency = latency();
   status.lanes = lane_status();

@@ -20,35 +20,6 @@ namespace {
 
 constexpr std::int64_t turn_sample_interval_ms = 40;
 
-struct ShardCondition {
-  LagEvidence::ShardState state = LagEvidence::ShardState::settled;
-  std::string detail{};
-};
-
-ShardCondition condition_of(const host_sharding::ShardingView& view, const lanes::OpenType& type,
-                            ShardId shard) {
-  using State = LagEvidence::ShardState;
-  const sharding::TypeNumber number{type.number.value};
-  const sharding::HomeTable::Type* of = view.table->find(number);
-  if (of == nullptr || shard.value >= of->homes.size()) return {};
-  const sharding::Home& home = of->homes[shard.value];
-  if (!home.owner.exists())
-    return {State::unassigned, "has no home" + (home.text.empty() ? "" : ": " + home.text)};
-  const auto* owner = view.find(home.owner.member);
-  if (owner == nullptr) return {State::unassigned, "is assigned to a former member"};
-  if (owner->presence != sharding::Presence::reachable)
-    return {State::unassigned, fmt::format("is assigned to {}, which is unreachable", owner->name)};
-  if (home.former.exists()) {
-    const auto* former = view.find(home.former.member);
-    return {State::moving, fmt::format("is moving to {}, and {} has not released it yet", owner->name,
-                                       former == nullptr ? "a former member" : former->name)};
-  }
-  const auto here = view.shards.find({number, shard});
-  const bool is_open = here != view.shards.end() && here->second.phase == sharding::Phase::open;
-  if (owner->uid != view.self || is_open) return {};
-  return {State::moving, fmt::format("has moved to {}, and is not open yet", owner->name)};
-}
-
 // The consumer's high watermark is only a fallback. It is stale while fetches or the lane hang, and includes
 // the records of open transactions, which cannot be read yet.
 PartitionLag::Sample sample_counters(lanes::PartitionCounters& counters, std::int64_t unix_ms) {
@@ -71,6 +42,12 @@ PartitionLag::Sample sample_counters(lanes::PartitionCounters& counters, std::in
   return sample;
 }
 
+management::PartitionTimeStatus time_status_of(const lanes::PartitionCounters& counters) {
+  const std::int64_t watermark_ms = counters.watermark_ms;
+  return {watermark_ms < 0 ? std::nullopt : std::optional(watermark_ms), counters.disorder_max_ms,
+          counters.is_idle, counters.blocker == lanes::Blocker::aligned};
+}
+
 std::string fullest_output(const sources::OutputTopics& outputs, const lanes::LaneCounters& counters) {
   std::string topic;
   std::uint64_t most = 0;
@@ -87,6 +64,30 @@ std::string fullest_output(const sources::OutputTopics& outputs, const lanes::La
 }
 
 }  // namespace
+
+ShardCondition condition_of(const host_sharding::ShardingView* view, lanes::TypeNumber type, ShardId shard) {
+  using State = LagEvidence::ShardState;
+  if (view == nullptr) return {};
+  const sharding::TypeNumber number{type.value};
+  const sharding::HomeTable::Type* of = view->table->find(number);
+  if (of == nullptr || shard.value >= of->homes.size()) return {};
+  const sharding::Home& home = of->homes[shard.value];
+  if (!home.owner.exists())
+    return {State::unassigned, "has no home" + (home.text.empty() ? "" : ": " + home.text)};
+  const auto* owner = view->find(home.owner.member);
+  if (owner == nullptr) return {State::unassigned, "is assigned to a former member"};
+  if (owner->presence != sharding::Presence::reachable)
+    return {State::unassigned, fmt::format("is assigned to {}, which is unreachable", owner->name)};
+  if (home.former.exists()) {
+    const auto* former = view->find(home.former.member);
+    return {State::moving, fmt::format("is moving to {}, and {} has not released it yet", owner->name,
+                                       former == nullptr ? "a former member" : former->name)};
+  }
+  const auto here = view->shards.find({number, shard});
+  const bool is_open = here != view->shards.end() && here->second.phase == sharding::Phase::open;
+  if (owner->uid != view->self || is_open) return {.is_elsewhere = owner->uid != view->self};
+  return {State::moving, fmt::format("has moved to {}, and is not open yet", owner->name)};
+}
 
 LagMonitor::LagMonitor(Options options) : options_(options) {
   for (std::uint32_t lane = 0; lane < options_.lanes->count(); ++lane)
@@ -140,17 +141,16 @@ void LagMonitor::sample_source(lanes::SourceIndex source, Round& round, Reports&
     lags_.insert(round.earlier_lags.extract(plan.counters));
     PartitionLag& lag = lags_.try_emplace(plan.counters, warning_ms).first->second;
     const ShardId shard = type->placement->shard_of(plan.partition);
-    ShardCondition condition =
-        round.view == nullptr ? ShardCondition{} : condition_of(*round.view, *type, shard);
+    ShardCondition condition = condition_of(round.view, type->number, shard);
     PartitionLag::Sample sample = sample_counters(*plan.counters, round.unix_ms);
     sample.now_ms = round.now_ms;
     sample.is_unserved = condition.state != LagEvidence::ShardState::settled;
     sample.is_paused = is_paused || (sample.is_paused && !sample.is_unserved);
     lag.add(sample);
     LagEvidence evidence = lag.evidence();
-    PartitionReport& report = reports.emplace_back(
-        PartitionReport{settings->name, type->name, plan.topic, plan.partition.value, shard.value,
-                        sample.next.has_value(), evidence.lag_ms, evidence.lag_records});
+    PartitionReport& report = reports.emplace_back(PartitionReport{
+        settings->name, type->name, plan.topic, plan.partition.value, shard.value, sample.next.has_value(),
+        evidence.lag_ms, evidence.lag_records, plan.counters, settings->time});
     if (!lag.late_since_ms()) continue;
     evidence.partition = sources::name_of(plan.topic, plan.partition);
     evidence.type = type->name;
@@ -230,15 +230,18 @@ std::vector<management::HealthIssue> LagMonitor::issues() const {
 
 void LagMonitor::add_status(std::vector<management::SourceStatus>& sources) const {
   const auto reports = partitions();
-  std::map<std::tuple<std::string_view, std::string_view, std::int32_t>, std::int64_t> lags_ms;
+  std::map<std::tuple<std::string_view, std::string_view, std::int32_t>, const PartitionReport*> read_here;
   for (const PartitionReport& report : *reports) {
-    if (report.is_read_here) lags_ms[{report.source, report.topic, report.partition}] = report.lag_ms;
+    if (report.is_read_here) read_here[{report.source, report.topic, report.partition}] = &report;
   }
   for (management::SourceStatus& source : sources) {
     for (management::PartitionStatus& partition : source.partitions) {
-      const auto found = lags_ms.find({source.name, partition.topic, partition.partition});
+      const auto found = read_here.find({source.name, partition.topic, partition.partition});
       if (partition.lag)
-        partition.lag_seconds = found == lags_ms.end() ? 0 : static_cast<double>(found->second) / 1'000;
+        partition.lag_seconds =
+            found == read_here.end() ? 0 : static_cast<double>(found->second->lag_ms) / 1'000;
+      if (found != read_here.end() && found->second->time.is_on())
+        partition.event_time = time_status_of(*found->second->counters);
     }
   }
 }

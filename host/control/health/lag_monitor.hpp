@@ -22,6 +22,15 @@
 
 namespace shoal::control {
 
+struct ShardCondition {
+  LagEvidence::ShardState state = LagEvidence::ShardState::settled;
+  std::string detail{};       // see LagEvidence::shard_detail
+  bool is_elsewhere = false;  // it is settled on another host
+};
+
+// `view` is null on a standalone host.
+ShardCondition condition_of(const host_sharding::ShardingView* view, lanes::TypeNumber type, ShardId shard);
+
 class LagMonitor {
  public:
   // A host reports only this many late partitions, those with the most lag.
@@ -43,6 +52,8 @@ class LagMonitor {
     bool is_read_here = false;
     std::int64_t lag_ms = 0;
     std::int64_t lag_records = 0;
+    std::shared_ptr<const lanes::PartitionCounters> counters{};
+    config::SourceTime time{};
     std::shared_ptr<const management::HealthIssue> issue{};  // null unless the partition is late
   };
   using Reports = std::vector<PartitionReport>;
@@ -55,7 +66,7 @@ class LagMonitor {
   // Returns the partitions of all hosts, as of the last half second. The result is never null.
   std::shared_ptr<const Reports> partitions() const;
   std::vector<management::HealthIssue> issues() const;
-  // Fills `lag_seconds` of the partitions.
+  // Fills `lag_seconds` and `event_time` of the partitions.
   void add_status(std::vector<management::SourceStatus>& sources) const;
 
   // These two functions cover the last `evidence_window_ms`. A type without a pool has an empty profile.

@@ -4,6 +4,7 @@ import { useSeries } from "../cluster.js";
 import { count, duration, latency, plural, rate } from "../format.js";
 import { card, note, switcher } from "../parts/blocks.js";
 import "../parts/chart.js";
+import { eventTimeCard } from "../parts/event_time.js";
 import { icon } from "../parts/icons.js";
 import { briefIssue, unansweredItem } from "../parts/issues.js";
 import { pipeline } from "../parts/pipeline.js";
@@ -77,6 +78,7 @@ export const overviewView = {
     return html`${headline(overview, error)} ${worstIssues(overview)}
       <div class="totals">${totals(overview)}</div>
       ${card("Pipeline", isEmpty ? note("No module with an entity type is loaded.") : pipeline(overview))}
+      ${eventTimeCard(overview.event_time)}
       ${card(
         "Hosts and shards",
         shardMap(overview, loaded.get("by"), loaded.get("host")),

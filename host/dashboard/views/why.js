@@ -3,6 +3,7 @@
 import { path, use } from "../api.js";
 import { count, decodedId, duration, entityWords, moment, quoted, work } from "../format.js";
 import { badge, card, commands, json, loaded, note, table } from "../parts/blocks.js";
+import { eventTimeCard } from "../parts/event_time.js";
 import { eventList } from "../parts/events.js";
 import { icon } from "../parts/icons.js";
 import { fullIssue, unansweredItem } from "../parts/issues.js";
@@ -174,7 +175,7 @@ function explanation(why, overview) {
               : nothing
           }
         </ul>
-        ${cards}
+        ${eventTimeCard(why.event_time)} ${cards}
       </div>
       <div class="stack">
         ${why.facts.length > 0 ? card("Facts", factList(why, overview)) : nothing}

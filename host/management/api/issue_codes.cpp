@@ -50,6 +50,22 @@ constexpr IssueCode all_issue_codes[] = {
     {.code = "join_waiting",
      .next_step = "check the shard's other partitions, in this topic or a joined one",
      .command = "shoal why {type}"},
+    // Event time. The other texts come from host/control/health/watermark_monitor.cpp.
+    {.code = "watermark_stuck"},
+    {.code = "watermark_waiting"},
+    {.code = "alignment_stuck", .next_step = "remove what holds that watermark"},
+    {.code = "late_records",
+     .next_step =
+         "raise the source's lateness to the disorder, or its idle_after if a producer was down; the "
+         "late records are dead letters",
+     .command = "shoal dead-letters --type {type} --reason late"},
+    {.code = "no_time_records",
+     .cause = "their time is missing or negative, so they are dead letters",
+     .next_step = "fix the producer, or the message's event_time()",
+     .command = "shoal dead-letters --type {type} --reason no_time"},
+    {.code = "future_records",
+     .cause = "their time is over a minute ahead of the clock, so they run but do not advance the watermark",
+     .next_step = "check the clocks of the producer and this host, and that the times are in milliseconds"},
     // Entities and modules.
     {.code = "pool_stuck",
      .cause = "the turns wait for something that does not respond",

@@ -76,6 +76,7 @@ void describe(Fields& fields, Overview& overview) {
   fields.add("sources", overview.sources, "The Kafka sources.");
   fields.add("types", overview.types, "The entity types.");
   fields.add("sinks", overview.sinks, "The Kafka sinks.");
+  fields.add("event_time", overview.event_time, "The timed types and their sources.");
   fields.add("hosts", overview.hosts, "The members.");
   fields.add("levels", overview.levels,
              "The values of `lag_ms`, `work_us` or `entities` at which the levels 1 to 4 begin.");

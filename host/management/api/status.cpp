@@ -136,6 +136,7 @@ void describe(Fields& fields, Status& status) {
   fields.add("sinks", status.sinks, "The Kafka sinks.");
   fields.add("types", status.types, "The entity types that are loaded on this host.");
   fields.add("replicas", status.replicas, "The replicas that the types of this host read.");
+  fields.add("event_time", status.event_time, "The cluster's watermarks, and this host's holds and records.");
   fields.add("lanes", status.lanes, "The lanes.");
   fields
       .add("message_dead_letters", status.message_dead_letters,

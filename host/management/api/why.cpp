@@ -24,6 +24,7 @@ void describe(Fields& fields, Why& why) {
       .one_of({"cluster", "host", "type", "shard", "partition", "entity"});
   fields.add("summary", why.summary, "The answer in one sentence.");
   fields.add("facts", why.facts, "The state of the subject.");
+  fields.add("event_time", why.event_time, "The timed types and sources that are connected to the subject.");
   fields.add("issues", why.issues, "The health issues that affect the subject, worst first.");
   fields.add("unanswered", why.unanswered, "The members that did not reply within a second.");
 }

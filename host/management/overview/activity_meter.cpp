@@ -120,6 +120,7 @@ bool ActivityMeter::is_due(std::int64_t unix_ms) const {
 
 void ActivityMeter::add(ActivitySample sample) {
   report_ = Rates(last_ ? *last_ : sample, sample).report();
+  report_.event_time = std::move(sample.status.event_time);
   report_.issues = std::move(sample.status.issues);
   sort_worst_first(report_.issues);
   report_.issues_omitted = report_.issues.size() - std::min(report_.issues.size(), issues_max);

@@ -37,6 +37,7 @@ void merge_named(std::vector<Item>& items, const Item& item, Merge merge) {
 void add_report(Overview& overview, const HostReport& report) {
   overview.totals.add(report.totals);
   round_rates(overview.totals);
+  overview.event_time.merge(report.event_time);
   for (const SourceActivity& source : report.sources) {
     merge_named(overview.sources, source, [&source](SourceActivity& sum) {
       if (sum.state == "running") sum.state = source.state;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <concepts>
 #include <cstdint>
 #include <utility>
 
@@ -12,6 +13,11 @@ namespace shoal::management {
 namespace {
 
 constexpr std::uint8_t report_wire_version = 1;
+
+// These structs are few in a report, and travel as JSON.
+template <class T>
+concept SentAsJson =
+    std::same_as<T, HealthIssue> || std::same_as<T, WatermarkStatus> || std::same_as<T, SourceTimeStatus>;
 
 // Each `transfer` lists the fields of a struct once, for both ReportWriter and ReportReader.
 void transfer(auto& wire, Totals& totals) {
@@ -36,7 +42,7 @@ void transfer(auto& wire, ShardActivity& shard) {
 
 void transfer(auto& wire, HostReport& report) {
   wire.fields(report.busy_percent, report.totals, report.sources, report.types, report.sinks, report.shards,
-              report.issues, report.issues_omitted);
+              report.issues, report.issues_omitted, report.event_time.types, report.event_time.sources);
 }
 
 void transfer(auto& wire, PeriodTotals& period) { wire.fields(period.period, period.totals); }
@@ -55,8 +61,8 @@ class ReportWriter {
   void field(std::string& text) {
     cluster::put_text(writer_, std::string_view(text).substr(0, cluster::wire_text_bytes_max));
   }
-  void field(HealthIssue& issue) {
-    const std::string json = write_json(value_of(issue));
+  void field(SentAsJson auto& object) {
+    const std::string json = write_json(value_of(object));
     cluster::put_payload(writer_, json.size() <= cluster::wire_payload_bytes_max ? json : "{}");
   }
   template <class Item>
@@ -79,14 +85,14 @@ class ReportReader {
   cluster::WireReader reader;
 
  private:
-  static constexpr std::size_t item_bytes_min = 6;  // an issue without fields
+  static constexpr std::size_t item_bytes_min = 6;  // a JSON object without fields
 
   void field(std::uint32_t& number) { number = reader.number<std::uint32_t>("a number"); }
   void field(std::uint64_t& number) { number = reader.number<std::uint64_t>("a number"); }
   void field(double& rate) { rate = static_cast<double>(reader.number<std::uint64_t>("a rate")) / 10; }
   void field(std::string& text) { text = reader.text("a text"); }
-  void field(HealthIssue& issue) {
-    reader.require(read_reply(reader.payload("an issue"), value_of(issue)).has_value(), "an issue",
+  void field(SentAsJson auto& object) {
+    reader.require(read_reply(reader.payload("a JSON object"), value_of(object)).has_value(), "a JSON object",
                    "is invalid");
   }
   template <class Item>

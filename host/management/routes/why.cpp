@@ -44,6 +44,7 @@ class WhyMerger : public Merger {
     for (Fact& fact : part.facts) {
       if (std::ranges::count(merged_->facts, fact) == 0) merged_->facts.push_back(std::move(fact));
     }
+    merged_->event_time.merge(part.event_time);
     std::ranges::move(part.issues, std::back_inserter(merged_->issues));
     return success();
   }

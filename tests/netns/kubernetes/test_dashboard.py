@@ -85,7 +85,12 @@ class Dashboard(PodCase):
                 self.set.wait(lambda name=name: name in self.active_alerts(), f"{name} is active")
         alert = self.active_alerts()["ShoalRecordsRejected"]
         self.assertEqual("shoal why aircraft", alert["annotations"]["command"])
-        for panel in dashboard["panels"]:
+        # The pods have no timed type, so the queries of the last row only have to be valid.
+        timed = [panel["title"] for panel in dashboard["panels"]].index("Event time")
+        for panel in dashboard["panels"][timed + 1 :]:
+            for target in panel["targets"]:
+                self.assertIsNotNone(api("query", query=expand(target["expr"])), target["expr"])
+        for panel in dashboard["panels"][:timed]:
             for target in panel.get("targets", []):
                 self.set.wait(lambda target=target: self.legends_of(target), target["expr"], 30)
         for variable in dashboard["templating"]["list"][1:]:

@@ -73,6 +73,20 @@ class MadeUpCluster:
         host = {"name": name, "status": "Up" if busy else "Unreachable", "busy_percent": busy, "cells": cells}
         return host | {"entities": sum(shard["entities"] for shard in shards), "turns": (busy or 0) * 811}
 
+    def event_time(self):
+        hold = {"kind": "alarm", "about": "airport EWR", "host": self.names[1], "state": "stuck"}
+        hold["cause"] = f"the alarm of airport EWR, which fails: {MARKUP}"
+        airport = {"type": "airport", "watermark_ms": 1_384_000_000_000, "unchanged_ms": 420_000}
+        flights = {"source": "flights", "lateness_ms": 60_000, "disorder_max_ms": 185_000}
+        flights |= {"late_total": 1_204, "no_time_total": 0, "future_total": 3, "idle_after_ms": None}
+        return {
+            "types": [
+                airport | {"held_by": hold},
+                airport | {"type": "region", "watermark_ms": None, "held_elsewhere": True},
+            ],
+            "sources": [flights | {"idle_partitions": 0, "aligned_partitions": 12}],
+        }
+
     def overview(self, by="lag", host=None):
         totals = self.totals(now_ms())
         hosts = [self.host(name, by) for name in self.names]
@@ -86,6 +100,7 @@ class MadeUpCluster:
             **{"issues": self.issues(), "issues_omitted": 0, "unanswered": self.unanswered},
             "sources": [source, source | {"name": "weather", "state": "paused", "records_in": 0}],
             "types": [aircraft, aircraft | airport | {"shards": 4, "unassigned": 4}],
+            "event_time": self.event_time(),
             "sinks": [{"name": "alerts", "topic": "flight-alerts", "emitted": 312.5}],
             **{"hosts": hosts, "levels": LEVELS[by], "shards": self.shards.get(host, [])},
         }
@@ -117,6 +132,7 @@ class MadeUpCluster:
             facts = [(name, f"ready, {len(self.shards[name])} shards") for name in self.names]
         return {
             **{"about": about, "kind": kind, "summary": "something is wrong", "unanswered": self.unanswered},
+            "event_time": self.event_time(),
             "facts": [{"name": name, "value": value} for name, value in facts],
             "issues": self.issues()[slice(None) if kind == "cluster" else slice(1, 2)],
         }

@@ -202,6 +202,14 @@ class Dashboard(unittest.TestCase):
         self.assertEqual(0, self.browser.run("return document.querySelectorAll('main img').length"))
         self.browser.open(f"{server.url}/ui/#/modules", "25 %", "to come")
 
+    def test_a_stuck_watermark_leads_to_its_cause(self):
+        server = self.enterContext(made_up_cluster.Server(hosts=4, shards=24))
+        self.browser.open(f"{server.url}/ui/", "Nov 2013", "stuck", "too large", "1,204", "has not replied")
+        self.inspect("event-time")
+        self.browser.find(".hold a").click()
+        self.browser.wait_for("shoal why airport EWR", f"which fails: {made_up_cluster.MARKUP}")
+        self.inspect("event-time-cause")
+
     def test_the_revisions_of_the_application(self):
         server = self.enterContext(made_up_cluster.Server(hosts=100, shards=100))
         texts = ["converging", "module aircraft to load", "unreachable", "Drift from", "config.fee: 2 → 3"]

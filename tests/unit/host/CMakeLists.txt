@@ -26,6 +26,7 @@ shoal_test(unit_host LABEL unit PRECOMPILED lane_tests
     control/health/partition_lag_test.cpp
     control/health/slow_commits_test.cpp
     control/health/turn_sampler_test.cpp
+    control/health/watermark_cause_test.cpp
     control/memory/memory_limit_test.cpp
     control/memory/memory_pressure_test.cpp
     control/memory/memory_shedder_test.cpp

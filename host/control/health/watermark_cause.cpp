@@ -1,0 +1,107 @@
+#include "host/control/health/watermark_cause.hpp"
+
+#include <fmt/core.h>
+
+#include "host/management/api/issue_text.hpp"
+
+namespace shoal::control {
+
+namespace {
+
+using HoldState = management::WatermarkHold::State;
+
+// Partitions that have ended or gone quiet together differ by about this much, plus the lateness.
+constexpr std::int64_t usual_skew_ms = 60'000;
+// Some producers round their times to the hour.
+constexpr std::int64_t coarse_time_ms = 3'600'000;
+// Idleness is noticed only after a few probes.
+constexpr std::int64_t idle_notice_ms = 5'000;
+constexpr std::int64_t backlog_ms_min = 2'000;
+
+bool is_far_behind(const PartitionEvidence& partition) {
+  if (!partition.leading_ms || !partition.watermark_ms) return partition.leading_ms.has_value();
+  return *partition.leading_ms - *partition.watermark_ms > partition.rules.lateness_ms + usual_skew_ms;
+}
+
+HoldFinding backlog_hold(const PartitionEvidence& partition) {
+  std::string cause = fmt::format("which has {} unfinished record{}", partition.lag_records,
+                                  partition.lag_records == 1 ? "" : "s");
+  if (partition.quiet_ms == 0) return {HoldState::normal, cause};
+  if (partition.lag_issue) cause += ": " + partition.lag_issue->cause;
+  return {HoldState::stuck, cause, "find out why the partition is late, and remove that cause",
+          management::why_command(partition.name)};
+}
+
+HoldFinding receiving_hold(const PartitionEvidence& partition) {
+  const bool is_frozen = partition.unchanged_ms > partition.rules.lateness_ms + coarse_time_ms;
+  const HoldState if_level = is_frozen ? HoldState::waiting : HoldState::normal;
+  return {is_far_behind(partition) ? HoldState::stuck : if_level, "which has no record with a later time yet",
+          "its records do not advance the time: check the times that its producer writes",
+          management::why_command(partition.name)};
+}
+
+HoldFinding silent_hold(const PartitionEvidence& partition) {
+  using management::duration_text;
+  const std::string cause = partition.watermark_ms
+                                ? "which has been silent for " + duration_text(partition.quiet_ms)
+                                : "which has had no record with a valid time";
+  const std::optional<std::int64_t>& idle_after_ms = partition.rules.idle_after_ms;
+  if (!idle_after_ms) {
+    const HoldState if_level = partition.watermark_ms ? HoldState::waiting : HoldState::normal;
+    return {
+        is_far_behind(partition) ? HoldState::stuck : if_level, cause + ", and never becomes idle",
+        fmt::format("produce a later record to it, or set idle_after of source {} to a duration and apply "
+                    "the change",
+                    partition.source)};
+  }
+  if (partition.quiet_ms > *idle_after_ms + idle_notice_ms) {
+    return {HoldState::stuck, cause + ", but is not known to be fully read",
+            "check that its leader is reachable, and that no producer has left a transaction open in it",
+            "shoal status"};
+  }
+  return {
+      is_far_behind(partition) ? HoldState::waiting : HoldState::normal,
+      cause + ", and becomes idle after " + duration_text(*idle_after_ms),
+      fmt::format("wait, produce a later record to it, or lower idle_after of source {}", partition.source)};
+}
+
+HoldFinding partition_hold(const PartitionEvidence& partition) {
+  if (partition.blocker == lanes::Blocker::source_paused) {
+    return {HoldState::waiting, "whose source is paused", "resume the source",
+            "shoal source resume " + partition.source};
+  }
+  if (partition.blocker == lanes::Blocker::aligned) return {HoldState::normal, "which alignment has paused"};
+  if (lanes::partition_pauses.has(partition.blocker)) {
+    return {HoldState::stuck, "which is blocked", "resolve the issue that blocks the partition",
+            management::why_command(partition.name)};
+  }
+  if (partition.lag_records > 0 && (partition.quiet_ms > 0 || partition.lag_ms >= backlog_ms_min))
+    return backlog_hold(partition);
+  if (partition.is_idle) return {HoldState::normal, "which is idle, and follows the clock"};
+  return partition.is_receiving ? receiving_hold(partition) : silent_hold(partition);
+}
+
+}  // namespace
+
+HoldFinding explain_partition_hold(const PartitionEvidence& partition) {
+  HoldFinding finding = partition_hold(partition);
+  finding.cause = fmt::format("partition {}, {}", partition.name, finding.cause);
+  return finding;
+}
+
+std::int64_t HoldWatch::observe(std::optional<std::int64_t> watermark_ms, std::int64_t now_ms) {
+  now_ms_ = now_ms;
+  if (!changed_at_ms_ || watermark_ms != watermark_ms_)
+    changed_at_ms_ = normal_at_ms_ = not_stuck_at_ms_ = now_ms;
+  watermark_ms_ = watermark_ms;
+  return now_ms - *changed_at_ms_;
+}
+
+HoldWatch::State HoldWatch::confirm(State if_lasting, std::int64_t timeout_ms) {
+  if (if_lasting == State::normal) normal_at_ms_ = now_ms_;
+  if (if_lasting != State::stuck) not_stuck_at_ms_ = now_ms_;
+  if (now_ms_ - not_stuck_at_ms_ > timeout_ms) return State::stuck;
+  return now_ms_ - normal_at_ms_ > timeout_ms ? State::waiting : State::normal;
+}
+
+}  // namespace shoal::control

@@ -1,0 +1,62 @@
+#pragma once
+// These pure functions describe what holds a watermark back, and judge whether that needs attention.
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "host/config/config.hpp"
+#include "host/lanes/telemetry/blockers.hpp"
+#include "host/management/api/event_time.hpp"
+#include "host/management/api/health_issue.hpp"
+
+namespace shoal::control {
+
+// Every tell and alarm holds a watermark for a moment. `state` says what the hold means if it lasts.
+struct HoldFinding {
+  management::WatermarkHold::State state = management::WatermarkHold::State::stuck;
+  std::string cause{};  // a noun phrase
+  std::string next_step{};
+  std::string command{};
+  std::optional<std::int64_t> timeout_ms{};  // how long it must last; by default, node.progress_warning_ms
+};
+
+struct PartitionEvidence {
+  std::string name;  // TOPIC/NUMBER
+  std::string source{};
+  config::SourceTime rules{};
+  std::optional<std::int64_t> watermark_ms{};
+  std::optional<std::int64_t> leading_ms{};  // the highest watermark among the pipeline's partitions
+  std::int64_t unchanged_ms = 0;             // for how long its type's watermark has stood still
+  std::int64_t quiet_ms = 0;                 // since it last finished a record, or came to this host
+  bool is_receiving = false;                 // it has finished a record recently
+  bool is_idle = false;
+  lanes::Blocker blocker = lanes::Blocker::none;
+  std::int64_t lag_records = 0;
+  std::int64_t lag_ms = 0;
+  std::shared_ptr<const management::HealthIssue> lag_issue{};
+};
+
+HoldFinding explain_partition_hold(const PartitionEvidence& partition);
+
+// Follows one type's watermark and its earliest hold. A hold is reported once it has lasted for the timeout
+// while the watermark stood still.
+class HoldWatch {
+ public:
+  using State = management::WatermarkHold::State;
+
+  // Returns for how long the watermark has had this value.
+  std::int64_t observe(std::optional<std::int64_t> watermark_ms, std::int64_t now_ms);
+  // Returns the state to report. Call it after each `observe`.
+  State confirm(State if_lasting, std::int64_t timeout_ms);
+
+ private:
+  std::optional<std::int64_t> watermark_ms_;
+  std::optional<std::int64_t> changed_at_ms_;
+  std::int64_t now_ms_ = 0;
+  std::int64_t normal_at_ms_ = 0;
+  std::int64_t not_stuck_at_ms_ = 0;
+};
+
+}  // namespace shoal::control
