@@ -174,7 +174,7 @@ class HeldWatermarks(HostCase):
         self.apply()
         self.wait_free()
 
-    def test_a_failed_partition_and_a_dead_host(self):
+    def test_a_failed_partition_and_frozen_hosts(self):
         self.start("failing")
         self.apply(misplaced_records="hold")
         self.advance()
@@ -185,10 +185,14 @@ class HeldWatermarks(HostCase):
         self.run_command(self.wait_issue("record_misplaced", "", "failing/1")["command"] + " --yes")
         self.wait_free()
 
-        self.shards.running.pop().kill()
+        # The shards of a single host would fail over.
+        frozen = [self.shards.running.pop() for _ in range(2)]
+        for host in frozen:
+            host.pause()
         self.advance()
-        self.wait_stuck("shard", "assigned to c, which is unreachable")
-        self.run_command("shoal cluster down c")
+        self.wait_stuck("shard", "shard first/")
+        for host in frozen:
+            host.resume()
         self.wait_free()
 
     def test_a_missing_topic(self):

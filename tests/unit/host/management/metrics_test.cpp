@@ -62,6 +62,8 @@ Status full_status() {
   status.memory = {1'000, 820, 30, true, 6};
   status.state_store = StateStoreStatus{7, 8, 9, 10, "made"};
   status.process = {1.5, 4'096, 8'192, 1'384'000'000.25, 7, 1'024, 3};
+  status.event_time = {{{.type = "aircraft", .watermark_ms = 1'500}}, {{"flights", "aircraft"}}};
+  status.sources[0].partitions[0].event_time = PartitionTimeStatus{.watermark_ms = 2'500};
   status.log_lines_lost = 5;
   status.journal_foreign_records = 4;
   status.messages.push_back({"aircraft", "flight", 3, 1, {{{1e-06, 2}}, 3, 0.5}});

@@ -136,6 +136,7 @@ TEST(HistoryMergeTest, AddsUpTheFinishedPeriodsOfTheLastHour) {
 TEST(ReportWireTest, RejectsEveryTruncationAndSurvivesEveryChangedByte) {
   HostReport report = report_with_shards({0, 1});
   report.issues = {{"code", "message"}};
+  report.event_time = {{{.type = "aircraft", .held_by = WatermarkHold{}}}, {{.source = "flights"}}};
   const std::string bytes = encode_report(report);
   EXPECT_EQ(encode_report(decode_report(bytes + "later fields").value()), bytes);
   const ClusterLayout layout{0, "a", nullptr, {{"aircraft", {{1}, {1}}}}};

@@ -111,6 +111,7 @@ TEST(StatusJson, HasEveryMember) {
     "message_dead_letters": {"deadline": 3, "no_shard": 0}, "record_dead_letters": {"undecodable": 2},
     "process": {"cpu_seconds_total": 1.5, "resident_memory_bytes": 4096, "virtual_memory_bytes": 8192,
                 "start_time_seconds": 1384000000.25, "open_fds": 7, "max_fds": 1024, "threads": 3},
+    "event_time": {"types": [], "sources": []},
     "log_lines_lost_total": 5, "journal_foreign_records_total": 0,
     "memory": {"limit_bytes": 1000, "used_bytes": 820, "reusable_bytes": 30, "shedding": true,
                "shed_total": 6},
