@@ -50,9 +50,12 @@ class Nexmark(HostCase):
             own = {"topics": [self.prefix + source["topics"][0]], "group": self.prefix + source["type"]}
             return {**source, **own, **({"idle_after": idle_after} if "time" in source else {})}
 
+        types = {f"types.{name}": dict(table) for name, table in APPLICATION["types"].items()}
+        for name in ("q5", "q11-bidder"):
+            types[f"types.{name}"]["standbys"] = 1
         return {
             "modules": [{"path": str(module)}],
-            **{f"types.{name}": table for name, table in APPLICATION["types"].items()},
+            **types,
             "sources": [adapted(source) for source in APPLICATION["sources"]],
             "sinks": [{**sink, "topic": self.prefix + sink["topic"]} for sink in APPLICATION["sinks"]],
         }
