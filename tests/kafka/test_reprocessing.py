@@ -5,6 +5,8 @@ import collections
 import json
 import os
 import pathlib
+import random
+import subprocess
 import sys
 import time
 import unittest
@@ -13,7 +15,7 @@ import requirements
 import topics
 from broker import free_ports
 from host_case import HostCase
-from shoal_host import Host, application_of
+from shoal_host import SHOAL, Host, application_of
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "process" / "cluster"))
 
@@ -165,6 +167,35 @@ class Reprocessing(HostCase):
             self.do(host, "resume", *SOURCES)
             self.check_totals(host, range(last))
 
+    def test_kills_at_random_points_of_a_run_and_its_reset_mix_nothing(self):
+        seed = random.randrange(1 << 32)
+        print("seed", seed, flush=True)
+        chance = random.Random(seed)
+        tables = self.tables()
+        tables["types.road"]["outputs"] = "exactly_once"
+        self.send(range(300))
+        host = self.host(tables).start()
+        command = [SHOAL, "source", *RESET, "--yes", "--management", f"127.0.0.1:{host.port}"]
+        for _ in range(6):
+            self.wait_resettable(host)
+            with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as reset:
+                reset.stdout.readline()  # the list of types precedes the first step
+                time.sleep(chance.random() / 2)
+                host.kill()
+            self.wait_resettable(host.start())
+            self.do(host, "resume", *SOURCES)
+            self.reprocess(host)
+            time.sleep(chance.random())
+
+        def all_totals():
+            records = topics.read(self.bootstrap, self.topic("totals"), isolation="read_committed")
+            return {((int(one.key) - BEGIN_MS) // 1000, json.loads(one.value)["cents"]) for one in records}
+
+        self.send([300])
+        host.wait_equal({(second, self.cents[second]) for second in range(300)}, all_totals, "all totals")
+        for name in SOURCES:
+            self.assertEqual([], topics.read(self.bootstrap, self.topic(name) + ".dead-letters"))
+
     def test_a_cluster_with_roles_is_reset_while_members_come_and_go(self):
         tables = self.tables()
         for name, role in (("booth", "in"), ("ferry", "in"), ("road", "out")):
@@ -215,7 +246,8 @@ class Reprocessing(HostCase):
         self.send([3, 4])
         for resume in ("offset", "timestamp"):
             copy = self.host()
-            code, text = copy.run_with_configuration("journal", "import", "--from", export, "--resume", resume)
+            words = ("journal", "import", "--from", export, "--resume", resume)
+            code, text = copy.run_with_configuration(*words)
             self.assertEqual(0, code, text)
             self.check_totals(copy.start(), [2, 3])
             copy.wait_equal(10, lambda: copy.status()["sources"][1]["dead_letters_total"], "the late records")
@@ -269,10 +301,11 @@ class Reprocessing(HostCase):
         del without_upstream["types.road"]["upstream"]
         for tables, words in ((without_time, "has no event_time()"), (without_upstream, "road.upstream")):
             host = self.host(tables)
-            for command in ("check-config", "run"):
-                code, text = host.run_with_configuration(command)
-                self.assertEqual(78, code, text)
-                self.assertIn(words, text)
+            code, text = host.run_with_configuration("check-config")
+            self.assertEqual(78, code, text)
+            self.assertIn(words, text)
+            self.wait_unhealthy(host.start(), words)
+            host.kill()
 
 
 if __name__ == "__main__":

@@ -7,6 +7,7 @@
 
 #include "shoal/json.hpp"
 #include "shoal/shoal.hpp"
+#include "shoal/windows.hpp"
 
 namespace {
 
@@ -47,7 +48,8 @@ using Road = Booth;
 #else
 struct Booth {
   shoal::Windows<Sum> seconds{"seconds", shoal::tumbling(std::chrono::seconds(1))};
-  SHOAL_FIELDS(Booth, seconds)
+  std::int64_t tolls = 0;  // the other edition requires this field
+  SHOAL_FIELDS(Booth, seconds, tolls)
 
   void on(shoal::Context& ctx, const Toll& toll) {
     seconds.add(ctx, [&](Sum& sum) { sum.cents += toll.cents; });
@@ -59,7 +61,8 @@ struct Booth {
 
 struct Road {
   shoal::Windows<Sum> seconds{"seconds", shoal::tumbling(std::chrono::seconds(1))};
-  SHOAL_FIELDS(Road, seconds)
+  std::int64_t tolls = 0;  // the other edition requires this field
+  SHOAL_FIELDS(Road, seconds, tolls)
 
   void on(shoal::Context& ctx, const Sum& part) {
     seconds.add(ctx, [&](Sum& sum) { sum.cents += part.cents; });

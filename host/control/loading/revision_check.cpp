@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "host/application/draft.hpp"
+#include "host/application/elements.hpp"
 #include "host/config/document_text.hpp"
 #include "host/config/source_keys.hpp"
 #include "host/config/suggestion.hpp"
@@ -136,8 +137,9 @@ Result<void> RevisionCheck::Work::check_source_topics(kafka::TopicClient& client
   const auto definition = revision().definitions.find(source.type);
   const bool is_reopened =
       definition != revision().definitions.end() && definition->second == revision().number;
-  const bool keeps_shards =
-      type != types.end() && (!is_reopened || durability_of(config, source.type) != config::Durability::none);
+  const Document::Element* table = current.find(Document::Kind::type, source.type);
+  const bool has_log = table != nullptr && application::is_durable(*table);
+  const bool keeps_shards = type != types.end() && (!is_reopened || has_log);
   const bool must_fit =
       keeps_shards && misplaced_records_of(config, source) != config::MisplacedRecords::forward;
   std::uint64_t partitions = 0;
