@@ -180,12 +180,14 @@ class Reprocessing(HostCase):
             self.wait_resettable(host)
             with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as reset:
                 reset.stdout.readline()  # the list of types precedes the first step
-                time.sleep(chance.random() / 2)
+                size = host.log_path.stat().st_size + chance.randrange(2000)  # each step is logged
+                host.wait(lambda: host.log_path.stat().st_size >= size or reset.poll() is not None, "a step")
                 host.kill()
             self.wait_resettable(host.start())
             self.do(host, "resume", *SOURCES)
             self.reprocess(host)
-            time.sleep(chance.random())
+            count = chance.randrange(3000)
+            host.wait(lambda: host.source()["in_total"] >= count, "some records are read")
 
         def all_totals():
             records = topics.read(self.bootstrap, self.topic("totals"), isolation="read_committed")
