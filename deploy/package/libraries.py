@@ -54,19 +54,20 @@ def set_search_path(file, bundled):
 
 
 def bundle(tree):
-    """Returns the original files of the copies."""
+    """Returns the original files of the bundled copies, and those of the fallback copies."""
     program = tree / "bin/shoal"
     files = dict(re.findall(r"^\s*(\S+) => (/\S+)", output("ldd", program), re.M))
     own = closure(needed(program), files, follows=lambda name: not SYSTEM.match(name))
     everything = closure(own, files, follows=lambda name: True)
     (tree / FALLBACK_FOLDER).mkdir(parents=True)
+    bundled = {name for name in own if not SYSTEM.match(name)}
     for name in everything:
-        is_bundled = name in own and not SYSTEM.match(name)
+        is_bundled = name in bundled
         copy = tree / (BUNDLED_FOLDER if is_bundled else FALLBACK_FOLDER) / name
         shutil.copyfile(files[name], copy)
         set_search_path(copy, "." if is_bundled else "..")
     set_search_path(program, f"../{BUNDLED_FOLDER}")
-    return [files[name] for name in everything]
+    return [files[name] for name in bundled], [files[name] for name in everything - bundled]
 
 
 def packages_of(files):
@@ -81,11 +82,15 @@ def packages_of(files):
     return sorted(set(owners.values()))
 
 
+def built_from_source(files):
+    """{file: its licences} for a librdkafka that no package owns, which has them below its prefix."""
+    built = {file: pathlib.Path(file).resolve().parents[1] / LIBRDKAFKA_LICENCES for file in files}
+    return {file: text for file, text in built.items() if "/librdkafka.so" in file and text.exists()}
+
+
 def licences(files):
     """(title, text) for the libraries' packages, and for the common licences to which those refer."""
-    # A librdkafka that was built from source has its licences below its prefix.
-    built = {file: pathlib.Path(file).resolve().parents[1] / LIBRDKAFKA_LICENCES for file in files}
-    built = {file: text for file, text in built.items() if "/librdkafka.so" in file and text.exists()}
+    built = built_from_source(files)
     found = [("librdkafka", text.read_text(encoding="utf-8")) for text in built.values()]
     for package in packages_of([*set(files) - set(built), *COMPILED_IN]):
         source = output("dpkg-query", "--show", "--showformat=${source:Package}=${source:Version}\n", package)

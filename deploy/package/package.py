@@ -1,13 +1,17 @@
-"""Makes an archive and a Debian package from a finished build. README.md describes their contents."""
+"""Makes the packages of a finished build, or all files of a release. README.md describes their contents."""
 
 import argparse
 import os
 import pathlib
+import platform
+import re
 import shutil
 import subprocess
 import tempfile
 
+import image
 import libraries
+import sbom
 from libraries import output
 
 HERE = pathlib.Path(__file__).resolve().parent
@@ -43,18 +47,36 @@ def copyright_text(bundled_files):
     sections = [("Shoal", read(ROOT / "LICENSE"))]
     sections += [(str(file.relative_to(ROOT)), read(file)) for file in vendored]
     sections += libraries.licences(bundled_files)
-    system = output("sh", "-c", ". /etc/os-release && echo $PRETTY_NAME").strip()
+    system = platform.freedesktop_os_release()["PRETTY_NAME"]
     return NOTICE.format(system=system) + "".join(f"\n===== {title}\n\n{text}" for title, text in sections)
 
 
-def make_tree(build, tree):
+def split_symbols(tree, symbols):
+    """Moves the debug information to where gdb looks it up by build id. The functions' names remain."""
+    for file in (tree / "bin/shoal", *tree.glob("lib/shoal/modules/*.so")):
+        build_id = re.search(r"Build ID: (\w\w)(\w+)", output("readelf", "--notes", file))
+        if not build_id:
+            raise SystemExit(f"package: {file.name} has no build id: link it with -Wl,--build-id")
+        target = symbols / build_id[1] / f"{build_id[2]}.debug"
+        target.parent.mkdir(parents=True, exist_ok=True)
+        output("objcopy", "--only-keep-debug", file, target)
+        output("objcopy", "--strip-debug", file)
+
+
+def make_tree(build, tree, symbols):
+    """Returns the original files of the bundled libraries, and those of the fallback libraries."""
     for component in ("program", "modules", "sdk"):
         output("cmake", "--install", build, "--component", component, "--prefix", tree)
+    split_symbols(tree, symbols)  # first, because objcopy can corrupt a file that patchelf has changed
+    bundled, fallback = libraries.bundle(tree)
     for target, source in FILES.items():
         write(tree / target, read(ROOT / source))
-    write(tree / "share/doc/shoal/copyright", copyright_text(libraries.bundle(tree)))
+    documents = tree / "share/doc/shoal"
+    write(documents / "copyright", copyright_text(bundled + fallback))
+    output("cp", "--recursive", "--no-preserve=mode", ROOT / "docs", ROOT / "CHANGELOG.md", documents)
     for shell, target in COMPLETIONS.items():
         write(tree / target, output(tree / "bin/shoal", "completion", shell))
+    return bundled, fallback
 
 
 def make_archive(tree, file):
@@ -77,6 +99,7 @@ def make_deb(tree, version, architecture, file):
     shutil.rmtree(tree / libraries.FALLBACK_FOLDER)
     tree.rename(root / "usr")
     write(root / "etc/shoal/shoal.toml", read(ROOT / "configs/shoal.toml"))
+    write(root / "usr/share/lintian/overrides/shoal", read(HERE / "lintian-overrides"))
     write(root / "DEBIAN/conffiles", "/etc/shoal/shoal.toml\n")
     for script in ("postinst", "prerm", "postrm"):
         write(root / "DEBIAN" / script, read(HERE / script))
@@ -89,35 +112,58 @@ def make_deb(tree, version, architecture, file):
     output("dpkg-deb", "--root-owner-group", "-Zgzip", "-z6", "--build", root, file)
 
 
-def make(build, folder):
-    """Returns the paths of the archive and the Debian package, which replace those in the folder."""
-    version = output(build / "shoal", "--version").split()[1]
+def revision():
+    """The commit, with the suffix -dirty if files have been changed since."""
+    if not (ROOT / ".git").exists():
+        return "unknown"
+    return output("git", "-C", ROOT, "describe", "--always", "--dirty", "--abbrev=40", "--exclude=*").strip()
+
+
+def make(options, work):
+    """Returns the finished files, which are below the empty folder `work`."""
+    banner = output(options.build.resolve() / "shoal", "--version")
+    version = banner.split()[1]
     architecture = output("dpkg", "--print-architecture").strip()
-    archive = folder / f"shoal-{version}-linux-{architecture}.tar.gz"
+    tree, symbols, folder = work / f"shoal-{version}", work / ".build-id", work / "finished"
+    stem = folder / f"shoal-{version}-linux-{architecture}"
     deb = folder / f"shoal_{version}_{architecture}.deb"
+    folder.mkdir()
+    bundled, fallback = make_tree(options.build, tree, symbols)
+    make_archive(tree, f"{stem}.tar.gz")
+    make_deb(tree, version, architecture, deb)
+    if options.release:
+        make_archive(symbols, f"{stem}.debug.tgz")
+        commit = revision()
+        database = image.make(deb, commit, work / "image", f"{stem}.oci.tar")
+        packed = sbom.packed(bundled, librdkafka_version=re.search(r"librdkafka ([\w.-]+)", banner)[1])
+        sbom.write(f"{stem}.cdx.json", "application", version, commit, sbom.optional(fallback) + packed)
+        sbom.write(f"{stem}.oci.cdx.json", "container", version, commit, packed + sbom.installed(database))
+        write(pathlib.Path(f"{stem}.sha256"), output("sha256sum", *sorted(os.listdir(folder)), cwd=folder))
+    return sorted(folder.iterdir())
+
+
+def replace(folder, files):
+    """Moves the files into the folder, in place of those of an earlier run."""
     folder.mkdir(parents=True, exist_ok=True)
-    for old in (*folder.glob("shoal-*.tar.gz"), *folder.glob("shoal_*.deb")):
+    for old in (*folder.glob("shoal-*-linux-*.*"), *folder.glob("shoal_*.deb")):
         old.unlink()
-    with tempfile.TemporaryDirectory(prefix="shoal-package-") as temporary:
-        tree = pathlib.Path(temporary, f"shoal-{version}")
-        make_tree(build, tree)
-        make_archive(tree, archive)
-        make_deb(tree, version, architecture, deb)
-    return archive, deb
+    for file in files:
+        print(f"{folder / file.name}: {file.stat().st_size / 1e6:.1f} MB")
+        shutil.move(file, folder)
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--build", type=pathlib.Path, required=True, help="the build's folder")
-    parser.add_argument("--to", type=pathlib.Path, required=True, help="the folder for the two files")
+    parser.add_argument("--to", type=pathlib.Path, required=True, help="the folder for the files")
+    parser.add_argument("--release", action="store_true", help="add the image, symbols, SBOMs and checksums")
     options = parser.parse_args()
     os.umask(0o022)
     try:
-        files = make(options.build.resolve(), options.to.resolve())
+        with tempfile.TemporaryDirectory(prefix="shoal-package-") as work:
+            replace(options.to, make(options, pathlib.Path(work)))
     except (subprocess.CalledProcessError, OSError) as failure:
         raise SystemExit(f"package: {failure}") from None
-    for file in files:
-        print(f"{options.to / file.name}: {file.stat().st_size / 1e6:.1f} MB")
 
 
 if __name__ == "__main__":

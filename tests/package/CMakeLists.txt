@@ -1,9 +1,12 @@
-if(SHOAL_TEST_TIME GREATER 1)  # the long run, for which ./dev installs debootstrap
+if(SHOAL_TEST_TIME GREATER 1)  # the long run, for which ./dev installs mmdebstrap and the validators
   add_test(NAME package COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_package.py)
-  add_test(NAME package.first_build
-           COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_first_build.py)
-  set_tests_properties(package package.first_build PROPERTIES
+  foreach(subject first_build release)
+    add_test(NAME package.${subject}
+             COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_${subject}.py)
+  endforeach()
+  set_tests_properties(package package.first_build package.release PROPERTIES
     LABELS package TIMEOUT 3600 SKIP_RETURN_CODE 77)
-  set_tests_properties(package PROPERTIES ENVIRONMENT "SHOAL_BUILD=${CMAKE_BINARY_DIR}"
+  set_tests_properties(package package.release PROPERTIES ENVIRONMENT "SHOAL_BUILD=${CMAKE_BINARY_DIR}")
+  set_tests_properties(package PROPERTIES
     REQUIRED_FILES "$<TARGET_FILE:echo>;$<TARGET_FILE:test_module_durable>")
 endif()

@@ -13,6 +13,15 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 SUITE = "bookworm"
 USER = "1000:1000"
 HOME = "home/user"
+CHECK_MODULES = """
+echo 'modules = [{path = "/usr/lib/shoal/modules/registry.so", config.url = "http://a"}]' >registry.toml
+for module in /usr/lib/shoal/modules/*.so; do
+  case $module in
+    */registry.so) shoal module check "$module" --config registry.toml ;;
+    *) shoal module check "$module" ;;
+  esac
+done
+"""
 # The mounts are private to the command, and vanish with it.
 ENTER = """
 root=$1 user=$2 && shift 2
@@ -36,17 +45,25 @@ def pristine():
     if os.geteuid() != 0:
         raise requirements.Missing("a chroot needs root")
     return requirements.fetched(
-        "bare-debian", lambda folder: ["debootstrap", "--variant=minbase", SUITE, str(folder), mirror()]
+        "bare-debian", lambda folder: ["mmdebstrap", "--variant=minbase", SUITE, str(folder), mirror()]
     )
 
 
-def pack(build, folder):
+def pack(build, folder, *options):
     """The archive and the .deb of a build."""
     script = ROOT / "deploy/package/package.py"
-    command = [sys.executable, "-B", script, "--build", build, "--to", folder]
+    command = [sys.executable, "-B", script, "--build", build, "--to", folder, *options]
     subprocess.run(command, check=True, stdout=sys.stderr)
     (archive,), (deb,) = folder.glob("*.tar.gz"), folder.glob("*.deb")
     return archive, deb
+
+
+def files_to_test(folder, *options):
+    """The folder that SHOAL_ARTIFACTS names, or else `folder`, into which SHOAL_BUILD is packed."""
+    if "SHOAL_ARTIFACTS" in os.environ:
+        return ROOT / os.environ["SHOAL_ARTIFACTS"]
+    pack(os.environ["SHOAL_BUILD"], folder, *options)
+    return folder
 
 
 class BareDebian:

@@ -1,10 +1,9 @@
-"""Goal: the archive, the .deb and the Containerfile work on a Debian 12 that has nothing else installed.
+"""Goal: the archive and the .deb work on a Debian 12 that has nothing else installed.
 
-Method: the build is packed once. Each test copies a system that debootstrap has made, and types a user's
+Method: the build is packed once. Each test copies a system that mmdebstrap has made, and types a user's
 commands in a chroot.
 """
 
-import json
 import os
 import pathlib
 import re
@@ -21,13 +20,12 @@ sys.path[:0] = [str(ROOT / "tests/kafka"), str(ROOT / "tests/docs")]
 import bare_debian  # noqa: E402
 import requirements  # noqa: E402
 import session  # noqa: E402
-from bare_debian import USER, BareDebian  # noqa: E402
+from bare_debian import CHECK_MODULES, USER, BareDebian  # noqa: E402
 from pages import section, steps  # noqa: E402
 
 CHECKED = "26,849 flights, none lost, none twice"
 LGPL = "/usr/share/common-licenses/LGPL"
 INSTALL = "apt-get update && apt-get install -y ./shoal_*.deb"
-CHECK_MODULES = 'for module in /usr/lib/shoal/modules/*.so; do shoal module check "$module"; done'
 
 
 def read(file):
@@ -37,8 +35,8 @@ def read(file):
 class Package(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.packages = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
-        cls.archive, cls.deb = bare_debian.pack(os.environ["SHOAL_BUILD"], cls.packages)
+        folder = bare_debian.files_to_test(pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory())))
+        (cls.archive,), (cls.deb,) = folder.glob("*.tar.gz"), folder.glob("*.deb")
 
     def setUp(self):
         self.system = self.enterContext(BareDebian())
@@ -80,17 +78,19 @@ class Package(unittest.TestCase):
         run("source /usr/share/bash-completion/completions/shoal && complete -p shoal")
         self.check_service()
 
-        tutorial = read(ROOT / "docs/tutorial.md")
-        tools = re.search(r"\$ sudo apt-get install (.*kcat.*)", tutorial)[1]
-        run(f"apt-get install -y --no-install-recommends systemd {tools}")
+        run("apt-get install -y --no-install-recommends systemd")
         self.assertEqual(run("systemd-analyze verify shoal.service"), "")
-        self.follow(section(read(ROOT / "README.md"), "Your first module"))
-        self.follow(tutorial)
-
         run("systemctl enable shoal && echo '# edited' >>/etc/shoal/shoal.toml && dpkg -i shoal_*.deb")
         run("systemctl is-enabled shoal && grep edited /etc/shoal/shoal.toml && grep ops /etc/shoal/tokens")
         run("apt-get remove -y shoal && test -s /etc/shoal/tokens && apt-get purge -y shoal")
         self.assertEqual(self.files_of_shoal(), ["/var/lib/shoal"])
+
+    def test_tutorial_from_the_package_alone(self):
+        self.system.run(INSTALL)
+        tutorial = read(self.system.root / "usr/share/doc/shoal/docs/tutorial.md")
+        self.system.run("yes | " + re.search(r"\$ sudo (apt-get install .*)", tutorial)[1])
+        self.follow(tutorial)
+        self.follow(section(read(ROOT / "README.md"), "Your first module"))
 
     def test_installed_program_logs_in_and_rebalances_cooperatively(self):
         """The broker tests run outside. Their hosts run in the system, which sees the tests' files."""
@@ -146,27 +146,6 @@ class Package(unittest.TestCase):
         library.write_bytes(library.read_bytes().replace(b"GLIBCXX_3.4.30", b"GLIBCXX_0.0.00"))
         refusal = self.system.run("shoal-*/bin/shoal --version", succeeds=False)
         self.assertIn("libstdc++.so.6: version `GLIBCXX_3.4.30' not found", refusal)
-
-    def test_containerfile(self):
-        text = read(ROOT / "deploy/Containerfile").replace("\\\n", "")
-        image = {}
-        for instruction, rest in re.findall(r"(?m)^([A-Z]+) (.*)", text):
-            image[instruction] = rest
-            if mount := re.match(r"--mount=type=bind,target=/(\S+)(.*)", rest):
-                shutil.copytree(self.packages, self.system.root / mount[1])
-                rest = mount[2]
-            if instruction == "RUN":
-                self.system.run(rest, directory="/")
-        self.assertEqual(set(image), {"FROM", "RUN", "USER", "WORKDIR", "ENTRYPOINT", "CMD"})
-        self.assertEqual(image["USER"], "65532:65532")
-        command = " ".join(json.loads(image["ENTRYPOINT"]) + json.loads(image["CMD"]))
-        script = f"""
-            {CHECK_MODULES}
-            {command} & host=$!
-            until shoal status; do kill -0 $host; sleep 0.2; done
-            kill $host && wait $host
-        """
-        self.system.run(script, user=image["USER"], directory=image["WORKDIR"])
 
 
 if __name__ == "__main__":
