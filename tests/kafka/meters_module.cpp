@@ -1,5 +1,5 @@
 // The module "meters". A `meter` counts its readings in windows of one second, and adds up the closed
-// windows. While it is shut, it stashes the readings.
+// windows. While it is shut, it stashes the readings. It filters out the key 99.
 #include <chrono>
 #include <cstdint>
 #include <optional>
@@ -34,6 +34,9 @@ struct Meter {
   bool is_shut = false;
   SHOAL_FIELDS(Meter, seconds, counts, is_shut)
 
+  static shoal::Admission admit(const shoal::Record& record) {
+    return record.key() == "99" ? shoal::Admission::dead_letter("a test meter") : shoal::Admission::accept();
+  }
   void on(shoal::Context& ctx, const Reading&) {
     if (is_shut) return ctx.stash();
     ++(ctx.is_timed() ? counts.timed : counts.untimed);

@@ -105,6 +105,13 @@ class Alarms(HostCase):
         self.expect(but=("throw", "abort"))
         self.wait_alarm("throw", 999)
         self.assertIn("alarm: when the watermark passes 1970", self.shoal("entity", "show", "count", "throw"))
+
+        def failed():
+            letters = json.loads(self.host.get("/v1/dead-letters")[1])["dead_letters"]
+            return [(one.get("id"), one.get("message")) for one in letters]
+
+        self.host.wait(lambda: ("throw", "(alarm)") in failed(), "the failure names its entity", every=0.1)
+        self.assertNotIn("became dead letters", self.host.shoal("why")[1])
         self.shoal("module", "load", module("good"))
         self.expect()
 

@@ -118,6 +118,15 @@ class PartitionWatermarks(HostCase):
         self.send(1, 0, [10])
         self.expect(0, timed=5, untimed=2)
 
+    def test_a_filtered_record_needs_no_valid_time(self):
+        self.prepare(1)
+        self.send(0, 0, [5_000])
+        self.send(0, 99, [10, None, "text"])
+        self.start()
+        self.expect_letters(*((offset, "refused_by_admit") for offset in (1, 2, 3)))
+        status = self.host.status()["event_time"]["sources"][0]
+        self.assertEqual((0, 0), (status["late_total"], status["no_time_total"]))
+
     def test_a_burst_of_late_records_opens_no_circuit_breaker(self):
         self.prepare(1)
         self.send(0, 0, [5_000])
@@ -127,8 +136,8 @@ class PartitionWatermarks(HostCase):
         self.start()
         self.expect(0, timed=2, closed=1)
 
-    def test_a_record_is_not_forwarded_into_a_closed_window(self):
-        self.prepare(2)
+    def forward_into_a_closed_window(self, **source):
+        self.prepare(2, **source)
         self.source["misplaced_records"] = "hold"
         self.tables["sources"] = [self.source]
         self.send(1, 1, [5_000, 9_000])
@@ -137,6 +146,13 @@ class PartitionWatermarks(HostCase):
         self.source["misplaced_records"] = "forward"
         self.host.apply(shoal_host.application_of(self.tables))
         self.send(0, 1, [5_000])
+
+    def test_a_record_that_is_late_only_at_its_receiver_may_run(self):
+        self.forward_into_a_closed_window(late_records="run")
+        self.expect(1, timed=2, untimed=1, closed=1)
+
+    def test_a_record_is_not_forwarded_into_a_closed_window(self):
+        self.forward_into_a_closed_window()
         self.expect_letters((0, "late"))
 
     def test_a_stashed_record_is_punctual_after_a_crash_and_its_successors_still_count(self):

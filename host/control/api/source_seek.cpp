@@ -135,7 +135,7 @@ Result<void> SourceSeek::check_timed(const sources::SeekTargets& targets) const 
     if (request_.resets_state) {
       if (request_.applies && !partition.is_resetting)
         return refuse("the reset of the source's pipeline has not begun");
-    } else if (to < partition.position.value_or(to) && !partition.is_stopped) {
+    } else if (to < partition.position.value_or(to) && !partition.has_lost_position) {
       return refuse(fmt::format("{} cannot move backwards, because watermarks have passed its records",
                                 sources::name_of(partition.topic, partition.partition)));
     }

@@ -245,7 +245,7 @@ class WatermarkMonitor::Round {
     }
   }
 
-  // The dead letter of a scheduled turn does not name its entity.
+  // If many alarms fail, the log may have dropped the letter of the one that holds the watermark.
   std::string recent_failure(const std::string& type) const {
     const auto letter = options_.dead_letters->find_newest([&type](const lanes::DeadLetterEntry& entry) {
       return entry.kind == lanes::DeadLetterKind::turn && entry.type == type && !entry.detail.empty();

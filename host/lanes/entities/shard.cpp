@@ -176,6 +176,19 @@ TurnResult Shard::refuse(Turn& turn, const shoal_record& record, std::uint64_t t
   return {reason};
 }
 
+bool Shard::is_filtered(Turn& turn, const shoal_record& record, std::uint64_t tag) const {
+  const std::string_view id = id_of(record);
+  const WatchedTurn watch = context_.watched(id);
+  context_.begin(turn, {.shard = context_.id, .entity_id = id, .record = &record, .tag = tag});
+  if (generations().are_two()) turn.entity().type = &generations()[generations().side_of(hash_of(id))];
+  const modules::Behaviour& behaviour = turn.entity().type->behaviour;
+  modules::BoundedWriter reason(reason_bytes_max);
+  if (!behaviour.can_admit() || behaviour.admit(record, reason.abi()) != SHOAL_STATUS_DEAD_LETTER)
+    return false;
+  turn.set_error(reason.text());
+  return true;
+}
+
 TurnResult Shard::refuse(Turn& turn, const ReplayedLetter& letter, DeadLetterReason reason,
                          std::string_view why) const {
   context_.begin(turn, context_.start_of(letter));

@@ -162,6 +162,8 @@ class Shard {
                     std::string_view why) const;
   TurnResult refuse(Turn& turn, const shoal_record& record, std::uint64_t tag, DeadLetterReason reason,
                     std::string_view why) const;
+  // Whether the module's `admit` rejects a record that will not run. If so, `turn.error()` has the details.
+  bool is_filtered(Turn& turn, const shoal_record& record, std::uint64_t tag) const;
   // Runs a tell or an ask.
   TurnResult run(Turn& turn, const Envelope& message, Entity* guess);
   // Runs the Kafka record that `tell` carries.

@@ -106,6 +106,7 @@ std::span<shoal_record> SourceReader::after_proof(LanePartition& partition, std:
   const RecordMark known = *partition.proof();
   const shoal_record& first = taken.front();
   if (std::string why = why_other_topic(known, partition.proof_step(), first); !why.empty()) {
+    partition.set_proof(known, ProofStep::failed);
     fail(partition, std::move(why));
     return {};
   }

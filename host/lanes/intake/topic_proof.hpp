@@ -26,6 +26,7 @@ enum class ProofStep : std::uint8_t {
   record,     // read from the last known record on
   successor,  // that record is missing, so read from where the shard continues, without running anything
   again,      // the successor exists, so read from the last known record on once more
+  failed,     // the topic is another one, so the partition has stopped
 };
 
 // Returns an empty string unless `first`, the first record that this step has read, shows that the topic is

@@ -196,7 +196,8 @@ bool CrashRun::try_run(Shard& shard, NextReminder) {
   if (runs && !may_run(shard, due->entity, {})) return false;
   shard.deferred().has_reminder = false;
   if (!fires) return true;
-  outflow_.messages().settle_own(shard, shard.wakeups().run_reminder(ctx_.turn, *due));
+  outflow_.messages().settle_scheduled(shard, due->entity, due->name == alarm_name,
+                                       shard.wakeups().run_reminder(ctx_.turn, *due));
   if (runs) after_turn(shard);
   defer_reminder(shard);
   return true;

@@ -509,7 +509,7 @@ void DurableShards::disk_full(const std::string& message) {
 
 void DurableShards::disk_has_space() {
   ctx_.counters.log_full.store(0, std::memory_order_relaxed);
-  spdlog::info("lane {}: the journal has free space again", ctx_.options.index.value);
+  spdlog::info("lane {}: the journal accepts writes again", ctx_.options.index.value);
 }
 
 // Returns null if the result is for an earlier stay of the shard.

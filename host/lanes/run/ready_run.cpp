@@ -101,8 +101,12 @@ void ReadyRun::run_mailbox(const EntityRef& ready) {
 
 void ReadyRun::run_retained(Shard& shard, const EntityRef& ready, const Retained& retained) {
   if (retained.record() != nullptr) return records_.run_retained(shard, ready, retained);
-  if (retained.scheduled() != nullptr)
-    return outflow_.messages().settle_own(shard, shard.run_retained(ctx_.turn, ready, retained));
+  if (retained.scheduled() != nullptr) {
+    const std::string id(shard.id_of(ready));  // a failed turn may destroy the entity
+    const bool is_alarm = retained.scheduled()->phase == SHOAL_PHASE_ALARM;
+    return outflow_.messages().settle_scheduled(shard, id, is_alarm,
+                                                shard.run_retained(ctx_.turn, ready, retained));
+  }
   if (const AskReply* reply = retained.reply())
     return messages_.replies().settle(shard, *reply, shard.run_retained(ctx_.turn, ready, retained));
   if (outflow_.messages().refuse_late(retained.envelope())) return shard.refused(retained);

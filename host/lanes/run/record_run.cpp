@@ -32,6 +32,15 @@ PartitionTime::Now now_for_judging(const LaneContext& ctx, const Shard& shard) {
   return {ctx.turn.abi()->now_ns / ns_per_ms, shard.journal()->watermarks().input_ms()};
 }
 
+// Whether the time is late, missing or unreadable. `reason` is the result of the record's preparation.
+bool has_bad_time(const shoal_record& record, const Preparation& preparation, DeadLetterReason reason,
+                  std::int64_t watermark_ms) {
+  if (reason == DeadLetterReason::none)
+    return record.timing == SHOAL_TIMING_NONE || is_record_late(record, watermark_ms);
+  if (reason != DeadLetterReason::undecodable) return reason == DeadLetterReason::no_time;
+  return preparation.reads_time && (preparation.format.empty() || !is_null(record.body));
+}
+
 constexpr std::size_t forward_overdraft_bytes_max = 4 * forward_bytes_max;
 
 // A stalled shard opens its gate up to its stream time. A recovered shard may have older records to consume
@@ -241,13 +250,20 @@ TurnResult RecordRun::judge_time(shoal_record& record, std::uint64_t tag, const 
   PartitionTime& time = *partition.time();
   const PartitionTime::Now now = now_for_judging(ctx_, partition.shard());
   time.observe(record, now);
+  Shard& shard = partition.shard();
+  const std::int64_t watermark_ms = std::max(time.watermark().newest_ms(), now.shard_watermark_ms);
+  // A record that the module filters out needs no valid time.
+  if (has_bad_time(record, running_->reader->plan().preparation, prepared.reason, watermark_ms) &&
+      !(running_->has_crashing && shard.guard().has_crashed(shard.id_of(record), record))) [[unlikely]] {
+    const std::string why(ctx_.turn.error());
+    if (shard.is_filtered(ctx_.turn, record, tag)) return {DeadLetterReason::refused_by_admit};
+    ctx_.turn.set_error(why);
+  }
   const DeadLetterReason reason =
       prepared.reason == DeadLetterReason::none ? time.judge(record, now) : prepared.reason;
   if (reason == DeadLetterReason::no_time) count(partition.counters().no_time);
   if (reason == prepared.reason) return prepared;
-  const std::string why =
-      why_untimely(record, std::max(time.watermark().newest_ms(), now.shard_watermark_ms));
-  return partition.shard().refuse(ctx_.turn, record, tag, reason, why);
+  return shard.refuse(ctx_.turn, record, tag, reason, why_untimely(record, watermark_ms));
 }
 
 // Returns nullopt if the partition now waits before the record. Otherwise the result has a reason if the
@@ -291,7 +307,8 @@ bool RecordRun::forward(const shoal_record& record, std::uint64_t hash) {
       forward_body_, record,
       {partition.source_number(), letters ? ctx_.table.outputs[*letters].topic : std::string_view(),
        source.refuses_crashing, bytes_max - std::min(bytes_max, id.size()),
-       partition.time() == nullptr ? no_watermark : partition.time()->watermark().newest_ms()});
+       partition.time() == nullptr ? no_watermark : partition.time()->watermark().newest_ms(),
+       source.time.late_records == config::LateRecords::run});
   restore_forward_limit(shard.tells().windows(), source.waiting_bytes_max, record);
   const std::size_t bytes = id.size() + forward_body_.size();
   if (bytes > bytes_max) {

@@ -35,6 +35,13 @@ std::string why_unseekable(const LanePartition& partition) {
   return partition.is_assigned() || partition.has_failed() ? "" : "its start offset is not known yet";
 }
 
+bool has_lost_position(const LanePartition& partition) {
+  ShardJournal* journal = partition.shard().journal();
+  if (journal == nullptr || partition.failure() != LanePartition::Failure::stopped) return false;
+  return partition.proof_step() == ProofStep::failed ||
+         journal->positions().find(partition.source_number(), partition.plan().partition) == nullptr;
+}
+
 Result<Shard*> find_timed_shard(LaneContext& ctx, TypeNumber type, ShardId number) {
   Shard* shard = ctx.shards.find(type, number);
   if (shard == nullptr || ctx.is_draining() || !shard->may<Work::upkeep>() ||
@@ -69,7 +76,7 @@ PartitionState SourceCommands::inspect(SourceReader& reader, const LanePartition
                        ctx_.is_draining() ? "the host is shutting down" : why_unseekable(partition)};
   if (found.unseekable.empty()) found.unseekable = found.undrained;
   found.is_resetting = partition.shard().is_resetting();
-  found.is_stopped = partition.failure() == LanePartition::Failure::stopped;
+  found.has_lost_position = has_lost_position(partition);
   if (!ctx_.turn.has_sent_request_ids()) return found;
   const std::chrono::milliseconds window(
       ctx_.shards.find(reader.plan().type)->plan.policy.requests.longest_window_ms);

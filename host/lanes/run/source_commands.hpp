@@ -25,8 +25,8 @@ struct PartitionState {
   // For this long, receivers may still drop a reprocessed record's messages as duplicates by their request
   // ids.
   std::chrono::seconds deduplicated_for{0};
-  bool is_resetting = false;  // the reset of its shard's pipeline has begun
-  bool is_stopped = false;    // only a seek restarts it, for example because its topic was recreated
+  bool is_resetting = false;       // the reset of its shard's pipeline has begun
+  bool has_lost_position = false;  // it has stopped, because its topic was recreated or its offsets are lost
 };
 
 struct ShardEpoch {

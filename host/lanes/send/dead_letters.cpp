@@ -147,6 +147,22 @@ void DeadLetters::add_turn(std::string_view type, DeadLetterReason reason, std::
                  text_of(reason, detail));
 }
 
+void DeadLetters::add_alarm(std::string_view type, std::string_view id, DeadLetterReason reason,
+                            std::string_view detail) {
+  count(counters_.message_dead_letters);
+  count_reason(counters_.message_dead_letters_by_reason, reason);
+  if (stores_next()) {
+    DeadLetterEntry entry;
+    entry.kind = DeadLetterKind::turn;
+    entry.type = type;
+    entry.id = id;
+    entry.message = "(alarm)";
+    keep(std::move(entry), reason, detail);
+  }
+  if (lines_.admits())
+    spdlog::warn("an alarm of type {} failed, and will be retried: {}", type, text_of(reason, detail));
+}
+
 void DeadLetters::add_failed_reply(std::string_view type, const AskReply& reply, DeadLetterReason reason,
                                    std::string_view detail) {
   count(counters_.message_dead_letters);

@@ -70,6 +70,9 @@ class DeadLetters {
   void add_in_doubt(std::uint64_t tells, std::string_view how);
   // Adds a failed turn that has no sender to notify.
   void add_turn(std::string_view type, DeadLetterReason reason, std::string_view detail);
+  // Adds a failed alarm. It is retried, so it does not count among the type's rejected inputs.
+  void add_alarm(std::string_view type, std::string_view id, DeadLetterReason reason,
+                 std::string_view detail);
 
   // Adds an `on_reply` that has failed, or could not run.
   void add_failed_reply(std::string_view type, const AskReply& reply, DeadLetterReason reason,

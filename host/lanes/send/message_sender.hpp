@@ -110,6 +110,11 @@ class MessageSender {
     if (result.reason != DeadLetterReason::none)
       dead_letters_.add_turn(shard.type().name, result.reason, ctx_.turn.error());
   }
+  // Like `settle_own`, for a turn of the entity `id` that may be its alarm.
+  void settle_scheduled(const Shard& shard, std::string_view id, bool is_alarm, const TurnResult& result) {
+    if (!is_alarm || result.reason == DeadLetterReason::none) return settle_own(shard, result);
+    dead_letters_.add_alarm(shard.type().name, id, result.reason, ctx_.turn.error());
+  }
 
  private:
   ReplyAddress open(Ask&& ask, std::int64_t deadline_ns);

@@ -18,6 +18,7 @@ namespace {
 constexpr std::uint64_t refuses_crashing_flag = 1;
 constexpr std::uint64_t default_letter_topic_flag = 2;
 constexpr std::uint64_t compressed_body_flag = 4;
+constexpr std::uint64_t runs_if_late_flag = 8;
 constexpr std::size_t decompressed_bytes_max = SHOAL_FORMAT_BYTES_MAX;
 constexpr std::string_view default_letter_suffix = ".dead-letters";
 
@@ -53,7 +54,7 @@ void put_forwarded_fields(std::string& body, const shoal_record& record, const F
   body.clear();
   FieldAppender fields(body);
   fields.put(flags | (settings.refuses_crashing ? refuses_crashing_flag : 0) |
-             (is_default ? default_letter_topic_flag : 0));
+             (is_default ? default_letter_topic_flag : 0) | (settings.runs_if_late ? runs_if_late_flag : 0));
   fields.put(settings.source_number);
   journal::put_signed(fields, settings.watermark_ms);
   journal::put_text(fields, is_default ? std::string_view() : settings.letter_topic);
@@ -82,6 +83,8 @@ std::size_t ForwardedRecord::decompress() {
 }
 
 bool ForwardedRecord::refuses_crashing() const { return (flags_ & refuses_crashing_flag) != 0; }
+
+bool ForwardedRecord::runs_if_late() const { return (flags_ & runs_if_late_flag) != 0; }
 
 std::optional<std::string> ForwardedRecord::letter_sink() const {
   if ((flags_ & default_letter_topic_flag) != 0)

@@ -19,6 +19,7 @@ struct ForwardSettings {
   bool refuses_crashing = true;            // see SourcePlan
   std::size_t plain_bytes_max = SIZE_MAX;  // a larger record has its converted body compressed
   std::int64_t watermark_ms = -1;          // of the record's partition, after the record
+  bool runs_if_late = false;               // the source has late_records = "run"
 };
 
 // Replaces `body` with the encoded record.
@@ -37,6 +38,7 @@ class ForwardedRecord {
   std::uint32_t source_number() const { return source_number_; }
   std::int64_t watermark_ms() const { return watermark_ms_; }
   bool refuses_crashing() const;
+  bool runs_if_late() const;
   // The name of the output for the record's dead letter (see SinkNames), or nullopt if it is only counted.
   std::optional<std::string> letter_sink() const;
 

@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "host/lanes/turns/catalogue.hpp"
+#include "host/lanes/turns/forwarded_record.hpp"
 #include "host/lanes/turns/record_time.hpp"
 #include "host/lanes/turns/replayed_letter.hpp"
 
@@ -50,6 +51,9 @@ shoal_timing timing_of(const Turn& turn, std::span<const TypeNumber> upstream, s
 bool refuse_late_input(Turn& turn, std::span<const TypeNumber> upstream, std::int64_t watermark_ms) {
   if (const shoal_record* record = turn.abi()->record) {
     if (turn.ask_reply() != nullptr || !is_record_late(*record, watermark_ms)) return false;
+    const Envelope* tell = turn.message();
+    if (tell != nullptr && tell->is_forward() && ForwardedRecord(to_view(tell->body())).runs_if_late())
+      return false;
     turn.set_error(why_untimely(*record, watermark_ms));
     return true;
   }

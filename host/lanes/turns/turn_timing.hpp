@@ -12,7 +12,7 @@ namespace shoal::lanes {
 shoal_timing timing_of(const Turn& turn, std::span<const TypeNumber> upstream, std::int64_t watermark_ms);
 
 // Whether the turn would handle timed input below the watermark: an upstream tell, a record forwarded from a
-// new source, or a replayed one that had to wait. If so, it sets the turn's error.
+// new source that refuses late ones, or a replayed one that had to wait. If so, it sets the turn's error.
 bool refuse_late_input(Turn& turn, std::span<const TypeNumber> upstream, std::int64_t watermark_ms);
 
 // Implements shoal_effects.origin. Modules store the result, so the hash function must not change.

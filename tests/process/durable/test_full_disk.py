@@ -118,7 +118,7 @@ class Journal(FullDisk):
         filling.join()
         self.assertEqual([200] * (before + 1), answers[: before + 1], "what waited is done")
         self.wait_ready()
-        self.host.says("the journal has free space again")
+        self.host.says("the journal accepts writes again")
         self.assertEqual((200, {"sum": 3, "changes": len(answers) + 2}), self.ask("add", by=2))
         self.host.kill()
         self.host.start_ready()

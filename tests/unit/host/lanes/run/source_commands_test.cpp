@@ -87,6 +87,27 @@ TEST_F(SourceCommandsPart, ASeekRestartsAFailedPartition) {
   EXPECT_EQ(turns_, Lines{"a0 good"});
 }
 
+TEST_F(SourceCommandsPart, AFailureAloneLosesNoPosition) {
+  open_durable();
+  feed({"first", "tell"});
+  work();
+  sources_.readers().front()->fail(partition(), "the next record is damaged");
+  EXPECT_FALSE(inspect().has_lost_position);
+}
+
+TEST_F(SourceCommandsPart, ARecreatedTopicLosesItsPositionUntilASeek) {
+  open_durable();
+  feed({"first", "tell"});
+  work();
+  const RecordMark of_old_topic{Offset{1}, 12'345, 0};
+  sources_.readers().front()->read_from(partition(), Offset{2}, of_old_topic, partition().origin());
+  work();
+  pause();
+  EXPECT_TRUE(inspect().has_lost_position);
+  EXPECT_EQ(seek(0), "done");
+  EXPECT_FALSE(inspect().has_lost_position);
+}
+
 TEST_F(SourceCommandsPart, RequestIdsAreDeduplicatedForAWindowAfterTheDrain) {
   TypePolicy policy;
   policy.requests.longest_window_ms = 60'000;
