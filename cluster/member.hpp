@@ -40,6 +40,7 @@ struct Profile {
   std::vector<std::string> roles;
   // The node's own DowningConfig::stable_after_ms, or 0 if it adopts the cluster's. Membership sets it.
   std::uint32_t stable_after_ms = 0;
+  std::string release{};  // of Shoal, such as "0.1.0"
 
   bool has_role(const std::string& role) const;
 };

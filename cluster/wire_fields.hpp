@@ -1,7 +1,7 @@
 #pragma once
-// This file encodes and decodes the numbers, texts and lists that all messages between nodes consist of, as
-// specified in cluster/WIRE.md. The reader checks every length against the remaining input before it
-// allocates.
+// This file encodes and decodes the numbers and texts of frames and entity messages, as specified in
+// cluster/WIRE.md. Control messages use codec.hpp. The reader checks every length against the remaining input
+// before it allocates.
 
 #include <concepts>
 #include <cstddef>
@@ -18,20 +18,6 @@ inline constexpr std::size_t wire_text_bytes_max = 4'096;
 inline constexpr std::size_t wire_text_bytes_min = 2;
 inline constexpr std::size_t wire_list_max = 65'535;  // the most elements in a list
 inline constexpr std::size_t wire_payload_bytes_max = 240 * 1024;
-
-// WireSize computes how many bytes WireWriter will write. Both are given the same fields in the same order.
-class WireSize {
- public:
-  template <std::unsigned_integral Number>
-  void put(Number) {
-    bytes_ += sizeof(Number);
-  }
-  void put_bytes(std::string_view text) { bytes_ += text.size(); }
-  std::size_t bytes() const { return bytes_; }
-
- private:
-  std::size_t bytes_ = 0;
-};
 
 class WireWriter {
  public:
@@ -61,13 +47,6 @@ void put_text(Sink& sink, std::string_view text) {
   sink.put_bytes(text);
 }
 
-template <class Sink>
-void put_payload(Sink& sink, std::string_view payload) {
-  SHOAL_ASSERT(payload.size() <= wire_payload_bytes_max);
-  sink.put(static_cast<std::uint32_t>(payload.size()));
-  sink.put_bytes(payload);
-}
-
 // Reads fields from the front of the input. The reader keeps the first error, and all later reads return zero
 // or empty values.
 class WireReader {
@@ -88,14 +67,6 @@ class WireReader {
     return number;
   }
 
-  // Reads the length of a list whose elements take at least `element_bytes_min` each.
-  std::size_t count(const char* field, std::size_t element_bytes_min) {
-    const std::size_t count = number<std::uint16_t>(field);
-    if (count * element_bytes_min <= rest_.size()) return count;
-    fail(field, "is truncated");
-    return 0;
-  }
-
   std::string text(const char* field) {
     const std::size_t size = number<std::uint16_t>(field);
     require(size <= wire_text_bytes_max, field, "is too long");
@@ -113,12 +84,6 @@ class WireReader {
   void skip(std::size_t bytes, const char* field) {
     require(bytes <= rest_.size(), field, "is truncated");
     if (ok()) rest_.remove_prefix(bytes);
-  }
-
-  std::string payload(const char* field) {
-    const std::size_t size = number<std::uint32_t>(field);
-    require(size <= wire_payload_bytes_max, field, "is too long");
-    return bytes(size, field);
   }
 
   void fail(const char* field, const char* problem) {

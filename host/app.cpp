@@ -213,6 +213,9 @@ Result<void> Host::start() {
   SHOAL_TRYV(modules::check_module_directories(config_.node.module_directories));
   SHOAL_TRY(data, process::DataDirectory::lock(config_.node.data_dir));
   data_.emplace(std::move(data));
+  // This comes first, because a later release may have written the directory.
+  SHOAL_TRY(saved, application::DiskRevisions::open(process::revisions_directory(config_)));
+  saved_revisions_.emplace(std::move(saved));
   crashes_.emplace(control::CrashMonitor::Options{process::crashes_file(config_), config_.node.name, &types_,
                                                   [this] { control_.put([] {}); }});
   lanes::report_crashes(
@@ -432,8 +435,6 @@ Result<void> Host::make_sources() {
 }
 
 Result<void> Host::make_revisions() {
-  SHOAL_TRY(saved, application::DiskRevisions::open(process::revisions_directory(config_)));
-  saved_revisions_.emplace(std::move(saved));
   if (!needs_journal(config_)) return success();
   auto logs = kafka_logs_ ? kafka_logs_->application_logs(config_.node.name)
                           : control::file_application_logs(process::journal_directory(config_));
@@ -523,7 +524,9 @@ Result<std::optional<journal::JournalId>> Host::journal_identity() const {
 
 // The members compare their journals' identities, so a host joins only when it knows its own.
 Result<application::HostFacts> Host::facts() const {
-  application::HostFacts facts{.knows_journal = stored_logs_->has_tried(), .has_joined = !sharding_};
+  application::HostFacts facts{
+      .knows_journal = stored_logs_->has_tried() && loading_->controller().keeper().is_admitted(),
+      .has_joined = !sharding_};
   if (sharding_ && !cluster_ && needs_journal(config_)) {
     SHOAL_TRY(identity, journal_identity());
     facts.knows_journal = facts.knows_journal && identity;
@@ -542,6 +545,7 @@ Result<application::HostFacts> Host::facts() const {
 
 // Fails if the host must exit.
 Result<void> Host::advance() {
+  if (journal_claim_ && loading_->controller().keeper().is_admitted()) journal_claim_->begin();
   if (journal_claim_) SHOAL_TRYV(journal_claim_->check());
   if (std::optional<Error> refusal = loading_->controller().refusal()) return std::move(*refusal);
   SHOAL_TRY(known, facts());

@@ -11,6 +11,8 @@ shoal_library(shoal_journal
           kafka/kafka_observer.cpp file/file_tail.cpp kafka/kafka_tail.cpp
           file/file_follower.cpp file/followed_logs.cpp kafka/kafka_follower.cpp state_store.cpp
   LINKS Threads::Threads)
+# An object of its own, which tests/compat replaces.
+set_source_files_properties(record_codec.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 # The Kafka log's clients. Only kafka_config, kafka_connections, kafka_credentials, kafka_handles and
 # kafka_requests expose librdkafka's headers.

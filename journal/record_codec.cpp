@@ -296,6 +296,8 @@ StoredState read_state(FieldReader& reader) {
 
 // --- Sizes, sums and headers ----------------------------------------------------------------------
 
+const std::uint32_t record_kind_max = std::variant_size_v<RecordBody>;
+
 std::size_t encoded_bytes(const RecordBody& body) {
   FieldSize size;
   BodyWriter(size).put_body(body);

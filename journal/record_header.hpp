@@ -6,7 +6,6 @@
 #include <cstdint>
 #include <optional>
 #include <string_view>
-#include <variant>
 
 #include "journal/fields.hpp"
 #include "journal/record.hpp"
@@ -21,6 +20,7 @@ inline constexpr std::size_t record_sequence_at = 16;
 inline constexpr std::size_t record_type_at = 24;
 inline constexpr std::size_t record_shard_at = 28;
 inline constexpr std::size_t record_kind_at = 32;  // the kind takes four bytes
+extern const std::uint32_t record_kind_max;        // the last kind that record_codec.cpp can decode
 
 // Returns the record length from the first four bytes, or 0 if the header is truncated or the length is
 // invalid.
@@ -33,7 +33,7 @@ inline std::size_t length_at(std::string_view bytes) {
 // Returns nullopt if the kind is unknown to this version. Requires: the checksum has been verified.
 inline std::optional<RecordHeader> header_of(std::string_view record) {
   const auto kind = load<std::uint32_t>(record.data() + record_kind_at);
-  if (kind < 1 || kind > std::variant_size_v<RecordBody>) return std::nullopt;
+  if (kind < 1 || kind > record_kind_max) return std::nullopt;
   RecordHeader header;
   header.shard = {TypeNumber(load<std::uint32_t>(record.data() + record_type_at)),
                   ShardId(load<std::uint32_t>(record.data() + record_shard_at))};

@@ -2,8 +2,7 @@
 // These functions encode and decode membership messages in version 1 of the format that cluster/WIRE.md
 // specifies.
 //
-// The encoding is canonical: a decoded message encodes to the same bytes. The input is untrusted, so `decode`
-// checks every length before it allocates, and rejects values that no member would send.
+// The input is untrusted, so `decode` rejects values that no member would send.
 
 #include <cstddef>
 #include <cstdint>
@@ -17,7 +16,7 @@ namespace shoal::cluster {
 
 inline constexpr std::uint8_t wire_version = 1;
 inline constexpr std::size_t wire_message_bytes_max = 256 * 1024;
-inline constexpr std::size_t wire_metrics_bytes = 8 + 4 + 2 + 2 + 4 + 4 + 8;
+inline constexpr std::size_t wire_metrics_bytes = 2 + 8 + 4 + 2 + 2 + 4 + 4 + 8;
 
 // Returns the encoded size.
 std::size_t wire_bytes(const Record& record);
@@ -26,7 +25,7 @@ std::size_t wire_bytes(const Message& message);
 // Appends to `bytes`. Requires: all texts and lists are within the bounds of `wire_fields.hpp`.
 void encode(const Message& message, std::string& bytes);
 
-// Fails with invalid_argument for an unknown version, truncated input, trailing bytes or an invalid field.
+// Fails with invalid_argument for an unknown version, truncated input or an invalid field.
 // The error names the field.
 Result<Message> decode(std::string_view bytes);
 

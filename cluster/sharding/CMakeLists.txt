@@ -37,3 +37,5 @@ shoal_library(shoal_sharding
     protocol/wire.cpp
     sharding.cpp
   LINKS shoal_cluster)
+# An object of its own, which tests/compat replaces.
+set_source_files_properties(protocol/wire.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

@@ -20,5 +20,6 @@ shoal_library(shoal_application
     stored_files.cpp
     stored_history.cpp
     verdict.cpp
+    versions.cpp
   LINKS shoal_config shoal_deployment)
 target_link_libraries(shoal_application PUBLIC shoal_journal shoal_module_input PRIVATE PkgConfig::SODIUM)

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "host/application/versions.hpp"
 #include "host/deployment/transitions.hpp"
 
 namespace shoal::application {
@@ -133,7 +134,9 @@ void Applies::poll(deployment::Now now) {
 }
 
 void Applies::run(Pending& pending) {
-  if (pending.step != Step::commit && !options_.keeper->is_current()) {
+  const bool lacks_own_step =
+      pending.outcome.plan.committed && options_.keeper->head().number <= pending.outcome.plan.from_revision;
+  if (pending.step != Step::commit && (!options_.keeper->is_current() || lacks_own_step)) {
     return retry(pending, error(ErrorCode::unavailable,
                                 "this host has not received the cluster's application yet: see /healthz"));
   }
@@ -243,6 +246,7 @@ void Applies::begin_draft(Pending& pending) {
   gather_statuses(
       *options_.peers, [this, &pending, head = options_.keeper->head()](const Statuses& statuses) {
         pending.is_calling = false;
+        if (pending.change.cluster_version) return raise(pending, statuses);
         const auto silent = std::ranges::find_if(statuses, &StatusOf::is_silent);
         if (silent != statuses.end() && pending.change.care == Change::Care::full) {
           return retry(pending, error(ErrorCode::unavailable, "member {} does not answer: see `shoal why`",
@@ -267,12 +271,29 @@ void Applies::draft(Pending& pending, const Statuses& statuses) {
   }
   if (!drafted) return std::exchange(pending.done, {})(drafted.error());
   pending.revision = std::move(drafted.value().revision);
+  if (const Result<void> fits = fit_to_version(pending.revision, options_.keeper->build(), statuses); !fits)
+    return std::exchange(pending.done, {})(fits.error());
   pending.outcome.plan = {newest, pending.revision.number, false, std::move(drafted.value().changes)};
   warn_of_ended_trials(*options_.deployer, pending.revision, pending.outcome);
   const bool is_checked = change.care == Change::Care::full;
   if (pending.revision.number == newest || (change.is_dry_run && !is_checked))
     return std::exchange(pending.done, {})(pending.outcome);
   enter(pending, is_checked ? Step::check : Step::commit);
+}
+
+void Applies::raise(Pending& pending, const Statuses& statuses) {
+  const Keeper& keeper = *options_.keeper;
+  Result<Draft> drafted =
+      draft_raise(keeper.history(), pending.change, options_.peers->members(), statuses, now_.unix_ms);
+  if (!drafted && is_passing(drafted.error())) return retry(pending, drafted.error());
+  if (!drafted) return std::exchange(pending.done, {})(drafted.error());
+  pending.revision = std::move(drafted.value().revision);
+  ApplicationPlan& plan = pending.outcome.plan;
+  if (plan.from_revision == 0) plan.from_revision = keeper.head().number;
+  plan.to_revision = pending.revision.number;
+  if (plan.to_revision == keeper.head().number || pending.change.is_dry_run)
+    return std::exchange(pending.done, {})(pending.outcome);
+  enter(pending, Step::commit);
 }
 
 void Applies::check(Pending& pending) {
@@ -329,7 +350,9 @@ void Applies::commit(Pending& pending) {
   options_.peers->call(*coordinator, request_of(Call::commit, encode(pending.revision)), commit_timeout_ms,
                        [this, &pending, in_doubt](const Result<std::string>& answer) {
                          pending.is_calling = false;
-                         pending.outcome.plan.committed = answer.has_value();
+                         pending.outcome.plan.committed = pending.outcome.plan.committed || answer;
+                         if (answer && pending.change.cluster_version > pending.revision.cluster_version)
+                           return enter(pending, Step::draft);
                          if (answer) return std::exchange(pending.done, {})(pending.outcome);
                          if (is_passing(answer.error())) return retry(pending, in_doubt(answer.error()));
                          if (answer.error().code != ErrorCode::already_exists)

@@ -72,6 +72,7 @@ class Applies {
   void begin_draft(Pending& pending);
   Result<void> check_settled(const Change& change) const;
   void draft(Pending& pending, const Statuses& statuses);
+  void raise(Pending& pending, const Statuses& statuses);
   void check(Pending& pending);
   void take_verdicts(Pending& pending, const std::vector<MemberAnswer>& answers);
   void commit(Pending& pending);

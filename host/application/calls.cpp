@@ -12,21 +12,53 @@ namespace shoal::application {
 
 namespace {
 
+using cluster::Codec;
+
 constexpr std::size_t page_bytes = 1024 * 1024;  // no revision is added to a page of this size
 
-void write_head(const Head& head, deployment::FieldWriter& out) {
-  out.number(head.number);
-  out.text(head.digest);
+void fields(Codec& codec, Head& head) {
+  codec.number("revision", head.number);
+  codec.text("digest", head.digest);
 }
 
-Head read_head(deployment::FieldReader& in) {
-  return {in.number<std::uint64_t>("revision"), in.text("digest")};
+void fields(Codec& codec, RunningType& type) {
+  codec.text("module", type.module);
+  codec.number("shards", type.shards);
+  codec.text("partitioner", type.partitioner);
+  codec.number("entities", type.entities_max);
 }
 
-Result<void> check_end(deployment::FieldReader& in) {
-  in.require(in.at_end(), "the end", "is followed by more bytes");
-  if (in.ok()) return success();
-  return error(ErrorCode::invalid_argument, "a member sent an invalid message: {}", in.error());
+void fields(Codec& codec, MemberStatus& status) {
+  fields(codec, status.head);
+  codec.flag("is_running", status.is_running);
+  codec.number("applied", status.applied);
+  codec.note("waits_for", status.waits_for);
+  codec.text("file_digest", status.file_digest);
+  codec.text("text_digest", status.text_digest);
+  codec.map("types", status.types, cluster::wire_list_max, fields);
+  for (auto* modules : {&status.running_modules, &status.failed_modules})
+    codec.list("modules", *modules, cluster::wire_list_max, deployment::name_field);
+  codec.text("release", status.build.release);
+  codec.number("lowest version", status.build.version_min);
+  codec.number("highest version", status.build.version_max);
+}
+
+void fields(Codec& codec, HistoryRequest& request) {
+  fields(codec, request.after);
+  codec.flag("is_for_coordinator", request.is_for_coordinator);
+}
+
+void fields(Codec& codec, HistoryPage& page) {
+  codec.flag("continues", page.continues);
+  codec.flag("has_more", page.has_more);
+  history_fields(codec, page.revisions);
+  codec.require(!page.has_more || !page.revisions.empty(), "revisions", "are missing");
+}
+
+void fields(Codec& codec, Candidate& candidate) {
+  codec.element("revision", candidate.revision, revision_fields);
+  codec.flag("checks_topics", candidate.checks_topics);
+  codec.flag("tolerates_missing_paths", candidate.tolerates_missing_paths);
 }
 
 }  // namespace
@@ -41,99 +73,37 @@ Head head_of(const Revision& revision) { return {revision.number, digest_of(enco
 
 Head head_of(const History& history) { return history.empty() ? Head{} : head_of(history.back()); }
 
-std::string encode(const MemberStatus& status) {
-  deployment::FieldWriter out;
-  write_head(status.head, out);
-  out.choice(status.is_running);
-  out.number(status.applied);
-  out.text(status.waits_for);
-  out.text(status.file_digest);
-  out.text(status.text_digest);
-  out.list(std::vector(status.types.begin(), status.types.end()), [&](const auto& type) {
-    out.text(type.first);
-    out.text(type.second.module);
-    out.number(type.second.shards);
-    out.text(type.second.partitioner);
-    out.number(type.second.entities_max);
-  });
-  out.texts(status.running_modules);
-  out.texts(status.failed_modules);
-  return out.bytes();
-}
+std::string encode(const MemberStatus& status) { return Codec::encode(status, fields); }
 
 Result<MemberStatus> decode_status(std::string_view bytes) {
-  deployment::FieldReader in(bytes);
-  MemberStatus status{read_head(in),        in.flag("is_running"),  in.number<std::uint64_t>("applied"),
-                      in.text("waits_for"), in.text("file_digest"), in.text("text_digest")};
-  const auto types = in.list("types", cluster::wire_list_max, [&] {
-    return RunningTypes::value_type{in.name("type"),
-                                    {in.text("module"), in.number<std::uint32_t>("shards"),
-                                     in.text("partitioner"), in.number<std::uint64_t>("entities")}};
-  });
-  status.types.insert(types.begin(), types.end());
-  const auto name = &RunningTypes::value_type::first;
-  in.require(std::ranges::equal(types, status.types, {}, name, name), "types", "are not in order");
-  for (auto* modules : {&status.running_modules, &status.failed_modules})
-    *modules = in.list("modules", cluster::wire_list_max, [&] { return in.name("module"); });
-  SHOAL_TRYV(check_end(in));
-  return status;
+  return Codec::decode<MemberStatus>("status", bytes, fields);
 }
 
-std::string encode(const HistoryRequest& request) {
-  deployment::FieldWriter out;
-  write_head(request.after, out);
-  out.choice(request.is_for_coordinator);
-  return out.bytes();
-}
+std::string encode(const HistoryRequest& request) { return Codec::encode(request, fields); }
 
 Result<HistoryRequest> decode_history_request(std::string_view bytes) {
-  deployment::FieldReader in(bytes);
-  HistoryRequest request{read_head(in), in.flag("is_for_coordinator")};
-  SHOAL_TRYV(check_end(in));
-  return request;
+  return Codec::decode<HistoryRequest>("history request", bytes, fields);
+}
+
+std::string encode(const Candidate& candidate) { return Codec::encode(candidate, fields); }
+
+Result<Candidate> decode_candidate(std::string_view bytes) {
+  return Codec::decode<Candidate>("candidate", bytes, fields);
 }
 
 std::string encode_page(const History& history, const Head& after) {
   auto next = std::ranges::find(history, after.number, &Revision::number);
   const bool continues = next != history.end() && head_of(*next) == after;
   next = continues ? next + 1 : history.begin();
-  std::vector<std::string> revisions;
+  HistoryPage page{continues};
   for (std::size_t bytes = 0; next != history.end() && bytes < page_bytes; ++next)
-    bytes += revisions.emplace_back(encode(*next)).size();
-  deployment::FieldWriter out;
-  out.choice(continues);
-  out.choice(next != history.end());
-  out.list(revisions, [&](const std::string& revision) { out.blob(revision); });
-  return out.bytes();
+    bytes += Codec::encoded_bytes(page.revisions.emplace_back(*next), revision_fields);
+  page.has_more = next != history.end();
+  return Codec::encode(page, fields);
 }
 
 Result<HistoryPage> decode_page(std::string_view bytes) {
-  deployment::FieldReader in(bytes);
-  HistoryPage page{in.flag("continues"), in.flag("has_more")};
-  const auto revisions = in.list("revisions", cluster::wire_list_max, [&] { return in.blob("revision"); });
-  in.require(!page.has_more || !revisions.empty(), "revisions", "are missing");
-  SHOAL_TRYV(check_end(in));
-  for (const std::string& encoded : revisions) {
-    SHOAL_TRY(revision, decode_revision(encoded));
-    page.revisions.push_back(std::move(revision));
-  }
-  return page;
-}
-
-std::string encode(const Candidate& candidate) {
-  deployment::FieldWriter out;
-  out.blob(encode(candidate.revision));
-  out.choice(candidate.checks_topics);
-  out.choice(candidate.tolerates_missing_paths);
-  return out.bytes();
-}
-
-Result<Candidate> decode_candidate(std::string_view bytes) {
-  deployment::FieldReader in(bytes);
-  SHOAL_TRY(revision, decode_revision(in.blob("revision")));
-  Candidate candidate{std::move(revision), in.flag("checks_topics"), in.flag("tolerates_missing_paths")};
-  SHOAL_TRYV(check_end(in));
-  return candidate;
+  return Codec::decode<HistoryPage>("page of revisions", bytes, fields);
 }
 
 void call_all(deployment::Peers& peers, const std::function<std::string(bool is_self)>& request,

@@ -50,6 +50,7 @@ struct MemberStatus {
   RunningTypes types{};
   std::vector<std::string> running_modules{};
   std::vector<std::string> failed_modules{};
+  cluster::Build build{};  // without its keys
 };
 std::string encode(const MemberStatus& status);
 Result<MemberStatus> decode_status(std::string_view bytes);

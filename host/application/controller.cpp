@@ -63,6 +63,7 @@ void Controller::poll(deployment::Now now) {
   deployer_.poll();
   if (deployer_.is_current() && file_.is_settled()) converge();  // a module's first file brings its types
   if (deployer_.is_current() && peers_.is_coordinator()) record_deployments();
+  if (keeper_.is_current() && peers_.is_coordinator()) finish_raise();
   applies_.poll(now);
   commands_.poll(now.steady_ms);
   if (applied_ == keeper_.head().number || !waits_for().empty()) return;
@@ -135,6 +136,15 @@ void Controller::record_deployments() {
   }
 }
 
+// The host that began the raise may have died, or have given up on a member.
+void Controller::finish_raise() {
+  const Revision& newest = keeper_.newest();
+  if (newest.cluster_version == newest.required_version || !raise_due_ms_ || now_ms_ < *raise_due_ms_) return;
+  raise_due_ms_.reset();
+  applies_.add({.author = automatic_author, .cluster_version = newest.required_version},
+               [this](const Result<Applies::Outcome>&) { raise_due_ms_ = now_ms_ + record_retry_ms; });
+}
+
 std::string Controller::waits_for() const {
   if (!keeper_.is_current() || !deployer_.is_current())
     return keeper_.setback().empty() ? "the newest revision is being fetched" : keeper_.setback();
@@ -161,6 +171,7 @@ std::string Controller::waits_for() const {
 }
 
 std::optional<Error> Controller::refusal() const {
+  if (keeper_.refusal()) return keeper_.refusal();
   if (!keeper_.has_synced() && !keeper_.damage().empty())
     return error(ErrorCode::bad_config, keeper_.damage());
   return file_.refusal();
@@ -187,6 +198,7 @@ MemberStatus Controller::status() const {
     if (!report.files.empty()) status.running_modules.push_back(module);
     if (!report.failures.empty()) status.failed_modules.push_back(module);
   }
+  status.build = keeper_.build();
   return status;
 }
 
@@ -243,7 +255,8 @@ Result<ApplicationOverview> Controller::overview(const management::ApplicationQu
     const std::string waits_for = status                ? status->waits_for
                                   : member.is_reachable ? "it does not answer"
                                                         : "";
-    overview.members.push_back({member.name, member.is_reachable, status ? status->applied : 0, waits_for});
+    overview.members.push_back({member.name, member.is_reachable, status ? status->applied : 0, waits_for,
+                                status ? status->build.release : ""});
     if (member.is_reachable && member.is_up)
       has_converged = has_converged && status && status->applied == newest.number && waits_for.empty();
   }
@@ -252,6 +265,7 @@ Result<ApplicationOverview> Controller::overview(const management::ApplicationQu
   if (shown == history.end())
     return error(ErrorCode::not_found, "revision {} is not stored: see `shoal app history`", *query.revision);
   overview.phase = has_converged ? converged_phase(newest, deployer_) : "converging";
+  overview.cluster_version = newest.cluster_version;
   overview.revision = info_of(history, shown);
   overview.document = config::to_toml(shown->document);
   if (newest.file) overview.drift = differences(newest.file->document, shown->document);

@@ -48,7 +48,7 @@ class Controller {
   // Whether Environment::run has been called.
   bool is_running() const { return wanted_.has_value(); }
   bool has_applied_newest() const { return applied_ == keeper_.head().number; }
-  // Why a starting host must exit.
+  // Why the host must exit.
   std::optional<Error> refusal() const;
   // Says what keeps this host from running the newest revision. Empty if nothing does.
   std::string waits_for() const;
@@ -61,6 +61,7 @@ class Controller {
   void keep_leaving_modules();
   void converge();
   void record_deployments();
+  void finish_raise();
   MemberStatus status() const;
   void serve_check(std::string_view body, deployment::Answered done) const;
   Result<management::ApplicationOverview> overview(const management::ApplicationQuery& query,
@@ -74,6 +75,7 @@ class Controller {
   Applies applies_{{&peers_, &environment_, &keeper_, &deployer_}};
   ModuleCommands commands_{{&peers_, &environment_, &keeper_, &deployer_}, applies_};
   HostFile file_{{options_.member, &peers_, &environment_, &keeper_, &applies_}};
+  std::optional<std::int64_t> raise_due_ms_ = 0;            // empty while an attempt is in progress
   std::optional<Head> targets_head_;                        // of the revision whose targets the deployer has
   std::optional<std::vector<deployment::Target>> leaving_;  // see `leaving_targets`
   std::vector<deployment::Deployment> converged_on_;  // the deployments for which `wanted_` was computed

@@ -64,6 +64,8 @@ Result<DiskRevisions> DiskRevisions::open(fs::path directory) {
                  "that the host takes the application from the journal, the other members or its own file",
                  path.string(), history.error().message);
   }
+  if (is_too_new(history.value(), cluster::this_build()))
+    SHOAL_TRYV(check_versions(history.value(), cluster::this_build(), path.string()));
   revisions.history_ = std::move(history).value();
   return revisions;
 }

@@ -329,8 +329,17 @@ Result<Draft> draft_of(const Basis& basis, const Change& change, const Document&
       module.keys["path"] = value_of(*before, "path");
   }
   SHOAL_TRY(plan, plan_of(newest.document, document, staying_types(basis, change, document)));
-  Revision next{newest.number + 1,  unix_ms,         change.author, change.note, std::move(document), {},
-                newest.definitions, change.consents, newest.file};
+  Revision next{newest.number + 1,
+                unix_ms,
+                change.author,
+                change.note,
+                std::move(document),
+                {},
+                newest.definitions,
+                change.consents,
+                newest.file,
+                newest.cluster_version,
+                newest.required_version};
   if (change.file_version) next.file = {*change.file_version, given};
   raise_definitions(basis, plan, next);
   if (change.care == Change::Care::automatic && change.is_rollback) restore_definitions(basis, next);

@@ -63,6 +63,7 @@ struct Change {
   bool is_dry_run = false;
   std::string author{};
   std::string note{};
+  std::optional<cluster::Version> cluster_version{};  // if set, the change only raises it, and has no `edit`
 };
 
 struct Draft {

@@ -35,7 +35,8 @@ void Keeper::poll(std::int64_t now_ms) {
   now_ms_ = now_ms;
   if (!unsaved_.empty() && now_ms >= save_due_ms_) save();
   const auto table = options_.peers->table();
-  if (!table) return;
+  if (refusal_) return;
+  if (!table) return read_before_join();
   const auto entry = std::ranges::find(*table, deployment::revision_entry, &deployment::Entry::module);
   announced_ = entry == table->end() ? std::nullopt : std::optional(entry->bytes);
   const bool is_coordinator = options_.peers->is_coordinator();
@@ -46,6 +47,30 @@ void Keeper::poll(std::int64_t now_ms) {
   }
   if (is_calling_) return;
   is_leading_ ? lead(entry == table->end() ? 0 : entry->number) : follow();
+}
+
+void Keeper::read_before_join() {
+  if (is_admitted() || is_calling_ || now_ms_ < call_due_ms_) return;
+  is_calling_ = true;
+  options_.store->read([this](const Result<History>& stored) {
+    is_calling_ = false;
+    const bool is_over = admits_stored(stored) && has_read_store_;
+    setback_ = stored || is_over ? "" : stored.error().message;
+    if (!is_over) call_due_ms_ = now_ms_ + refresh_retry_ms;
+  });
+}
+
+bool Keeper::admits(const History& history, std::string_view subject) {
+  if (const Result<void> checked = check_versions(history, build(), subject); !checked)
+    refusal_ = checked.error();
+  if (!refusal_ && !history.empty()) options_.activate(history.back().cluster_version);
+  return !refusal_;
+}
+
+// If the store is damaged, the coordinator's history decides.
+bool Keeper::admits_stored(const Result<History>& stored) {
+  has_read_store_ = has_read_store_ || stored || stored.error().code == ErrorCode::bad_config;
+  return !stored || admits(stored.value(), "the journal");
 }
 
 // The first history comes from the coordinator even if the table announces the saved one, because a table
@@ -67,6 +92,7 @@ void Keeper::follow() {
     call_due_ms_ = now_ms_ + call_retry_ms;
     setback_ = pulled ? "" : pulled.error().message;
     pulled_ = pulled ? std::optional(std::move(pulled).value()) : std::nullopt;
+    if (pulled_) admits(*pulled_, "the cluster");
   });
 }
 
@@ -80,7 +106,7 @@ void Keeper::pull(const deployment::Member& member, bool is_for_coordinator, His
     if (!page.value().continues) known.clear();
     std::ranges::move(page.value().revisions, std::back_inserter(known));
     trim(known);
-    if (!page.value().has_more) return done(std::move(known));
+    if (!page.value().has_more || is_too_new(known, build())) return done(std::move(known));
     pull(member, is_for_coordinator, std::move(known), std::move(done));
   };
   options_.peers->call(member, std::move(request), history_timeout_ms, std::move(on_page));
@@ -126,6 +152,7 @@ void Keeper::refresh() {
 
 // A running cluster never returns to an earlier revision because the store has lost later ones.
 void Keeper::take_stored(Result<History> stored) {
+  if (!admits_stored(stored)) return;
   if (!stored) return end_refresh(stored.error());
   is_stored_ = !stored.value().empty();
   if (!is_stored_)
@@ -158,6 +185,7 @@ void Keeper::adopt_highest(const Statuses& statuses) {
   if (highest != nullptr) {
     return pull(highest->member, false, history_, [this](Result<History> pulled) {
       if (!pulled) return end_refresh(pulled.error());
+      if (!admits(pulled.value(), "the cluster")) return;
       adopt(std::move(pulled).value());
       is_calling_ = false;  // the next refresh finds none that is higher
     });
@@ -174,7 +202,7 @@ void Keeper::adopt_highest(const Statuses& statuses) {
   if (announced > head_.number && !are_all_here)
     return end_refresh(
         error(ErrorCode::unavailable, "only an unreachable member may have revision {}", announced));
-  seed_store();
+  if (admits(history_, "the cluster")) seed_store();
 }
 
 // The journal is new, or has lost its log. The cluster runs even if the revision cannot be stored.
@@ -222,6 +250,10 @@ void Keeper::serve_commit(std::string_view body, deployment::Answered done) {
   if (std::ranges::count(history_, revision) > 0) return done(std::string());
   if (revision.number != head_.number + 1)
     return done(error(ErrorCode::already_exists, "revision {} has been committed meanwhile", head_.number));
+  if (!build().supports(revision.required_version)) {
+    return done(error(ErrorCode::unavailable, "member {} runs Shoal {}, which is too old for it",
+                      options_.peers->members().front().name, build().release));
+  }
   on_announced_ = std::move(done);
   committed_ = head_of(revision);
   is_calling_ = true;
@@ -255,6 +287,7 @@ void Keeper::end_commit(const Revision& revision, const Result<void>& stored) {
     return std::exchange(on_announced_, {})(is_behind ? error(ErrorCode::unavailable, stored.error().message)
                                                       : stored.error());
   }
+  options_.activate(revision.cluster_version);
   is_stored_ = options_.store != nullptr;
   History next = history_;
   next.push_back(revision);

@@ -25,6 +25,9 @@ class Keeper {
     History saved;                                     // what `save` has last written
     std::function<Result<void>(const History&)> save;  // writes to this host's disk
     std::function<void(const std::string&)> warn;
+    cluster::Build build = cluster::this_build();
+    // Receives the active cluster version of each committed history that this host sees.
+    std::function<void(cluster::Version)> activate = cluster::activate;
   };
 
   explicit Keeper(Options options);
@@ -33,7 +36,7 @@ class Keeper {
   void poll(std::int64_t now_ms);
 
   // Whether this host has the revision that the table announces.
-  bool is_current() const { return has_synced_ && announced_ == head_.announcement(); }
+  bool is_current() const { return has_synced_ && !refusal_ && announced_ == head_.announcement(); }
   const History& history() const { return history_; }
   const Head& head() const { return head_; }
   // Returns a revision with the number 0 if the history is empty.
@@ -45,6 +48,12 @@ class Keeper {
   bool has_synced() const { return has_synced_; }
   // Why the history cannot be written to this host's disk; empty if it can.
   const std::string& unsaved() const { return unsaved_; }
+  const cluster::Build& build() const { return options_.build; }
+  // Set if this build does not support the cluster's version. The host must then exit.
+  const std::optional<Error>& refusal() const { return refusal_; }
+  // Whether the journal's version is known not to exclude this build. Until then, the host must neither join
+  // its cluster nor claim a log.
+  bool is_admitted() const { return !refusal_ && (has_read_store_ || options_.store == nullptr); }
 
   Result<std::string> serve_history(std::string_view body);
   // Errors: already_exists unless the revision follows the newest one; unavailable if the call can be
@@ -54,6 +63,9 @@ class Keeper {
  private:
   using Pulled = std::function<void(Result<History>)>;
 
+  void read_before_join();
+  bool admits(const History& history, std::string_view subject);
+  bool admits_stored(const Result<History>& stored);
   void follow();
   void lead(std::uint64_t entry_number);
   void confirm_commit();
@@ -74,6 +86,8 @@ class Keeper {
   std::int64_t now_ms_ = 0;
   std::optional<std::string> announced_;  // the table's entry, as of the last `poll`
   bool has_synced_ = false;
+  bool has_read_store_ = false;
+  std::optional<Error> refusal_;
   bool is_calling_ = false;  // a call to the store or the peers is in flight
   std::int64_t call_due_ms_ = 0;
   std::optional<History> pulled_;  // adopted once the table announces it

@@ -5,77 +5,51 @@
 #include <set>
 #include <utility>
 
-#include "host/application/fields.hpp"
+#include "host/deployment/fields.hpp"
 
 namespace shoal::application {
 namespace {
 
+using cluster::Codec;
 using config::Document;
 using deployment::File;
 using deployment::Target;
 
-constexpr std::uint64_t revision_format = 1;
 constexpr std::uint64_t revision_number_max = std::uint64_t{1} << 62;  // leaves ample room before overflow
 
-void put_document(FieldWriter& out, const Document& document) {
-  out.list(document.elements, [&out](const Document::Element& element) {
-    out.number(static_cast<std::uint64_t>(element.kind));
-    out.text(element.name);
-    out.map(element.keys, [&out](const std::string& value) { out.text(value); });
-  });
+void revision_number(Codec& codec, std::uint64_t& number) {
+  codec.number("number", number);
+  codec.require(number <= revision_number_max, "number", "is too high");
 }
 
-Document read_elements(FieldReader& in) {
-  return {in.list([&in] {
-    const std::uint64_t kind = in.number_up_to(static_cast<std::uint64_t>(Document::Kind::sink));
-    return Document::Element{static_cast<Document::Kind>(kind), in.string(),
-                             in.map([&in] { return in.string(); })};
-  })};
+void fields(Codec& codec, Document::Element& element) {
+  codec.choice("kind", element.kind, Document::Kind::sink);
+  codec.text("name", element.name, Codec::any_size);
+  codec.map("keys", element.keys);
 }
 
-void put_file(FieldWriter& out, const File& file) {
-  out.text(file.sha256);
-  out.text(file.version);
-  out.number(file.revision);
+void fields(Codec& codec, AcceptedFile& file) {
+  codec.number("version", file.version);
+  codec.list("elements", file.document.elements, cluster::wire_list_max, fields);
 }
 
 // The hash becomes part of a path.
-File read_file(FieldReader& in) {
-  File file;
-  file.sha256 = in.string();
-  file.version = in.string();
-  file.revision = in.number_up_to(revision_number_max);
-  in.require(file.sha256.empty() || deployment::is_sha256(file.sha256));
-  return file;
+void fields(Codec& codec, File& file) {
+  codec.text("hash", file.sha256);
+  codec.require(file.sha256.empty() || deployment::is_sha256(file.sha256), "hash", "is no SHA-256");
+  codec.text("version", file.version);
+  revision_number(codec, file.revision);
 }
 
-void put_target(FieldWriter& out, const Target& target) {
-  out.text(target.module);
-  put_file(out, target.file);
-  out.flag(target.replaces.has_value());
-  if (target.replaces) put_file(out, *target.replaces);
-  out.number(target.share);
-  out.number(target.allowed.bits.to_ullong());
-  out.flag(target.is_rollback);
-  out.number(target.since);
-  out.list(target.promotion.steps, [&out](std::uint32_t share) { out.number(share); });
-  out.number(target.promotion.hold_ms);
-}
-
-Target read_target(FieldReader& in) {
-  Target target{in.string(), read_file(in)};
-  if (in.flag()) target.replaces = read_file(in);
-  const auto read_share = [&in] {
-    return static_cast<std::uint32_t>(in.number_up_to(deployment::full_share));
-  };
-  target.share = read_share();
-  target.allowed.bits = in.number_up_to((std::uint64_t{1} << target.allowed.bits.size()) - 1);
-  target.is_rollback = in.flag();
-  target.since = in.number_up_to(revision_number_max);
-  target.promotion = {in.list(read_share),
-                      static_cast<std::uint32_t>(in.number_up_to(deployment::Promotion::hold_ms_max))};
-  in.require(target.promotion.is_valid());
-  return target;
+void fields(Codec& codec, Target& target) {
+  codec.text("module", target.module);
+  codec.element("file", target.file, fields);
+  codec.optional("replaces", target.replaces, fields);
+  codec.choice("share", target.share, deployment::full_share);
+  deployment::losses_field(codec, target.allowed);
+  codec.flag("is_rollback", target.is_rollback);
+  revision_number(codec, target.since);
+  deployment::promotion_fields(codec, target.promotion);
 }
 
 // A revision, and the target in it that says how a file is run.
@@ -111,62 +85,51 @@ std::vector<std::string> sorted_once(std::vector<std::string> hashes) {
 
 }  // namespace
 
-std::string encode(const Revision& revision) {
-  FieldWriter out;
-  out.number(revision_format);
-  out.number(revision.number);
-  out.number(journal::zigzag(revision.unix_ms));
-  out.text(revision.author);
-  out.text(revision.note);
-  put_document(out, revision.document);
-  out.list(revision.targets, [&out](const Target& target) { put_target(out, target); });
-  out.map(revision.definitions, [&out](std::uint64_t definition) { out.number(definition); });
-  out.list(revision.consents, [&out](const std::string& consent) { out.text(consent); });
-  out.flag(revision.file.has_value());
-  if (revision.file) {
-    out.number(revision.file->version);
-    put_document(out, revision.file->document);
-  }
-  return out.take();
+Result<void> check_versions(const History& history, const cluster::Build& build, std::string_view subject) {
+  if (history.empty()) return success();
+  SHOAL_TRYV(build.check(history.back().required_version, subject));
+  return build.check(history.back().cluster_version, subject);
 }
+
+bool is_too_new(const History& history, const cluster::Build& build) {
+  return !history.empty() && history.back().required_version > build.version_max;
+}
+
+// Digests and signatures cover these bytes, so a new field depends on the revision's own cluster version,
+// never on `Codec::since`.
+void revision_fields(Codec& codec, Revision& revision) {
+  codec.number("cluster version", revision.cluster_version);
+  codec.number("required version", revision.required_version);
+  codec.require(revision.cluster_version <= revision.required_version, "required version", "is too low");
+  revision_number(codec, revision.number);
+  codec.require(revision.number > 0, "number", "is 0");
+  if (revision.cluster_version > cluster::this_build().version_max) return;
+  codec.number("time", revision.unix_ms);
+  codec.text("author", revision.author, Codec::any_size);
+  codec.text("note", revision.note, Codec::any_size);
+  codec.list("elements", revision.document.elements, cluster::wire_list_max, fields);
+  codec.list("targets", revision.targets, cluster::wire_list_max, fields);
+  codec.map("definitions", revision.definitions, cluster::wire_list_max, revision_number);
+  codec.list("consents", revision.consents);
+  codec.optional("accepted file", revision.file, fields);
+}
+
+void history_fields(Codec& codec, History& history) {
+  codec.list("revisions", history, cluster::wire_list_max, revision_fields);
+  const auto disorder = std::ranges::adjacent_find(history, std::greater_equal{}, &Revision::number);
+  codec.require(disorder == history.end(), "revisions", "are out of order");
+}
+
+std::string encode(const Revision& revision) { return Codec::encode(revision, revision_fields); }
 
 Result<Revision> decode_revision(std::string_view bytes) {
-  if (bytes.size() > revision_bytes_max) {
-    return error(ErrorCode::invalid_argument, "a revision has {} bytes, but the limit is {}", bytes.size(),
-                 revision_bytes_max);
-  }
-  FieldReader in(bytes);
-  if (in.number() != revision_format)
-    return error(ErrorCode::invalid_argument, "a revision has a format that this build cannot read");
-  Revision revision{in.number_up_to(revision_number_max), in.signed_number(), in.string(), in.string()};
-  revision.document = read_elements(in);
-  revision.targets = in.list([&in] { return read_target(in); });
-  revision.definitions = in.map([&in] { return in.number_up_to(revision_number_max); });
-  revision.consents = in.list([&in] { return in.string(); });
-  if (in.flag()) revision.file = AcceptedFile{in.number(), read_elements(in)};
-  if (!in.is_complete() || revision.number == 0)
-    return error(ErrorCode::invalid_argument, "a revision is malformed");
-  return revision;
+  return Codec::decode<Revision>("revision", bytes, revision_fields, revision_bytes_max);
 }
 
-std::string encode_history(const History& history) {
-  FieldWriter out;
-  out.list(history, [&out](const Revision& revision) { out.text(encode(revision)); });
-  return out.take();
-}
+std::string encode_history(const History& history) { return Codec::encode(history, history_fields); }
 
 Result<History> decode_history(std::string_view bytes) {
-  FieldReader in(bytes);
-  const std::vector<std::string_view> encoded = in.list([&in] { return in.text(); });
-  if (!in.is_complete()) return error(ErrorCode::invalid_argument, "the list of revisions is malformed");
-  History history;
-  for (const std::string_view one : encoded) {
-    SHOAL_TRY(revision, decode_revision(one));
-    if (!history.empty() && revision.number <= history.back().number)
-      return error(ErrorCode::invalid_argument, "revision {} is out of order", revision.number);
-    history.push_back(std::move(revision));
-  }
-  return history;
+  return Codec::decode<History>("list of revisions", bytes, history_fields);
 }
 
 bool is_uploaded(const Revision& revision, const Target& target) {

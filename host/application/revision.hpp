@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "cluster/codec.hpp"
 #include "host/config/document.hpp"
 #include "host/deployment/target.hpp"
 #include "shoal/base/result.hpp"
@@ -41,11 +42,22 @@ struct Revision {
   std::map<std::string, std::uint64_t> definitions{};  // see config::Application::definition_of
   std::vector<std::string> consents{};
   std::optional<AcceptedFile> file{};
+  cluster::Version cluster_version = 1;  // the active one
+  // The cluster version that each host must support. It is ahead of the active one during a raise.
+  cluster::Version required_version = 1;
 };
 
 // Revisions in ascending order.
 using History = std::vector<Revision>;
 
+// Fails with bad_config unless the build supports the versions of the newest revision, if there is one.
+Result<void> check_versions(const History& history, const cluster::Build& build, std::string_view subject);
+// Whether the newest revision needs a later build.
+bool is_too_new(const History& history, const cluster::Build& build);
+
+// If a revision's cluster version is too new for this build, only its number and versions are decoded.
+void revision_fields(cluster::Codec& codec, Revision& revision);
+void history_fields(cluster::Codec& codec, History& history);
 std::string encode(const Revision& revision);
 // Fails with invalid_argument if the bytes are not a valid revision.
 Result<Revision> decode_revision(std::string_view bytes);

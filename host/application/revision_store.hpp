@@ -21,7 +21,7 @@ class RevisionStore {
 
   // Returns the committed revisions, trimmed, without disturbing a writer. The result is empty if there are
   // none. Errors: unavailable if a retry may succeed; bad_config if the store is damaged, or if a revision
-  // fails its authentication.
+  // fails its authentication. A history that is too new for this build is returned without authentication.
   virtual void read(std::function<void(Result<History>)> done) = 0;
 
   // Stores those of `needed_files` that the store lacks, from this host's copies, and then commits the

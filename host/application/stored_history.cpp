@@ -1,5 +1,6 @@
 #include "host/application/stored_history.hpp"
 
+#include <fmt/core.h>
 #include <sodium.h>
 
 #include <algorithm>
@@ -7,7 +8,6 @@
 #include <sstream>
 #include <utility>
 
-#include "host/application/fields.hpp"
 #include "host/config/secret_files.hpp"
 #include "host/modules/module_file.hpp"
 #include "shoal/base/assert.hpp"
@@ -18,11 +18,7 @@ namespace {
 constexpr std::size_t history_digest_digits = 32;
 
 std::string signature_of(std::string_view encoded, journal::Sequence first, const std::string& key) {
-  FieldWriter out;
-  out.text(history_blob);
-  out.number(first.value);
-  out.text(encoded);
-  const std::string message = out.take();
+  const std::string message = fmt::format("{} {} {}", history_blob, first.value, encoded);
   SHOAL_ASSERT(::sodium_init() >= 0);
   crypto_auth_hmacsha256_state state;
   ::crypto_auth_hmacsha256_init(&state, reinterpret_cast<const unsigned char*>(key.data()), key.size());
@@ -31,6 +27,12 @@ std::string signature_of(std::string_view encoded, journal::Sequence first, cons
   std::string signature(crypto_auth_hmacsha256_BYTES, '\0');
   ::crypto_auth_hmacsha256_final(&state, reinterpret_cast<unsigned char*>(signature.data()));
   return signature;
+}
+
+void fields(cluster::Codec& codec, StoredHistory& stored) {
+  codec.text("signature", stored.signature);
+  history_fields(codec, stored.history);
+  codec.require(!stored.history.empty(), "revisions", "are missing");
 }
 
 }  // namespace
@@ -54,11 +56,9 @@ Result<SigningKeys> read_keys(const std::filesystem::path& file) {
 }
 
 std::string history_blob_of(const History& history, journal::Sequence first, const SigningKeys& keys) {
-  const std::string encoded = encode_history(history);
-  FieldWriter out;
-  out.text(keys.empty() ? "" : signature_of(encoded, first, keys.front()));
-  out.text(encoded);
-  return out.take();
+  const std::string signature =
+      keys.empty() ? "" : signature_of(encode_history(history), first, keys.front());
+  return cluster::Codec::encode(StoredHistory{history, first, signature}, fields);
 }
 
 bool is_authentic(const StoredHistory& stored, const SigningKeys& keys) {
@@ -84,13 +84,10 @@ Result<StoredHistory> HistoryReader::result() const {
   SHOAL_TRYV(status());
   if (!first_ && is_truncated()) return error(ErrorCode::refused, "its revisions have been deleted");
   if (!first_) return StoredHistory{};
-  FieldReader in(last_);
-  std::string signature = in.string();
-  Result<History> history = decode_history(in.text());
-  if (!history) return error(ErrorCode::refused, history.error().message);
-  if (!in.is_complete() || history.value().empty())
-    return error(ErrorCode::refused, "the list of revisions is malformed");
-  return StoredHistory{std::move(history).value(), *first_, std::move(signature)};
+  Result<StoredHistory> stored = cluster::Codec::decode<StoredHistory>("list of revisions", last_, fields);
+  if (!stored) return error(ErrorCode::refused, stored.error().message);
+  stored.value().first = *first_;
+  return stored;
 }
 
 }  // namespace shoal::application

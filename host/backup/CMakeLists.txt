@@ -1,7 +1,7 @@
 # The cut and the format, which need neither Kafka nor a configuration.
 shoal_library(shoal_backup_core
   SOURCES cut.cpp erasures.cpp export_files.cpp log_filler.cpp manifest.cpp
-  LINKS shoal_journal)
+  LINKS shoal_codec shoal_journal)
 
 shoal_library(shoal_backup
   SOURCES backup.cpp bookmarks.cpp export_writer.cpp file_access.cpp kafka_access.cpp

@@ -120,6 +120,7 @@ Result<std::optional<Manifest>> try_export(const config::Config& configured, con
   SHOAL_TRY(access, access_journal(configured));
   SHOAL_TRY(tail, access->open_tail());
   SHOAL_TRY(before, history_in(*access));
+  if (!before.history.empty()) cluster::activate(before.history.back().cluster_version);
   SHOAL_TRY(config, before.history.empty() || options.omits_sources
                         ? Result<config::Config>(configured)
                         : config_with(before.history.back().document, configured));
@@ -144,6 +145,7 @@ Result<std::optional<Manifest>> try_export(const config::Config& configured, con
   SHOAL_TRY(after, history_in(*access));
   if (after.history != before.history) return std::optional<Manifest>();
   manifest.revision = summary_of(after.history);
+  if (!after.history.empty()) manifest.cluster_version = after.history.back().cluster_version;
   manifest.types = tail->types();
   if (sources != nullptr) {
     SHOAL_TRY(logged, sources->of_logs(writer->positions()));
@@ -194,6 +196,7 @@ Result<Manifest> export_journal(const config::Config& config, const ExportOption
 
 Result<Imported> import_journal(const config::Loaded& loaded, const ImportOptions& options) {
   SHOAL_TRY(exported, read_manifest(options.directory));
+  cluster::activate(exported.cluster_version);
   Imported imported{std::move(exported)};
   SHOAL_TRY(config, config_after_import(loaded, options, imported));
   const Manifest& manifest = imported.manifest;

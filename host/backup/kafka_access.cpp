@@ -150,8 +150,9 @@ class KafkaAccess final : public JournalAccess {
     const config::MemoryBudget budget(config_, control::memory_limit(config_.node));
     SHOAL_TRY(shard_logs, control::KafkaShardLogs::create(config_, owner, budget));
     shard_logs->open_coordinator_topic(name);
-    const control::JournalClaim claim(*shard_logs,
-                                      sharding::StandaloneClaim({cluster::Uid{owner}, name, ""}, name));
+    control::JournalClaim claim(*shard_logs,
+                                sharding::StandaloneClaim({cluster::Uid{owner}, name, ""}, name));
+    claim.begin();
     host_sharding::Alarm pause;
     for (const std::int64_t end_ms = process::steady_ms() + claim_wait_ms; !claim.is_admitted();
          pause.wait(50)) {

@@ -18,7 +18,6 @@ using journal::put_signed;
 using journal::put_text;
 
 constexpr std::string_view manifest_magic = "shoalexp";
-constexpr std::uint32_t manifest_version = 1;
 constexpr std::size_t manifest_version_at = 8;
 constexpr std::size_t manifest_crc_at = 12;
 constexpr std::size_t manifest_fields_at = 16;
@@ -157,7 +156,7 @@ std::string encode(const Manifest& manifest) {
   bytes.resize(manifest_fields_at + size.bytes());
   journal::FieldWriter writer(bytes.data() + manifest_fields_at);
   put_fields(writer, manifest);
-  journal::store(bytes.data() + manifest_version_at, manifest_version);
+  journal::store(bytes.data() + manifest_version_at, manifest.cluster_version);
   journal::store(bytes.data() + manifest_crc_at,
                  journal::crc32c(std::string_view(bytes).substr(manifest_fields_at)));
   return bytes;
@@ -167,14 +166,15 @@ Result<Manifest> decode_manifest(std::string_view bytes) {
   if (bytes.size() < manifest_fields_at || bytes.size() > manifest_bytes_max ||
       !bytes.starts_with(manifest_magic))
     return error(ErrorCode::refused, "it is not the manifest of an export");
-  if (const auto version = journal::load<std::uint32_t>(bytes.data() + manifest_version_at);
-      version != manifest_version)
-    return error(ErrorCode::refused, "it has format version {}, which this build cannot read", version);
+  const auto version = journal::load<cluster::Version>(bytes.data() + manifest_version_at);
+  if (const Result<void> supported = cluster::this_build().check(version, "it"); !supported)
+    return error(ErrorCode::refused, supported.error().message);
   const std::string_view fields = bytes.substr(manifest_fields_at);
   if (journal::load<std::uint32_t>(bytes.data() + manifest_crc_at) != journal::crc32c(fields))
     return error(ErrorCode::refused, "its checksum does not match");
   FieldReader reader(fields);
   Manifest manifest{read_name(reader), reader.signed_number()};
+  manifest.cluster_version = version;
   manifest.kafka_cluster = reader.text();
   read_list(reader, manifest.types, read_type);
   read_list(reader, manifest.logs, read_log);

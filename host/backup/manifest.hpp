@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "cluster/version.hpp"
 #include "host/lanes/ledgers/source_positions.hpp"
 #include "journal/journal_tail.hpp"
 #include "shoal/base/result.hpp"
@@ -63,11 +64,12 @@ struct Manifest {
   std::vector<ExportedLog> logs{};  // only those that have records
   std::vector<Bookmark> bookmarks{};
   std::optional<ExportedRevision> revision{};
+  cluster::Version cluster_version = cluster::this_build().version_max;  // of the exported journal
 };
 
 std::string encode(const Manifest& manifest);
-// Fails with `refused` if the bytes are damaged, contradict themselves, or have another version. Each log of
-// the result is a distinct shard of one of its types, and each bookmark's shard has a log.
+// Fails with `refused` if the bytes are damaged, contradict themselves, or have an unsupported version. Each
+// log of the result is a distinct shard of one of its types, and each bookmark's shard has a log.
 Result<Manifest> decode_manifest(std::string_view bytes);
 
 }  // namespace shoal::backup

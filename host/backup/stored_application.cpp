@@ -26,7 +26,9 @@ Document without_modules(Document document) {
 Result<application::StoredHistory> history_in(JournalAccess& journal) {
   SHOAL_TRY(logs, journal.application_logs());
   if (!logs) return application::StoredHistory{};
-  return control::RevisionLog({std::move(logs)}).read_unverified();
+  SHOAL_TRY(stored, control::RevisionLog({std::move(logs)}).read_unverified());
+  SHOAL_TRYV(check_versions(stored.history, cluster::this_build(), "the journal"));
+  return stored;
 }
 
 Result<application::StoredHistory> history_in(const std::filesystem::path& directory,

@@ -145,7 +145,9 @@ void add_apply(const Command& command) {
 
 // Returns the revision before the last change. A canary's later shares belong to the change that began it.
 Result<std::uint64_t> rollback_target(const std::vector<management::RevisionInfo>& revisions) {
-  const auto last = std::ranges::find_if_not(revisions, changes_only_shares);
+  const auto last = std::ranges::find_if(revisions, [](const management::RevisionInfo& revision) {
+    return !revision.changes.empty() && !changes_only_shares(revision);
+  });
   if (revisions.end() - last < 2)
     return error(ErrorCode::not_found, "there is no earlier revision: see `shoal app history`");
   if (last->author == "shoal") {

@@ -3,6 +3,7 @@
 #include <chrono>
 #include <iostream>
 
+#include "host/command/application_calls.hpp"
 #include "host/command/command_line.hpp"
 #include "host/command/command_options.hpp"
 #include "host/command/output/cluster_text.hpp"
@@ -92,6 +93,22 @@ void add_cluster_events(const Command& command) {
   });
 }
 
+void add_raise_version(const Command& command) {
+  auto& request = command.state<management::RaiseVersion>();
+  command.number("version", request.version, {1}, "The cluster version to activate").required();
+  command.flag("--dry-run", request.dry_run, "Only check that all members support it");
+  const Client& client = add_client(command);
+  command.footer("This cannot be undone: hosts can no longer run a release that lacks the version.");
+  command.action([&, command] {
+    request.author = author_of(command.process());
+    return client.print(endpoints::raise_version, request, [&](const management::ApplicationPlan& plan) {
+      const bool is_pending = request.dry_run && plan.to_revision != plan.from_revision;
+      return fmt::format("cluster version {} {}\n", request.version,
+                         is_pending ? "can be activated: repeat the command without --dry-run" : "is active");
+    });
+  });
+}
+
 }  // namespace
 
 void add_cluster_commands(const Command& root) {
@@ -102,6 +119,8 @@ void add_cluster_commands(const Command& root) {
   add_member_change(group.add("down", "Mark a member that will not return as down"), "down");
   add_cluster_explain(group.add("explain", "Explain a member's state"));
   add_cluster_events(group.add("events", "Show recent membership events"));
+  add_raise_version(
+      group.add("raise-version", "Finish an upgrade of Shoal, on a cluster or a standalone host"));
 }
 
 }  // namespace shoal::command

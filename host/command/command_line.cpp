@@ -3,6 +3,7 @@
 #include <array>
 #include <iostream>
 
+#include "cluster/version.hpp"
 #include "host/command/reference_pages.hpp"
 #include "host/kafka/client_config.hpp"
 #include "host/process/exit_code.hpp"
@@ -76,9 +77,10 @@ void add_all_commands(const Command& root) {
 }  // namespace
 
 int run_command_line(const Process& process, int argument_count, const char* const* arguments) {
-  const std::string version = fmt::format("shoal {} (module ABI {}{}, librdkafka {})", process::version,
-                                          (SHOAL_ABI & SHOAL_ABI_DRAFT_BIT) != 0 ? "draft " : "",
-                                          SHOAL_ABI & ~SHOAL_ABI_DRAFT_BIT, kafka::library_version());
+  const cluster::Build& build = cluster::this_build();
+  const std::string version =
+      fmt::format("shoal {} (module ABI {}, cluster versions {} to {}, librdkafka {})", build.release,
+                  SHOAL_ABI, build.version_min, build.version_max, kafka::library_version());
   return run_program(
       {"shoal", "Shoal: an actor runtime for entities fed from Kafka", version, add_all_commands}, process,
       argument_count, arguments);

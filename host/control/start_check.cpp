@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "host/application/disk_revisions.hpp"
 #include "host/config/memory_budget.hpp"
 #include "host/config/topic_pattern.hpp"
 #include "host/config/type_settings.hpp"
@@ -163,7 +164,9 @@ Result<void> check_start(const config::Config& config) {
   check_kafka(config, problems);
   problems.add(config::MemoryBudget(config, memory_limit(config.node)).check());
   problems.add(sources::output_topics(config));
-  problems.add(process::check_directories(config));
+  const Result<void> directories = process::check_directories(config);
+  problems.add(directories);
+  if (directories) problems.add(application::DiskRevisions::open(process::revisions_directory(config)));
   problems.add(modules::check_module_directories(config.node.module_directories));
   if (!config.modules.empty())
     problems.add(modules::check_executable(process::module_copies_directory(config), "node.data_dir"));

@@ -4,12 +4,14 @@ shoal_library(shoal_deployment_core
     deployer.cpp
     deployment.cpp
     differences.cpp
+    fields.cpp
     follower.cpp
     library_watch.cpp
     overview.cpp
     report.cpp
     solo_peers.cpp
     transitions.cpp
-    trial.cpp)
+    trial.cpp
+  LINKS shoal_codec)
 
 shoal_library(shoal_deployment SOURCES disk_store.cpp LINKS shoal_deployment_core shoal_module_input)

@@ -8,7 +8,8 @@ namespace shoal::deployment {
 
 namespace {
 
-constexpr std::uint8_t deployment_format = 1;
+using cluster::Codec;
+
 constexpr std::size_t sha256_digits = 64;
 constexpr std::size_t shown_digits = 12;
 
@@ -20,12 +21,11 @@ std::size_t names_bytes(const std::vector<std::string>& types, const std::vector
   return bytes;
 }
 
-void check_deployment(const Deployment& read, FieldReader& in) {
+void check_deployment(const Deployment& read, Codec& in) {
   using Step = Deployment::Step;
   in.require(read.number > 0 && read.number <= number_max, "number", "is out of range");
   in.require(static_cast<std::uint64_t>(read.ended_ms) <= number_max, "ended_ms", "is out of range");
   in.require(static_cast<std::uint64_t>(read.failed_ms) <= number_max, "failed_ms", "is out of range");
-  in.require(read.promotion.is_valid(), "promotion", "is invalid");
   in.require(read.share <= full_share, "share", "is above 100");
   in.require(read.new_file.has_value() == (read.step != Step::steady), "new_file", "does not fit the step");
   in.require(read.old_file || read.step == Step::steady, "old_file", "does not fit the step");
@@ -34,7 +34,30 @@ void check_deployment(const Deployment& read, FieldReader& in) {
   in.require(read.old_file || !read.former_file, "former_file", "has no successor");
   in.require(read.note.size() <= note_bytes_max, "note", "is too long");
   in.require(names_bytes(read.types, read.removed_messages) <= names_bytes_max, "types", "are too long");
-  in.require(in.at_end(), "the end", "is followed by more bytes");
+}
+
+void fields(Codec& codec, Deployment& deployment) {
+  name_field(codec, deployment.module);
+  codec.number("number", deployment.number);
+  codec.choice("step", deployment.step, Deployment::Step::switching);
+  codec.choice("cause", deployment.cause, Deployment::Cause::refused);
+  for (auto* file : {&deployment.old_file, &deployment.new_file, &deployment.former_file})
+    codec.optional("file", *file, file_fields);
+  codec.number("share", deployment.share);
+  losses_field(codec, deployment.allowed);
+  codec.number("revision", deployment.revision);
+  codec.number("ended_ms", deployment.ended_ms);
+  codec.number("crashed_ms", deployment.crashed_ms);
+  codec.text("note", deployment.note);
+  codec.list("types", deployment.types, cluster::wire_list_max, name_field);
+  codec.list("removed_messages", deployment.removed_messages, cluster::wire_list_max, message_fields);
+  promotion_fields(codec, deployment.promotion);
+  for (FailureRate* rate : {&deployment.baseline, &deployment.suspicion}) {
+    codec.number("failures", rate->failures);
+    codec.number("turns", rate->turns);
+  }
+  codec.number("failed_ms", deployment.failed_ms);
+  check_deployment(deployment, codec);
 }
 
 }  // namespace
@@ -72,61 +95,13 @@ void trim(Deployment& deployment) {
 }
 
 Entry to_entry(const Deployment& deployment) {
-  FieldWriter out;
-  out.number(deployment_format);
-  out.text(deployment.module);
-  out.number(deployment.number);
-  out.choice(deployment.step);
-  out.choice(deployment.cause);
-  out.file(deployment.old_file);
-  out.file(deployment.new_file);
-  out.file(deployment.former_file);
-  out.number(deployment.share);
-  out.choice(deployment.allowed.bits.to_ulong());
-  out.number(deployment.revision);
-  out.number(static_cast<std::uint64_t>(deployment.ended_ms));
-  out.number(static_cast<std::uint64_t>(deployment.crashed_ms));
-  out.text(deployment.note);
-  out.texts(deployment.types);
-  out.messages(deployment.removed_messages);
-  out.list(deployment.promotion.steps, [&](std::uint32_t share) { out.number(share); });
-  out.number(deployment.promotion.hold_ms);
-  out.number(deployment.baseline.failures);
-  out.number(deployment.baseline.turns);
-  out.number(deployment.suspicion.failures);
-  out.number(deployment.suspicion.turns);
-  out.number(static_cast<std::uint64_t>(deployment.failed_ms));
-  SHOAL_ASSERT(out.bytes().size() <= entry_bytes_max);
-  return {deployment.module, deployment.number, out.bytes(), deployment.types};
+  const std::string bytes = Codec::encode(deployment, fields);
+  SHOAL_ASSERT(bytes.size() <= entry_bytes_max);
+  return {deployment.module, deployment.number, bytes, deployment.types};
 }
 
 Result<Deployment> decode_deployment(std::string_view bytes) {
-  FieldReader in(bytes);
-  in.require(in.number<std::uint8_t>("format") == deployment_format, "format", "is unknown");
-  Deployment read;
-  read.module = in.name("module");
-  read.number = in.number<std::uint64_t>("number");
-  read.step = in.choice("step", Deployment::Step::switching);
-  read.cause = in.choice("cause", Deployment::Cause::refused);
-  read.old_file = in.file("old_file");
-  read.new_file = in.file("new_file");
-  read.former_file = in.file("former_file");
-  read.share = in.number<std::uint32_t>("share");
-  read.allowed.bits = in.choice("allowed", Losses().bits.set().to_ulong());
-  read.revision = in.number<std::uint64_t>("revision");
-  read.ended_ms = static_cast<std::int64_t>(in.number<std::uint64_t>("ended_ms"));
-  read.crashed_ms = static_cast<std::int64_t>(in.number<std::uint64_t>("crashed_ms"));
-  read.note = in.text("note");
-  read.types = in.list("types", cluster::wire_list_max, [&] { return in.name("types"); });
-  read.removed_messages = in.messages("removed_messages");
-  read.promotion = {in.list("steps", full_share, [&] { return in.number<std::uint32_t>("steps"); }),
-                    in.number<std::uint32_t>("hold_ms")};
-  read.baseline = {in.number<std::uint64_t>("failures"), in.number<std::uint64_t>("turns")};
-  read.suspicion = {in.number<std::uint64_t>("regressions"), in.number<std::uint64_t>("turns")};
-  read.failed_ms = static_cast<std::int64_t>(in.number<std::uint64_t>("failed_ms"));
-  check_deployment(read, in);
-  if (!in.ok()) return error(ErrorCode::invalid_argument, "invalid deployment: {}", in.error());
-  return read;
+  return Codec::decode<Deployment>("deployment", bytes, fields);
 }
 
 }  // namespace shoal::deployment

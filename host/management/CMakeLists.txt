@@ -89,7 +89,7 @@ shoal_library(shoal_management_routes
     routes/turns.cpp
     routes/types.cpp
     routes/why.cpp
-  LINKS shoal_dashboard shoal_transport_keys
+  LINKS shoal_codec shoal_dashboard shoal_transport_keys
 )
 target_link_libraries(shoal_management_routes
   PRIVATE Boost::headers nlohmann_json::nlohmann_json PkgConfig::libsodium)

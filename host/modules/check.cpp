@@ -203,7 +203,7 @@ void load_and_end(const ModuleFile& file, const fs::path& copies_dir, const Chec
   std::shared_ptr<Generation> generation = std::move(opened).value();
   report.line("module", generation->id() + " " + generation->version());
   report.line("built with", generation->built_with());
-  report.line("abi", describe_abi(generation->abi()));
+  report.line("abi", "revision " + std::to_string(generation->abi()));
   const std::shared_ptr<Library> library = generation->library();
   if (const auto ran = run_module(generation, options, report); !ran) {
     report.problem(ran.error().message);

@@ -198,19 +198,15 @@ Result<void> check_entity_type(const shoal_entity_type& type, std::uint32_t inde
 
 }  // namespace
 
-std::string describe_abi(std::uint32_t abi) {
-  const bool is_draft = (abi & SHOAL_ABI_DRAFT_BIT) != 0;
-  return (is_draft ? "draft " : "revision ") + std::to_string(abi & ~SHOAL_ABI_DRAFT_BIT);
-}
-
 Result<void> check_module(const shoal_module* module) {
   if (module->magic != SHOAL_MODULE_MAGIC) {
     return bad_table("wrong magic number: it exports " SHOAL_MODULE_ENTRY_NAME " but is not a Shoal module");
   }
-  if (module->abi != SHOAL_ABI) {
+  if (module->abi == 0 || module->abi > SHOAL_ABI) {
     return bad_table(
-        fmt::format("built for ABI {}, this host has {}: rebuild the module with this host's SDK",
-                    describe_abi(module->abi), describe_abi(SHOAL_ABI)));
+        fmt::format("built for ABI revision {}, this host has revision {}: rebuild the module with this "
+                    "host's SDK, or upgrade Shoal on all hosts",
+                    module->abi, SHOAL_ABI));
   }
   if (module->size < sizeof(shoal_module)) {
     return bad_table(

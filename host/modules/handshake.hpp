@@ -24,9 +24,6 @@ inline constexpr std::uint32_t messages_max = 4'096;
 inline constexpr std::uint64_t slot_bytes_max = 1'048'576;
 inline constexpr std::uint64_t slot_alignment_max = 4'096;
 
-// Formats an ABI version, for example as "draft 1" or "revision 1".
-std::string describe_abi(std::uint32_t abi);
-
 // Checks the magic number and the ABI version first, and reads the rest only if both match this host.
 Result<void> check_module(const shoal_module* module);
 

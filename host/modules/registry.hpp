@@ -33,7 +33,7 @@ struct ModuleInfo {
   std::string id;
   std::string version;
   std::string built_with;
-  std::uint32_t abi = 0;  // describe_abi() formats it
+  std::uint32_t abi = 0;  // its revision
   std::string sha256;
   std::filesystem::path path;
   GenerationNumber generation;

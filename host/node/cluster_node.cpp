@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "cluster/membership/wire.hpp"
+#include "cluster/version.hpp"
 #include "host/node/member_view.hpp"
 #include "host/process/clock.hpp"
 #include "host/process/random_number.hpp"
@@ -98,8 +99,9 @@ Result<void> ClusterNode::open() {
   }
   transport_ = std::move(started).value();
   seeds_.emplace(*transport_, options_.former_members);
-  self_ = std::make_shared<const cluster::Profile>(
-      cluster::Profile{options_.name, transport_->self().address, options.self.uid, options_.roles});
+  self_ = std::make_shared<const cluster::Profile>(cluster::Profile{options_.name, transport_->self().address,
+                                                                    options.self.uid, options_.roles, 0,
+                                                                    cluster::this_build().release});
   management::ClusterView view;
   view.cluster = options_.cluster_name;
   view.self = view_of(*self_, cluster::MemberState::joining);

@@ -43,6 +43,7 @@ management::ClusterMember view_of(const cluster::Profile& profile, cluster::Memb
   view.uid = profile.uid.value;
   view.status = status_name(state);
   view.roles = profile.roles;
+  view.release = profile.release;
   return view;
 }
 

@@ -80,8 +80,8 @@ struct Sample {
   std::size_t emit_bytes_max = 0;
 };
 
-// Does not change the sample. The encoding is private to one executable.
-std::string encode(Sample& sample);
+// The encoding is private to one executable.
+std::string encode(const Sample& sample);
 // Requires: `bytes` is a result of `encode`.
 Sample decode_sample(std::string_view bytes);
 

@@ -7,14 +7,12 @@ shoal_test(abi_layout_test LABEL abi SOURCES layout_test.cpp layout.c LINKS shoa
 target_compile_definitions(abi_layout_test PRIVATE
   SHOAL_ABI_HEADERS="${PROJECT_SOURCE_DIR}/sdk/include/shoal/abi")
 
-# The C11 module, and the same one claiming other ABI numbers than the headers' draft 1.
+# The C11 module, and the same one claiming other ABI numbers than the headers'.
 shoal_add_module(abi_plain SOURCES plain_module.c)
-shoal_add_module(abi_plain_newer_draft SOURCES plain_module.c)
-target_compile_definitions(abi_plain_newer_draft PRIVATE SHOAL_TESTS_MODULE_ABI=0x80000002)
-shoal_add_module(abi_plain_older_draft SOURCES plain_module.c)
-target_compile_definitions(abi_plain_older_draft PRIVATE SHOAL_TESTS_MODULE_ABI=0x80000000)
-shoal_add_module(abi_plain_frozen SOURCES plain_module.c)
-target_compile_definitions(abi_plain_frozen PRIVATE SHOAL_TESTS_MODULE_ABI=1)
+shoal_add_module(abi_plain_newer SOURCES plain_module.c)
+target_compile_definitions(abi_plain_newer PRIVATE SHOAL_TESTS_MODULE_ABI=2)
+shoal_add_module(abi_plain_zero SOURCES plain_module.c)
+target_compile_definitions(abi_plain_zero PRIVATE SHOAL_TESTS_MODULE_ABI=0)
 shoal_add_module(abi_plain_short_table SOURCES plain_module.c)
 target_compile_definitions(abi_plain_short_table PRIVATE SHOAL_TESTS_SHORT_TABLE)
 
@@ -53,8 +51,7 @@ endif()
 add_custom_target(abi_probes ALL DEPENDS ${probes})
 
 shoal_test(abi_modules_test LABEL abi SOURCES modules_test.cpp turn_driver.cpp LINKS shoal_modules)
-add_dependencies(abi_modules_test abi_probes abi_plain abi_plain_newer_draft abi_plain_older_draft
-                 abi_plain_frozen abi_plain_short_table)
+add_dependencies(abi_modules_test abi_probes abi_plain abi_plain_newer abi_plain_zero abi_plain_short_table)
 target_compile_definitions(abi_modules_test PRIVATE SHOAL_ABI_MODULES="${CMAKE_LIBRARY_OUTPUT_DIRECTORY}"
                            SHOAL_ABI_CLANG="${SHOAL_ABI_CLANG}")
 

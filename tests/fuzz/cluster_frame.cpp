@@ -36,14 +36,14 @@ void check_frame(std::string_view input) {
   require(joined.has_value() && joined.value().count() == 2 * batch.count(), "two frames join");
 }
 
-// A hello opens a session, and a reminder lets the owners take all.
+// A hello opens a session, and an ack request lets the owners take all.
 class Listener {
  public:
   static constexpr std::size_t held_bytes_max = 400;
 
   void feed_frame(const Greeting& greeting) {
     if (const auto* hello = std::get_if<Hello>(&greeting)) session_ = sessions_.open("node", *hello, "");
-    if (!std::holds_alternative<Reminder>(greeting)) return;
+    if (!std::holds_alternative<AckRequest>(greeting)) return;
     std::vector<ReceivingSessions::Session> due;
     for (const Channel channel : reliable_channels) sessions_.taken(channel, frames_[index_of(channel)], due);
     for (const auto& session : due) {

@@ -5,10 +5,12 @@
 namespace shoal::fuzz {
 
 void run(std::string_view input) {
-  const auto message = cluster::decode(input);
-  const auto encode = [](const auto& taken, std::string& bytes) { cluster::encode(taken, bytes); };
-  if (!check_one_form(input, message, encode)) return;
-  require(cluster::wire_bytes(message.value()) == input.size(), "a message is as long as it is said to be");
+  std::ignore = check_reads_back(input, cluster::decode, [](const cluster::Message& message) {
+    std::string bytes;
+    cluster::encode(message, bytes);
+    require(cluster::wire_bytes(message) == bytes.size(), "a message is as long as it is said to be");
+    return bytes;
+  });
 }
 
 }  // namespace shoal::fuzz

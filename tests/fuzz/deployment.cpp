@@ -28,10 +28,10 @@ void check_target(const Deployment& current, const Target* target, const Answers
 // A page's flags depend on the request, so only its revisions have one form.
 void check_calls(std::string_view input) {
   using namespace application;
-  const auto encode_one = [](const auto& one, std::string& bytes) { bytes = encode(one); };
-  check_one_form(input, decode_status(input), encode_one);
-  check_one_form(input, decode_history_request(input), encode_one);
-  check_one_form(input, decode_candidate(input), encode_one);
+  const auto encode_one = [](const auto& one) { return encode(one); };
+  std::ignore = check_reads_back(input, decode_status, encode_one);
+  std::ignore = check_reads_back(input, decode_history_request, encode_one);
+  std::ignore = check_reads_back(input, decode_candidate, encode_one);
   const Result<HistoryPage> page = decode_page(input);
   if (!page) return;
   const History& revisions = page.value().revisions;
@@ -68,11 +68,9 @@ void run(std::string_view input) {
   const std::size_t high = take_byte(input);
   const std::string_view first = input.substr(0, low + 256 * high);
   input.remove_prefix(first.size());
-  const auto current = decode_deployment(first);
-  const auto report = decode_report(input);
-  check_one_form(first, current,
-                 [](const Deployment& one, std::string& bytes) { bytes = to_entry(one).bytes; });
-  check_one_form(input, report, [](const Report& one, std::string& bytes) { bytes = encode(one); });
+  const auto current =
+      check_reads_back(first, decode_deployment, [](const Deployment& one) { return to_entry(one).bytes; });
+  const auto report = check_reads_back(input, decode_report, [](const Report& one) { return encode(one); });
   check_calls(input);
   if (!current || current.value().number >= number_max) return;
   Answers answers{{{1, "a"}, std::nullopt}};

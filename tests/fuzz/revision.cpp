@@ -7,13 +7,11 @@ namespace shoal::fuzz {
 
 void run(std::string_view input) {
   using namespace application;
-  const auto encode_one = [](const auto& one, std::string& bytes) { bytes = encode(one); };
-  check_one_form(input, decode_revision(input), encode_one);
-  check_one_form(input, decode_verdict(input), encode_one);
-  const Result<History> history = decode_history(input);
-  if (!check_one_form(input, history,
-                      [](const History& all, std::string& bytes) { bytes = encode_history(all); }))
-    return;
+  const auto encode_one = [](const auto& one) { return encode(one); };
+  std::ignore = check_reads_back(input, decode_revision, encode_one);
+  std::ignore = check_reads_back(input, decode_verdict, encode_one);
+  const Result<History> history = check_reads_back(input, decode_history, encode_history);
+  if (!history) return;
   History trimmed = history.value();
   trim(trimmed);
   require(target_files(trimmed) == target_files(history.value()), "trimming keeps the targets' files");

@@ -22,4 +22,17 @@ bool check_one_form(std::string_view input, const Decoded& decoded, Encode encod
   return true;
 }
 
+// A control message may have fields of a later version, which are dropped. Returns what the input decodes to.
+template <class Decode, class Encode>
+auto check_reads_back(std::string_view input, Decode decode, Encode encode) {
+  auto decoded = decode(input);
+  require(decoded || !decoded.error().message.empty(), "what is refused is refused with a reason");
+  if (!decoded) return decoded;
+  const std::string bytes = encode(decoded.value());
+  const auto again = decode(bytes);
+  require(again && encode(again.value()) == bytes, "what was read reads back");
+  require(bytes.size() < input.size() || bytes == input, "a message without later fields has one form");
+  return decoded;
+}
+
 }  // namespace shoal::fuzz

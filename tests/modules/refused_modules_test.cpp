@@ -117,9 +117,9 @@ TEST_F(RefusedModules, WrongMagic) {
   EXPECT_THAT(refusal(test_module("wrong_magic")), names(test_module("wrong_magic"), "wrong magic number"));
 }
 
-TEST_F(RefusedModules, WrongDraft) {
-  EXPECT_THAT(refusal(test_module("wrong_draft")),
-              names(test_module("wrong_draft"), "built for ABI draft 2, this host has draft 1: rebuild"));
+TEST_F(RefusedModules, NewerAbi) {
+  EXPECT_THAT(refusal(test_module("newer_abi")),
+              names(test_module("newer_abi"), "built for ABI revision 2, this host has revision 1: rebuild"));
 }
 
 TEST_F(RefusedModules, ShortTable) {

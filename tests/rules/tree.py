@@ -7,6 +7,7 @@ import re
 OWN_FOLDERS = ("sdk", "cluster", "journal", "host", "plugins", "configs", "tests", ".ci")
 # Inputs of fuzz targets are bytes that nobody wrote.
 CORPUS = "tests/fuzz/corpus"
+FROZEN = "tests/compat/releases"
 THIRD_PARTY = "host/dashboard/vendor"
 TOP_FILES = ("dev", "CMakeLists.txt", "README.md", "CHANGELOG.md")
 CPP_ENDINGS = (".cpp", ".hpp", ".h", ".c")
@@ -40,7 +41,7 @@ class Tree:
             candidates += sorted(
                 path
                 for path in (root / folder).rglob("*")
-                if not any(path.is_relative_to(root / exempt) for exempt in (CORPUS, THIRD_PARTY))
+                if not any(path.is_relative_to(root / exempt) for exempt in (CORPUS, FROZEN, THIRD_PARTY))
             )
         files = {}
         for path in candidates:

@@ -8,7 +8,9 @@ from tree import Violation, blanked, lines_matching
 SLEEP = r"\b(sleep_for|sleep_until)\b|\b(usleep|nanosleep)\s*\(|(?<![.>])\bsleep\s*\(\s*\d"
 # Functions of the core: input and now in, outputs out. A pattern that matches no file is a violation itself.
 PURE_FILES = (
-    "cluster/*",
+    "cluster/*.hpp",
+    "cluster/codec.cpp",
+    "cluster/member.cpp",
     "cluster/membership/*",
     "cluster/sharding/*",
     "cluster/sharding/*/*",
@@ -34,6 +36,7 @@ PURE_FILES = (
     "host/application/keeper.*",
     "host/application/lifecycle.*",
     "host/application/module_commands.*",
+    "host/application/versions.*",
     "host/process/log_line.*",
     "host/transactions/transaction_protocol.*",
     "host/command/completion.*",

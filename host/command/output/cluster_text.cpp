@@ -52,14 +52,17 @@ std::string decision_text(const management::DowningDecision& decision) {
 }  // namespace
 
 std::string members_text(const management::ClusterOverview& overview) {
-  Rows rows{{"ADDRESS", "NAME", "STATUS", "ROLES", "CPU%", "LANES%", "MEMORY", "SHARDS", "LAG", "NOTES"}};
+  Rows rows{{"ADDRESS", "NAME", "STATUS", "RELEASE", "ROLES", "CPU%", "LANES%", "MEMORY", "SHARDS", "LAG",
+             "NOTES"}};
   for (const ClusterMember& member : overview.members) {
-    rows.push_back({cell(member.address), cell(member.name), cell(member.status), cell(member.roles)});
+    rows.push_back({cell(member.address), cell(member.name), cell(member.status), cell(member.release),
+                    cell(member.roles)});
     for (std::string& value : load_cells(member.load)) rows.back().push_back(std::move(value));
     rows.back().push_back(member_notes(overview, member));
   }
   const std::string issue = cluster_issue(overview);
-  return to_table(rows) + (issue.empty() ? "all members agree\n" : issue + "\n");
+  return fmt::format("{}cluster version {}; {}\n", to_table(rows), overview.cluster_version,
+                     issue.empty() ? "all members agree" : issue);
 }
 
 std::string event_text(const management::ClusterEvent& event) {

@@ -30,6 +30,13 @@ void ApplicationRequests::roll_back(management::RollBackApplication request, Cal
   change(application::change_of(request), std::move(done));
 }
 
+void ApplicationRequests::raise_version(management::RaiseVersion request, Callback<ApplicationPlan> done) {
+  change({.is_dry_run = request.dry_run,
+          .author = std::move(request.author),
+          .cluster_version = request.version},
+         std::move(done));
+}
+
 void ApplicationRequests::use_strategy(const application::StrategyUse& use, Callback<void> done) {
   change(application::change_of(use), [done = std::move(done)](const Result<ApplicationPlan>& plan) {
     done(plan ? Result<void>(success()) : plan.error());

@@ -25,6 +25,8 @@ class ApplicationRequests final : public management::ApplicationApi {
 
   void apply(management::ApplyApplication request,
              management::Callback<management::ApplicationPlan> done) override;
+  void raise_version(management::RaiseVersion request,
+                     management::Callback<management::ApplicationPlan> done) override;
   void roll_back(management::RollBackApplication request,
                  management::Callback<management::ApplicationPlan> done) override;
   void show(management::ApplicationQuery query,

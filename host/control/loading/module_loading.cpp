@@ -237,6 +237,14 @@ void ModuleLoading::add_issues(Published& published, Clock::time_point now) {
     published.issues.add(Severity::unhealthy, {.code = "application_not_stored", .cause = cause});
   if (std::string stale = controller_.file().staleness(); !stale.empty())
     published.warnings.push_back({.code = "stale_file", .cause = std::move(stale)});
+  if (const application::Revision& newest = keeper.newest();
+      keeper.has_synced() && newest.number > 0 && newest.cluster_version < keeper.build().version_max) {
+    published.warnings.push_back(
+        {.code = "upgrade_unfinished",
+         .cause = fmt::format("cluster version {} is active, and Shoal {} supports version {}",
+                              newest.cluster_version, keeper.build().release, keeper.build().version_max),
+         .command = fmt::format("shoal cluster raise-version {} --dry-run", keeper.build().version_max)});
+  }
   const std::string waits_for = controller_.waits_for();
   if (!controller_.is_running())
     published.issues.add(Severity::starting, {.code = "application_pending", .cause = waits_for});

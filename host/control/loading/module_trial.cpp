@@ -15,10 +15,10 @@
 #include <span>
 #include <string_view>
 
+#include "cluster/codec.hpp"
 #include "host/config/document_text.hpp"
 #include "host/control/loading/module_fit.hpp"
 #include "host/control/loading/sink_writers.hpp"
-#include "host/deployment/fields.hpp"
 #include "host/modules/generation.hpp"
 #include "host/process/clock.hpp"
 #include "host/process/exit_code.hpp"
@@ -40,35 +40,67 @@ constexpr int trial_poll_ms = 10;
 constexpr std::size_t answer_bytes_max = 4 * 1024 * 1024;
 constexpr std::size_t output_bytes_max = 600;
 
-using deployment::FieldReader;
-using deployment::FieldWriter;
+using cluster::Codec;
 
-std::string framed(std::string_view bytes) {
-  FieldWriter out;
-  out.blob(bytes);
-  return out.bytes();
-}
+std::string framed(const std::string& bytes) { return Codec::encode(bytes, Codec::scalar); }
 
 // Returns nullopt while the frame is incomplete.
 std::optional<std::string> unframed(std::string_view bytes) {
-  FieldReader in(bytes);
-  std::string content = in.blob("frame");
-  return in.ok() ? std::optional(std::move(content)) : std::nullopt;
+  Result<std::string> content = Codec::decode<std::string>("frame", bytes, Codec::scalar);
+  return content ? std::optional(std::move(content).value()) : std::nullopt;
+}
+
+struct SentSettings {
+  std::string of_module;
+  std::string application;
+  std::string base_directory;
+  config::HostConfig host;
+};
+
+void trial_fields(Codec& codec, SentSettings& sent) {
+  for (std::string* text : {&sent.of_module, &sent.application, &sent.base_directory,
+                            &sent.host.kafka.bootstrap_servers, &sent.host.journal.mode})
+    Codec::scalar(codec, *text);
+  codec.map("values", sent.host.values);
+}
+
+void trial_fields(Codec& codec, deployment::Signature::Type& type) {
+  codec.flag("may_block", type.may_block);
+  codec.flag("keeps_state", type.keeps_state);
+  codec.number("state_version", type.state_version);
+  codec.number("state_version_min", type.state_version_min);
+  codec.set("handlers", type.handlers);
+  codec.map("messages", type.codecs);
+}
+
+void trial_fields(Codec& codec, TriedModule& tried) {
+  codec.text("id", tried.id);
+  codec.text("version", tried.version);
+  codec.flag("has_strategies", tried.signature.has_strategies);
+  codec.set("formats", tried.signature.formats);
+  codec.map("types", tried.signature.types, cluster::wire_list_max, trial_fields);
+}
+
+struct TrialAnswer {
+  std::optional<TriedModule> tried;
+  bool is_transient = false;
+  std::string reason{};
+};
+
+void trial_fields(Codec& codec, TrialAnswer& answer) {
+  codec.optional("module", answer.tried, trial_fields);
+  codec.flag("is_transient", answer.is_transient);
+  codec.note("reason", answer.reason);
 }
 
 }  // namespace
 
 Result<TrialSettings> read_trial_settings(std::string_view settings) {
-  FieldReader in(settings);
-  const config::ModuleTable of_module{in.blob("module")};
-  SHOAL_TRY(document, config::read_document(in.blob("application"), "the application"));
-  config::HostConfig host;
-  host.base_directory = in.blob("base_directory");
-  host.kafka.bootstrap_servers = in.blob("bootstrap_servers");
-  host.journal.mode = in.blob("journal");
-  while (!in.at_end()) host.values.insert({in.blob("name"), in.blob("value")});
-  SHOAL_TRY(resolved, config::resolve(document, host));
-  return TrialSettings{of_module, std::move(resolved.config)};
+  SHOAL_TRY(sent, Codec::decode<SentSettings>("list of settings", settings, trial_fields));
+  SHOAL_TRY(document, config::read_document(sent.application, "the application"));
+  sent.host.base_directory = sent.base_directory;
+  SHOAL_TRY(resolved, config::resolve(document, sent.host));
+  return TrialSettings{{sent.of_module}, std::move(resolved.config)};
 }
 
 Result<modules::Registry::Begun> load_in_child(const modules::ModuleFile& file,
@@ -120,50 +152,18 @@ void read_available(int descriptor, std::string& text, std::size_t bytes_max) {
 }
 
 std::string encode_answer(const Result<TriedModule>& tried) {
-  FieldWriter out;
-  out.choice(tried.has_value());
-  if (!tried) out.choice(tried.error().code == ErrorCode::unavailable);
-  out.text(tried ? tried.value().id : tried.error().message);
-  if (!tried) return out.bytes();
-  out.text(tried.value().version);
-  const deployment::Signature& signature = tried.value().signature;
-  out.choice(signature.has_strategies);
-  out.texts({signature.formats.begin(), signature.formats.end()});
-  for (const auto& [name, type] : signature.types) {
-    out.text(name);
-    out.choice(type.may_block);
-    out.choice(type.keeps_state);
-    out.number(type.state_version);
-    out.number(type.state_version_min);
-    out.texts({type.handlers.begin(), type.handlers.end()});
-    out.list(std::vector(type.codecs.begin(), type.codecs.end()), [&](const auto& message) {
-      out.text(message.first);
-      out.number(message.second);
-    });
-  }
-  return out.bytes();
+  if (tried) return Codec::encode(TrialAnswer{tried.value()}, trial_fields);
+  const Error& why = tried.error();
+  return Codec::encode(TrialAnswer{std::nullopt, why.code == ErrorCode::unavailable, why.message},
+                       trial_fields);
 }
 
-Result<TriedModule> read_trial_answer(std::string_view answer) {
-  FieldReader in(answer);
-  if (!in.flag("passed")) {
-    const ErrorCode code = in.flag("is_transient") ? ErrorCode::unavailable : ErrorCode::refused;
-    return error(code, in.text("reason"));
-  }
-  TriedModule tried{in.text("id"), in.text("version"), {{}, in.flag("has_strategies")}};
-  for (std::size_t left = in.count("formats", 1); left > 0; --left)
-    tried.signature.formats.insert(in.text("format"));
-  while (!in.at_end()) {
-    deployment::Signature::Type& type = tried.signature.types[in.text("type")];
-    type = {in.flag("may_block"), in.flag("keeps_state"), in.number<std::uint32_t>("state_version"),
-            in.number<std::uint32_t>("state_version_min")};
-    for (std::size_t left = in.count("handlers", 1); left > 0; --left)
-      type.handlers.insert(in.text("handler"));
-    for (std::size_t left = in.count("messages", 1); left > 0; --left)
-      type.codecs.insert({in.text("message"), in.number<std::uint32_t>("codec")});
-  }
-  if (in.ok()) return tried;
-  return error(ErrorCode::refused, "the trial process sent an invalid answer: {}", in.error());
+Result<TriedModule> read_trial_answer(std::string_view bytes) {
+  const auto read = Codec::decode<TrialAnswer>("answer", bytes, trial_fields);
+  if (!read) return error(ErrorCode::refused, "the trial process sent {}", read.error().message);
+  const TrialAnswer& answer = read.value();
+  if (answer.tried) return *answer.tried;
+  return error(answer.is_transient ? ErrorCode::unavailable : ErrorCode::refused, answer.reason);
 }
 
 // Sends as much as the socket takes, and removes that from `bytes`. Returns false if the socket has failed.
@@ -196,20 +196,12 @@ Error trial_failure(const Trial& trial, const std::string& ending, std::string o
 
 std::string trial_settings(const config::ModuleTable& of_module, const config::Document& application,
                            const config::HostConfig& host) {
-  FieldWriter out;
-  out.blob(of_module.json);
   config::Document without_modules = application;
   std::erase_if(without_modules.elements,
                 [](const auto& one) { return one.kind == config::Document::Kind::module; });
-  out.blob(config::to_toml(without_modules));
-  out.blob(host.base_directory.string());
-  out.blob(host.kafka.bootstrap_servers);
-  out.blob(host.journal.mode);
-  for (const auto& [name, value] : host.values) {
-    out.blob(name);
-    out.blob(value);
-  }
-  return out.bytes();
+  return Codec::encode(
+      SentSettings{of_module.json, config::to_toml(without_modules), host.base_directory, host},
+      trial_fields);
 }
 
 Result<TriedModule> try_module(const Trial& trial) {

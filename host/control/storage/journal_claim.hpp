@@ -24,6 +24,8 @@ class JournalClaim {
   // closed.
   ~JournalClaim();
 
+  // Lets the thread claim the journal. Further calls do nothing.
+  void begin() { has_begun_ = true; }
   // Fails with bad_config if this host must exit, because another one is using the journal.
   Result<void> check() const;
   // Whether this process has won the claim.
@@ -38,6 +40,7 @@ class JournalClaim {
   sharding::StandaloneClaim claim_;
   const std::shared_ptr<host_sharding::Alarm> alarm_ = std::make_shared<host_sharding::Alarm>();
   std::atomic<std::int64_t> stop_ms_{sharding::never_ms};
+  std::atomic<bool> has_begun_{false};
   std::atomic<bool> is_admitted_{false};
   mutable std::mutex mutex_;  // guards `verdict_` and `loss_`
   Result<void> verdict_ = success();

@@ -113,7 +113,9 @@ Result<History> RevisionLog::read() {
   SHOAL_TRY(current_keys, keys());
   return with_retries(wait_, [&](std::size_t attempt) -> Result<History> {
     SHOAL_TRY(stored, observe(attempt));
-    SHOAL_TRYV(accept(stored, current_keys));
+    // This build cannot encode such a revision, and so cannot verify it. It runs none of it either.
+    if (stored.history.empty() || stored.history.back().cluster_version <= cluster::this_build().version_max)
+      SHOAL_TRYV(accept(stored, current_keys));
     return std::move(stored.history);
   });
 }
@@ -156,6 +158,8 @@ Result<void> RevisionLog::append(const application::Revision& revision) {
 
 Result<void> RevisionLog::try_append(const application::Revision& revision, const SigningKeys& keys) {
   SHOAL_TRY(stored, claim());
+  if (is_too_new(stored.history, cluster::this_build()))
+    return error(ErrorCode::already_exists, "the cluster version has been raised meanwhile");
   SHOAL_TRYV(accept(stored, keys));
   History& history = stored.history;
   if (!history.empty() && history.back().number + 1 != revision.number) {

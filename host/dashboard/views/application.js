@@ -23,16 +23,20 @@ const changeList = (changes) =>
     )}
   </dl>`;
 
-function stateCard({ phase, newest_revision, members, drift }) {
-  const row = ({ name, reachable, revision, waits_for }) => [
+function stateCard({ phase, newest_revision, members, drift, cluster_version }) {
+  const row = ({ name, reachable, release, revision, waits_for }) => [
     html`<a href=${whyLink(name)}>${name}</a>`,
     reachable ? revision : badge("unreachable", "error"),
+    release,
     waits_for,
   ];
   // The members that are behind come first, so that they are visible in a large cluster.
   const sorted = members.toSorted((one, other) => one.revision - other.revision);
   const driftPart = [html`<h3 class="part">Drift from the hosts' file</h3>`, changeList(drift)];
-  const content = [table("Members", ["Host", "Revision", "Waits for"], sorted.map(row))];
+  const content = [
+    table("Members", ["Host", "Revision", "Shoal", "Waits for"], sorted.map(row)),
+    note(`Cluster version ${cluster_version} is active.`),
+  ];
   if (drift.length > 0) content.push(driftPart);
   return card(`Revision ${newest_revision}`, content, badge(phase, phase === "converged" ? "ok" : "accent"));
 }

@@ -63,6 +63,12 @@ void describe(Fields& fields, RollBackApplication& request) {
   add_options(fields, request);
 }
 
+void describe(Fields& fields, RaiseVersion& request) {
+  fields.add("version", request.version, "The cluster version to activate.");
+  fields.add("dry_run", request.dry_run, "Check the members, but change nothing.").optional();
+  add_author(fields, request.author);
+}
+
 void describe(Fields& fields, ApplicationPlan& plan) {
   fields.name("ApplicationPlan", "What an apply or a rollback changes.");
   fields.add("from_revision", plan.from_revision, "The newest revision before the change, or 0.");
@@ -95,6 +101,7 @@ void describe(Fields& fields, ApplicationQuery& query) {
 void describe(Fields& fields, ApplicationOverview::Member& member) {
   fields.add("name", member.name, "The member's name.");
   fields.add("reachable", member.reachable, "Whether it has replied.");
+  fields.add("release", member.release, "Its release of Shoal, if it has replied.").null_if_empty();
   fields.add("revision", member.revision, "The newest revision that it runs completely.");
   fields.add("waits_for", member.waits_for, "What keeps it from running the newest revision.")
       .null_if_empty();
@@ -111,6 +118,8 @@ void describe(Fields& fields, ApplicationOverview& overview) {
   fields.add("document", overview.document, "That revision as an application's file.");
   fields.add("accepts_modules", overview.accepts_modules, "Whether modules are uploaded, or named by path.");
   fields.add("members", overview.members, "The state of each member.");
+  fields.add("cluster_version", overview.cluster_version,
+             "The active cluster version; 0 without a revision.");
   fields.add("drift", overview.drift, "How the revision differs from the last accepted host file.");
 }
 

@@ -56,6 +56,12 @@ struct RollBackApplication : ApplyOptions {
   std::optional<std::uint64_t> revision{};  // by default, the one before the newest
 };
 
+struct RaiseVersion {
+  std::uint32_t version = 0;
+  bool dry_run = false;
+  std::string author{};
+};
+
 struct ApplicationPlan {
   std::uint64_t from_revision = 0;
   std::uint64_t to_revision = 0;  // equal to `from_revision` if nothing differs
@@ -88,6 +94,7 @@ struct ApplicationOverview {
     bool reachable = true;
     std::uint64_t revision = 0;  // the newest revision that the member runs completely
     std::string waits_for{};     // what keeps it from running the newest one
+    std::string release{};
   };
 
   // `none` without a revision, `converging`, `canary` if only a module's share is left, or `converged`. A
@@ -101,6 +108,7 @@ struct ApplicationOverview {
   std::vector<Member> members{};
   // How the revision differs from the last host file that the cluster has accepted, if there is one.
   std::vector<ApplicationChange> drift{};
+  std::uint32_t cluster_version = 0;
 };
 
 // A part of a module file. The parts of a file are sent to one host, in order.
@@ -119,6 +127,7 @@ void describe(Fields& fields, ApplicationChange::Key& key);
 void describe(Fields& fields, ApplicationChange& change);
 void describe(Fields& fields, ApplyApplication& request);
 void describe(Fields& fields, RollBackApplication& request);
+void describe(Fields& fields, RaiseVersion& request);
 void describe(Fields& fields, ApplicationPlan& plan);
 void describe(Fields& fields, RevisionInfo& revision);
 void describe(Fields& fields, ApplicationHistory& history);
@@ -167,6 +176,17 @@ inline constexpr Endpoint<RollBackApplication, ApplicationPlan> roll_back_applic
     .right = Right::admin,
     .responses = {application_planned},
     .errors = {404, 409, 422, 500, 503, 504},
+    .timeout_factor = apply_timeout_factor,
+}};
+
+inline constexpr Endpoint<RaiseVersion, ApplicationPlan> raise_version{{
+    .method = Method::post,
+    .path = "/v1/cluster/version",
+    .id = "raiseClusterVersion",
+    .summary = "Raise the cluster version, after which hosts cannot return to a release that lacks it",
+    .access = Access::change,
+    .right = Right::admin,
+    .errors = {409, 422, 500, 503, 504},
     .timeout_factor = apply_timeout_factor,
 }};
 

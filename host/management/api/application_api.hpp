@@ -18,6 +18,9 @@ class ApplicationApi {
   // if `if_revision` is stale or an earlier revision is still converging; not_found for an unknown revision.
   virtual void apply(ApplyApplication request, Callback<ApplicationPlan> done) = 0;
   virtual void roll_back(RollBackApplication request, Callback<ApplicationPlan> done) = 0;
+  // Answers once the version is active. Fails with `refused` for a lower version, or if a member is too old
+  // or unreachable.
+  virtual void raise_version(RaiseVersion request, Callback<ApplicationPlan> done) = 0;
   // Fails with not_found for an unknown revision.
   virtual void show(ApplicationQuery query, Callback<ApplicationOverview> done) = 0;
   virtual void history(Callback<ApplicationHistory> done) = 0;

@@ -25,6 +25,7 @@ void describe(Fields& fields, ClusterMember& member) {
 void describe(Fields& fields, MemberWithLoad& member) {
   describe(fields, static_cast<ClusterMember&>(member));
   fields.name("MemberWithLoad", "A member and its load.");
+  fields.add("release", member.release, "Its release of Shoal.");
   fields.add("load", member.load, "Null until the member has reported.");
 }
 
@@ -37,6 +38,7 @@ void describe(Fields& fields, ClusterOverview& cluster) {
   fields.add("leader", cluster.leader, "The leader's address.").null_if_empty();
   fields.add("oldest", cluster.oldest, "The oldest member's address.").null_if_empty();
   fields.add("oldest_per_role", cluster.oldest_per_role, "The oldest member's address for each role.");
+  fields.add("cluster_version", cluster.cluster_version, "The cluster version that is active on this host.");
   fields.add("members", cluster.members, "All members, sorted by address.");
 }
 

@@ -35,6 +35,7 @@ struct ClusterMember {
   bool is_reachable = true;
   std::vector<std::string> observers;
   std::optional<MemberLoad> load{};  // appears in the JSON only for a MemberWithLoad
+  std::string release{};             // likewise
 };
 
 void describe(Fields& fields, ClusterMember& member);
@@ -51,6 +52,7 @@ struct ClusterOverview {
   std::string oldest;
   std::map<std::string, std::string> oldest_per_role;
   std::vector<MemberWithLoad> members{};
+  std::uint32_t cluster_version = 0;
 };
 
 void describe(Fields& fields, ClusterOverview& cluster);

@@ -149,6 +149,10 @@ constexpr IssueCode all_issue_codes[] = {
     {.code = "application_not_stored",
      .message = "the application's revisions are not stored safely",
      .next_step = "repair what the cause names before the hosts restart"},
+    {.code = "upgrade_unfinished",
+     .message = "the new features of this host's release are not active",
+     .next_step =
+         "raise the cluster version once all hosts run this release, and you no longer want to go back"},
     {.code = "stale_file",
      .message = "the cluster ignores the application in this host's file",
      .next_step = "update the file, or remove the application from it",

@@ -1,137 +1,111 @@
 #include "host/management/overview/report_wire.hpp"
 
-#include <algorithm>
 #include <cmath>
-#include <concepts>
 #include <cstdint>
-#include <utility>
 
-#include "cluster/wire_fields.hpp"
+#include "cluster/codec.hpp"
 #include "host/management/api/json_codec.hpp"
 
 namespace shoal::management {
 namespace {
 
-constexpr std::uint8_t report_wire_version = 1;
+using cluster::Codec;
 
-// These structs are few in a report, and travel as JSON.
-template <class T>
-concept SentAsJson =
-    std::same_as<T, HealthIssue> || std::same_as<T, WatermarkStatus> || std::same_as<T, SourceTimeStatus>;
-
-// Each `transfer` lists the fields of a struct once, for both ReportWriter and ReportReader.
-void transfer(auto& wire, Totals& totals) {
-  wire.fields(totals.records_in, totals.records_done, totals.messages, totals.dead_letters, totals.lag,
-              totals.lag_ms, totals.p99_us);
+void rate_field(Codec& codec, double& rate) {
+  auto tenths = static_cast<std::uint64_t>(std::llround(rate * 10));
+  codec.number("a rate", tenths);
+  if (codec.is_reading()) rate = static_cast<double>(tenths) / 10;
 }
 
-void transfer(auto& wire, SourceActivity& source) {
-  wire.fields(source.name, source.type, source.state, source.records_in, source.lag, source.lag_ms);
+// For the structs of which a report has few.
+template <class Object>
+void json_field(Codec& codec, Object& object) {
+  std::string json = codec.is_reading() ? "" : write_json(value_of(object));
+  codec.text("a JSON object", json, Codec::any_size);
+  if (codec.is_reading())
+    codec.require(read_reply(json, value_of(object)).has_value(), "a JSON object", "is invalid");
 }
 
-void transfer(auto& wire, TypeActivity& type) {
-  wire.fields(type.name, type.module, type.version, type.next_version, type.share, type.entities,
-              type.parked);
+void wire_fields(Codec& codec, Totals& totals) {
+  rate_field(codec, totals.records_in);
+  rate_field(codec, totals.records_done);
+  rate_field(codec, totals.messages);
+  rate_field(codec, totals.dead_letters);
+  codec.number("lag", totals.lag);
+  codec.number("lag_ms", totals.lag_ms);
+  codec.number("p99_us", totals.p99_us);
 }
 
-void transfer(auto& wire, SinkActivity& sink) { wire.fields(sink.name, sink.topic, sink.emitted); }
-
-void transfer(auto& wire, ShardActivity& shard) {
-  wire.fields(shard.type, shard.shard, shard.lag, shard.lag_ms, shard.work_us, shard.entities);
+void wire_fields(Codec& codec, SourceActivity& source) {
+  codec.note("name", source.name);
+  codec.note("type", source.type);
+  codec.note("state", source.state);
+  rate_field(codec, source.records_in);
+  codec.number("lag", source.lag);
+  codec.number("lag_ms", source.lag_ms);
 }
 
-void transfer(auto& wire, HostReport& report) {
-  wire.fields(report.busy_percent, report.totals, report.sources, report.types, report.sinks, report.shards,
-              report.issues, report.issues_omitted, report.event_time.types, report.event_time.sources);
+void wire_fields(Codec& codec, TypeActivity& type) {
+  codec.note("name", type.name);
+  codec.note("module", type.module);
+  codec.note("version", type.version);
+  codec.note("next_version", type.next_version);
+  codec.number("share", type.share);
+  codec.number("entities", type.entities);
+  codec.number("parked", type.parked);
 }
 
-void transfer(auto& wire, PeriodTotals& period) { wire.fields(period.period, period.totals); }
-
-class ReportWriter {
- public:
-  void fields(auto&... all) { (field(all), ...); }
-
-  std::string bytes;
-
- private:
-  void field(std::uint8_t& number) { writer_.put(number); }
-  void field(std::uint32_t& number) { writer_.put(number); }
-  void field(std::uint64_t& number) { writer_.put(number); }
-  void field(double& rate) { writer_.put(static_cast<std::uint64_t>(std::llround(rate * 10))); }
-  void field(std::string& text) {
-    cluster::put_text(writer_, std::string_view(text).substr(0, cluster::wire_text_bytes_max));
-  }
-  void field(SentAsJson auto& object) {
-    const std::string json = write_json(value_of(object));
-    cluster::put_payload(writer_, json.size() <= cluster::wire_payload_bytes_max ? json : "{}");
-  }
-  template <class Item>
-  void field(std::vector<Item>& list) {
-    list.resize(std::min(list.size(), cluster::wire_list_max));
-    cluster::put_count(writer_, list.size());
-    for (Item& item : list) field(item);
-  }
-  void field(auto& object) { transfer(*this, object); }
-
-  cluster::WireWriter writer_{bytes};
-};
-
-class ReportReader {
- public:
-  explicit ReportReader(std::string_view bytes) : reader(bytes) {}
-
-  void fields(auto&... all) { (field(all), ...); }
-
-  cluster::WireReader reader;
-
- private:
-  static constexpr std::size_t item_bytes_min = 6;  // a JSON object without fields
-
-  void field(std::uint32_t& number) { number = reader.number<std::uint32_t>("a number"); }
-  void field(std::uint64_t& number) { number = reader.number<std::uint64_t>("a number"); }
-  void field(double& rate) { rate = static_cast<double>(reader.number<std::uint64_t>("a rate")) / 10; }
-  void field(std::string& text) { text = reader.text("a text"); }
-  void field(SentAsJson auto& object) {
-    reader.require(read_reply(reader.payload("a JSON object"), value_of(object)).has_value(), "a JSON object",
-                   "is invalid");
-  }
-  template <class Item>
-  void field(std::vector<Item>& list) {
-    list.resize(reader.count("a list", item_bytes_min));
-    for (Item& item : list) field(item);
-  }
-  void field(auto& object) { transfer(*this, object); }
-};
-
-std::string encode_part(auto& part) {
-  ReportWriter wire;
-  std::uint8_t version = report_wire_version;
-  wire.fields(version, part);
-  return std::move(wire.bytes);
+void wire_fields(Codec& codec, SinkActivity& sink) {
+  codec.note("name", sink.name);
+  codec.note("topic", sink.topic);
+  rate_field(codec, sink.emitted);
 }
 
-template <class Part>
-Result<Part> decode_part(std::string_view bytes) {
-  ReportReader wire(bytes);
-  cluster::WireReader& reader = wire.reader;
-  reader.require(reader.number<std::uint8_t>("the version") == report_wire_version, "the version",
-                 "is not 1");
-  Part part;
-  wire.fields(part);
-  if (!reader.ok()) return error(ErrorCode::invalid_argument, "malformed report: {}", reader.error());
-  return part;
+void wire_fields(Codec& codec, ShardActivity& shard) {
+  codec.note("type", shard.type);
+  codec.number("shard", shard.shard);
+  codec.number("lag", shard.lag);
+  codec.number("lag_ms", shard.lag_ms);
+  codec.number("work_us", shard.work_us);
+  codec.number("entities", shard.entities);
+}
+
+void wire_fields(Codec& codec, HostReport& report) {
+  codec.number("busy_percent", report.busy_percent);
+  codec.element("totals", report.totals, wire_fields);
+  codec.list("sources", report.sources, Codec::any_size, wire_fields);
+  codec.list("types", report.types, Codec::any_size, wire_fields);
+  codec.list("sinks", report.sinks, Codec::any_size, wire_fields);
+  codec.list("shards", report.shards, Codec::any_size, wire_fields);
+  codec.list("issues", report.issues, cluster::wire_list_max, json_field);
+  codec.number("issues_omitted", report.issues_omitted);
+  codec.list("watermarks", report.event_time.types, cluster::wire_list_max, json_field);
+  codec.list("source times", report.event_time.sources, cluster::wire_list_max, json_field);
+}
+
+void wire_fields(Codec& codec, PeriodTotals& period) {
+  codec.number("period", period.period);
+  codec.element("totals", period.totals, wire_fields);
+}
+
+void wire_fields(Codec& codec, std::vector<PeriodTotals>& history) {
+  codec.list("periods", history, Codec::any_size, wire_fields);
 }
 
 }  // namespace
 
-std::string encode_report(HostReport report) { return encode_part(report); }
+std::string encode_report(const HostReport& report) { return Codec::encode(report, wire_fields); }
 
-std::string encode_history(std::vector<PeriodTotals> history) { return encode_part(history); }
+std::string encode_history(const std::vector<PeriodTotals>& history) {
+  return Codec::encode(history, wire_fields);
+}
 
-Result<HostReport> decode_report(std::string_view bytes) { return decode_part<HostReport>(bytes); }
+Result<HostReport> decode_report(std::string_view bytes) {
+  return Codec::decode<HostReport>("report", bytes, wire_fields);
+}
 
 Result<std::vector<PeriodTotals>> decode_history(std::string_view bytes) {
-  return decode_part<std::vector<PeriodTotals>>(bytes);
+  return Codec::decode<std::vector<PeriodTotals>>("history", bytes, wire_fields);
 }
 
 }  // namespace shoal::management

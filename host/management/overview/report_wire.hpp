@@ -1,7 +1,7 @@
 #pragma once
 // These functions encode and decode a member's part of the overview and of its history, as specified in
 // host/management/WIRE.md. The format is binary, because one host decodes the reports of all members every
-// second. Rates are rounded to tenths, and a list or a text that is too long is truncated.
+// second. Rates are rounded to tenths, and a text that is too long is truncated.
 
 #include <string>
 #include <string_view>
@@ -12,8 +12,8 @@
 
 namespace shoal::management {
 
-std::string encode_report(HostReport report);
-std::string encode_history(std::vector<PeriodTotals> history);
+std::string encode_report(const HostReport& report);
+std::string encode_history(const std::vector<PeriodTotals>& history);
 
 // These fail with invalid_argument if the bytes are malformed. Bytes that a later version appends are
 // ignored.

@@ -50,6 +50,9 @@ void add_application_routes(Router& router, HostApi& host) {
              [&host](const RollBackApplication& request, const Planned& respond) {
                host.application().roll_back(request, respond.callback());
              });
+  router.add(endpoints::raise_version, [&host](const RaiseVersion& request, const Planned& respond) {
+    host.application().raise_version(request, respond.callback());
+  });
   router.add(endpoints::application_history, [&host](Nothing, const Responder<ApplicationHistory>& respond) {
     host.application().history(respond.callback());
   });

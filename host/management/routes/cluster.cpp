@@ -2,6 +2,7 @@
 
 #include "host/management/api/cluster.hpp"
 
+#include "cluster/version.hpp"
 #include "host/management/routes/routes.hpp"
 
 namespace shoal::management {
@@ -13,6 +14,7 @@ void add_cluster_routes(Router& router, HostApi& host) {
     ClusterOverview overview{view->cluster, view->self,   view->is_converged,
                              view->leader,  view->oldest, view->oldest_per_role};
     for (const ClusterMember& member : view->members) overview.members.push_back({member});
+    overview.cluster_version = cluster::active_version();
     return overview;
   });
   router.add(endpoints::list_cluster_events, [&host](const PageQuery& query) -> Result<ClusterEventPage> {

@@ -140,7 +140,7 @@ std::string metrics_page(Status status) {
   if (!status.state_store) status.state_store.emplace();
   MetricsText text;
   begin_family(text, build_info_metric());
-  text.sample({{"version", status.version}, {"abi", std::to_string(SHOAL_ABI & ~SHOAL_ABI_DRAFT_BIT)}}, 1);
+  text.sample({{"version", status.version}, {"abi", std::to_string(SHOAL_ABI)}}, 1);
   const MetricCollector collector(MetricCollector::Mode::samples, status);
   for (const MetricCollector::Family& family : collector.families()) {
     begin_family(text, family.description);

@@ -22,7 +22,7 @@ def sized(form, *parts):
 
 
 def resumption(call):
-    return struct.pack("<BBQ", 1, 0, call) + sized("<I", b"POST", b"/v1/types/trouble/resume", b"{}")
+    return struct.pack("<BBQ", 1, 0, call) + sized("<H", b"POST", b"/v1/types/trouble/resume", b"{}", b"")
 
 
 class Speaker:

@@ -33,9 +33,16 @@ enum class Bug : std::uint8_t {
   hidden_baseline,     // a host reports no failures of the old generation
   invented_traffic,    // a host reports turns that it has not run
   fast_clock,          // a host's steady clock runs at twice the speed
+  raise_in_one_step,   // the revision that requires a version also activates it
+  blind_join,          // a host joins without having read the journal
 };
 
 inline constexpr std::uint32_t shard_count = 5;
+
+// The codec knows no later version than its build's, so the world upgrades from the one before.
+inline const cluster::Version new_version = cluster::this_build().version_max;
+inline const cluster::Build old_build{"old", new_version - 1, new_version - 1};
+inline const cluster::Build new_build{"new", new_version - 1, new_version};
 
 class Host;
 class Oracle;

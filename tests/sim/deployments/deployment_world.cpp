@@ -21,6 +21,7 @@ constexpr std::int64_t tick_ms = 100;
 constexpr int fault_ticks = 600;
 constexpr int calm_ticks_max = 1'500;
 constexpr int release_fault_ticks = 100;
+constexpr int upgrade_ticks = 150;
 const Promotion three_steps{{10, 50, full_share}, 3'000};
 
 class World {
@@ -42,6 +43,7 @@ class World {
     await("the hosts do not converge", [this] { return is_quiet() && (has_converged() || is_excused()); });
     repair();
     release();
+    upgrade();
     restart();
     return oracle_.outcome;
   }
@@ -53,6 +55,7 @@ class World {
     Disk disk{};
     std::unique_ptr<Host> host{};
     int unanswered = 0;
+    const cluster::Build* build = &old_build;
   };
 
   std::uint64_t draw(std::uint64_t bound) { return cluster_.random.below(bound); }
@@ -63,9 +66,10 @@ class World {
   // --- Faults
 
   void start(Machine& machine) {
+    if (is_too_new(machine.disk.revisions, *machine.build)) machine.build = &new_build;
     std::erase_if(cluster_.dead_members, [&](const auto& dead) { return dead.second.name == machine.name; });
     machine.host = std::make_unique<Host>(Member{++last_uid_, machine.name, true, false}, cluster_,
-                                          machine.disk, machine.image);
+                                          machine.disk, machine.image, *machine.build);
     cluster_.members.push_back(machine.host.get());
   }
 
@@ -279,7 +283,7 @@ class World {
     if (host.crashes_in(file) && cluster_.is_unlucky(60)) crash(machine, file);
   }
 
-  // The operator removes the application from the file of a host that has refused to start.
+  // The operator removes the application from the file of a host that has refused to start, or upgrades it.
   void tick() {
     cluster_.now_ms += tick_ms;
     while (!cluster_.events.empty() && cluster_.events.begin()->first <= cluster_.now_ms)
@@ -289,6 +293,7 @@ class World {
       machine.host->poll();
       oracle_.on_poll(*machine.host);
       if (machine.host->controller.refusal()) {
+        if (machine.host->controller.keeper().refusal()) machine.build = &new_build;
         kill(machine);
         machine.image = 0;
       }
@@ -413,6 +418,44 @@ class World {
       const Target& target = *target_of(keeper().newest(), bank);
       return target.share == full_share && (target.file == old_file) == throws;
     });
+  }
+
+  void raise(Machine& machine) {
+    ++machine.unanswered;
+    auto done = [this, &machine](const Result<Applies::Outcome>& outcome) {
+      --machine.unanswered;
+      if (!outcome || !cluster_.has_journal) return;
+      oracle_.require(cluster_.stored_revisions.back().cluster_version == new_version, "a raise is lost");
+    };
+    machine.host->controller.apply({.cluster_version = new_version}, std::move(done));
+  }
+
+  // Operators raise the version at any time, while hosts restart with either build. Those with the old one
+  // start just after a command, to race with it.
+  void upgrade() {
+    cluster_.has_faults = true;
+    int raised_at = 0;
+    for (int count = 1; count < upgrade_ticks && is_sound(); ++count) {
+      Machine& machine = any_machine();
+      const bool goes_back = count == raised_at + 3 && draw(2) == 0;
+      if (goes_back || (machine.build == &old_build && draw(8) == 0)) {
+        kill(machine);
+        machine.build = goes_back ? &old_build : &new_build;
+        if (goes_back && cluster_.has_journal) machine.disk = {};
+        start(machine);
+      } else if (machine.host && draw(10) == 0) {
+        raise(machine);
+        raised_at = count;
+      }
+      inject_fault(any_machine());
+      tick();
+    }
+    end_faults();
+    await("a raise that has begun does not end", [&] {
+      return is_quiet() && has_converged() &&
+             keeper().newest().cluster_version == keeper().newest().required_version;
+    });
+    oracle_.outcome.raises += is_sound() && keeper().newest().cluster_version == new_version ? 1U : 0U;
   }
 
   // All hosts stop, and lose as much as the application must survive.

@@ -20,6 +20,7 @@ struct Outcome {
   std::uint64_t crash_rollbacks = 0;
   std::uint64_t failed_trials = 0;
   std::uint64_t promotions = 0;
+  std::uint64_t raises = 0;
 };
 
 Outcome run_world(std::uint64_t seed, Bug bug = Bug::none);

@@ -26,6 +26,7 @@ TEST(DeploymentWorld, KeepsItsPromises) {
     total.crash_rollbacks += outcome.crash_rollbacks;
     total.failed_trials += outcome.failed_trials;
     total.promotions += outcome.promotions;
+    total.raises += outcome.raises;
   }
   EXPECT_GT(total.revisions, 5 * seeds);
   EXPECT_GT(total.applied_files, seeds / 4);
@@ -34,6 +35,7 @@ TEST(DeploymentWorld, KeepsItsPromises) {
   EXPECT_GT(total.refusals, seeds / 10);
   EXPECT_GT(total.crash_rollbacks, seeds / 10);
   EXPECT_GT(total.failed_trials, seeds / 10);
+  EXPECT_GT(total.raises, seeds / 4);
   EXPECT_GT(total.promotions, seeds / 10);
 }
 
@@ -71,7 +73,7 @@ TEST(DeploymentWorld, CatchesACommitBeforeTheFiles) {
 }
 
 TEST(DeploymentWorld, CatchesAFencedCoordinatorThatCommits) {
-  expect_caught(Bug::no_fencing, "an acknowledged revision is lost", 8);
+  expect_caught(Bug::no_fencing, "an acknowledged revision is lost", 25);
 }
 
 TEST(DeploymentWorld, CatchesANeededFileThatIsCollected) {
@@ -79,7 +81,7 @@ TEST(DeploymentWorld, CatchesANeededFileThatIsCollected) {
 }
 
 TEST(DeploymentWorld, CatchesAStaleFileThatWins) {
-  expect_caught(Bug::stale_file_wins, "a stale file wins", 19);
+  expect_caught(Bug::stale_file_wins, "a stale file wins", 23);
 }
 
 TEST(DeploymentWorld, CatchesARolledBackFileThatIsAppliedAgain) {
@@ -95,7 +97,7 @@ TEST(DeploymentWorld, CatchesAnEndBeforeAllShardsHaveFinished) {
 }
 
 TEST(DeploymentWorld, CatchesACrashThatIsForgotten) {
-  expect_caught(Bug::forgotten_crash, "a crashed host opens a shard before the rollback");
+  expect_caught(Bug::forgotten_crash, "a crashed host opens a shard before the rollback", 20);
 }
 
 TEST(DeploymentWorld, CatchesAHostThatIsReadyBeforeItsTypesAreOpen) {
@@ -111,7 +113,7 @@ TEST(DeploymentWorld, CatchesAReplayBeforeTheCrashesAreKnown) {
 }
 
 TEST(DeploymentWorld, CatchesAThrowingReleaseThatStays) {
-  expect_caught(Bug::hidden_regressions, "a release that throws stays");
+  expect_caught(Bug::hidden_regressions, "a release that throws stays", 7);
 }
 
 TEST(DeploymentWorld, CatchesAReleaseThatIsBlamedForTransientFailures) {
@@ -123,6 +125,14 @@ TEST(DeploymentWorld, CatchesAPromotionWithoutTraffic) {
 }
 
 TEST(DeploymentWorld, CatchesAStepThatIsCutShort) { expect_caught(Bug::fast_clock, "a step is cut short"); }
+
+TEST(DeploymentWorld, CatchesAVersionThatIsRaisedInOneStep) {
+  expect_caught(Bug::raise_in_one_step, "a version is active beside a host that cannot read it", 22);
+}
+
+TEST(DeploymentWorld, CatchesAnOldBuildThatJoins) {
+  expect_caught(Bug::blind_join, "a build that is too old joins");
+}
 
 }  // namespace
 }  // namespace shoal::sim::deployments

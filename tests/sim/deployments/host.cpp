@@ -23,7 +23,8 @@ Signature signature_for(Version version) {
 
 }  // namespace
 
-Host::Host(Member member, Cluster& cluster, Disk& own_disk, const std::size_t& image)
+Host::Host(Member member, Cluster& cluster, Disk& own_disk, const std::size_t& image,
+           const cluster::Build& build)
     : cluster_(cluster),
       image_(image),
       disk(own_disk),
@@ -31,7 +32,8 @@ Host::Host(Member member, Cluster& cluster, Disk& own_disk, const std::size_t& i
       deployer({links.self.name, trial_ms, this, &links, this, ignore_line, ignore_line}),
       controller({links.self.name,
                   {&links, this, cluster.has_journal ? &links : nullptr, disk.revisions,
-                   [this](const History& history) { return save_revisions(history); }, ignore_line},
+                   [this](const History& history) { return save_revisions(history); }, ignore_line, build,
+                   [this](cluster::Version version) { active_version = std::max(active_version, version); }},
                   &deployer,
                   ignore_line}) {
   links.later([this] { knows_journal_ = true; });
@@ -50,15 +52,17 @@ void Host::poll() {
 void Host::advance_lifecycle() {
   const bool has_tried_types = std::ranges::all_of(
       plans_, [this](const auto& plan) { return !plan.second.old_file || is_open(plan.first); });
-  const HostStep step =
-      lifecycle_.advance({.knows_journal = knows_journal_,
-                          .has_joined = has_joined_,
-                          .has_application = controller.is_running(),
-                          .knows_crashes = knows_crashes() || cluster_.bug == Bug::early_replay,
-                          .is_loading_modules = deployer.is_loading_first_file(),
-                          .has_tried_types = has_tried_types || cluster_.bug == Bug::early_ready,
-                          .is_up = links.self.is_up},
-                         cluster_.now_ms);
+  const HostStep step = lifecycle_.advance(
+      {.knows_journal =
+           knows_journal_ && (controller.keeper().is_admitted() || cluster_.bug == Bug::blind_join),
+       .has_joined = has_joined_,
+       .has_application = controller.is_running(),
+       .knows_crashes = knows_crashes() || cluster_.bug == Bug::early_replay,
+       .is_loading_modules = deployer.is_loading_first_file(),
+       .has_tried_types = has_tried_types || cluster_.bug == Bug::early_ready,
+       .is_up = links.self.is_up},
+      cluster_.now_ms);
+  cluster_.oracle->require(!step.actions.joins || !is_excluded_, "a build that is too old joins");
   if (step.actions.joins) links.later([this] { join(); });
   opens_types_ = opens_types_ || step.actions.opens_types;
   if (step.actions.releases_workers) cluster_.oracle->on_serving(*this);

@@ -17,7 +17,8 @@ class Host final : public Environment, public Runtime, public Store {
   const std::size_t& image_;  // the index of the host's file
 
  public:
-  Host(Member member, Cluster& cluster, Disk& own_disk, const std::size_t& image);
+  Host(Member member, Cluster& cluster, Disk& own_disk, const std::size_t& image,
+       const cluster::Build& build);
 
   void poll();
   // Deletes the copies that the controller does not need.
@@ -56,6 +57,7 @@ class Host final : public Environment, public Runtime, public Store {
   std::vector<Crash> crashes() const override;
   void clear_crashes() override { disk.crashes.clear(); }
 
+  cluster::Version active_version = old_build.version_min;
   Disk& disk;
   Links links;
   Deployer deployer;
@@ -85,6 +87,8 @@ class Host final : public Environment, public Runtime, public Store {
   std::set<std::string> open_modules_;
   std::set<std::string> opening_modules_;
   std::optional<std::size_t> unanswered_members_;  // of those that it has asked for their crashes
+  // The journal already excluded this build when the process started.
+  const bool is_excluded_ = is_too_new(cluster_.stored_revisions, controller.keeper().build());
   bool knows_journal_ = false;
   bool has_joined_ = false;
   bool opens_types_ = false;

@@ -91,10 +91,10 @@ std::vector<Member> Links::members() const {
 }
 
 std::string Links::spoiled(std::string request) const {
-  if (cluster_.bug != Bug::forgotten_file || static_cast<Call>(request.front()) != Call::commit)
-    return request;
+  if (cluster_.bug == Bug::none || static_cast<Call>(request.front()) != Call::commit) return request;
   Revision revision = decode_revision(request.substr(1)).value();
-  if (revision.note.starts_with("rollback")) revision.file.reset();
+  if (cluster_.bug == Bug::raise_in_one_step) revision.cluster_version = revision.required_version;
+  if (cluster_.bug == Bug::forgotten_file && revision.note.starts_with("rollback")) revision.file.reset();
   return request_of(Call::commit, encode(revision));
 }
 

@@ -184,6 +184,10 @@ void Oracle::excuse_modules(const Host& host) {
 }
 
 void Oracle::on_poll(const Host& host) {
+  for (const Host* other : cluster_.members) {
+    require(!other->wanted() || other->controller.keeper().build().supports(host.active_version),
+            "a version is active beside a host that cannot read it");
+  }
   if (host.is_open(bank) && host.phase() == HostPhase::serving) return;
   excuse_modules(host);
   const bool is_configured =

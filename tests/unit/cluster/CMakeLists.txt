@@ -3,7 +3,7 @@ shoal_test(unit_cluster LABEL unit
                    membership/joiner_test.cpp member_test.cpp
                    membership/member_table_test.cpp membership/membership_test.cpp
                    membership/node_metrics_test.cpp membership/rumours_test.cpp
-                   membership/wire_test.cpp
+                   membership/wire_test.cpp codec_test.cpp
            LINKS shoal_cluster)
 
 shoal_test(unit_sharding LABEL unit

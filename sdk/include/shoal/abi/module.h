@@ -13,10 +13,8 @@ extern "C" {
 
 #define SHOAL_MODULE_MAGIC UINT64_C(0x454c444f4d4c4853) /* "SHLMODLE", little endian */
 
-/* The ABI version. While the ABI is a draft, the high bit is set, the low bits number the drafts, and a
- * host rejects any other version. Once the ABI is frozen, this is a plain revision number. */
-#define SHOAL_ABI_DRAFT_BIT UINT32_C(0x80000000)
-#define SHOAL_ABI (SHOAL_ABI_DRAFT_BIT | UINT32_C(1))
+/* The ABI revision. A host loads the modules of its own revision and of all earlier ones. */
+#define SHOAL_ABI UINT32_C(1)
 
 #define SHOAL_MODULE_ENTRY_NAME "shoal_module_entry"
 

@@ -124,7 +124,7 @@ inline void entity_type(const shoal_entity_type& type) {
 inline void handshake(const shoal_module* module) {
   require(module != nullptr, "shoal_module_entry() returned NULL");
   require(module->magic == SHOAL_MODULE_MAGIC, "the module's magic is wrong");
-  require(module->abi == SHOAL_ABI, "the module was built with another draft or revision of the ABI");
+  require(module->abi == SHOAL_ABI, "the module was built with another revision of the ABI");
   require(module->size == sizeof(shoal_module), "the module's size is not sizeof(shoal_module)");
   type_name(module->id, "the module's id");
   require(text(module->version, "the module's version").size() <= 64,

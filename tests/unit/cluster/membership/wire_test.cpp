@@ -1,4 +1,4 @@
-// Goal: a message comes off the wire as it went on, the bytes of version 1 stay what they are, and whatever
+// Goal: a message comes off the wire as it went on, and whatever
 // else comes is refused by name. Method: messages with a value in every field, cut and changed at every byte.
 #include "cluster/membership/wire.hpp"
 
@@ -13,7 +13,7 @@ namespace {
 Record wire_record(std::uint64_t uid, MemberState state) {
   Record record;
   record.member.profile = std::make_shared<const Profile>(
-      Profile{"node-" + std::to_string(uid), "10.0.0.1:7000", Uid{uid}, {"frontend", "b"}});
+      Profile{"node-" + std::to_string(uid), "10.0.0.1:7000", Uid{uid}, {"frontend", "b"}, 9, "0.1.0"});
   record.member.state = state;
   record.member.up_number = 7;
   record.member.health.refutation = 3;
@@ -97,6 +97,7 @@ TEST(WireTest, EveryFieldComesAsItWent) {
     EXPECT_EQ(member.profile->address, expected.profile->address);
     EXPECT_EQ(member.profile->uid, expected.profile->uid);
     EXPECT_EQ(member.profile->roles, expected.profile->roles);
+    EXPECT_EQ(member.profile->release, expected.profile->release);
     EXPECT_EQ(member.state, expected.state);
     EXPECT_EQ(member.up_number, expected.up_number);
     EXPECT_EQ(member.health, expected.health);
@@ -104,38 +105,12 @@ TEST(WireTest, EveryFieldComesAsItWent) {
   }
 }
 
-TEST(WireTest, TheBytesOfVersionOneStay) {
-  Message message = headed(MessageKind::ack);
-  message.acknowledged = Bits(1);
-  message.acknowledged.set(0);
-  Record told;
-  told.member.profile = std::make_shared<const Profile>(Profile{"n", "a:1", Uid{9}, {"r"}, 9});
-  told.member.state = MemberState::up;
-  told.member.up_number = 1;
-  told.member.health.observers.insert(Uid{8});
-  message.records = {told};
-  message.metrics = {{.uid = Uid{9},
-                      .sequence = 7,
-                      .cpu_permille = 500,
-                      .lanes_permille = 250,
-                      .memory_mib = 64,
-                      .shards = 3,
-                      .lag = 1}};
-  using namespace std::string_literals;
-  const std::string expected =
-      "\x01\x02\x02"s                                                      // version, ack, view agreed
-      "\x08\x07\x06\x05\x04\x03\x02\x01\x02\0\0\0\0\0\0\0"s                // from, to
-      "\x03\0\0\0\0\0\0\0\x04\0\0\0\0\0\0\0\x05\0\0\0\x06\0\0\0\0\0\0\0"s  // content, view, sequence, subject
-      "\0\0\0\0\0\0\0\0\x01\0\x01\0\0\0\0\0\0\0\0\0\x01\0"s                // wanted, lists
-      "\x09\0\0\0\0\0\0\0\x01\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\x02\x01"s  // record
-      "\x08\0\0\0\0\0\0\0\x01\0n\x03\0"s
-      "a:1\x01\0\x01\0r"s                    // accuser, name, address, role
-      "\x09\0\0\0"s                          // downing timeout
-      "\x01\0\x09\0\0\0\0\0\0\0\x07\0\0\0"s  // metrics: uid, sequence
-      "\xf4\x01\xfa\0\x40\0\0\0\x03\0\0\0"s  // processors, lanes, memory, shards
-      "\x01\0\0\0\0\0\0\0"s                  // lag
-      "\0\0\0\0"s;                           // settings, reason
-  EXPECT_EQ(bytes_of(message), expected);
+TEST(WireTest, TheGossipBudgetKnowsTheSizes) {
+  Message message;
+  const std::size_t empty = bytes_of(message).size();
+  message.records = {wire_record(20, MemberState::up)};
+  message.metrics.emplace_back();
+  EXPECT_EQ(bytes_of(message).size(), empty + wire_bytes(message.records[0]) + wire_metrics_bytes);
 }
 
 TEST(WireTest, WhateverIsCutOffIsRefused) {
@@ -143,18 +118,18 @@ TEST(WireTest, WhateverIsCutOffIsRefused) {
   for (std::size_t size = 0; size < bytes.size(); ++size) {
     EXPECT_NE(refusal_of(std::string_view(bytes).substr(0, size)), "") << size;
   }
-  EXPECT_EQ(refusal_of(bytes + "x"), "an invalid membership message: message has trailing bytes");
+  EXPECT_EQ(refusal_of(bytes + "a later field"), "");
   EXPECT_EQ(refusal_of(""), "an invalid membership message: version is truncated");
 }
 
-TEST(WireTest, WhateverIsChangedIsRefusedOrHasOneForm) {
+TEST(WireTest, WhateverIsChangedIsRefusedOrReadsBack) {
   const std::string bytes = bytes_of(full_message());
   for (std::size_t at = 0; at < bytes.size(); ++at) {
     for (int bit = 0; bit < 8; ++bit) {
       std::string changed = bytes;
       changed[at] = static_cast<char>(changed[at] ^ 1 << bit);
       if (const auto message = decode(changed)) {
-        EXPECT_EQ(bytes_of(message.value()), changed) << at;
+        EXPECT_EQ(refusal_of(bytes_of(message.value())), "") << at;
       }
     }
   }
@@ -167,28 +142,26 @@ TEST(WireTest, WhatNoMemberWouldSayIsNamed) {
     changed[at] = value;
     return refusal_of(changed);
   };
-  EXPECT_EQ(
-      with(0, 2),
-      "the sender uses version 2 of the membership protocol, but this host uses version 1: run compatible "
-      "Shoal versions on all hosts");
-  EXPECT_EQ(with(1, 12), "an invalid membership message: kind is invalid");
-  EXPECT_EQ(with(2, 4), "an invalid membership message: flags are unknown");
-  const std::size_t first_record = 55 + 2 + 2 * 8 + 2 + 2 * 8 + 2;
-  EXPECT_EQ(with(first_record, 0), "an invalid membership message: uid of a record is 0");
-  EXPECT_EQ(with(first_record + 28, 7), "an invalid membership message: state is invalid");
-  EXPECT_EQ(with(first_record + 29, 5), "an invalid membership message: number of observers is above 4");
-  EXPECT_EQ(with(first_record + 38, 11), "an invalid membership message: observer is out of order");
-  EXPECT_EQ(with(first_record + 47, '\x7f'), "an invalid membership message: name is too long");
-  EXPECT_EQ(refusal_of(std::string(wire_message_bytes_max + 1, '\1')),
-            "a membership message exceeds 256 KiB");
+  const std::string invalid = "an invalid membership message: ";
+  EXPECT_EQ(with(0, 2), invalid + "version is unknown to this release of Shoal");
+  EXPECT_EQ(with(1, 12), invalid + "kind is invalid");
+  EXPECT_EQ(with(2, 4), invalid + "accepted is invalid");
+  const std::size_t name = bytes.find("node-20");
+  EXPECT_EQ(with(name - 10, 0), invalid + "uid of a record is 0");
+  EXPECT_EQ(with(name - 1, '\x7f'), invalid + "name is too long");
+  const std::size_t state = bytes.find("0.1.0") + 25;
+  EXPECT_EQ(with(state, 7), invalid + "state is invalid");
+  EXPECT_EQ(with(state + 1, 5), invalid + "number of observers is invalid");
+  EXPECT_EQ(with(state + 10, 11), invalid + "observer is out of order");
+  EXPECT_EQ(refusal_of(std::string(wire_message_bytes_max + 1, '\1')), invalid + "it is too long");
 }
 
 TEST(WireTest, ACountAloneMakesNothing) {
   Message message;
   std::string bytes = bytes_of(message);
-  for (const std::size_t list : {55U, 57U, 59U, 61U, 63U}) {
+  for (const std::size_t list : {56U, 58U, 60U, 62U, 64U}) {
     std::string changed = bytes;
-    changed[list] = changed[list + 1] = '\xff';
+    changed[list] = changed[list + 1] = '\xfe';
     EXPECT_NE(refusal_of(changed).find("is truncated"), std::string::npos) << list;
   }
 }

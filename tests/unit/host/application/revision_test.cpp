@@ -46,11 +46,19 @@ TEST(Revision, AMalformedOneIsRefused) {
   const std::string bytes = encode(complete_revision());
   for (std::size_t size = 0; size < bytes.size(); ++size)
     EXPECT_FALSE(decode_revision(bytes.substr(0, size))) << size;
-  EXPECT_FALSE(decode_revision(bytes + "x"));
   EXPECT_FALSE(decode_revision(encode(revision_by_path(0))));
   EXPECT_FALSE(decode_revision(encode(revision_with_upload(1, "../../etc/passwd"))));
   EXPECT_FALSE(decode_revision(encode(revision_by_path(1, std::string(revision_bytes_max, 'x')))));
   EXPECT_FALSE(decode_history(encode_history({revision_by_path(2), revision_by_path(2)})));
+}
+
+TEST(Revision, OneOfALaterVersionIsRefusedWhateverItContains) {
+  const cluster::Build& build = cluster::this_build();
+  Revision revision{7};
+  revision.cluster_version = revision.required_version = build.version_max + 1;
+  const History history{decode_revision(encode(revision) + "a new layout").value()};
+  EXPECT_EQ(history.back(), revision);
+  EXPECT_EQ(check_versions(history, build, "it").error().code, ErrorCode::bad_config);
 }
 
 TEST(Revision, TrimmingKeepsTheRevisionOfAFileThatIsBeingReplaced) {

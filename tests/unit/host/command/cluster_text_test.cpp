@@ -20,20 +20,21 @@ T reply_of(std::string_view text) {
 management::ClusterOverview overview() {
   return reply_of<management::ClusterOverview>(R"({
     "name": "test", "self": {"address": "a:1", "status": "Up"}, "converged": true, "leader": "a:1",
-    "oldest": "b:1", "members": [
+    "oldest": "b:1", "cluster_version": 1, "members": [
       {"address": "a:1", "name": "first", "status": "Up", "roles": ["x", "y"], "reachable": true,
-       "observers": [], "load": {"cpu_percent": 12.5, "lanes_percent": 40.0,
+       "observers": [], "release": "0.2.0", "load": {"cpu_percent": 12.5, "lanes_percent": 40.0,
        "resident_memory_bytes": 37000000, "shards": 64, "lag": 7}},
       {"address": "b:1", "name": "second", "status": "Up", "roles": [], "reachable": true,
-       "observers": ["a:1"], "load": null}]})");
+       "observers": ["a:1"], "release": "0.1.0", "load": null}]})");
 }
 
 TEST(ClusterText, MembersAreATableWithNotes) {
-  EXPECT_EQ(members_text(overview()),
-            "ADDRESS  NAME    STATUS  ROLES  CPU%  LANES%  MEMORY  SHARDS  LAG  NOTES\n"
-            "a:1      first   Up      x,y    12.5  40.0    35 MiB  64      7    this host, leader\n"
-            "b:1      second  Up      -      -     -       -       -       -    oldest, suspected by a:1\n"
-            "all members agree\n");
+  EXPECT_EQ(
+      members_text(overview()),
+      "ADDRESS  NAME    STATUS  RELEASE  ROLES  CPU%  LANES%  MEMORY  SHARDS  LAG  NOTES\n"
+      "a:1      first   Up      0.2.0    x,y    12.5  40.0    35 MiB  64      7    this host, leader\n"
+      "b:1      second  Up      0.1.0    -      -     -       -       -       -    oldest, suspected by a:1\n"
+      "cluster version 1; all members agree\n");
 }
 
 TEST(ClusterText, WhatIsWrongIsNamed) {

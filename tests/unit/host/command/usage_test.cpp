@@ -81,10 +81,9 @@ TEST(Usage, EveryCommandHasHelp) {
 TEST(Usage, VersionNamesTheModuleAbiAndTheKafkaClient) {
   const Outcome outcome = run_shoal({"--version"});
   EXPECT_EQ(outcome.exit_code, 0);
-  EXPECT_THAT(
-      outcome.out,
-      testing::MatchesRegex(
-          "shoal [0-9]+\\.[0-9]+\\.[0-9]+ \\(module ABI (draft )?[0-9]+, librdkafka 2\\.[0-9]+\\..*\\)\n"));
+  EXPECT_THAT(outcome.out,
+              testing::MatchesRegex("shoal [0-9]+\\.[0-9]+\\.[0-9]+ \\(module ABI [0-9]+, cluster versions "
+                                    "[0-9]+ to [0-9]+, librdkafka 2\\.[0-9]+\\..*\\)\n"));
 }
 
 TEST(Usage, MistakesEndWithTwo) {

@@ -44,7 +44,7 @@ TEST(Deployment, TheLargestOneFitsAnEntryAndComesBack) {
   EXPECT_EQ(read.value(), made);
   EXPECT_EQ(to_entry(read.value()).bytes, entry.bytes);
   EXPECT_FALSE(decode_deployment(entry.bytes.substr(0, entry.bytes.size() - 1)).has_value());
-  EXPECT_FALSE(decode_deployment(entry.bytes + "x").has_value());
+  EXPECT_EQ(decode_deployment(entry.bytes + "a later field").value(), made);
 }
 
 TEST(Deployment, NamesThatCouldLeaveTheirDirectoryDoNotDecode) {

@@ -18,6 +18,7 @@ class FakeApplication : public ApplicationApi {
     applied.push_back(std::move(request));
     answer(plan, done);
   }
+  void raise_version(RaiseVersion, Callback<ApplicationPlan> done) override { answer(plan, done); }
   void roll_back(RollBackApplication request, Callback<ApplicationPlan> done) override {
     rolled_back.push_back(std::move(request));
     answer(plan, done);

@@ -90,9 +90,8 @@ double sample_value(const std::string& page, const std::string& name, const Labe
 
 TEST(Metrics, HostAndProcess) {
   const std::string page = metrics_page(full_status());
-  EXPECT_EQ(sample_value(page, "shoal_build_info",
-                         {{"version", "0.1.0"}, {"abi", std::to_string(SHOAL_ABI & ~SHOAL_ABI_DRAFT_BIT)}}),
-            1);
+  EXPECT_EQ(
+      sample_value(page, "shoal_build_info", {{"version", "0.1.0"}, {"abi", std::to_string(SHOAL_ABI)}}), 1);
   EXPECT_EQ(sample_value(page, "shoal_ready"), 1);
   EXPECT_EQ(sample_value(metrics_page({}), "shoal_ready"), 0);
   EXPECT_EQ(sample_value(page, "shoal_log_lines_lost_total"), 5);

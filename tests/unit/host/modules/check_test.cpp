@@ -24,10 +24,11 @@ TEST(CheckTest, GoodModulePasses) {
   const auto report = check("everything");
   EXPECT_TRUE(report.passed) << report.text;
   EXPECT_EQ(report.exit_code(), 0);
-  EXPECT_THAT(report.text, AllOf(HasSubstr(test_module("everything").string()), HasSubstr("everything 1.0.0"),
-                                 HasSubstr("draft 1"), HasSubstr("state version 1"), HasSubstr("add (json)"),
-                                 HasSubstr("added version 1"), HasSubstr("unmaps      yes"),
-                                 HasSubstr("exports     shoal_module_entry\n"), Not(HasSubstr("problem:"))));
+  EXPECT_THAT(report.text,
+              AllOf(HasSubstr(test_module("everything").string()), HasSubstr("everything 1.0.0"),
+                    HasSubstr("revision 1"), HasSubstr("state version 1"), HasSubstr("add (json)"),
+                    HasSubstr("added version 1"), HasSubstr("unmaps      yes"),
+                    HasSubstr("exports     shoal_module_entry\n"), Not(HasSubstr("problem:"))));
 }
 
 TEST(CheckTest, NamesStrategies) {
@@ -76,9 +77,8 @@ TEST(CheckTest, NamesThreadLocalDestructor) {
 }
 
 TEST(CheckTest, NamesRefusedHandshake) {
-  EXPECT_THAT(check("wrong_draft").text,
-              HasSubstr("problem: module file " + test_module("wrong_draft").string() +
-                        ": built for ABI draft 2, this host has draft 1"));
+  EXPECT_THAT(check("newer_abi").text, HasSubstr("problem: module file " + test_module("newer_abi").string() +
+                                                 ": built for ABI revision 2, this host has revision 1"));
 }
 
 TEST(CheckTest, NamesFailingInitAndStillEndsIt) {

@@ -42,10 +42,8 @@ TEST_F(ModuleTableTest, GoodOnePasses) { EXPECT_EQ(refusal(), ""); }
 TEST_F(ModuleTableTest, HandshakeComesFirst) {
   module_.id = nullptr;
   module_.size = 16;
-  module_.abi = SHOAL_ABI_DRAFT_BIT | 7;
-  EXPECT_THAT(refusal(), HasSubstr("built for ABI draft 7, this host has draft 1"));
   module_.abi = 3;
-  EXPECT_THAT(refusal(), HasSubstr("built for ABI revision 3, this host has draft 1"));
+  EXPECT_THAT(refusal(), HasSubstr("built for ABI revision 3, this host has revision 1"));
   module_.magic = 0;
   EXPECT_THAT(refusal(), HasSubstr("wrong magic number"));
 }

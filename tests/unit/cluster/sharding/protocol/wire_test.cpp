@@ -5,97 +5,14 @@
 
 #include <gmock/gmock.h>
 
-#include "tests/unit/cluster/sharding/samples.hpp"
+#include "tests/unit/cluster/sharding/sample_messages.hpp"
 
 namespace shoal::sharding {
 namespace {
 
-Deployment sample_deployment() { return {{"fleet", 3}, "files", {"cars", "drivers"}}; }
-
-Update sample_update() {
-  Home home{{Uid{1}, {2, 3}}, {Uid{4}, {1, 5}}, Cause::leaving, true, 6, 7, "text", "handover", 8, 9};
-  home.warm_up = {Uid{5}, {2, 1}, Cause::manual, "reason"};
-  home.standbys = {Uid{6}, Uid{7}};
-  const Policy policy{{"mine", {{"limit", "2"}}}, 1, 2, 3};
-  return {{2, 2},
-          {2, 3},
-          0,
-          1,
-          {{cars, {"cars", 4, Durability::state, "murmur2", 9}, {{2, 1}, "a host", true}}},
-          {{car_shard(3), home}},
-          {{cars, policy}},
-          {{car_shard(2), "host"}},
-          {sample_deployment()}};
-}
-
-Report sample_report() {
-  const LocalShard shard{car_shard(1), {2, 3}, Phase::refused, 4, {5, 6}, "handover", Stall::lane};
-  return {1,
-          2,
-          Uid{3},
-          {2, 4},
-          5,
-          {{cars, cars_spec(4), "back", 6, true, "group", "\1", true, 2, 8}},
-          {shard},
-          true,
-          {{cars, {}}},
-          {{"mine", "1"}},
-          {{"fleet", 3}},
-          {{2}, {6}, true},
-          {{car_shard(2), ReaderState::blocked, 7, 8}},
-          true,
-          9,
-          std::nullopt};
-}
-
 std::string refusal_of(const std::string& bytes) {
   const auto decoded = decode(bytes);
   return decoded ? "" : decoded.error().message;
-}
-
-constexpr std::size_t readers_bytes = 30;                 // at the end of the sample report
-constexpr std::size_t fitness_bytes = 3 + readers_bytes;  // from the report's fitness to its end
-constexpr std::size_t sources_bytes = 2;                  // at the end of an update that has none
-
-// As a version before deployments wrote it. None for the kinds that have not grown.
-std::optional<std::string> without_deployments(Message message) {
-  auto* update = std::get_if<Update>(&message);
-  auto* report = std::get_if<Report>(&message);
-  if (update == nullptr && report == nullptr) return std::nullopt;
-  update != nullptr ? update->deployments.clear() : report->deployments.clear();
-  const std::string bytes = encode(message);
-  return bytes.substr(0, bytes.size() - 2 - (report != nullptr ? fitness_bytes : sources_bytes));
-}
-
-TEST(ShardingWireTest, ALogRecordFromBeforeDeploymentsIsRead) {
-  Update update = sample_update();
-  update.deployments.clear();
-  EXPECT_TRUE(decode(without_deployments(update).value_or("")).value() == Message{update});
-}
-
-// Removes bytes from the end of the part whose size is at `offset`.
-void shorten_part(std::string& bytes, std::size_t offset, std::size_t removed) {
-  const std::size_t size = static_cast<unsigned char>(bytes[offset]) - removed;
-  bytes[offset] = static_cast<char>(size);
-  bytes.erase(offset + 2 + size, removed);
-}
-
-TEST(ShardingWireTest, ALogRecordFromBeforeStandbysIsRead) {
-  Update update{{1, 1}, {1, 2}, 0, 1, {}, {}};
-  const std::size_t offset = encode(update).size() - 8;
-  update.homes = {{car_shard(3), home_at(1, {1, 2})}};
-  std::string bytes = encode(update);
-  shorten_part(bytes, offset, 29);
-  EXPECT_TRUE(decode(bytes).value() == Message{update});
-}
-
-TEST(ShardingWireTest, AMemberFromBeforeStandbysNeitherReadsAheadNorAllowsWarmUps) {
-  std::string bytes = encode(sample_report());
-  bytes.resize(bytes.size() - readers_bytes);
-  shorten_part(bytes, 49, 2);
-  const Report report = std::get<Report>(decode(bytes).value());
-  EXPECT_EQ(report.offers.at(0).group, "group");
-  EXPECT_FALSE(report.offers.at(0).reads_ahead || report.allows_warm_up);
 }
 
 TEST(ShardingWireTest, AWholeTableHasItsPausedSources) {
@@ -126,32 +43,14 @@ TEST(ShardingWireTest, ATableWithTheLargestDeploymentsGoesInPieces) {
 }
 
 TEST(ShardingWireTest, EachKindReadsBackAndIsRefusedWhenCutOff) {
-  for (const Message& message : std::vector<Message>{
-           sample_update(), Heartbeat{{1, 2}, 3, true}, TableWanted{}, sample_report(),
-           Loads{1, 2, {{car_shard(1), {2, 3}, 4, 5, 6, 7}}, sample_report().readers}, sample_deployment(),
-           Ping{{Uid{1}, Uid{2}}, {Uid{2}}, {Uid{3}}, true}, ClockQuery{1}, ClockReply{1, 2},
-           ClusterRecord{Uid{1}, "bank", "7", {{Uid{1}, "a", "a:1"}}, {Uid{2}}}, Renewal{},
-           LeaseRequest{{1, 2}, {3, 4}}, LeaseGrant{{1, 2}, {3, 4}, 5}}) {
+  for (const Message& message : sample_messages()) {
     const std::string bytes = encode(message);
     ASSERT_EQ(refusal_of(bytes), "");
     EXPECT_TRUE(decode(bytes).value() == message);
     for (std::size_t size = 0; size < bytes.size(); ++size) {
-      if (bytes.substr(0, size) == without_deployments(message)) continue;
-      if (std::holds_alternative<Report>(message) && size + fitness_bytes == bytes.size()) continue;
-      if (std::holds_alternative<Report>(message) && size + readers_bytes == bytes.size()) continue;
-      if (std::holds_alternative<Loads>(message) && size + readers_bytes - 1 == bytes.size()) continue;
-      if (std::holds_alternative<Heartbeat>(message) && size + 1 == bytes.size()) continue;
-      if (std::holds_alternative<Update>(message) && size + sources_bytes == bytes.size()) continue;
       EXPECT_THAT(refusal_of(bytes.substr(0, size)), testing::HasSubstr("truncated"));
     }
   }
-}
-
-TEST(ShardingWireTest, TheBytesOfAHeartbeatStayAsTheyAre) {
-  using namespace std::string_literals;
-  const std::string of_earlier_version = "\1\2\1\4\0\0\0\0\0\0\0\5\0\0\0\0\0\0\0\6\0\0\0\0\0\0\0"s;
-  EXPECT_EQ(encode(Heartbeat{{4, 5}, 6, true}), of_earlier_version + "\1");
-  EXPECT_TRUE(decode(of_earlier_version).value() == Message(Heartbeat{{4, 5}, 6, false}));
 }
 
 TEST(ShardingWireTest, WhatALaterVersionAddsIsPassedOver) {
@@ -177,7 +76,7 @@ TEST(ShardingWireTest, NamesWhatIsWrong) {
   bytes[2] = std::variant_size_v<Message>;
   EXPECT_THAT(refusal_of(bytes), testing::HasSubstr("kind is invalid"));
   bytes[0] = 2;
-  EXPECT_THAT(refusal_of(bytes), testing::HasSubstr("version is not 1"));
+  EXPECT_THAT(refusal_of(bytes), testing::HasSubstr("version is unknown"));
   EXPECT_THAT(refusal_of(encode(Heartbeat{{1, ~std::uint64_t{0}}, 0})), testing::HasSubstr("too high"));
   EXPECT_THAT(refusal_of(encode(ClockReply{0, ~std::uint64_t{0}})), testing::HasSubstr("too high"));
   Update update = sample_update();

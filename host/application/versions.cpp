@@ -1,0 +1,101 @@
+#include "host/application/versions.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <string>
+#include <utility>
+
+namespace shoal::application {
+namespace {
+
+Result<void> check_member(const deployment::Member& member, const Statuses& statuses, const Revision& newest,
+                          cluster::Version version) {
+  if (!member.is_reachable) {
+    return error(ErrorCode::refused,
+                 "member {0} is unreachable: start it, or remove it with `shoal cluster down {0}`",
+                 member.name);
+  }
+  const auto found =
+      std::ranges::find(statuses, member.uid, [](const StatusOf& one) { return one.member.uid; });
+  if (found == statuses.end() || !found->status)
+    return error(ErrorCode::unavailable, "member {} does not answer: see `shoal why`", member.name);
+  const MemberStatus& status = *found->status;
+  if (!status.build.supports(version)) {
+    return error(ErrorCode::refused,
+                 "member {} runs Shoal {}, which supports at most version {}: upgrade it first", member.name,
+                 status.build.release, status.build.version_max);
+  }
+  if (newest.required_version >= version && status.head != head_of(newest))
+    return error(ErrorCode::unavailable, "member {} lacks revision {}: see `shoal app show`", member.name,
+                 newest.number);
+  return success();
+}
+
+}  // namespace
+
+Result<Draft> draft_raise(const History& history, const Change& change,
+                          const std::vector<deployment::Member>& members, const Statuses& statuses,
+                          std::int64_t unix_ms) {
+  if (history.empty())
+    return error(ErrorCode::refused,
+                 "the cluster has no version to raise: it gets one with its first application");
+  const Revision& newest = history.back();
+  const cluster::Version version = *change.cluster_version;
+  if (version < newest.required_version) {
+    return error(
+        ErrorCode::refused,
+        "the cluster version is {}, and cannot be lowered: to go back, restore an export from before "
+        "it was raised",
+        newest.required_version);
+  }
+  if (version == newest.cluster_version) return Draft{newest, {}};
+  const bool activates = version == newest.required_version;
+  std::vector<std::string> obstacles;
+  ErrorCode code = ErrorCode::unavailable;
+  for (const deployment::Member& member : members) {
+    const Result<void> checked = check_member(member, statuses, newest, version);
+    if (checked) continue;
+    obstacles.push_back(checked.error().message);
+    if (!activates && checked.error().code == ErrorCode::refused) code = ErrorCode::refused;
+  }
+  if (!obstacles.empty()) {
+    return error(code, "cluster version {} {}: {}", version,
+                 activates ? "is committed, but not active yet" : "cannot be activated",
+                 fmt::join(obstacles, "; "));
+  }
+  Revision next = newest;
+  ++next.number;
+  next.unix_ms = unix_ms;
+  next.author = change.author;
+  next.note = fmt::format("cluster version {} is {}", version, activates ? "active" : "required");
+  next.consents.clear();
+  (activates ? next.cluster_version : next.required_version) = version;
+  return Draft{std::move(next), {}};
+}
+
+Result<void> fit_to_version(Revision& next, const cluster::Build& build, const Statuses& statuses) {
+  if (next.number == 1) {
+    cluster::Version common = build.version_max;
+    for (const StatusOf& one : statuses) {
+      if (one.status) common = std::clamp(one.status->build.version_max, build.version_min, common);
+    }
+    next.cluster_version = next.required_version = common;
+  }
+  constexpr std::array tables{"modules.", "types.", "sources.", "sinks."};
+  for (const config::Document::Element& element : next.document.elements) {
+    for (const auto& [key, value] : element.keys) {
+      const auto needed = build.new_keys.find(tables.at(static_cast<std::size_t>(element.kind)) + key);
+      if (needed == build.new_keys.end() || needed->second <= next.cluster_version) continue;
+      return error(
+          ErrorCode::refused,
+          "the key {0} of {1} needs cluster version {2}, but version {3} is active: remove the key until "
+          "you have upgraded all hosts and run `shoal cluster raise-version {2}`",
+          key, element.name, needed->second, next.cluster_version);
+    }
+  }
+  return success();
+}
+
+}  // namespace shoal::application

@@ -1,0 +1,24 @@
+#pragma once
+// These functions decide the cluster version of the next revision. README.md describes a raise. They do no
+// I/O.
+
+#include <cstdint>
+#include <vector>
+
+#include "host/application/calls.hpp"
+#include "host/application/draft.hpp"
+
+namespace shoal::application {
+
+// Returns the revision for the next step towards `change.cluster_version`, or the newest one if that version
+// is active. `members` must have been listed after the statuses arrived. Errors: `refused` if a member is
+// unreachable or too old for the first step; `unavailable` while the step has to wait for a member.
+Result<Draft> draft_raise(const History& history, const Change& change,
+                          const std::vector<deployment::Member>& members, const Statuses& statuses,
+                          std::int64_t unix_ms);
+
+// Gives a cluster's first revision the highest version that this build and the known members support. Fails
+// with `refused` if the revision has a key that its version lacks.
+Result<void> fit_to_version(Revision& next, const cluster::Build& build, const Statuses& statuses);
+
+}  // namespace shoal::application

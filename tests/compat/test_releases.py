@@ -1,0 +1,46 @@
+"""Goal: this build reads what the supported releases wrote, writes the same while their version is active,
+and loads the modules of all releases. Method: the frozen samples in releases/."""
+
+import json
+import unittest
+
+import samples
+from samples import SampleHost
+
+
+class Releases(unittest.TestCase):
+    def hosts_with(self, *archives):
+        for release in samples.supported_releases():
+            host = self.enterContext(SampleHost(release))
+            for archive in archives:
+                samples.unpack(release, archive, host)
+            yield host
+
+    def test_no_format_changes_without_a_cluster_version(self):
+        for release in samples.supported_releases():
+            frozen = json.loads((release / "formats.json").read_bytes())
+            written = samples.formats(samples.version_of(release))
+            changed = sorted({name for name, _ in frozen.items() ^ written.items()})
+            self.assertEqual([], changed, f"these differ from {release.name}: see tests/compat/README.md")
+
+    def test_a_host_continues_with_its_data_directory(self):
+        for host in self.hosts_with("journal", "data"):
+            host.check()
+
+    def test_a_journal_is_replayed(self):
+        for host in self.hosts_with("journal"):
+            host.check()
+
+    def test_an_export_is_imported(self):
+        for host in self.hosts_with("export"):
+            host.journal("import", "--from", host.folder / "export")
+            host.check()
+
+    def test_the_module_of_every_release_runs(self):
+        for release in samples.FOLDER.iterdir():
+            with SampleHost(release, samples.APPLICATION) as host:
+                host.fill()
+
+
+if __name__ == "__main__":
+    unittest.main()

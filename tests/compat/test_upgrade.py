@@ -1,0 +1,177 @@
+"""Goal: Shoal upgrades host by host, and can go back until the version is raised. Method: real hosts change
+between this build and the one of next_release.py, as docs/operations/upgrades.md describes."""
+
+import os
+import shutil
+import tempfile
+import unittest
+from unittest import mock
+
+import samples
+import traffic  # samples has put it on the path
+from cluster_hosts import SECONDS, Cluster, shoal_host
+from samples import APPLICATION, RELEASE, VERSION, SampleHost
+from shared_shards import CLUSTER, NODE, SHARDING, SharedShards
+
+OLD, NEXT = shoal_host.SHOAL, os.environ["SHOAL_NEXT"]
+NEXT_VERSION = str(int(VERSION) + 1)
+BOTH_VERSIONS = f"needs cluster version {NEXT_VERSION}, .* at most version {VERSION}"
+
+
+def too_early(novelty):
+    return mock.patch.dict(os.environ, SHOAL_TEST_TOO_EARLY=novelty)
+
+
+class UpgradeCase(unittest.TestCase):
+    def raise_version(self, host, *options, says="is active", code=0, version=NEXT_VERSION):
+        """Repeats the command, because members of a busy machine may seem unreachable."""
+
+        def has_answer():
+            exit_code, *text = host.shoal("cluster", "raise-version", version, *options)
+            host.last_answer = "".join(text)
+            return exit_code == code and says in host.last_answer
+
+        host.wait(has_answer, f"the raise says '{says}'", SECONDS, every=0.5)
+
+    def is_too_old(self, host, subject):
+        host.program = OLD
+        self.assertEqual(78, host.start().process.wait(SECONDS), host.log())
+        self.assertRegex(host.log(5), f"{subject} {BOTH_VERSIONS}")
+
+
+class OfCluster(UpgradeCase):
+    def change(self, host, program):
+        """No call fails at the other hosts, unless a busy machine has made members seem unreachable."""
+        shards, clients = self.shards, self.clients
+
+        def suspicions():
+            return sum(one.log(1_000_000).count("is unreachable") for one in shards.started())
+
+        before = suspicions()
+        clients.refusals.clear()
+        shards.leave(host)
+        host.program = program
+        shards.join()
+        clients.run_on(shards.running)
+        if suspicions() == before:
+            self.assertEqual([], [one for one in clients.refusals if one.host != host.name][:3], str(shards))
+
+    def test_forward_half_back_and_forward_again_under_load(self):
+        journal = self.enterContext(tempfile.TemporaryDirectory(prefix="shoal-journal-"))
+        tables = {**traffic.tables(), "sharding": SHARDING, "journal": {"directory": journal}}
+        cluster = Cluster("abc", seeds=3, cluster=CLUSTER, tables=tables, **NODE)
+        self.addCleanup(cluster.close)
+        shards = self.shards = SharedShards(cluster, traffic.SHARDS).start()
+        a, b, c = cluster.hosts
+        with traffic.Traffic(shards) as self.clients:
+            self.clients.run_on(shards.running)
+            for host, program in ((a, NEXT), (b, NEXT), (c, NEXT), (c, OLD), (b, OLD)):
+                self.change(host, program)
+            members = rf"(?s)(?=.* a +Up +{RELEASE}-next )(?=.* b +Up +{RELEASE} ).*version {VERSION};"
+            self.assertRegex(c.shoal("cluster", "members")[1], members)
+            self.raise_version(a, says=f"member b runs Shoal {RELEASE},", code=1)
+            shards.kill(a)  # the old hosts take over its logs
+            self.clients.run_on(shards.running)
+            self.change(b, NEXT)
+            self.change(c, NEXT)
+            shards.pause(c, lambda _: self.raise_version(a, says="member c is unreachable", code=1))
+            self.raise_version(b)
+            for host in cluster.hosts:
+                host.wait_equal(int(NEXT_VERSION), lambda: host.cluster()["cluster_version"], "the version")
+            self.clients.run_on(shards.running)
+            shards.leave(c)
+            shutil.rmtree(c.folder / "data")
+            self.is_too_old(c, "the journal")
+            c.program = NEXT
+            shards.join()
+            shards.kill_coordinator()
+            self.clients.run_on(shards.running)
+        self.clients.check()
+
+    def test_a_new_cluster_without_a_journal_refuses_an_old_build(self):
+        cluster = Cluster("ab", tables={"modules": [{"path": shoal_host.DURABLE_MODULE}]})
+        self.addCleanup(cluster.close)
+        a, b = cluster.hosts
+        a.program = NEXT
+        a.start_ready(SECONDS)
+        self.is_too_old(b, "the cluster")
+
+
+class Standalone(UpgradeCase):
+    def host(self):
+        return self.enterContext(SampleHost(samples.supported_releases()[-1], APPLICATION))
+
+    def upgraded_host(self):
+        host = self.host()
+        host.fill()
+        host.program = NEXT
+        self.assertEqual({3}, host.start_ready().add("third"))
+        return host
+
+    def export(self, host):
+        with mock.patch.object(shoal_host, "SHOAL", NEXT):
+            host.journal("export", "--to", host.folder / "export")
+        return str(host.folder / "export")
+
+    def test_the_host_and_its_export_can_go_back_before_the_raise(self):
+        host = self.upgraded_host()
+        self.assertIn(f"shoal cluster raise-version {NEXT_VERSION} --dry-run", host.shoal("why")[1])
+        self.raise_version(host, "--dry-run", says="can be activated")
+        self.assertEqual(0, host.stop())
+        restored = self.host()
+        restored.journal("import", "--from", self.export(host))
+        restored.check()
+        host.program = OLD
+        host.check()
+
+    def test_the_raise_allows_new_keys_and_excludes_the_old_build(self):
+        host = self.upgraded_host()
+        modules = [{"path": "durable.so"}, {"path": "plain.so", "config": {"preview": True}}]
+        preview = {**APPLICATION, "modules": modules}
+        self.assertIn(f"`shoal cluster raise-version {NEXT_VERSION}`", host.apply(preview, code=1))
+        self.raise_version(host)
+        self.raise_version(host)
+        self.assertNotIn("raise-version", host.shoal("why")[1])
+        host.apply(preview)
+        self.assertEqual(0, host.shoal("app", "rollback", "1", "--yes")[0])
+        self.raise_version(host, version=VERSION, says="cannot be lowered", code=1)
+        self.assertEqual({4}, host.add("fourth"))
+        self.assertEqual(0, host.stop())
+
+        def claims():
+            return set((host.folder / "journal/shards").rglob("*"))
+
+        before = claims()
+        self.assertTrue(before)
+        self.is_too_old(host, "history")
+        self.assertRegex(host.run_with_configuration("check-config")[1], BOTH_VERSIONS)
+        shutil.rmtree(host.folder / "data")
+        self.is_too_old(host, "the journal")
+        self.assertEqual(before, claims())
+        export = self.export(host)
+        for command in (("export", "--to", export + "2"), ("import", "--from", export)):
+            self.assertRegex(host.run_with_configuration("journal", *command)[1], BOTH_VERSIONS)
+
+    def test_a_record_that_is_written_too_early_prevents_going_back(self):
+        with too_early("record"):
+            host = self.upgraded_host()
+        host.kill()
+        host.program = OLD
+        host.start().says("a record of a kind that this version does not know")
+
+
+class Formats(unittest.TestCase):
+    def changed(self, version):
+        written = samples.formats(version, os.environ["SHOAL_NEXT_FORMATS"])
+        return {name for name, _ in written.items() ^ samples.formats(VERSION).items()}
+
+    def test_the_samples_catch_what_is_written_too_early(self):
+        self.assertEqual(set(), self.changed(VERSION))
+        for novelty, sample in (("record", "record.0"), ("field", "sharding.1")):
+            self.assertIn(sample, self.changed(NEXT_VERSION))
+            with too_early(novelty):
+                self.assertEqual({sample}, self.changed(VERSION))
+
+
+if __name__ == "__main__":
+    unittest.main()
