@@ -2,6 +2,8 @@
 
 #include <fmt/core.h>
 
+#include <utility>
+
 #include "host/management/api/issue_text.hpp"
 
 namespace shoal::control {
@@ -21,6 +23,12 @@ constexpr std::int64_t backlog_ms_min = 2'000;
 bool is_far_behind(const PartitionEvidence& partition) {
   if (!partition.leading_ms || !partition.watermark_ms) return partition.leading_ms.has_value();
   return *partition.leading_ms - *partition.watermark_ms > partition.rules.lateness_ms + usual_skew_ms;
+}
+
+bool has_stale_timestamps(const PartitionEvidence& partition) {
+  return partition.rules.kind == config::RecordTime::message && partition.is_receiving &&
+         partition.timestamp_ms && partition.watermark_ms &&
+         *partition.timestamp_ms < *partition.watermark_ms - usual_skew_ms;
 }
 
 HoldFinding backlog_hold(const PartitionEvidence& partition) {
@@ -75,6 +83,13 @@ HoldFinding partition_hold(const PartitionEvidence& partition) {
     return {HoldState::stuck, "which is blocked", "resolve the issue that blocks the partition",
             management::why_command(partition.name)};
   }
+  if (has_stale_timestamps(partition)) {
+    return {is_far_behind(partition) ? HoldState::stuck : HoldState::waiting,
+            "whose last record has the Kafka timestamp " + management::utc_text(*partition.timestamp_ms),
+            "a record advances the watermark only up to its timestamp: check its producer's clock, and that "
+            "the timestamps are in milliseconds",
+            management::why_command(partition.name)};
+  }
   if (partition.lag_records > 0 && (partition.quiet_ms > 0 || partition.lag_ms >= backlog_ms_min))
     return backlog_hold(partition);
   if (partition.is_idle) return {HoldState::normal, "which is idle, and follows the clock"};
@@ -95,6 +110,11 @@ std::int64_t HoldWatch::observe(std::optional<std::int64_t> watermark_ms, std::i
     changed_at_ms_ = normal_at_ms_ = not_stuck_at_ms_ = now_ms;
   watermark_ms_ = watermark_ms;
   return now_ms - *changed_at_ms_;
+}
+
+void HoldWatch::observe_alarms(std::vector<std::string> entities) {
+  if (entities != alarm_entities_) normal_at_ms_ = not_stuck_at_ms_ = now_ms_;
+  alarm_entities_ = std::move(entities);
 }
 
 HoldWatch::State HoldWatch::confirm(State if_lasting, std::int64_t timeout_ms) {

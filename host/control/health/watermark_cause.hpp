@@ -5,6 +5,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "host/config/config.hpp"
 #include "host/lanes/telemetry/blockers.hpp"
@@ -36,6 +37,7 @@ struct PartitionEvidence {
   std::int64_t lag_records = 0;
   std::int64_t lag_ms = 0;
   std::shared_ptr<const management::HealthIssue> lag_issue{};
+  std::optional<std::int64_t> timestamp_ms{};  // the Kafka timestamp of its last record
 };
 
 HoldFinding explain_partition_hold(const PartitionEvidence& partition);
@@ -48,12 +50,16 @@ class HoldWatch {
 
   // Returns for how long the watermark has had this value.
   std::int64_t observe(std::optional<std::int64_t> watermark_ms, std::int64_t now_ms);
+  // Takes the entities whose alarms hold the watermark. A failed alarm stays first in its shard, so a change
+  // is progress, and restarts the timeout. Call it after `observe`.
+  void observe_alarms(std::vector<std::string> entities);
   // Returns the state to report. Call it after each `observe`.
   State confirm(State if_lasting, std::int64_t timeout_ms);
 
  private:
   std::optional<std::int64_t> watermark_ms_;
   std::optional<std::int64_t> changed_at_ms_;
+  std::vector<std::string> alarm_entities_;
   std::int64_t now_ms_ = 0;
   std::int64_t normal_at_ms_ = 0;
   std::int64_t not_stuck_at_ms_ = 0;

@@ -95,6 +95,7 @@ class WatermarkMonitor::Round {
     WatermarkStatus status{type, published.empty() ? std::nullopt : known_time(slowest->output_ms)};
     HoldWatch& watch = history_.types[type] = earlier_.types[type];
     status.unchanged_ms = watch.observe(status.watermark_ms, now_ms_);
+    watch.observe_alarms(alarms_holding(status));
 
     EarliestHold own;
     bool may_be_elsewhere = add_shard_holds(status, published, own);
@@ -125,6 +126,17 @@ class WatermarkMonitor::Round {
     }
     adopt(own.hold);
     return examined.emplace_back(std::move(status));
+  }
+
+  std::vector<std::string> alarms_holding(const WatermarkStatus& type) const {
+    const lanes::TypeNumber number = journal::type_number(type.type);
+    std::vector<std::string> entities;
+    for (const auto& [key, shard] : open_shards_) {
+      if (shard.type == number && shard.hold.kind == lanes::OutputHold::Kind::alarm &&
+          shard.hold.time_ms <= type.watermark_ms)
+        entities.push_back(shard.hold.entity);
+    }
+    return entities;
   }
 
   void report(const WatermarkStatus& type, const std::string& about, const HoldFinding& finding) {
@@ -306,7 +318,8 @@ class WatermarkMonitor::Round {
                                       .blocker = blocker,
                                       .lag_records = report.lag_records,
                                       .lag_ms = report.lag_ms,
-                                      .lag_issue = report.issue}));
+                                      .lag_issue = report.issue,
+                                      .timestamp_ms = known_time(counters.last_timestamp)}));
     }
   }
 

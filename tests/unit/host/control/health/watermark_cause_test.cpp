@@ -28,6 +28,27 @@ TEST(WatermarkCause, TimesMayBeCoarseButNotFrozen) {
   EXPECT_EQ(explain_partition_hold(partition).state, WatermarkHold::State::stuck);
 }
 
+TEST(WatermarkCause, TimestampsBelowTheWatermarkAreReported) {
+  PartitionEvidence partition{
+      .name = "fares/3", .watermark_ms = 5'000'000, .is_receiving = true, .timestamp_ms = 5'000'000};
+  partition.rules.kind = config::RecordTime::message;
+  EXPECT_EQ(explain_partition_hold(partition).state, WatermarkHold::State::normal);
+  partition.timestamp_ms = 5'000;
+  EXPECT_EQ(explain_partition_hold(partition).state, WatermarkHold::State::waiting);
+}
+
+TEST(WatermarkCause, AlarmsAreStuckOnlyWithoutProgress) {
+  HoldWatch watch;
+  const auto state_at = [&watch](std::int64_t now_ms, const std::string& entity) {
+    watch.observe(1, now_ms);
+    watch.observe_alarms({entity});
+    return watch.confirm(WatermarkHold::State::stuck, 60);
+  };
+  EXPECT_EQ(state_at(100, "a"), WatermarkHold::State::normal);
+  EXPECT_EQ(state_at(200, "b"), WatermarkHold::State::normal);
+  EXPECT_EQ(state_at(300, "b"), WatermarkHold::State::stuck);
+}
+
 TEST(WatermarkCause, AnEmptyPartitionIsNoIssueInAnEmptyTopic) {
   EXPECT_EQ(explain_partition_hold({.name = "fares/3"}).state, WatermarkHold::State::normal);
   EXPECT_EQ(explain_partition_hold({.name = "fares/3", .leading_ms = 5}).state, WatermarkHold::State::stuck);
