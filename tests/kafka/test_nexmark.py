@@ -90,10 +90,11 @@ class Nexmark(HostCase):
         self.hosts[0].wait(condition, failure, SECONDS, every)
 
     def metric(self, name):
-        pages = "".join(host.get("/metrics")[1] for host in self.hosts)
-        values = re.findall(rf"^{name}\b.* (\d+)$", pages, re.M)
-        self.assertTrue(values, name)
-        return sum(map(int, values))
+        def values():
+            pages = "".join(host.get("/metrics")[1] for host in self.hosts)
+            return re.findall(rf"^{name}\b.* (\d+)$", pages, re.M)
+
+        return sum(map(int, self.hosts[0].wait(values, f"{name} has a series", SECONDS)))
 
     def send(self, part):
         producer = topics.producer(self.bootstrap)
@@ -104,8 +105,9 @@ class Nexmark(HostCase):
 
     def begin(self, part):
         """Returns when about a third of the part has run: an event causes about seven turns."""
+        self.send(part[:1])  # restarted hosts have no series until their first turn
         wanted = self.metric("shoal_turns_total") + 2 * len(part)
-        self.send(part)
+        self.send(part[1:])
         self.wait(lambda: self.metric("shoal_turns_total") >= wanted, "records run", every=0.05)
 
     def move(self, kind):
