@@ -37,9 +37,9 @@ inline std::string why_untimely(const shoal_record& record, std::int64_t waterma
   if (record.timing == SHOAL_TIMING_NONE)
     return "the record has no timestamp: let its producer set one, or give the source time = \"message\"";
   return fmt::format(
-      "its time is {} ms below the watermark: a greater lateness or idle_after prevents this; to run it in "
-      "an "
-      "untimed turn, give the source late_records = \"run\" and replay it",
+      "its time is {} ms below the watermark: a greater lateness or idle_after prevents this; only a reset "
+      "of the pipeline counts it in its window; if its handler checks ctx.is_timed(), late_records = \"run\" "
+      "lets a replay run it untimed",
       watermark_ms - record.event_time_ms);
 }
 
