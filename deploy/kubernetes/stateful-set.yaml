@@ -20,7 +20,7 @@ spec:
       labels:
         app.kubernetes.io/name: shoal
     spec:
-      # More than ingress.drain_ms (5 s) plus node.shutdown_grace_ms (20 s).
+      # More than ingress.drain_period (5 s) plus node.shutdown_grace (20 s).
       terminationGracePeriodSeconds: 40
       automountServiceAccountToken: false
       enableServiceLinks: false

@@ -93,15 +93,15 @@ tests:
 
   - interval: 1m
     input_series:
-      - series: 'shoal_partition_lag_seconds{job="shoal",host="h1",topic="flights",partition="17"}'
+      - series: 'shoal_source_partition_lag_seconds{job="shoal",host="h1",topic="flights",partition="17"}'
         values: 0x10 90 150 210 stale
-      - series: 'shoal_partition_lag_seconds{job="shoal",host="h2",topic="flights",partition="17"}'
+      - series: 'shoal_source_partition_lag_seconds{job="shoal",host="h2",topic="flights",partition="17"}'
         values: _x14 270+60x26
-      - series: 'shoal_partition_lag_seconds{job="shoal",host="h1",topic="flights",partition="3"}'
+      - series: 'shoal_source_partition_lag_seconds{job="shoal",host="h1",topic="flights",partition="3"}'
         values: 30x40
-      - series: 'shoal_partition_lag_seconds{job="shoal",host="h1",topic="flights",partition="4"}'
+      - series: 'shoal_source_partition_lag_seconds{job="shoal",host="h1",topic="flights",partition="4"}'
         values: 900x40
-      - series: 'shoal_partition_aligned{job="shoal",host="h1",topic="flights",partition="4"}'
+      - series: 'shoal_source_partition_aligned{job="shoal",host="h1",topic="flights",partition="4"}'
         values: 1x40
     alert_rule_test:
       - {alertname: ShoalPartitionLate, eval_time: 3m}

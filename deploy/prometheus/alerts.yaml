@@ -49,7 +49,7 @@ groups:
 
       # A partition that alignment pauses is ahead in event time, and waits on purpose.
       - alert: ShoalPartitionLate
-        expr: max by (job, topic, partition) (shoal_partition_lag_seconds unless shoal_partition_aligned == 1) > 60
+        expr: max by (job, topic, partition) (shoal_source_partition_lag_seconds unless shoal_source_partition_aligned == 1) > 60
         for: 5m
         labels:
           severity: critical

@@ -17,8 +17,8 @@ constexpr std::chrono::hours timeout_max{24};
 constexpr std::uint16_t http_port = 80;
 constexpr std::uint16_t https_port = 443;
 constexpr int partitions_max = 1'000;
-constexpr double interval_seconds_min = 0.1;
-constexpr double interval_seconds_max = 86'400;
+constexpr std::chrono::milliseconds interval_min{100};
+constexpr std::chrono::hours interval_max{24};
 
 Error wrong(std::string_view text, const char* expected) {
   return error(ErrorCode::invalid_argument, "'{}' is not {}", text, expected);
@@ -101,11 +101,9 @@ Result<std::chrono::milliseconds> read_timeout(std::string_view text) {
 }
 
 Result<std::chrono::milliseconds> read_interval(std::string_view text) {
-  const auto seconds = number_of<double>(text);
-  if (!seconds || !(*seconds >= interval_seconds_min) || *seconds > interval_seconds_max) {
-    return wrong(text, "a number of seconds from 0.1 to 86400, such as 2 or 0.5");
-  }
-  return std::chrono::milliseconds{static_cast<std::int64_t>(*seconds * 1'000)};
+  SHOAL_TRY(duration, config::read_duration(text));
+  if (duration < interval_min || duration > interval_max) return wrong(text, "an interval of 100ms to 24h");
+  return duration;
 }
 
 Result<std::chrono::milliseconds> read_pause(std::string_view text) {

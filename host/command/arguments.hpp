@@ -26,7 +26,7 @@ Result<void> read_token(std::string_view text, Client& client);
 // Accepts a duration from 1ms to 24h.
 Result<std::chrono::milliseconds> read_timeout(std::string_view text);
 
-// Accepts 0.1 to 86,400 seconds, with an optional fraction.
+// Accepts a duration of 100ms to 24h.
 Result<std::chrono::milliseconds> read_interval(std::string_view text);
 
 // Accepts a duration from 1ms to 168h.

@@ -107,9 +107,9 @@ Watch& add_watch(const Command& command) {
   auto& watch = command.state<Watch>();
   command
       .option("--watch", watch, read_interval,
-              "Refresh at this interval (default 2) until SIGINT, SIGTERM or q; give it last")
-      .implicit("2")
-      .form("[SECONDS]");
+              "Refresh at this interval (default 2s) until SIGINT, SIGTERM or q; give it last")
+      .implicit("2s")
+      .form("[DURATION]");
   return watch;
 }
 
@@ -117,9 +117,9 @@ Watch& add_follow(const Command& command, std::size_t& limit) {
   auto& follow = command.state<Watch>();
   command
       .option("-f,--follow", follow, read_interval,
-              "Poll for new ones at this interval (default 1) until SIGINT, SIGTERM or q; give it last")
-      .implicit("1")
-      .form("[SECONDS]");
+              "Poll for new ones at this interval (default 1s) until SIGINT, SIGTERM or q; give it last")
+      .implicit("1s")
+      .form("[DURATION]");
   command.number("--limit", limit, {1, management::page_limit_max}, "The maximum per request (default 100)");
   return follow;
 }

@@ -115,29 +115,36 @@ std::string commands_reference(const CommandDescription& root) {
 }
 
 std::string configuration_reference() {
-  std::string text = page_head("Configuration keys",
-                               "A key can be set in the configuration file, in the environment "
-                               "(`SHOAL_NODE__LANES=2`) or on the command line\n"
-                               "(`--set node.lanes=2`); each overrides the previous one. A running host "
-                               "applies a key marked *reloadable*\n"
-                               "on SIGHUP. Any other key of a host needs a restart. A key of the application "
-                               "says what a change costs.\n"
-                               "[reference.toml](../../configs/reference.toml) shows the same keys "
-                               "as a file, with further advice.\n");
+  std::string text = page_head(
+      "Configuration keys",
+      "A key can be set in the configuration file, in the environment "
+      "(`SHOAL_NODE__LANES=2`) or on the command line\n"
+      "(`--set node.lanes=2`); each overrides the previous one. A running host "
+      "applies a key marked *reloadable*\n"
+      "on SIGHUP. Any other key of a host needs a restart. A key of the application "
+      "says what a change costs.\n"
+      "[reference.toml](../../configs/reference.toml) shows the same keys "
+      "as a file, with further advice.\n"
+      "[Durations and sizes](../guide/configuration.md#durations-and-sizes) are strings with a unit.\n");
+  const std::string header = markdown_header({"key", "default", "values", "description"});
   for (const config::Section& section : config::sections()) {
     const std::string table = section.kind == config::SectionKind::list ? fmt::format("[[{}]]", section.name)
                               : section.kind == config::SectionKind::named
                                   ? fmt::format("[{}.NAME]", section.name)
                                   : fmt::format("[{}]", section.name);
     text += fmt::format("\n## {}\n`{}`: {}\n", section.name, table, as_sentence(section.doc));
-    text += markdown_header({"key", "default", "values", "description"});
+    std::string tuning;
+    text += header;
     for (const config::Key& key : config::keys()) {
       if (key.section != section.name) continue;
       const std::string fallback = config::describe_default(key);
-      text += markdown_row({as_code(key.name),
+      std::string& rows = key.is_tuning ? tuning : text;
+      rows += markdown_row({as_code(key.name),
                             key.default_rule == config::Default::literal ? as_code(fallback) : fallback,
                             config::describe_values(key), as_sentence(key.doc) + change_note(key)});
     }
+    if (!tuning.empty())
+      text += fmt::format("\nTuning keys, whose defaults suit most uses:\n{}{}", header, tuning);
   }
   return text;
 }

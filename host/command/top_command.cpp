@@ -54,7 +54,7 @@ void add_top_command(const Command& root) {
   auto& query = command.state<management::OverviewQuery>();
   auto& is_once = command.state<bool>();
   interval = std::chrono::seconds(2);
-  command.option("--interval", interval, read_interval, "The refresh interval (default 2)").form("SECONDS");
+  command.option("--interval", interval, read_interval, "The refresh interval (default 2s)").form("DURATION");
   command.option("--by", query.by, read_measure, "What the height of a shard's bar shows (default lag)")
       .form("lag|work|entities");
   command.flag("--once", is_once, "Show the overview once and exit");

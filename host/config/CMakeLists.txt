@@ -18,6 +18,7 @@ shoal_library(shoal_config
     names.cpp
     pipeline_consistency.cpp
     pipelines.cpp
+    quantity.cpp
     reader.cpp
     references.cpp
     reload.cpp

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "host/config/quantity.hpp"
 #include "host/config/schema.hpp"
 #include "host/config/suggestion.hpp"
 
@@ -55,10 +56,6 @@ const Key* find_pattern(std::string_view wanted) {
   return nullptr;
 }
 
-std::string range_of(const Key& key) {
-  return fmt::format("{} to {}{}", key.min, key.max, key.unit.empty() ? "" : " " + std::string{key.unit});
-}
-
 std::string quoted_choices(const Key& key) {
   std::string listed;
   for (const std::string_view choice : key.choices)
@@ -89,7 +86,7 @@ std::string describe_values(const Key& key) {
     case Kind::text:
       return text_or_choices(key);
     case Kind::integer:
-      return fmt::format("an integer, {}{}", range_of(key),
+      return fmt::format("{}, {}{}", is_quantity(key) ? quantity_name(key) : "an integer", range_of(key),
                          key.choices.empty() ? "" : ", or " + quoted_choices(key));
     case Kind::boolean:
       return "true or false";

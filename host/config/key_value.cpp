@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "host/config/quantity.hpp"
 #include "host/config/suggestion.hpp"
 #include "host/config/toml_text.hpp"
 
@@ -54,11 +55,14 @@ Result<std::string> read_checked_text(const Key& key, const Value& value) {
 
 Result<std::uint64_t> read_integer(const Key& key, const Value& value) {
   const auto* number = std::get_if<std::int64_t>(&value.data);
+  if (is_quantity(key)) {
+    SHOAL_TRY(text, number != nullptr ? Result<std::string>(std::to_string(*number)) : read_text(value));
+    return read_quantity(key, text);
+  }
   if (number == nullptr) return wrong_kind("an integer", value);
   if (*number < 0 || static_cast<std::uint64_t>(*number) < key.min ||
       static_cast<std::uint64_t>(*number) > key.max) {
-    return wrong(fmt::format("must be {} to {}{}, not {}", key.min, key.max,
-                             key.unit.empty() ? "" : " " + std::string{key.unit}, *number));
+    return wrong(fmt::format("must be {}, not {}", range_of(key), *number));
   }
   return static_cast<std::uint64_t>(*number);
 }

@@ -43,7 +43,7 @@ struct Setting {
 struct Loaded {
   Config config;
   std::vector<Setting> settings;        // every key, in the order of the schema
-  std::vector<std::string> warnings{};  // about deprecated keys, and about a world-writable file
+  std::vector<std::string> warnings{};  // about a world-writable file
   // The application that the file, the environment and --set contain. Its secrets are references to
   // `config.values`.
   Document document{};

@@ -55,9 +55,9 @@ Result<void> check_limit(std::uint64_t limit_bytes, const std::string& what, std
   if (limit_bytes >= required_bytes) return success();
   const std::uint64_t required_mib = (required_bytes + one_mib - 1) / one_mib;
   return error(ErrorCode::bad_config,
-               "the memory limit of {} MiB is too small for {}: raise node.memory_limit_bytes, or the "
-               "cgroup's limit if that key is 0, to at least {} ({} MiB)",
-               limit_bytes / one_mib, what, required_mib * one_mib, required_mib);
+               "the memory limit of {} MiB is too small for {}: raise node.memory_limit, or the "
+               "cgroup's limit if that key is 0, to at least {}MiB",
+               limit_bytes / one_mib, what, required_mib);
 }
 
 }  // namespace

@@ -8,6 +8,7 @@
 
 #include "host/config/key_value.hpp"
 #include "host/config/names.hpp"
+#include "host/config/quantity.hpp"
 #include "host/config/references.hpp"
 #include "host/config/schema.hpp"
 #include "host/config/schema_files.hpp"
@@ -200,24 +201,7 @@ class Reader {
     return target;
   }
 
-  // If both names are set, the higher layer wins, and within one layer the new name does.
-  void rename_deprecated_keys(Element& element) {
-    for (const DeprecatedKey& deprecated : deprecated_keys()) {
-      if (deprecated.section != element.section.name) continue;
-      auto entry = element.members.extract(std::string{deprecated.name});
-      if (entry.empty()) continue;
-      Value& value = entry.mapped();
-      loaded_.warnings.push_back(fmt::format("{0}: '{1}.{2}' is deprecated: rename it to '{1}.{3}'",
-                                             to_text(value.key_origin), element.path, deprecated.name,
-                                             deprecated.replacement));
-      const auto other = element.members.find(deprecated.replacement);
-      if (other == element.members.end() || other->second.origin.layer < value.origin.layer)
-        element.members.insert_or_assign(std::string{deprecated.replacement}, std::move(value));
-    }
-  }
-
   void read_element(Element element) {
-    rename_deprecated_keys(element);
     if (element.target.sink != nullptr) embed_schema_files(element.members, schemas_, problems_);
     for (const auto& [name, value] : element.members) {
       if (find_key(element.section.name, name) == nullptr) unknown_key(element, name, value);
@@ -326,7 +310,7 @@ class Reader {
       report(value.origin, "'" + path + "' " + parsed.error().message);
       return std::nullopt;
     }
-    Value shown = is_reference ? value : shown_value(parsed.value(), value);
+    Value shown = is_reference ? value : shown_value(key, parsed.value(), value);
     add_settings(element, key, shown);
     if (key.store != nullptr) key.store(element.target, std::move(parsed).value());
     return shown;
@@ -355,11 +339,13 @@ class Reader {
     return Value{"unknown", {}, {}, {}};
   }
 
-  // Returns the effective value: paths are resolved, and text values are strings.
-  static Value shown_value(const Parsed& parsed, const Value& value) {
+  // Returns the effective value: paths are resolved, quantities are canonical, and text values are strings.
+  static Value shown_value(const Key& key, const Parsed& parsed, const Value& value) {
     Value shown = value;
     if (const auto* text = std::get_if<std::string>(&parsed)) {
       shown.data = *text;
+    } else if (is_quantity(key)) {
+      shown.data = write_quantity(key, std::get<std::uint64_t>(parsed));
     } else if (const auto* path = std::get_if<std::filesystem::path>(&parsed)) {
       shown.data = path->string();
     } else if (const auto* paths = std::get_if<std::vector<std::filesystem::path>>(&parsed)) {

@@ -292,6 +292,11 @@ constexpr Key live_type_integer(std::string_view name, std::string_view literal,
   return key;
 }
 
+constexpr Key tuning(Key key) {
+  key.is_tuning = true;
+  return key;
+}
+
 // Tables come last in their section, so that print-config can write a section's keys in this order.
 constexpr std::array all_keys = {
     Key{.section = "node",
@@ -329,39 +334,40 @@ constexpr std::array all_keys = {
         .choices = authentications,
         .store = to_node<&Node::management_auth>,
         .doc = "Whether the management port requires a token from ingress.token_file."},
-    live_node_integer<&Node::shutdown_grace_ms>("shutdown_grace_ms", "20_000", 0, day_ms, "ms",
+    live_node_integer<&Node::shutdown_grace_ms>("shutdown_grace", "\"20s\"", 0, day_ms, "ms",
                                                 "How long a graceful shutdown may take before it is forced."),
-    live_node_integer<&Node::lane_spin_us>("lane_spin_us", "0", 0, 1'000'000, "us",
-                                           "How long an idle lane busy-polls for work before it sleeps."),
-    node_integer<&Node::tell_hold_ms>(
-        "tell_hold_ms", "1_000", 0, day_ms, "ms",
-        "How long back-pressure from a full lane or host blocks the entire sending lane."),
-    node_integer<&Node::turn_warning_ms>(
-        "turn_warning_ms", "5_000", 0, day_ms, "ms",
-        "A turn that runs longer is logged and makes the host unready; 0 disables the check."),
-    node_integer<&Node::turn_timeout_ms>("turn_timeout_ms", "30_000", 0, day_ms, "ms",
+    tuning(live_node_integer<&Node::lane_spin_us>(
+        "lane_spin", "\"0s\"", 0, 1'000'000, "us",
+        "How long an idle lane busy-polls for work before it sleeps.")),
+    tuning(node_integer<&Node::tell_hold_ms>(
+        "tell_hold", "\"1s\"", 0, day_ms, "ms",
+        "How long back-pressure from a full lane or host blocks the entire sending lane.")),
+    tuning(node_integer<&Node::turn_warning_ms>(
+        "turn_warning", "\"5s\"", 0, day_ms, "ms",
+        "A turn that runs longer is logged and makes the host unready; 0 disables the check.")),
+    node_integer<&Node::turn_timeout_ms>("turn_timeout", "\"30s\"", 0, day_ms, "ms",
                                          "A turn that blocks its lane for this long ends the host, and "
                                          "counts as a crash; 0 disables the limit."),
-    node_integer<&Node::progress_warning_ms>(
-        "progress_warning_ms", "60_000", 100, day_ms, "ms",
-        "The host becomes unhealthy if a partition or a reliable tell makes no progress for this long."),
-    node_integer<&Node::lag_warning_ms>(
-        "lag_warning_ms", "5_000", 0, day_ms, "ms",
-        "A partition is reported as late once a record has waited this long; 0 disables the warning."),
+    tuning(node_integer<&Node::progress_warning_ms>(
+        "progress_warning", "\"1m\"", 100, day_ms, "ms",
+        "The host becomes unhealthy if a partition or a reliable tell makes no progress for this long.")),
+    tuning(node_integer<&Node::lag_warning_ms>(
+        "lag_warning", "\"5s\"", 0, day_ms, "ms",
+        "A partition is reported as late once a record has waited this long; 0 disables the warning.")),
     node_integer<&Node::memory_limit_bytes>(
-        "memory_limit_bytes", "0", 0, memory_bytes_max, "bytes",
+        "memory_limit", "\"0MiB\"", 0, memory_bytes_max, "B",
         "The memory limit, which sizes all buffers; 0 uses the cgroup's limit, or the machine's memory."),
-    node_integer<&Node::row_memory_percent>(
-        "row_memory_percent", "25", 1, 90, "percent",
-        "The share of the memory limit for rows and reminders. When it is full, input that adds more waits."),
-    node_integer<&Node::memory_shed_percent>(
+    tuning(node_integer<&Node::row_memory_percent>("row_memory_percent", "25", 1, 90, "percent",
+                                                   "The share of the memory limit for rows and reminders. "
+                                                   "When it is full, input that adds more waits.")),
+    tuning(node_integer<&Node::memory_shed_percent>(
         "memory_shed_percent", "80", 0, 100, "percent",
-        "The memory usage at which the host starts to passivate the longest idle entities; 0: never."),
-    node_integer<&Node::memory_shed_target_percent>(
+        "The memory usage at which the host starts to passivate the longest idle entities; 0: never.")),
+    tuning(node_integer<&Node::memory_shed_target_percent>(
         "memory_shed_target_percent", "75", 1, 100, "percent",
-        "The memory usage below which the host stops passivating entities."),
-    node_integer<&Node::memory_poll_ms>("memory_poll_ms", "5_000", 10, day_ms, "ms",
-                                        "How often the host checks its memory usage."),
+        "The memory usage below which the host stops passivating entities.")),
+    tuning(node_integer<&Node::memory_poll_ms>("memory_poll_interval", "\"5s\"", 10, day_ms, "ms",
+                                               "How often the host checks its memory usage.")),
     Key{.section = "node",
         .name = "module_directories",
         .kind = Kind::path_list,
@@ -381,13 +387,13 @@ constexpr std::array all_keys = {
         .default_rule = Default::absent,
         .store = to_node<&Node::module_key_file>,
         .doc = "The file with the secret that authenticates the application and the modules in the journal."},
-    node_integer<&Node::module_load_timeout_ms>(
-        "module_load_timeout_ms", "30_000", 1'000, day_ms, "ms",
-        "How long the members may take to fetch and initialize a new module version, and to get it ready."),
-    node_integer<&Node::module_trial_ms>("module_trial_ms", "600_000", 0, day_ms, "ms",
-                                         "How long after a completed replacement crashes or failed turns of "
-                                         "the new version cause a rollback."),
-
+    tuning(node_integer<&Node::module_load_timeout_ms>(
+        "module_load_timeout", "\"30s\"", 1'000, day_ms, "ms",
+        "How long the members may take to fetch and initialize a new module version, and to get it ready.")),
+    tuning(node_integer<&Node::module_trial_ms>(
+        "module_trial", "\"10m\"", 0, day_ms, "ms",
+        "How long after a completed replacement crashes or failed turns of "
+        "the new version cause a rollback.")),
     Key{.section = "ingress",
         .name = "bind",
         .literal = "\"\"",
@@ -404,11 +410,11 @@ constexpr std::array all_keys = {
         "certificate_file", "The PEM file with the host's certificate, followed by the intermediate ones."),
     ingress_file<&Ingress::key_file>("key_file", "The PEM file with the certificate's private key."),
     ingress_file<&Ingress::token_file>("token_file", "The file with the accepted tokens and their rights."),
-    integer("ingress", to_ingress<&Ingress::threads>, "threads", "1", 1, 64, "threads",
-            "The number of threads that serve the ingress's connections."),
-    integer("ingress", to_ingress<&Ingress::connections_max>, "connections_max", "10_000", 1, 1'000'000,
-            "connections", "The maximum number of open connections."),
-    integer("ingress", to_ingress<&Ingress::drain_ms>, "drain_ms", "5_000", 0, day_ms, "ms",
+    tuning(integer("ingress", to_ingress<&Ingress::threads>, "threads", "1", 1, 64, "threads",
+                   "The number of threads that serve the ingress's connections.")),
+    tuning(integer("ingress", to_ingress<&Ingress::connections_max>, "connections_max", "10_000", 1,
+                   1'000'000, "connections", "The maximum number of open connections.")),
+    integer("ingress", to_ingress<&Ingress::drain_ms>, "drain_period", "\"5s\"", 0, day_ms, "ms",
             "How long the ingress keeps serving after SIGTERM, while /readyz already fails."),
 
     Key{.section = "log",
@@ -449,28 +455,27 @@ constexpr std::array all_keys = {
         .default_rule = Default::absent,
         .store = to_tracing<&Tracing::ca_file>,
         .doc = "The PEM file with the collector's certificate authority, instead of the system's."},
-    integer("tracing", to_tracing<&Tracing::timeout_ms>, "timeout_ms", "10_000", 1, 600'000, "ms",
-            "The time limit for one request to the collector."),
-    integer("tracing", to_tracing<&Tracing::queue_spans_max>, "queue_spans_max", "8_192", 1, 262'144, "spans",
-            "The number of spans that each lane may queue. Further spans are dropped."),
-    integer("tracing", to_tracing<&Tracing::flush_ms>, "flush_ms", "500", 0, 4'000, "ms",
-            "How long a stopping host may wait for its last spans to be exported."),
-
+    tuning(integer("tracing", to_tracing<&Tracing::timeout_ms>, "timeout", "\"10s\"", 1, 600'000, "ms",
+                   "The time limit for one request to the collector.")),
+    tuning(integer("tracing", to_tracing<&Tracing::queue_spans_max>, "queue_spans_max", "8_192", 1, 262'144,
+                   "spans", "The number of spans that each lane may queue. Further spans are dropped.")),
+    tuning(integer("tracing", to_tracing<&Tracing::flush_ms>, "flush_timeout", "\"500ms\"", 0, 4'000, "ms",
+                   "How long a stopping host may wait for its last spans to be exported.")),
     Key{.section = "kafka",
         .name = "bootstrap_servers",
         .literal = "\"\"",
         .problem = brokers_problem,
         .store = to_kafka<&Kafka::bootstrap_servers>,
         .doc = "The Kafka brokers, as HOST:PORT,HOST:PORT…; empty: no Kafka."},
-    Key{.section = "kafka",
-        .name = "transaction_interval_ms",
-        .kind = Kind::integer,
-        .literal = "100",
-        .min = 1,
-        .max = 5'000,
-        .unit = "ms",
-        .store = to_kafka<&Kafka::transaction_interval_ms>,
-        .doc = "The time between two Kafka transactions, for types with exactly-once output."},
+    tuning(Key{.section = "kafka",
+               .name = "transaction_interval",
+               .kind = Kind::integer,
+               .literal = "\"100ms\"",
+               .min = 1,
+               .max = 5'000,
+               .unit = "ms",
+               .store = to_kafka<&Kafka::transaction_interval_ms>,
+               .doc = "The time between two Kafka transactions, for types with exactly-once output."}),
     Key{.section = "kafka",
         .name = "client",
         .kind = Kind::text_map,
@@ -497,10 +502,10 @@ constexpr std::array all_keys = {
         .default_rule = Default::absent,
         .store = to_journal<&Journal::directory>,
         .doc = "The directory of the shard logs."},
-    integer("journal", to_journal<&Journal::lease_ms>, "lease_ms", "500", 100, 60'000, "ms",
-            "How long after its last write a durable shard may reply without writing to its log."),
-    integer("journal", to_journal<&Journal::checkpoint_mib>, "checkpoint_mib", "4", 1, 1'024, "MiB",
-            "How much log a durable shard writes between two checkpoints."),
+    tuning(integer("journal", to_journal<&Journal::lease_ms>, "lease", "\"500ms\"", 100, 60'000, "ms",
+                   "How long after its last write a durable shard may reply without writing to its log.")),
+    tuning(integer("journal", to_journal<&Journal::checkpoint_mib>, "checkpoint_size", "\"4MiB\"", 1, 1'024,
+                   "MiB", "How much log a durable shard writes between two checkpoints.")),
     Key{.section = "journal",
         .name = "state_store",
         .literal = "\"rocksdb\"",
@@ -513,8 +518,9 @@ constexpr std::array all_keys = {
         .default_rule = Default::absent,
         .store = to_journal<&Journal::state_store_directory>,
         .doc = "The directory of the state store."},
-    integer("journal", to_journal<&Journal::state_store_cache_mib>, "state_store_cache_mib", "64", 8, 65'536,
-            "MiB", "The memory for the state store's read cache and write buffers."),
+    tuning(integer("journal", to_journal<&Journal::state_store_cache_mib>, "state_store_cache_size",
+                   "\"64MiB\"", 8, 65'536, "MiB",
+                   "The memory for the state store's read cache and write buffers.")),
     Key{.section = "journal",
         .name = "kafka_topic_prefix",
         .literal = "\"shoal-journal-\"",
@@ -523,8 +529,8 @@ constexpr std::array all_keys = {
         .doc = "The prefix of the names of the journal topics."},
     integer("journal", to_journal<&Journal::kafka_replication_factor>, "kafka_replication_factor", "0", 0,
             100, "replicas", "The replication factor of new journal topics."),
-    integer("journal", to_journal<&Journal::kafka_timeout_ms>, "kafka_timeout_ms", "30000", 1'000, 600'000,
-            "ms", "The timeout of a write to a journal topic."),
+    tuning(integer("journal", to_journal<&Journal::kafka_timeout_ms>, "kafka_timeout", "\"30s\"", 1'000,
+                   600'000, "ms", "The timeout of a write to a journal topic.")),
     Key{.section = "cluster",
         .name = "bind",
         .literal = "\"\"",
@@ -575,9 +581,9 @@ constexpr std::array all_keys = {
         .default_rule = Default::absent,
         .store = to_cluster<&Cluster::allow_list>,
         .doc = "The file with the public keys of the hosts that may connect."},
-    cluster_integer<&Cluster::spin_us>(
-        "spin_us", "200", 0, 1'000, "us",
-        "How long the transport busy-polls for the next message before it sleeps."),
+    tuning(cluster_integer<&Cluster::spin_us>(
+        "spin", "\"200us\"", 0, 1'000, "us",
+        "How long the transport busy-polls for the next message before it sleeps.")),
     cluster_integer<&Cluster::members_min>(
         "members_min", "1", 1, 10'000, "members",
         "How many members must have joined before any of them becomes Up."),
@@ -588,19 +594,19 @@ constexpr std::array all_keys = {
         .problem = role_members_problem,
         .store = store_role_members,
         .doc = "How many members of a role must have joined before any member becomes Up: \"ROLE=N\"."},
-    cluster_integer<&Cluster::seed_timeout_ms>(
-        "seed_timeout_ms", "5_000", 1, day_ms,
-        "ms", "How long the first seed searches for an existing cluster before it forms a new one."),
-    cluster_integer<&Cluster::join_timeout_ms>(
-        "join_timeout_ms", "0", 0, day_ms, "ms",
-        "The host exits if it has not joined within this time; 0: it retries forever."),
-    cluster_integer<&Cluster::weakly_up_after_ms>(
-        "weakly_up_after_ms", "7_000", 0, day_ms,
-        "ms", "When a host that joins while a member is unreachable becomes WeaklyUp; 0: never."),
+    tuning(cluster_integer<&Cluster::seed_timeout_ms>(
+        "seed_timeout", "\"5s\"", 1, day_ms, "ms",
+        "How long the first seed searches for an existing cluster before it forms a new one.")),
+    tuning(cluster_integer<&Cluster::join_timeout_ms>(
+        "join_timeout", "\"0s\"", 0, day_ms, "ms",
+        "The host exits if it has not joined within this time; 0: it retries forever.")),
+    tuning(cluster_integer<&Cluster::weakly_up_after_ms>(
+        "weakly_up_after", "\"7s\"", 0, day_ms, "ms",
+        "When a host that joins while a member is unreachable becomes WeaklyUp; 0: never.")),
     cluster_text<&Cluster::downing>("downing", "\"auto\"", downing_strategies,
                                     "The split-brain strategy: which side of a network partition survives."),
     cluster_integer<&Cluster::downing_stable_after_ms>(
-        "downing_stable_after_ms", "0", 0, day_ms, "ms",
+        "downing_stable_after", "\"0s\"", 0, day_ms, "ms",
         "How long a member must be unreachable before it is downed; 0: 10 s for journal, else 20 s."),
     Key{.section = "cluster",
         .name = "downing_role",
@@ -610,32 +616,30 @@ constexpr std::array all_keys = {
         .doc = "The split-brain strategy considers only members with this role; empty: all members."},
     cluster_integer<&Cluster::downing_quorum>("downing_quorum", "0", 0, 10'000, "members",
                                               "The quorum size of static-quorum."),
-    cluster_text<&Cluster::downing_lone_oldest>(
+    tuning(cluster_text<&Cluster::downing_lone_oldest>(
         "downing_lone_oldest", "\"down\"", lone_oldest_answers,
-        "Whether keep-oldest downs the oldest member if that is isolated from all others."),
-    cluster_text<&Cluster::downing_unstable>(
+        "Whether keep-oldest downs the oldest member if that is isolated from all others.")),
+    tuning(cluster_text<&Cluster::downing_unstable>(
         "downing_unstable", "\"down-all\"", unstable_answers,
-        "What happens if reachability keeps changing during a network partition."),
-    cluster_integer<&Cluster::downing_indirect_percent>(
+        "What happens if reachability keeps changing during a network partition.")),
+    tuning(cluster_integer<&Cluster::downing_indirect_percent>(
         "downing_indirect_percent", "50", 1, 100, "percent",
-        "All members are downed if at least this share of them is only indirectly connected."),
-
+        "All members are downed if at least this share of them is only indirectly connected.")),
     integer("sharding", to_sharding<&Sharding::moves_max>, "moves_max", "8", 1, 16'384, "shards",
             "The maximum number of shards that a rebalance moves concurrently."),
-    integer("sharding", to_sharding<&Sharding::quiet_ms>, "quiet_ms", "2_000", 0, day_ms, "ms",
-            "How long a rebalance is delayed after the last membership change."),
-    integer("sharding", to_sharding<&Sharding::handover_timeout_ms>, "handover_timeout_ms", "10_000", 100,
+    tuning(integer("sharding", to_sharding<&Sharding::quiet_ms>, "quiet_period", "\"2s\"", 0, day_ms, "ms",
+                   "How long a rebalance is delayed after the last membership change.")),
+    integer("sharding", to_sharding<&Sharding::handover_timeout_ms>, "handover_timeout", "\"10s\"", 100,
             day_ms, "ms", "How long a host may take to close a shard during a handover."),
-    integer("sharding", to_sharding<&Sharding::plan_interval_ms>, "plan_interval_ms", "60_000", 100, day_ms,
-            "ms", "How often a type's strategy is run when nothing else changes."),
-    integer("sharding", to_sharding<&Sharding::plan_timeout_ms>, "plan_timeout_ms", "1_000", 10, 60'000, "ms",
-            "How long a module's strategy may take to return a plan."),
-    integer("sharding", to_sharding<&Sharding::cooldown_ms>, "cooldown_ms", "600_000", 0, day_ms, "ms",
-            "How long a shard that has moved is excluded from rebalancing."),
-    integer(
-        "sharding", to_sharding<&Sharding::warm_up_ms>, "warm_up_ms", "60_000", 0, day_ms, "ms",
-        "How long a planned move of a durable shard waits for the new home to read ahead; 0: not at all."),
-
+    tuning(integer("sharding", to_sharding<&Sharding::plan_interval_ms>, "plan_interval", "\"1m\"", 100,
+                   day_ms, "ms", "How often a type's strategy is run when nothing else changes.")),
+    tuning(integer("sharding", to_sharding<&Sharding::plan_timeout_ms>, "plan_timeout", "\"1s\"", 10, 60'000,
+                   "ms", "How long a module's strategy may take to return a plan.")),
+    tuning(integer("sharding", to_sharding<&Sharding::cooldown_ms>, "cooldown", "\"10m\"", 0, day_ms, "ms",
+                   "How long a shard that has moved is excluded from rebalancing.")),
+    tuning(integer(
+        "sharding", to_sharding<&Sharding::warm_up_ms>, "warm_up_timeout", "\"1m\"", 0, day_ms, "ms",
+        "How long a planned move of a durable shard waits for the new home to read ahead; 0: not at all.")),
     Key{.section = "application",
         .name = "version",
         .kind = Kind::integer,
@@ -782,9 +786,9 @@ constexpr std::array all_keys = {
         .literal = "false",
         .store = to_type<&EntityType::remember_entities>,
         .doc = "Whether entities are restarted automatically after a restart or a move of their shard."},
-    type_integer<&EntityType::remembered_start_rate>(
+    tuning(type_integer<&EntityType::remembered_start_rate>(
         "remembered_start_rate", "10_000", 1, 1'000'000, "entities",
-        "The maximum number of remembered entities that a host starts per second."),
+        "The maximum number of remembered entities that a host starts per second.")),
     Key{.section = "types",
         .name = "passivate_after",
         .literal = "\"never\"",
@@ -800,12 +804,13 @@ constexpr std::array all_keys = {
     live_type_integer<&EntityType::active_entities_max>(
         "active_entities_max", "", 1, UINT32_MAX, "entities",
         "The maximum number of entities of the type that this host keeps in memory."),
-    Key{.section = "types",
+    tuning(Key{
+        .section = "types",
         .name = "eviction",
         .literal = "\"tinylfu\"",
         .choices = evictions,
         .store = to_type<&EntityType::eviction>,
-        .doc = "The policy that selects the entities to passivate when active_entities_max is exceeded."},
+        .doc = "The policy that selects the entities to passivate when active_entities_max is exceeded."}),
     Key{.section = "types",
         .name = "on_memory_pressure",
         .literal = "\"keep\"",
@@ -817,23 +822,24 @@ constexpr std::array all_keys = {
         .literal = "\"\"",
         .store = to_type<&EntityType::stop_message>,
         .doc = "The message that an entity receives before it is passivated; empty: none."},
-    type_integer<&EntityType::stop_timeout_ms>("stop_timeout_ms", "10_000", 1, day_ms, "ms",
-                                               "How long an entity may take to stop after its stop message."),
+    tuning(type_integer<&EntityType::stop_timeout_ms>(
+        "stop_timeout", "\"10s\"", 1, day_ms, "ms",
+        "How long an entity may take to stop after its stop message.")),
     Key{.section = "types",
         .name = "on_failure",
         .literal = "\"stop\"",
         .choices = failure_answers,
         .store = to_type<&EntityType::on_failure>,
         .doc = "The supervision policy: what happens to an entity whose turn has failed."},
-    type_integer<&EntityType::backoff_min_ms>(
-        "backoff_min_ms", "200", 1, day_ms, "ms",
-        "The backoff before the first restart or retry of a turn. It doubles with each further one."),
-    type_integer<&EntityType::backoff_max_ms>("backoff_max_ms", "30_000", 1, day_ms, "ms",
-                                              "The maximum backoff before a restart or retry."),
+    tuning(type_integer<&EntityType::backoff_min_ms>(
+        "backoff_min", "\"200ms\"", 1, day_ms, "ms",
+        "The backoff before the first restart or retry of a turn. It doubles with each further one.")),
+    tuning(type_integer<&EntityType::backoff_max_ms>("backoff_max", "\"30s\"", 1, day_ms, "ms",
+                                                     "The maximum backoff before a restart or retry.")),
     type_integer<&EntityType::failures_max>(
         "failures_max", "0", 0, 1'000, "failures",
-        "An entity is parked after this many failures within failure_window_ms; 0: never."),
-    type_integer<&EntityType::failure_window_ms>("failure_window_ms", "60_000", 1, day_ms, "ms",
+        "An entity is parked after this many failures within failure_window; 0: never."),
+    type_integer<&EntityType::failure_window_ms>("failure_window", "\"1m\"", 1, day_ms, "ms",
                                                  "The time window in which failures are counted."),
     type_integer<&EntityType::rejections_max>(
         "rejections_max", "100", 0, 1'000'000, "dead letters",
@@ -851,7 +857,7 @@ constexpr std::array all_keys = {
         .literal = "false",
         .store = to_type<&EntityType::replicated>,
         .doc = "Whether every host that reads the type keeps a copy of its entities in memory."},
-    type_integer<&EntityType::replica_mib>("replica_mib", "64", 1, 16'384, "MiB",
+    type_integer<&EntityType::replica_mib>("replica_size_max", "\"64MiB\"", 1, 16'384, "MiB",
                                            "The maximum size of a replicated type's ids and JSON states."),
     Key{.section = "types",
         .name = "reads",
@@ -878,11 +884,11 @@ constexpr std::array all_keys = {
         .store = to_type<&EntityType::publish>,
         .doc = "The sink to which a durable type emits every event, or every changed state; empty: none."},
     type_integer<&EntityType::request_window_ms>(
-        "request_window_ms", "60_000", 1, day_ms, "ms",
+        "request_window", "\"1m\"", 1, day_ms, "ms",
         "How long requests are deduplicated by idempotency key or request id."),
-    type_integer<&EntityType::request_window_mib>(
-        "request_window_mib", "256", 1, 65'536, "MiB",
-        "The memory per host for deduplicating the type's requests, including their replies."),
+    tuning(type_integer<&EntityType::request_window_mib>(
+        "request_window_memory", "\"256MiB\"", 1, 65'536, "MiB",
+        "The memory per host for deduplicating the type's requests, including their replies.")),
     Key{.section = "types",
         .name = "dead_letter_topic",
         .default_rule = Default::absent,
@@ -891,9 +897,9 @@ constexpr std::array all_keys = {
         .doc = "The topic for reliable tells and replies that fail at the type's entities; empty: none."},
     type_integer<&EntityType::blocking_threads>("blocking_threads", "16", 1, 1'024, "threads",
                                                 "The size of a blocking type's thread pool."),
-    type_integer<&EntityType::blocking_warning_ms>(
-        "blocking_warning_ms", "60_000", 0, day_ms, "ms",
-        "A turn of a blocking type that runs longer is logged; 0 disables the check."),
+    tuning(type_integer<&EntityType::blocking_warning_ms>(
+        "blocking_warning", "\"1m\"", 0, day_ms, "ms",
+        "A turn of a blocking type that runs longer is logged; 0 disables the check.")),
     Key{.section = "types",
         .name = "strategy",
         .literal = "\"least-shards\"",
@@ -930,15 +936,15 @@ constexpr std::array all_keys = {
         .problem = topic_or_pattern_problem,
         .store = to_source<&Source::topics>,
         .doc = "The topics to read. Unless the source forwards records, each needs one partition per shard."},
-    Key{.section = "sources",
-        .name = "topic_refresh_interval_ms",
-        .kind = Kind::integer,
-        .literal = "300_000",
-        .min = 1'000,
-        .max = day_ms,
-        .unit = "ms",
-        .store = to_source<&Source::topic_refresh_interval_ms>,
-        .doc = "How often the host checks for new topics that match a pattern."},
+    tuning(Key{.section = "sources",
+               .name = "topic_refresh_interval",
+               .kind = Kind::integer,
+               .literal = "\"5m\"",
+               .min = 1'000,
+               .max = day_ms,
+               .unit = "ms",
+               .store = to_source<&Source::topic_refresh_interval_ms>,
+               .doc = "How often the host checks for new topics that match a pattern."}),
     Key{.section = "sources",
         .name = "partitions",
         .kind = Kind::integer_list,
@@ -1096,34 +1102,34 @@ constexpr std::array all_keys = {
         .store = to_source<&Source::dead_letter_topic>,
         .doc =
             "The topic for rejected records; default: <topic>.dead-letters; empty: only count and log them."},
-    Key{.section = "sources",
-        .name = "commit_interval_ms",
-        .kind = Kind::integer,
-        .literal = "1_000",
-        .min = 10,
-        .max = day_ms,
-        .unit = "ms",
-        .store = to_source<&Source::commit_interval_ms>,
-        .doc = "The maximum time between two offset commits."},
-    Key{.section = "sources",
-        .name = "commit_records",
-        .kind = Kind::integer,
-        .literal = "100_000",
-        .min = 1,
-        .max = 1'000'000'000,
-        .unit = "records",
-        .store = to_source<&Source::commit_records>,
-        .doc = "Offsets are committed early once this many records have been processed."},
-    Key{.section = "sources",
-        .name = "in_flight_records_max",
-        .kind = Kind::integer,
-        .literal = "100_000",
-        .min = 1,
-        .max = 10'000'000,
-        .unit = "records",
-        .store = to_source<&Source::in_flight_records_max>,
-        .doc = "The maximum number of records per partition that are consumed but not fully processed."},
-
+    tuning(Key{.section = "sources",
+               .name = "commit_interval",
+               .kind = Kind::integer,
+               .literal = "\"1s\"",
+               .min = 10,
+               .max = day_ms,
+               .unit = "ms",
+               .store = to_source<&Source::commit_interval_ms>,
+               .doc = "The maximum time between two offset commits."}),
+    tuning(Key{.section = "sources",
+               .name = "commit_records",
+               .kind = Kind::integer,
+               .literal = "100_000",
+               .min = 1,
+               .max = 1'000'000'000,
+               .unit = "records",
+               .store = to_source<&Source::commit_records>,
+               .doc = "Offsets are committed early once this many records have been processed."}),
+    tuning(
+        Key{.section = "sources",
+            .name = "in_flight_records_max",
+            .kind = Kind::integer,
+            .literal = "100_000",
+            .min = 1,
+            .max = 10'000'000,
+            .unit = "records",
+            .store = to_source<&Source::in_flight_records_max>,
+            .doc = "The maximum number of records per partition that are consumed but not fully processed."}),
     Key{.section = "sinks",
         .name = "name",
         .default_rule = Default::required,
@@ -1155,18 +1161,11 @@ constexpr std::array all_keys = {
     encoding_key<&Sink::key, &Sink::Encoding::schema>("key_schema", "Like `schema`, for the keys."),
 };
 
-constexpr std::array all_deprecated_keys = {
-    DeprecatedKey{"cluster", "join_give_up_ms", "join_timeout_ms"},
-    DeprecatedKey{"sharding", "rest_ms", "cooldown_ms"},
-};
-
 }  // namespace
 
 std::span<const Section> sections() { return all_sections; }
 
 std::span<const Key> keys() { return all_keys; }
-
-std::span<const DeprecatedKey> deprecated_keys() { return all_deprecated_keys; }
 
 const Section* find_section(std::string_view name) {
   const auto* found = std::ranges::find(all_sections, name, &Section::name);

@@ -91,7 +91,7 @@ struct Key {
   std::string_view literal = {};  // the default value, as TOML
   std::uint64_t min = 0;          // the lower limit, only for integers and lists of integers
   std::uint64_t max = 0;          // the upper limit; at most 2^32 - 1 for a list
-  std::string_view unit = {};     // an integer's unit, such as "ms" or "records"
+  std::string_view unit = {};     // an integer's unit, such as "records" or "ms" (quantity.hpp)
   // The allowed strings; if empty, any string is allowed. For an integer, the words that may replace it.
   std::span<const std::string_view> choices = {};
   // Validates a string, or each element of a list of strings. Returns the error text, or an empty string.
@@ -104,6 +104,7 @@ struct Key {
   // a restart.
   void (*apply)(HostConfig& running, const HostConfig& next) = nullptr;
   Effect effect = Effect::reopen;  // for an application's key
+  bool is_tuning = false;          // few users change it, so the references list it after the common keys
   std::string_view doc = {};
 };
 
@@ -113,14 +114,6 @@ std::span<const Key> keys();
 
 const Section* find_section(std::string_view name);
 const Key* find_key(std::string_view section, std::string_view name);
-
-// A former name of a key. The loader still accepts the former name, with a warning.
-struct DeprecatedKey {
-  std::string_view section;
-  std::string_view name;
-  std::string_view replacement;
-};
-std::span<const DeprecatedKey> deprecated_keys();
 
 inline bool is_reloadable(const Key& key) { return key.apply != nullptr; }
 inline bool is_application(const Key& key) { return is_application(*find_section(key.section)); }

@@ -17,7 +17,7 @@ inline constexpr std::uint32_t replicated_shards_default = 8;  // every reading 
 // Returns the type's settings, or the defaults if the configuration has no table for the type.
 const EntityType& settings_of(const Config& config, std::string_view type);
 
-// The value of types.NAME.replica_mib in bytes, or 0 if the type is not replicated.
+// The value of types.NAME.replica_size_max in bytes, or 0 if the type is not replicated.
 std::size_t replica_bytes_max(const EntityType& type);
 
 // Whether a source (a set of Kafka topics) of this host feeds the type.

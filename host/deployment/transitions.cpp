@@ -171,7 +171,7 @@ bool has_loaded_new_file(const Deployment& current, const Answer& answer) {
 // `late` is null if no member has the new file.
 std::string timeout_reason(const Deployment& current, const Answer* late, Age age) {
   const std::string limit =
-      fmt::format("within {} s (node.module_load_timeout_ms)", age.load_timeout_ms / 1'000);
+      fmt::format("within {} s (node.module_load_timeout)", age.load_timeout_ms / 1'000);
   if (late == nullptr || !has_loaded_new_file(current, *late)) {
     return fmt::format(
         "{} loaded it {}: see its log, and what the module's init waits for",

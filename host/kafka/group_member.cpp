@@ -159,8 +159,8 @@ struct GroupMember::State {
     if (left.empty() && is_listener_idle()) return answer_revoke();
     if (now() < *revoke_until) return;
     assignment.lose(left);
-    spdlog::warn("source {}: the revoke has outlasted sharding.handover_timeout_ms ({} ms), so {}",
-                 source.name, options.revoke_timeout.count(),
+    spdlog::warn("source {}: the revoke has outlasted sharding.handover_timeout ({} ms), so {}", source.name,
+                 options.revoke_timeout.count(),
                  left.empty() ? "the group goes on although the listener has not returned"
                               : fmt::format("the host gives up {} without a final offset commit, and some "
                                             "records will be read again",

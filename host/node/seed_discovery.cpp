@@ -140,7 +140,7 @@ std::string SeedDiscovery::describe(const cluster::Seeds& seeds, std::int64_t no
   }
   if (silent.empty()) return "it is the first seed, and forms the cluster once the list of seeds is stable";
   if (!needs_agreement_)
-    return fmt::format("it is the first seed, and waits up to cluster.seed_timeout_ms for {}", silent);
+    return fmt::format("it is the first seed, and waits up to cluster.seed_timeout for {}", silent);
   return fmt::format(
       "it is waiting for {}, where {} may still be running: start those hosts, or, if that "
       "cluster has stopped, run 'shoal cluster join {}' to form a new one",

@@ -88,7 +88,7 @@ struct StartedVersion {
     while (!readiness.is_ready() && process::steady_ms() < deadline_ms) ::poll(nullptr, 0, child_poll_ms);
     if (readiness.is_ready()) return success();
     return error(ErrorCode::deadline,
-                 "{}it is not ready within node.module_load_timeout_ms ({}): if a blocking local worker "
+                 "{}it is not ready within node.module_load_timeout ({}): if a blocking local worker "
                  "makes it ready, add --start-workers TYPE",
                  modules::about_file(label), readiness.reason());
   }

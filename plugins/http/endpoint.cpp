@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "request_rules.hpp"
+#include "shoal/detail/units.hpp"
 #include "shoal/detail/utf8.hpp"
 
 namespace shoal::http {
@@ -140,7 +141,7 @@ class Endpoint::Connection {
     set(CURLOPT_PATH_AS_IS, 1L);
     set(CURLOPT_PROXY, "");  // overrides the environment
     set(CURLOPT_NOSIGNAL, 1L);
-    set(CURLOPT_TIMEOUT_MS, static_cast<long>(endpoint.timeout_ms));
+    set(CURLOPT_TIMEOUT_MS, static_cast<long>(detail::parse_timeout_ms(endpoint.timeout)));
     set(CURLOPT_USERAGENT, "shoal");
     set(CURLOPT_HTTPHEADER, headers.get());
     set(CURLOPT_ERRORBUFFER, reason.data());
@@ -192,7 +193,8 @@ Endpoint::Endpoint(const std::string& name, EndpointSettings settings)
   };
   require(is_base_url(settings_.url), "url",
           "must be an http:// or https:// URL without a user, query or fragment");
-  require(settings_.timeout_ms > 0, "timeout_ms", "must be positive");
+  require(detail::parse_timeout_ms(settings_.timeout) > 0, "timeout",
+          "must be a duration of 1ms to 1d, such as \"5s\"");
   require(settings_.connections_max != 0U, "connections_max", "must be positive");
   require(!settings_.bearer_file || !read_token(*settings_.bearer_file).empty(), "bearer_file",
           "must name a readable file with one token; the path is relative to the host's working directory");

@@ -27,11 +27,11 @@ struct EndpointSettings {
   std::string url;
   std::optional<std::string> bearer_file;
   std::optional<std::string> ca_file;
-  std::uint32_t timeout_ms = 10'000;
+  std::string timeout = "10s";
   std::optional<std::set<std::uint32_t>> retry_statuses;
   std::optional<std::uint32_t> connections_max;  // the number of concurrent calls; unlimited if absent
-  SHOAL_FIELDS(EndpointSettings, url, bearer_file, ca_file, timeout_ms, retry_statuses, connections_max)
-  SHOAL_DEFAULTED(EndpointSettings, timeout_ms)
+  SHOAL_FIELDS(EndpointSettings, url, bearer_file, ca_file, timeout, retry_statuses, connections_max)
+  SHOAL_DEFAULTED(EndpointSettings, timeout)
 };
 
 // A response, or why there is none. After `overloaded` and `unavailable`, the request is worth repeating.
@@ -50,7 +50,7 @@ class Endpoint {
   ~Endpoint();
 
   Bulkhead& bulkhead() { return bulkhead_; }
-  // Blocks for up to `timeout_ms`. Requires: the caller has a permit of the bulkhead. [any-thread]
+  // Blocks for up to `timeout`. Requires: the caller has a permit of the bulkhead. [any-thread]
   Outcome call(const HttpRequest& request, std::optional<std::string_view> request_id,
                std::optional<std::string_view> traceparent);
 

@@ -9,6 +9,7 @@
 #include <new>
 
 #include "shoal/detail/printable.hpp"
+#include "shoal/detail/units.hpp"
 #include "shoal/json.hpp"
 
 namespace shoal::registry {
@@ -34,7 +35,7 @@ class Transfer {
     set(CURLOPT_NOPROXY, "");
     set(CURLOPT_NOSIGNAL, 1L);
     set(CURLOPT_QUICK_EXIT, 1L);  // a timeout does not wait for the resolver's thread
-    set(CURLOPT_TIMEOUT_MS, static_cast<long>(settings.timeout_ms));
+    set(CURLOPT_TIMEOUT_MS, static_cast<long>(detail::parse_timeout_ms(settings.timeout)));
     set(CURLOPT_USERAGENT, "shoal");
     set(CURLOPT_ACCEPT_ENCODING, "gzip");
     set(CURLOPT_ERRORBUFFER, error_.data());

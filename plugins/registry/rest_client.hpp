@@ -32,7 +32,7 @@ class RestClient {
   explicit RestClient(const Settings& settings);
   ~RestClient();
 
-  // Sends GET, or POST if there is a body. Blocks for up to `timeout_ms` per URL. Throws Retry if no URL
+  // Sends GET, or POST if there is a body. Blocks for up to `timeout` per URL. Throws Retry if no URL
   // gives a definite answer. The result is `not_found` only after all URLs have been tried.
   RestResponse send(const std::string& path, std::string_view body = {});
   // Makes current and future requests fail within about a second.

@@ -5,6 +5,7 @@
 #include <fstream>
 #include <sstream>
 
+#include "shoal/detail/units.hpp"
 #include "shoal/errors.hpp"
 
 namespace shoal::registry {
@@ -36,7 +37,8 @@ void Settings::validate() const {
                   "must not contain credentials: set username and password");
   require_setting(!urls().empty() && std::ranges::all_of(urls(), is_registry_url), "url",
                   "must be the schema registry's http:// or https:// URL, or several with commas between");
-  require_setting(timeout_ms > 0, "timeout_ms", "must be positive");
+  require_setting(detail::parse_timeout_ms(timeout) > 0, "timeout",
+                  "must be a duration of 1ms to 1d, such as \"5s\"");
   require_setting(!password || !password_path, "password", "conflicts with password_path: remove one");
   require_setting(!token || !token_path, "token", "conflicts with token_path: remove one");
   require_setting(!username || !(token || token_path), "username", "conflicts with a token: remove one");

@@ -27,12 +27,12 @@ struct Settings {
   std::optional<std::string> ca_file, certificate_file, key_file, key_password;
   std::string proxy;
   std::map<std::string, std::string> headers;
-  std::uint32_t timeout_ms = 5'000;
+  std::string timeout = "5s";
   UnknownSchemas unknown_schemas = UnknownSchemas::wait;
   std::map<std::string, std::string> protobuf_messages;  // by subject
   SHOAL_FIELDS(Settings, url, username, password, password_path, token, token_path, ca_file, certificate_file,
-               key_file, key_password, proxy, headers, timeout_ms, unknown_schemas, protobuf_messages)
-  SHOAL_DEFAULTED(Settings, url, proxy, headers, timeout_ms, unknown_schemas, protobuf_messages)
+               key_file, key_password, proxy, headers, timeout, unknown_schemas, protobuf_messages)
+  SHOAL_DEFAULTED(Settings, url, proxy, headers, timeout, unknown_schemas, protobuf_messages)
 };
 
 }  // namespace shoal::registry

@@ -27,7 +27,7 @@ def catch_up(runs, records, log, limit_mib):
         peak = memory_bytes(host.process.pid, "VmHWM")
         return done
 
-    rate = runs.rate([Host(tables, 2, memory_limit_bytes=limit_mib * MIB)], records, records // 8, progress)
+    rate = runs.rate([Host(tables, 2, memory_limit=f"{limit_mib}MiB")], records, records // 8, progress)
     return peak / MIB, rate
 
 

@@ -57,7 +57,7 @@ def detect(rounds):
 
     names = [f"host-{number}" for number in range(HOSTS)]
     # All are seeds, so that each finds the others when it comes back.
-    cluster = Cluster(names, seeds=HOSTS, cluster={"downing_stable_after_ms": 60000})
+    cluster = Cluster(names, seeds=HOSTS, cluster={"downing_stable_after": "1m"})
     found = []
     try:
         cluster.start().wait_up()

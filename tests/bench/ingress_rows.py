@@ -45,7 +45,7 @@ class IngressRows:
         return [row(name, unit, [list(zip(found["figure"], found["floor"]))], COMMAND, more_is_better)]
 
     def new_ingress(self):
-        return self.ingresses.Ingress(self.credentials, drain_ms=0)
+        return self.ingresses.Ingress(self.credentials, drain_period="0s")
 
     def load(self, ingress, connections=CONNECTIONS, keys="plain"):
         words = [self.build / "bench_https_load", ingress.port, self.token, connections, SECONDS, keys]

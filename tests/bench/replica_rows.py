@@ -56,7 +56,7 @@ class Replicas(sharding_rows.Sharding):
             ports = self.hosts.free_ports(2)
 
             def member(role, port):
-                cluster = {"roles": [role], "downing_stable_after_ms": 20_000}
+                cluster = {"roles": [role], "downing_stable_after": "20s"}
                 host = self.hosts.Member(role, port, [f"127.0.0.1:{ports[0]}"], cluster, tables)
                 return stack.enter_context(host)
 

@@ -19,7 +19,7 @@ from shoal_host import Host  # noqa: E402
 from waiting import wait_until  # noqa: E402
 
 # The host's defaults, which a Member of the tests has shorter.
-DEFAULTS = {"seed_timeout_ms": 5_000, "downing_stable_after_ms": 20_000}
+DEFAULTS = {"seed_timeout": "5s", "downing_stable_after": "20s"}
 LEASE_MS = 500
 QUIET_MS = 2_000
 TARGET_SHARDS = 64

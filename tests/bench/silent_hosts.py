@@ -12,7 +12,7 @@ from network_cluster import NetworkCluster  # noqa: E402
 
 
 def main(rounds):
-    cluster = NetworkCluster(cluster_process_rows.HOSTS, cluster={"downing_stable_after_ms": 60_000})
+    cluster = NetworkCluster(cluster_process_rows.HOSTS, cluster={"downing_stable_after": "1m"})
     found = []
     try:
         cluster.start().wait_up()

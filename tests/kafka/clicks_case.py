@@ -35,7 +35,7 @@ class ClicksCase(HostCase):
     def tables(self, durability="none", **user):
         def source(name, message):
             own = {"name": name, "topics": [self.topic(name)], "group": self.topic(name), "message": message}
-            return {**own, "type": "user", "commit_interval_ms": 50, "dead_letter_topic": ""}
+            return {**own, "type": "user", "commit_interval": "50ms", "dead_letter_topic": ""}
 
         return {
             "kafka": {"bootstrap_servers": self.bootstrap},
@@ -54,8 +54,8 @@ class ClicksCase(HostCase):
         port = free_ports(1)[0]
         self.seeds = self.seeds or [f"127.0.0.1:{port}"]
         journal = {"log": "kafka", "kafka_topic_prefix": f"{self.prefix}-journal-"}
-        more = {"sharding": {"quiet_ms": 100, "cooldown_ms": 0}, "journal": journal}
-        cluster = {"downing_stable_after_ms": 600_000, **cluster}
+        more = {"sharding": {"quiet_period": "100ms", "cooldown": "0s"}, "journal": journal}
+        cluster = {"downing_stable_after": "10m", **cluster}
         member = Member(name, port, self.seeds, cluster, {**tables, **more})
         return self.enterContext(member).start()
 

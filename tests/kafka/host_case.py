@@ -148,7 +148,7 @@ class HostCase(unittest.TestCase):
         self, topic, bootstrap=None, lanes=2, node=None, out="out", kafka_client=None, log=None, **source
     ):
         """A host that echoes a topic; its group is named after the topic."""
-        own = {"group": topic, "commit_interval_ms": 50, **source}
+        own = {"group": topic, "commit_interval": "50ms", **source}
         tables = shoal_host.echo(bootstrap or self.bootstrap, topic, out, kafka_client, **own)
         host = Host({**tables, "log": log or {}}, lanes, **(node or {}))
         self.addCleanup(host.close)

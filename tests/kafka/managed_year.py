@@ -18,7 +18,7 @@ print(secrets.token_hex(32), file=MODULE_KEY, flush=True)
 class ManagedYear(ManagedShards):
     tables = {
         "modules": [{"path": LEAST_LOAD_MODULE}, *modules("placing", "misbehaving")],
-        "sharding": {**SHARDING, "plan_interval_ms": 200, "plan_timeout_ms": 3_000, "cooldown_ms": 500},
+        "sharding": {**SHARDING, "plan_interval": "200ms", "plan_timeout": "3s", "cooldown": "500ms"},
     }
     node = {"accept_modules": True, "module_key_file": MODULE_KEY.name}
     types_with_standbys = ("aircraft", "account", "purse")  # the other types recover without one

@@ -93,7 +93,7 @@ class Overload:
     def __init__(self, bootstrap, module, topic, work_us, kafka_client=None):
         self.bootstrap, self.topic = bootstrap, topic
         source = {"name": "work", "topics": [topic], "type": "slow", "message": "work"}
-        source |= {"group": topic, "dead_letter_topic": "", "commit_interval_ms": 100}
+        source |= {"group": topic, "dead_letter_topic": "", "commit_interval": "100ms"}
         tables = shoal_host.configuration(bootstrap, module, source, {}, kafka_client)
         tables |= {"types.slow.config": {"work_us": work_us}, "types.driver": {"shards": LANES}}
         self.host = Host(tables, LANES)

@@ -85,7 +85,7 @@ class PlantedCauses:
             "sinks": [{"name": "out", "topic": "results"}],
             "journal": {"log": "kafka"},
             # The strategy evens out a test's moves at once, and shards move even to a host that cannot read.
-            "sharding": {**SHARDING, "cooldown_ms": 0, "warm_up_ms": 0},
+            "sharding": {**SHARDING, "cooldown": "0s", "warm_up_timeout": "0s"},
             **{f"types.{name}": {"partitioner": "crc32", **own} for name, own in TYPES.items()},
         }
         cluster = Cluster(["a", "b", "c"], cluster=CLUSTER, tables=tables, **{**NODE, "lanes": 1, **node})

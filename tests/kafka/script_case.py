@@ -23,7 +23,7 @@ class ScriptCase(HostCase):
             "type": self.TYPE,
             "message": "do",
             "group": topic,
-            "commit_interval_ms": 50,
+            "commit_interval": "50ms",
             "dead_letter_topic": letters,
         }
         tables = shoal_host.configuration(self.bootstrap, shoal_host.SCRIPT_MODULE, source, {})

@@ -88,7 +88,7 @@ class Host:
         self.process = None
         self.connection = None
         own = {"name": "test", "data_dir": str(self.folder / "data"), "lanes": lanes}
-        own["turn_timeout_ms"] = 600_000  # many tests block a lane on purpose
+        own["turn_timeout"] = "10m"  # many tests block a lane on purpose
         whole = {"node": {**own, "management_port": self.port, **node}, **tables}
         (self.folder / "shoal.toml").write_text(toml(whole), encoding="utf-8")
 

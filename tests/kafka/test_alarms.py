@@ -36,7 +36,7 @@ class Alarms(HostCase):
         tables["types.events"] = {"durability": "events", "partitioner": "murmur2"}
         tables[f"types.{kind}"].update(policy or {})
         tables["types.ledger"] = {"durability": "state", "shards": 1}
-        tables["journal"] = {"lease_ms": 100, "kafka_topic_prefix": self.name}
+        tables["journal"] = {"lease": "100ms", "kafka_topic_prefix": self.name}
         tables["journal"]["directory"] = self.enterContext(tempfile.TemporaryDirectory())
         self.host = self.enterContext(shoal_host.Host(tables, lanes=2, accept_modules=True, **node))
 
@@ -87,7 +87,7 @@ class Alarms(HostCase):
 
     def test_a_backfill_that_exceeds_the_row_memory(self):
         # The sparse key's partition runs far ahead, and its windows exceed even the overdraft.
-        self.prepare(partitions=2, policy={"shards": 1}, memory_limit_bytes=512 << 20, row_memory_percent=1)
+        self.prepare(partitions=2, policy={"shards": 1}, memory_limit="512MiB", row_memory_percent=1)
         self.send([("a", time * 10) for time in range(100_000)])
         self.send([("d", time * 1_000) for time in range(40_000)], size=5_000)
         self.send([("a", 40_000_000)])

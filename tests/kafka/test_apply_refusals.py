@@ -50,7 +50,7 @@ class ApplyRefusals(HostCase):
         key = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="shoal-key-"))) / "module.key"
         key.touch(0o600)
         key.write_text(secrets.token_hex(32), encoding="ascii")
-        journal = {"log": "kafka", "kafka_topic_prefix": f"{self.name}-", "lease_ms": 100}
+        journal = {"log": "kafka", "kafka_topic_prefix": f"{self.name}-", "lease": "100ms"}
         self.tables = {"kafka": {"bootstrap_servers": self.bootstrap}, "journal": journal}
         self.host = self.enterContext(Host(self.tables, accept_modules=True, module_key_file=str(key)))
         self.application = shoal_host.echo(self.bootstrap, self.name, group=self.name)

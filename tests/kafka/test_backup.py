@@ -71,7 +71,7 @@ class Backup(YearCase):
 
     def aircraft(self, **log):
         tables = shoal_host.aircraft(self.broker.bootstrap, topics=["year"], group="year")
-        tables |= {"types.aircraft": {"durability": "state"}, "journal": {"checkpoint_mib": 1, **log}}
+        tables |= {"types.aircraft": {"durability": "state"}, "journal": {"checkpoint_size": "1MiB", **log}}
         return self.enterContext(shoal_host.Host(tables, lanes=2))
 
     def import_with_interruption(self, host, export):
@@ -118,7 +118,7 @@ class Backup(YearCase):
         tables = shoal_host.configuration(bootstrap, module, source, {"counts": f"{name}.counts"})
         tables["types.line"] = {"workers": "partitions", "durability": line}
         tables["types.word"] = {"durability": "state", "shards": 8, **(word or {})}
-        tables["journal"] = {"checkpoint_mib": 1, **log}
+        tables["journal"] = {"checkpoint_size": "1MiB", **log}
         return self.enterContext(shoal_host.Host(tables, lanes=2))
 
     def check_words(self, host, bootstrap, name, lines):

@@ -43,7 +43,7 @@ class BadNight(HostCase):
             "sources": [source],
             "types.card": {"durability": "state", "partitioner": "murmur2"},
             "types.merchant": {"durability": "state", "shards": 4},
-            "sharding": {"quiet_ms": 100, "cooldown_ms": 0},
+            "sharding": {"quiet_period": "100ms", "cooldown": "0s"},
             "journal": journal,
         }
         key = self.enterContext(tempfile.NamedTemporaryFile(buffering=0))

@@ -85,7 +85,7 @@ class Behaviours(HostCase):
 
     def check_letters(self, home):
         wanted = {
-            b"other": "misaligned_key",
+            b"other": "misplaced_key",
             None: "null_value",
             b"undecodable": "undecodable",
             b"fail": "turn_failed",
@@ -159,7 +159,7 @@ class Behaviours(HostCase):
         """The interval is too long to matter."""
         topics.create(self.bootstrap, {"numbered": 1})
         self.produce("numbered", records(30))
-        slow = {"commit_interval_ms": 3_600_000, "commit_records": 30, "dead_letter_topic": ""}
+        slow = {"commit_interval": "1h", "commit_records": 30, "dead_letter_topic": ""}
         host = self.make_host("numbered", **slow)
         host.start_ready()
         host.wait(lambda: host.source()["partitions"][0]["committed"] == 30, "30 are committed")

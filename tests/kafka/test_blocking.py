@@ -141,7 +141,7 @@ class Blocking(ScriptCase):
 
     def test_a_stop_that_takes_too_long_names_the_turn(self):
         gate = self.gate("forced")
-        host = self.start("forced", [(b"a/1", f"block {gate.path}".encode())], shutdown_grace_ms=300)
+        host = self.start("forced", [(b"a/1", f"block {gate.path}".encode())], shutdown_grace="300ms")
         gate.wait_reached()
         self.assertEqual(1, host.stop())
         host.says("entity a%2F1 of type blocking is still in a turn")
@@ -150,7 +150,7 @@ class Blocking(ScriptCase):
     def test_a_type_all_of_whose_threads_are_stuck_is_said_by_name(self):
         gates = [self.gate("one"), self.gate("two")]
         records = [(name, f"block {gate.path}".encode()) for name, gate in zip((b"a", b"b"), gates)]
-        host = self.start("stuck", records, {"blocking_threads": 2, "blocking_warning_ms": 100})
+        host = self.start("stuck", records, {"blocking_threads": 2, "blocking_warning": "100ms"})
         for gate in gates:
             gate.wait_reached()
         trouble = "each of the 2 threads of type blocking has been running one turn"

@@ -28,7 +28,7 @@ class ChangingOutputs(HostCase):
         source = {"name": "in", "topics": [name], "type": "register", "message": "add", "group": name}
         return {
             "kafka": {"bootstrap_servers": self.bootstrap},
-            "journal": {"lease_ms": 100, "kafka_topic_prefix": f"{name}-"},
+            "journal": {"lease": "100ms", "kafka_topic_prefix": f"{name}-"},
             "modules": [{"path": DURABLE_MODULE}],
             "types.register": {"durability": "state", "outputs": outputs},
             "sources": [{**source, "dead_letter_topic": f"{name}.dead"}],

@@ -22,7 +22,7 @@ from cluster_hosts import Member  # noqa: E402
 
 PARTITIONS = 4
 PYTHON = "consistent_random"  # crc32
-PATIENT = {"downing_stable_after_ms": 600_000}
+PATIENT = {"downing_stable_after": "10m"}
 ONES = records(50, json.dumps({"by": 1}).encode())
 
 
@@ -33,7 +33,7 @@ class ClusterSources(HostCase):
         self.seeds = []
 
     def echo(self, **source):
-        own = {"group": self.topic, "commit_interval_ms": 50, "dead_letter_topic": "", **source}
+        own = {"group": self.topic, "commit_interval": "50ms", "dead_letter_topic": "", **source}
         return shoal_host.echo(self.bootstrap, self.topic, f"{self.topic}.out", **own)
 
     def adding(self, **settings):
@@ -53,7 +53,7 @@ class ClusterSources(HostCase):
         """Starts it. The first one is the seed."""
         port = free_ports(1)[0]
         self.seeds = self.seeds or [f"127.0.0.1:{port}"]
-        tables = {**tables, "sharding": {"quiet_ms": 100}}
+        tables = {**tables, "sharding": {"quiet_period": "100ms"}}
         host = Member(name, port, self.seeds, cluster or PATIENT, tables, **node)
         self.addCleanup(host.close)
         return host.start()
@@ -100,7 +100,7 @@ class ClusterSources(HostCase):
 
     def test_after_a_kill_a_partition_goes_on_at_the_groups_offset(self):
         self.begin("killed")
-        soon = {"downing_stable_after_ms": 1_000}
+        soon = {"downing_stable_after": "1s"}
         a = self.member("a", self.echo(start="latest"), soon)
         self.wait_reads(a, PARTITIONS)
         b = self.member("b", self.echo(start="latest"), soon)
@@ -175,7 +175,7 @@ class ClusterSources(HostCase):
         topics.produce(self.bootstrap, "shape", ONES, PYTHON)
         folder = tempfile.TemporaryDirectory(prefix="shoal-journal-")
         self.addCleanup(folder.cleanup)
-        journal = {"journal": {"directory": folder.name, "lease_ms": 100}}
+        journal = {"journal": {"directory": folder.name, "lease": "100ms"}}
         tables = {**self.adding(durability="state"), **journal}
         alone = shoal_host.Host(tables, 2)
         self.addCleanup(alone.close)

@@ -101,7 +101,7 @@ class CompanyTopics(HostCase):
             "sinks": [{"name": "late", "topic": self.late.topic, "format": "registry"}],
             "types.aircraft": {"durability": "state", "outputs": "exactly_once"},
             "types.airport": {"durability": "state", "shards": 16},
-            "sharding": {"quiet_ms": 100, "cooldown_ms": 0},
+            "sharding": {"quiet_period": "100ms", "cooldown": "0s"},
             "journal": {**journal, "kafka_topic_prefix": f"journal-{self.topic}-"},
         }
         ports = free_ports(3)

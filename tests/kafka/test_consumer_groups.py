@@ -46,11 +46,11 @@ class GroupCase(HostCase):
         """Offsets are committed rarely, so that only the commit of a revoke can prevent repeats."""
         source = {"name": "records", "topics": [self.topic], "type": "echo", "message": "record"}
         source.update(group=self.topic, assignment="group", assignor=self.ASSIGNOR, dead_letter_topic="")
-        source.update({"commit_interval_ms": 2_000, **keys})
+        source.update({"commit_interval": "2s", **keys})
         client = {"heartbeat.interval.ms": 200, "session.timeout.ms": session_ms}
         sinks = {"out": f"{self.topic}.out"}
         tables = shoal_host.configuration(self.bootstrap, module, source, sinks, client)
-        return {**tables, "sharding": {"handover_timeout_ms": 40_000}}
+        return {**tables, "sharding": {"handover_timeout": "40s"}}
 
     def launch(self, host):
         command = host.command
@@ -141,7 +141,7 @@ class Rebalances(GroupCase):
     def test_a_cluster_leads_and_its_durable_shards_follow_while_java_comes_and_goes(self):
         self.begin("leads")
         tables = self.tables(module=shoal_host.DURABLE_MODULE, type="register", message="add")
-        tables["journal"] = {"directory": str(self.folder), "lease_ms": 100}
+        tables["journal"] = {"directory": str(self.folder), "lease": "100ms"}
         tables["types.register"] = {"durability": "state", "partitioner": "murmur2"}
         load, java = self.load(value=json.dumps({"by": 1}).encode()), self.java()
         a = self.member("a", tables)
@@ -188,7 +188,7 @@ class Rebalances(GroupCase):
         a.wait_finished(5)
         self.wait_committed(a)
         a.pause()
-        b = self.host("b", self.tables(commit_interval_ms=50))
+        b = self.host("b", self.tables(commit_interval="50ms"))
         self.produce("heard", records(5))
         self.wait_committed(b)
         self.assertEqual(0, b.stop(), b.log())
@@ -251,10 +251,10 @@ class Limits(GroupCase):
         self.begin("stuck", 2)
         self.produce("stuck", [(key, b"gate one") for key, _ in records(10)])
         tables = self.tables(module=shoal_host.SCRIPT_MODULE, type="script", message="do")
-        a = self.host("a", {**tables, "sharding": {"handover_timeout_ms": 300}})
+        a = self.host("a", {**tables, "sharding": {"handover_timeout": "300ms"}})
         a.wait_equal(10, lambda: a.source()["in_flight"], "the stashed records")
-        b = self.host("b", self.tables(commit_interval_ms=50))
-        a.says("outlasted sharding.handover_timeout_ms (300 ms)", "stuck/0, stuck/1 without a final")
+        b = self.host("b", self.tables(commit_interval="50ms"))
+        a.says("outlasted sharding.handover_timeout (300 ms)", "stuck/0, stuck/1 without a final")
         self.wait_reads([a, b], 1)
         self.assertEqual(0, a.stop(), a.log())
         self.wait_committed(b)
@@ -266,7 +266,7 @@ class Limits(GroupCase):
         self.wait_reads([a], PARTITIONS)
         a.wait(lambda: all(one["committed"] == 0 for one in a.source()["partitions"]), "the first commit")
         a.pause()
-        b = self.host("b", self.tables(), progress_warning_ms=1_000)
+        b = self.host("b", self.tables(), progress_warning="1s")
         self.wait_unhealthy(b, "the rebalance of group endless does not end")
         self.assertEqual(0, b.stop(), b.log())
         self.broker.pause()
@@ -277,7 +277,7 @@ class Limits(GroupCase):
     def test_a_partition_whose_shard_stays_on_another_host_is_named(self):
         self.begin("split", 2)
         a = self.member("a", self.tables(SHORT_SESSION_MS))
-        b = self.member("b", self.tables(), progress_warning_ms=1_000)
+        b = self.member("b", self.tables(), progress_warning="1s")
         self.wait_reads([a, b], 1)
         a.pause()  # the group evicts it long before the cluster does
         self.wait_unhealthy(b, "group split has assigned split/", "to this host, but its shard is not open")

@@ -101,7 +101,7 @@ class Delays(HostCase):
             "modules": [{"path": MODULE}],
             "sources": [{**one, **changes, "group": self.topic + one["name"]} for one in EXAMPLE["sources"]],
             "sinks": [{"name": name, "topic": topic} for name, topic in self.sinks.items()],
-            "sharding": {"quiet_ms": 100, "cooldown_ms": 0},
+            "sharding": {"quiet_period": "100ms", "cooldown": "0s"},
             "journal": {**journal, "kafka_topic_prefix": f"journal-{self.topic}-"},
         }
         for name, settings in EXAMPLE["types"].items():

@@ -80,13 +80,13 @@ class DurableKill(unittest.TestCase):
 
     def make_host(self):
         def source_of(kind):
-            own = {"message": "add", "commit_interval_ms": 20}
+            own = {"message": "add", "commit_interval": "20ms"}
             return {"name": kind, "topics": [kind], "type": kind, "group": kind, **own}
 
         tables = {
             "kafka": {"bootstrap_servers": self.bootstrap},
             "modules": [{"path": DURABLE_MODULE}],
-            "journal": {"lease_ms": 100},
+            "journal": {"lease": "100ms"},
             "sources": [source_of(kind) for kind in TYPES],
             "sinks": [{"name": "alerts", "topic": "alerts"}],
             **{f"types.{kind}": {"durability": durability} for kind, durability in TYPES.items()},

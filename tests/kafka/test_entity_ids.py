@@ -211,7 +211,7 @@ class MoreIds(IdsCase):
         join = self.source("shift", type="driver", key_format="long", topics=both)
         self.configure([join, *self.by_both_ends()], stop=DURABLE, driver={"durability": "state"})
         journal = {"directory": self.enterContext(tempfile.TemporaryDirectory())}
-        tables = {**self.tables, "journal": journal, "sharding": {"quiet_ms": 100}}
+        tables = {**self.tables, "journal": journal, "sharding": {"quiet_period": "100ms"}}
         ports = free_ports(2)
         seeds, cluster = [f"127.0.0.1:{ports[0]}"], {**PATIENT, "members_min": 2}
         hosts = [self.enterContext(Member(*one, seeds, cluster, tables)).start() for one in zip("ab", ports)]

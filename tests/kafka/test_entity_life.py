@@ -46,7 +46,7 @@ class EntityLife(ScriptCase):
         """Those of a partition may keep 16 MiB of its records."""
         keys = [b"key-%d" % number for number in range(50)]
         kept = [(key, b"gate " + b"x" * 500_000) for key in keys]
-        host = self.make_scripts("kept", kept[:40], progress_warning_ms=2_000).start()
+        host = self.make_scripts("kept", kept[:40], progress_warning="2s").start()
         host.wait(lambda: host.source()["in_total"] * 500_000 > 16 << 20, "the bound is reached")
         self.produce("kept", kept[40:])
         self.wait_unhealthy(host, "kept/0", "maximum of stashed", "unstash")
@@ -58,7 +58,7 @@ class EntityLife(ScriptCase):
     def test_records_wait_for_an_entity_that_restarts(self):
         records = [(b"a", b"fail x"), (b"a", b"note 1"), (b"b", b"note other"), (b"a", b"note 2")]
         # The test has to see the pause, on a busy machine too.
-        policy = {"on_failure": "restart", "backoff_min_ms": 8_000, "backoff_max_ms": 8_000}
+        policy = {"on_failure": "restart", "backoff_min": "8s", "backoff_max": "8s"}
         host = self.start("restarted", records, **policy)
         # The other entity of the partition goes on meanwhile.
         self.wait_counts(host, done_total=1, dead_letters_total=1, in_flight=2)

@@ -73,7 +73,7 @@ class ExactlyOnceCase(HostCase):
         tables = shoal_host.configuration(bootstrap or self.bootstrap, DURABLE_MODULE, source, sinks)
         durability = "state" if kind == "register" else "events"
         tables[f"types.{kind}"] = {"durability": durability, "outputs": "exactly_once"}
-        return {**tables, "journal": {"lease_ms": 100, "kafka_topic_prefix": f"{self.name}-", **journal}}
+        return {**tables, "journal": {"lease": "100ms", "kafka_topic_prefix": f"{self.name}-", **journal}}
 
     def host(self, *arguments, **journal):
         host = Host(self.tables(*arguments, **journal), lanes=2)
@@ -205,7 +205,7 @@ class ExactlyOnce(ExactlyOnceCase):
     def test_a_stop_commits_the_last_outputs(self):
         self.begin("stop")
         tables = self.tables()
-        tables["kafka"]["transaction_interval_ms"] = 5_000
+        tables["kafka"]["transaction_interval"] = "5s"
         with Host(tables) as host:
             host.start_ready()
             for _ in range(2):
@@ -284,7 +284,7 @@ class ExactlyOnce(ExactlyOnceCase):
         tables = self.tables()
         tables["sinks"][0]["topic"] = "missing.later"
         topics.create(self.bootstrap, {"missing.later": 2})
-        host = self.enterContext(Host(tables, progress_warning_ms=2_000)).start_ready()
+        host = self.enterContext(Host(tables, progress_warning="2s")).start_ready()
         topics.delete(self.bootstrap, "missing.later")
         self.send()
         self.wait_unhealthy(host, "wait in its log", "missing.later", "create the topic")

@@ -22,7 +22,7 @@ from cluster_hosts import PATIENT, SECONDS, Member  # noqa: E402
 MODULE = pathlib.Path(os.environ.get("SHOAL_FLOWS_MODULE", ""))
 PARTITIONS = 3
 # If a flow backed off after a failure, no test would finish.
-FLOW = {"workers": "partitions", "backoff_min_ms": 600_000, "backoff_max_ms": 600_000}
+FLOW = {"workers": "partitions", "backoff_min": "10m", "backoff_max": "10m"}
 
 
 def outputs_of(command):
@@ -115,7 +115,7 @@ class Flows(HostCase):
     def test_a_durable_flow_keeps_its_order_through_a_replacement_a_move_and_a_crash(self):
         tables = self.tables("moving", "flow", FLOW | {"durability": "state"})
         tables["journal"] = {"directory": self.enterContext(tempfile.TemporaryDirectory())}
-        tables["sharding"] = {"quiet_ms": 100}
+        tables["sharding"] = {"quiet_period": "100ms"}
         ports = free_ports(3)
         seeds = [f"127.0.0.1:{port}" for port in ports]
         node = {"accept_modules": True}

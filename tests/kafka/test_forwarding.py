@@ -41,7 +41,7 @@ class RoundsCase(HostCase):
         self.tables["types.tally"] = {"durability": "state", **settings}
         self.tables["types.viewer"] = {"shards": 1}
         directory = self.enterContext(tempfile.TemporaryDirectory())
-        self.tables["journal"] = {"lease_ms": 100, "directory": directory}
+        self.tables["journal"] = {"lease": "100ms", "directory": directory}
         self.rounds = 0
 
     def other_topic(self, partitions):

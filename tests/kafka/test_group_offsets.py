@@ -27,7 +27,7 @@ class GroupOffsets(HostCase):
     }
 
     def host(self, topic, **source):
-        node = {"progress_warning_ms": 2_000}
+        node = {"progress_warning": "2s"}
         return self.make_host(topic, out=f"{topic}.out", dead_letter_topic="", node=node, **source)
 
     def begin(self, topic, count=20, partitions=2, **source):
@@ -124,7 +124,7 @@ class GroupOffsets(HostCase):
 
     def durable_host(self, journal_prefix):
         source = {"name": "in", "topics": ["least-in"], "type": "register", "message": "add"}
-        source |= {"group": "least", "commit_interval_ms": 50}
+        source |= {"group": "least", "commit_interval": "50ms"}
         sinks = {"out": "least-out"}
         tables = shoal_host.configuration(self.bootstrap, shoal_host.DURABLE_MODULE, source, sinks)
         tables["types"] = {"register": {"durability": "state"}}
@@ -183,10 +183,10 @@ class GroupOffsets(HostCase):
     def test_an_empty_partition_of_a_durable_type_waits_for_no_commit(self):
         topics.create(self.bootstrap, {"empty": 1})
         source = {"name": "adds", "topics": ["empty"], "type": "register", "message": "add"}
-        source |= {"commit_interval_ms": 50, "dead_letter_topic": ""}
+        source |= {"commit_interval": "50ms", "dead_letter_topic": ""}
         tables = shoal_host.configuration(self.bootstrap, shoal_host.DURABLE_MODULE, source, {})
         tables["types.register"] = {"durability": "state"}
-        with shoal_host.Host(tables, progress_warning_ms=1_000) as host:
+        with shoal_host.Host(tables, progress_warning="1s") as host:
             host.start_ready()
             Quiet(host).check(3)
             self.wait_ready(host)

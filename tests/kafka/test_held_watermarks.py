@@ -46,7 +46,7 @@ class HeldWatermarks(HostCase):
 
     def start(self, topic, **options):
         self.configure(topic, **options)
-        node = NODE | {"lanes": 1, "progress_warning_ms": 2_000, "lag_warning_ms": 1_000}
+        node = NODE | {"lanes": 1, "progress_warning": "2s", "lag_warning": "1s"}
         node["module_directories"] = [str(MODULES)]
         cluster = Cluster(["a", "b", "c"], cluster=CLUSTER, tables=self.tables, **node)
         self.addCleanup(cluster.close)
@@ -198,7 +198,7 @@ class HeldWatermarks(HostCase):
     def test_a_missing_topic(self):
         self.configure("present")
         self.tables["sources"] += [self.source | {"name": "absent", "topics": ["absent"], "group": "absent"}]
-        host = self.host = self.enterContext(shoal_host.Host(self.tables, progress_warning_ms=2_000)).start()
+        host = self.host = self.enterContext(shoal_host.Host(self.tables, progress_warning="2s")).start()
         self.wait = host.wait
         self.advance()
         self.wait_issue("watermark_stuck", "type first", "")
@@ -232,7 +232,7 @@ class HeldWatermarks(HostCase):
         self.wait_source(aligned_partitions=1)
         self.wait_printed("shoal why dense/0", "unfinished records, watermark .* paused by alignment")
         (home,) = [host for host in self.shards.running if host.name == homes_of(host)["first", 0]]
-        self.assertRegex(home.get("/metrics")[1], r'shoal_partition_aligned\{.*partition="0"\} 1')
+        self.assertRegex(home.get("/metrics")[1], r'shoal_source_partition_aligned\{.*partition="0"\} 1')
         self.wait(has_been_quiet(self.host, 6, lambda: None), "no issue")
 
         self.apply(idle_after="never")

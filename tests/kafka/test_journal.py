@@ -50,8 +50,8 @@ class OnBroker:
         self.prefix = next(prefixes)
         super().setUp()
 
-    def make_host(self, types, lanes=2, lease_ms=100, cluster=None, name="test", **journal):
-        own = {"log": "kafka", "lease_ms": lease_ms, "kafka_topic_prefix": self.prefix, **journal}
+    def make_host(self, types, lanes=2, lease="100ms", cluster=None, name="test", **journal):
+        own = {"log": "kafka", "lease": lease, "kafka_topic_prefix": self.prefix, **journal}
         tables = {
             "kafka": {"bootstrap_servers": self.broker.bootstrap},
             "modules": [{"path": MODULE}],
@@ -90,7 +90,7 @@ class Owners(OnBroker, test_owners.Owners):
     def start_host(self):
         kinds = test_owners.TYPES.items()
         policies = {name: {"durability": kind, "shards": SHARDS} for name, kind in kinds}
-        return self.make_host(policies, lease_ms=500).start_ready()
+        return self.make_host(policies, lease="500ms").start_ready()
 
     def test_a_cluster_and_standalone_hosts_keep_each_other_out_and_take_turns(self):
         policies = {"register": {"durability": "state", "shards": 1}}
@@ -133,7 +133,7 @@ class Owners(OnBroker, test_owners.Owners):
             return topics.read(self.broker.bootstrap, coordinator)[0].value[16:32].hex()
 
         member = self.make_host(policies, cluster={"bind": seed, "seeds": [seed]}).start_ready()
-        joining = {"bind": other, "seeds": [seed], "seed_timeout_ms": 600_000}
+        joining = {"bind": other, "seeds": [seed], "seed_timeout": "10m"}
         in_files = self.make_host(policies, cluster=joining, log="file")
         self.assertEqual(78, in_files.start().process.wait(120))
         in_files.says("journal.log is 'file' on the joining node")
@@ -162,7 +162,7 @@ class UnderAsks(OnBroker):
         """Nothing that was answered is lost, whatever `fault` does a few times, and asks go on."""
         kinds = test_durable.TYPES.items()
         policies = {name: {"durability": kind, "shards": SHARDS} for name, kind in kinds}
-        host = self.make_host(policies, kafka_timeout_ms=120_000).start_ready()
+        host = self.make_host(policies, kafka_timeout="2m").start_ready()
         names = [[f"{kind}/{client}" for kind in test_durable.TYPES] for client in range(6)]
         tallies = tallies_of(name for each in names for name in each)
         clients = [Unhurried(host.port, each, tallies) for each in names]
@@ -325,7 +325,7 @@ class Topics(OnBroker, unittest.TestCase):
         tables = {
             "kafka": {"bootstrap_servers": self.broker.bootstrap},
             "modules": [{"path": MODULE}],
-            "journal": {"log": "kafka", "lease_ms": 100, "kafka_topic_prefix": self.prefix},
+            "journal": {"log": "kafka", "lease": "100ms", "kafka_topic_prefix": self.prefix},
             "sources": [{**source, "dead_letter_topic": ""}],
             "types.register": {"durability": "state", **policy},
         }
@@ -410,7 +410,7 @@ class Topics(OnBroker, unittest.TestCase):
         self.assertEqual(1, self.add(host), "a journal that begins")
 
     def test_a_topic_that_is_made_anew_at_once_is_named(self):
-        host = self.make_host(self.REGISTER, kafka_timeout_ms=2_000).start_ready()
+        host = self.make_host(self.REGISTER, kafka_timeout="2s").start_ready()
         self.assertEqual(1, self.add(host))
         topics.delete(self.broker.bootstrap, self.topic())
         host.wait(lambda: self.made(), "the topic is there again")
@@ -452,7 +452,7 @@ class Topics(OnBroker, unittest.TestCase):
             one.close()
 
     def test_while_the_broker_is_away_nothing_is_answered_and_then_it_goes_on(self):
-        host = self.make_host(self.REGISTER, kafka_timeout_ms=120_000).start_ready()
+        host = self.make_host(self.REGISTER, kafka_timeout="2m").start_ready()
         self.assertEqual(1, self.add(host))
         self.broker.stop()
         answers = []
@@ -469,7 +469,7 @@ class Topics(OnBroker, unittest.TestCase):
         self.assertEqual(3, self.add(host))
 
     def test_what_is_not_written_in_time_is_in_doubt_and_the_shard_gets_its_log_back(self):
-        host = self.make_host(self.REGISTER, kafka_timeout_ms=6_000).start_ready()
+        host = self.make_host(self.REGISTER, kafka_timeout="6s").start_ready()
         self.assertEqual(1, self.add(host))
         self.broker.stop()
         code, _ = self.ask_long(host, 10_000)

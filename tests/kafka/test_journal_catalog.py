@@ -13,7 +13,7 @@ import test_abandoned
 
 class Abandoned(OnBroker, test_abandoned.Abandoned):
     def journal_tables(self):
-        journal = {"log": "kafka", "lease_ms": 100, "kafka_topic_prefix": self.prefix}
+        journal = {"log": "kafka", "lease": "100ms", "kafka_topic_prefix": self.prefix}
         return {"kafka": {"bootstrap_servers": self.broker.bootstrap}, "journal": journal}
 
     def test_a_deleted_topic_is_not_mistaken_for_a_new_type(self):

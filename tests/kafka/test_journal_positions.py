@@ -42,7 +42,7 @@ class JournalPositions(HostCase):
 
     def make_reader(self, topic, journal=None, durability="state", **source):
         own = {"name": "ones", "topics": [topic], "type": TYPE, "message": "add", "group": topic}
-        own |= {"dead_letter_topic": "", "commit_interval_ms": 50, **source}
+        own |= {"dead_letter_topic": "", "commit_interval": "50ms", **source}
         tables = shoal_host.configuration(self.bootstrap, shoal_host.DURABLE_MODULE, own, {})
         tables["types"] = {TYPE: {"durability": durability}}
         tables["journal"] = {"directory": str(journal)} if journal else {}

@@ -100,7 +100,7 @@ class Kill(unittest.TestCase):
         self.effects = Effects(self.broker.bootstrap)
 
     def make_host(self, lanes):
-        source = {"group": GROUP, "commit_interval_ms": 20, "commit_records": 500}
+        source = {"group": GROUP, "commit_interval": "20ms", "commit_records": 500}
         host = Host(shoal_host.echo(self.broker.bootstrap, "in", **source), lanes)
         self.addCleanup(host.close)
         return host

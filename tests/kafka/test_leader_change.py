@@ -60,7 +60,7 @@ class LeaderChange(HostCase):
         topics.create(self.bootstrap, {"lone.out": 1}, replicas=3)
         gone = next(p for p in range(3) if self.cluster.leader("lone", p) is not self.cluster.brokers[0])
         host = self.make_host(
-            "lone", out="lone.out", dead_letter_topic="", node={"progress_warning_ms": 2_000}
+            "lone", out="lone.out", dead_letter_topic="", node={"progress_warning": "2s"}
         )
         host.start_ready()
         self.produce("lone", records(30))

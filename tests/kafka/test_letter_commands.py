@@ -152,7 +152,7 @@ class Commands(LettersCase):
         self.assertEqual(400, code, text)
 
     def test_a_cluster_without_kafka(self):
-        tables = {**self.without_kafka(), "sharding": {"quiet_ms": 100}}
+        tables = {**self.without_kafka(), "sharding": {"quiet_period": "100ms"}}
         tables["journal"] = {"directory": self.enterContext(tempfile.TemporaryDirectory())}
         ports = free_ports(2)
         seeds, cluster = [f"127.0.0.1:{ports[0]}"], {**PATIENT, "members_min": 2}

@@ -63,8 +63,8 @@ class Nexmark(HostCase):
     def start_cluster(self, journal):
         tables = {
             "kafka": {"bootstrap_servers": self.bootstrap},
-            "sharding": {"quiet_ms": 100},
-            "journal": {**journal, "kafka_topic_prefix": f"{self.prefix}journal-", "checkpoint_mib": 1},
+            "sharding": {"quiet_period": "100ms"},
+            "journal": {**journal, "kafka_topic_prefix": f"{self.prefix}journal-", "checkpoint_size": "1MiB"},
         }
         key = self.enterContext(tempfile.NamedTemporaryFile(buffering=0))
         key.write(os.urandom(32).hex().encode())

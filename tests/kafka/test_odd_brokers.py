@@ -12,7 +12,7 @@ import topics
 from broker_disk import cut_log, damage_record
 from host_case import LOOK_SECONDS, HostCase, Quiet, records
 
-NODE = {"progress_warning_ms": 2_000}
+NODE = {"progress_warning": "2s"}
 
 
 class OddBrokers(HostCase):

@@ -29,7 +29,7 @@ class OffsetStorage(HostCase):
     def host(self, topic, settings=None, **source):
         """The module "offset_store" emits topic, partition, offset and group of each record."""
         source = {"name": "kept", "topics": [topic], "type": "kept", "message": "record", **source}
-        source = {"group": topic, "dead_letter_topic": "", "commit_interval_ms": 50, **source}
+        source = {"group": topic, "dead_letter_topic": "", "commit_interval": "50ms", **source}
         sinks = {"out": f"{topic}.out"}
         tables = shoal_host.configuration(self.bootstrap, shoal_host.OFFSET_STORE_MODULE, source, sinks)
         if settings:
@@ -225,7 +225,7 @@ class OffsetStorage(HostCase):
         tables = host.folder / "shoal.toml"
         text = tables.read_text(encoding="utf-8")
         # The earlier steps of the stop have to end within the grace period.
-        tables.write_text(text.replace("[node]", "[node]\nshutdown_grace_ms = 4500"), encoding="utf-8")
+        tables.write_text(text.replace("[node]", "[node]\nshutdown_grace = '4500ms'"), encoding="utf-8")
         host.start()
         self.wait_unhealthy(host, "has not returned the start offsets within 5000 ms")
         self.assertEqual(1, host.stop())

@@ -54,9 +54,9 @@ class OverloadTest(HostCase):
     def test_a_backlog_of_large_compressed_batches_fits_the_limit_that_the_host_asks_for(self):
         partitions, each = 48, 50_000 if LONG else 10_000
         topics.create(self.bootstrap, {"backlog": partitions})
-        refused = self.make_host("backlog", node={"memory_limit_bytes": 90 * MIB}).start()
+        refused = self.make_host("backlog", node={"memory_limit": "90MiB"}).start()
         refused.says(f"too small for the {partitions} partitions of source records")
-        limit = int(re.search(r"to at least (\d+)", refused.log()).group(1))
+        limit = int(re.search(r"to at least (\d+)MiB", refused.log()).group(1)) * MIB
         refused.close()
 
         topics.produce(self.bootstrap, "backlog", [(b"key-%d" % number, b"") for number in range(1_000)])
@@ -69,17 +69,17 @@ class OverloadTest(HostCase):
             self.assertEqual(0, producer.flush(60))
         total = 1_000 + partitions * each
 
-        host = self.make_host("backlog", node={"memory_limit_bytes": limit}).start()
+        host = self.make_host("backlog", node={"memory_limit": f"{limit}B"}).start()
         self.assertEqual(total, host.wait_finished(total, 600)["done_total"])
         self.assertLessEqual(memory_bytes(host.process.pid, "VmHWM") // MIB, limit // MIB)
 
     def test_a_limit_that_is_too_small_for_the_configured_partitions_is_refused(self):
-        host = self.make_host("wide", node={"memory_limit_bytes": 128 * MIB}, partitions=list(range(200)))
+        host = self.make_host("wide", node={"memory_limit": "128MiB"}, partitions=list(range(200)))
         for verb in ("check-config", "run"):
             command = [shoal_host.SHOAL, verb, "--config", str(host.folder / "shoal.toml")]
             done = subprocess.run(command, capture_output=True, text=True, timeout=60, check=False)
             self.assertEqual(78, done.returncode, done.stderr)
-            self.assertRegex(done.stderr, r"200 partitions .* node.memory_limit_bytes.* \(286 MiB\)")
+            self.assertRegex(done.stderr, r"200 partitions .* node.memory_limit.* 286MiB")
 
     def check_memory(self, idle, most):
         bound = (idle + LANE_BYTES + KAFKA_BYTES) * 11 // 10

@@ -36,7 +36,7 @@ class PartitionWatermarks(HostCase):
         meter = {"durability": "state", "partitioner": "number", "shards": shards or partitions}
         self.tables["types.meter"] = meter
         directory = self.enterContext(tempfile.TemporaryDirectory())
-        self.tables["journal"] = {"lease_ms": 100, "directory": directory}
+        self.tables["journal"] = {"lease": "100ms", "directory": directory}
         self.producer = topics.producer(self.bootstrap)
 
     def start(self):

@@ -46,7 +46,7 @@ class Pipelines(HostCase):
         tables["modules"] = [{"path": f"{os.environ['SHOAL_EXAMPLE_MODULES']}/{name}.so"}]
         for source in tables["sources"]:
             topic = self.topic(source["topics"][0])
-            source |= {"topics": [topic], "group": topic, "commit_interval_ms": 10}
+            source |= {"topics": [topic], "group": topic, "commit_interval": "10ms"}
         for sink in tables["sinks"]:
             sink["topic"] = self.topic(sink["topic"])
         names = [one["topics"][0] for one in tables["sources"]] + [one["topic"] for one in tables["sinks"]]
@@ -61,7 +61,7 @@ class Pipelines(HostCase):
         for name, settings in tables["types"].items():
             settings["role"] = name
         tables["journal"] = {"directory": self.enterContext(tempfile.TemporaryDirectory())}
-        tables["sharding"] = {"quiet_ms": 100}
+        tables["sharding"] = {"quiet_period": "100ms"}
         ports = free_ports(len(roles))
         hosts = []
         for name, port, role in zip("abc", ports, roles):
@@ -124,7 +124,9 @@ class Pipelines(HostCase):
         self.assertGreaterEqual(host.ask("word", "the", "get")[1]["count"], LINES * WORDS_OF_LINE)
 
     def test_lines_wait_for_absent_words_and_readiness_names_the_receiver(self):
-        sender, receiver = self.members(self.example("word-count"), ["line", "word"], progress_warning_ms=500)
+        sender, receiver = self.members(
+            self.example("word-count"), ["line", "word"], progress_warning="500ms"
+        )
         self.assertEqual(0, receiver.stop())
         self.produce(self.topic("lines"), lines(LINES))
         sender.wait(

@@ -118,7 +118,7 @@ class Placement(HostCase):
         source = {"name": "ones", "topics": [topic], "type": TYPE, "message": "add", "group": topic}
         tables = shoal_host.configuration(self.bootstrap, shoal_host.DURABLE_MODULE, source, {})
         tables["sources"][0]["dead_letter_topic"] = ""
-        tables["journal"] = {"log": log, "kafka_topic_prefix": f"journal-{topic}-", "lease_ms": 100}
+        tables["journal"] = {"log": log, "kafka_topic_prefix": f"journal-{topic}-", "lease": "100ms"}
         host = Host({**tables, f"types.{TYPE}": {"durability": "state"}}, 2)
         self.addCleanup(host.close)
         return host

@@ -34,7 +34,7 @@ def bundle_of(release):
 
 
 class SupervisedShards(ReplacedShards):
-    node = {**ReplacedShards.node, "turn_timeout_ms": 5_000}
+    node = {**ReplacedShards.node, "turn_timeout": "5s"}
     restarts = 0
 
     def supervise(self, condition, what):

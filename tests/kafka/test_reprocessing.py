@@ -42,7 +42,7 @@ class Reprocessing(HostCase):
     def tables(self):
         def source(name, **keys):
             own = {"name": name, "topics": [self.topic(name)], "group": self.topic(name), "message": "toll"}
-            return {**own, "commit_interval_ms": 50, "lateness": "0s", "idle_after": "never", **keys}
+            return {**own, "commit_interval": "50ms", "lateness": "0s", "idle_after": "never", **keys}
 
         return {
             "kafka": {"bootstrap_servers": self.bootstrap},
@@ -64,8 +64,8 @@ class Reprocessing(HostCase):
         port = free_ports(1)[0]
         self.seeds = self.seeds or [f"127.0.0.1:{port}"]
         journal = {"log": "kafka", "kafka_topic_prefix": f"{self.prefix}-journal-"}
-        more = {"sharding": {"quiet_ms": 100, "cooldown_ms": 0}, "journal": journal}
-        cluster = {"downing_stable_after_ms": 600_000, "roles": [role]}
+        more = {"sharding": {"quiet_period": "100ms", "cooldown": "0s"}, "journal": journal}
+        cluster = {"downing_stable_after": "10m", "roles": [role]}
         return self.enterContext(Member(name, port, self.seeds, cluster, {**tables, **more})).start()
 
     def send(self, seconds, sources=SOURCES, from_ms=0):

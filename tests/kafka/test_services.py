@@ -81,9 +81,9 @@ class Services(HostCase):
             return chance.choice([Response(201), Response(201), *faults])
 
         service = self.enterContext(Service(respond))
-        tables = self.tables(service, shards=3, timeout_ms=300)
+        tables = self.tables(service, shards=3, timeout="300ms")
         tables["journal"] = {"directory": self.enterContext(tempfile.TemporaryDirectory())}
-        tables["sharding"] = {"quiet_ms": 0}
+        tables["sharding"] = {"quiet_period": "0s"}
         cluster = Cluster("abc", cluster={**PATIENT, "members_min": 3}, tables=tables)
         self.addCleanup(cluster.close)
         first, *others = cluster.start().wait_up().hosts
@@ -134,7 +134,7 @@ class Services(HostCase):
 
     def test_a_shutdown_does_not_wait_for_the_attempts_that_are_queued(self):
         service = self.enterContext(Service(lambda _: HANG))
-        tables = self.tables(service, timeout_ms=300)
+        tables = self.tables(service, timeout="300ms")
         tables["types.http"]["blocking_threads"] = 1
         host = self.enterContext(Host(tables)).start_ready()
         names = self.place([b"order-%d" % number for number in range(200)], timeout_ms=600_000)

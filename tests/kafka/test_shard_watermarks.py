@@ -76,7 +76,7 @@ class ShardWatermarks(HostCase):
 
     def test_a_shard_gets_its_first_partition(self):
         self.tables["types.by-driver"] = {"durability": "state", "shards": 4}
-        self.source |= {"misplaced_records": "forward", "topic_refresh_interval_ms": 1000}
+        self.source |= {"misplaced_records": "forward", "topic_refresh_interval": "1s"}
         self.send(range(5))
         host = self.enterContext(Host(self.tables, lanes=2)).start_ready()
         self.check(host, 4)
@@ -101,9 +101,9 @@ class ShardWatermarks(HostCase):
     def test_watermarks_cross_hosts_while_members_join_leave_and_die(self):
         self.tables["types.driver"] |= {"shards": 6, "standbys": 1}
         self.tables["journal"] = {"log": "kafka", "kafka_topic_prefix": f"{self.name}-journal-"}
-        self.tables["sharding"] = {"quiet_ms": 100, "cooldown_ms": 0}
+        self.tables["sharding"] = {"quiet_period": "100ms", "cooldown": "0s"}
         ports = free_ports(3)
-        seeds, cluster = [f"127.0.0.1:{ports[0]}"], {"downing_stable_after_ms": 600_000}
+        seeds, cluster = [f"127.0.0.1:{ports[0]}"], {"downing_stable_after": "10m"}
         a, b, c = (self.enterContext(Member(*one, seeds, cluster, self.tables)) for one in zip("abc", ports))
         self.send(range(10))
         self.check(a.start(), 9)

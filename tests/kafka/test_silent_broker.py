@@ -82,7 +82,7 @@ class SilentBroker(HostCase):
         proxy.let_go()
 
     def make_echo(self, proxy, name, grace_ms=GRACE_MS, **source):
-        node = {"shutdown_grace_ms": grace_ms, "progress_warning_ms": 2_000}
+        node = {"shutdown_grace": f"{grace_ms}ms", "progress_warning": "2s"}
         return self.make_host(name, proxy.address, node=node, **source)
 
     def test_each_request_that_opens_a_source(self):
@@ -152,7 +152,7 @@ class SilentBroker(HostCase):
 
     def test_a_topic_that_a_pattern_finds_and_nobody_tells_of(self):
         topics.create(self.bootstrap, {"found-1": 1})
-        source = {"topics": ["^found-"], "topic_refresh_interval_ms": 1_000}
+        source = {"topics": ["^found-"], "topic_refresh_interval": "1s"}
         host = self.make_echo(self.proxy, "found", dead_letter_topic="", **source).start_ready()
         # The host asks for the end of found-1 each second, on the connection by which it finds new topics.
         self.proxy.hold(Request.LIST_OFFSETS, naming="found-2")
@@ -184,7 +184,7 @@ class SilentBroker(HostCase):
             self.proxy.address, DURABLE_MODULE, {**source, "dead_letter_topic": ""}, {}
         )
         tables |= {"types.register": {"durability": "state"}, "journal": {"log": "kafka"}}
-        written = Host(tables, shutdown_grace_ms=GRACE_MS, progress_warning_ms=2_000)
+        written = Host(tables, shutdown_grace=f"{GRACE_MS}ms", progress_warning="2s")
         self.addCleanup(written.close)
         self.proxy.hold(Request.PRODUCE)
         written.start()
@@ -206,7 +206,7 @@ class SilentBroker(HostCase):
                 "types.register": {"durability": "state", "shards": 1},
             }
             proxy.hold(request)
-            host = Host(tables, shutdown_grace_ms=GRACE_MS)
+            host = Host(tables, shutdown_grace=f"{GRACE_MS}ms")
             self.addCleanup(host.close)
             self.check_held(proxy, host.start(), f"topic {prefix}_coordinator", "no broker answers in time")
 

@@ -299,8 +299,8 @@ class Changes(SinkCase):
     def test_takeover_during_an_outage(self):
         ports = free_ports(3)
         journal = {"mode": "on", "log": "kafka", "kafka_topic_prefix": f"{self.name}-journal-"}
-        tables = {**self.kafka, "journal": journal, "sharding": {"quiet_ms": 100, "cooldown_ms": 0}}
-        seeds, cluster = [f"127.0.0.1:{ports[0]}"], {"downing_stable_after_ms": 600_000}
+        tables = {**self.kafka, "journal": journal, "sharding": {"quiet_period": "100ms", "cooldown": "0s"}}
+        seeds, cluster = [f"127.0.0.1:{ports[0]}"], {"downing_stable_after": "10m"}
         key = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) / "module.key"
         key.touch(0o600)
         key.write_text(os.urandom(32).hex())

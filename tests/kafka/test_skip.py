@@ -41,10 +41,10 @@ class SkipCase(HostCase):
         self.tables[f"types.{kind}"] = {"partitioner": "murmur2", **policy}
         self.tables["types.peer"] = {**DURABLE, "shards": 2}
         directory = self.enterContext(tempfile.TemporaryDirectory())
-        self.tables["journal"] = {"lease_ms": 100, "kafka_topic_prefix": self.name, "directory": directory}
+        self.tables["journal"] = {"lease": "100ms", "kafka_topic_prefix": self.name, "directory": directory}
 
     def start(self):
-        host = shoal_host.Host(self.tables, lanes=2, progress_warning_ms=2_000, lag_warning_ms=1_000)
+        host = shoal_host.Host(self.tables, lanes=2, progress_warning="2s", lag_warning="1s")
         self.host = self.enterContext(host)
         host.start()
 

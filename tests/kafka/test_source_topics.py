@@ -8,7 +8,7 @@ import topics
 from host_case import HostCase, records
 from shoal_host import Host
 
-SOON = {"topic_refresh_interval_ms": 1000}
+SOON = {"topic_refresh_interval": "1s"}
 
 
 class SourceTopics(HostCase):

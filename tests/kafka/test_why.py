@@ -59,7 +59,7 @@ class Why(unittest.TestCase):
         cls.broker = Broker(BROKER_SETTINGS).start()
         cls.addClassCleanup(cls.broker.close)
         module = os.environ["SHOAL_PLANTED_MODULE"]
-        node = {"lag_warning_ms": LAG_WARNING_S * 1_000, "turn_warning_ms": 600_000}
+        node = {"lag_warning": f"{LAG_WARNING_S}s", "turn_warning": "10m"}
         cls.causes = cls.enterClassContext(PlantedCauses(cls.broker.bootstrap, module, **node))
         cls.a, cls.b, cls.c = cls.causes.hosts
         cls.wait = cls.causes.shards.wait
@@ -134,7 +134,7 @@ class Why(unittest.TestCase):
         page = self.b.get("/metrics")[1]
         self.assertIn('shoal_health_issues{code="turn_stuck",severity="warning"} ', page)
         labels = f'source="plain",topic="plain",partition="{stuck.split("/")[1]}"'
-        lag = re.compile(rf"shoal_partition_lag_seconds{{{labels}}} [1-9]")
+        lag = re.compile(rf"shoal_source_partition_lag_seconds{{{labels}}} [1-9]")
         self.b.wait(lambda: lag.search(self.b.get("/metrics")[1]), "the partition is a second late")
 
     def check_overview(self, stuck):

@@ -66,7 +66,7 @@ class YearCase(unittest.TestCase):
         name = f"durable-{durability}-{lanes}"
         topics.create(self.broker.bootstrap, {name: PARTITIONS})
         aircraft = {"durability": durability, "remember_entities": True}
-        tables = {"types.aircraft": aircraft, "journal": {"lease_ms": 100, **journal}}
+        tables = {"types.aircraft": aircraft, "journal": {"lease": "100ms", **journal}}
         if durability == "events":
             tables["modules"] = [{"path": shoal_host.LOGBOOK_MODULE}]
         host = self.make_host(name, lanes, tables, topics=[name])

@@ -11,7 +11,7 @@ from broker import free_ports  # network_cluster has put these on the path
 from cluster_hosts import PATIENT, SECONDS, Member
 
 IDS = [f"id{number}" for number in range(12)]
-SOON = {"downing_stable_after_ms": 5_000}
+SOON = {"downing_stable_after": "5s"}
 
 
 class ArbitrationTest(unittest.TestCase):
@@ -19,7 +19,7 @@ class ArbitrationTest(unittest.TestCase):
         self.tables = {
             "modules": [{"path": os.environ["SHOAL_GATE_MODULE"]}],
             "journal": {"directory": self.enterContext(tempfile.TemporaryDirectory(prefix="shoal-splits-"))},
-            "sharding": {"quiet_ms": 100},
+            "sharding": {"quiet_period": "100ms"},
             "types.gate": {"durability": "state", "shards": 6},
             "types.pooled": {"shards": 6, "blocking_threads": 1},
         }
@@ -67,7 +67,7 @@ class Names(ArbitrationTest):
     def test_a_proxy_needs_seeds_adopts_the_downing_and_exits_when_it_is_orphaned(self):
         self.tables["types.gate"]["role"] = self.tables["types.pooled"]["role"] = "home"
         self.expect_refused(self.member("proxy"), "set cluster.seeds")
-        home = self.member("home", roles=["home"], downing_stable_after_ms=2_000).start()
+        home = self.member("home", roles=["home"], downing_stable_after="2s").start()
         proxy = self.member("proxy", [home.address], downing="keep-oldest").start()
         proxy.wait_members({"home": "Up", "proxy": "Up"})
         self.expect_served_by(home)

@@ -32,12 +32,12 @@ class StallTest(unittest.TestCase):
         tables = {
             "modules": [{"path": os.environ["SHOAL_GATE_MODULE"]}],
             "journal": {"directory": str(self.folder / "journal")},
-            "sharding": {"quiet_ms": 200, "handover_timeout_ms": 4_000},
+            "sharding": {"quiet_period": "200ms", "handover_timeout": "4s"},
             "types.gate": {"durability": "state", "shards": SHARDS},
             "types.pooled": {"shards": 3, "blocking_threads": 1},
             **more,
         }
-        cluster = make(cluster={**CLUSTER, "seed_timeout_ms": 500}, tables=tables, lanes=2)
+        cluster = make(cluster={**CLUSTER, "seed_timeout": "500ms"}, tables=tables, lanes=2)
         self.addCleanup(cluster.close)
         self.hosts = cluster.hosts
         self.shards = SharedShards(cluster, SHARDS + 3).start()

@@ -13,7 +13,7 @@ namespace shoal::command::demo {
 namespace {
 
 constexpr std::size_t output_bytes_max = 4'096;
-// This is longer than the default of node.shutdown_grace_ms.
+// This is longer than the default of node.shutdown_grace.
 constexpr std::chrono::seconds stop_timeout{30};
 constexpr std::chrono::milliseconds stop_poll_interval{10};
 

@@ -34,7 +34,7 @@ management::HealthIssue blocking_issue(const lanes::OpenType& type) {
   return {
       .code = "pool_stuck",
       .message = fmt::format("each of the {0} threads of type {1} has been running one turn for longer than "
-                             "types.{1}.blocking_warning_ms",
+                             "types.{1}.blocking_warning",
                              status->threads, type.name),
       .next_step = fmt::format(
           "check what blocks them (`shoal status`), or raise types.{}.blocking_threads and restart the host",

@@ -31,7 +31,7 @@ bool write_crashes(const std::filesystem::path& file, std::ios::openmode mode, c
 }
 
 std::string_view manner_of(const lanes::Crash& crash) {
-  if (crash.kind == lanes::CrashKind::hang) return " by exceeding node.turn_timeout_ms";
+  if (crash.kind == lanes::CrashKind::hang) return " by exceeding node.turn_timeout";
   return crash.kind == lanes::CrashKind::exit ? " by calling exit" : "";
 }
 

@@ -114,7 +114,7 @@ Result<void> SourceSeek::plan(management::SourceOnHost& outcome) {
     if (partition.deduplicated_for.count() == 0 || to >= partition.position.value_or(to)) continue;
     return error(ErrorCode::unavailable,
                  "entities have sent messages with request ids, so receivers would drop their repeats until "
-                 "request_window_ms has passed: try again in {} s",
+                 "request_window has passed: try again in {} s",
                  partition.deduplicated_for.count());
   }
   return request_.resets_state && !source().time.is_on() ? plan_reset(targets, outcome) : success();

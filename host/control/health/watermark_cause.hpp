@@ -20,7 +20,7 @@ struct HoldFinding {
   std::string cause{};  // a noun phrase
   std::string next_step{};
   std::string command{};
-  std::optional<std::int64_t> timeout_ms{};  // how long it must last; by default, node.progress_warning_ms
+  std::optional<std::int64_t> timeout_ms{};  // how long it must last; by default, node.progress_warning
 };
 
 struct PartitionEvidence {

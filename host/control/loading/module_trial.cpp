@@ -236,7 +236,7 @@ Result<TriedModule> try_module(const Trial& trial) {
   if (!trial.settings.empty() && timeout_ms < trial.load_timeout_ms)
     return error(ErrorCode::deadline, "{}its init is still running", modules::about_file(trial.source));
   return trial_failure(
-      trial, fmt::format("did not finish within {} s (node.module_load_timeout_ms)", timeout_ms / 1'000),
+      trial, fmt::format("did not finish within {} s (node.module_load_timeout)", timeout_ms / 1'000),
       std::move(output));
 }
 

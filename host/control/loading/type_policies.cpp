@@ -130,8 +130,7 @@ Result<lanes::TypePolicy> read_policy(const config::EntityType& from, const modu
   }
   policy.stop_timeout = std::chrono::milliseconds(from.stop_timeout_ms);
   if (from.backoff_min_ms > from.backoff_max_ms) {
-    return error(ErrorCode::bad_config,
-                 prefix + "backoff_min_ms is greater than backoff_max_ms: raise the second");
+    return error(ErrorCode::bad_config, prefix + "backoff_min is greater than backoff_max: raise the second");
   }
   policy.failure.on_failure = on_failure(from.on_failure);
   policy.failure.backoff_min_ms = from.backoff_min_ms;

@@ -12,7 +12,7 @@ namespace shoal::control {
 // memory. Returns 0 if neither can be read. Tests pass a `root` that contains their own /proc and /sys.
 std::uint64_t read_memory_limit(const std::filesystem::path& root = "/");
 
-// Returns node.memory_limit_bytes, or the result of `read_memory_limit` if that key is 0.
+// Returns node.memory_limit, or the result of `read_memory_limit` if that key is 0.
 std::uint64_t memory_limit(const config::Node& node);
 
 // The resident memory, or 0 if it cannot be read.

@@ -317,7 +317,7 @@ shoal_status ShardJournal::describe_for_feed(Turn& turn, std::string_view id, co
   } else if (!feed_->has_capacity(id, json.text().size())) {
     turn.explain_delay(
         fmt::format("the state of entity {} does not fit into its shard, which holds {} of at most {} bytes: "
-                    "erase entities, or raise types.{}.replica_mib",
+                    "erase entities, or raise types.{}.replica_size_max",
                     id, feed_->bytes(), feed_->bytes_max(), type.name));
     return json.text().size() < feed_->bytes_max() ? SHOAL_STATUS_RETRY : SHOAL_STATUS_TOO_LARGE;
   }

@@ -185,11 +185,11 @@ std::optional<DeadLetterReason> ShardRequests::admit(Turn& turn) {
   if (is_share_used_up && !is_full) {
     turn.set_error(
         "the token has used up its share of the type's request window: try again, or raise the type's "
-        "request_window_mib");
+        "request_window_memory");
     return DeadLetterReason::overloaded;
   }
   if (!is_full) return std::nullopt;
-  turn.set_error("the request window of the type is full: try again, or raise its request_window_mib");
+  turn.set_error("the request window of the type is full: try again, or raise its request_window_memory");
   return DeadLetterReason::overloaded;
 }
 

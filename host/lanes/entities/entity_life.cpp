@@ -23,7 +23,7 @@ DeadLetterReason EntityLife::check_new(Turn& turn, std::string_view id) const {
   }
   if (!context_.placement->admits(to_bytes(id), context_.id) && !context_.needs_stand_in(id)) [[unlikely]] {
     turn.set_error(context_.why_elsewhere(id));
-    return context_.placement->accepts(id) ? DeadLetterReason::misaligned_key : DeadLetterReason::key_missing;
+    return context_.placement->accepts(id) ? DeadLetterReason::misplaced_key : DeadLetterReason::key_missing;
   }
   if (context_.guard().is_parked(id)) [[unlikely]] {
     turn.set_error(context_.guard().why_parked(id));

@@ -153,7 +153,7 @@ void OwnTurns::note_stop_timeout(const Entity& entity) const {
   const modules::EntityType& type = context_.type_of(entity);
   spdlog::warn(
       "type {}, entity {}, module {} {}: the entity has not stopped within {} ms of its stop message, so the "
-      "host stops it: call `stop` sooner in the module, or raise types.{}.stop_timeout_ms",
+      "host stops it: call `stop` sooner in the module, or raise types.{}.stop_timeout",
       type.name, entity.id(), type.module_id, type.module_version, context_.policy.stop_timeout.count(),
       type.name);
 }

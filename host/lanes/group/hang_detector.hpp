@@ -1,5 +1,5 @@
 #pragma once
-// HangDetector enforces node.turn_timeout_ms. It samples the lanes (worker threads) from outside, so a turn
+// HangDetector enforces node.turn_timeout. It samples the lanes (worker threads) from outside, so a turn
 // pays nothing for it.
 //
 // A lane that makes no progress is charged for its CPU time, as in an endless loop, and for the time that it

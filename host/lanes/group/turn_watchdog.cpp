@@ -85,7 +85,7 @@ management::HealthIssue stuck_issue(const std::string& thread, const TurnWatchdo
 
 management::HealthIssue stuck_lane_issue(LaneIndex lane, const TurnWatchdog::State& state) {
   management::HealthIssue issue = stuck_issue(fmt::format("lane {}", lane.value), state);
-  issue.next_step = "if the turn does not end, load a fixed module; the host aborts at node.turn_timeout_ms";
+  issue.next_step = "if the turn does not end, load a fixed module; the host aborts at node.turn_timeout";
   issue.lane = lane.value;
   return issue;
 }

@@ -42,8 +42,8 @@ void ReplicaFollower::on_answer(ShardId shard, std::string_view body, std::int64
     if (followed.scan_bytes > scan_bytes_max_) {
       followed.scan = {};
       followed.pull.cursor = {};
-      return on_failure(shard, "it is larger than this host's replica_mib for the whole type: raise that key",
-                        now_ns);
+      return on_failure(
+          shard, "it is larger than this host's replica_size_max for the whole type: raise that key", now_ns);
     }
     apply(shard, *answer, followed.scan);
     if (!answer->cursor.scanned) end_scan(shard);

@@ -247,7 +247,7 @@ void MessageRun::settle(const Envelope& message, const TurnResult& result) {
     return sender_.refuse(message, result.reason, ctx_.turn.error());
   if (message.has_tell_mark()) [[unlikely]]
     return tells_.settle(*ctx_.shards.find(message.type(), message.shard()), message, result);
-  if (result.reason == DeadLetterReason::misaligned_key &&
+  if (result.reason == DeadLetterReason::misplaced_key &&
       ctx_.shards.find(message.type())->memory->was_reopened)
     return readdress(message);
   const bool has_failed = result.reason != DeadLetterReason::none;

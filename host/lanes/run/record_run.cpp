@@ -210,12 +210,12 @@ bool RecordRun::run_batch() {
   RecordEnd end = RecordEnd::done;
   std::uint32_t outputs = journal == nullptr ? holds_of_turn(ctx_, partition.shard()) : 1;
   if (result.reason != DeadLetterReason::none) [[unlikely]] {
-    if (result.reason == DeadLetterReason::misaligned_key && forward(record, heading.hash)) return;
-    if (result.reason == DeadLetterReason::misaligned_key &&
+    if (result.reason == DeadLetterReason::misplaced_key && forward(record, heading.hash)) return;
+    if (result.reason == DeadLetterReason::misplaced_key &&
         reader.plan().misplaced != config::MisplacedRecords::refuse &&
         !partition.is_skipped(Offset{record.offset}))
       return stop_before(record);
-    if (result.reason == DeadLetterReason::misaligned_key &&
+    if (result.reason == DeadLetterReason::misplaced_key &&
         reader.plan().misplaced == config::MisplacedRecords::forward)
       ctx_.turn.set_error("the record was skipped instead of being forwarded to its shard: replay it");
     end = RecordEnd::dead_letter;

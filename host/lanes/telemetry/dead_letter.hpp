@@ -13,7 +13,7 @@ enum class DeadLetterReason : std::uint8_t {
   refused_by_admit,  // the module's `admit` function rejected the record
   key_missing,       // the key is null or empty
   key_too_long,      // the key is longer than 1,024 bytes
-  misaligned_key,    // the key hashes to another partition than the record came from
+  misplaced_key,     // the key hashes to another partition than the record came from
   null_value,        // the value is null, and the message does not accept null
   construct_failed,  // the entity's constructor failed
   undecodable,       // the body is not what the message's codec and type expect
@@ -61,8 +61,8 @@ constexpr std::string_view name_of(DeadLetterReason reason) {
       return "key_missing";
     case DeadLetterReason::key_too_long:
       return "key_too_long";
-    case DeadLetterReason::misaligned_key:
-      return "misaligned_key";
+    case DeadLetterReason::misplaced_key:
+      return "misplaced_key";
     case DeadLetterReason::null_value:
       return "null_value";
     case DeadLetterReason::construct_failed:

@@ -276,7 +276,7 @@ int hang_signal() { return SIGRTMIN + 9; }
 
 void on_hang(int) {
   if (watch_of_thread != nullptr && watch_of_thread->progress() == hang_progress && runs_module())
-    abort_after({CrashKind::hang, "node.turn_timeout_ms"});
+    abort_after({CrashKind::hang, "node.turn_timeout"});
 }
 
 // Catches the calls that `crash_on_exit` misses: those within the C library, as in `errx`, and those on a

@@ -114,12 +114,12 @@ void describe(Fields& fields, PartitionTimeStatus& partition) {
   fields
       .add_metric_only(in_seconds(partition.watermark_ms),
                        "The watermark before the partition's oldest unfinished record, as a Unix time.")
-      .gauge("shoal_partition_watermark_seconds");
+      .gauge("shoal_source_partition_watermark_seconds");
   fields.add("disorder_max_ms", partition.disorder_max_ms,
              "The most that a record was behind an earlier one.");
   fields.add("idle", partition.is_idle, "Whether the partition's watermark follows the clock.");
   fields.add("aligned", partition.is_aligned, "Whether alignment has paused the partition.")
-      .gauge("shoal_partition_aligned");
+      .gauge("shoal_source_partition_aligned");
 }
 
 void describe(Fields& fields, EventTimeStatus& status) {

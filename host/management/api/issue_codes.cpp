@@ -106,8 +106,8 @@ constexpr IssueCode all_issue_codes[] = {
      .next_step = "find the crash report in that host's log, and load a fixed module",
      .command = "shoal module list"},
     {.code = "request_window_full",
-     .cause = "it keeps each key and reply for request_window_ms, and refuses new keys while it is full",
-     .next_step = "raise types.{type}.request_window_mib; lower request_window_ms only if no caller retries "
+     .cause = "it keeps each key and reply for request_window, and refuses new keys while it is full",
+     .next_step = "raise types.{type}.request_window_memory; lower request_window only if no caller retries "
                   "that late"},
     {.code = "row_memory_full",
      .cause = "at 100 %, input that adds rows or reminders waits",
@@ -258,7 +258,7 @@ constexpr IssueCode all_issue_codes[] = {
     // Hosts and the cluster.
     {.code = "shutting_down",
      .cause = "it was asked to stop",
-     .next_step = "wait; it exits after node.shutdown_grace_ms at the latest",
+     .next_step = "wait; it exits after node.shutdown_grace at the latest",
      .is_routine = true},
     {.code = "shards_opening",
      .cause = "the host is receiving or recovering its shards",

@@ -17,7 +17,7 @@ void describe(Fields& fields, PartitionStatus& partition) {
   fields.add("lag", partition.lag, "The high watermark minus the oldest unfinished offset.")
       .gauge("shoal_source_partition_lag_records");
   fields.add("lag_seconds", partition.lag_seconds, "The age of the oldest unfinished record, or 0.")
-      .gauge("shoal_partition_lag_seconds");
+      .gauge("shoal_source_partition_lag_seconds");
   fields.add("event_time", partition.event_time, "Absent unless the source has `time`.").optional();
 }
 

@@ -148,8 +148,7 @@ void describe(Fields& fields, LaneStatus& lane) {
       .gauge("shoal_lane_journal_growing_shards");
   fields.add("turn_seconds", lane.turn_seconds, "The age of the running turn, or 0 if it is under a second.")
       .gauge("shoal_lane_turn_seconds");
-  fields.add("stuck", lane.stuck,
-             "The running turn if it has exceeded node.turn_warning_ms, otherwise null.");
+  fields.add("stuck", lane.stuck, "The running turn if it has exceeded node.turn_warning, otherwise null.");
 }
 
 }  // namespace shoal::management

@@ -55,13 +55,13 @@ class TillCase(unittest.TestCase):
     def tables(self, module):
         return {
             "modules": [{"path": module}],
-            "journal": {"lease_ms": 100, "directory": str(self.files / "journal")},
+            "journal": {"lease": "100ms", "directory": str(self.files / "journal")},
             "types.till": {"durability": "state", "shards": 2},
         }
 
     def start(self, module):
         """Without a trial period, a replaced generation ends at once, and a rollback loads its file again."""
-        host = shoal_host.Host(self.tables(module), accept_modules=True, module_trial_ms=0)
+        host = shoal_host.Host(self.tables(module), accept_modules=True, module_trial="0s")
         return self.enterContext(host).start_ready()
 
     def make_cluster(self, tables, **node):

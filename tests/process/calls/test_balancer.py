@@ -43,7 +43,7 @@ frontend clients
 class Balancer(unittest.TestCase):
     def setUp(self):
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="shoal-balancer-")))
-        account = {"durability": "events", "shards": SHARDS, "role": "home", "request_window_ms": 3_600_000}
+        account = {"durability": "events", "shards": SHARDS, "role": "home", "request_window": "1h"}
         tables = {
             "modules": [{"path": DURABLE_MODULE}],
             "journal": {"directory": str(self.folder / "journal")},

@@ -77,7 +77,7 @@ class RetryLoops(unittest.TestCase):
         tables = {
             "ingress": ingress.table,
             "modules": [{"path": DURABLE_MODULE}],
-            "types.account": {"durability": "events", "shards": 1, "request_window_ms": 3_600_000},
+            "types.account": {"durability": "events", "shards": 1, "request_window": "1h"},
         }
         self.host = self.enterContext(Host(tables)).start_ready()
         self.proxy = self.enterContext(http.server.ThreadingHTTPServer(("127.0.0.1", 0), FaultyProxy))

@@ -24,14 +24,14 @@ class Statuses(unittest.TestCase):
         self.token = self.credentials.admin
         self.shop_tokens = [self.credentials.add_token("shop", "call:account") for _ in range(2)]
         self.script_token = self.credentials.add_token("scripts", "call:script")
-        self.ingress = Ingress(self.credentials, drain_ms=0)
+        self.ingress = Ingress(self.credentials, drain_period="0s")
         tables = {
             "ingress": self.ingress.table,
             "modules": [{"path": DURABLE_MODULE}, {"path": SCRIPT_MODULE}],
-            "journal": {"lease_ms": 100},
+            "journal": {"lease": "100ms"},
             "types.account": {"durability": "events", "shards": 2},
             "types.register": {"durability": "state", "shards": 2},
-            "types.script": {"request_window_mib": 1, "request_window_ms": 3_600_000},
+            "types.script": {"request_window_memory": "1MiB", "request_window": "1h"},
         }
         self.host = self.enterContext(Host(tables, lanes=2)).start_ready()
 

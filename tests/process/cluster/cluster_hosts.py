@@ -13,9 +13,9 @@ from broker import free_ports  # noqa: E402
 from waiting import wait_until  # noqa: E402
 
 SECONDS = 120.0  # a host that stalls begins its probes and its wait for a decision anew
-PATIENT = {"downing_stable_after_ms": 600_000}  # nobody is downed within a test
+PATIENT = {"downing_stable_after": "10m"}  # nobody is downed within a test
 # For several that are lost at once: they may be called unreachable seconds apart.
-SETTLED = {"downing_stable_after_ms": 5_000, "downing_unstable": "wait"}
+SETTLED = {"downing_stable_after": "5s", "downing_unstable": "wait"}
 
 
 class Member(shoal_host.Host):
@@ -25,7 +25,7 @@ class Member(shoal_host.Host):
         self.name = name
         self.address = f"{ip}:{port}"
         self.seeds = seeds
-        settings = {"bind": self.address, "seed_timeout_ms": 500, "downing_stable_after_ms": 1500}
+        settings = {"bind": self.address, "seed_timeout": "500ms", "downing_stable_after": "1500ms"}
         whole = {"cluster": {**settings, **(cluster or {})}, **(tables or {})}
         super().__init__(whole, name=name, **node)
 

@@ -206,8 +206,8 @@ class ManagedCase(unittest.TestCase):
     @classmethod
     def start_cluster(cls, tables, count, **sharding):
         cls.journal = cls.enterClassContext(tempfile.TemporaryDirectory(prefix="shoal-journal-"))
-        tables = {**tables, "sharding": {**SHARDING, "plan_interval_ms": 100, **sharding}}
-        tables["journal"] = {"directory": cls.journal, "lease_ms": 200, "state_store": "memory"}
+        tables = {**tables, "sharding": {**SHARDING, "plan_interval": "100ms", **sharding}}
+        tables["journal"] = {"directory": cls.journal, "lease": "200ms", "state_store": "memory"}
         names = [f"host-{number}" for number in (1, 2, 3)]
         settings = {**CLUSTER, "roles": ["planner"]}
         cluster = Cluster(names, seeds=3, cluster=settings, tables=tables, accept_modules=True, **NODE)

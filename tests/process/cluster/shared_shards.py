@@ -13,10 +13,10 @@ from cluster_hosts import PATIENT, SECONDS
 from waiting import wait_until  # cluster_hosts has put it on the path
 
 # No member is downed unless the test says so, and no seed that starts again begins a second cluster.
-CLUSTER = {**PATIENT, "seed_timeout_ms": 600_000, "members_min": 3}
+CLUSTER = {**PATIENT, "seed_timeout": "10m", "members_min": 3}
 # A host that is slow to close its shards is waited for.
-SHARDING = {"quiet_ms": 200, "handover_timeout_ms": 120_000}
-NODE = {"lanes": 2, "shutdown_grace_ms": 120_000}
+SHARDING = {"quiet_period": "200ms", "handover_timeout": "2m"}
+NODE = {"lanes": 2, "shutdown_grace": "2m"}
 ROUNDS = 30 if os.environ.get("SHOAL_TEST_LONG") == "1" else 5
 
 

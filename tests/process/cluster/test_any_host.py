@@ -31,7 +31,7 @@ class AnyHost(unittest.TestCase):
         ports = free_ports(3)
         tables = {
             "journal": {"directory": journal, "state_store": "memory"},
-            "sharding": {"quiet_ms": 100},
+            "sharding": {"quiet_period": "100ms"},
             **application(role="home"),
         }
         cluster = {**PATIENT, "downing": "keep-majority"}  # under which a minority refuses asks at once

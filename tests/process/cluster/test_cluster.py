@@ -19,7 +19,11 @@ from waiting import wait_until
 
 TROUBLE_MODULE = os.environ["SHOAL_TROUBLE_MODULE"]
 NAMES = ("a", "b", "c")
-TROUBLE = {"modules": [{"path": TROUBLE_MODULE}], "types.trouble": {"shards": 3}, "sharding": {"quiet_ms": 0}}
+TROUBLE = {
+    "modules": [{"path": TROUBLE_MODULE}],
+    "types.trouble": {"shards": 3},
+    "sharding": {"quiet_period": "0s"},
+}
 
 
 class ClusterTest(unittest.TestCase):
@@ -113,7 +117,7 @@ class Forming(ClusterTest):
 
     def test_who_is_not_let_in_in_time_ends(self):
         seed, late = free_ports(2)
-        host = self.member("late", late, [f"127.0.0.1:{seed}"], {"join_timeout_ms": 1000}).start()
+        host = self.member("late", late, [f"127.0.0.1:{seed}"], {"join_timeout": "1s"}).start()
         self.assertEqual(1, host.wait_end())
         host.says("no seed node admitted this node: check that one of cluster.seeds is running")
 
@@ -160,7 +164,7 @@ class Forming(ClusterTest):
             self.assertEqual(1, host.wait_end())
         host.says(host.address)
         hosts = [
-            self.member(name, 0, ["127.0.0.1:25520"], {"bind": "", "seed_timeout_ms": 300}) for name in "ab"
+            self.member(name, 0, ["127.0.0.1:25520"], {"bind": "", "seed_timeout": "300ms"}) for name in "ab"
         ]
         hosts[0].start().wait_members({"a": "Up"})
         hosts[1].start().wait_members({"a": "Up", "b": "Up"})
@@ -229,7 +233,7 @@ class Going(ClusterTest):
         self.assert_has_left(b)
 
     def test_shards_close_before_their_host_leaves(self):
-        cluster = self.cluster(tables=TROUBLE, shutdown_grace_ms=240_000)
+        cluster = self.cluster(tables=TROUBLE, shutdown_grace="4m")
         a, b, c = cluster.start().wait_up().hosts
         for host in (b, c):
             os.mkfifo(host.folder / "fifo")
@@ -416,7 +420,7 @@ class Looking(ClusterTest):
         cluster = self.cluster()
         a, b, c = cluster.start([cluster.hosts[0], cluster.hosts[1]]).hosts
         cluster.wait_up([a, b])
-        words = [SHOAL, "cluster", "events", "-f", "0.1", "--format", "json"]
+        words = [SHOAL, "cluster", "events", "-f", "100ms", "--format", "json"]
         words += ["--management", f"127.0.0.1:{a.port}"]
         stream = http.client.HTTPConnection("127.0.0.1", a.port, timeout=30)
         self.addCleanup(stream.close)

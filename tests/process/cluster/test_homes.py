@@ -29,8 +29,8 @@ class Homes(unittest.TestCase):
         removes one."""
         whole = {
             "modules": [{"path": DURABLE_MODULE}],
-            "journal": {"directory": str(self.journal), "lease_ms": 100, "state_store": "memory"},
-            "sharding": {"quiet_ms": 0},
+            "journal": {"directory": str(self.journal), "lease": "100ms", "state_store": "memory"},
+            "sharding": {"quiet_period": "0s"},
             "types.account": {"durability": "events", "shards": 6},
             "types.register": {"shards": 6},
             **(tables or {}),
@@ -38,7 +38,7 @@ class Homes(unittest.TestCase):
         whole = {header: table for header, table in whole.items() if table is not None}
         cluster = {**PATIENT, "roles": list(roles), "members_min": members_min, "downing": downing}
         seeds = [f"127.0.0.1:{self.ports[0]}"]
-        node = {"shutdown_grace_ms": 120_000, **node}
+        node = {"shutdown_grace": "2m", **node}
         host = Member(name, self.ports["abc".index(name)], seeds, cluster, whole, **node)
         self.addCleanup(host.close)
         host.enter = lambda: signal.signal(signal.SIGXFSZ, signal.SIG_IGN)  # a write fails instead
@@ -66,7 +66,7 @@ class Homes(unittest.TestCase):
         self.assertNotIn("did not confirm the leave in time", host.log(1000))
 
     def test_the_first_placement_has_all_who_have_waited_for_it(self):
-        no_moves = {"sharding": {"quiet_ms": 600_000}}
+        no_moves = {"sharding": {"quiet_period": "10m"}}
         waiting = [self.member(name, tables=no_moves, members_min=3) for name in "ab"]
         for host in waiting:
             host.wait(lambda host=host: len(host.members()) == 2, "two have joined")
@@ -118,7 +118,7 @@ class Homes(unittest.TestCase):
         tables = {
             "modules": [{"path": TROUBLE_MODULE}],
             "types.trouble": {"shards": 1},
-            "sharding": {"handover_timeout_ms": 600_000},
+            "sharding": {"handover_timeout": "10m"},
         }
         a = self.member("a", tables=tables)
         a.wait_shards("trouble", {"a": 1})
@@ -214,7 +214,7 @@ class Homes(unittest.TestCase):
         tables = {"modules": [{"path": TROUBLE_MODULE}], "types.trouble": {"shards": 2}}
         a = self.member("a", tables=tables)
         a.wait_shards("trouble", {"a": 2})
-        b = self.member("b", tables=tables, shutdown_grace_ms=6_000)
+        b = self.member("b", tables=tables, shutdown_grace="6s")
         b.wait_shards("trouble", {"a": 1, "b": 1})
         a.pause()
         self.assertEqual(0, b.stop(), b.log())
@@ -222,7 +222,7 @@ class Homes(unittest.TestCase):
 
     def test_a_host_whose_shard_does_not_close_ends_by_force_and_has_not_left(self):
         tables = {"modules": [{"path": TROUBLE_MODULE}], "types.trouble": {"shards": 1}}
-        a = self.member("a", tables=tables, shutdown_grace_ms=1_000)
+        a = self.member("a", tables=tables, shutdown_grace="1s")
         a.wait_shards("trouble", {"a": 1})
         os.mkfifo(a.folder / "fifo")
         self.assertEqual(0, a.shoal("ask", "trouble", "x", "block_at_stop", f'"{a.folder / "fifo"}"')[0])

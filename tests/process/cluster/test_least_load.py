@@ -19,11 +19,11 @@ class LeastLoad(unittest.TestCase):
     def test_a_busy_shard_moves_to_the_idle_host(self):
         tables = {
             "modules": [{"path": OVERLOAD_MODULE}, {"path": LEAST_LOAD_MODULE}],
-            "sharding": {**SHARDING, "plan_interval_ms": 100, "plan_timeout_ms": 60_000, "cooldown_ms": 0},
+            "sharding": {**SHARDING, "plan_interval": "100ms", "plan_timeout": "1m", "cooldown": "0s"},
             "types.slow": {"shards": SHARDS, "strategy": "least-load", "config": {"work_us": 10_000}},
         }
         two = {**CLUSTER, "members_min": 2}
-        cluster = Cluster("ab", cluster=two, tables=tables, shutdown_grace_ms=120_000)
+        cluster = Cluster("ab", cluster=two, tables=tables, shutdown_grace="2m")
         self.enterContext(contextlib.closing(cluster))
         shards = ManagedShards(cluster, SHARDS + DRIVER_SHARDS).start()
         shards.wait_policy("slow", strategy="least-load")

@@ -23,7 +23,7 @@ class Reopens(ManagedCase):
             "modules": modules("durable"),
             "types.account": {"durability": "events", "shards": SHARDS, "standbys": 1},
         }
-        cls.start_cluster(tables, SHARDS + DEFAULT_SHARDS, handover_timeout_ms=60_000)
+        cls.start_cluster(tables, SHARDS + DEFAULT_SHARDS, handover_timeout="1m")
 
     def ask(self, host, kind, name, message, body=None):
         code, reply = host.ask(kind, name, message, body)

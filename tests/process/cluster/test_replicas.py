@@ -96,7 +96,7 @@ class Alone(ReplicasCase):
 
     def test_an_entity_that_makes_the_worker_fail_does_not_hide_the_others(self):
         tables = tables_with()
-        tables["types.watcher"].update(local=False, durability="state", backoff_max_ms=200)
+        tables["types.watcher"].update(local=False, durability="state", backoff_max="200ms")
         host = self.enterContext(Host(tables, 2)).start_ready()
         entities = {f"m{number}": number for number in range(20)}
         for entity, value in {"poison": 0, **entities}.items():
@@ -120,10 +120,10 @@ class Alone(ReplicasCase):
         host.wait(lambda: host.ask("reader", "r", "read", read)[0] == 200, "the replica has the color")
 
     def test_refused_turns_leave_the_replica_as_it_was(self):
-        host = self.start(replica_mib=1, shards=4)
+        host = self.start(replica_size_max="1MiB", shards=4)
         self.append(host, "a", 1)
         self.assert_fails(host, "model", "append", {"value": 2, "padding_bytes": 600_000}, "512 KiB")
-        self.assert_fails(host, "model", "append", {"value": 3, "padding_bytes": 300_000}, "replica_mib")
+        self.assert_fails(host, "model", "append", {"value": 3, "padding_bytes": 300_000}, "replica_size_max")
         self.assert_fails(host, "model", "append", {"value": 4, "fails": True})
         self.append(host, "a", 5)
         self.wait_read(host, "a", [1, 5])
@@ -133,7 +133,7 @@ class Alone(ReplicasCase):
 
     def test_the_module_is_unloaded_although_its_objects_were_cached(self):
         folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="shoal-replicas-")))
-        host = self.enterContext(Host(tables_with(), 2, accept_modules=True, module_trial_ms=0)).start_ready()
+        host = self.enterContext(Host(tables_with(), 2, accept_modules=True, module_trial="0s")).start_ready()
         self.append(host, "a", 1)
         for version in range(1, 4):
             self.wait_read(host, "a", [1])
@@ -151,8 +151,8 @@ class InACluster(ReplicasCase):
         tables = tables_with(**model)
         tables["types.loader"] = {"durability": "state", "shards": 1}
         tables["journal"] = {"directory": self.enterContext(tempfile.TemporaryDirectory(prefix="shoal-log-"))}
-        tables["sharding"] = {"quiet_ms": 0, "cooldown_ms": 0, "plan_interval_ms": 100}
-        cluster = Cluster("abc", cluster={"downing_stable_after_ms": 5_000}, tables=tables)
+        tables["sharding"] = {"quiet_period": "0s", "cooldown": "0s", "plan_interval": "100ms"}
+        cluster = Cluster("abc", cluster={"downing_stable_after": "5s"}, tables=tables)
         self.addCleanup(cluster.close)
         return cluster
 

@@ -44,7 +44,7 @@ class JournalTest(unittest.TestCase):
     def member(self, name, cluster=None, tables=None, version=2):
         """The member `a` is the seed."""
         port = self.seed if name == "a" else free_ports(1)[0]
-        tables = {"sharding": {"quiet_ms": 0}, **(tables or self.tables())}
+        tables = {"sharding": {"quiet_period": "0s"}, **(tables or self.tables())}
         cluster = {**PATIENT, **(cluster or {})}
         return self.install(Member(name, port, [f"127.0.0.1:{self.seed}"], cluster, tables), version)
 

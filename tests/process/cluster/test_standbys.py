@@ -22,8 +22,8 @@ class Standbys(ManagedCase):
         each = {"shards": SHARDS, "standbys": 1, "active_entities_max": 8}
         tables = {
             "modules": [{"path": shoal_host.DURABLE_MODULE}, {"path": os.environ["SHOAL_TABLE_MODULE"]}],
-            "sharding": {**SHARDING, "plan_interval_ms": 100, "cooldown_ms": 100},
-            "journal": {"directory": journal, "lease_ms": 200, "checkpoint_mib": 1},
+            "sharding": {**SHARDING, "plan_interval": "100ms", "cooldown": "100ms"},
+            "journal": {"directory": journal, "lease": "200ms", "checkpoint_size": "1MiB"},
             **{f"types.{name}": {"durability": kind, **each} for name, kind in COUNTERS.items()},
             "types.row": {"durability": "state", **each},
             "types.loader": {"durability": "state", "shards": 1},

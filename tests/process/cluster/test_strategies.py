@@ -28,7 +28,7 @@ class Strategies(ManagedCase):
             "types.account": {"durability": "events", "shards": SHARDS},
             "types.register": {"durability": "state", "shards": 3},
         }
-        cls.start_cluster(tables, 2 * SHARDS + 3, cooldown_ms=0, plan_timeout_ms=60_000)
+        cls.start_cluster(tables, 2 * SHARDS + 3, cooldown="0s", plan_timeout="1m")
 
     def plan(self, words):
         return json.loads(self.shards.shoal(f"strategy plan {words} --format json"))

@@ -26,7 +26,7 @@ class Topics(unittest.TestCase):
         tables = {
             "modules": MODULES,
             "journal": {"directory": cls.enterClassContext(tempfile.TemporaryDirectory())},
-            "sharding": {"quiet_ms": 0},
+            "sharding": {"quiet_period": "0s"},
             "types.topic": durable,
             "types.register": durable,
         }

@@ -77,7 +77,7 @@ class Alone(TickerCase):
         self.assertGreater(self.state_of(host.start_ready(SECONDS), "ticker-events", "1")["count"], 2)
 
     def test_the_status_names_a_failing_worker(self):
-        failing = {"workers": 1, "backoff_min_ms": 1, "config": {"failure": "no database"}}
+        failing = {"workers": 1, "backoff_min": "1ms", "config": {"failure": "no database"}}
         host = self.start({"ticker": failing, "ticker-blocking": failing})
         for name in ("ticker", "ticker-blocking"):
             words = (f"type {name}: worker 0 has failed", "times in a row (no database)")
@@ -120,8 +120,8 @@ class InACluster(TickerCase):
         port = free_ports(1)[0]
         self.seeds.append(f"127.0.0.1:{port}")
         tables = self.tables(types or {**SINGLETONS, **AGENT})
-        tables["sharding"] = {"quiet_ms": 0, "handover_timeout_ms": 120_000}
-        node = {"shutdown_grace_ms": 120_000, "accept_modules": True}
+        tables["sharding"] = {"quiet_period": "0s", "handover_timeout": "2m"}
+        node = {"shutdown_grace": "2m", "accept_modules": True}
         return self.enterContext(Member(name, port, list(self.seeds), {**PATIENT, **cluster}, tables, **node))
 
     def start(self, names):

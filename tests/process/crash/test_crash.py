@@ -72,8 +72,8 @@ class Crash(unittest.TestCase):
 
     def make_fragile(self, tables=None, **settings):
         kind = {"durability": "events", "shards": 1, **settings}
-        own = {"modules": [{"path": FRAGILE_MODULE}], "journal": {"lease_ms": 100}, "types.fragile": kind}
-        return self.make_host(own | (tables or {}), turn_timeout_ms=2_000)
+        own = {"modules": [{"path": FRAGILE_MODULE}], "journal": {"lease": "100ms"}, "types.fragile": kind}
+        return self.make_host(own | (tables or {}), turn_timeout="2s")
 
     def add(self, host, entity, then="nothing", path="none"):
         return host.ask("fragile", entity, "add", {"then": then, "path": str(path)})
@@ -154,7 +154,7 @@ class Crash(unittest.TestCase):
         folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="shoal-journal-")))
         tables = {
             "modules": [{"path": FRAGILE_MODULE}],
-            "journal": {"lease_ms": 100, "directory": str(folder / "journal")},
+            "journal": {"lease": "100ms", "directory": str(folder / "journal")},
             "types.fragile": {"durability": "events", "shards": 1, "standbys": 1},
         }
         cluster = Cluster("abc", tables=tables)

@@ -31,7 +31,7 @@ class Abandoned(unittest.TestCase):
         self.renamed = renamed_module(self.files)
 
     def journal_tables(self):
-        return {"journal": {"directory": str(self.files / "journal"), "lease_ms": 100}}
+        return {"journal": {"directory": str(self.files / "journal"), "lease": "100ms"}}
 
     def tables(self, module, **types):
         named = {f"types.{name}": settings for name, settings in types.items()}

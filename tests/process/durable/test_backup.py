@@ -99,7 +99,7 @@ class OfCluster(BackupCase):
 class OfHost(BackupCase):
     def make_host(self, shards=2):
         row = {"durability": "state", "shards": shards, "active_entities_max": 2}
-        tables = {"modules": [{"path": MODULE}], "journal": {"lease_ms": 100}, "types.row": row}
+        tables = {"modules": [{"path": MODULE}], "journal": {"lease": "100ms"}, "types.row": row}
         return self.enterContext(shoal_host.Host(tables))
 
     def put_all(self, host, text):

@@ -28,7 +28,7 @@ class Durable(unittest.TestCase):
     def start_host(self, lanes=2, enter=None, **types):
         tables = {
             "modules": [{"path": MODULE}],
-            "journal": {"lease_ms": 100},
+            "journal": {"lease": "100ms"},
             **{f"types.{name}": {"durability": kind, "shards": 8, **types} for name, kind in TYPES.items()},
         }
         host = Host(tables, lanes=lanes)

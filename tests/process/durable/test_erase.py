@@ -28,7 +28,7 @@ class Erase(unittest.TestCase):
     def start_host(self, row=None, **more):
         tables = {
             "modules": [{"path": MODULE}],
-            "journal": {"lease_ms": 100, "checkpoint_mib": 1, "state_store_cache_mib": 8},
+            "journal": {"lease": "100ms", "checkpoint_size": "1MiB", "state_store_cache_size": "8MiB"},
             "types.row": {"durability": "state", **(row or {})},
             "types.loader": {"durability": "state", "shards": 1},
             **more,

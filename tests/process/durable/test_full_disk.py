@@ -65,7 +65,7 @@ class Journal(FullDisk):
     def setUp(self):
         super().setUp()
         tables = {
-            "journal": {"lease_ms": 100, "directory": str(self.disk / "journal")},
+            "journal": {"lease": "100ms", "directory": str(self.disk / "journal")},
             "types.register": {"durability": "state", "shards": 8},
         }
         self.ended = threading.Event()
@@ -182,9 +182,11 @@ class StateStore(FullDisk):
             self.assertEqual(expected, self.ask(number, "look"), f"e{number}")
 
     def test_entities_go_on_without_it(self):
-        store = {"state_store_directory": str(self.disk / "store"), "state_store_cache_mib": 8}
+        store = {"state_store_directory": str(self.disk / "store"), "state_store_cache_size": "8MiB"}
         policy = {"durability": "state", "shards": 8, "active_entities_max": 16}
-        host = self.make_host({"journal": {"lease_ms": 100, **store}, "types.register": policy}).start_ready()
+        host = self.make_host(
+            {"journal": {"lease": "100ms", **store}, "types.register": policy}
+        ).start_ready()
         changes = [self.ask(number, "fill", bytes=50_000) for number in range(100)]
         self.fill_until_named(changes)
         host.says("No space left on device")
@@ -209,7 +211,7 @@ class Standby(FullDisk):
 
     def setUp(self):
         super().setUp()
-        journal = {"lease_ms": 100, "directory": self.enterContext(tempfile.TemporaryDirectory())}
+        journal = {"lease": "100ms", "directory": self.enterContext(tempfile.TemporaryDirectory())}
         ports = free_ports(2)
 
         def member(name, port, roles, **store):

@@ -53,7 +53,7 @@ class Owners(unittest.TestCase):
     def start_host(self):
         tables = {
             "modules": [{"path": MODULE}],
-            "journal": {"lease_ms": 500, "directory": self.journal.name},
+            "journal": {"lease": "500ms", "directory": self.journal.name},
             **{f"types.{name}": {"durability": kind, "shards": 8} for name, kind in TYPES.items()},
         }
         host = Host(tables, lanes=2)

@@ -21,7 +21,7 @@ class Remembered(unittest.TestCase):
         settings = {"shards": 4, "remember_entities": True, **more}
         tables = {
             "modules": [{"path": MODULE}],
-            "journal": {"lease_ms": 100},
+            "journal": {"lease": "100ms"},
             **{f"types.{name}": {"durability": kind, **settings} for name, kind in TYPES.items()},
         }
         host = Host(tables, lanes=2)

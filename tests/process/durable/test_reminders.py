@@ -22,7 +22,7 @@ class Reminders(unittest.TestCase):
     def start_host(self, **node):
         tables = {
             "modules": [{"path": MODULE}],
-            "journal": {"lease_ms": 100},
+            "journal": {"lease": "100ms"},
             **{f"types.{name}": {"durability": kind, "shards": 4} for name, kind in TYPES.items()},
         }
         host = Host(tables, lanes=2, **node)
@@ -79,7 +79,7 @@ class Reminders(unittest.TestCase):
         self.wait_for(host, "a", sum=16, changes=4)
 
     def test_input_waits_while_the_memory_for_reminders_is_full(self):
-        host = self.start_host(memory_limit_bytes=160 * 1024 * 1024, row_memory_percent=1)
+        host = self.start_host(memory_limit="160MiB", row_memory_percent=1)
         large = {"name": "r", "in_ms": 3_600_000, "by": 1, "count": 5, "bytes": 60_000}
         for entity in "abcdef":
             self.assertEqual(200, host.ask("pad", entity, "remind", large)[0])

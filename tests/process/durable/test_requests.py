@@ -15,7 +15,7 @@ class Requests(unittest.TestCase):
     def setUp(self):
         tables = {
             "modules": [{"path": DURABLE_MODULE}, {"path": SCRIPT_MODULE}],
-            "journal": {"lease_ms": 100},
+            "journal": {"lease": "100ms"},
             "types.account": {"durability": "events", "shards": 2},
         }
         self.host = self.enterContext(Host(tables, lanes=2)).start_ready()

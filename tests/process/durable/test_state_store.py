@@ -26,7 +26,7 @@ class StateStore(unittest.TestCase):
     def make_host(self, **journal):
         tables = {
             "modules": [{"path": MODULE}],
-            "journal": {"lease_ms": 100, **journal},
+            "journal": {"lease": "100ms", **journal},
             **{
                 f"types.{name}": {"durability": kind, "shards": 8, "active_entities_max": ACTIVE_MAX}
                 for name, kind in TYPES.items()

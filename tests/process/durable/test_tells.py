@@ -67,7 +67,7 @@ class Tells(unittest.TestCase):
     def start_host(self):
         tables = {
             "modules": [{"path": MODULE}],
-            "journal": {"lease_ms": 100},
+            "journal": {"lease": "100ms"},
             **{f"types.{name}": {"durability": kind, "shards": 8} for name, kind in TYPES.items()},
         }
         host = Host(tables, lanes=2)

@@ -25,7 +25,7 @@ SHARDS = 3
 def tables(**journal):
     return {
         "modules": [{"path": MODULES[1]}],
-        "journal": {"lease_ms": 200, "checkpoint_mib": 1, **journal},
+        "journal": {"lease": "200ms", "checkpoint_size": "1MiB", **journal},
         **{f"types.{name}": {"shards": SHARDS, **own} for name, own in TYPES.items()},
     }
 

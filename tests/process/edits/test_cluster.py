@@ -19,7 +19,7 @@ COUNT = 12_000
 class Edits(unittest.TestCase):
     def test_imports_through_failovers(self):
         directory = self.enterContext(tempfile.TemporaryDirectory(prefix="shoal-journal-"))
-        sharding = {**SHARDING, "plan_interval_ms": 100, "cooldown_ms": 100}
+        sharding = {**SHARDING, "plan_interval": "100ms", "cooldown": "100ms"}
         settings = {**purses.tables(directory=directory), "sharding": sharding}
         settings["types.evented"]["standbys"] = 1
         cluster = Cluster("abc", seeds=3, cluster=CLUSTER, tables=settings, **NODE)

@@ -111,7 +111,7 @@ class Failures(unittest.TestCase):
         self.assertEqual(0, host.stop())
 
     def test_a_turn_that_does_not_end_is_named_and_the_host_stays_alive(self):
-        host = self.start_host(turn_warning_ms=300)
+        host = self.start_host(turn_warning="300ms")
         fifo = host.folder / "fifo"
         os.mkfifo(fifo)
         self.assertIsNone(host.status()["lanes"][0]["stuck"])
@@ -144,7 +144,7 @@ class Failures(unittest.TestCase):
         self.assertEqual(0, host.stop())
 
     def test_why_explains_an_entity_behind_a_lane_that_hangs(self):
-        host = self.start_host(turn_warning_ms=300, policy={"on_failure": "park"})
+        host = self.start_host(turn_warning="300ms", policy={"on_failure": "park"})
         code, out, _ = host.shoal("why", "trouble", "c")
         self.assertEqual((0, "nothing is wrong with trouble c"), (code, out.splitlines()[0]))
         self.assertEqual(1, host.shoal("ask", "trouble", "c", "fail", '"told so"')[0])
@@ -166,7 +166,7 @@ class Failures(unittest.TestCase):
         self.assertIn("error [turn_stuck] lane 0 has been running", host.shoal("why", issue["about"])[1])
 
     def test_entities_that_do_not_stop_in_time_are_stopped_counted_and_named(self):
-        policy = {"stop_message": "linger", "stop_timeout_ms": 50, "shards": 1}
+        policy = {"stop_message": "linger", "stop_timeout": "50ms", "shards": 1}
         host = self.start_host(policy=policy)
         count, counter = 12, 'shoal_type_stop_timeouts_total{type="trouble"}'
         self.assertEqual(0, self.metric(host, counter))
@@ -178,7 +178,7 @@ class Failures(unittest.TestCase):
         self.assertEqual(count, host.status()["types"][0]["stop_timeouts_total"])
         named = "type trouble, entity a 0, module trouble 1.2.3: the entity has not stopped within 50 ms"
         host.says(named)
-        host.says("or raise types.trouble.stop_timeout_ms")
+        host.says("or raise types.trouble.stop_timeout")
 
         def told():
             more = re.findall(r"lane 0: (\d+) more entities did not stop in time", host.log())
@@ -198,7 +198,7 @@ class Failures(unittest.TestCase):
             out.splitlines()[0],
             r"^\d{4}-.*Z ask trouble/a%20b fail, 7 bytes: turn_failed: told so$",
         )
-        words = [SHOAL, "dead-letters", "recent", "-f", "0.1", "--format", "json"]
+        words = [SHOAL, "dead-letters", "recent", "-f", "100ms", "--format", "json"]
         words += ["--management", f"127.0.0.1:{host.port}"]
         with subprocess.Popen(words, stdout=subprocess.PIPE, text=True) as follower:
             try:
@@ -217,7 +217,7 @@ class Failures(unittest.TestCase):
         self.assertEqual(0, host.stop())
 
     def test_an_on_stop_that_does_not_end_is_named_as_that_and_what_comes_waits_for_it(self):
-        host = self.start_host(turn_warning_ms=300, progress_warning_ms=600, turn_timeout_ms=0)
+        host = self.start_host(turn_warning="300ms", progress_warning="600ms", turn_timeout="0s")
         fifo = host.folder / "fifo"
         os.mkfifo(fifo)
         body = json.dumps(str(fifo))
@@ -242,10 +242,10 @@ class Failures(unittest.TestCase):
         os.mkfifo(fifos / "module")
         os.mkfifo(fifos / "entity")
         whole = {"fifo_at_end": str(fifos / "module")}
-        host = self.start_host(config=whole, shutdown_grace_ms=GRACE_MS)
+        host = self.start_host(config=whole, shutdown_grace=f"{GRACE_MS}ms")
         self.assertEqual(1, host.stop())
         host.says("forced shutdown: a loaded module did not stop")
-        host = self.start_host(shutdown_grace_ms=GRACE_MS)
+        host = self.start_host(shutdown_grace=f"{GRACE_MS}ms")
         body = json.dumps(str(fifos / "entity"))
         self.assertEqual(0, host.shoal("ask", "trouble", "a", "block_at_stop", body)[0])
         self.assertEqual(1, host.stop())
@@ -254,7 +254,7 @@ class Failures(unittest.TestCase):
         host.says(f"forced shutdown (the grace period has expired) while {waiting}")
 
     def test_why_names_what_a_stop_is_waiting_for(self):
-        host = self.start_host(turn_warning_ms=300, shutdown_grace_ms=120_000)
+        host = self.start_host(turn_warning="300ms", shutdown_grace="2m")
         fifo = host.folder / "fifo"
         os.mkfifo(fifo)
         self.assertEqual(0, host.shoal("ask", "trouble", "a", "block_at_stop", json.dumps(str(fifo)))[0])
@@ -269,7 +269,7 @@ class Failures(unittest.TestCase):
         fifo = folder / "fifo"
         os.mkfifo(fifo)
         tables = {"modules": [{"path": MODULE, "config": {"fifo_at_begin": str(fifo)}}]}
-        host = Host(tables, shutdown_grace_ms=GRACE_MS)
+        host = Host(tables, shutdown_grace=f"{GRACE_MS}ms")
         self.addCleanup(host.close)
         host.start()
         # This fails until the module has its end, and keeps it there.

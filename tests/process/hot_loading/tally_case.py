@@ -41,7 +41,7 @@ class TallyCase(unittest.TestCase):
         """`version` None: no module is configured."""
         return {
             "modules": [{"path": self.file(version), "config": settings or {}}] if version else [],
-            "journal": {"lease_ms": 100},
+            "journal": {"lease": "100ms"},
             "types.tally": {"durability": durability, "shards": 6},
         }
 

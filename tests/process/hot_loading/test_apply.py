@@ -25,7 +25,7 @@ class Apply(TallyCase):
         return {"modules": [module], "types.tally": {"durability": "state", "shards": 2, **of_type}}
 
     def start_empty(self, **node):
-        return self.start(tables={"journal": {"lease_ms": 100}}, **node)
+        return self.start(tables={"journal": {"lease": "100ms"}}, **node)
 
     def deploy(self, **node):
         """Returns a host that runs revision 1, and whose entities have the count 1."""

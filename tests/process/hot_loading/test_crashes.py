@@ -82,14 +82,14 @@ class Crashes(CrashCase):
         self.assert_all(host, 2, "1")
 
     def test_a_loop_in_a_switch(self):
-        host = self.start_with_state(turn_timeout_ms=TIMEOUT_MS)
+        host = self.start_with_state(turn_timeout=f"{TIMEOUT_MS}ms")
         self.assertEqual(1, host.shoal("module", "load", self.file("2 cents loop-migrate"))[0])
         self.restart_after_crash(host)
         self.assert_rolled_back(host)
-        self.assertIn("by exceeding node.turn_timeout_ms", host.shoal("why")[1])
+        self.assertIn("by exceeding node.turn_timeout", host.shoal("why")[1])
 
     def test_a_hung_lane_blocks_no_load(self):
-        host = self.start("1 hang-add", turn_warning_ms=100)
+        host = self.start("1 hang-add", turn_warning="100ms")
         host.shoal("tell", "tally", "hangs", "add", '{"by": 1}')
         host.wait(lambda: "entity hangs" in host.get("/readyz")[1], "the turn hangs")
         self.post_load(host, 202, "2", "switching")
@@ -103,7 +103,7 @@ class Crashes(CrashCase):
         self.assert_rolled_back(host)
 
     def test_after_the_trial(self):
-        host = self.start_with_state(module_trial_ms=0)
+        host = self.start_with_state(module_trial="0s")
         self.load(host, "2")
         self.crash(host, "2")
         self.assert_runs(self.show(host), "steady", "2")
@@ -148,8 +148,8 @@ class ClusterCase(CrashCase):
         super().setUp()
         tables = self.tables("1")
         tables["journal"]["directory"] = str(self.files / "journal")
-        tables["sharding"] = {"quiet_ms": 0, "cooldown_ms": 0, "plan_interval_ms": 100}
-        node = {"accept_modules": True, "turn_timeout_ms": TIMEOUT_MS}
+        tables["sharding"] = {"quiet_period": "0s", "cooldown": "0s", "plan_interval": "100ms"}
+        node = {"accept_modules": True, "turn_timeout": f"{TIMEOUT_MS}ms"}
         cluster = Cluster("abc", cluster=PATIENT, tables=tables, **node)
         self.addCleanup(cluster.close)
         self.hosts = cluster.hosts

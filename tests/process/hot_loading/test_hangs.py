@@ -1,5 +1,5 @@
 """Goal: a version that exits or hangs in a cluster is rolled back, and aborts no member twice. Method: three
-real members, with a short node.turn_timeout_ms."""
+real members, with a short node.turn_timeout."""
 
 import contextlib
 import itertools

@@ -20,8 +20,8 @@ class ClusterCase(TallyCase):
         tables = self.application(version)
         tables["application"] = {"version": 1 if version else 0}
         tables["values"] = {"refuse": "nothing"}
-        tables["journal"] = {"lease_ms": 100, "directory": str(self.files / "journal")}
-        tables["sharding"] = {"quiet_ms": 0, "cooldown_ms": 0, "plan_interval_ms": 100}
+        tables["journal"] = {"lease": "100ms", "directory": str(self.files / "journal")}
+        tables["sharding"] = {"quiet_period": "0s", "cooldown": "0s", "plan_interval": "100ms"}
         self.cluster = Cluster("abc", cluster=PATIENT, tables=tables, **(node or {"accept_modules": True}))
         self.addCleanup(self.cluster.close)
         return self.cluster.hosts

@@ -21,7 +21,7 @@ def set_load_timeout(host, ms):
     """Takes effect at the next start, so that the loads before it have the default limit."""
     file = host.folder / "shoal.toml"
     text = file.read_text(encoding="utf-8")
-    file.write_text(text.replace("[node]", f"[node]\nmodule_load_timeout_ms = {ms}"), encoding="utf-8")
+    file.write_text(text.replace("[node]", f"[node]\nmodule_load_timeout = '{ms}ms'"), encoding="utf-8")
 
 
 class ScoringCase(TallyCase):
@@ -31,7 +31,7 @@ class ScoringCase(TallyCase):
     def application(self, label, needs, **more):
         settings = {"label": label, "needs": needs, **more}
         loader = {"local": True, "workers": 1, "reads": ["model"], "change_message": "changed"}
-        loader.update(backoff_min_ms=20, backoff_max_ms=50)
+        loader.update(backoff_min="20ms", backoff_max="50ms")
         return {
             "modules": [{"path": str(TEST_MODULES / "scoring.so"), "config": settings}],
             "types.model": {"durability": "state", "replicated": True, "shards": 1},
@@ -40,7 +40,7 @@ class ScoringCase(TallyCase):
         }
 
     def start_host(self, needs=1, **node):
-        tables = {**self.application("old", needs), "journal": {"lease_ms": 100}}
+        tables = {**self.application("old", needs), "journal": {"lease": "100ms"}}
         host = self.enterContext(Host(tables, 2, accept_modules=True, **node))
         host.enter = without_core_dumps
         return host.start()
@@ -127,10 +127,10 @@ class Standalone(ScoringCase):
         self.assertEqual(0, host.stop())
 
     def test_a_generation_that_never_gets_ready_is_abandoned(self):
-        host = self.start_host(module_load_timeout_ms=2000)
+        host = self.start_host(module_load_timeout="2s")
         self.set_model(host, 1)
         # On a busy machine, any load may exceed the limit.
-        reason = "within 2 s (node.module_load_timeout_ms): model 1 is too old"
+        reason = "within 2 s (node.module_load_timeout): model 1 is too old"
         host.wait(lambda: reason in self.try_apply(host, "new", 9, retries=True)[1], "it is abandoned")
         host.says("generation 2 of module scoring", "unloaded")
         self.set_model(host, 2)
@@ -159,7 +159,7 @@ class Replacements(ScoringCase):
         self.wait_scores(host, ("new", 1))
 
     def test_a_module_that_was_never_ready_is_replaced_at_the_second_attempt(self):
-        host = self.start_host(needs=9, module_load_timeout_ms=2000)
+        host = self.start_host(needs=9, module_load_timeout="2s")
         self.set_model(host, 1)
         self.assertEqual(1, self.try_apply(host, "worse", 10)[0])
         host.wait(lambda: self.try_apply(host, "fixed", 1)[0] == 0, "the fix is applied")
@@ -168,7 +168,7 @@ class Replacements(ScoringCase):
     @unittest.skipIf(os.environ["SHOAL_SANITIZER"], "a sanitizer handles a crash itself")
     def test_a_rollback_after_a_crash_waits_for_the_former_generation(self):
         tables = self.application("old", 2)
-        tables["journal"] = {"lease_ms": 100, "directory": str(self.files / "journal")}
+        tables["journal"] = {"lease": "100ms", "directory": str(self.files / "journal")}
         cluster = Cluster("abc", cluster=PATIENT, tables=tables, accept_modules=True)
         self.addCleanup(cluster.close)
         for host in cluster.hosts:

@@ -124,7 +124,7 @@ class Refusals(TallyCase):
     def test_a_shard_that_cannot_write_a_checkpoint_keeps_both_generations(self):
         first, second, third = (shutil.copy(TEST_MODULES / f"wallet_{n}.so", self.files) for n in "123")
         types = {"types.wallet": {"durability": "events", "shards": 1}, "types.purse": {"shards": 1}}
-        host = self.start(tables={"modules": [{"path": first}], "journal": {"lease_ms": 100}, **types})
+        host = self.start(tables={"modules": [{"path": first}], "journal": {"lease": "100ms"}, **types})
         self.ask(host, "a", "change", {"what": "spend", "by": 5}, "wallet")
         host.kill()
         self.edit_configuration(host, first, third)  # which cannot apply that event
@@ -138,7 +138,7 @@ class Refusals(TallyCase):
         self.assertEqual(-5, self.ask(host, "a", kind="wallet")["sum"])
 
     def test_an_init_that_hangs_blocks_no_load(self):
-        host = self.start(module_load_timeout_ms=2000)
+        host = self.start(module_load_timeout="2s")
         self.post_load(host, 422, "2 hang-init", "did not finish within 2 s")
 
         def load(version):  # on a busy machine, any load may exceed the limit
@@ -158,7 +158,7 @@ class Refusals(TallyCase):
 
     def test_an_init_that_hangs_at_the_start_is_replaced(self):
         tables = self.tables("1 hang-init pass-trial")
-        host = self.enterContext(Host(tables, accept_modules=True, module_load_timeout_ms=2000)).start()
+        host = self.enterContext(Host(tables, accept_modules=True, module_load_timeout="2s")).start()
         host.wait(lambda: "has not loaded within 2 s" in host.get("/readyz")[1], "the init is reported")
         host.wait(lambda: host.shoal("module", "load", self.file("2"))[0] == 0, "the next version is loaded")
         host.wait(lambda: host.get("/readyz")[0] == 200, "the host is ready")
@@ -167,7 +167,7 @@ class Refusals(TallyCase):
     if LONG:
 
         def test_a_higher_limit_admits_a_slow_init(self):
-            host = self.start(module_load_timeout_ms=300_000)
+            host = self.start(module_load_timeout="5m")
             code, _, err = host.shoal("module", "load", self.file("2 slow-init"), seconds=400)
             self.assertEqual(0, code, err)
             self.assert_all(host, 1, "2 slow-init")

@@ -78,7 +78,7 @@ class RehearsalCase(TallyCase):
 
     def tables(self, version, durability="state", settings=None):
         own = {"modules": [{"path": self.file(version)}], "types.aircraft": {"durability": durability}}
-        return {**aircraft(self.bootstrap), **own, "journal": {"lease_ms": 100}}
+        return {**aircraft(self.bootstrap), **own, "journal": {"lease": "100ms"}}
 
     def feed(self, flights):
         options = ["--topic=flights", "--key=tailnum", f"--bootstrap={self.bootstrap}", f"--limit={flights}"]
@@ -149,7 +149,7 @@ class Differences(RehearsalCase):
     def test_all_kinds_of_types_in_a_cluster_through_the_ingress(self):
         tables = self.tables("fleet")
         tables["journal"]["directory"] = str(self.files / "journal")
-        tables["sharding"] = {"quiet_ms": 0, "cooldown_ms": 0, "plan_interval_ms": 100}
+        tables["sharding"] = {"quiet_period": "0s", "cooldown": "0s", "plan_interval": "100ms"}
         tables["types.logbook"] = {"durability": "events", "reads": ["airport"], "passivate_after": "1s"}
         tables["types.airport"] = {"durability": "state", "replicated": True, "shards": 3}
         tables["types.archive"] = {"shards": 3}
@@ -161,7 +161,7 @@ class Differences(RehearsalCase):
         a, b, c = cluster.hosts
         credentials = self.enterContext(Credentials())
         monitor = credentials.add_token("dashboard", "monitor")
-        ingress = Ingress(credentials, drain_ms=0)
+        ingress = Ingress(credentials, drain_period="0s")
         self.edit_configuration(c, "[journal]", toml({"ingress": ingress.table}) + "[journal]")
         cluster.start().wait_up()
         for name in ("aircraft", "logbook", "airport", "stamper"):
@@ -255,7 +255,7 @@ class Limits(RehearsalCase):
         self.assertEqual(29, found["difference state.distance_miles"]["entities"])
 
     def test_memory_and_waiting_rehearsals_are_bounded_and_do_not_delay_a_shutdown(self):
-        host = self.start_fed(1, memory_limit_bytes=1 << 30)
+        host = self.start_fed(1, memory_limit="1GiB")
         self.assert_prints(host, self.file("hoard"), 1, "N14228", "half of the host's free memory")
         self.rehearse(host, "hang", "differs", "--turn-timeout=1s")
 
@@ -279,7 +279,7 @@ class Limits(RehearsalCase):
 
     def test_a_member_that_does_not_answer_is_named(self):
         tables = self.tables("original", "none")
-        without_downing = {"downing_stable_after_ms": 600_000}
+        without_downing = {"downing_stable_after": "10m"}
         cluster = Cluster("ab", cluster=without_downing, tables=tables, accept_modules=True)
         self.addCleanup(cluster.close)
         a, b = cluster.start().wait_up().hosts

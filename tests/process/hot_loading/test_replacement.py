@@ -38,7 +38,7 @@ class Replacement(TallyCase):
                 self.assertEqual(0, host.stop())
 
     def test_a_version_whose_turn_hangs_is_rolled_back(self):
-        host = self.start(turn_warning_ms=100)
+        host = self.start(turn_warning="100ms")
         self.assert_all(host, 1, "1")
         self.load(host, "2 hang-add")
         host.shoal("tell", "tally", "hangs", "add", '{"by": 1}')

@@ -22,7 +22,7 @@ class Reruns(TallyCase):
         self.assert_rerun(host, 15)
 
     def test_a_restarted_host_loads_the_fallback_until_the_trial_ends(self):
-        host = self.start(module_trial_ms=3_600_000)
+        host = self.start(module_trial="1h")
         self.ask(host, "a", "add", {"by": 1})
         self.load(host, "2 cents fail-7")
         self.assert_rerun(host, 8)
@@ -34,7 +34,7 @@ class Reruns(TallyCase):
         self.assertEqual(15, self.ask(host, "a")["changes"])
 
     def test_the_fallback_is_unloaded_when_the_trial_ends(self):
-        host = self.start(module_trial_ms=500)
+        host = self.start(module_trial="500ms")
         self.assert_all(host, 1, "1")
         self.load(host, "2")
         host.says("generation 1 of module tally 1 has been unloaded")

@@ -35,7 +35,7 @@ class HttpModule(unittest.TestCase):
         endpoints = {
             "plain": {"url": f"{cls.service.url}/v1/"},
             "bearer": {"url": cls.service.url, "bearer_file": str(cls.token)},
-            "hasty": {"url": cls.service.url, "timeout_ms": 50},
+            "hasty": {"url": cls.service.url, "timeout": "50ms"},
             "picky": {"url": cls.service.url, "retry_statuses": [401]},
             "closed": {"url": "http://127.0.0.1:1"},
             "trusted": {"url": tls.url, "ca_file": str(authority)},
@@ -132,7 +132,7 @@ class SlowEndpoint(unittest.TestCase):
         slow = self.enterContext(Service(lambda _: recovered.wait() and Response(201)))
         self.addCleanup(recovered.set)
         healthy = self.enterContext(Service(lambda _: Response(200)))
-        endpoints = {"slow": {"url": slow.url, "timeout_ms": 600_000}, "healthy": {"url": healthy.url}}
+        endpoints = {"slow": {"url": slow.url, "timeout": "10m"}, "healthy": {"url": healthy.url}}
         host = self.enterContext(Host(tables_of(endpoints))).start_ready()
         calls = [(f"e{entity}", number) for number in range(3) for entity in range(40)]  # for 16 threads
         for entity, number in calls:

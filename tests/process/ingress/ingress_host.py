@@ -2,7 +2,7 @@
 
     with Credentials() as credentials:
         token = credentials.add_token("shop", "call:aircraft")
-        ingress = Ingress(credentials, drain_ms=0)
+        ingress = Ingress(credentials, drain_period="0s")
         with Host({"ingress": ingress.table, ...}).start_ready(), ingress.client(token) as client:
             status, text = client.request("GET", "/livez")
 

@@ -28,14 +28,14 @@ class Drain(unittest.TestCase):
     def setUp(self):
         self.credentials = self.enterContext(Credentials())
 
-    def start(self, drain_ms, tables=None):
-        self.ingress = Ingress(self.credentials, drain_ms=drain_ms)
+    def start(self, drain_period, tables=None):
+        self.ingress = Ingress(self.credentials, drain_period=drain_period)
         tables = {"ingress": self.ingress.table, "modules": [{"path": SCRIPT_MODULE}], **(tables or {})}
-        self.host = self.enterContext(Host(tables, shutdown_grace_ms=180_000)).start_ready()
+        self.host = self.enterContext(Host(tables, shutdown_grace="3m")).start_ready()
         return self.enterContext(self.ingress.client(self.credentials.admin))
 
     def test_a_draining_ingress_is_unready_but_serves(self):
-        client = self.start(drain_ms=600_000)
+        client = self.start(drain_period="10m")
         self.assertEqual((200, "ok"), client.get("/readyz"))
         self.host.process.send_signal(signal.SIGTERM)
         self.host.says("the ingress keeps serving for 600000 ms")
@@ -51,7 +51,7 @@ class Drain(unittest.TestCase):
         self.assertEqual(1, self.host.stop(), "a second signal forces the exit")
 
     def test_a_bad_module_after_sighup_is_refused_and_leaves_the_ingress_ready(self):
-        client = self.start(drain_ms=0)
+        client = self.start(drain_period="0s")
         with open(self.host.folder / "shoal.toml", "a", encoding="utf-8") as config:
             config.write(f'[[modules]]\npath = "{self.credentials.token_file}"\n')
         self.host.process.send_signal(signal.SIGHUP)
@@ -59,7 +59,7 @@ class Drain(unittest.TestCase):
         self.assertEqual((200, 200), (client.get("/readyz")[0], client.get("/healthz")[0]))
 
     def test_a_value_that_is_missing_after_sighup_leaves_the_ingress_ready(self):
-        client = self.start(drain_ms=0, tables={"values": {"region": "north"}})
+        client = self.start(drain_period="0s", tables={"values": {"region": "north"}})
         module = {"path": SCRIPT_MODULE, "config.region.host": "region"}
         self.host.apply({"modules": [module]}, "--allow", "reset")
         config = self.host.folder / "shoal.toml"
@@ -69,7 +69,7 @@ class Drain(unittest.TestCase):
         self.assertEqual((200, 503), (client.get("/readyz")[0], client.get("/healthz")[0]))
 
     def test_a_call_in_flight_is_answered_after_the_listener_has_closed(self):
-        client = self.start(drain_ms=0)
+        client = self.start(drain_period="0s")
         client.send("POST", ASK, script("note x;token"))
         self.host.wait_equal((200, "x"), lambda: self.host.ask("script", "s", "do", "read"), "it has run")
         self.host.process.send_signal(signal.SIGTERM)
@@ -93,15 +93,15 @@ class Drain(unittest.TestCase):
             "modules": [{"path": DURABLE_MODULE}],
             "journal": {"directory": str(self.credentials.folder / "journal")},
             "types.account": {"durability": "events", "shards": 8},
-            "sharding": {"quiet_ms": 100},
+            "sharding": {"quiet_period": "100ms"},
         }
         hosts = {}
         for name, port in zip("ab", ports):
-            ingress = Ingress(self.credentials, drain_ms=1_000)
+            ingress = Ingress(self.credentials, drain_period="1s")
             tables = {**shared, "ingress": ingress.table}
-            cluster = {"downing_stable_after_ms": 600_000}
+            cluster = {"downing_stable_after": "10m"}
             hosts[ingress] = self.enterContext(
-                Member(name, port, seeds, cluster, tables, shutdown_grace_ms=120_000)
+                Member(name, port, seeds, cluster, tables, shutdown_grace="2m")
             ).start()
         in_service = set()
         sums, is_over = collections.Counter(), threading.Event()

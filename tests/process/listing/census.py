@@ -24,7 +24,7 @@ TYPES = {
 def tables(journal=None, **of_types):
     return {
         "modules": [{"path": MODULES[1]}],
-        "journal": {"lease_ms": 100, **(journal or {})},
+        "journal": {"lease": "100ms", **(journal or {})},
         **{f"types.{name}": {"shards": SHARDS, **TYPES[name], **of_types.get(name, {})} for name in TYPES},
     }
 

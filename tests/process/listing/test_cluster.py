@@ -18,7 +18,7 @@ COUNT = 3_000
 class Listing(unittest.TestCase):
     def test_kills_moves_and_growth(self):
         journal = {"directory": self.enterContext(tempfile.TemporaryDirectory(prefix="shoal-journal-"))}
-        sharding = {**SHARDING, "plan_interval_ms": 100, "cooldown_ms": 100}
+        sharding = {**SHARDING, "plan_interval": "100ms", "cooldown": "100ms"}
         settings = {**tables(journal), "sharding": sharding}
         cluster = Cluster("abc", seeds=3, cluster=CLUSTER, tables=settings, **NODE)
         self.addCleanup(cluster.close)

@@ -62,7 +62,7 @@ class Listing(unittest.TestCase):
         self.assertEqual(19, len(listing(host, "stated")[0]))
 
     def test_failed_and_parked_entities_have_their_committed_states(self):
-        backs_off = {"on_failure": "restart", "backoff_min_ms": 600_000, "backoff_max_ms": 600_000}
+        backs_off = {"on_failure": "restart", "backoff_min": "10m", "backoff_max": "10m"}
         host = self.start(stated=backs_off, evented={"failures_max": 1})
         for kind in ("stated", "evented"):
             seed(host, kind, 3)

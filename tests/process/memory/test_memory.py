@@ -21,7 +21,7 @@ HELD_MAX = 300 * 1024 // HELD_KIBIBYTES  # so many entities fill the whole limit
 class Memory(unittest.TestCase):
     def start_host(self, policy, limit_mebibytes=300, **node):
         tables = {"modules": [{"path": MODULE}], "types.hoard": policy}
-        limits = {"memory_limit_bytes": limit_mebibytes * MEBIBYTE, "memory_poll_ms": 100}
+        limits = {"memory_limit": f"{limit_mebibytes}MiB", "memory_poll_interval": "100ms"}
         host = Host(tables, lanes=2, **limits, **node)
         self.addCleanup(host.close)
         return host.start_ready()

@@ -63,7 +63,7 @@ class Metrics(unittest.TestCase):
         settings = {
             "cluster.bind": address,
             "cluster.seeds": [address],
-            "cluster.seed_timeout_ms": 100,
+            "cluster.seed_timeout": "100ms",
             "node.data_dir": self.folder / "data",
             "node.management_port": 0,
             "tracing.endpoint": "http://127.0.0.1:1",

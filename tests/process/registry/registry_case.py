@@ -44,7 +44,7 @@ class RegistryCase(unittest.TestCase):
 
     def application(self, source=FORMAT, sink=None, url=None, **settings):
         common = {"name": "in", "topics": ["in"], "type": "relay", "message": "record", "start": "earliest"}
-        registry = schema_registry.module(url or self.registry.url, timeout_ms=60_000)
+        registry = schema_registry.module(url or self.registry.url, timeout="1m")
         for key, value in {**registry.pop("config"), **settings}.items():
             registry[f"config.{key}"] = value
         return {

@@ -56,12 +56,12 @@ class Connection(RegistryCase):
         released = threading.Event()
         self.addCleanup(released.set)
         self.registry.intercept = lambda _: released.wait() and None
-        self.start(timeout_ms=200)
+        self.start(timeout="200ms")
         self.probe()
         self.expect_why("cannot be reached")
         other = self.enterContext(FakeRegistry())
         other.intercept = self.registry.intercept
-        self.host.apply(self.application(url=other.url, timeout_ms=3_600_000))
+        self.host.apply(self.application(url=other.url, timeout="1h"))
         self.host.wait(lambda: other.requests, "a request is under way")
         self.assertEqual(0, self.host.stop(), self.host.log())
 

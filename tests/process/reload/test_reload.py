@@ -52,18 +52,18 @@ class Reload(unittest.TestCase):
     def test_what_can_change_counts_at_once(self):
         self.assertIsNone(self.host.status()["config"]["last_reload"])
         last = self.write(
-            {"shutdown_grace_ms": 30000, "lane_spin_us": 10, "module_directories": [str(self.host.folder)]},
+            {"shutdown_grace": "30s", "lane_spin": "10us", "module_directories": [str(self.host.folder)]},
             log={"level": "info", "format": "json"},
         )
         self.assertEqual((last["result"], last["reason"]), ("applied", None))
         self.assertEqual(
             last["changed"],
-            ["log.format", "node.lane_spin_us", "node.module_directories", "node.shutdown_grace_ms"],
+            ["log.format", "node.lane_spin", "node.module_directories", "node.shutdown_grace"],
         )
         self.assertEqual(last["needs_restart"], [])
-        self.host.says("node.shutdown_grace_ms has changed")
+        self.host.says("node.shutdown_grace has changed")
         line = json.loads(self.log().splitlines()[-1])
-        self.assertEqual(line["message"], "node.shutdown_grace_ms has changed")
+        self.assertEqual(line["message"], "node.shutdown_grace has changed")
         shutil.copy(AIRCRAFT_MODULE, self.host.folder / "a.so")
         self.host.apply({"modules": [{"path": str(self.host.folder / "a.so")}]})
         self.assertEqual(self.host.stop(), 0)
@@ -89,7 +89,7 @@ class Reload(unittest.TestCase):
         last = self.hang_up(self.file.read_text(encoding="utf-8") + "[log]\nlevel = 'loud'\n")
         self.assertEqual((last["result"], last["changed"]), ("refused", []))
         self.assertIn("shoal.toml", last["reason"])
-        last = self.hang_up(toml({"node": {**self.node, "shutdown_grace_ms": 5, "lane": 1}}))
+        last = self.hang_up(toml({"node": {**self.node, "shutdown_grace": "5ms", "lane": 1}}))
         self.assertEqual(last["result"], "refused")
         self.assertIn("did you mean 'node.lanes'?", last["reason"])
         self.host.says("the configuration was not reloaded")
@@ -190,8 +190,8 @@ class Reload(unittest.TestCase):
         os.environ["SHOAL_LOG__LEVEL"] = "warning"
         self.addCleanup(os.environ.pop, "SHOAL_LOG__LEVEL")
         self.host.start_ready()
-        last = self.write({"shutdown_grace_ms": 7}, log={"level": "info"})
-        self.assertEqual(last["changed"], ["node.shutdown_grace_ms"], "the environment wins over the file")
+        last = self.write({"shutdown_grace": "7ms"}, log={"level": "info"})
+        self.assertEqual(last["changed"], ["node.shutdown_grace"], "the environment wins over the file")
 
 
 if __name__ == "__main__":

@@ -44,7 +44,7 @@ class Asker(threading.Thread):
 class Reopen(unittest.TestCase):
     def start(self, **types):
         self.types = {"account": {"durability": "events", "shards": 4}, **types}
-        self.host = self.enterContext(Host({"journal": {"lease_ms": 100}, **self.tables()}, 2)).start_ready()
+        self.host = self.enterContext(Host({"journal": {"lease": "100ms"}, **self.tables()}, 2)).start_ready()
         self.askers = []
 
     def tables(self):

@@ -26,7 +26,7 @@ SEED = int(os.environ.get("SHOAL_TEST_SEED") or random.SystemRandom().randrange(
 def tables(journal=None, **each_type):
     return {
         "modules": [{"path": MODULES[1]}],
-        "journal": {"lease_ms": 200, "checkpoint_mib": 1, **(journal or {})},
+        "journal": {"lease": "200ms", "checkpoint_size": "1MiB", **(journal or {})},
         **{f"types.{name}": {"durability": kind, **each_type} for name, kind in DURABILITIES.items()},
     }
 

@@ -13,7 +13,7 @@ ROWS_PER_DUMP = 25_000
 
 class Million(unittest.TestCase):
     def test_an_entity_holds_a_million_rows(self):
-        host = self.enterContext(Host(tables(shards=1), memory_limit_bytes=2 << 30)).start_ready()
+        host = self.enterContext(Host(tables(shards=1), memory_limit="2GiB")).start_ready()
         entity = Entity(lambda: [host], "stated", "large")
         for first in range(0, ROWS, ROWS_PER_TURN):
             entity.change([step("put", "cold", first, ROWS_PER_TURN, first)])

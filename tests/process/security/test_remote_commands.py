@@ -110,7 +110,7 @@ class RemoteCommands(unittest.TestCase):
     def test_a_real_host_serves_what_the_token_allows_on_both_ports(self):
         credentials = self.enterContext(Credentials())
         monitor = credentials.add_token("dashboard", "monitor")
-        ingress = Ingress(credentials, drain_ms=0)
+        ingress = Ingress(credentials, drain_period="0s")
         module = {"path": os.path.join(os.environ["SHOAL_TEST_MODULES"], "tally.so")}
         tables = {"ingress": ingress.table, "modules": [module]}
         host = self.enterContext(Host(tables, management_auth="token"))
@@ -121,7 +121,7 @@ class RemoteCommands(unittest.TestCase):
             self.expect(self.shoal(*ask, SHOAL_TOKEN=credentials.admin), 0)
             self.expect(self.shoal(*ask, SHOAL_TOKEN=monitor), 1, "lacks the right call:tally", "HTTP 403")
             self.expect(self.shoal(*ask), 1, "HTTP 401", "does not know the token")
-            self.expect(self.shoal("top", "--once", "--interval", "0.1", *port, SHOAL_TOKEN=monitor), 0)
+            self.expect(self.shoal("top", "--once", "--interval", "100ms", *port, SHOAL_TOKEN=monitor), 0)
         self.expect(self.shoal("status", "--management", f"127.0.0.1:{ingress.port}"), 69, "--url https://")
         self.expect(self.shoal("status", "--url", f"https://127.0.0.1:{host.port}"), 69, "use http://")
 
@@ -216,7 +216,7 @@ class RemoteCommands(unittest.TestCase):
             address = probe.getsockname()[0]
         server = self.serve(address=address)
         server.answer = (200, b"{}")
-        top = ("top", "--once", "--interval", "0.1", "--url", f"http://{address}:{server.port}")
+        top = ("top", "--once", "--interval", "100ms", "--url", f"http://{address}:{server.port}")
         self.assertEqual(1, self.shoal(*top)[1].count("clear text"))
         self.assertEqual(2, len(server.authorizations))
         self.assertNotIn("clear text", self.shoal(*top, SHOAL_TOKEN="")[1])

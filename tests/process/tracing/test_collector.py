@@ -45,7 +45,7 @@ class Exports(unittest.TestCase):
 
     def test_a_collector_that_hangs_delays_neither_turns_nor_the_shutdown(self):
         self.collector.response = HANG
-        host = self.host(queue_spans_max=4, timeout_ms=600_000).start_ready()
+        host = self.host(queue_spans_max=4, timeout="10m").start_ready()
         traced(host)
         host.wait(lambda: self.collector.requests, "the first request")
         for _ in range(10):
@@ -62,7 +62,7 @@ class Exports(unittest.TestCase):
         self.assertEqual(0, host.stop())
 
     def test_a_stopping_host_exports_its_last_spans(self):
-        host = self.host(flush_ms=4_000).start_ready()
+        host = self.host(flush_timeout="4s").start_ready()
         trace = traced(host)
         self.assertEqual(0, host.stop())
         self.collector.wait(trace, 1)

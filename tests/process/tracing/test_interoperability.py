@@ -88,7 +88,7 @@ class Boundaries(unittest.TestCase):
     def test_a_trace_crosses_hosts(self):
         ports = free_ports(2)
         self.tables["journal"]["directory"] = str(self.folder)
-        self.tables["sharding"] = {"quiet_ms": 100}
+        self.tables["sharding"] = {"quiet_period": "100ms"}
         seeds = [f"127.0.0.1:{ports[0]}"]
         members = [Member(name, port, seeds, PATIENT, self.tables) for name, port in zip("ab", ports)]
         for host in [self.enterContext(member).start() for member in members]:

@@ -169,7 +169,7 @@ Outcome a_slow_reader_gets_the_shard_after_the_limit(std::uint64_t seed, Shardin
   it.world.run_for(end_ms - 500 - it.world.now_ms());
   it.hosts.expect(!it.is_done(move), "the shard keeps running meanwhile");
   it.world.run_for(1'000);
-  it.hosts.expect(it.is_done(move), "it moves after warm_up_ms");
+  it.hosts.expect(it.is_done(move), "it moves after warm_up_timeout");
   return it.cluster.outcome();
 }
 

@@ -69,11 +69,11 @@ TEST(ReadTimeout, TakesOneMillisecondToADay) {
 }
 
 TEST(ReadInterval, TakesATenthOfASecondToADay) {
-  EXPECT_EQ(read_interval("2").value(), std::chrono::seconds{2});
-  EXPECT_EQ(read_interval("0.5").value(), std::chrono::milliseconds{500});
-  EXPECT_EQ(read_interval("0.1").value(), std::chrono::milliseconds{100});
-  EXPECT_EQ(read_interval("86400").value(), std::chrono::hours{24});
-  for (const char* text : {"", "0", "0.09", "86401", "-1", "nan", "inf", "1s", "1 "}) {
+  EXPECT_EQ(read_interval("2s").value(), std::chrono::seconds{2});
+  EXPECT_EQ(read_interval("500ms").value(), std::chrono::milliseconds{500});
+  EXPECT_EQ(read_interval("100ms").value(), std::chrono::milliseconds{100});
+  EXPECT_EQ(read_interval("24h").value(), std::chrono::hours{24});
+  for (const char* text : {"", "0", "99ms", "86401s", "-1s", "0.5s", "1", "1s "}) {
     EXPECT_FALSE(read_interval(text)) << text;
   }
 }

@@ -129,7 +129,7 @@ class Live(unittest.TestCase):
     # --- In a pipe --------------------------------------------------------------------------------
 
     def test_once_prints_one_block_with_rates(self):
-        process, reader = self.pipe("top", "--once", "--interval", "0.1")
+        process, reader = self.pipe("top", "--once", "--interval", "100ms")
         text = reader.rest()
         self.assertEqual(0, process.wait(SECONDS))
         self.assertEqual(1, text.count("host host-1"))
@@ -141,7 +141,7 @@ class Live(unittest.TestCase):
 
     def test_blocks_follow_each_other_until_a_signal(self):
         for number in (signal.SIGINT, signal.SIGTERM):
-            process, reader = self.pipe("top", "--interval", "0.1")
+            process, reader = self.pipe("top", "--interval", "100ms")
             text = reader.until(lambda text: text.count("host host-1") >= 3)
             self.assertIn("\n\nhost host-1", text)
             process.send_signal(number)
@@ -151,7 +151,7 @@ class Live(unittest.TestCase):
     def test_watch_of_json_is_a_document_a_line(self):
         commands = ["status"], ["module", "list"], ["entity", "parked", "a"], ["entity", "show", "a", "1"]
         for command in commands:
-            process, reader = self.pipe(*command, "--format", "json", "--watch=0.1")
+            process, reader = self.pipe(*command, "--format", "json", "--watch=100ms")
             text = reader.until(lambda text: text.count("\n") >= 3)
             process.send_signal(signal.SIGINT)
             process.wait(SECONDS)
@@ -165,7 +165,7 @@ class Live(unittest.TestCase):
         self.assertEqual(10, process.wait(SECONDS), "the last look's exit code: it is not ready")
 
     def test_a_host_that_goes_away_is_told_and_looked_for_again(self):
-        process, reader = self.pipe("entity", "show", "aircraft", "N1", "--watch", "0.1")
+        process, reader = self.pipe("entity", "show", "aircraft", "N1", "--watch", "100ms")
         reader.until(lambda text: text.count("flights") >= 2)
         self.server.stop()
         errors = Reader(process.stderr.fileno())
@@ -187,10 +187,10 @@ class Live(unittest.TestCase):
             ("ask", "aircraft", "N1", "summary"): (0, by_signal),
             ("status",): (0, by_signal),
             ("top",): (0, by_signal),
-            ("top", "--interval", "0.1"): (2, 69),
-            ("status", "--watch", "0.1"): (1, 69),
-            ("dead-letters", "recent", "-f", "0.1"): (1, 69),
-            ("cluster", "events", "-f", "0.1"): (1, 69),
+            ("top", "--interval", "100ms"): (2, 69),
+            ("status", "--watch", "100ms"): (1, 69),
+            ("dead-letters", "recent", "-f", "100ms"): (1, 69),
+            ("cluster", "events", "-f", "100ms"): (1, 69),
             ("cluster", "members", "--exit-when-healthy"): (0, 69),
         }
         for command, (answers, exit_code) in commands.items():
@@ -210,7 +210,7 @@ class Live(unittest.TestCase):
 
     # --- In a terminal ----------------------------------------------------------------------------
 
-    def check_terminal(self, end, command=("top", "--interval", "0.1"), exit_code=0):
+    def check_terminal(self, end, command=("top", "--interval", "100ms"), exit_code=0):
         """The view is drawn at least twice; `end` ends it; the terminal is as before."""
         master, terminal = pty.openpty()
         self.addCleanup(os.close, master)
@@ -245,7 +245,7 @@ class Live(unittest.TestCase):
         master, terminal = pty.openpty()
         self.addCleanup(os.close, master)
         before = termios.tcgetattr(terminal)
-        words = [SHOAL, "top", "--interval", "0.1", "--management", server.name, "--timeout", "10m"]
+        words = [SHOAL, "top", "--interval", "100ms", "--management", server.name, "--timeout", "10m"]
         process = subprocess.Popen(words, stdin=terminal, stdout=terminal, stderr=terminal)
         self.addCleanup(self.end, process)
         self.assertTrue(server.is_silent.wait(SECONDS))
@@ -257,13 +257,13 @@ class Live(unittest.TestCase):
         self.assertTrue(text.endswith(LEAVE + "shoal: stopped: the host has not answered\r\n"), text[-90:])
 
     def test_watch_draws_in_place(self):
-        self.check_terminal(lambda _, master: os.write(master, b"q"), ("status", "--watch", "0.1"), 10)
+        self.check_terminal(lambda _, master: os.write(master, b"q"), ("status", "--watch", "100ms"), 10)
 
     def test_a_small_terminal_gets_what_fits(self):
         master, terminal = pty.openpty()
         self.addCleanup(os.close, master)
         termios.tcsetwinsize(terminal, (3, 20))
-        process = self.start("top", "--interval", "0.1", stdin=terminal, stdout=terminal, stderr=terminal)
+        process = self.start("top", "--interval", "100ms", stdin=terminal, stdout=terminal, stderr=terminal)
         reader = Reader(master)
         reader.until(lambda text: text.count("host host-1") >= 2)
         os.write(master, b"q")

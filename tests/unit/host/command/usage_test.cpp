@@ -120,7 +120,7 @@ TEST(Usage, MistakesEndWithTwo) {
       {"status", "--format", "xml"},
       {"status", "--watch", "often"},
       {"entity", "show", "aircraft", "N1", "--watch", "often"},
-      {"top", "--interval", "0"},
+      {"top", "--interval", "0s"},
       {"top", "--format", "json"},
       {"top", "--by", "colour"},
       {"completion"},
@@ -243,7 +243,7 @@ TEST_F(ConfigCommands, PrintConfigShowsOriginsAndMasksSecrets) {
   EXPECT_THAT(outcome.out, HasSubstr("lanes = 2  # " + file_ + ":2:1\n"));
   EXPECT_THAT(outcome.out, HasSubstr("level = \"debug\"  # --set log.level\n"));
   EXPECT_THAT(outcome.out, HasSubstr("format = \"json\"  # environment SHOAL_LOG__FORMAT\n"));
-  EXPECT_THAT(outcome.out, HasSubstr("shutdown_grace_ms = 20000  # default\n"));
+  EXPECT_THAT(outcome.out, HasSubstr("shutdown_grace = \"20s\"  # default\n"));
   EXPECT_THAT(outcome.out, HasSubstr("\"sasl.password\" = \"********\""));
   EXPECT_THAT(outcome.out, Not(HasSubstr("hunter2")));
 }

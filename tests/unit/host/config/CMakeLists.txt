@@ -1,13 +1,13 @@
 shoal_test(test_unit_host_config LABEL unit
   SOURCES
     cluster_consistency_test.cpp
-    deprecated_keys_test.cpp
     document_text_test.cpp
     duration_test.cpp
     explain_test.cpp
     loader_test.cpp
     pipeline_consistency_test.cpp
     publish_test.cpp
+    quantity_test.cpp
     reference_test.cpp
     references_test.cpp
     reload_test.cpp

@@ -60,7 +60,7 @@ TEST(Document, HasOnlyWhatDiffersFromTheDefaults) {
   const Document document = valid_document(source_of_a + R"(group = "a"
 start = "committed"
 commit_records = 100000
-commit_interval_ms = 2_000
+commit_interval = "2000ms"
 [types.z]
 durability = "none"
 config = {}
@@ -84,7 +84,7 @@ config.list = [{ key = { host = "k" } }]
 
 [[sources]]
 name = "in"
-commit_interval_ms = 2000
+commit_interval = "2s"
 message = "m"
 topics = ["t"]
 type = "a"

@@ -5,6 +5,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "host/config/quantity.hpp"
 #include "host/config/schema.hpp"
 
 namespace shoal::config {
@@ -29,7 +30,7 @@ TEST(Explain, SaysOfEveryKeyWhatTheTableSays) {
     for (const std::string_view choice : key.choices)
       EXPECT_THAT(text, HasSubstr("\"" + std::string{choice} + "\""));
     const bool has_range = key.kind == Kind::integer;
-    EXPECT_THAT(text, HasSubstr(has_range ? std::to_string(key.min) + " to " + std::to_string(key.max) : ""));
+    EXPECT_THAT(text, HasSubstr(has_range ? range_of(key) : ""));
     const bool has_literal = key.default_rule == Default::literal;
     EXPECT_THAT(text, HasSubstr("default: " + (has_literal ? std::string{key.literal} + "\n" : "")));
     EXPECT_EQ(text.find("reloaded on SIGHUP") != std::string::npos, is_reloadable(key)) << text;

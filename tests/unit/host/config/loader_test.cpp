@@ -95,17 +95,17 @@ TEST_F(LoaderTest, AnEmptyFileIsTheDefaults) {
 }
 
 TEST_F(LoaderTest, LaterLayersWin) {
-  write("[node]\nlanes = 4\nlane_spin_us = 5\nshutdown_grace_ms = 6\n");
-  options_.environment = {{"SHOAL_NODE__LANE_SPIN_US", "50"}, {"SHOAL_NODE__SHUTDOWN_GRACE_MS", "60"}};
-  options_.sets = {"node.shutdown_grace_ms=600", "node.shutdown_grace_ms=700"};
+  write("[node]\nlanes = 4\nlane_spin = \"5us\"\nshutdown_grace = \"6ms\"\n");
+  options_.environment = {{"SHOAL_NODE__LANE_SPIN", "50us"}, {"SHOAL_NODE__SHUTDOWN_GRACE", "60ms"}};
+  options_.sets = {"node.shutdown_grace=600ms", "node.shutdown_grace=700ms"};
   const Config config = load_good();
   EXPECT_EQ(config.node.lanes, 4U);
   EXPECT_EQ(config.node.lane_spin_us, 50U);
   EXPECT_EQ(config.node.shutdown_grace_ms, 700U);
   EXPECT_EQ(setting("node.name"), "\"machine\" from default");
   EXPECT_EQ(setting("node.lanes"), "4 from etc/a.toml:2:1");
-  EXPECT_EQ(setting("node.lane_spin_us"), "50 from environment SHOAL_NODE__LANE_SPIN_US");
-  EXPECT_EQ(setting("node.shutdown_grace_ms"), "700 from --set node.shutdown_grace_ms");
+  EXPECT_EQ(setting("node.lane_spin"), "\"50us\" from environment SHOAL_NODE__LANE_SPIN");
+  EXPECT_EQ(setting("node.shutdown_grace"), "\"700ms\" from --set node.shutdown_grace");
 }
 
 TEST_F(LoaderTest, ReadsASourceWithItsDefaults) {
@@ -127,8 +127,7 @@ TEST_F(LoaderTest, ReadsASourceWithItsDefaults) {
 TEST_F(LoaderTest, ReadsEveryKeyOfASource) {
   write(std::string{full_source} +
         "group = \"g\"\nstart = \"latest\"\nlost_records = \"continue\"\ndead_letter_topic = "
-        "\"\"\ncommit_interval_ms = "
-        "10\ncommit_records = 1\n"
+        "\"\"\ncommit_interval = \"10ms\"\ncommit_records = 1\n"
         "in_flight_records_max = 2\n");
   const Source source = load_good().sources.at(0);
   EXPECT_EQ(source.group, "g");
@@ -258,7 +257,9 @@ constexpr BadFile bad_files[] = {
      "2:22: 'node.module_directories' must be a list of paths such as [\"a\", \"b\"], not a string"},
     {"fraction", "[node]\nlanes = 1.5", "2:9: 'node.lanes' must be an integer, not a floating-point number"},
     {"below_range", "[node]\nlanes = 0", "2:9: 'node.lanes' must be 1 to 1024 threads, not 0"},
-    {"negative", "[node]\nlane_spin_us = -1", "2:16: 'node.lane_spin_us' must be 0 to 1000000 us, not -1"},
+    {"negative", "[node]\nlane_spin = -1",
+     "2:13: 'node.lane_spin' must be a duration such as \"1000us\", not '-1': write an integer and a unit "
+     "(us, ms, s, m, h, d)"},
     {"above_range", "[node]\nmanagement_port = 65536",
      "2:19: 'node.management_port' must be 0 to 65535, not 65536"},
     {"shards_above_range", "[types.a]\nshards = 65537",
@@ -284,7 +285,7 @@ constexpr BadFile bad_files[] = {
      "represent them"},
     {"config_as_value", "[types.a]\nconfig = 5", "2:10: 'types.a.config' must be a table, not an integer"},
     {"journal", "[journal]\ndirectory = \"\"", "2:13: 'journal.directory' must not be an empty path"},
-    {"lease", "[journal]\nlease_ms = 1", "2:12: 'journal.lease_ms' must be 100 to 60000 ms, not 1"},
+    {"lease", "[journal]\nlease = \"1ms\"", "2:9: 'journal.lease' must be 100ms to 1m, not 1ms"},
     {"journal_log", "[journal]\nlog = \"disk\"", "2:7: 'journal.log' must be one of file, kafka, not 'disk'"},
     {"journal_prefix", "[journal]\nkafka_topic_prefix = \"\"",
      "2:22: 'journal.kafka_topic_prefix' must be 1 to 249 of a-z A-Z 0-9 . _ - (Kafka's rule for topics), "
@@ -319,7 +320,7 @@ INSTANTIATE_TEST_SUITE_P(Each, BadFiles, testing::ValuesIn(bad_files),
 
 TEST_F(LoaderTest, DefaultsOfWhatIsNotThereYetAreAccepted) {
   write(
-      "[journal]\nlease_ms = 2000\n[cluster]\nseeds = []\n[types.a]\ndurability = \"none\"\n"
+      "[journal]\nlease = \"2s\"\n[cluster]\nseeds = []\n[types.a]\ndurability = \"none\"\n"
       "passivate_after = \"never\"\n");
   EXPECT_EQ(load_good().types.size(), 1U);
 }
@@ -351,7 +352,7 @@ TEST_F(LoaderTest, StandbysNeedALog) {
 
 TEST_F(LoaderTest, AJournalInKafkaNeedsBrokers) {
   write("[journal]\nlog = \"kafka\"\nkafka_topic_prefix = \"j-\"\nkafka_replication_factor = 3\n");
-  options_.sets = {"kafka.bootstrap_servers=k:1", "journal.kafka_timeout_ms=5000"};
+  options_.sets = {"kafka.bootstrap_servers=k:1", "journal.kafka_timeout=5s"};
   const Journal journal = load_good().journal;
   EXPECT_EQ(journal.log, "kafka");
   EXPECT_EQ(journal.kafka_topic_prefix, "j-");

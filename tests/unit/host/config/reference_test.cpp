@@ -13,6 +13,7 @@
 #include <sstream>
 
 #include "host/config/loader.hpp"
+#include "host/config/quantity.hpp"
 #include "host/config/schema.hpp"
 #include "host/config/toml_text.hpp"
 
@@ -127,13 +128,8 @@ TEST(Reference, HasTheRangeAndTheUnitBesideEachNumber) {
   for (const Key& key : keys()) {
     if (key.kind != Kind::integer) continue;
     const std::string words = words_of(text, key);
-    const std::string unit = key.unit.empty() ? "" : " " + std::string{key.unit};
     EXPECT_THAT(words, testing::HasSubstr("# " + std::string{key.doc} + "\n")) << pattern(key);
-    EXPECT_THAT(words,
-                testing::HasSubstr("# " + std::to_string(key.min) + " to " + std::to_string(key.max) + unit))
-        << pattern(key);
-    const bool named_unit = key.name.ends_with("_ms") || key.name.ends_with("_us");
-    EXPECT_TRUE(!named_unit || key.name.ends_with("_" + std::string{key.unit})) << pattern(key);
+    EXPECT_THAT(words, testing::HasSubstr("# " + range_of(key))) << pattern(key);
   }
 }
 

@@ -33,11 +33,11 @@ TEST(Reload, OfTheSameChangesNothing) {
 TEST(Reload, TakesOverWhatCanChange) {
   Loaded running = loaded("");
   const std::string text =
-      "[node]\nshutdown_grace_ms = 5\nlane_spin_us = 7\nmodule_directories = [\"m\"]\n"
+      "[node]\nshutdown_grace = \"5ms\"\nlane_spin = \"7us\"\nmodule_directories = [\"m\"]\n"
       "[log]\nlevel = \"error\"\nformat = \"json\"\n";
   EXPECT_THAT(apply_reload(running, loaded(text)).changed,
-              ElementsAre("log.format", "log.level", "node.lane_spin_us", "node.module_directories",
-                          "node.shutdown_grace_ms"));
+              ElementsAre("log.format", "log.level", "node.lane_spin", "node.module_directories",
+                          "node.shutdown_grace"));
   EXPECT_EQ(running.config.node.shutdown_grace_ms, 5U);
   EXPECT_EQ(running.config.node.lane_spin_us, 7U);
   EXPECT_THAT(running.config.node.module_directories, ElementsAre("/etc/m"));

@@ -7,7 +7,7 @@
 namespace shoal::config {
 namespace {
 
-const std::vector<std::string> names = {"name", "data_dir", "lanes", "management_port", "lane_spin_us"};
+const std::vector<std::string> names = {"name", "data_dir", "lanes", "management_port", "lane_spin"};
 
 TEST(Nearest, FindsEachKindOfMistake) {
   EXPECT_EQ(nearest("lane", names), "lanes");                      // missing

@@ -212,7 +212,7 @@ TEST_F(TransitionsTest, LoadingWaitsUntilTheNewGenerationIsReadyOnEachMember) {
   report(1).progress.new_not_ready = "no model";
   EXPECT_FALSE(after_reports(now_, answers_, {.of_number_ms = 89'999, .load_timeout_ms = 90'000}));
   EXPECT_THAT(after_reports(now_, answers_, {.of_number_ms = 90'000, .load_timeout_ms = 90'000}).value().note,
-              HasSubstr("ready on member b within 90 s (node.module_load_timeout_ms): no model"));
+              HasSubstr("ready on member b within 90 s (node.module_load_timeout): no model"));
   report(1).progress.new_not_ready.clear();
   EXPECT_TRUE(advance());
   EXPECT_EQ(now_.share, full_share);

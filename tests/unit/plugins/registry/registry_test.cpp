@@ -71,7 +71,7 @@ TEST(RegistrySettings, AnErrorNamesTheKey) {
            {R"({"url":"http://a","token":"hidden\nHost: b"})", "token"},
            {R"({"url":"http://a","headers":{"a":"hidden\n"}})", "headers"},
            {R"({"url":"http://a","token_path":"/"})", "token_path"},
-           {R"({"url":"http://a","timeout_ms":0})", "timeout_ms"}}) {
+           {R"({"url":"http://a","timeout":"0s"})", "timeout"}}) {
     const auto settings = shoal::decode<Settings>(json, text);
     EXPECT_THAT([&] { settings.validate(); }, testing::ThrowsMessage<ConfigError>(AllOf(
                                                   HasSubstr("'" + key + "'"), Not(HasSubstr("hidden")))));

@@ -24,7 +24,7 @@ class ModuleLoadingTest : public testing::Test {
   // Each module's id must be the name of its file.
   void start(const std::vector<std::filesystem::path>& files) {
     std::string text = fmt::format("node.data_dir = '{}'\n", config_.node.data_dir.string());
-    text += fmt::format("node.module_load_timeout_ms = {}\n", load_timeout_ms_);
+    text += fmt::format("node.module_load_timeout = \"{}ms\"\n", load_timeout_ms_);
     for (const std::filesystem::path& file : files)
       text += fmt::format("[[modules]]\npath = '{}'\n", file.string());
     config::LoadOptions load_options;

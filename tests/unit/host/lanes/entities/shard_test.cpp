@@ -147,7 +147,7 @@ TEST_F(ShardTest, RecordsAreRefusedByName) {
   EXPECT_EQ(run_record(to_bytes(std::string(1025, 'k')), to_bytes("v"), "count"),
             DeadLetterReason::key_too_long);
   EXPECT_EQ(run_record(to_bytes(std::string(1024, 'k')), to_bytes("v"), "count"), DeadLetterReason::none);
-  EXPECT_EQ(run_record(to_bytes("-elsewhere"), to_bytes("v"), "count"), DeadLetterReason::misaligned_key);
+  EXPECT_EQ(run_record(to_bytes("-elsewhere"), to_bytes("v"), "count"), DeadLetterReason::misplaced_key);
   EXPECT_THAT(turn_.error(), testing::HasSubstr("partition 2"));
   EXPECT_EQ(run_record(to_bytes("a"), null_bytes, "count"), DeadLetterReason::null_value);
   EXPECT_EQ(run_record(to_bytes("a"), null_bytes, "nullable"), DeadLetterReason::none);

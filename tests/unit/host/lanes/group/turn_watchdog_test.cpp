@@ -36,7 +36,7 @@ class TurnWatchdogTest : public testing::Test {
 
 constexpr const char* warning_after_2s =
     "lane 1 has been running one turn for 2 s: type type-3, entity a%20b, module flying 1.2: if the turn "
-    "does not end, load a fixed module; the host aborts at node.turn_timeout_ms";
+    "does not end, load a fixed module; the host aborts at node.turn_timeout";
 
 TEST_F(TurnWatchdogTest, WarnsOnceAndThenEveryMinute) {
   TurnWatchdog watchdog = make(2s);

@@ -121,7 +121,7 @@ TEST_F(ReplicaFollowerTest, AScanThatNeverEndsDoesNotMakeTheReplicaFresh) {
   for (char id = 'a'; id < 'k'; ++id) put({id}, std::string(replica_state_bytes_max, 'x'));
   for (int pulls = 0; pulls < 12; ++pulls) pull();
   EXPECT_EQ(follower_.progress().answered_ns, answered_ns);
-  EXPECT_THAT(follower_.progress().obstacle, testing::HasSubstr("replica_mib"));
+  EXPECT_THAT(follower_.progress().obstacle, testing::HasSubstr("replica_size_max"));
 }
 
 TEST_F(ReplicaFollowerTest, BadAnswersAreReportedAndRetried) {
@@ -134,7 +134,7 @@ TEST_F(ReplicaFollowerTest, BadAnswersAreReportedAndRetried) {
   follower_ = ReplicaFollower(1, 4);
   put("a", "1234");
   pull();
-  EXPECT_THAT(follower_.progress().obstacle, testing::HasSubstr("replica_mib"));
+  EXPECT_THAT(follower_.progress().obstacle, testing::HasSubstr("replica_size_max"));
   put("a", "1");
   catch_up();
   EXPECT_EQ(follower_.progress().obstacle, "");

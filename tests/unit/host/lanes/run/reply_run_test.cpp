@@ -187,7 +187,7 @@ TEST_F(DeliveryPart, AFullWindowRejectsNewKeysAndKeepsTheOldOnes) {
     ask("a0", "reply", key);
     run_for_ms(0);
   }
-  EXPECT_THAT(answers_, testing::ElementsAre("a0", testing::HasSubstr("request_window_mib"), "a0", "a0"));
+  EXPECT_THAT(answers_, testing::ElementsAre("a0", testing::HasSubstr("request_window_memory"), "a0", "a0"));
   EXPECT_EQ(turns_of("a0 reply"), 2);
 }
 

@@ -41,7 +41,7 @@ typedef struct shoal_offsets_factory {
    * no turn runs. In a cluster, it is also called for the partitions of shards that move away, so all
    * members must share one store. A killed host does not call it, so for exactly-once processing the turns
    * must store the offsets with their data. In a consumer group, it is called for each revoked partition that
-   * was being read, and the rebalance waits for the call, up to sharding.handover_timeout_ms. */
+   * was being read, and the rebalance waits for the call, up to sharding.handover_timeout. */
   shoal_status (*released)(void* instance, shoal_bytes source, shoal_bytes topic,
                            const shoal_partition_offset* partitions, uint32_t partition_count,
                            const shoal_writer* error);
