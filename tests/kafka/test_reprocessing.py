@@ -144,6 +144,39 @@ class Reprocessing(HostCase):
         self.send([7, 8])
         self.check_totals(host, [4, 7])
 
+    def test_a_reset_makes_the_letters_of_forwarded_records_obsolete(self):
+        def letters(*words):
+            return json.loads(host.shoal("dead-letters", *words, "--format", "json", seconds=300)[1])
+
+        def replay():
+            totals = letters("replay", "--yes")
+            return totals["replayed"], totals["failed_again"]
+
+        def pending():
+            causes = letters("list")["causes"]
+            return sum(one["count"] for one in causes if one.get("obstacle") != "obsolete")
+
+        def written():
+            records = topics.read(self.bootstrap, self.topic("booths") + ".dead-letters")
+            return len({record.headers["shoal-letter-id"] for record in records})
+
+        self.send([0, 1, 2])
+        host = self.host().start_ready()
+        self.check_totals(host, range(2))
+        self.send([1], ["booths"])
+        host.wait_equal(10, pending, "the letters")
+        self.wait_resettable(host)
+        self.do(host, *RESET, "--yes")
+        host.kill()
+        self.wait_resettable(host.start())
+        self.assertEqual(0, pending())
+        self.assertEqual((0, 0), replay())
+
+        self.do(host, "resume", *SOURCES)
+        host.wait_equal(20, written, "the records are late again")
+        self.assertEqual(10, pending())
+        self.assertEqual(10, sum(replay()))  # each runs or is late, depending on its shard's watermark
+
     def test_a_kill_after_any_step_of_a_reset_mixes_nothing(self):
         self.send(range(3))
         host = self.host().start_ready()

@@ -79,7 +79,8 @@ Result<void> prepare_letter(const LetterParts& parts, const config::Source& sour
     letter.entity = to_view(record.entity_id);
     letter.set_header(letter_header::entity_id, letter.entity);
     // The receiver's log has not issued the letter, and would take a logged id for obsolete.
-    letter.set_header(letter_header::id, text_of(lanes::derive_letter_id(text_of(letter.id) + "/addressed")));
+    const lanes::LetterId id = lanes::derive_letter_id(text_of(letter.id) + "/addressed");
+    letter.set_header(letter_header::id, text_of(id.in_era(letter.id.era())));
   }
   return success();
 }

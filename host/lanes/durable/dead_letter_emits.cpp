@@ -61,7 +61,7 @@ LetterStamp DeadLetterEmits::stamp_for(const Turn& turn, const shoal_record& rec
   if (type != nullptr && needs_.recorded->source().worker.empty() &&
       (!is_entity_id(to_view(entity_id_of(record)), *type->placement) ||
        type->placement->home(entity_id_of(record)).value != turn.abi()->shard))
-    stamp.id = derive_letter_id(record, needs_.type);
+    stamp.id = derive_letter_id(record, needs_.type).in_era(needs_.next.letters().ledger().era());
   return stamp;
 }
 

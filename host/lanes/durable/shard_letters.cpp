@@ -46,6 +46,11 @@ void ShardLetters::log(const journal::LetterMark& mark) {
   append_mark(unlogged_, mark);
 }
 
+void ShardLetters::reset(std::uint64_t last_era) {
+  log({});
+  if (last_era > 0) log(past_eras_mark(last_era));
+}
+
 void ShardLetters::stage(const Turn& turn) {
   // If a failed turn is run again, its earlier letter is never issued.
   if (!turn.has_sent_dead_letter() || turn.emits() > 0) of_turn_.reset();

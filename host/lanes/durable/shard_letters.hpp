@@ -38,6 +38,8 @@ class ShardLetters {
   void issue_after_failure();
   // Applies the mark, and adds it to the next log record.
   void log(const journal::LetterMark& mark);
+  // Logs that all earlier marks are void, and that the eras up to `last_era` (0 for none) have ended.
+  void reset(std::uint64_t last_era);
   bool has_marks() const { return !unlogged_.empty() || !staged_.empty(); }
 
   // Stages the turn's marks, if any. They take effect when the turn is accepted.

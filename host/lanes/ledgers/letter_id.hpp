@@ -12,6 +12,9 @@ struct LetterId {
 
   // Whether the receiver's log has recorded the letter's creation. The series of such a letter is odd.
   bool is_logged() const { return series % 2 == 1; }
+  // An id that is not logged may name an era in the upper half of its number. 0 means that it names none.
+  std::uint64_t era() const { return is_logged() ? 0 : number >> 32U; }
+  LetterId in_era(std::uint64_t value) const { return {series, number | (value << 32U)}; }
   friend constexpr auto operator<=>(const LetterId&, const LetterId&) = default;
 };
 

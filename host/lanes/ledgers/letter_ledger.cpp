@@ -25,6 +25,12 @@ bool LetterLedger::has(journal::LetterEvent event, const LetterId& id) const {
   return found != ranges_.end() && found->first.first == series && found->second <= id.number;
 }
 
+std::uint64_t LetterLedger::era() const {
+  const Series past(journal::LetterEvent::issued, 0);
+  const auto found = ranges_.lower_bound({past, 0});
+  return found != ranges_.end() && found->first.first == past ? found->first.second + 1 : 1;
+}
+
 bool LetterLedger::can_settle(const LetterId& id) const {
   return ranges() < ranges_max_ || has(journal::LetterEvent::settled, {id.series, id.number - 1}) ||
          has(journal::LetterEvent::settled, {id.series, id.number + 1});
