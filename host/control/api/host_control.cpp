@@ -136,6 +136,11 @@ std::vector<management::HealthIssue> HostControl::issues(const std::vector<Check
   if (const auto commit_ms = slow_commits_.recent_ms(process::steady_ms()))
     add_slow_journal_warnings(*options_.types, *commit_ms, all);
   add_checkpoint_warning(*options_.lanes, all);
+  if (const auto memory = options_.shedder->status(); memory.used_bytes > memory.limit_bytes) {
+    all.push_back({.code = "memory_over_limit",
+                   .cause = fmt::format("{} MiB are in use, and the limit is {} MiB",
+                                        memory.used_bytes >> 20U, memory.limit_bytes >> 20U)});
+  }
   if (options_.sharding == nullptr) {
     add_standalone_warnings(*options_.config->get(), all);
   } else {

@@ -109,6 +109,10 @@ constexpr IssueCode all_issue_codes[] = {
      .cause = "it keeps each key and reply for request_window, and refuses new keys while it is full",
      .next_step = "raise types.{type}.request_window_memory; lower request_window only if no caller retries "
                   "that late"},
+    {.code = "memory_over_limit",
+     .message = "the host uses more memory than its limit",
+     .next_step = "set on_memory_pressure = \"passivate\" for types whose state can be restored, or restart "
+                  "with more memory and a higher node.memory_limit"},
     {.code = "row_memory_full",
      .cause = "at 100 %, input that adds rows or reminders waits",
      .next_step =

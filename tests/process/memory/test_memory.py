@@ -95,6 +95,15 @@ class Memory(unittest.TestCase):
         self.assertEqual(HELD_KIBIBYTES, self.count(host, "n0"))
         self.assertEqual(1, host.log(1000).count("no entity can be passivated"))
 
+    def test_why_warns_above_the_limit(self):
+        host = self.start_host({})
+        self.assertNotIn("memory_over_limit", host.shoal("why")[1])
+        for number in range(HELD_MAX + 40):
+            self.hold(host, f"n{number}")
+        for text in ("[memory_over_limit]", "on_memory_pressure", "node.memory_limit"):
+            host.wait(lambda text=text: text in host.shoal("why")[1], f"why says {text}", every=0.2)
+        self.assertEqual(200, host.get("/healthz")[0])
+
     def test_nobody_looks_where_it_is_off(self):
         host = self.start_host({"on_memory_pressure": "passivate"}, 50, memory_shed_percent=0)
         for number in range(300):
