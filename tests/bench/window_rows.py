@@ -104,7 +104,8 @@ class WindowRuns(Runs):
             hour_ms = int(datetime.datetime.fromisoformat(flight["time_hour"]).timestamp()) * 1_000
             return flight["tailnum"], hour_ms, flight["dest"], json.dumps(flight, separators=(",", ":"))[1:]
 
-        return [parts(flight) for flight in read_flights() if flight["tailnum"]]
+        by_day = sorted(read_flights(), key=lambda flight: (flight["month"], flight["day"]))
+        return [parts(flight) for flight in by_day if flight["tailnum"]]
 
     def backfill_mib(self, years):
         topic = f"flights-{years}"
