@@ -1,5 +1,7 @@
 #include "host/kafka/consumer_settings.hpp"
 
+#include <algorithm>
+
 #include "journal/kafka/fetch_queue.hpp"
 
 namespace shoal::kafka {
@@ -12,7 +14,8 @@ constexpr std::size_t short_queue_bytes = 32 * 1024 * 1024;
 }  // namespace
 
 std::vector<Setting> consumer_defaults(const LaneConsumer::Options& options) {
-  const std::size_t queue_bytes = options.prefetch_bytes_max / options.partition_count;
+  const std::size_t queue_bytes =
+      std::min(options.prefetch_bytes_max / options.partition_count, options.queue_bytes_max);
   std::vector<Setting> settings{
       {"client.id", options.client_id},
       {"fetch.wait.max.ms", queue_bytes < short_queue_bytes ? "10" : "50"},

@@ -39,6 +39,8 @@ class LaneConsumer final : public PartitionReader {
     // The memory for the prefetched records of all partitions, including librdkafka's overhead.
     std::size_t prefetch_bytes_max = SIZE_MAX;
     std::size_t partition_count = 1;  // how many partitions are expected to share that memory
+    // A partition prefetches less than its share if this is lower. A large batch may still use the share.
+    std::size_t queue_bytes_max = SIZE_MAX;
     bool joins = false;  // partitions with the same number are consumed together, in timestamp order
   };
 

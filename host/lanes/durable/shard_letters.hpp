@@ -4,6 +4,7 @@
 //
 // An instance is owned by the shard's ShardRequests and used only on the shard's lane (worker thread).
 
+#include <cstdint>
 #include <optional>
 #include <span>
 #include <vector>

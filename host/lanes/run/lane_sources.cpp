@@ -20,6 +20,9 @@ namespace {
 using Claim = kafka::GroupAssignment::Claim;
 using OwnClaim = LanePartition::Claim;
 
+// Alignment pauses the partitions of a backfill in turn, so all their queues fill up.
+constexpr std::size_t timed_queue_bytes_max = std::size_t{24} << 20U;
+
 kafka::GroupAssignment::Key group_key_of(const LanePartition& partition) {
   return {partition.plan().topic, partition.plan().partition};
 }
@@ -237,6 +240,7 @@ Result<std::unique_ptr<kafka::PartitionReader>> LaneSources::make_consumer(const
   options.connections = plan.connections;
   options.prefetch_bytes_max = plan.prefetch_bytes_max;
   options.partition_count = plan.partitions_per_lane;
+  if (plan.time.is_on()) options.queue_bytes_max = timed_queue_bytes_max;
   options.joins = joins_by_timestamp(plan.type);
   SHOAL_TRY(consumer, kafka::LaneConsumer::create(ctx_.options.kafka, plan.group, options));
   return std::unique_ptr<kafka::PartitionReader>(std::move(consumer));
