@@ -161,6 +161,7 @@ class Skip(SkipCase):
 
     def test_retried_turns(self):
         self.check_turns(DURABLE, "stage")
+        self.wait_ready(self.host)
         for name in ("turn", "turn:1:5", "what:0:5"):
             code, _, errors = self.host.shoal("skip", "stage", name, "--yes")
             self.assertEqual(1, code)

@@ -28,7 +28,7 @@ class Reruns(TallyCase):
         self.assert_rerun(host, 8)
         self.restart(host)
         self.assert_rerun(host, 15)
-        self.edit_configuration(host, "3600000", "0")
+        self.edit_configuration(host, '"1h"', "0")
         self.restart(host)
         self.assertEqual(500, host.ask("tally", "a", "add", {"by": 7})[0])
         self.assertEqual(15, self.ask(host, "a")["changes"])
