@@ -104,9 +104,9 @@ std::optional<management::SeekOffset> read_seek_offset(std::string_view text) {
 struct SeekArguments {
   Result<void> add_target(const std::string& text) {
     const auto offset = read_seek_offset(text);
-    if (!targets.empty() && (!offset || seek.offsets.empty()))
+    if (!target.empty() && (!offset || seek.offsets.empty()))
       return error(ErrorCode::invalid_argument, "only PARTITION=OFFSET may be given several times");
-    targets += " --to " + text;
+    target = text;
     if (offset) {
       seek.to = Seek::To::offsets;
       seek.offsets.push_back(*offset);
@@ -126,7 +126,7 @@ struct SeekArguments {
 
   std::set<std::string> sources;
   Seek seek;
-  std::string targets;  // as on the command line
+  std::string target;  // the last one, as on the command line
   bool is_confirmed = false;
 };
 
@@ -253,8 +253,9 @@ class SeekRun {
     if (!std::ranges::includes(arguments_.sources, sources)) {
       return error(ErrorCode::failed,
                    "the sources of a pipeline can only be reset together: run 'shoal source pause {0}' and "
-                   "'shoal source seek {0}{1} --reset-state'",
-                   spaced(sources), seek_.to == Seek::To::offsets ? " --to earliest" : arguments_.targets);
+                   "'shoal source seek {0} --to {target} --reset-state'",
+                   spaced(sources),
+                   fmt::arg("target", seek_.to == Seek::To::offsets ? "earliest" : arguments_.target));
     }
     if (!sources.empty()) pipelines_.try_emplace(sources, client_, source.type);
     return success();

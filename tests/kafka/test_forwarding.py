@@ -358,7 +358,7 @@ class Holding(RoundsCase):
         self.expect_outputs()
 
     def adopt_count(self):
-        advice = r"wait until each old .* set types.tally.shards = (\d+) with 'shoal apply (.*?)'"
+        advice = r"wait until each old .* set types.tally.shards = (\d+) with 'shoal apply FILE (.*?)'"
         count, options = self.why(advice).groups()
         self.tables["types.tally"]["shards"] = int(count)
         self.apply(*options.split())
@@ -380,7 +380,7 @@ class Holding(RoundsCase):
         self.produce(self.topic, [(key, late, homes[key]) for key in KEYS])
         self.rounds += 1
         self.adopt_count()
-        advice = r"""set (\w+) = "(\w+)" and a dead_letter_topic in source in with 'shoal apply (.*?)'"""
+        advice = r"""set (\w+) = "(\w+)" and a dead_letter_topic in source in with 'shoal apply FILE (.*?)'"""
         key, value, options = self.why(advice).groups()
         self.source |= {key: value, "dead_letter_topic": self.other_topic(1)}
         self.apply(*options.split())

@@ -18,7 +18,7 @@ TOKEN = re.compile(rf"//[^\n]*|/\*.*?\*/|\b\d[\w']*|'(?:[^'\\]|\\.)'|(?P<strings
 COMMAND = re.compile(r"(?<![\w/.-])shoal ([a-z].*?)(?=['`,;)]|\\n|[:.] |[:.]$|$)")
 PROSE = ("host",)  # as in "a shoal host"
 # The values of the placeholders that cannot be a number.
-SAMPLES = {"HOST:PORT": "127.0.0.1:1", "RIGHT": "monitor", "TARGET": "earliest"}
+SAMPLES = {"HOST:PORT": "127.0.0.1:1", "RIGHT": "monitor", "TARGET": "earliest", "{target}": "earliest"}
 
 
 def advised_commands(source):
