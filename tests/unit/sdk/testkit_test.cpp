@@ -63,9 +63,9 @@ TEST_F(Testkit, RefusesABrokenHandshake) {
   EXPECT_EQ(refusal(), "the module's magic is wrong");
 }
 
-TEST_F(Testkit, RefusesAnotherDraft) {
+TEST_F(Testkit, RefusesAnotherRevision) {
   made_.module.abi = SHOAL_ABI + 1;
-  EXPECT_NE(refusal().find("another draft"), std::string::npos);
+  EXPECT_NE(refusal().find("another revision"), std::string::npos);
 }
 
 TEST_F(Testkit, RefusesEventsThatAJournalCannotTellApart) {

@@ -44,7 +44,8 @@ TEST(ClusterText, WhatIsWrongIsNamed) {
   EXPECT_EQ(cluster_issue(wrong), "the members do not agree yet");
   wrong.members[1].is_reachable = false;
   EXPECT_EQ(cluster_issue(wrong), "second (b:1) is unreachable");
-  EXPECT_THAT(members_text(wrong), HasSubstr("oldest, UNREACHABLE for a:1\nsecond (b:1) is unreachable\n"));
+  EXPECT_THAT(members_text(wrong),
+              HasSubstr("oldest, UNREACHABLE for a:1\ncluster version 1; second (b:1) is unreachable\n"));
   wrong.self.status = "Leaving";
   EXPECT_EQ(cluster_issue(wrong), "this host is Leaving, not Up");
 }

@@ -129,7 +129,7 @@ class ApplicationCommands(ListedAnswers):
         self.assertIn("is missing (HTTP 422)", self.shoal(1, APPLY + " --yes", shown(7), refusal, plan())[1])
 
     def test_a_retried_rollback_names_its_target(self):
-        history = 200, {"revisions": [revision(7), revision(6)]}
+        history = 200, {"revisions": [revision(7, changes=[ORDERS]), revision(6)]}
         self.shoal(0, "app rollback --yes", history, UNAVAILABLE, plan(), shown(8))
         self.assertEqual([6, 6], [body["revision"] for body in self.posted()])
         self.shoal(3, "app rollback 2", plan())
@@ -142,7 +142,8 @@ class ApplicationCommands(ListedAnswers):
         revisions = [revision(7, changes=[share]), revision(6, changes=[ORDERS]), revision(5)]
         self.shoal(3, "app rollback", (200, {"revisions": revisions}), plan())
         self.assertEqual(5, self.posted()[0]["revision"])
-        _, errors = self.shoal(1, "app rollback", (200, {"revisions": [revision(8, "shoal"), *revisions]}))
+        automatic = revision(8, "shoal", changes=[ORDERS])
+        _, errors = self.shoal(1, "app rollback", (200, {"revisions": [automatic, *revisions]}))
         self.assertIn("has already rolled back", errors)
 
     def test_show_and_history(self):

@@ -157,14 +157,14 @@ TEST_F(MemberCallsTest, RequestsOfOthersAreBoundedAndADroppedOneIsAnswered) {
 
 TEST_F(MemberCallsTest, WhatCannotBeReadIsNamed) {
   const std::string good = encode(WireAnswer{1, 200, true, "x"});
-  EXPECT_EQ(good, std::string("\1\1\1\0\0\0\0\0\0\0\xc8\0\1\1\0\0\0x", 18));
-  for (const std::string& bytes : {"\2" + good.substr(1), "\1\2" + good.substr(2), good.substr(0, 17),
+  EXPECT_EQ(good, std::string("\1\1\1\0\0\0\0\0\0\0\xc8\0\1\1\0x", 16));
+  for (const std::string& bytes : {"\2" + good.substr(1), "\1\2" + good.substr(2), good.substr(0, 15),
                                    encode(WireAnswer{1, 99, true, ""})}) {
     arrive(other_, bytes);
   }
   ASSERT_TRUE(comes_true([&] { return unreadable_.size() == 4; }));
   using testing::HasSubstr;
-  EXPECT_THAT(unreadable_, testing::ElementsAre(HasSubstr("version is not 1"), HasSubstr("kind is none"),
+  EXPECT_THAT(unreadable_, testing::ElementsAre(HasSubstr("version is unknown"), HasSubstr("kind is invalid"),
                                                 HasSubstr("piece is truncated"),
                                                 HasSubstr("status is not an HTTP status")));
 }

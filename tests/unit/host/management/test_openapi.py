@@ -153,6 +153,8 @@ class OpenApi(unittest.TestCase):
             body = json.dumps({"sha256": HASH, "path": name} if path == "/v1/modules" else {member: name})
             if path.endswith(("/park", "/unpark", "/resume", "/rollback", "/unload")):
                 body = "{}"
+            if path == "/v1/cluster/version":
+                body = '{"version": 2}'
             if path.startswith("/v1/import/"):
                 body = '{"edits": [{"id": "N1", "state": {}}, {"id": "N2"}]}'
             if path.endswith("/rehearsals"):
@@ -201,7 +203,7 @@ class OpenApi(unittest.TestCase):
                 if path in OF_COORDINATOR:
                     self.ask_for("/v1/shards/{type}/{shard}/move", "POST", body=json.dumps({"host": name}))
                     yield self.ask_for(path, method)
-                elif path.startswith("/v1/application"):
+                elif path.startswith(("/v1/application", "/v1/cluster/version")):
                     self.ask_for("/v1/application", "POST", name=name)
                     yield self.ask_for(path, method)
                 elif path.startswith("/v1/dead-letters/pending"):
@@ -249,7 +251,7 @@ class OpenApi(unittest.TestCase):
                     exchanges.append(self.ask_for(path, method, headers=form, body=body))
             if path.endswith("/shards"):
                 exchanges.append(self.ask_for(path, method))
-            if "cluster" in path and "shards" not in path:
+            if "cluster" in path and "shards" not in path and "version" not in path:
                 for how in ("go-alone", "go-later"):
                     self.ask_for("/cluster/members", "POST", name=how)
                     exchanges.append(self.ask_for(path, method))
