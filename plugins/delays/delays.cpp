@@ -49,7 +49,7 @@ struct Departures {
   shoal::Windows<Delays> hours{"hours", shoal::tumbling(1h)};
   SHOAL_FIELDS(Departures, hours)
 
-  void on(shoal::Context& ctx, const Flight& flight) {
+  void on(shoal::Context& ctx, const Flight& flight) const {
     hours.add(ctx, [&](Delays& delays) {
       ++delays.flights;
       delays.minutes += flight.dep_delay.value_or(0);
@@ -79,7 +79,7 @@ struct WorstHour {
   shoal::Windows<Hour> days{"days", shoal::tumbling(24h, 5h)};
   SHOAL_FIELDS(WorstHour, days)
 
-  void on(shoal::Context& ctx, const Hour& hour) {
+  void on(shoal::Context& ctx, const Hour& hour) const {
     days.add(ctx, [&](Hour& worst) {
       if (worst.airport.empty() || hour.rank() > worst.rank()) worst = hour;
     });

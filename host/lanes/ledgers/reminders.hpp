@@ -20,6 +20,7 @@
 
 namespace shoal::lanes {
 
+// NOLINTNEXTLINE(bugprone-string-constructor): unlike that of a default view, its data is not null
 inline constexpr std::string_view alarm_name{"", 0};
 inline constexpr std::uint64_t reminder_interval_ms_max = std::uint64_t{1} << 40;
 inline constexpr std::int64_t reminder_pause_first_ms = 1'000;  // the retry delay after a handler fails
