@@ -29,7 +29,7 @@ struct PartitionEvidence {
   config::SourceTime rules{};
   std::optional<std::int64_t> watermark_ms{};
   std::optional<std::int64_t> leading_ms{};  // the highest watermark among the pipeline's partitions
-  std::int64_t unchanged_ms = 0;             // for how long its type's watermark has stood still
+  std::int64_t unchanged_ms = 0;             // for how long its type's watermark has stalled
   std::int64_t quiet_ms = 0;                 // since it last finished a record, or came to this host
   bool is_receiving = false;                 // it has finished a record recently
   bool is_idle = false;
@@ -43,7 +43,7 @@ struct PartitionEvidence {
 HoldFinding explain_partition_hold(const PartitionEvidence& partition);
 
 // Follows one type's watermark and its earliest hold. A hold is reported once it has lasted for the timeout
-// while the watermark stood still.
+// while the watermark was stalled.
 class HoldWatch {
  public:
   using State = management::WatermarkHold::State;

@@ -20,7 +20,7 @@ using management::WatermarkHold;
 using management::WatermarkStatus;
 using management::why_command;
 
-// A watermark that has stood still for this long is not just on its way through the logs and the network.
+// A watermark that has stalled for this long is not just on its way through the logs and the network.
 constexpr std::int64_t watermark_settling_ms = 2'000;
 constexpr std::int64_t receiving_window_ms = 10'000;
 constexpr std::int64_t bad_time_warning_ms = 60'000;
@@ -109,7 +109,7 @@ class WatermarkMonitor::Round {
       adopt(upstream.held_by);
       if (upstream.watermark_ms <= status.watermark_ms) may_be_elsewhere = true;
     }
-    // A watermark that stands still always gets a cause, even if the shard's lane reports none.
+    // A watermark that is stalled always gets a cause, even if the shard's lane reports none.
     if (status.unchanged_ms >= watermark_settling_ms && !holds_back(own.hold, status) &&
         !holds_back(status.held_by, status)) {
       status.is_held_elsewhere = may_be_elsewhere && view_ != nullptr;

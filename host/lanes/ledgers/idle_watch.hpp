@@ -1,7 +1,7 @@
 #pragma once
 // IdleWatch measures for how long producers have written nothing to a Kafka partition although they could
 // have. That takes an unbroken series of probes that find the same end. After a broker outage the series
-// begins anew, so that producers have time to send what they have buffered.
+// restarts, so that producers have time to send what they have buffered.
 //
 // The class reads no clock, and is not thread-safe.
 

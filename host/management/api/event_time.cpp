@@ -77,7 +77,7 @@ void describe(Fields& fields, WatermarkStatus& watermark) {
       .gauge("shoal_type_watermark_unchanged_seconds");
   fields.add("held_by", watermark.held_by, "The earliest hold on the hosts that have replied.");
   fields.add("held_elsewhere", watermark.is_held_elsewhere,
-             "Whether the watermark stands still because of an earlier hold on another host.");
+             "Whether the watermark is stalled because of an earlier hold on another host.");
   fields
       .add_metric_only(watermark.held_by && watermark.held_by->state == WatermarkHold::State::stuck,
                        "1 if this host reports the cause of the type's stuck watermark, otherwise 0.")
