@@ -44,8 +44,7 @@ class Behaviour {
 
   // Whether the message with this index can supply the id of its entity.
   bool names_entity(std::uint32_t index) const {
-    return table_.size > offsetof(shoal_entity_type, entity_id) && table_.entity_id != nullptr &&
-           (message(index).flags & SHOAL_MESSAGE_TYPE_NAMES_ENTITY) != 0;
+    return table_.entity_id != nullptr && (message(index).flags & SHOAL_MESSAGE_TYPE_NAMES_ENTITY) != 0;
   }
   // Requires: `names_entity(index)`.
   shoal_status entity_id(std::uint32_t index, shoal_bytes body, const shoal_writer* id,
@@ -55,8 +54,7 @@ class Behaviour {
 
   // Whether the message with this index can supply its event time.
   bool has_event_time(std::uint32_t index) const {
-    return table_.size > offsetof(shoal_entity_type, event_time) && table_.event_time != nullptr &&
-           (message(index).flags & SHOAL_MESSAGE_TYPE_HAS_TIME) != 0;
+    return table_.event_time != nullptr && (message(index).flags & SHOAL_MESSAGE_TYPE_HAS_TIME) != 0;
   }
   // Sets `time_ms`, which is negative if the message has no time. Unless `id` is null, the same decoding also
   // does the work of `entity_id`. Requires: `has_event_time(index)`.
@@ -79,20 +77,15 @@ class Behaviour {
   bool takes_timers() const { return table_.on_timer != nullptr; }
   bool takes_receive_timeouts() const { return table_.on_receive_timeout != nullptr; }
   bool takes_reminders() const { return table_.on_reminder != nullptr; }
-  bool takes_alarms() const {
-    return table_.size > offsetof(shoal_entity_type, on_alarm) && table_.on_alarm != nullptr;
-  }
+  bool takes_alarms() const { return table_.on_alarm != nullptr; }
   bool takes_stops() const { return table_.on_stop != nullptr; }
   bool describes() const { return table_.describe != nullptr; }
-  bool has_rows() const { return has_flags() && (table_.flags & SHOAL_ENTITY_TYPE_ROWS) != 0; }
-  bool describes_rows() const {
-    return table_.size >= offsetof(shoal_entity_type, parse) && table_.describe_row != nullptr;
-  }
+  bool has_rows() const { return (table_.flags & SHOAL_ENTITY_TYPE_ROWS) != 0; }
+  bool describes_rows() const { return table_.describe_row != nullptr; }
   // Whether the type has all that an operator's change of a state, or of a row, needs.
-  bool parses() const { return has_parsers() && table_.parse != nullptr && describes() && keeps_state(); }
+  bool parses() const { return table_.parse != nullptr && describes() && keeps_state(); }
   bool parses_rows() const {
-    return has_parsers() && has_rows() && describes_rows() && table_.parse_row_key != nullptr &&
-           table_.set_row != nullptr;
+    return has_rows() && describes_rows() && table_.parse_row_key != nullptr && table_.set_row != nullptr;
   }
 
   shoal_status on_reply(void* slot, const shoal_turn* turn, const shoal_reply& reply,
@@ -143,8 +136,7 @@ class Behaviour {
   shoal_codec state_codec() const { return table_.state_codec; }
   // The oldest format version in which the type can write its state.
   std::uint32_t state_version_min() const {
-    const bool has_save_as = has_flags() && table_.save_as != nullptr;
-    return has_save_as ? table_.state_version_min : table_.state_version;
+    return table_.save_as != nullptr ? table_.state_version_min : table_.state_version;
   }
   shoal_status save(const void* slot, const shoal_writer& to) const { return table_.save(state_, slot, &to); }
   shoal_status load(void* slot, std::uint32_t version, const shoal_reader& from) const {
@@ -162,10 +154,6 @@ class Behaviour {
   shoal_status load(void* slot, std::uint32_t version, shoal_bytes state) const;
 
  private:
-  // Whether the table includes `state_version_min`, `flags` and `save_as`, which were added together.
-  bool has_flags() const { return table_.size >= offsetof(shoal_entity_type, describe_row); }
-  bool has_parsers() const { return table_.size >= offsetof(shoal_entity_type, entity_id); }
-
   const shoal_entity_type& table_;
   void* const state_;
 };

@@ -40,12 +40,11 @@ bool is_stride(std::uint32_t stride, std::size_t known_size) {
 }
 
 template <class Factory>
-Result<void> check_factory_size(const Factory& factory, const std::string& id,
-                                std::size_t size_min = sizeof(Factory)) {
-  if (factory.size >= size_min) return success();
+Result<void> check_factory_size(const Factory& factory, const std::string& id) {
+  if (factory.size >= sizeof(Factory)) return success();
   return bad_table(
       fmt::format("its factory {} has {} bytes, {} are needed: rebuild the module with this host's SDK", id,
-                  factory.size, size_min));
+                  factory.size, sizeof(Factory)));
 }
 
 // Checks that names of one kind have distinct numbers, because journals and other hosts identify them by
@@ -160,9 +159,7 @@ Result<void> check_functions(const shoal_entity_type& type, const std::string& o
   return success();
 }
 
-// A table that ends before these fields is from an earlier SDK.
 Result<void> check_older_versions(const shoal_entity_type& type, const std::string& of) {
-  if (type.size < offsetof(shoal_entity_type, describe_row)) return success();
   const std::string has = fmt::format("{} has state_version_min {}", of, type.state_version_min);
   if (type.save_as == nullptr) {
     if (type.state_version_min == 0) return success();
@@ -244,8 +241,7 @@ Result<std::vector<const shoal_entity_type*>> check_entity_factory(const shoal_e
   Numbered numbered;
   for (std::uint32_t index = 0; index < factory->type_count; ++index) {
     const shoal_entity_type* type = table_element(factory->types, index);
-    constexpr std::size_t size_min = offsetof(shoal_entity_type, state_version_min);
-    if (type->size != factory->types->size || !is_stride(type->size, size_min)) {
+    if (type->size != factory->types->size || !is_stride(type->size, sizeof(shoal_entity_type))) {
       return bad_table(fmt::format(
           "entity type {}: its size field is wrong: rebuild the module with this host's SDK", index));
     }
@@ -318,7 +314,7 @@ Result<std::vector<const shoal_format*>> check_format_factory(const shoal_format
 
 Result<void> check_offsets_factory(const shoal_offsets_factory* factory) {
   if (factory == nullptr) return success();
-  SHOAL_TRYV(check_factory_size(*factory, SHOAL_OFFSETS_FACTORY_ID, offsetof(shoal_offsets_factory, lost)));
+  SHOAL_TRYV(check_factory_size(*factory, SHOAL_OFFSETS_FACTORY_ID));
   if (factory->start_offsets == nullptr || factory->released == nullptr) {
     return bad_table("its factory " SHOAL_OFFSETS_FACTORY_ID
                      " lacks one of the functions start_offsets, released");

@@ -110,8 +110,7 @@ void tell_ends(const modules::Generation& module, const ModuleOffsets::Question&
   const shoal_offsets_factory& factory = *module.offsets();
   if (const auto told = tell(module, factory.released, released, next); !told)
     spdlog::error("source {}: its final offsets were not stored: {}", of_source.source, told.error().message);
-  if (factory.size < offsetof(shoal_offsets_factory, lost) + sizeof(factory.lost) || factory.lost == nullptr)
-    return;
+  if (factory.lost == nullptr) return;
   const std::vector<Offset> unknown(lost.partitions.size(), Offset{SHOAL_OFFSET_UNKNOWN});
   if (const auto told = tell(module, factory.lost, lost, unknown); !told)
     spdlog::error("source {}: its listener failed on lost partitions: {}", of_source.source,

@@ -13,8 +13,6 @@ shoal_add_module(abi_plain_newer SOURCES plain_module.c)
 target_compile_definitions(abi_plain_newer PRIVATE SHOAL_TESTS_MODULE_ABI=2)
 shoal_add_module(abi_plain_zero SOURCES plain_module.c)
 target_compile_definitions(abi_plain_zero PRIVATE SHOAL_TESTS_MODULE_ABI=0)
-shoal_add_module(abi_plain_short_table SOURCES plain_module.c)
-target_compile_definitions(abi_plain_short_table PRIVATE SHOAL_TESTS_SHORT_TABLE)
 
 # probe.cpp by each compiler, in a project of its own that knows the installed SDK only.
 set(sdk_prefix ${CMAKE_CURRENT_BINARY_DIR}/sdk)
@@ -51,7 +49,7 @@ endif()
 add_custom_target(abi_probes ALL DEPENDS ${probes})
 
 shoal_test(abi_modules_test LABEL abi SOURCES modules_test.cpp turn_driver.cpp LINKS shoal_modules)
-add_dependencies(abi_modules_test abi_probes abi_plain abi_plain_newer abi_plain_zero abi_plain_short_table)
+add_dependencies(abi_modules_test abi_probes abi_plain abi_plain_newer abi_plain_zero)
 target_compile_definitions(abi_modules_test PRIVATE SHOAL_ABI_MODULES="${CMAKE_LIBRARY_OUTPUT_DIRECTORY}"
                            SHOAL_ABI_CLANG="${SHOAL_ABI_CLANG}")
 

@@ -242,18 +242,16 @@ TEST_F(AbiModules, InPlainCRunsTurnsAndMovesState) {
   EXPECT_EQ(other.load(version_of_nobody, "1"), SHOAL_STATUS_UNDECODABLE);
 }
 
-TEST_F(AbiModules, WithTheShorterTableOfAnEarlierSdkRunTurns) {
-  ASSERT_TRUE(load("abi_plain_short_table"));
-  for (const char* name : {"plain", "second"}) {
-    const auto type = registry_->find_type(name);
-    Entity entity(type, "one");
-    EXPECT_EQ(entity.receive("add", "7").status, SHOAL_STATUS_OK);
-    EXPECT_EQ(type->behaviour.state_version_min(), 1U);
-    std::vector<std::uint8_t> bytes;
-    EXPECT_EQ(type->behaviour.save_as(entity.slot(), 0, bytes), SHOAL_STATUS_UNSUPPORTED);
-    EXPECT_EQ(type->behaviour.save_as(entity.slot(), 1, bytes), SHOAL_STATUS_OK);
-    EXPECT_EQ(bytes, std::vector<std::uint8_t>{'7'});
-  }
+TEST_F(AbiModules, WithoutSaveAsWriteOnlyTheirOwnStateVersion) {
+  ASSERT_TRUE(load("abi_plain"));
+  const auto type = registry_->find_type("plain");
+  Entity entity(type, "one");
+  EXPECT_EQ(entity.receive("add", "7").status, SHOAL_STATUS_OK);
+  EXPECT_EQ(type->behaviour.state_version_min(), 1U);
+  std::vector<std::uint8_t> bytes;
+  EXPECT_EQ(type->behaviour.save_as(entity.slot(), 0, bytes), SHOAL_STATUS_UNSUPPORTED);
+  EXPECT_EQ(type->behaviour.save_as(entity.slot(), 1, bytes), SHOAL_STATUS_OK);
+  EXPECT_EQ(bytes, std::vector<std::uint8_t>{'7'});
 }
 
 class AbiNumber : public AbiModules,

@@ -1,6 +1,5 @@
 /* A module in C11 with the ABI headers alone: type `plain` adds up numbers written as text. With
- * SHOAL_TESTS_MODULE_ABI defined its handshake claims that number instead of the headers' own. With
- * SHOAL_TESTS_SHORT_TABLE its types end before `state_version_min`, as those of earlier SDKs do. */
+ * SHOAL_TESTS_MODULE_ABI defined its handshake claims that number instead of the headers' own. */
 #include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -128,32 +127,13 @@ static const shoal_entity_type types[] = {{
     .load = load,
 }};
 
-#ifdef SHOAL_TESTS_SHORT_TABLE
-/* Two types, so that the second one lies where a longer table has `state_version_min` and `save_as`. */
-enum { SHORT_SIZE = offsetof(shoal_entity_type, state_version_min) };
-static _Alignas(shoal_entity_type) unsigned char short_types[2][SHORT_SIZE];
-static const shoal_entity_factory factory = {sizeof(shoal_entity_factory), 2,
-                                             (const shoal_entity_type*)short_types};
-
-static void make_types(void) {
-  shoal_entity_type type = types[0];
-  type.size = SHORT_SIZE;
-  memcpy(short_types[0], &type, SHORT_SIZE);
-  type.name = "second";
-  memcpy(short_types[1], &type, SHORT_SIZE);
-}
-#else
 static const shoal_entity_factory factory = {sizeof(shoal_entity_factory), 1, types};
-
-static void make_types(void) {}
-#endif
 
 static shoal_status init(const shoal_host* host, const shoal_config* config, const shoal_writer* error,
                          void** instance) {
   (void)host;
   (void)config;
   (void)error;
-  make_types();
   *instance = NULL;
   return SHOAL_STATUS_OK;
 }

@@ -2,10 +2,19 @@
 and loads the modules of all releases. Method: the frozen samples in releases/."""
 
 import json
+import re
 import unittest
 
 import samples
 from samples import SampleHost
+
+
+def abi_in(include):
+    """Returns the ABI revision, and the tokens of each header without its comments."""
+    texts = {path.name: path.read_text("utf-8") for path in (include / "shoal/abi").glob("*.h")}
+    revision = re.search(r"#define SHOAL_ABI UINT32_C\((\d+)\)", texts["module.h"])[1]
+    code = {name: re.sub(r"(?s)/\*.*?\*/", " ", text) for name, text in texts.items()}
+    return revision, {(name, tuple(re.findall(r"\w+|\S", text))) for name, text in code.items()}
 
 
 class Releases(unittest.TestCase):
@@ -35,6 +44,14 @@ class Releases(unittest.TestCase):
         for host in self.hosts_with("export"):
             host.journal("import", "--from", host.folder / "export")
             host.check()
+
+    def test_the_abi_does_not_change_without_a_revision(self):
+        revision, headers = abi_in(samples.ROOT / "sdk/include")
+        for release in samples.FOLDER.iterdir():
+            frozen_revision, frozen = abi_in(release)
+            if frozen_revision == revision:
+                changed = sorted({name for name, _ in frozen ^ headers})
+                self.assertEqual([], changed, f"these differ from {release.name}: see tests/abi/README.md")
 
     def test_the_module_of_every_release_runs(self):
         for release in samples.FOLDER.iterdir():

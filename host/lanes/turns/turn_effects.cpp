@@ -68,10 +68,8 @@ struct TurnEffects {
     const auto found = formats.find(record.output);
     if (found == formats.end()) return SHOAL_STATUS_OK;
     if (!turn.converter_) turn.converter_ = std::make_shared<EmitConverter>();
-    const shoal_codec codec =
-        emit.size > offsetof(shoal_emit, codec) ? emit.codec : shoal_codec{SHOAL_CODEC_BYTES};
     OutboxRecord converted = record;
-    const Result<void> done = turn.converter_->convert(found->second, codec, converted);
+    const Result<void> done = turn.converter_->convert(found->second, emit.codec, converted);
     if (done) {
       if (!found->second.only_validates) record = converted;
       return SHOAL_STATUS_OK;

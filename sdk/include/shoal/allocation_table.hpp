@@ -105,15 +105,12 @@ class Allocation {
   const std::vector<Shard>& shards() const { return shards_; }
 
   // The shard that contains the entity with this id, according to the type's partitioner. Throws
-  // std::runtime_error if the type cannot have this id, or if the host is too old to know that partitioner or
-  // this function.
+  // std::runtime_error if the type cannot have this id, or if the host does not know that partitioner.
   Shard shard_of(std::string_view entity_id) const {
     std::uint32_t number = 0;
-    if (abi_.size < offsetof(shoal_allocation, shard_of) + sizeof(abi_.shard_of) ||
-        abi_.shard_of(abi_.state, detail::to_abi(entity_id), &number) != SHOAL_STATUS_OK) {
+    if (abi_.shard_of(abi_.state, detail::to_abi(entity_id), &number) != SHOAL_STATUS_OK) {
       throw std::runtime_error(
-          "shard_of: the type cannot have this id, or this host does not support the call or the type's "
-          "partitioner");
+          "shard_of: the type cannot have this id, or this host does not know its partitioner");
     }
     return shards_[number];
   }
@@ -132,11 +129,10 @@ class Allocation {
   }
 
   // Whether the member has the shard's state although it does not run the shard, for example as a standby
-  // that has caught up. A move to such a member reads almost nothing. Always false on an older host.
+  // that has caught up. A move to such a member reads almost nothing.
   bool is_warm(Shard shard, const Member& member) const {
     const shoal_shard& its = *shard.abi_;
-    return its.size >= offsetof(shoal_shard, warm_count) + sizeof(its.warm_count) &&
-           std::count(its.warm, its.warm + its.warm_count, member.index_) > 0;
+    return std::count(its.warm, its.warm + its.warm_count, member.index_) > 0;
   }
 
   // Assigns the shard to `to`. Operators see the first 200 bytes of `reason` in plans and explanations. Does

@@ -42,6 +42,7 @@ struct ReplicaDecoder;
 class RowAccess;
 class Operator;
 struct AlarmPass;
+struct MessageOfTurn;
 }  // namespace detail
 
 class Context {
@@ -57,13 +58,8 @@ class Context {
   std::string_view id() const { return detail::to_view(turn_.entity_id); }
   // The number of the entity's shard, from 0 to `shards()` - 1. For a worker, this is also its id.
   std::uint32_t shard() const { return turn_.shard; }
-  // The number of shards of the entity's type, which for workers is the number of workers. Throws EffectError
-  // with Status::unsupported if the host is too old to provide it.
-  std::uint32_t shards() const {
-    if (turn_.size < offsetof(shoal_turn, shard_count) + sizeof(turn_.shard_count))
-      throw EffectError(Status::unsupported, "shards()", "upgrade the host");
-    return turn_.shard_count;
-  }
+  // The number of shards of the entity's type, which for workers is the number of workers.
+  std::uint32_t shards() const { return turn_.shard_count; }
 
   // The wall-clock time, which is constant during a turn.
   std::chrono::sys_time<std::chrono::nanoseconds> now() const {
@@ -73,10 +69,7 @@ class Context {
   // `on_reply` has that of the turn that asked. A turn may have no such time, as for a timer or an HTTP
   // request. A handler of a timed type then gets an EffectError, and any other caller gets the present time.
   Timestamp event_time() const {
-    const bool is_provided = turn_.size >= offsetof(shoal_turn, event_time_ms) + sizeof(turn_.event_time_ms);
-    const std::int64_t of_record_ms = turn_.record == nullptr ? -1 : turn_.record->timestamp_ms;
-    const std::int64_t time_ms = is_provided ? turn_.event_time_ms : of_record_ms;
-    if (time_ms >= 0) return Timestamp{Milliseconds{time_ms}};
+    if (turn_.event_time_ms >= 0) return Timestamp{Milliseconds{turn_.event_time_ms}};
     // A recovery runs the constructor without a time, and a passivation runs `on_stop` without one.
     if (is_type_timed() && turn_.phase != SHOAL_PHASE_CONSTRUCT && turn_.phase != SHOAL_PHASE_STOP)
       throw EffectError(Status::not_found, "event_time()",
@@ -84,10 +77,10 @@ class Context {
     return std::chrono::floor<Milliseconds>(now());
   }
   // Whether the type has watermarks: it has `upstream`, or its sources have `time`.
-  bool is_type_timed() const { return timing() != SHOAL_TIMING_NONE; }
+  bool is_type_timed() const { return turn_.timing != SHOAL_TIMING_NONE; }
   // Whether this turn handles an alarm, or a record or an upstream type's tell that is not late. In a timed
   // type, only such a turn and the replies to its asks give their messages a time.
-  bool is_timed() const { return timing() == SHOAL_TIMING_TIMED; }
+  bool is_timed() const { return turn_.timing == SHOAL_TIMING_TIMED; }
   // Throws EffectError with Status::unsupported, which names `what` and the remedy, unless `is_timed()`.
   void require_timed(std::string_view what) const {
     if (!is_timed()) [[unlikely]]
@@ -95,10 +88,7 @@ class Context {
   }
   // Identifies the partition of this turn's record, or the entity that sent its reliable tell; otherwise 0.
   // Input from one origin arrives in order. The number is a hash that is the same in every run.
-  std::uint64_t origin() const {
-    require_effect(offsetof(shoal_effects, origin), "origin");
-    return turn_.effects->origin(&turn_);
-  }
+  std::uint64_t origin() const { return turn_.effects->origin(&turn_); }
   Random& random() { return random_; }
 
   // The Kafka record that triggered this turn, if any. In the `on_reply` of an ordered ask, this is the
@@ -118,8 +108,7 @@ class Context {
   // The message's idempotency key, or else the id that all attempts of an ask with `retry_for` share.
   std::optional<std::string_view> request_id() const {
     shoal_bytes value{};
-    const bool is_provided = turn_.effects->size > offsetof(shoal_effects, request_id);
-    if (!is_provided || turn_.effects->request_id(&turn_, &value) != SHOAL_STATUS_OK) return std::nullopt;
+    if (turn_.effects->request_id(&turn_, &value) != SHOAL_STATUS_OK) return std::nullopt;
     return detail::to_view(value);
   }
 
@@ -255,7 +244,6 @@ class Context {
     if (options.retry_for != Milliseconds::zero()) return ask_with_retries(abi, continuation, options);
     if (options.parallelism == 0)
       return require(turn_.effects->ask(&turn_, &abi, &continuation), "ask", message);
-    require_effect(offsetof(shoal_effects, ordered_ask), "ask with a parallelism");
     if (options.parallelism > SHOAL_PARALLELISM_MAX)
       throw EffectError(Status::invalid_argument, "ask", "the parallelism must be at most 16384");
     require(turn_.effects->ordered_ask(&turn_, &abi, &continuation, options.parallelism), "ask", message);
@@ -379,21 +367,15 @@ class Context {
   // Ends a durable entity after this turn, and deletes its state, events, rows, reminders and alarm, even
   // those of this turn. The turn's replies, messages and records are still sent, and `on_stop` is not called.
   // The next message creates a new entity. Throws EffectError if the type is not durable.
-  void erase() {
-    require_effect(offsetof(shoal_effects, erase), "erase");
-    require_durability(turn_.effects->erase(&turn_), "erase", id(), R"("state" or "events")");
-  }
+  void erase() { require_durability(turn_.effects->erase(&turn_), "erase", id(), R"("state" or "events")"); }
 
  private:
-  friend struct MessageOfTurn;
+  friend struct detail::MessageOfTurn;
   friend class detail::RowAccess;
   friend class detail::Operator;
 
   const Codec& codec_or_default(const Codec* codec) const { return codec != nullptr ? *codec : *type_.codec; }
 
-  shoal_timing timing() const {
-    return turn_.size > offsetof(shoal_turn, timing) ? turn_.timing : shoal_timing{SHOAL_TIMING_NONE};
-  }
   std::string why_untimed() const {
     const std::string upstream = "types." + std::string(type_.name) + ".upstream";
     if (!is_type_timed()) return "the type has no watermark: set `time` in its sources, or " + upstream;
@@ -402,21 +384,13 @@ class Context {
            upstream + "; check ctx.is_timed() first";
   }
 
-  // An older host's table of effects ends before `offset`.
-  void require_effect(std::size_t offset, const char* name) const {
-    if (turn_.effects->size <= offset)
-      throw EffectError(Status::unsupported, name, "this host is older than the module: upgrade the host");
-  }
-
   void ask_with_retries(const shoal_message& ask, const shoal_continuation& then, const AskOptions& options) {
-    require_effect(offsetof(shoal_effects, retrying_ask), "ask with retry_for");
     const std::uint64_t for_ms = in_uint64(options.retry_for, "ask: retry_for");
     require_durability(turn_.effects->retrying_ask(&turn_, &ask, &then, options.parallelism, for_ms),
                        "ask with retry_for", detail::to_view(ask.message), R"("state" or "events")");
   }
 
   const void* read_replica(std::string_view type, std::string_view id, const shoal_decoder& decoder) const {
-    require_effect(offsetof(shoal_effects, read), "read");
     std::exception_ptr failure;
     const void* object = nullptr;
     const shoal_status status =
@@ -544,8 +518,8 @@ class Context {
   Buffer buffer_;
 };
 
-// Internal: gives a Context the incoming message, which `reply` and `forward` need.
-struct MessageOfTurn {
+// Gives a Context the incoming message, which `reply` and `forward` need.
+struct detail::MessageOfTurn {
   static void set(Context& ctx, const detail::MessageEntry& message, shoal_bytes body) {
     ctx.reply_codec_ = message.codec;
     ctx.message_ = &message;

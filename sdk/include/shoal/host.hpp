@@ -85,19 +85,18 @@ class Host {
   // ready, for example to load a model. The input of its types then waits until `set_ready`, and a version
   // that it replaces keeps serving. Only its replicated types and local workers run meanwhile. A later call
   // updates the reason, and is ignored if the module is ready. `shoal why` shows the first 512 bytes of the
-  // reason. Both functions throw EffectError if the host is too old to have them. [any-thread]
+  // reason. [any-thread]
   void set_not_ready(std::string_view reason) const {
-    with_readiness().set_not_ready(abi_->state, detail::to_abi(reason));
+    abi_->set_not_ready(abi_->state, detail::to_abi(reason));
   }
   // Declares that the module is ready on this host, which it then remains. [any-thread]
-  void set_ready() const { with_readiness().set_ready(abi_->state); }
+  void set_ready() const { abi_->set_ready(abi_->state); }
 
   // Returns the absolute path of a file that DATA in shoal_add_module() has put into the module's bundle,
   // such as "model.json". The file is read-only, and exists while the module is loaded. Throws ConfigError if
   // the module was not loaded from a bundle. [any-thread]
   std::string data_path(std::string_view name) const {
-    if (abi_->size > offsetof(shoal_host, data_directory) && abi_->data_directory != nullptr)
-      return std::string(abi_->data_directory) + '/' + std::string(name);
+    if (abi_->data_directory != nullptr) return std::string(abi_->data_directory) + '/' + std::string(name);
     throw ConfigError(
         "the data file '" + std::string(name) +
         "' needs a bundle: load the .shoal file that shoal_add_module() builds with BUNDLE DATA");
@@ -107,11 +106,6 @@ class Host {
   const shoal_allocator& allocator() const { return abi_->allocator; }
 
  private:
-  const shoal_host& with_readiness() const {
-    if (abi_->size <= offsetof(shoal_host, set_ready)) throw EffectError(Status::unsupported, "readiness");
-    return *abi_;
-  }
-
   std::uint32_t metric(shoal_metric_kind kind, std::string_view name, std::string_view help) const {
     std::uint32_t number = 0;
     const shoal_status status =

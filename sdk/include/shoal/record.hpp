@@ -3,7 +3,6 @@
 // only during the call that receives it.
 
 #include <chrono>
-#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -44,17 +43,13 @@ class Record {
   std::int32_t partition() const { return abi_->partition; }
   std::int64_t offset() const { return abi_->offset; }
   // The consumer group to which the source commits its offsets, or std::nullopt if it has none.
-  std::optional<std::string_view> group() const {
-    if (abi_->size <= offsetof(shoal_record, group)) return std::nullopt;  // an older host
-    return detail::to_optional_view(abi_->group);
-  }
+  std::optional<std::string_view> group() const { return detail::to_optional_view(abi_->group); }
   // The key and the value as they are in Kafka.
   std::optional<std::string_view> key() const { return detail::to_optional_view(abi_->key); }
   std::optional<std::string_view> value() const { return detail::to_optional_view(abi_->value); }
   // The value in its message's codec. It differs from `value` if the source has a format.
   std::optional<std::string_view> body() const {
-    const bool is_converted = abi_->size > offsetof(shoal_record, body) && abi_->body.data != nullptr;
-    return is_converted ? detail::to_view(abi_->body) : value();
+    return abi_->body.data != nullptr ? detail::to_view(abi_->body) : value();
   }
 
   std::optional<Timestamp> timestamp() const {

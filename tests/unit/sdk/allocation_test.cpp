@@ -79,22 +79,12 @@ TEST(Allocation, FindsTheShardOfAnIdWithTheTypesPartitioner) {
   EXPECT_THAT(StrategyKit::of<Scripted>()(view).failure, HasSubstr("shard_of"));
 }
 
-TEST(Allocation, DoesNotCallShardOfOnAnOlderHost) {
-  const AllocationAnswer answer = scripted([](Allocation& allocation) {
-    allocation.abi().size = offsetof(shoal_allocation, shard_of);
-    allocation.shard_of("a");
-  });
-  EXPECT_THAT(answer.failure, HasSubstr("shard_of"));
-}
-
-TEST(Allocation, ShowsTheWarmMembersUnlessTheHostIsOlder) {
+TEST(Allocation, ShowsTheWarmMembers) {
   scripted([](Allocation& allocation) {
     const Allocation::Member& b = allocation.members().at(1);
     EXPECT_TRUE(allocation.is_warm(allocation.shards().at(0), b));
     EXPECT_FALSE(allocation.is_warm(allocation.shards().at(0), allocation.members().at(0)));
     EXPECT_FALSE(allocation.is_warm(allocation.shards().at(1), b));
-    allocation.abi().shards->size = offsetof(shoal_shard, warm);
-    EXPECT_FALSE(allocation.is_warm(allocation.shards().at(0), b));
   });
 }
 

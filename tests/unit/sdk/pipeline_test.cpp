@@ -282,23 +282,8 @@ TEST(Mistakes, ARawTypeThatTellsAStructIsPointedToSends) {
               HasSubstr(".sends(shoal::json)"));
 }
 
-TEST(Mistakes, AnOrderedAskOnAnOlderHostAsksForAnUpgrade) {
+TEST(Mistakes, RetryForNeedsALog) {
   shoal_effects effects{};
-  effects.size = offsetof(shoal_effects, ordered_ask);
-  shoal_turn turn{};
-  turn.effects = &effects;
-  shoal::detail::TypeInfo type;
-  type.codec = &shoal::json;
-  type.hooks.on_reply = true;
-  EXPECT_THAT(error_of([&] {
-                Context(turn, type).ask({"server", "s"}, "do", Do{}, {.parallelism = 1});
-              }),
-              HasSubstr("upgrade the host"));
-}
-
-TEST(Mistakes, RetryForNeedsANewerHostAndALog) {
-  shoal_effects effects{};
-  effects.size = offsetof(shoal_effects, retrying_ask);
   effects.retrying_ask = [](auto...) -> shoal_status { return SHOAL_STATUS_UNSUPPORTED; };
   shoal_turn turn{};
   turn.effects = &effects;
@@ -307,9 +292,6 @@ TEST(Mistakes, RetryForNeedsANewerHostAndALog) {
   type.codec = &shoal::json;
   type.hooks.on_reply = true;
   const auto ask = [&] { Context(turn, type).ask({"server", "s"}, "do", Do{}, {.retry_for = 1s}); };
-  EXPECT_THAT(error_of(ask), HasSubstr("upgrade the host"));
-  EXPECT_FALSE(Context(turn, type).request_id());
-  effects.size = sizeof effects;
   EXPECT_THAT(error_of(ask), HasSubstr("set types.cart.durability"));
 }
 

@@ -402,14 +402,6 @@ TEST(RowCalls, DoNotAllocate) {
   EXPECT_TRUE(popped);
 }
 
-TEST(RowCalls, AskForAnUpgradeOfAnOlderHost) {
-  FixedHost host;
-  host.effects.size = offsetof(shoal_effects, row_seek);
-  const Context ctx(host.turn, host.type);
-  EXPECT_THAT([&] { return History{}.queue.empty(ctx); },
-              testing::ThrowsMessage<shoal::EffectError>(HasSubstr("upgrade the host")));
-}
-
 }  // namespace
 
 SHOAL_MODULE("rows", "1", shoal::entity<Store>("store").on<Run>("run", shoal::json),

@@ -46,8 +46,7 @@ typedef struct shoal_shard {
   uint64_t memory_bytes;
   uint64_t log_bytes; /* what a new home must read to recover the shard */
   /* The members that have the shard's state although they do not run it, such as standbys that have caught
-   * up, as indexes into `members`. A move to one of them reads almost nothing. The struct of an older host
-   * ends before this field: check `size`. */
+   * up, as indexes into `members`. A move to one of them reads almost nothing. */
   const uint32_t* warm;
   uint32_t warm_count;
   uint32_t reserved;
@@ -67,7 +66,7 @@ typedef struct shoal_allocation {
    * shard wins. */
   void (*explain)(void* state, uint32_t shard, shoal_bytes reason);
   /* Sets `*shard` to the shard of an entity id. Returns UNSUPPORTED if the host does not know the type's
-   * partitioner. The struct of an older host ends before this field: check `size`. */
+   * partitioner. */
   shoal_status (*shard_of)(void* state, shoal_bytes entity_id, uint32_t* shard);
 } shoal_allocation;
 

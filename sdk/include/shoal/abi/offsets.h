@@ -45,9 +45,9 @@ typedef struct shoal_offsets_factory {
   shoal_status (*released)(void* instance, shoal_bytes source, shoal_bytes topic,
                            const shoal_partition_offset* partitions, uint32_t partition_count,
                            const shoal_writer* error);
-  /* Optional: may be NULL, or lie beyond `size`. Called instead of `released` for partitions that the
-   * consumer group has taken away without a final commit, so that another member may be reading them already.
-   * Each `offset` is SHOAL_OFFSET_UNKNOWN. */
+  /* Optional. Called instead of `released` for partitions that the consumer group has taken away without a
+   * final commit, so that another member may be reading them already. Each `offset` is
+   * SHOAL_OFFSET_UNKNOWN. */
   shoal_status (*lost)(void* instance, shoal_bytes source, shoal_bytes topic,
                        const shoal_partition_offset* partitions, uint32_t partition_count,
                        const shoal_writer* error);

@@ -35,7 +35,7 @@ inline std::string_view read_chunks(const shoal_reader& reader, std::string& sto
     return to_view(chunk);
   };
   const std::string_view first = next();
-  if (first.size() == reader.remaining) return first;
+  if (first.size() == reader.total_size) return first;
   storage = first;
   for (std::string_view chunk = next(); !chunk.empty(); chunk = next()) storage += chunk;
   return storage;

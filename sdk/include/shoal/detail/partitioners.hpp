@@ -85,8 +85,7 @@ inline constexpr std::string_view number_partitioner = "number";
 // The partitioner of a type with workers. It is implied by the key `workers`, and cannot be configured.
 inline constexpr std::string_view worker_partitioner = "worker";
 
-// How a type maps ids to shards. Hosts exchange it as the text PARTITIONER or PARTITIONER:SEPARATOR, so that
-// a host that predates separators sees an unknown partitioner, and never misroutes a message.
+// How a type maps ids to shards. Hosts exchange it as the text PARTITIONER or PARTITIONER:SEPARATOR.
 struct ShardFunction {
   static ShardFunction parse(std::string_view text) {
     const std::size_t colon = text.find(':');

@@ -24,7 +24,6 @@ namespace detail {
 class RowAccess {
  public:
   RowAccess(const Context& ctx, std::string_view collection) : turn_(ctx.turn_), collection_(collection) {
-    ctx.require_effect(offsetof(shoal_effects, row_erase), "rows");
     key_.append(collection);
     key_.append('\0');
   }

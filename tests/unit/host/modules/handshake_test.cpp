@@ -140,9 +140,6 @@ TEST_F(EntityTableTest, OlderStateVersionsAreChecked) {
     types_[0].state_version_min = version;
     EXPECT_THAT(refusal(), HasSubstr("at least 1, and below its state version 3"));
   }
-  factory_.type_count = 1;
-  types_[0].size = offsetof(shoal_entity_type, state_version_min);
-  EXPECT_EQ(refusal(), "") << "nothing beyond `size` is read";
 }
 
 TEST_F(EntityTableTest, FactoryIsChecked) {
@@ -160,7 +157,8 @@ TEST_F(EntityTableTest, FactoryIsChecked) {
 }
 
 TEST_F(EntityTableTest, SizesAreChecked) {
-  for (const std::uint32_t size : {0U, 8U, static_cast<std::uint32_t>(sizeof(shoal_entity_type) + 1), ~0U}) {
+  constexpr std::uint32_t whole = sizeof(shoal_entity_type);
+  for (const std::uint32_t size : {0U, whole - 8, whole + 1, ~0U}) {
     types_[0].size = types_[1].size = size;
     EXPECT_THAT(refusal(), HasSubstr("entity type 0: its size field is wrong")) << size;
   }
@@ -281,8 +279,9 @@ TEST(OffsetsTableTest, NoneAndAWholeOneAreGood) {
   EXPECT_TRUE(check_offsets_factory(nullptr));
   const shoal_offsets_factory whole{sizeof(shoal_offsets_factory) + 8, 0, start_offsets, released, released};
   EXPECT_TRUE(check_offsets_factory(&whole));
-  const shoal_offsets_factory older{24, 0, start_offsets, released, nullptr};
-  EXPECT_TRUE(check_offsets_factory(&older));
+  const shoal_offsets_factory without_lost{sizeof(shoal_offsets_factory), 0, start_offsets, released,
+                                           nullptr};
+  EXPECT_TRUE(check_offsets_factory(&without_lost));
 }
 
 TEST(OffsetsTableTest, LacksNothing) {

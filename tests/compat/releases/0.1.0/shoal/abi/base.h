@@ -1,7 +1,7 @@
 /* Shoal module ABI: the basic types that all other ABI headers use.
  *
- * The ABI is C11. Structs start with their size, use fixed-width integers, grow only at the end, and are
- * never reordered. Only plain data, function pointers and borrowed bytes cross the boundary; exceptions,
+ * The ABI is C11. Structs start with their size and grow only at the end, except for those marked as frozen,
+ * which never change. Only plain data, function pointers and borrowed bytes cross the boundary; exceptions,
  * C++ types and memory ownership do not. See `sdk/ABI.md` for the complete rules. */
 #ifndef SHOAL_ABI_BASE_H
 #define SHOAL_ABI_BASE_H
@@ -40,7 +40,7 @@ enum {
 };
 
 /* Borrowed bytes. `data == NULL` means null (absent), which differs from empty (`data != NULL` and `size
- * == 0`). */
+ * == 0`). Frozen. */
 typedef struct shoal_bytes {
   const uint8_t* data;
   uint64_t size; /* bytes */
@@ -68,13 +68,13 @@ typedef struct shoal_reader {
   uint32_t size; /* sizeof(shoal_reader) */
   uint32_t reserved;
   void* state;
-  uint64_t remaining; /* the total size of the value in bytes */
+  uint64_t total_size; /* of the whole value, in bytes */
   /* Returns the next chunk of 1 to `size_max` bytes, valid until the next call. A chunk of size 0 marks
    * the end. */
   shoal_status (*read)(void* state, uint64_t size_max, shoal_bytes* chunk);
 } shoal_reader;
 
-/* The host's memory allocator. [any-thread] */
+/* The host's memory allocator. Frozen, because shoal_host contains it. [any-thread] */
 typedef struct shoal_allocator {
   uint32_t size; /* sizeof(shoal_allocator) */
   uint32_t reserved;

@@ -43,6 +43,7 @@ enum {
   SHOAL_TIMING_TIMED = 2    /* an alarm; or a record, or an upstream type's reliable tell, that is not late */
 };
 
+/* A header of a Kafka record. Frozen. */
 typedef struct shoal_header {
   shoal_bytes name;  /* UTF-8 */
   shoal_bytes value; /* may be null */
@@ -61,8 +62,7 @@ typedef struct shoal_record {
   /* Gets the header at the zero-based `index`. Returns NOT_FOUND if the index is out of range. */
   shoal_status (*header)(const struct shoal_record* record, uint32_t index, shoal_header* header);
   shoal_bytes group; /* the consumer group that the source commits to; may be null */
-  /* What the source has derived from the key and the value. The record of an older host ends before these
-   * fields: check `size`. */
+  /* What the source has derived from the key and the value. */
   shoal_bytes entity_id; /* null if the key is the entity's id */
   shoal_bytes body;      /* the value in its message's codec; null unless a format has converted it */
   uint32_t message;      /* private to the host */
@@ -71,14 +71,14 @@ typedef struct shoal_record {
 } shoal_record;
 
 /* An id and a payload that the module chooses. The host passes them back unchanged with the reply, timer
- * or reminder. */
+ * or reminder. Frozen. */
 typedef struct shoal_continuation {
   uint32_t id;
   uint32_t reserved;
   shoal_bytes payload; /* at most 64 KiB */
 } shoal_continuation;
 
-/* Identifies a pending ask. It may be stored and used in a later turn. */
+/* Identifies a pending ask. It may be stored and used in a later turn. Frozen. */
 typedef struct shoal_reply_token {
   uint32_t token_size; /* the number of bytes used in `bytes` */
   uint8_t bytes[SHOAL_REPLY_TOKEN_BYTES_MAX];
@@ -103,8 +103,7 @@ typedef struct shoal_emit {
    * none.
    */
   int64_t timestamp_ms;
-  /* The codec of `value`. A sink with a format refuses BYTES. In modules built with older headers, the struct
-   * ends before this field: check `size`. */
+  /* The codec of `value`. A sink with a format refuses BYTES. */
   shoal_codec codec;
   uint32_t reserved;
 } shoal_emit;
@@ -164,7 +163,8 @@ typedef struct shoal_decoder {
   void (*destroy)(void* object);
 } shoal_decoder;
 
-/* One entry of a durable entity's ordered map of bytes, which the host stores beside the entity's state. */
+/* One entry of a durable entity's ordered map of bytes, which the host stores beside the entity's state.
+ * Frozen. */
 typedef struct shoal_row {
   shoal_bytes key;   /* 1..SHOAL_ROW_KEY_BYTES_MAX bytes, ordered as by memcmp */
   shoal_bytes value; /* may be empty */
@@ -223,8 +223,6 @@ typedef struct shoal_effects {
   shoal_status (*passivate)(const struct shoal_turn* turn);
   /* Stops the entity after this turn. The next message creates a new incarnation. */
   shoal_status (*stop)(const struct shoal_turn* turn);
-
-  /* In older hosts, the struct may end here: check `size`. */
   /* Ends a durable entity after this turn, without `on_stop`, and deletes its state and reminders. The next
    * message creates a new entity. Returns UNSUPPORTED if the type is not durable. */
   shoal_status (*erase)(const struct shoal_turn* turn);
@@ -282,13 +280,10 @@ typedef struct shoal_turn {
   const shoal_record* record; /* the Kafka record that triggered this turn or its ordered ask, or NULL */
   uint32_t shard;
   uint32_t expects_reply; /* 1 if the message is an ask */
-  /* The number of shards of the entity's type. An older host's struct ends before this field: check `size`.
-   */
-  uint32_t shard_count;
+  uint32_t shard_count;   /* the number of shards of the entity's type */
   shoal_timing timing;
   /* Since the Unix epoch: the time of the Kafka record or alarm that has led to this turn, directly or
-   * through tells, asks and replies; negative if there is none. An older host's struct ends before this
-   * field. */
+   * through tells, asks and replies; negative if there is none. */
   int64_t event_time_ms;
 } shoal_turn;
 
@@ -376,7 +371,6 @@ typedef struct shoal_entity_type {
   /* Writes the state as one JSON value, for display. Optional. */
   shoal_status (*describe)(void* type, const void* slot, const shoal_writer* writer);
 
-  /* In modules built with older headers, the struct may end here: check `size`. */
   uint32_t state_version_min; /* the oldest version that `save_as` writes; 0 without `save_as` */
   uint32_t flags;
   /* Writes the state in an older version, from `state_version_min` to `state_version` - 1, so that an
@@ -386,8 +380,8 @@ typedef struct shoal_entity_type {
   /* Writes a row as one JSON object with the members "map", "key" and "value", for display. Optional. */
   shoal_status (*describe_row)(void* type, const shoal_row* row, const shoal_writer* writer);
 
-  /* The next three functions let an operator change data. They are optional, and the struct may end before
-   * them. The JSON is untrusted: to reject it, return UNDECODABLE with an error that names the field. */
+  /* The next three functions let an operator change data. They are optional. The JSON is untrusted: to
+   * reject it, return UNDECODABLE with an error that names the field. */
   /* The inverse of `describe`: reads a whole state into a newly constructed slot. `former` is the object that
    * it will replace, or NULL, and supplies whatever `save` writes but `describe` omits. */
   shoal_status (*parse)(void* type, void* slot, const void* former, shoal_bytes json,
@@ -401,11 +395,11 @@ typedef struct shoal_entity_type {
 
   /* Writes the id of the entity that a message with the flag NAMES_ENTITY is for, or nothing if it names
    * none. The result must depend only on `body`, which is not null. Returns the status of `id`'s `write`, or
-   * UNDECODABLE or FAILED with an error. Optional, and the struct may end before it. [any-thread] */
+   * UNDECODABLE or FAILED with an error. Optional. [any-thread] */
   shoal_status (*entity_id)(void* type, uint32_t message_index, shoal_bytes body, const shoal_writer* id,
                             const shoal_writer* error);
 
-  /* The next two functions are optional, and the struct may end before them. */
+  /* The next two functions are optional. */
   /* Gets the time of a message with the flag HAS_TIME, since the Unix epoch; negative if it has none. Unless
    * `id` is NULL, it also does the work of `entity_id`, whose rules apply in either case. [any-thread] */
   shoal_status (*event_time)(void* type, uint32_t message_index, shoal_bytes body, int64_t* time_ms,
