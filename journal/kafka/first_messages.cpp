@@ -30,34 +30,34 @@ Result<rd_kafka_resp_err_t> FirstMessages::read(int timeout_ms) {
   if (open == open_.end()) return RD_KAFKA_RESP_ERR_NO_ERROR;
   std::optional<Offset>& start = open->second;
   if (!start) start = Offset(record->offset);
-  if (is_end && start->value > 0) {
+  if (is_end && start->value > 0 && !found_.contains(record->partition)) {
     return error(ErrorCode::refused,
                  "the journal topic {} was emptied externally: restore it, or discard the type's log with "
                  "'shoal journal delete'",
                  topic_);
   }
-  if (!is_end) SHOAL_TRYV(take(*record, *start));
-  if (is_end || found_.contains(record->partition)) {
+  SHOAL_TRY(is_complete, is_end ? Result<bool>(true) : take(*record, *start));
+  if (is_complete) {
     rd_kafka_consume_stop(handle_.get(), record->partition);
     open_.erase(open);
   }
   return RD_KAFKA_RESP_ERR_NO_ERROR;
 }
 
-Result<void> FirstMessages::take(const rd_kafka_message_t& record, Offset start) {
+Result<bool> FirstMessages::take(const rd_kafka_message_t& record, Offset start) {
   const auto decoded = decode_kafka_message({static_cast<const char*>(record.payload), record.len});
   if (!decoded) {
     return error(ErrorCode::refused, "the journal topic {} partition {} offset {}: {}", topic_,
                  record.partition, record.offset, decoded.error().message);
   }
   const KafkaMessage& message = decoded.value();
-  if (message.head.kind == KafkaMessageKind::foreign) return success();
+  if (message.head.kind == KafkaMessageKind::foreign) return false;
   const Offset offset(record.offset);
   const bool is_cut = start.value > 0;
   const bool starts_with_checkpoint = offset == start && message.marks.begins_checkpoint.has_value();
-  found_[record.partition] = {message.head, offset, is_cut, !is_cut || starts_with_checkpoint,
-                              writer_in(message.writer)};
-  return success();
+  const FirstMessage first{message.head, offset, is_cut, !is_cut || starts_with_checkpoint, {}};
+  found_.try_emplace(record.partition, first).first->second.writer = writer_in(message.writer);
+  return message.head.kind != KafkaMessageKind::records || message.marks.begins_checkpoint.has_value();
 }
 
 }  // namespace shoal::journal

@@ -1,7 +1,7 @@
 #pragma once
 // FirstMessages reads the first journal message from each of several partitions of a journal topic at once. A
 // journal message is a Kafka record that Shoal wrote; records from other programs are skipped. A partition is
-// fetched until its first message is found or the partition ends.
+// fetched until a message names its writer, which is normally the first one, or the partition ends.
 //
 // One thread uses the object. The consumer must outlive the object, and must not fetch these partitions for
 // anyone else meanwhile.
@@ -43,7 +43,8 @@ class FirstMessages {
   const Found& found() const { return found_; }
 
  private:
-  Result<void> take(const rd_kafka_message_t& record, Offset start);
+  // Returns whether the message is of a kind that names its writer.
+  Result<bool> take(const rd_kafka_message_t& record, Offset start);
 
   std::string topic_;
   KafkaTopicHandle handle_;

@@ -38,8 +38,11 @@ Result<KafkaTaken> KafkaChain::take(Offset offset, const KafkaHead& head, const 
   }
   if (!is_foreign && head.shard != shard_) return at_offset(offset, "belongs to another type or shard");
   if (!fits_offset(head, offset)) return misplaced_records(offset, head.epoch);
-  if (next_offset_ != offset) SHOAL_TRYV(begin(offset, head, marks));
+  if (next_offset_ != offset) restart(offset);
+  if (disproves_base(head)) restart(*first_offset_);
   next_offset_ = offset_after(offset);
+  if (!base_) seek_base(offset, head, marks);
+  if (!base_) return KafkaTaken::passed;
   switch (head.kind) {
     case KafkaMessageKind::foreign:
     case KafkaMessageKind::identity:
@@ -62,21 +65,39 @@ bool KafkaChain::has_claim_of(const KafkaHead& records) const {
   return attempts_[static_cast<std::size_t>(found - epochs_.begin())] == records.attempt;
 }
 
-Result<void> KafkaChain::begin(Offset offset, const KafkaHead& head, const KafkaMarks& marks) {
+// With a valid base, the chain has the claim of each later epoch, and each epoch's first message continues
+// the sequence numbers, because an owner sends no second message before the first one is committed.
+bool KafkaChain::disproves_base(const KafkaHead& head) const {
+  if (!is_cut_ || !base_ || head.kind != KafkaMessageKind::records) return false;
+  if (head.epoch <= epochs_.front().epoch) return false;
+  if (head.attempt == attempts_.back() && head.epoch == owner_->epoch)
+    return epochs_.back().first == next_ && head.first != next_;
+  return std::ranges::count(attempts_, head.attempt) == 0;
+}
+
+Result<void> KafkaChain::check_base() const {
+  if (!is_cut_ || base_) return success();
+  return at_offset(*first_offset_,
+                   "is the first one left, and no checkpoint follows: earlier messages were deleted "
+                   "externally; restore the topic");
+}
+
+void KafkaChain::restart(Offset first) {
   *this = KafkaChain(journal_, shard_);
-  first_offset_ = offset;
-  if (offset.value == 0) return success();
-  if (head.kind != KafkaMessageKind::records || !marks.begins_checkpoint) {
-    return at_offset(offset,
-                     "is the first one left, but no checkpoint begins in it: earlier messages were deleted "
-                     "externally; restore the topic");
-  }
+  first_offset_ = first;
+  is_cut_ = first.value > 0;
+  if (!is_cut_) base_ = first;
+}
+
+void KafkaChain::seek_base(Offset offset, const KafkaHead& head, const KafkaMarks& marks) {
+  if (head.kind != KafkaMessageKind::records || head.epoch < skipped_epoch_) return;
+  skipped_epoch_ = head.epoch;
+  if (!marks.begins_checkpoint) return;
+  base_ = offset;
   owner_ = claim_of(head, head.epoch, head.earlier_lease_ms);
   next_ = head.first;
   epochs_.push_back({head.epoch, head.owner, next_, next_});
   attempts_.push_back(head.attempt);
-  is_cut_ = true;
-  return success();
 }
 
 KafkaTaken KafkaChain::take_claim(Offset offset, const KafkaHead& head) {

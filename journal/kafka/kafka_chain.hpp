@@ -7,10 +7,13 @@
 // A claim is valid if `may_follow` (journal/chain.hpp) allows it after the last valid claim, so the lower
 // offset wins a race. A message with log records is valid if it has the epoch of the last valid claim and
 // continues the sequence numbers; the first gap ends the epoch. All other messages are void, and readers
-// ignore them. The verdict on a message never depends on later messages, and so is final.
+// ignore them. The verdict on a message never depends on later messages.
 //
-// If the partition's beginning was deleted, the first remaining message must be a committed message in which
-// a checkpoint begins. That message identifies the shard's owner.
+// If the partition's beginning was deleted, the chain starts at its base: the first remaining message in
+// which a checkpoint begins. That is normally the very first one. But a broker that crashes can undo a part
+// of a deletion, and the base may then be void. A later epoch always reveals that, at the latest in the
+// checkpoint that allowed the deletion, and the chain starts again. Verdicts are thus final once the chain
+// has reached the partition's end (../KAFKA.md).
 //
 // An epoch is the offset of its claim + 1, so messages are meaningless if they are copied to other offsets.
 // Log records whose claim is not at the implied offset are an error rather than void, so that a copied log is
@@ -28,7 +31,7 @@
 namespace shoal::journal {
 
 // The verdict on a message. "Hold" means valid. `passed` means skipped: the message stores the journal's id,
-// or Shoal did not write it.
+// precedes the base, or was not written by Shoal.
 enum class KafkaTaken : std::uint8_t { passed, claim_holds, claim_void, records_hold, records_void };
 
 // A checkpoint whose log records are all valid.
@@ -43,7 +46,7 @@ class KafkaChain {
 
   // Processes the message at `offset`. If offsets were skipped, they count as deleted, and this message
   // counts as the first remaining message. Fails with `refused` if the message belongs to another journal,
-  // does not fit its offset, or cannot be the first remaining message.
+  // or does not fit its offset.
   Result<KafkaTaken> take(Offset offset, const KafkaHead& head, const KafkaMarks& marks);
 
   // The newest valid claim; absent if the shard was never owned.
@@ -56,6 +59,11 @@ class KafkaChain {
   std::optional<Offset> next_offset() const { return next_offset_; }
   // The offset of the first remaining message.
   std::optional<Offset> first_offset() const { return first_offset_; }
+  // The offset at which the chain starts: 0, or that of its base. When it changes, readers must discard the
+  // records that they have.
+  std::optional<Offset> base() const { return base_; }
+  // Fails with `refused` if the log's beginning was deleted, and no base has followed so far.
+  Result<void> check_base() const;
   // If a new owner claimed the log now, this is how long the current and earlier owners could still answer
   // reads. A lease allows an owner to do that for a limited time without checking that it is still the owner.
   std::uint32_t lease_ms() const { return owner_ && !is_closed_ ? longest_lease_ms(*owner_) : 0; }
@@ -70,7 +78,9 @@ class KafkaChain {
     Offset offset;
   };
 
-  Result<void> begin(Offset offset, const KafkaHead& head, const KafkaMarks& marks);
+  void restart(Offset first);
+  void seek_base(Offset offset, const KafkaHead& head, const KafkaMarks& marks);
+  bool disproves_base(const KafkaHead& head) const;
   bool has_claim_of(const KafkaHead& records) const;
   KafkaTaken take_claim(Offset offset, const KafkaHead& head);
   KafkaTaken take_records(Offset offset, const KafkaHead& head, const KafkaMarks& marks);
@@ -80,6 +90,8 @@ class KafkaChain {
   LogShard shard_;
   std::optional<Offset> first_offset_;
   std::optional<Offset> next_offset_;
+  std::optional<Offset> base_;
+  Epoch skipped_epoch_;  // the newest one before the base
   std::optional<Claim> owner_;
   std::vector<OwnedEpoch> epochs_;
   std::vector<std::uint64_t> attempts_;  // KafkaHead::attempt of the claim that began each entry in `epochs_`

@@ -153,7 +153,10 @@ Result<void> KafkaFollower::take_message(Log& log, Offset offset, std::string_vi
   const auto message = decode_kafka_message(bytes);
   if (!message)
     return error(ErrorCode::refused, "offset {} of its topic: {}", offset.value, message.error().message);
+  const Offset base = log.chain->base().value_or(offset);
   SHOAL_TRY(taken, log.chain->take(offset, message.value().head, message.value().marks));
+  if (log.is_scanned && log.chain->base() != base)
+    return error(ErrorCode::not_found, "the checkpoint at offset {} is void", base.value);
   log.next = offset_after(offset);
   log.end = std::max(log.end, log.next);
   log.is_at_end = false;
@@ -203,7 +206,7 @@ void KafkaFollower::reach_end(Log& log) {
 
 void KafkaFollower::end_scan(Log& log) {
   if (!log.chain->is_whole()) {
-    if (log.is_at_end) return fail(log, "its topic begins with an incomplete checkpoint");
+    if (log.is_at_end) return fail(log, "its beginning was deleted, and no complete checkpoint follows");
     log.probe->end.reset();  // it is older than the deletion that the scan has met
     return want_fetch(log);
   }

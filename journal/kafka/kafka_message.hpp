@@ -60,7 +60,7 @@ struct KafkaMessage {
   KafkaMarks marks;
   std::string_view records;  // the log records; iterate with take_record
   // The name of the writing host and its input topics (see journal/writer.hpp). This is set in identities,
-  // claims and messages that begin a checkpoint, so the first remaining message of a partition always has it.
+  // claims and messages that begin a checkpoint, so it outlasts each deletion.
   std::string_view writer;
 };
 

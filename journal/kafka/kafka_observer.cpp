@@ -30,6 +30,7 @@ void KafkaObserver::fetched(KafkaPlace, Offset offset, std::string_view bytes) {
   if (!message) return fail(ErrorCode::refused, message.error().message);
   const Result<KafkaTaken> taken = chain_.take(offset, message.value().head, message.value().marks);
   if (!taken) return fail(ErrorCode::refused, taken.error().message);
+  if (chain_.base() == offset) records_.clear();
   if (taken.value() != KafkaTaken::records_hold) return;
   std::string_view rest = message.value().records;
   if (sink_ == nullptr) {
@@ -40,6 +41,8 @@ void KafkaObserver::fetched(KafkaPlace, Offset offset, std::string_view bytes) {
 }
 
 void KafkaObserver::fetched_all(KafkaPlace place) {
+  if (const Result<void> based = chain_.check_base(); !based)
+    return fail(ErrorCode::refused, based.error().message);
   topics_->stop(place);
   const Claim claim = chain_.owner().value_or(Claim{});
   result_.emplace(ObservedLog{claim.owner, claim.decision, chain_.next(), std::exchange(records_, {})});

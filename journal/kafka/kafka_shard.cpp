@@ -41,6 +41,8 @@ std::string KafkaShard::named(const std::string& what) const {
 // Called once the partition has been read to its end, so that the current owner and the claim's contents are
 // known.
 void KafkaShard::send_claim() {
+  if (const Result<void> based = chain_.check_base(); !based)
+    return refuse(ClaimRefusal::damaged, based.error().message);
   const auto& owner = chain_.owner();
   Decision decision{0, 1};
   if (owner) decision = {owner->decision.coordinator_epoch, owner->decision.number + 1};
@@ -82,6 +84,9 @@ std::string KafkaShard::owner_named() const {
 }
 
 void KafkaShard::take_for_claim(Offset offset, const KafkaMessage& message) {
+  // The chain would start again, and its verdict on the claim might not be final.
+  if (phase_ == Phase::claiming && offset > chain_.next_offset().value_or(Offset(0)))
+    return refuse(ClaimRefusal::storage, "its log was truncated during the claim");
   const auto taken = chain_.take(offset, message.head, message.marks);
   if (!taken) return refuse(ClaimRefusal::damaged, taken.error().message);
   note_owner(message, taken.value());
@@ -204,6 +209,8 @@ void KafkaShard::submit() {
 
 void KafkaShard::send() {
   while (!ready_.empty()) {
+    // Readers rely on an epoch not beginning with a gap (KafkaChain::disproves_base).
+    if (!in_flight_.empty() && committed_ < chain_.epochs().back().first) return;
     Message& message = ready_.front();
     if (!shared_.topics.produce(place_, message.ticket, message.bytes)) {
       shared_.is_blocked = true;
@@ -265,6 +272,7 @@ void KafkaShard::commit_front() {
   }
   make_reads_ready();
   delete_what_may_go();
+  if (front.head.first == chain_.epochs().back().first) send();
   if (!front.marks.closes) return;
   shared_.outcomes.emplace_back(KafkaShardClosed{shard_});
   end();
@@ -272,6 +280,10 @@ void KafkaShard::commit_front() {
 
 // Returns nullopt if the epoch has failed.
 std::optional<KafkaTaken> KafkaShard::take_as_owner(Offset offset, const KafkaMessage& message) {
+  if (offset > *chain_.next_offset()) {
+    fail_deleted(*chain_.next_offset(), message);
+    return std::nullopt;
+  }
   const auto taken = chain_.take(offset, message.head, message.marks);
   if (!taken || !chain_.owner()) {
     fail(LogFailure::damaged,
@@ -324,6 +336,17 @@ void KafkaShard::take_for_peek(Offset offset, const KafkaMessage& message) {
   if (take_as_owner(offset, message) && chain_.owner()->epoch != epoch_) fail_overtaken(*chain_.owner());
 }
 
+// Of all hosts, only a newer owner deletes messages that this one has yet to read. If `found` does not show
+// such an owner, the next claim finds out whether the log is damaged.
+void KafkaShard::fail_deleted(Offset missing, const KafkaMessage& found) {
+  const bool is_newer = found.head.epoch > epoch_ && found.head.owner != shared_.options.owner;
+  if (!is_newer)
+    return fail(LogFailure::storage, fmt::format("the message at offset {} has been deleted", missing.value));
+  owner_host_ = writer_in(found.writer).host;
+  fail(LogFailure::newer_claim,
+       fmt::format("{} has owned it since epoch {}", owner_named(), found.head.epoch.value));
+}
+
 // A delayed claim of this host is not another owner, so the shard may be claimed again.
 void KafkaShard::fail_overtaken(const Claim& newer) {
   const bool is_own = newer.owner == shared_.options.owner;
@@ -369,14 +392,7 @@ void KafkaShard::begin_read() {
 
 void KafkaShard::take_for_read(Offset offset, const KafkaMessage& message) {
   const ReadCommand& command = reads_.front();
-  if (offset != reading_->expected) {
-    // Only a newer owner deletes messages that this owner is still reading.
-    const bool is_newer = message.head.epoch > epoch_ && message.head.owner != shared_.options.owner;
-    if (is_newer) note_owner(message, KafkaTaken::records_hold);
-    return fail(is_newer ? LogFailure::newer_claim : LogFailure::damaged,
-                fmt::format("{}the message at offset {} has been deleted",
-                            is_newer ? owner_named() + " owns it: " : "", reading_->expected.value));
-  }
+  if (offset != reading_->expected) return fail_deleted(reading_->expected, message);
   reading_->expected = offset_after(offset);
   const auto taken = reading_->chain.take(offset, message.head, message.marks);
   if (!taken) return fail(LogFailure::damaged, taken.error().message);

@@ -180,6 +180,7 @@ class KafkaShard {
   void continue_read_back(bool is_found, bool is_at_end);
   void take_for_peek(Offset offset, const KafkaMessage& message);
   void fail(LogFailure reason, const std::string& what);
+  void fail_deleted(Offset missing, const KafkaMessage& found);
   void fail_overtaken(const Claim& newer);
   // Reading
   void make_reads_ready();

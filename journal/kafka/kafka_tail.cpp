@@ -64,12 +64,12 @@ void KafkaTail::fetched(KafkaPlace place, Offset offset, std::string_view bytes)
     return fetch_failed(place, fmt::format("the log up to offset {} has been deleted", log.end.value));
   const Result<KafkaMessage> message = decode_kafka_message(bytes);
   if (!message) return fetch_failed(place, message.error().message);
-  if (log.chain.next_offset() != offset) {
+  const Result<KafkaTaken> taken = log.chain.take(offset, message.value().head, message.value().marks);
+  if (!taken) return fetch_failed(place, taken.error().message);
+  if (log.chain.base() == offset) {
     sink_->begin(log.type, log.shard);
     log.awaits_checkpoint = offset.value > 0;
   }
-  const Result<KafkaTaken> taken = log.chain.take(offset, message.value().head, message.value().marks);
-  if (!taken) return fetch_failed(place, taken.error().message);
   std::string_view records = taken.value() == KafkaTaken::records_hold ? message.value().records : "";
   while (const std::optional<std::string_view> record = take_record(records)) {
     if (header_of(*record)->kind == RecordKind::checkpoint_begin) log.awaits_checkpoint = false;

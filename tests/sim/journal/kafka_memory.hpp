@@ -24,6 +24,8 @@ class MemoryKafka {
 
   std::int64_t append(std::uint32_t partition, std::string message);
   void delete_before(std::uint32_t partition, std::int64_t offset);
+  // As a broker that has crashed before it stored the start offset. Requires: `offset` is at most `low`.
+  void undelete_from(std::uint32_t partition, std::int64_t offset) { partitions_[partition].low = offset; }
   void recreate(std::uint32_t partition) { partitions_[partition] = {}; }
   // Replaces the partition by a copy of its messages that begins at the offset `start`.
   void mirror(std::uint32_t partition, std::int64_t start);

@@ -56,6 +56,13 @@ void KafkaWorld::land_stray() {
   if (plan_.trace != nullptr) *plan_.trace << "0   a late message lands in shard " << stray.partition << "\n";
 }
 
+void KafkaWorld::undelete(std::uint32_t shard) {
+  const auto low =
+      static_cast<std::int64_t>(chance_.below(static_cast<std::uint64_t>(kafka_.low(shard)) + 1));
+  kafka_.undelete_from(shard, low);
+  if (plan_.trace != nullptr) *plan_.trace << "0   shard " << shard << " begins at " << low << " again\n";
+}
+
 void KafkaWorld::step(KafkaProcess& process, std::uint32_t shard) {
   using enum KafkaStep;
   if (process.is_idle(shard)) {
@@ -73,6 +80,7 @@ void KafkaWorld::step(KafkaProcess& process, std::uint32_t shard) {
 void KafkaWorld::act() {
   const std::uint64_t what = chance_.below(100);
   shared_state_.note(what);
+  if (plan_.has_undeletions && chance_.once_in(30)) undelete(any_shard());
   if (what < 40) return step(any(), any_shard());
   if (what < 65) return land(any(), any_shard());
   if (what < 95) {
@@ -187,6 +195,7 @@ KafkaPlan kafka_plan_of(std::uint64_t seed, std::ostream* trace) {
   plan.has_early_ends = seed % 5 == 0;
   plan.has_foreign_records = seed % 7 < 3;
   plan.ends_with_copy = !plan.has_early_ends;  // after an early end a claim is written before all is read
+  plan.has_undeletions = !plan.has_early_ends && seed % 11 < 5;
   plan.trace = trace;
   return plan;
 }

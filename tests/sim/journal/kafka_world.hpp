@@ -22,7 +22,8 @@ struct KafkaPlan {
   std::uint64_t steps = 3'000;
   bool has_faults = false;
   bool has_kills = false;
-  bool has_early_ends = false;  // a fetch says that it is at the end before it is
+  bool has_undeletions = false;  // brokers forget deletions
+  bool has_early_ends = false;   // a fetch says that it is at the end before it is
   bool has_foreign_records = false;
   bool ends_with_copy = false;
   bool has_readers = false;  // processes read ahead in the shards that they do not own
@@ -51,6 +52,7 @@ class KafkaWorld {
   void kill(std::size_t index);
   void land(KafkaProcess& process, std::uint32_t shard);
   void land_stray();
+  void undelete(std::uint32_t shard);
   void step(KafkaProcess& process, std::uint32_t shard);
   void finish();
   void recover();

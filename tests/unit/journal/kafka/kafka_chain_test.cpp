@@ -160,19 +160,39 @@ TEST_F(KafkaChainTest, OnlyClaimsBelowTheFirstCheckpointMayBeMissing) {
   EXPECT_THAT(refusal(Offset(43), records(20, 101)), HasSubstr("claim at offset 19, which is not there"));
 }
 
-TEST_F(KafkaChainTest, ForeignRecordsAreSkippedButCannotFollowADeletion) {
+TEST_F(KafkaChainTest, ForeignRecordsAreSkipped) {
   KafkaHead foreign;
   foreign.kind = KafkaMessageKind::foreign;
   EXPECT_EQ(take(foreign), passed);
   EXPECT_EQ(take(claim(1)), claim_holds);
   EXPECT_EQ(take(foreign), passed);
   EXPECT_EQ(take(records(2, 1)), records_hold);
-  EXPECT_THAT(refusal(Offset(9), foreign), HasSubstr("first one left"));
+}
+
+TEST_F(KafkaChainTest, MessagesBeforeTheFirstCheckpointAreSkippedAfterADeletion) {
+  EXPECT_EQ(take_at(Offset(40), records(7, 99)), passed);
+  EXPECT_EQ(take(claim(2)), passed);
+  EXPECT_EQ(take(records(3, 50), begins(50)), passed) << "a zombie";
+  EXPECT_THAT(chain_.check_base().error().message, HasSubstr("offset 40 is the first one left"));
+  EXPECT_EQ(take(records(7, 100), begins(100)), records_hold);
+  EXPECT_TRUE(chain_.check_base());
+  EXPECT_EQ(chain_.base(), Offset(43));
+  EXPECT_EQ(chain_.first_offset(), Offset(40));
+}
+
+TEST_F(KafkaChainTest, ALaterEpochRevealsAVoidBase) {
+  EXPECT_EQ(take_at(Offset(40), records(3, 50, 2), {Sequence(50), Sequence(50), false}), records_hold);
+  KafkaHead claimed_earlier = records(7, 60);
+  claimed_earlier.attempt = 9;
+  EXPECT_EQ(take(claimed_earlier, begins(60)), records_hold);
+  EXPECT_EQ(chain_.base(), Offset(41));
+  EXPECT_FALSE(chain_.is_whole());
+  EXPECT_EQ(take(claim(43)), claim_holds);
+  EXPECT_EQ(take(records(43, 70)), passed) << "its owner has recovered other records";
+  EXPECT_FALSE(chain_.base());
 }
 
 TEST_F(KafkaChainTest, WhatCannotBeIsRefused) {
-  EXPECT_THAT(refusal(Offset(3), claim(1)), HasSubstr("first one left"));
-  EXPECT_THAT(refusal(Offset(3), records(1, 5)), HasSubstr("restore the topic"));
   KafkaHead other = claim(1);
   other.journal = {6};
   EXPECT_THAT(refusal(Offset(0), other), HasSubstr("another journal"));

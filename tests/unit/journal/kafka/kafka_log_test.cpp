@@ -175,14 +175,17 @@ TEST_F(KafkaLogTest, AnAcknowledgementWithoutAnOffsetIsCommittedOnceItIsRead) {
   EXPECT_TRUE(one_.client->land(0, Landing::acknowledged_without_offset));
   one_.settle();
   ASSERT_EQ(one_.claims.size(), 1U);
-  one_.append();
-  one_.log->submit();
-  one_.append();
-  one_.log->submit();
+  for (int i = 0; i < 3; ++i) {
+    one_.append();
+    one_.log->submit();
+  }
+  EXPECT_TRUE(one_.client->land(0, Landing::acknowledged_without_offset));
+  EXPECT_FALSE(one_.client->land(0, Landing::acknowledged)) << "an epoch's first message is sent alone";
+  one_.poll();
   EXPECT_TRUE(one_.client->land(0, Landing::acknowledged_without_offset));
   EXPECT_TRUE(one_.client->land(0, Landing::acknowledged));
   one_.poll();
-  EXPECT_EQ(one_.through, Sequence(2));
+  EXPECT_EQ(one_.through, Sequence(3));
 }
 
 // Eight claims take all fetches, and end only when the test lets them land.
@@ -401,6 +404,7 @@ TEST_F(KafkaLogTest, RecordsKeepTheirOwnersLeaseApartFromEarlierOnes) {
 
 TEST_F(KafkaLogTest, ThereIsNoCapacityWhileTooMuchWaitsOrKafkaTakesNothing) {
   one_.claim();
+  one_.append_and_commit(1);
   for (int i = 0; i < 7; ++i) {
     EXPECT_TRUE(one_.log->has_capacity());
     one_.append(i < 6 ? 1 : 100);
@@ -409,7 +413,7 @@ TEST_F(KafkaLogTest, ThereIsNoCapacityWhileTooMuchWaitsOrKafkaTakesNothing) {
   EXPECT_FALSE(one_.log->has_capacity()) << "the client has taken six";
   one_.settle();
   EXPECT_TRUE(one_.log->has_capacity());
-  EXPECT_EQ(one_.through, Sequence(7));
+  EXPECT_EQ(one_.through, Sequence(8));
   for (int i = 0; i < 7; ++i) one_.append(300);
   EXPECT_FALSE(one_.log->has_capacity());
   one_.log->submit();
