@@ -47,4 +47,14 @@ if(SHOAL_TEST_TIME GREATER 1)  # the long run, which installs Prometheus
       LABELS netns TIMEOUT 1800 SKIP_RETURN_CODE 77 DEPENDS kafka.jars RESOURCE_GROUPS brokers:1
       ENVIRONMENT "SHOAL_BINARY=$<TARGET_FILE:shoal>;SHOAL_AIRCRAFT_MODULE=$<TARGET_FILE:aircraft>")
   endforeach()
+
+  foreach(release 1 2)
+    shoal_add_module(utility_${release} SOURCES endurance/utility_module.cpp LINKS shoal::json shoal::msgpack)
+    target_compile_definitions(utility_${release} PRIVATE RELEASE=${release})
+  endforeach()
+  add_test(NAME netns_endurance
+           COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/endurance/test_endurance.py)
+  set_tests_properties(netns_endurance PROPERTIES
+    LABELS netns TIMEOUT 3600 SKIP_RETURN_CODE 77 DEPENDS kafka.jars RESOURCE_GROUPS brokers:1 COST 1000
+    ENVIRONMENT "SHOAL_BINARY=$<TARGET_FILE:shoal>;SHOAL_UTILITY_MODULES=$<TARGET_FILE_DIR:utility_1>")
 endif()
