@@ -55,6 +55,7 @@ target_sources(fuzz_record_key PRIVATE ${PROJECT_SOURCE_DIR}/host/kafka/json_key
 shoal_fuzz_target(management_body shoal_management_routes)
 shoal_fuzz_target(management_http shoal_management_routes)
 shoal_fuzz_target(management_member shoal_management_routes)
+target_sources(fuzz_management_member PRIVATE ${PROJECT_SOURCE_DIR}/host/sources/input_times.cpp)
 shoal_fuzz_target(management_request shoal_management_routes)
 shoal_fuzz_target(management_tokens shoal_management_routes)
 shoal_fuzz_target(message_structs shoal_base nlohmann_json::nlohmann_json)

@@ -6,6 +6,7 @@
 #include "host/management/api/types.hpp"
 #include "host/management/http/member_wire.hpp"
 #include "host/management/routes/routes.hpp"
+#include "host/sources/input_times.hpp"
 #include "target.hpp"
 #include "tests/unit/host/management/fake_coordinator.hpp"
 #include "tests/unit/host/management/fake_host.hpp"
@@ -32,7 +33,18 @@ void serve(const MemberRequest& request) {
   require(host.loaded_path.empty() && host.fake_cluster.changed_node.empty(), "a member changes no host");
 }
 
+void merge_input_times(const std::string& report) {
+  sources::InputTimes times;
+  times.track("t/0", true);
+  times.track("t/1", false);
+  times.set_own("t/0", 7);
+  times.merge(report);
+  require(times.encode_own() == "t/0 7\n", "a report changes no partition that is read here");
+  require(times.earliest_ms() >= 0, "an input time is not negative");
+}
+
 void merge(const MemberAnswer& answer) {
+  merge_input_times(answer.body);
   FakeHost host;
   host.fake_shards.table_result = ShardTable{{}, {{"t", 0, host.fake_shards.add_member("a", answer)}}, {}};
   Routes routes(host, {});
