@@ -145,6 +145,20 @@ class MoreIds(IdsCase):
         unknown = {**application_of(self.tables), "sources": [self.source(key_format="integer")]}
         self.assertIn("integer", self.host.apply(unknown, code=1))
 
+    def test_a_replay_after_a_reset_repeats_no_record(self):
+        source = self.source(id="message")
+        self.configure([source], stop=DURABLE).start_ready()
+        self.produce(self.topic, [(str(n) if n % 2 else None, trip(n, origin="throw")) for n in range(20)])
+        self.wait_pending(20)
+        self.assertEqual(0, self.host.shoal("module", "load", module("fixed"), seconds=300)[0])
+        for verb, *more in (["pause"], ["seek", "--to", "earliest", "--reset-state", "--yes"], ["resume"]):
+            self.run_json("source", verb, source["name"], *more)
+        self.expect({"throw": range(20)})
+        self.assertEqual(0, self.run_json("dead-letters", "replay", "--yes")["replayed"])
+        self.expect({"throw": range(20)})
+        self.run_json("dead-letters", "discard", "--yes")
+        self.wait_pending(0)
+
     def test_all_forms_of_a_uuid(self):
         self.configure([self.source(key_format="uuid")], stop=DURABLE).start_ready()
         one = uuid.UUID("123e4567-e89b-12d3-a456-426614174000")

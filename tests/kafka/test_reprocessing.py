@@ -144,6 +144,35 @@ class Reprocessing(HostCase):
         self.send([7, 8])
         self.check_totals(host, [4, 7])
 
+    def test_a_seek_in_a_truncated_topic_stops_at_its_first_new_record(self):
+        def send(*tolls):
+            producer = topics.producer(self.bootstrap)
+            for time_ms, cents in tolls:
+                toll = json.dumps({"booth": "b", "time_ms": 0, "cents": cents})
+                producer.produce(topic, toll, partition=0, timestamp=BEGIN_MS + time_ms)
+            self.assertEqual(0, producer.flush(60))
+
+        topic, tables = self.topic("ferries"), self.tables()
+        tables["sources"][1]["lateness"] = "1s"
+        kept = [(100, 1), (400, 2)]
+        send(*kept, (300, 4))
+        host = self.host(tables).start_ready()
+        host.wait_equal(3, lambda: host.status()["sources"][1]["done_total"], "the records")
+        self.assertEqual(0, host.stop())
+        topics.delete(self.bootstrap, topic)
+        topics.create(self.bootstrap, {topic: 2})
+        send(*kept, (500, 8), (600, 16))
+        self.wait_unhealthy(host.start(), "offset 2 differs")
+        self.wait_resettable(host)
+        for offset in (0, 1):
+            refusal = self.do(host, "seek", "ferries", "--to", f"0={offset}", "--yes", code=1)
+            self.assertIn(f"'--to {topic}/0=2'", refusal)
+        self.do(host, "seek", "ferries", "--to", f"{topic}/0=2", "--yes")
+        self.do(host, "resume", *SOURCES)
+        self.cents[0] = 31
+        self.send([3])
+        self.check_totals(host, [0])
+
     def test_a_reset_makes_the_letters_of_forwarded_records_obsolete(self):
         def letters(*words):
             return json.loads(host.shoal("dead-letters", *words, "--format", "json", seconds=300)[1])

@@ -334,6 +334,15 @@ class SkipMore(SkipCase):
         self.assertEqual(b"peer", self.read(self.dead)[0].headers["shoal-entity-type"])
         self.assertEqual("no blockages\n", self.host.shoal("skip", "stage")[1])
 
+        def obstacles():
+            causes = json.loads(self.host.shoal("dead-letters", "list", "--format", "json")[1])["causes"]
+            return [(one["obstacle"], one["count"]) for one in causes]
+
+        self.assertEqual([("unknown_message", len(texts))], obstacles())
+        for words in ("pause in", "seek in --to earliest --reset-state --yes"):
+            self.assertEqual(0, self.host.shoal("source", *words.split(), seconds=120)[0])
+        self.assertEqual([("obsolete", len(texts))], obstacles())  # the sender will tell them again
+
     def test_any_member_skips_in_all_shards(self):
         self.prepare(DURABLE, partitions=4)
         ports = free_ports(2)

@@ -96,9 +96,10 @@ Result<void> SourceSeek::plan(management::SourceOnHost& outcome) {
   const std::vector<kafka::TopicPartition> all = parts_.sources->partitions_of(index_);
   if (all.empty()) return success();
   SHOAL_TRY(client, kafka::TopicClient::create(config_->kafka, "shoal-" + config_->node.name + "-seek"));
-  SHOAL_TRY(targets, sources::seek_targets(request_, all, [&client](const kafka::StartQuestion& question) {
-              return client->start_offsets(question, sources::seek_lookup_timeout);
-            }));
+  const sources::FindOffsets find = [&client](const kafka::StartQuestion& question) {
+    return client->start_offsets(question, sources::seek_lookup_timeout);
+  };
+  SHOAL_TRY(targets, sources::seek_targets(request_, all, find));
   outcome.partition_count = targets.size();
   SHOAL_TRY(partitions, inspect());
   for (const lanes::PartitionState& partition : partitions) {
@@ -108,7 +109,7 @@ Result<void> SourceSeek::plan(management::SourceOnHost& outcome) {
     outcome.partitions.back().target = target->second.value;
     moves_.push_back({partition, target->second});
   }
-  if (source().time.is_on()) SHOAL_TRYV(check_timed(targets));
+  if (source().time.is_on()) SHOAL_TRYV(check_timed(targets, find));
   for (const auto& [partition, to] : moves_) {
     if (!partition.unseekable.empty()) return of_partition(partition, partition.unseekable);
     if (partition.deduplicated_for.count() == 0 || to >= partition.position.value_or(to)) continue;
@@ -122,7 +123,8 @@ Result<void> SourceSeek::plan(management::SourceOnHost& outcome) {
 
 // The entities of a timed type are erased with their whole pipeline, before the seek (see
 // pipeline_reset.hpp).
-Result<void> SourceSeek::check_timed(const sources::SeekTargets& targets) const {
+Result<void> SourceSeek::check_timed(const sources::SeekTargets& targets,
+                                     const sources::FindOffsets& find) const {
   const auto refuse = [this](const std::string& why) {
     return error(ErrorCode::refused,
                  "{0}: to reprocess the whole pipeline, run 'shoal source pause {1}' and 'shoal source seek "
@@ -135,9 +137,24 @@ Result<void> SourceSeek::check_timed(const sources::SeekTargets& targets) const 
     if (request_.resets_state) {
       if (request_.applies && !partition.is_resetting)
         return refuse("the reset of the source's pipeline has not begun");
-    } else if (to < partition.position.value_or(to) && !partition.has_lost_position) {
-      return refuse(fmt::format("{} cannot move backwards, because watermarks have passed its records",
-                                sources::name_of(partition.topic, partition.partition)));
+      continue;
+    }
+    const Offset position = partition.position.value_or(to);
+    if (to >= position) continue;
+    const std::string name = sources::name_of(partition.topic, partition.partition);
+    if (!partition.has_lost_position)
+      return refuse(
+          fmt::format("{} cannot move backwards, because watermarks have passed its records", name));
+    // A truncated topic still begins with records that have run. Only their timestamps identify them.
+    SHOAL_TRY(newer, find({std::nullopt,
+                           {{partition.topic, partition.partition}},
+                           config::Start::time,
+                           partition.processed_until_ms + 1}));
+    if (const Offset first = std::min(newer.front().start, position); to < first) {
+      return refuse(
+          fmt::format("{0} can move back only as far as '--to {0}={1}', because the timestamps of its "
+                      "earlier records show that they may have run",
+                      name, first.value));
     }
   }
   return success();

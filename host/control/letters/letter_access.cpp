@@ -80,10 +80,11 @@ Result<std::vector<lanes::LetterResult>> LetterAccess::deliver(
 Error LetterAccess::unanswered(const lanes::Letter& letter) const {
   if (const auto type = parts_.find_type(letter.type); !type)
     return error(ErrorCode::unavailable, type.error().message);
+  const std::string issuer = issuing_type(letter);
   return error(ErrorCode::unavailable,
                "a shard of type {} has not answered for its dead letters: 'shoal why' names the cause, and "
                "--type or --id selects others",
-               letter.type);
+               issuer == letter.type ? issuer : letter.type + " or " + issuer);
 }
 
 std::size_t letter_bytes(const kafka::RecordCopy& record) {

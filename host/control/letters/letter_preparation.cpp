@@ -80,7 +80,7 @@ Result<void> prepare_letter(const LetterParts& parts, const config::Source& sour
     letter.set_header(letter_header::entity_id, letter.entity);
     // The receiver's log has not issued the letter, and would take a logged id for obsolete.
     const lanes::LetterId id = lanes::derive_letter_id(text_of(letter.id) + "/addressed");
-    letter.set_header(letter_header::id, text_of(id.in_era(letter.id.era())));
+    letter.set_header(letter_header::id, text_of(id));
   }
   return success();
 }

@@ -54,14 +54,14 @@ LetterStamp DeadLetterEmits::next_stamp(const Turn& turn) const {
           {needs_.next.sequence().value, needs_.next.emit_count() + turn.emits()}};
 }
 
-// The shard that will get a misplaced record's replay knows nothing of this shard's log.
+// Another shard will get the replay of a misplaced record.
 LetterStamp DeadLetterEmits::stamp_for(const Turn& turn, const shoal_record& record) const {
   LetterStamp stamp = next_stamp(turn);
   const Catalogue::Entry* type = find_receiver(turn, needs_.type);
   if (type != nullptr && needs_.recorded->source().worker.empty() &&
       (!is_entity_id(to_view(entity_id_of(record)), *type->placement) ||
        type->placement->home(entity_id_of(record)).value != turn.abi()->shard))
-    stamp.id = derive_letter_id(record, needs_.type).in_era(needs_.next.letters().ledger().era());
+    stamp.id = stamp.id.issued_by(turn.abi()->shard);
   return stamp;
 }
 

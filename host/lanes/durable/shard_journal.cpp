@@ -425,7 +425,7 @@ void ShardJournal::settle_letter(const LetterId& id) {
 }
 
 void ShardJournal::reset_letters() {
-  requests_.letters().reset(watermarks_.is_resetting() ? watermarks_.epoch() : 0);
+  requests_.letters().log({journal::LetterEvent::reset});
   flush();
 }
 

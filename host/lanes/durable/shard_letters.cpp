@@ -28,13 +28,13 @@ void ShardLetters::claimed(const journal::Claimed& outcome) {
 }
 
 void ShardLetters::issue(const LetterId& id) {
-  if (id.is_logged()) log(letter_mark(journal::LetterEvent::issued, id));
+  log(letter_mark(journal::LetterEvent::issued, id.at_issuer()));
   reserve(id);
 }
 
 void ShardLetters::issue_with_turn(const LetterId& id) {
   reserve(id);
-  of_turn_ = id.is_logged() ? std::optional(id) : std::nullopt;
+  of_turn_ = id.at_issuer();
 }
 
 void ShardLetters::issue_after_failure() {
@@ -44,11 +44,6 @@ void ShardLetters::issue_after_failure() {
 void ShardLetters::log(const journal::LetterMark& mark) {
   ledger_.apply(mark);
   append_mark(unlogged_, mark);
-}
-
-void ShardLetters::reset(std::uint64_t last_era) {
-  log({});
-  if (last_era > 0) log(past_eras_mark(last_era));
 }
 
 void ShardLetters::stage(const Turn& turn) {

@@ -30,17 +30,14 @@ class ShardLetters {
   void claimed(const journal::Claimed& outcome);
   // The id of the shard's next dead letter, until it is reserved or issued.
   const LetterId& next_id() const { return next_id_; }
-  void reserve(const LetterId& id) { next_id_.number += id == next_id_ ? 1U : 0U; }
-  // Logs that a letter exists, unless its id says otherwise. That log record must mark its input as
-  // processed.
+  void reserve(const LetterId& id) { next_id_.number += id.at_issuer() == next_id_ ? 1U : 0U; }
+  // Logs that a letter exists. That log record must mark its input as processed.
   void issue(const LetterId& id);
   // Issues the letter in the log record of the current turn, or in `issue_after_failure` if there is none.
   void issue_with_turn(const LetterId& id);
   void issue_after_failure();
   // Applies the mark, and adds it to the next log record.
   void log(const journal::LetterMark& mark);
-  // Logs that all earlier marks are void, and that the eras up to `last_era` (0 for none) have ended.
-  void reset(std::uint64_t last_era);
   bool has_marks() const { return !unlogged_.empty() || !staged_.empty(); }
 
   // Stages the turn's marks, if any. They take effect when the turn is accepted.

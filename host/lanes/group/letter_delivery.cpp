@@ -20,19 +20,24 @@ std::optional<ShardId> shard_of_letter(const Letter& letter, Placement& placemen
   return placement.home(to_bytes(letter.entity));
 }
 
+// The letters that their issuers have not confirmed, by index. The outcome is `obsolete` or `retry`.
+using IssuerVetoes = std::map<std::size_t, LetterOutcome>;
+
 // Each shard has at most one request in flight, which keeps its letters in order.
 class LetterRequests : public std::enable_shared_from_this<LetterRequests> {
  public:
-  explicit LetterRequests(LetterDelivery delivery) : delivery_(std::move(delivery)) {}
-
-  void start() {
-    const std::lock_guard lock(mutex_);
+  explicit LetterRequests(LetterDelivery delivery) : delivery_(std::move(delivery)) {
     std::map<std::string, Result<Catalogue::Entry>> types;
     for (std::size_t index = 0; index < letters_.size(); ++index) {
       const std::string& name = letters_[index].type;
       if (!types.contains(name)) types.emplace(name, delivery_.find_type(name));
       results_.push_back(route(index, types.at(name)));
     }
+  }
+
+  void start(IssuerVetoes vetoes) {
+    const std::lock_guard lock(mutex_);
+    vetoes_ = std::move(vetoes);
     for (auto& [key, queue] : queues_) ready_.push_back(&queue);
     send_ready();
   }
@@ -62,7 +67,11 @@ class LetterRequests : public std::enable_shared_from_this<LetterRequests> {
   void send_ready() {
     for (; !ready_.empty() && bytes_in_flight_ < letter_window_bytes; ready_.pop_front())
       send(*ready_.front());
-    if (bytes_in_flight_ == 0) delivery_.done(std::move(results_));
+    if (bytes_in_flight_ > 0) return;
+    for (const auto& [index, outcome] : vetoes_) {
+      if (results_[index].outcome != LetterOutcome::settled) results_[index].outcome = outcome;
+    }
+    delivery_.done(std::move(results_));
   }
 
   std::string next_request(Queue& queue) {
@@ -71,6 +80,10 @@ class LetterRequests : public std::enable_shared_from_this<LetterRequests> {
     for (; !queue.unsent.empty() && queue.sent.size() < letters_in_request_max; queue.unsent.pop_front()) {
       const std::size_t index = queue.unsent.front();
       if (queue.delayed.contains(letters_[index].entity)) continue;
+      if (delivery_.action == LetterAction::replay && vetoes_.contains(index)) {
+        if (vetoes_.at(index) == LetterOutcome::retry) queue.delayed.insert(letters_[index].entity);
+        continue;
+      }
       const std::size_t before = request.size();
       put_letter(request, delivery_.action, letters_[index]);
       if (request.size() <= (queue.sent.empty() ? letters_body_bytes_max : letter_request_bytes)) {
@@ -116,6 +129,7 @@ class LetterRequests : public std::enable_shared_from_this<LetterRequests> {
   const std::vector<Letter>& letters_ = *delivery_.letters;
   std::mutex mutex_;  // guards the following members
   std::vector<LetterResult> results_;
+  IssuerVetoes vetoes_;
   std::map<std::pair<TypeNumber, ShardId>, Queue> queues_;
   std::deque<Queue*> ready_;
   std::size_t bytes_in_flight_ = 0;
@@ -123,8 +137,38 @@ class LetterRequests : public std::enable_shared_from_this<LetterRequests> {
 
 }  // namespace
 
+std::string issuing_type(const Letter& letter) {
+  const auto sender = letter.id.issuer() ? letter.header(letter_header::sender_type) : std::nullopt;
+  return sender ? std::string(*sender) : letter.type;
+}
+
 void deliver_letters(LetterDelivery delivery) {
-  std::make_shared<LetterRequests>(std::move(delivery))->start();
+  const auto probes = std::make_shared<std::vector<Letter>>();
+  std::vector<std::size_t> indexes;
+  for (std::size_t index = 0; index < delivery.letters->size(); ++index) {
+    const Letter& letter = (*delivery.letters)[index];
+    const auto issuer = letter.id.issuer();
+    if (!issuer || delivery.action == LetterAction::discard) continue;
+    // Like the letter of an emit, a probe is addressed to a shard.
+    probes->push_back({.record = {},
+                       .id = letter.id.at_issuer(),
+                       .kind = LetterKind::emit,
+                       .type = issuing_type(letter),
+                       .shard = *issuer});
+    indexes.push_back(index);
+  }
+  LetterDelivery to_issuers{LetterAction::check, probes,       delivery.deadline,
+                            delivery.find_type,  delivery.put, {}};
+  to_issuers.done = [to_receivers = std::make_shared<LetterRequests>(std::move(delivery)),
+                     indexes = std::move(indexes)](const std::vector<LetterResult>& results) {
+    IssuerVetoes vetoes;
+    for (std::size_t i = 0; i < results.size(); ++i) {
+      if (results[i].outcome == LetterOutcome::obsolete || results[i].outcome == LetterOutcome::retry)
+        vetoes.emplace(indexes[i], results[i].outcome);
+    }
+    to_receivers->start(std::move(vetoes));
+  };
+  std::make_shared<LetterRequests>(std::move(to_issuers))->start({});
 }
 
 }  // namespace shoal::lanes

@@ -36,6 +36,9 @@ struct LetterDelivery {
   std::function<void(std::vector<LetterResult>)> done;
 };
 
+// The type whose shard has made the letter. It differs from the receiver's only for a skipped tell.
+std::string issuing_type(const Letter& letter);
+
 // No letter overtakes an earlier one of its receiver that gets `retry`, unless the receiver has stashed that
 // one. To keep the order, submit such letters again before, or together with, any later ones. [any-thread]
 void deliver_letters(LetterDelivery delivery);

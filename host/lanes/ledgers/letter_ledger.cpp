@@ -5,7 +5,10 @@
 namespace shoal::lanes {
 
 void LetterLedger::apply(const journal::LetterMark& mark) {
-  if (mark.event == journal::LetterEvent::reset) return clear();
+  if (mark.event == journal::LetterEvent::reset) {
+    std::erase_if(ranges_, [](const auto& range) { return LetterId{range.first.first.second}.is_logged(); });
+    return;
+  }
   const auto previous = [](std::uint64_t number) { return number == 0 ? 0 : number - 1; };
   const Series series(mark.event, mark.series);
   std::uint64_t first = mark.first;
@@ -23,12 +26,6 @@ bool LetterLedger::has(journal::LetterEvent event, const LetterId& id) const {
   const Series series(event, id.series);
   const auto found = ranges_.lower_bound({series, id.number});
   return found != ranges_.end() && found->first.first == series && found->second <= id.number;
-}
-
-std::uint64_t LetterLedger::era() const {
-  const Series past(journal::LetterEvent::issued, 0);
-  const auto found = ranges_.lower_bound({past, 0});
-  return found != ranges_.end() && found->first.first == past ? found->first.second + 1 : 1;
 }
 
 bool LetterLedger::can_settle(const LetterId& id) const {

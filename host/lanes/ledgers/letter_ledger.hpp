@@ -24,22 +24,15 @@ inline journal::LetterMark letter_mark(journal::LetterEvent event, const LetterI
   return {event, id.series, id.number, id.number};
 }
 
-// Ends the eras from 1 to `last`. They are stored as the issued numbers of series 0, which no log uses.
-inline journal::LetterMark past_eras_mark(std::uint64_t last) {
-  return {journal::LetterEvent::issued, 0, 1, last};
-}
-
 class LetterLedger {
  public:
   static constexpr std::size_t ranges_max_default = std::size_t{1} << 21;
 
   explicit LetterLedger(std::size_t ranges_max = ranges_max_default) : ranges_max_(ranges_max) {}
 
-  // Applying a mark twice has no further effect.
+  // Applying a mark twice has no further effect. A reset leaves the letters of other issuers settled.
   void apply(const journal::LetterMark& mark);
   bool has(journal::LetterEvent event, const LetterId& id) const;
-  // The first era that has not ended (see ../durable/letters.md).
-  std::uint64_t era() const;
   // A full ledger only accepts a letter that is adjacent to a settled one.
   bool can_settle(const LetterId& id) const;
   std::size_t ranges() const { return ranges_.size(); }

@@ -29,7 +29,6 @@ bool is_postponed(DeadLetterReason reason) {
 LetterOutcome check_letter(const Shard& shard, const LetterId& id) {
   ShardLetters& letters = shard.requests().letters();
   if (letters.is_settled(id)) return LetterOutcome::settled;
-  if (id.era() != 0 && id.era() < letters.ledger().era()) return LetterOutcome::obsolete;
   const bool is_known =
       !id.is_logged() || !shard.is_durable() || letters.ledger().has(journal::LetterEvent::issued, id);
   return is_known ? LetterOutcome::pending : LetterOutcome::obsolete;

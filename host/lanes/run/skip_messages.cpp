@@ -73,11 +73,14 @@ void skip_first_tell(SkipScope& scope, const TellTarget& target, const TellWindo
   EnvelopeBuffer envelope;
   const std::string error = why_undeliverable(scope, window);
   const std::string identity =
-      fmt::format("{}/{}/{}/{}/{}/{}", scope.shard.type().log_name, scope.shard.id().value, window.type,
-                  window.shard.value, window.began_ms, window.first);
+      fmt::format("{}/{}/{}/{}/{}", scope.shard.type().log_name, scope.shard.id().value, window.type,
+                  window.shard.value, window.began_ms);
   DeadLetterRecord::Cause cause =
       scope.cause(error, identity, {static_cast<std::uint64_t>(window.began_ms), window.first});
   cause.message = tell.message;
+  // The acknowledgement may be logged after the letter, so the id must be the same after a crash.
+  cause.stamp.id.number = window.first;
+  if (scope.shard.is_durable()) cause.stamp.id = cause.stamp.id.issued_by(scope.shard.id().value);
   DeadLetterRecord letter(envelope.add(parts_of(window, tell, mark)), cause);
   const Catalogue::Entry* receiver =
       scope.ctx.catalogue.find(journal::type_number(receiver_of(scope.shard, window)));
@@ -86,6 +89,7 @@ void skip_first_tell(SkipScope& scope, const TellTarget& target, const TellWindo
   std::uint32_t holds = 0;
   if (scope.shard.is_durable()) {
     begin_letter(scope).add_undelivered(scope.ctx.turn, letter, envelope.at(0));
+    scope.shard.requests().letters().issue(cause.stamp.id);
   } else if (const auto output = scope.letter_output()) {
     holds = scope.ctx.outbox().add(letter.to(*output, window.queue.cause(0))) ? 1 : 0;
   }

@@ -42,6 +42,16 @@ bool has_lost_position(const LanePartition& partition) {
          journal->positions().find(partition.source_number(), partition.plan().partition) == nullptr;
 }
 
+std::int64_t processed_until_ms(const LanePartition& partition, const config::SourceTime& time) {
+  ShardJournal* journal = partition.shard().journal();
+  if (journal == nullptr) return -1;
+  const auto* logged = journal->positions().find(partition.source_number(), partition.plan().partition);
+  if (logged == nullptr) return -1;
+  if (time.kind != config::RecordTime::timestamp || logged->watermark_ms < 0)
+    return logged->last.timestamp_ms;
+  return std::max(logged->last.timestamp_ms, logged->watermark_ms + time.lateness_ms);
+}
+
 Result<Shard*> find_timed_shard(LaneContext& ctx, TypeNumber type, ShardId number) {
   Shard* shard = ctx.shards.find(type, number);
   if (shard == nullptr || ctx.is_draining() || !shard->may<Work::upkeep>() ||
@@ -77,6 +87,7 @@ PartitionState SourceCommands::inspect(SourceReader& reader, const LanePartition
   if (found.unseekable.empty()) found.unseekable = found.undrained;
   found.is_resetting = partition.shard().is_resetting();
   found.has_lost_position = has_lost_position(partition);
+  found.processed_until_ms = processed_until_ms(partition, reader.plan().time);
   if (!ctx_.turn.has_sent_request_ids()) return found;
   const std::chrono::milliseconds window(
       ctx_.shards.find(reader.plan().type)->plan.policy.requests.longest_window_ms);

@@ -27,6 +27,8 @@ struct PartitionState {
   std::chrono::seconds deduplicated_for{0};
   bool is_resetting = false;       // the reset of its shard's pipeline has begun
   bool has_lost_position = false;  // it has stopped, because its topic was recreated or its offsets are lost
+  // The greatest Kafka timestamp that its shard's log is known to cover, or -1.
+  std::int64_t processed_until_ms = -1;
 };
 
 struct ShardEpoch {

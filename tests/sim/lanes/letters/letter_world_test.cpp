@@ -152,6 +152,27 @@ TEST_F(LetterStory, AResetMakesEarlierLettersObsolete) {
   EXPECT_THAT(world_.apply(check, {before, fail("a0", "y")}), ElementsAre(obsolete, pending));
 }
 
+TEST_F(LetterStory, OnlyItsIssuersResetMakesAMisplacedLetterObsolete) {
+  const auto reset = [this](ShardId shard) {
+    world_.lane().source_commands().set_paused({""});
+    ASSERT_TRUE(world_.lane().source_commands().begin_reset(journal::type_number("book"), shard));
+    world_.settle();
+    world_.restart();
+    world_.settle();
+  };
+  const Letter replayed = fail("misplaced1", "x");
+  const Letter left = fail("misplaced1", "y");
+  world_.is_broken = false;
+  EXPECT_THAT(world_.apply(replay, {replayed}), ElementsAre(done));
+  reset(ShardId{1});
+  EXPECT_THAT(world_.apply(check, {replayed, left}), ElementsAre(settled, pending));
+  reset(ShardId{0});
+  EXPECT_THAT(world_.apply(check, {replayed, left}), ElementsAre(settled, obsolete));
+  EXPECT_THAT(world_.apply(replay, {left, fail("misplaced1", "z")}), ElementsAre(obsolete, done));
+  EXPECT_EQ(world_.notes_of("misplaced1"), "x@7 z@7 ");
+  EXPECT_THAT(world_.apply(discard, {left}), ElementsAre(done));
+}
+
 TEST_F(LetterStory, ADroppedEmitIsSentOnce) {
   kafka::RecordCopy record = fail("a0", "x").record;
   record.headers.emplace(record.headers.begin(), "own", "header");
