@@ -62,13 +62,35 @@ KeyFields::KeyFields(const Schema& schema, std::span<const int> indexes) {
   }
 }
 
+std::string KeyFields::joined_names() const {
+  std::string names;
+  for (const Field& field : fields_) names.append(names.empty() ? "" : "/").append(field.name);
+  return names;
+}
+
+void KeyFields::set_id_order(std::string_view names) {
+  std::string name;
+  auto next = fields_.begin();
+  for (; next != fields_.end(); ++next) {
+    const auto named = std::ranges::find(next, fields_.end(), take_id_part(names, name), &Field::name);
+    if (named == fields_.end()) break;
+    std::iter_swap(next, named);
+  }
+  if (next != fields_.end() || !names.empty())
+    throw SchemaError("config.key_fields must name each of the key's fields once: \"" + joined_names() + '"');
+  has_id_order_ = true;
+}
+
 void KeyFields::write_record(std::string_view id, std::string& scratch, Buffer& out) const {
   const bool is_composite = fields_.size() > 1;
-  if (is_composite && std::cmp_not_equal(std::ranges::count(id, '/') + 1, fields_.size())) {
-    std::string names;
-    for (const Field& field : fields_) names.append("/").append(field.name);
-    throw EncodeError("the key must be a JSON object, or have the form " + names.substr(1));
+  if (is_composite && !has_id_order_) {
+    throw EncodeError(
+        "the order of the id's parts is unknown: emit a JSON object, or set that order for this "
+        "subject in config.key_fields of the module registry, such as \"" +
+        joined_names() + '"');
   }
+  if (is_composite && std::cmp_not_equal(std::ranges::count(id, '/') + 1, fields_.size()))
+    throw EncodeError("the key must be a JSON object, or have the form " + joined_names());
   detail::JsonWriter writer(out, detail::Unwritable::refuse);
   writer.begin_object(fields_.size());
   for (const Field& field : fields_) {

@@ -16,8 +16,12 @@ class KeyFields {
   // The result is empty unless the schema is a record.
   KeyFields(const Schema& schema, std::span<const int> indexes);
 
+  // Takes the names of all fields in the order of an id's parts, such as "shop/id". Throws SchemaError.
+  void set_id_order(std::string_view names);
+
   bool empty() const { return fields_.empty(); }
-  // Appends JSON to `out`, and overwrites `scratch`. Throws EncodeError unless the id has one part per field.
+  // Appends JSON to `out`, and overwrites `scratch`. Throws EncodeError unless the id has one part per field,
+  // or if there are several and their order is not set: the id may come from a key with another order.
   void write_record(std::string_view id, std::string& scratch, Buffer& out) const;
 
  private:
@@ -26,7 +30,10 @@ class KeyFields {
     bool is_text;
   };
 
+  std::string joined_names() const;
+
   std::vector<Field> fields_;
+  bool has_id_order_ = false;
 };
 
 }  // namespace shoal::registry

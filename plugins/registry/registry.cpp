@@ -36,11 +36,7 @@ class RegistryFormat {
  public:
   struct Writer : SinkSchema {
     Writer(Registry& registry, const FormatSink& sink)
-        : SinkSchema(resolve_sink_schema(registry.api, registry.settings, sink)) {
-      if (sink.part == RecordPart::key) key_fields = KeyFields(*schema.compiled, indexes);
-    }
-
-    KeyFields key_fields;
+        : SinkSchema(resolve_sink_schema(registry.api, registry.settings, sink)) {}
   };
 
   explicit RegistryFormat(Registry& registry) : cache_(registry.cache) {}

@@ -30,9 +30,11 @@ struct Settings {
   std::string timeout = "5s";
   UnknownSchemas unknown_schemas = UnknownSchemas::wait;
   std::map<std::string, std::string> protobuf_messages;  // by subject
+  std::map<std::string, std::string> key_fields;         // by subject
   SHOAL_FIELDS(Settings, url, username, password, password_path, token, token_path, ca_file, certificate_file,
-               key_file, key_password, proxy, headers, timeout, unknown_schemas, protobuf_messages)
-  SHOAL_DEFAULTED(Settings, url, proxy, headers, timeout, unknown_schemas, protobuf_messages)
+               key_file, key_password, proxy, headers, timeout, unknown_schemas, protobuf_messages,
+               key_fields)
+  SHOAL_DEFAULTED(Settings, url, proxy, headers, timeout, unknown_schemas, protobuf_messages, key_fields)
 };
 
 }  // namespace shoal::registry

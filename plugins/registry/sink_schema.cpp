@@ -34,6 +34,11 @@ SinkSchema resolve_subject(RegistryApi& api, const Settings& settings, const For
   SinkSchema result{api.compile(document)};
   const bool is_indexed = result.schema.has_indexes;
   if (is_indexed) result.indexes = message_of(*result.schema.compiled, settings, subject);
+  if (sink.part == RecordPart::key) {
+    result.key_fields = KeyFields(*result.schema.compiled, result.indexes);
+    if (const auto order = settings.key_fields.find(subject); order != settings.key_fields.end())
+      result.key_fields.set_id_order(order->second);
+  }
   if (has_file) {
     // A registered version needs no permission to write, and need not be compatible with later versions.
     if (std::optional<SchemaDocument> registered = api.find(subject, document)) {

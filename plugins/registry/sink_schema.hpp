@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "key_fields.hpp"
 #include "registry_api.hpp"
 #include "settings.hpp"
 #include "shoal/format_input.hpp"
@@ -15,6 +16,7 @@ struct SinkSchema {
   std::vector<int> indexes{};  // of the Protobuf message
   std::string prefix{};        // the framing of each record
   std::string name{};          // for error messages
+  KeyFields key_fields{};
 };
 
 // Registers the schema file unless the sink is only checked. Blocks. Throws Retry or SchemaError.

@@ -164,6 +164,13 @@ class Emits(SinkCase):
 
 
 class Keys(SinkCase):
+    def set_order(self, names):
+        self.app["modules"][1] = {
+            "path": schema_registry.REGISTRY_MODULE,
+            "config.url": self.registry.url,
+            f"config.key_fields.{self.out}-key": names,
+        }
+
     def round_trip(self, key_schema, schema_type, keys):
         """A source turns each key into an id, from which the sink must make the same key."""
         key_id = self.registry.register(f"{self.out}-key", key_schema, schema_type)
@@ -186,7 +193,23 @@ class Keys(SinkCase):
         host = self.round_trip(schema(UNIT), "AVRO", [avro("17"), avro('a/"b%2F')])
         self.check_refused(host, {'{"unit": 5}': "unit"})
 
+    def test_another_order(self):
+        fields = [{"name": name, "type": "string"} for name in ("from", "to")]
+        key_id = self.registry.register(f"{self.out}-key", schema(*fields))
+        self.sink["key_format"], self.app["sources"][0]["key_format"] = "registry", "json"
+        host = self.host({}).start_ready()
+        host.apply(self.app)
+        self.check_refused(host, {"LAX/JFK": "config.key_fields.*from/to"})
+        for wrong in ("to", "to/to", "to/from/via"):
+            self.set_order(wrong)
+            self.assertIn("each of the key's fields once", host.apply(self.app, code=1))
+        self.set_order("to/from")
+        host.apply(self.app)
+        self.add(['{"to": "LAX", "from": "JFK"}'])
+        self.expect(host, [(framed(key_id, avro("JFK", "LAX")), framed(self.first, avro(1)))])
+
     def test_composite(self):
+        self.set_order("unit/points")
         keys = [avro(unit, 1, 17) for unit in ("acme", "17", "", "a/b%2F")]
         host = self.round_trip(schema(UNIT, POINTS | {"type": ["null", "long"]}), "AVRO", keys)
         self.check_refused(host, {"acme": "unit/points", "a/1/2": "unit/points", "a/null": "points"})
@@ -195,10 +218,12 @@ class Keys(SinkCase):
         self.round_trip(["null", "long"], "AVRO", [avro(1, 17)])
 
     def test_protobuf(self):
+        self.set_order("shop/id")
         text = 'syntax = "proto3"; message Key { int64 id = 2; string shop = 1; }'
         self.round_trip(text, "PROTOBUF", [b"\0\x0a\x04acme\x10\x11", b"\0\x10\x11"])
 
     def test_json_schema(self):
+        self.set_order("shop/open")
         properties = {"shop": {"type": "string"}, "open": {"type": "boolean"}}
         self.round_trip({"type": "object", "properties": properties}, "JSON", [b'{"shop":"7","open":true}'])
 
