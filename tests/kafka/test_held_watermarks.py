@@ -225,6 +225,18 @@ class HeldWatermarks(HostCase):
         self.advance()
         self.wait_issue("watermark_stuck", "planted failure")  # so that record was not late
 
+    def test_timestamps_in_seconds_from_the_first_record(self):
+        self.start("seconds")
+        producer = topics.producer(self.bootstrap)
+        value = json.dumps({"time_ms": self.now_ms, "verb": ""})
+        for partition in ALL:
+            producer.produce(self.topic, value, KEYS[partition], partition, timestamp=self.now_ms // 1_000)
+        self.assertEqual(0, producer.flush(60))
+        self.wait_issue("timestamps_in_seconds", "1970-01-17", "seconds")
+        self.advance()
+        self.wait_free()
+        self.wait(lambda: "timestamps_in_seconds" not in str(why(self.host)["issues"]), "the warning ends")
+
     def test_a_partition_that_alignment_pauses_is_not_late(self):
         self.start("dense", idle_after="1h")
         self.advance()

@@ -104,6 +104,13 @@ HoldFinding explain_partition_hold(const PartitionEvidence& partition) {
   return finding;
 }
 
+// The extra day covers a producer that writes its local time.
+bool is_in_seconds(std::int64_t timestamp, std::chrono::milliseconds unix_now) {
+  constexpr std::int64_t september_2001_s = 1'000'000'000;
+  return timestamp >= september_2001_s &&
+         timestamp <= std::chrono::floor<std::chrono::seconds>(unix_now + std::chrono::days(1)).count();
+}
+
 std::int64_t HoldWatch::observe(std::optional<std::int64_t> watermark_ms, std::int64_t now_ms) {
   now_ms_ = now_ms;
   if (!changed_at_ms_ || watermark_ms != watermark_ms_)
@@ -112,9 +119,9 @@ std::int64_t HoldWatch::observe(std::optional<std::int64_t> watermark_ms, std::i
   return now_ms - *changed_at_ms_;
 }
 
-void HoldWatch::observe_alarms(std::vector<std::string> entities) {
-  if (entities != alarm_entities_) normal_at_ms_ = not_stuck_at_ms_ = now_ms_;
-  alarm_entities_ = std::move(entities);
+void HoldWatch::observe_holds(std::vector<lanes::OutputHold> holds) {
+  if (holds != holds_) normal_at_ms_ = not_stuck_at_ms_ = now_ms_;
+  holds_ = std::move(holds);
 }
 
 HoldWatch::State HoldWatch::confirm(State if_lasting, std::int64_t timeout_ms) {

@@ -1,6 +1,7 @@
 #pragma once
 // These pure functions describe what holds a watermark back, and judge whether that needs attention.
 
+#include <chrono>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -9,6 +10,7 @@
 
 #include "host/config/config.hpp"
 #include "host/lanes/telemetry/blockers.hpp"
+#include "host/lanes/telemetry/watermark_board.hpp"
 #include "host/management/api/event_time.hpp"
 #include "host/management/api/health_issue.hpp"
 
@@ -42,6 +44,9 @@ struct PartitionEvidence {
 
 HoldFinding explain_partition_hold(const PartitionEvidence& partition);
 
+// Whether a Kafka timestamp, which would be in January 1970, is a Unix time in seconds from 2001 until now.
+bool is_in_seconds(std::int64_t timestamp, std::chrono::milliseconds unix_now);
+
 // Follows one type's watermark and its earliest hold. A hold is reported once it has lasted for the timeout
 // while the watermark was stalled.
 class HoldWatch {
@@ -50,16 +55,16 @@ class HoldWatch {
 
   // Returns for how long the watermark has had this value.
   std::int64_t observe(std::optional<std::int64_t> watermark_ms, std::int64_t now_ms);
-  // Takes the entities whose alarms hold the watermark. A failed alarm stays first in its shard, so a change
-  // is progress, and restarts the timeout. Call it after `observe`.
-  void observe_alarms(std::vector<std::string> entities);
+  // Takes the alarms and tells that hold the watermark. One that is stuck stays first in its shard, so a
+  // change is progress, and restarts the timeout. Call it after `observe`.
+  void observe_holds(std::vector<lanes::OutputHold> holds);
   // Returns the state to report. Call it after each `observe`.
   State confirm(State if_lasting, std::int64_t timeout_ms);
 
  private:
   std::optional<std::int64_t> watermark_ms_;
   std::optional<std::int64_t> changed_at_ms_;
-  std::vector<std::string> alarm_entities_;
+  std::vector<lanes::OutputHold> holds_;
   std::int64_t now_ms_ = 0;
   std::int64_t normal_at_ms_ = 0;
   std::int64_t not_stuck_at_ms_ = 0;

@@ -95,7 +95,7 @@ class WatermarkMonitor::Round {
     WatermarkStatus status{type, published.empty() ? std::nullopt : known_time(slowest->output_ms)};
     HoldWatch& watch = history_.types[type] = earlier_.types[type];
     status.unchanged_ms = watch.observe(status.watermark_ms, now_ms_);
-    watch.observe_alarms(alarms_holding(status));
+    watch.observe_holds(alarms_and_tells_holding(status));
 
     EarliestHold own;
     bool may_be_elsewhere = add_shard_holds(status, published, own);
@@ -128,15 +128,16 @@ class WatermarkMonitor::Round {
     return examined.emplace_back(std::move(status));
   }
 
-  std::vector<std::string> alarms_holding(const WatermarkStatus& type) const {
+  std::vector<lanes::OutputHold> alarms_and_tells_holding(const WatermarkStatus& type) const {
+    using enum lanes::OutputHold::Kind;
     const lanes::TypeNumber number = journal::type_number(type.type);
-    std::vector<std::string> entities;
+    std::vector<lanes::OutputHold> holds;
     for (const auto& [key, shard] : open_shards_) {
-      if (shard.type == number && shard.hold.kind == lanes::OutputHold::Kind::alarm &&
+      if (shard.type == number && (shard.hold.kind == alarm || shard.hold.kind == tell) &&
           shard.hold.time_ms <= type.watermark_ms)
-        entities.push_back(shard.hold.entity);
+        holds.push_back(shard.hold);
     }
-    return entities;
+    return holds;
   }
 
   void report(const WatermarkStatus& type, const std::string& about, const HoldFinding& finding) {
@@ -358,9 +359,27 @@ class WatermarkMonitor::Round {
     }
     warn(status.no_time_total, "without a time", {.code = "no_time_records"});
     warn(status.future_total, "from the future", {.code = "future_records"});
+    check_timestamp_unit(source);
     const Change aligned = follow(source.name + " aligned", status.aligned_partitions > 0 ? 1 : 0);
     if (aligned.value > 0) check_alignment(source, now_ms_ - aligned.at_ms);
     findings_.status.sources.push_back(std::move(status));
+  }
+
+  // If all timestamps are in seconds, no record is late and the watermark advances, but it stays in 1970.
+  void check_timestamp_unit(const config::Source& source) {
+    const std::chrono::milliseconds unix_now(process::unix_ms());
+    for (const LagMonitor::PartitionReport& report : *partitions_) {
+      const std::int64_t timestamp = report.counters->last_timestamp;
+      if (report.source != source.name || !report.is_read_here || !is_in_seconds(timestamp, unix_now))
+        continue;
+      return findings_.warnings.push_back(
+          {.code = "timestamps_in_seconds",
+           .message = fmt::format("the Kafka timestamps of source {} seem to be in seconds", source.name),
+           .cause = fmt::format("the last record of partition {}/{} has the timestamp {}, so it advances the "
+                                "watermark at most to {}",
+                                report.topic, report.partition, timestamp, management::utc_text(timestamp)),
+           .type = source.type});
+    }
   }
 
   // The host of a silent partition cannot know that it has stopped partitions on other hosts.

@@ -84,7 +84,7 @@ OutputHold output_hold_of(ShardJournal& journal, std::int64_t input_ms) {
     if (hold.time_ms <= output_ms) break;
     if (window.forwards()) continue;  // those hold the watermarks of their partitions
     if (const std::int64_t time_ms = window.queue.earliest_ms(); time_ms < hold.time_ms)
-      hold = {tell, time_ms, journal::type_number(window.type), window.shard};
+      hold = {tell, time_ms, journal::type_number(window.type), window.shard, "", window.first};
   }
   if (hold.time_ms <= output_ms) return hold;
   if (const auto open = journal.asks().earliest(); open && open->event_time_ms < hold.time_ms)

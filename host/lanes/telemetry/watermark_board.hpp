@@ -45,6 +45,9 @@ struct OutputHold {
   TypeNumber type{};
   ShardId shard{};
   std::string entity{};
+  std::uint64_t acknowledged = 0;  // how many tells `shard` has acknowledged
+
+  friend bool operator==(const OutputHold&, const OutputHold&) = default;
 };
 
 struct ShardTimeStatus {

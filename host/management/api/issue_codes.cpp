@@ -66,6 +66,7 @@ constexpr IssueCode all_issue_codes[] = {
     {.code = "future_records",
      .cause = "their time is over a minute ahead of the clock, so they run but do not advance the watermark",
      .next_step = "check the clocks of the producer and this host, and that the times are in milliseconds"},
+    {.code = "timestamps_in_seconds", .next_step = "let the producer write its timestamps in milliseconds"},
     // Entities and modules.
     {.code = "pool_stuck",
      .cause = "the turns wait for something that does not respond",

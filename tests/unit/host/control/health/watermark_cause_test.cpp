@@ -37,16 +37,26 @@ TEST(WatermarkCause, TimestampsBelowTheWatermarkAreReported) {
   EXPECT_EQ(explain_partition_hold(partition).state, WatermarkHold::State::waiting);
 }
 
-TEST(WatermarkCause, AlarmsAreStuckOnlyWithoutProgress) {
+TEST(WatermarkCause, AlarmsAndTellsAreStuckOnlyWithoutProgress) {
   HoldWatch watch;
-  const auto state_at = [&watch](std::int64_t now_ms, const std::string& entity) {
+  const auto state_at = [&watch](std::int64_t now_ms, const lanes::OutputHold& hold) {
     watch.observe(1, now_ms);
-    watch.observe_alarms({entity});
+    watch.observe_holds({hold});
     return watch.confirm(WatermarkHold::State::stuck, 60);
   };
-  EXPECT_EQ(state_at(100, "a"), WatermarkHold::State::normal);
-  EXPECT_EQ(state_at(200, "b"), WatermarkHold::State::normal);
-  EXPECT_EQ(state_at(300, "b"), WatermarkHold::State::stuck);
+  EXPECT_EQ(state_at(100, {.entity = "a"}), WatermarkHold::State::normal);
+  EXPECT_EQ(state_at(200, {.entity = "b"}), WatermarkHold::State::normal);
+  EXPECT_EQ(state_at(300, {.entity = "b"}), WatermarkHold::State::stuck);
+  EXPECT_EQ(state_at(400, {.acknowledged = 1}), WatermarkHold::State::normal);
+  EXPECT_EQ(state_at(500, {.acknowledged = 2}), WatermarkHold::State::normal);
+  EXPECT_EQ(state_at(600, {.acknowledged = 2}), WatermarkHold::State::stuck);
+}
+
+TEST(WatermarkCause, OnlyPlausibleTimestampsAreTakenForSeconds) {
+  constexpr std::chrono::milliseconds now(1'800'000'000'000);
+  EXPECT_TRUE(is_in_seconds(1'800'003'600, now));
+  for (const std::int64_t timestamp : {-1L, 60'000L, 1'900'000'000L, now.count(), INT64_MAX})
+    EXPECT_FALSE(is_in_seconds(timestamp, now)) << timestamp;
 }
 
 TEST(WatermarkCause, AnEmptyPartitionIsNoIssueInAnEmptyTopic) {

@@ -164,6 +164,14 @@ TEST_F(WatermarkRunTest, TheEarliestUnacknowledgedTellHoldsTheOutputAcrossACrash
   EXPECT_EQ(late(), 0U);
 }
 
+TEST_F(WatermarkRunTest, ATellsHoldShowsTheReceiversProgress) {
+  tell("alarm", 10);
+  feed_until(20);
+  tell("tell", 30);
+  feed_until(100);
+  EXPECT_EQ(status().hold.acknowledged, 1U);
+}
+
 TEST_F(WatermarkRunTest, AnOpenAskHoldsTheOutputAcrossACrash) {
   tell("ask", 30);
   feed_until(100);
