@@ -45,6 +45,12 @@ namespace shoal::journal {
 
 inline constexpr std::size_t record_bytes_max_default = 1024 * 1024;
 
+// The hard limit of a log whose writers fill their records up to `record_bytes_max`. The headroom lets a log
+// record hold one Kafka record of that size, with its metadata.
+constexpr std::size_t with_headroom(std::size_t record_bytes_max) {
+  return record_bytes_max + record_bytes_max / 20;
+}
+
 struct Claimed {
   LogShard shard;
   Epoch epoch;
@@ -158,7 +164,8 @@ class LaneLog {
 
   // Adds a record to the next commit, and returns the record's sequence number. This does not allocate once
   // the buffers have warmed up.
-  // Requires: the shard is claimed, and neither failed nor closed; encoded_bytes(body) <= record_bytes_max().
+  // Requires: the shard is claimed, and neither failed nor closed;
+  // encoded_bytes(body) <= with_headroom(record_bytes_max()).
   virtual Sequence append(LogShard shard, const RecordBody& body) = 0;
   // Submits all appends since the last call as one group commit. Each shard in the commit gets Committed or
   // Failed. A commit is not atomic: after a crash, a prefix of each shard's records may be present.

@@ -76,7 +76,7 @@ Result<void> LogDecoder::add(std::string_view piece, const RecordVisitor& visit)
   while (rest.size() >= journal::record_header_bytes) {
     const journal::Sequence sequence{log_.first.value + records_};
     const std::size_t length = journal::length_at(rest);
-    if (length == 0 || length > journal::record_bytes_max_default)
+    if (length == 0 || length > journal::with_headroom(journal::record_bytes_max_default))
       return error(ErrorCode::refused, "record {} has an invalid length", sequence.value);
     if (length > rest.size()) break;
     const Result<const journal::Record*> record = decoder_.decode(rest.substr(0, length));

@@ -59,8 +59,11 @@ struct Source {
     return misplaced_records_of(*config_in_effect(), *config);
   }
   bool forwards() const { return misplaced_records() == config::MisplacedRecords::forward; }
-  // Whether an expiry must wait for all partitions. Any unread record may turn out to be misplaced.
-  bool delays_expiry() const { return type_settings().erase_after != "never" && forwards(); }
+  // Whether an expiry must wait for all partitions. Any unread record may turn out to be misplaced. This does
+  // not depend on `misplaced_records`, because records that were forwarded before a change may be pending.
+  bool delays_expiry() const {
+    return type_settings().erase_after != "never" && why_cannot_forward(*snapshot, *config).empty();
+  }
   // Returns an empty string unless the source has forwarded records on this host, or is bound to.
   // Requires: the mutex is locked, or this is the [sources] thread.
   std::string why_forwarding() const;

@@ -24,7 +24,7 @@ FileLaneLog::FileLaneLog(Storage& storage, FileLaneLogOptions options, std::uniq
       follower_(storage, *log_, mutex_,
                 {options_.chunk_bytes, options_.chunks_out_max * options_.chunk_bytes,
                  options_.scan_step_bytes / 4, options_.wake, [this] { on_command(); }}) {
-  SHOAL_ASSERT(options_.record_bytes_max <= log_->data().commit_bytes_max());
+  SHOAL_ASSERT(with_headroom(options_.record_bytes_max) <= log_->data().commit_bytes_max());
   for (int i = 0; i < 3; ++i) spare_.push_back(std::make_unique<CommitBuffer>());
   publish_end();
 }

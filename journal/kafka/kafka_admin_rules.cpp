@@ -7,10 +7,14 @@
 #include <charconv>
 #include <optional>
 
+#include "journal/kafka/kafka_message.hpp"
+#include "journal/lane_log.hpp"
+
 namespace shoal::journal {
 namespace {
 
 constexpr std::int64_t topic_message_bytes_min = 1'114'112;
+static_assert(kafka_head_bytes + with_headroom(record_bytes_max_default) < topic_message_bytes_min);
 constexpr const char* message_bytes = "max.message.bytes";
 // A broker frees only whole segments. Kafka Streams uses the same size for the topics that it truncates.
 constexpr std::int64_t topic_segment_bytes = std::int64_t{50} * 1024 * 1024;

@@ -28,7 +28,7 @@ YEAR_2200_MS = 7_258_118_400_000
 
 
 class RoundsCase(HostCase):
-    SETTINGS = {"log.message.timestamp.after.max.ms": YEAR_2200_MS}
+    SETTINGS = {"log.message.timestamp.after.max.ms": YEAR_2200_MS, "message.max.bytes": 2 << 20}
 
     def prepare(self, partitions, **settings):
         self.topic = self.id().rpartition(".test_")[2][:50]
@@ -171,6 +171,44 @@ class Forwarding(RoundsCase):
         self.host.ask("tally", "1", "close", {"closed": False})
         self.host.wait_equal([0, 1, 0, 1], lambda: self.rounds_of("1"), "the rounds")
 
+    def journal_command(self, *words):
+        code, text = self.host.run_with_configuration("journal", *words)
+        self.assertEqual(0, code, text)
+
+    def check_largest_records(self, **restored_journal):
+        """They cross hosts, and are stashed, made dead letters, exported and restored."""
+        self.source["dead_letter_topic"] = letters = self.other_topic(1)
+        hosts = self.start_cluster()
+        keys = ["1", "2", "3"]
+        filling = random.Random(1).randbytes(1 << 19).hex()
+        valid, invalid = (json.dumps({"round": number, "filling": filling}) for number in (0, "x"))
+        for key in keys:
+            self.host.wait(lambda: self.host.ask("tally", key, "close", {"closed": True})[0] == 200, "closed")
+        self.produce(self.topic, [(key, value) for value in (invalid, valid) for key in keys])
+        self.host.wait_equal(6, lambda: sum(host.source()["done_total"] for host in hosts), "the records")
+        self.host.wait_equal(3, lambda: len(topics.read(self.bootstrap, letters)), "the dead letters")
+        self.assertTrue(all(one.value == invalid.encode() for one in topics.read(self.bootstrap, letters)))
+        export = self.host.folder / "export"
+        self.journal_command("export", "--to", str(export))
+        for host in reversed(hosts):
+            self.assertEqual(0, host.stop())
+        self.tables["journal"] |= restored_journal
+        self.host = self.enterContext(shoal_host.Host(self.tables))
+        self.journal_command("import", "--from", str(export))
+        self.start_cluster()
+        for key in keys:
+            self.host.wait(lambda: self.host.ask("tally", key, "close", {"closed": False})[0] == 200, "open")
+            self.host.wait_equal([0], lambda: self.rounds_of(key), "the rounds")
+
+    def test_records_of_a_mebibyte_in_the_file_log(self):
+        self.prepare(1, shards=4, partitioner="number")
+        self.check_largest_records(directory=self.enterContext(tempfile.TemporaryDirectory()))
+
+    def test_records_of_a_mebibyte_in_the_kafka_log(self):
+        self.prepare(1, shards=4, partitioner="number")
+        self.tables["journal"] = {"log": "kafka", "kafka_topic_prefix": f"{self.topic}-"}
+        self.check_largest_records(kafka_topic_prefix=f"{self.topic}-restored-")
+
     def test_topics_with_fewer_and_more_partitions_than_shards(self):
         self.prepare(2, shards=5, source_order="arrival")
         other = self.other_topic(7)
@@ -274,7 +312,7 @@ class Forwarding(RoundsCase):
 
         def outlive(viewers):
             """Changes entity 3, and waits until a younger entity with a longer life has expired."""
-            self.assertEqual(200, self.host.ask("tally", "3", "close", {"closed": viewers == 1})[0])
+            self.assertEqual(200, self.host.ask("tally", "3", "close", {"closed": viewers % 2 == 1})[0])
             self.assertEqual(200, self.host.ask("viewer", "clock", "tick")[0])
             self.host.wait_equal(viewers, lambda: expired("viewer"), "the expired viewers")
             self.assertEqual(0, expired("tally"))
@@ -285,6 +323,9 @@ class Forwarding(RoundsCase):
         outlive(1)  # the record is unread
         self.command("source", "resume", "in")
         outlive(2)  # it is forwarded, but not acknowledged
+        self.source["misplaced_records"] = "hold"
+        self.apply()
+        outlive(3)
         self.host.ask("tally", "1", "close", {"closed": False})
         self.host.wait_equal(2, lambda: expired("tally"), "the expired entities")
 
@@ -307,7 +348,7 @@ class Forwarding(RoundsCase):
     def test_a_future_timestamp_at_a_gate_is_named_and_prevents_a_reset(self):
         self.prepare(2, partitioner="number")
         self.start()
-        oversized = json.dumps({"round": 0, "filling": random.Random(1).randbytes(450_000).hex()})
+        oversized = json.dumps({"round": 0, "filling": random.Random(1).randbytes(550_000).hex()})
         self.produce(self.topic, [("1", oversized, 0)])
         self.why("record_misplaced")
         producer = topics.producer(self.bootstrap)

@@ -113,6 +113,7 @@ def producer(bootstrap, partitioner="murmur2_random"):
             "partitioner": partitioner,
             "enable.idempotence": True,
             "linger.ms": 5,
+            "message.max.bytes": 4 << 20,
             "log_level": 2,
         }
     )

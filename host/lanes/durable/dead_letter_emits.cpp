@@ -167,7 +167,7 @@ bool DeadLetterEmits::add_tell_to_turn(Turn& turn) const {
 void DeadLetterEmits::add(Turn& turn, const Envelope& tell, DeadLetterReason reason) const {
   if (is_only_counted(tell)) return;
   DeadLetterRecord letter(tell, cause_of(turn, tell, reason, next_stamp(turn)));
-  stage(turn, letter, route(turn, tell));
+  stage(turn, letter, tell);
   issue_next();
 }
 
@@ -221,14 +221,32 @@ bool DeadLetterEmits::stage(Turn& turn, const shoal_record& record, DeadLetterRe
   return stage(turn, [&] { return send(turn, record, reason, stamp); });
 }
 
-// The letter goes into the next record that can hold it. Requires: the turn's other outputs are recorded.
+// Kafka may no longer have a forwarded record, so its letter must keep the value. A large one therefore gets
+// an empty log record, and part of the headroom. The rest is for the end of the tell.
+void DeadLetterEmits::stage(Turn& turn, DeadLetterRecord& letter, const Envelope& tell) const {
+  const std::optional<OutputIndex> output = route(turn, tell);
+  const std::size_t bytes_max = needs_.next.bytes_max();
+  if (tell.is_forward() && tell.body().size > bytes_max / 2) {
+    needs_.recorder.append_staged();
+    const auto send_letter = [&] { return send(turn, letter, output); };
+    if (stage(turn, send_letter, bytes_max + bytes_max / 32)) return;
+  }
+  stage(turn, letter, output);
+}
+
 bool DeadLetterEmits::stage(Turn& turn, const std::function<bool()>& send_letter) const {
+  return stage(turn, send_letter, needs_.next.bytes_max() / 8 * 7);
+}
+
+// The letter goes into the next record that can hold it. Requires: the turn's other outputs are recorded.
+bool DeadLetterEmits::stage(Turn& turn, const std::function<bool()>& send_letter,
+                            std::size_t record_bytes_max) const {
   std::size_t bytes = 0;
   for (bool is_alone = needs_.next.bytes() == 0;; is_alone = true) {
     turn.set_tag(needs_.next.number_emits(*needs_.recorded));
     const bool is_sent = send_letter();
     bytes = turn.bytes_emitted() + effects_bytes_beside;
-    if (is_sent && needs_.next.bytes() + bytes <= needs_.next.bytes_max() / 8 * 7) break;
+    if (is_sent && needs_.next.bytes() + bytes <= record_bytes_max) break;
     turn.take_back_sent();
     if (!is_sent || is_alone) return false;
     if (needs_.next.has_content()) needs_.recorder.append_staged();

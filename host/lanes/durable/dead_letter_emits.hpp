@@ -56,7 +56,7 @@ class DeadLetterEmits {
   void add(Turn& turn, DeadLetterRecord& letter) const { stage(turn, letter, route(needs_.type)); }
   // Likewise, for a tell that the shard cannot deliver.
   void add_undelivered(Turn& turn, DeadLetterRecord& letter, const Envelope& tell) const {
-    stage(turn, letter, route(turn, tell));
+    stage(turn, letter, tell);
   }
   // Returns the stamp for a record's letter that is too large for the log, and so is sent directly with
   // `tag`.
@@ -81,6 +81,8 @@ class DeadLetterEmits {
   bool send(Turn& turn, const shoal_record& record, DeadLetterReason reason, const LetterStamp& stamp) const;
   bool stage(Turn& turn, const shoal_record& record, DeadLetterReason reason, const LetterStamp& stamp) const;
   bool stage(Turn& turn, const std::function<bool()>& send_letter) const;
+  bool stage(Turn& turn, const std::function<bool()>& send_letter, std::size_t record_bytes_max) const;
+  void stage(Turn& turn, DeadLetterRecord& letter, const Envelope& tell) const;
   bool send(Turn& turn, DeadLetterRecord& letter, std::optional<OutputIndex> output) const;
   void stage(Turn& turn, DeadLetterRecord& letter, std::optional<OutputIndex> output) const;
 

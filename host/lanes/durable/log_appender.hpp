@@ -33,8 +33,11 @@ class LogAppender {
     const std::size_t bytes_max = record_bytes_max();
     return journal::encoded_bytes_max(body) <= bytes_max || journal::encoded_bytes(body) <= bytes_max;
   }
+  bool fits_with_headroom(const journal::RecordBody& body) const {
+    return journal::encoded_bytes(body) <= journal::with_headroom(record_bytes_max());
+  }
 
-  // Requires: `fits(body)`.
+  // Requires: `fits_with_headroom(body)`.
   void append(const journal::RecordBody& body) {
     new_bytes_ += write(body);
     for (const journal::TellBlock& block : journal::tells_sent_by(body))
@@ -42,7 +45,7 @@ class LogAppender {
     if (last_changes_ != nullptr) last_changes_->apply(body);
   }
   // Appends a log record of a checkpoint, which repeats data that the log already has. Requires:
-  // `fits(body)`.
+  // `fits_with_headroom(body)`.
   void append_repeated(const journal::RecordBody& body) { repeated_bytes_ += write(body); }
   // Counts log records that are replayed during recovery towards the next checkpoint.
   void replayed(std::size_t bytes) { new_bytes_ += bytes; }

@@ -4,7 +4,6 @@
 //
 // An instance is owned by the shard's journal. [lane]
 
-#include <algorithm>
 #include <cstddef>
 
 #include "host/lanes/durable/next_record.hpp"
@@ -25,8 +24,8 @@ class RecordForwarder {
 
   explicit RecordForwarder(const Needs& needs) : needs_(needs) {}
 
-  // The limit for a tell's id and body. It leaves space for the record's dead letter in the receiver's log.
-  std::size_t bytes_max() const { return std::min(needs_.next.bytes_max(), body_bytes_max) / 4 * 3; }
+  // The limit for a tell's id and body. It leaves most of the log's headroom for the record's dead letter.
+  std::size_t bytes_max() const { return needs_.next.bytes_max() + needs_.next.bytes_max() / 128; }
   // Stages the record's position and its tell, and returns the mark with which the caller sends the tell
   // after the commit. See Positions::stage for how long `record` must live.
   TellMark stage(const Turn& turn, const shoal_record& record, ShardId receiver,

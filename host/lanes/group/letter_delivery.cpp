@@ -86,7 +86,7 @@ class LetterRequests : public std::enable_shared_from_this<LetterRequests> {
       }
       const std::size_t before = request.size();
       put_letter(request, delivery_.action, letters_[index]);
-      if (request.size() <= (queue.sent.empty() ? letters_body_bytes_max : letter_request_bytes)) {
+      if (request.size() <= (queue.sent.empty() ? records_body_bytes_max : letter_request_bytes)) {
         queue.sent.push_back(index);
         continue;
       }

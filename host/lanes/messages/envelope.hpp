@@ -20,8 +20,9 @@ namespace shoal::lanes {
 
 inline constexpr std::size_t body_bytes_max = 1024 * 1024;  // the limit for a message or a reply
 inline constexpr std::size_t request_key_bytes_max = 255;   // the limit for a caller's idempotency key
-// The limit for `letters_message`, which has to hold the largest record that the host's producer sends.
-inline constexpr std::size_t letters_body_bytes_max = 1'100'000;
+// The limit for a body with whole Kafka records: a forwarded record, or `letters_message`, which has to hold
+// the largest record that the host's producer sends.
+inline constexpr std::size_t records_body_bytes_max = 1'100'000;
 
 // An event time is the timestamp of the Kafka record that has led to a message, in ms since the Unix epoch.
 // Any negative value means that there is none.
@@ -180,9 +181,11 @@ inline bool may_be_retried(const EnvelopeParts& ask) {
 
 // Whether an envelope can hold the parts. Decoders check this before they pack an envelope.
 inline bool is_within_bounds(const EnvelopeParts& parts) {
+  const bool has_records =
+      parts.message == letters_message || (parts.tell != nullptr && parts.tell->is_forward);
   return parts.id.size() <= SHOAL_ENTITY_ID_BYTES_MAX &&
          parts.sender_id.size() <= SHOAL_ENTITY_ID_BYTES_MAX &&
-         parts.body.size <= (parts.message == letters_message ? letters_body_bytes_max : body_bytes_max) &&
+         parts.body.size <= (has_records ? records_body_bytes_max : body_bytes_max) &&
          parts.traceparent.size() <= UINT8_MAX && parts.request_id.size() <= request_key_bytes_max &&
          parts.codec <= SHOAL_CODEC_MSGPACK && parts.receipt <= Receipt::processed;
 }

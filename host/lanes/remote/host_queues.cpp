@@ -11,7 +11,7 @@ namespace {
 constexpr std::size_t section_bytes = 128 * 1024;  // and one envelope more
 // A section can hold the largest message, and the largest record with its key and headers.
 constexpr std::size_t entry_fields_bytes = 64 * 1024;  // far more than names, id and numbers take
-static_assert(section_bytes + std::max(body_bytes_max, letters_body_bytes_max) + entry_fields_bytes <=
+static_assert(section_bytes + std::max(body_bytes_max, records_body_bytes_max) + entry_fields_bytes <=
               HostLink::bytes_max);
 constexpr std::size_t backlog_retained_bytes =
     2 * HostQueues::window_bytes;  // of memory, until the next tick

@@ -88,7 +88,7 @@ shoal_status ForwardWorld::take_note(std::string& notes, const shoal_turn* turn,
 }
 
 ForwardWorld::ForwardWorld(const Options& options) : HostSuccession(options.seed), options_(options) {
-  journal_.record_bytes_max = 128 * 1024;
+  journal_.record_bytes_max = log_record_bytes;
   topics_.on_sunk = [this](const SunkRecord& record) {
     active_ns_ = now_ns_;
     if (auto letter = lanes::read_letter(record.whole)) return letters.push_back(std::move(*letter));

@@ -17,6 +17,7 @@
 namespace shoal::sim::forwarding {
 
 inline constexpr std::uint32_t book_shards = 3;
+inline constexpr std::size_t log_record_bytes = 128 * 1024;
 
 enum class ForwardBug : std::uint8_t {
   none,

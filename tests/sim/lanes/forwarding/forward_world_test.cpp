@@ -373,6 +373,36 @@ TEST_P(ForwardStory, AStashedOrRetriedRecordCanBeSkipped) {
   EXPECT_EQ(notes(), "stash retry ");
 }
 
+TEST_P(ForwardStory, ItAndItsDeadLetterMayBeAsLargeAsALogRecord) {
+  const std::string padding(log_record_bytes, ' ');
+  close_gate();
+  forward("skipped" + padding);
+  world_.settle();
+  world_.message_name = "other";
+  world_.restart();
+  open_gate();
+  world_.settle();
+  world_.skip_blockages();
+  world_.settle();
+  world_.message_name = "do";
+  world_.restart();
+  for (const char* note : {"fail", "refuse", "stash", "large"}) {
+    forward("small");
+    forward(note + padding);
+  }
+  world_.settle();
+  world_.is_broken = false;
+  world_.restart();
+  EXPECT_EQ(notes(), "own small small small small large stash ");
+  ASSERT_EQ(world_.letters.size(), 3U);
+  for (const lanes::Letter& letter : world_.letters)
+    EXPECT_TRUE(letter.record.value.value_or("").ends_with(padding));
+  for (const auto& [shard, log] : world_.logs()) {
+    for (const std::string& record : log.records)
+      EXPECT_LE(record.size(), journal::with_headroom(log_record_bytes));
+  }
+}
+
 TEST_P(ForwardStory, AnOversizedRecordHoldsItsPartitionUntilItIsSkipped) {
   forward("large" + padding_ + padding_);
   forward("next");
