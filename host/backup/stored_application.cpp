@@ -51,6 +51,15 @@ Result<application::StoredHistory> history_in(const std::filesystem::path& direc
                stored.error().message);
 }
 
+Result<void> check_cluster_version(control::ApplicationLogs& logs) {
+  application::HistoryReader reader;
+  control::LogWait wait;
+  if (!logs.read(journal::revisions_shard, reader, wait)) return success();
+  const Result<application::StoredHistory> stored = reader.result();
+  if (!stored) return success();
+  return check_versions(stored.value().history, cluster::this_build(), "the journal");
+}
+
 std::optional<ExportedRevision> summary_of(const application::History& history) {
   if (history.empty()) return std::nullopt;
   const application::Revision& newest = history.back();

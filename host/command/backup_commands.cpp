@@ -9,6 +9,7 @@
 
 #include "host/backup/backup.hpp"
 #include "host/backup/journal_access.hpp"
+#include "host/backup/stored_application.hpp"
 #include "host/command/arguments.hpp"
 #include "host/command/command_line.hpp"
 #include "host/command/command_options.hpp"
@@ -176,6 +177,8 @@ struct DeleteArguments {
 Exit run_delete(const config::Config& config, const DeleteArguments& arguments) {
   SHOAL_TRY(access, backup::access_journal(config));
   SHOAL_TRY(logs, access->logs());
+  if (const auto revisions = access->application_logs(); revisions && revisions.value())
+    SHOAL_TRYV(backup::check_cluster_version(*revisions.value()));
   const auto found = logs.find(arguments.log);
   if (found == logs.end()) {
     std::string names;

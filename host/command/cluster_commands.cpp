@@ -97,7 +97,7 @@ void add_raise_version(const Command& command) {
   auto& request = command.state<management::RaiseVersion>();
   command.number("version", request.version, {1}, "The cluster version to activate").required();
   command.flag("--dry-run", request.dry_run, "Only check that all members support it");
-  const Client& client = add_client(command);
+  const Client& client = add_client(command, apply_timeout);
   command.footer("This cannot be undone: hosts can no longer run a release that lacks the version.");
   command.action([&, command] {
     request.author = author_of(command.process());

@@ -3,6 +3,9 @@
 #include <system_error>
 #include <utility>
 
+#include "host/backup/stored_application.hpp"
+#include "host/control/storage/application_logs.hpp"
+
 namespace shoal::command {
 
 // The directory is checked first, because the storage would create a missing one.
@@ -17,6 +20,7 @@ Result<OpenJournal> open_journal(const std::filesystem::path& given, const Proce
   if (!reader) {
     return error(reader.error().code, "{}: {}", directory.string(), reader.error().message);
   }
+  SHOAL_TRYV(backup::check_cluster_version(*control::file_application_logs(directory)));
   return OpenJournal{std::move(storage), std::move(reader).value()};
 }
 

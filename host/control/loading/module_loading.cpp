@@ -241,8 +241,13 @@ void ModuleLoading::add_issues(Published& published, Clock::time_point now) {
       keeper.has_synced() && newest.number > 0 && newest.cluster_version < keeper.build().version_max) {
     published.warnings.push_back(
         {.code = "upgrade_unfinished",
-         .cause = fmt::format("cluster version {} is active, and Shoal {} supports version {}",
-                              newest.cluster_version, keeper.build().release, keeper.build().version_max),
+         .cause =
+             newest.required_version > newest.cluster_version
+                 ? fmt::format("cluster version {} is committed, so hosts cannot go back; it becomes active "
+                               "when all members have confirmed it",
+                               newest.required_version)
+                 : fmt::format("cluster version {} is active, and Shoal {} supports version {}",
+                               newest.cluster_version, keeper.build().release, keeper.build().version_max),
          .command = fmt::format("shoal cluster raise-version {} --dry-run", keeper.build().version_max)});
   }
   const std::string waits_for = controller_.waits_for();
