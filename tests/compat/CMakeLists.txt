@@ -1,10 +1,15 @@
 # Earlier releases, and a next one. See README.md.
 add_library(compat_samples OBJECT formats.cpp)
-target_link_libraries(compat_samples PUBLIC shoal_application shoal_lanes shoal_management_routes
-                                            shoal_sharding shoal_transport_frames shoal_options)
-target_compile_options(compat_samples PRIVATE -O0)
+target_link_libraries(compat_samples PUBLIC shoal_backup shoal_control shoal_options)
 add_executable(compat_formats)
 target_link_libraries(compat_formats PRIVATE compat_samples)
+shoal_add_module(compat_shelf SOURCES shelf_module.cpp LINKS shoal::json shoal::msgpack)
+shoal_add_module(compat_meter SOURCES meter_module.cpp LINKS shoal::json shoal::msgpack)
+add_executable(compat_sdk_formats sdk_formats.cpp)
+target_link_libraries(compat_sdk_formats PRIVATE compat_meter_linked shoal::testkit ${CMAKE_DL_LIBS})
+foreach(target compat_samples compat_shelf_linked compat_meter_linked compat_sdk_formats)
+  target_compile_options(${target} PRIVATE -O0)
+endforeach()
 
 # The linker takes these objects instead of their originals in the product's libraries.
 add_library(compat_next OBJECT EXCLUDE_FROM_ALL ${PROJECT_SOURCE_DIR}/host/process/version.cpp)
@@ -23,6 +28,8 @@ add_executable(compat_formats_next EXCLUDE_FROM_ALL)
 target_link_libraries(compat_formats_next PRIVATE compat_next compat_samples)
 
 set(programs SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_FORMATS=$<TARGET_FILE:compat_formats>
+             SHOAL_SDK_FORMATS=$<TARGET_FILE:compat_sdk_formats>
+             SHOAL_SHELF_MODULE=$<TARGET_FILE:compat_shelf> SHOAL_METER_MODULE=$<TARGET_FILE:compat_meter>
              SHOAL_DURABLE_MODULE=$<TARGET_FILE:test_module_durable>
              SHOAL_BANK_MODULE=$<TARGET_FILE:test_module_bank> CC=${CMAKE_C_COMPILER})
 shoal_process_tests(compat SUBJECTS releases TIMEOUT 600 ENVIRONMENT ${programs})

@@ -1,5 +1,5 @@
 // Usage: compat_formats VERSION. Prints a line "NAME HEX" for a sample of each record and message, as this
-// build writes it while that cluster version is active. Aborts unless each reads back.
+// build writes it while that cluster version is active. Aborts if a sample does not read back.
 #include <fmt/core.h>
 
 #include "cluster/membership/wire.hpp"
@@ -7,14 +7,24 @@
 #include "cluster/transport/hello.hpp"
 #include "host/application/calls.hpp"
 #include "host/application/stored_history.hpp"
+#include "host/backup/manifest.hpp"
+#include "host/control/letters/retained_wire.hpp"
 #include "host/deployment/report.hpp"
 #include "host/lanes/ledgers/crash.hpp"
+#include "host/lanes/ledgers/turn_trace.hpp"
+#include "host/lanes/messages/stored_message.hpp"
 #include "host/lanes/remote/wire.hpp"
 #include "host/lanes/replicas/pull_wire.hpp"
+#include "host/lanes/turns/forwarded_record.hpp"
+#include "host/lanes/turns/letter_wire.hpp"
 #include "host/management/http/member_wire.hpp"
 #include "host/management/overview/report_wire.hpp"
+#include "host/sources/input_times.hpp"
+#include "journal/file/sector.hpp"
+#include "journal/kafka/kafka_catalog.hpp"
 #include "journal/kafka/kafka_message.hpp"
 #include "journal/record_codec.hpp"
+#include "journal/store/store_codec.hpp"
 #include "tests/unit/cluster/sharding/sample_messages.hpp"
 
 namespace shoal {
@@ -47,18 +57,24 @@ void each_kind(std::string_view name, const std::vector<Variant>& kinds, Functio
 void print_records() {
   using namespace journal;
   const Event events[] = {{3, 1, "happened"}};
-  const SourcePosition sources[] = {{9, 2, 40, 39, 1'700, 0xfedcba98, 11}};
+  const SourcePosition sources[] = {
+      {9, 2, 40, 39, 1'700, 0xfedcba98, 11}, {9, 3, seek_offset, 41}, {9, 4, watermark_offset, 42, 1'699}};
   const Header headers[] = {{"id", "1"}, {"none", std::nullopt}};
   const Emit emits[] = {{"alerts", "key", std::nullopt, headers}};
-  const Reminder reminders[] = {{"a", "check", 1'701, "payload"}};
+  const Reminder reminders[] = {{"a", "check", 1'701, "payload"},
+                                {"a", "over", reminder_cancelled, ""},
+                                {"a", "", 1'698, ""},
+                                {"a", "row", row_put, "value"},
+                                {"a", "gone", row_erased, ""}};
   const StoredState states[] = {{"a", 1, 2, "state"}};
   const OffsetRange ranges[] = {{7, 9}};
   const SourceProgress progress[] = {{sources[0], ranges}};
   const PendingEmit pending[] = {{{Sequence(1), 2}, emits[0]}};
   const std::string_view entities[] = {"a", "b"};
   const ChangeTime times[] = {{"a", 1'702}};
-  const TellBlock tells[] = {{"peer", ShardId(3), 77, 40, 1, "\1b\2do\2x\1a\1t\1r\6"}};
-  const LetterMark letters[] = {{LetterEvent::settled, 1, 2, 3}};
+  const TellBlock tells[] = {{"peer", ShardId(3), 77, 40, 1, "\1b\2do\2x\1a\1t\1r\6"},
+                             {"", ShardId(4), 78, 41, 1, "\1b\2do\2x\1a\1t\1r\6"}};
+  const LetterMark letters[] = {{LetterEvent::issued, 1, 2, 4}, {LetterEvent::settled, 1, 2, 3}};
   const AskAnswer answers[] = {{"key", 4, 5, 1, 2, 3, "body"}};
   const OpenAsk asks[] = {{1, 2, "content"}};
   Effects effects{1'703, "1.2.3", sources, emits, reminders, EmitId{Sequence(4), 2}};
@@ -99,6 +115,50 @@ void print_records() {
                       12},
                      "host", message);
   print("kafka", message);
+}
+
+void print_files() {
+  using namespace journal;
+  const JournalId id{1, 2, 3};
+  const LogShard shard{type_number("account"), ShardId(1)};
+  const auto print_sector = [](std::string_view name, const Sector& sector) {
+    print(name, view_of(sector).substr(0, view_of(sector).find_last_not_of('\0') + 1));
+  };
+  print_sector("file.identity", encode_identity(id));
+  print_sector("file.count", encode_shard_count(id, 4));
+  print_sector("file.claim", encode_claim(id, {shard,
+                                               Epoch(3),
+                                               OwnerId(4),
+                                               {5, 6},
+                                               Volume(7),
+                                               Position(512),
+                                               Sequence(8),
+                                               Seal{Epoch(2), Position(900)},
+                                               9,
+                                               10}));
+  print_sector("file.segment", encode_segment_head({id, Volume(7), 1, 1 << 20, Position(900)}));
+  std::string commit(commit_head_bytes, '\0');
+  encode_commit_head({Position(512), 40, 1}, sum_seed(id, Volume(7), 1), commit.data());
+  print("file.commit", commit);
+  const Writer writer{"host", {"topic"}, "function", "renamed"};
+  print("file.writer", text_of(writer));
+  print("kafka.catalog", catalog_record(CatalogEntry{id, writer}));
+  print("source.numbers", fmt::format("{} {}", source_number("topic", ""), source_number("topic", "name")));
+  print("store.version", version_key() + version_value());
+  print("store.mark",
+        mark_key(shard) + mark_value(shard, {Epoch(1), OwnerId(2), Sequence(5), Sequence(3), Sequence(4)}));
+  print("store.state", state_key(shard, "a") + state_value(state_key(shard, "a"), {"a", 1, 2, "state"}));
+  sample("manifest",
+         backup::Manifest{
+             "id",
+             1,
+             "cluster",
+             {{"account", 2, writer}},
+             {{"account", ShardId(1), Sequence(3), 4, 500, 6}},
+             {{"account", "topic", Partition(1), ShardId(1), Offset(8), {Offset(7), 9, 10}, 11, "name"}},
+             backup::ExportedRevision{12, {{"bank", "1.0", std::string(64, 'a'), true}}},
+             cluster::active_version()},
+         backup::decode_manifest);
 }
 
 void print_membership() {
@@ -264,6 +324,15 @@ void print_lanes() {
   writer.add(3, Credit{4, 5});
   writer.add(WatermarkReport{lanes::TypeNumber{8}, ShardId{9}, {1, 4, 3, 2}, false, true});
   print("section", writer.bytes());
+  writer.begin(0);
+  using enum EnvelopeKind;
+  for (const EnvelopeKind kind : {reply, acknowledgement, flush, returned, flush_ack, pause, resume,
+                                  leave_flush_ack, leave_flush, forwarded}) {
+    writer.add(envelopes.add({.kind = kind,
+                              .reply_to = {1, hosts.add(33), 6, 7},
+                              .tell = kind == acknowledgement ? &mark : nullptr}));
+  }
+  print("section.kinds", writer.bytes());
   sample("pull", Pull{{1, 2, "id"}, true}, decode_pull, encode_pull);
   sample("pull.answer", PullAnswer{{1, 2}, true, {{FeedState::present, "id", "{}"}}}, decode_pull_answer,
          encode_pull_answer);
@@ -273,6 +342,84 @@ void print_lanes() {
   crash.member = "a";
   crash.entity = "id";
   print("crash", encode_crash(crash));
+  print("crash.trace", TraceNote{true, crash, false, {{3, true}}}.encode());
+  sources::InputTimes times;
+  times.track("topic/1", true);
+  times.set_own("topic/1", 2);
+  print("input-times", times.encode_own());
+}
+
+// These are opaque to the records and envelopes that hold them.
+void print_bodies() {
+  using namespace lanes;
+  const auto header_of = [](const shoal_record*, std::uint32_t index, shoal_header* header) -> shoal_status {
+    *header = {to_bytes("name"), to_bytes("header")};
+    return index == 0 ? SHOAL_STATUS_OK : SHOAL_STATUS_NOT_FOUND;
+  };
+  const shoal_record record{sizeof(shoal_record),
+                            1,
+                            to_bytes("topic"),
+                            2,
+                            3,
+                            to_bytes("key"),
+                            to_bytes("value"),
+                            nullptr,
+                            header_of,
+                            to_bytes("group"),
+                            to_bytes("id"),
+                            to_bytes("body"),
+                            4,
+                            SHOAL_TIMING_TIMED,
+                            5};
+  std::string body;
+  encode_forwarded_record(body, record, {6, "letters", false, SIZE_MAX, 7, true});
+  print("forwarded", body);
+  encode_forwarded_record(body, record, {6, "topic.dead-letters"});
+  print("forwarded.defaults", body);
+  print("record.crc", std::to_string(record_crc(record)));
+  std::string ask;
+  FieldAppender fields(ask);
+  put_stored_ask(fields, {.only_if_active = true,
+                          .receipt = Receipt::processed,
+                          .hops = 1,
+                          .inherits_key = true,
+                          .type = lanes::TypeNumber{3},
+                          .shard = ShardId{4},
+                          .message = MessageNumber{5},
+                          .id = "to",
+                          .body = to_bytes("body"),
+                          .traceparent = "trace",
+                          .request_id = "key",
+                          .codec = SHOAL_CODEC_JSON,
+                          .event_time_ms = 6});
+  print("ask", ask);
+}
+
+void print_dead_letters() {
+  using namespace lanes;
+  const kafka::RecordCopy record{"key",
+                                 std::nullopt,
+                                 {{"shoal-reason", "late"},
+                                  {"shoal-letter-id", text_of(derive_letter_id("unique"))},
+                                  {"shoal-letter-order", text_of(LetterOrder{1, 2})},
+                                  {"shoal-entity-type", "account"},
+                                  {"shoal-source-offset", "3"}},
+                                 4};
+  for (const auto& [name, action] : {std::pair("check", LetterAction::check),
+                                     {"replay", LetterAction::replay},
+                                     {"discard", LetterAction::discard}}) {
+    std::string request = begin_letter_request(action);
+    put_letter(request, action, read_letter(record).value());
+    SHOAL_ASSERT(decode_letter_request(request).has_value());
+    print(fmt::format("letters.{}", name), request);
+  }
+  using enum LetterOutcome;
+  print("letters.outcomes",
+        encode_letter_outcomes(std::array{pending, done, failed_again, settled, obsolete, retry, truncated,
+                                          no_receiver, unknown_type, unknown_message, refused}));
+  std::string retained;
+  control::put_retained(retained, 5, record);
+  print("letters.retained", retained);
 }
 
 }  // namespace
@@ -283,6 +430,7 @@ int main(int count, char** arguments) {
   SHOAL_ASSERT(count == 2);
   cluster::activate(static_cast<cluster::Version>(std::stoul(arguments[1])));
   print_records();
+  print_files();
   print_membership();
   print_transport();
   each_kind("sharding", sharding::sample_messages(), sharding::decode);
@@ -290,4 +438,6 @@ int main(int count, char** arguments) {
   print_application();
   print_management();
   print_lanes();
+  print_bodies();
+  print_dead_letters();
 }

@@ -2,17 +2,22 @@
 
 That release supports one more cluster version, with a record kind for turns, a field in the coordinator's
 heartbeat, and the key `config.preview` of a module. With SHOAL_TEST_TOO_EARLY=record or =field in its
-environment, it writes that novelty whatever version is active.
+environment, it writes that novelty whatever version is active. If the file $SHOAL_TEST_CRASH exists, the
+next host that commits a revision deletes that file, and dies.
 """
 
 import pathlib
 import sys
 
-PRELUDE = """#include <cstdlib>
+PRELUDE = """#include <cstdio>
+#include <cstdlib>
 #include "cluster/version.hpp"
 #define NEXT_VERSION(novelty) \\
   (std::getenv("SHOAL_TEST_TOO_EARLY") && std::string_view(std::getenv("SHOAL_TEST_TOO_EARLY")) == novelty \\
        ? 0 : shoal::cluster::this_build().version_max)
+#define CRASH_IF(condition) \\
+  ((condition) && std::getenv("SHOAL_TEST_CRASH") && std::remove(std::getenv("SHOAL_TEST_CRASH")) == 0 \\
+       ? std::_Exit(1) : void())
 """
 HEARTBEAT_END = 'codec.flag("plans", heartbeat.plans_shards);'
 EDITS = {
@@ -27,7 +32,9 @@ EDITS = {
     "journal/record_codec.cpp": {
         "record_kind_max = ": "record_kind_max = 1 + ",
         "static_cast<std::uint32_t>(header.kind)": """
-            header.kind == RecordKind::turn && cluster::active_version() >= NEXT_VERSION("record")
+            (CRASH_IF(header.kind == RecordKind::closed &&
+                      header.shard == (LogShard{type_number("_application"), ShardId(0)})),
+             header.kind == RecordKind::turn) && cluster::active_version() >= NEXT_VERSION("record")
                 ? record_kind_max : static_cast<std::uint32_t>(header.kind)""",
         "const std::optional<RecordHeader> header = header_of(record);": """
             std::optional<RecordHeader> header = header_of(record);

@@ -1,6 +1,7 @@
 """The samples of a release. Run as a program, this writes those of the current build to releases/."""
 
 import json
+import lzma
 import os
 import pathlib
 import re
@@ -24,16 +25,33 @@ RELEASE, VERSION_MIN, VERSION = re.match(
 COUNTERS = [(kind, str(number)) for kind in ("account", "register") for number in range(3)]
 TOPIC_SETTINGS = {"retention.ms": "-1", "max.message.bytes": "2097152"}
 APPLICATION = {
-    "modules": [{"path": "durable.so"}, {"path": "plain.so"}],
+    "modules": [{"path": "durable.so"}, {"path": "plain.so"}, {"path": "shelf.so"}],
     "types.account": {"durability": "events", "shards": 2},
     "types.register": {"durability": "state", "shards": 2},
     "types.plain": {"durability": "state", "shards": 1},
+    "types.shelf": {"durability": "state", "shards": 1},
 }
+SOURCE = {"name": "readings", "topics": ["readings"], "type": "meter", "message": "reading"}
+TIME = {"time": "timestamp", "lateness": "0s", "idle_after": "never"}
+PIPELINE = {
+    **APPLICATION,
+    "modules": [*APPLICATION["modules"], {"path": "meter.so"}],
+    "types.meter": {"durability": "state", "shards": 2, "partitioner": "number", "source_order": "arrival"},
+    "sources": [{**SOURCE, **TIME}],
+}
+# (partition, second, text), all for the meter 0. Those of partition 1 are forwarded, and L2 is late.
+READINGS = [(0, 9, "tick"), (1, 1, "L1"), (1, 4, "R4"), (1, 5, "R5"), (1, 2, "L2"), (1, 5, "stashed")]
+ROWS = ["mapped", "member", "front", "back"]
+EARLY_RESULTS = ["ordered L1", "hopping L1", "ordered R4", "join L1R4"]
+LATER_RESULTS = ["stashed", "ordered R5", "join L1R5", "sequence L1R4R5", "hopping R4R5", "expired"]
+LATER_RESULTS += [f"{shape} L1R4R5" for shape in ("tumbling", "hopping", "session", "custom")]
 
 
 def formats(version, program=os.environ["SHOAL_FORMATS"]):
-    """{name: hex} of what the program writes while that cluster version is active."""
-    return dict(map(str.split, subprocess.check_output([program, version], text=True).splitlines()))
+    """{name: hex} of what the program and the SDK write while that cluster version is active."""
+    commands = [program, version], [os.environ["SHOAL_SDK_FORMATS"], os.environ["SHOAL_SHELF_MODULE"]]
+    lines = "".join(subprocess.check_output(command, text=True) for command in commands).splitlines()
+    return dict(map(str.split, lines))
 
 
 def version_of(release):
@@ -61,7 +79,9 @@ class SampleHost(shoal_host.Host):
             tables = {"journal": {"mode": "on", "log": "kafka"}}
             tables["kafka"] = {"bootstrap_servers": broker.bootstrap}
         super().__init__({**tables, **(application or {})}, module_directories=["."])
-        shutil.copy(shoal_host.DURABLE_MODULE, self.folder / "durable.so")
+        self.broker = broker
+        for name in ("durable", "shelf", "meter"):
+            shutil.copy(os.environ[f"SHOAL_{name.upper()}_MODULE"], self.folder / f"{name}.so")
         build_module(release, self.folder)
 
     def journal(self, *words):
@@ -74,11 +94,31 @@ class SampleHost(shoal_host.Host):
         assert all(code == 200 for code, _ in answers), answers
         return {answer["changes"] for _, answer in answers}
 
+    def send(self, kind, message):
+        code, answer = self.ask(kind, "0", message)
+        assert code == 204, answer
+
+    def wait_notes(self, kind, notes):
+        self.wait_equal(sorted(notes), lambda: sorted(self.ask(kind, "0", "show")[1].get("notes", [])), kind)
+
+    def wait_letters(self, kind, count):
+        def pending():
+            code, text, _ = self.shoal("dead-letters", "show", "--type", kind, "--format", "json")
+            return len(text.splitlines()) if code == 0 else None
+
+        self.wait_equal(count, pending, f"the dead letters of {kind}")
+
     def fill(self):
         self.start_ready()
         assert (self.add("first"), self.add("second")) == ({1}, {2})
         code, answer = self.ask("plain", "one", "add", "42")
         assert code == 204, answer
+        self.send("shelf", "fill")
+        self.wait_notes("shelf", ROWS)
+        self.wait_letters("shelf", 1)
+        if self.broker:
+            self.wait_notes("meter", EARLY_RESULTS)
+            self.wait_letters("meter", 1)
         assert self.stop() == 0
 
     def check(self):
@@ -87,7 +127,29 @@ class SampleHost(shoal_host.Host):
         assert (self.add("first"), self.add("third")) == ({1}, {3})
         answer = self.ask("plain", "one", "get", "0")
         assert answer == (200, "42"), answer
+        self.send("shelf", "open")
+        code, *text = self.shoal("dead-letters", "replay", "--type", "shelf", "--yes")
+        assert code == 0, text
+        self.wait_notes("shelf", [*ROWS, "reminded", "replied", "replayed"])
+        if self.broker:
+            self.send("meter", "open")
+            # Only the stored watermark makes the first of these late.
+            produce_readings(self.broker, [(0, 8, "L8"), (0, 99, "tick"), (1, 99, "tick")])
+            self.wait_notes("meter", EARLY_RESULTS + LATER_RESULTS)
+            self.wait_letters("meter", 2)
         assert self.stop() == 0
+
+
+def produce_readings(broker, readings):
+    producer = topics.producer(broker.bootstrap)
+    for partition, second, text in readings:
+        producer.produce("readings", json.dumps({"text": text}), "0", partition, timestamp=1000 * second)
+    assert producer.flush(120) == 0
+
+
+def create_readings(broker):
+    topics.create(broker.bootstrap, {"readings": 2}, TOPIC_SETTINGS)
+    produce_readings(broker, READINGS)
 
 
 def unpack(release, name, host):
@@ -97,25 +159,27 @@ def unpack(release, name, host):
 
 def restore_topics(release, broker):
     """Each message gets its original offset, on which the logs' epochs depend."""
-    for topic, partitions in json.loads((release / "kafka.json").read_bytes()).items():
+    create_readings(broker)
+    for topic, partitions in json.loads(lzma.decompress((release / "kafka.json.xz").read_bytes())).items():
         topics.create(broker.bootstrap, {topic: len(partitions)}, TOPIC_SETTINGS)
         producer = topics.producer(broker.bootstrap)
         for partition, messages in enumerate(partitions):
-            for key, value in messages:
-                producer.produce(topic, bytes.fromhex(value), bytes.fromhex(key), partition)
+            for key, value, headers in messages:
+                producer.produce(topic, bytes.fromhex(value), bytes.fromhex(key), partition, headers=headers)
         assert producer.flush(120) == 0
 
 
 def dump_topics(broker):
     dump = {}
     for topic, count in sorted(topics.counts(topics.admin(broker.bootstrap)).items()):
-        if topic.startswith("__"):
+        if topic.startswith("__") or topic == "readings":
             continue
         dump[topic] = [[] for _ in range(count)]
         for message in topics.read(broker.bootstrap, topic):
             messages = dump[topic][message.partition]
             assert message.offset == len(messages)
-            messages.append([message.key.hex(), message.value.hex()])
+            headers = {name: value.decode() for name, value in message.headers.items()}
+            messages.append([message.key.hex(), message.value.hex(), headers])
     return dump
 
 
@@ -131,9 +195,10 @@ def write(release):
         for name in ("journal", "data", "export"):
             with tarfile.open(release / f"{name}.tar.xz", "w:xz", preset=1) as archive:
                 archive.add(host.folder / name, name, filter=lambda one: None if ".so" in one.name else one)
-    with Broker() as broker, SampleHost(release, APPLICATION, broker) as host:
+    with Broker() as broker, SampleHost(release, PIPELINE, broker) as host:
+        create_readings(broker)
         host.fill()
-        (release / "kafka.json").write_text(json.dumps(dump_topics(broker)) + "\n", encoding="ascii")
+        (release / "kafka.json.xz").write_bytes(lzma.compress(json.dumps(dump_topics(broker)).encode()))
 
 
 if __name__ == "__main__":

@@ -5,7 +5,7 @@ import shutil
 import unittest
 
 import samples
-from test_upgrade import NEXT, UpgradeCase
+from test_upgrade import BOTH_VERSIONS, NEXT, UpgradeCase
 
 
 class KafkaJournal(UpgradeCase):
@@ -22,6 +22,8 @@ class KafkaJournal(UpgradeCase):
                 before = self.ends(broker, names)
                 shutil.rmtree(host.folder / "data")
                 self.is_too_old(host, "the journal")
+                deletion = host.run_with_configuration("journal", "delete", "_application", "--yes")
+                self.assertRegex(deletion[1], BOTH_VERSIONS)
                 self.assertEqual(before, self.ends(broker, names))
                 host.program = NEXT
                 self.assertEqual({5}, host.start_ready().add("fifth"))

@@ -3,12 +3,14 @@ between this build and the one of next_release.py, as docs/operations/upgrades.m
 
 import os
 import shutil
+import subprocess
 import tempfile
 import unittest
 from unittest import mock
 
 import samples
 import traffic  # samples has put it on the path
+from callers import Callers
 from cluster_hosts import SECONDS, Cluster, shoal_host
 from samples import APPLICATION, RELEASE, VERSION, SampleHost
 from shared_shards import CLUSTER, NODE, SHARDING, SharedShards
@@ -56,14 +58,20 @@ class OfCluster(UpgradeCase):
         if suspicions() == before:
             self.assertEqual([], [one for one in clients.refusals if one.host != host.name][:3], str(shards))
 
-    def test_forward_half_back_and_forward_again_under_load(self):
+    def start(self):
         journal = self.enterContext(tempfile.TemporaryDirectory(prefix="shoal-journal-"))
         tables = {**traffic.tables(), "sharding": SHARDING, "journal": {"directory": journal}}
+        for kind in traffic.COUNTER_TYPES:
+            tables[f"types.{kind}"].update(request_window="1h", standbys=int(kind == "register"))
         cluster = Cluster("abc", seeds=3, cluster=CLUSTER, tables=tables, **NODE)
         self.addCleanup(cluster.close)
-        shards = self.shards = SharedShards(cluster, traffic.SHARDS).start()
+        self.shards = SharedShards(cluster, traffic.SHARDS).start()
+        return cluster, self.shards
+
+    def test_forward_half_back_and_forward_again_under_load(self):
+        cluster, shards = self.start()
         a, b, c = cluster.hosts
-        with traffic.Traffic(shards) as self.clients:
+        with traffic.Traffic(shards) as self.clients, Callers(cluster.hosts) as callers:
             self.clients.run_on(shards.running)
             for host, program in ((a, NEXT), (b, NEXT), (c, NEXT), (c, OLD), (b, OLD)):
                 self.change(host, program)
@@ -87,6 +95,30 @@ class OfCluster(UpgradeCase):
             shards.kill_coordinator()
             self.clients.run_on(shards.running)
         self.clients.check()
+        for name, count in callers.counts.items():
+            self.assertEqual(count, self.clients.look(name)["changes"], name)
+
+    def test_the_coordinator_dies_in_the_middle_of_the_raise(self):
+        cluster, shards = self.start()
+        trigger = cluster.hosts[0].folder / "crash"
+        self.enterContext(mock.patch.dict(os.environ, SHOAL_TEST_CRASH=str(trigger)))
+        for host in cluster.hosts:
+            host.program = NEXT
+        shards.kill_all()
+        trigger.touch()
+
+        def crashed():
+            shards.anyone().shoal("cluster", "raise-version", NEXT_VERSION, seconds=SECONDS)
+            return next((host for host in cluster.hosts if host.process.poll() is not None), None)
+
+        dead = shoal_host.wait_until(crashed, "the coordinator dies", SECONDS)
+        other = shards.others(dead)[0]
+        other.wait(lambda: "hosts cannot go back" in other.shoal("why")[1], "`why` warns", SECONDS, every=0.5)
+        self.raise_version(other, says=f"not active yet: member {dead.name} is unreachable", code=1)
+        self.is_too_old(dead, "the journal")
+        dead.program = NEXT
+        dead.start()
+        shards.wait(lambda: other.cluster()["cluster_version"] == int(NEXT_VERSION), "the raise finishes")
 
     def test_a_new_cluster_without_a_journal_refuses_an_old_build(self):
         cluster = Cluster("ab", tables={"modules": [{"path": shoal_host.DURABLE_MODULE}]})
@@ -126,7 +158,8 @@ class Standalone(UpgradeCase):
 
     def test_the_raise_allows_new_keys_and_excludes_the_old_build(self):
         host = self.upgraded_host()
-        modules = [{"path": "durable.so"}, {"path": "plain.so", "config": {"preview": True}}]
+        modules = [dict(module) for module in APPLICATION["modules"]]
+        modules[1]["config"] = {"preview": True}
         preview = {**APPLICATION, "modules": modules}
         self.assertIn(f"`shoal cluster raise-version {NEXT_VERSION}`", host.apply(preview, code=1))
         self.raise_version(host)
@@ -151,6 +184,13 @@ class Standalone(UpgradeCase):
         export = self.export(host)
         for command in (("export", "--to", export + "2"), ("import", "--from", export)):
             self.assertRegex(host.run_with_configuration("journal", *command)[1], BOTH_VERSIONS)
+        deletion = host.run_with_configuration("journal", "delete", "_application", "--yes")
+        self.assertRegex(deletion[1], BOTH_VERSIONS)
+        for name in ("verify", "compact"):
+            command = [OLD, "journal", name, host.folder / "journal"]
+            done = subprocess.run(command, capture_output=True, text=True, check=False)
+            self.assertRegex(done.stderr, BOTH_VERSIONS)
+        self.assertEqual(before, claims())
 
     def test_a_record_that_is_written_too_early_prevents_going_back(self):
         with too_early("record"):
