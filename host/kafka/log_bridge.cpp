@@ -15,8 +15,9 @@ void log_line(const rd_kafka_t* client, int level, const char* facility, const c
   // librdkafka logs AUTOCREATE at each start against the mock cluster, which auto-creates topics. It is
   // harmless, because the host avoids requests that would create a topic.
   const bool is_harmless = std::strcmp(facility, "AUTOCREATE") == 0;
-  const auto severity = is_harmless ? spdlog::level::debug
-                                    : levels.at(static_cast<std::size_t>(journal::kafka_log_level(level)));
+  const auto severity =
+      is_harmless ? spdlog::level::debug
+                  : levels.at(static_cast<std::size_t>(journal::kafka_log_level(level, facility, text)));
   spdlog::log(severity, "kafka client {}: {}: {}", client == nullptr ? "(starting)" : rd_kafka_name(client),
               facility, text);
 }

@@ -10,6 +10,8 @@
 #include <cstring>
 #include <string_view>
 
+#include "journal/kafka/repeated_failures.hpp"
+
 namespace shoal::journal {
 namespace {
 
@@ -85,7 +87,12 @@ Result<KafkaHandle> make_kafka_client(rd_kafka_type_t type, KafkaConfHandle conf
   return client;
 }
 
-KafkaLogLevel kafka_log_level(int level) {
+KafkaLogLevel kafka_log_level(int level, std::string_view facility, std::string_view text) {
+  // It is never destroyed, because librdkafka's threads may still log while the process exits.
+  static auto* const failures = new RepeatedFailures;
+  const bool is_failure = level < LOG_DEBUG && facility == "FAIL";
+  if (is_failure && failures->is_repeated(text, std::chrono::steady_clock::now()))
+    return KafkaLogLevel::debug;
   if (level <= LOG_ERR) return KafkaLogLevel::error;
   if (level == LOG_WARNING) return KafkaLogLevel::warning;
   return level <= LOG_INFO ? KafkaLogLevel::info : KafkaLogLevel::debug;

@@ -5,6 +5,7 @@
 #include <librdkafka/rdkafka.h>
 
 #include <string>
+#include <string_view>
 
 #include "journal/kafka/kafka_handles.hpp"
 #include "journal/kafka/kafka_options.hpp"
@@ -30,7 +31,8 @@ Result<KafkaConfHandle> make_kafka_conf(const std::string& bootstrap_servers,
 // properties.
 Result<KafkaHandle> make_kafka_client(rd_kafka_type_t type, KafkaConfHandle conf);
 
-// Converts the syslog level of one of librdkafka's log lines.
-KafkaLogLevel kafka_log_level(int level);
+// Converts the syslog level of one of librdkafka's log lines. A connection failure that any client of this
+// process has recently logged gets the level `debug`. [any-thread]
+KafkaLogLevel kafka_log_level(int level, std::string_view facility, std::string_view text);
 
 }  // namespace shoal::journal

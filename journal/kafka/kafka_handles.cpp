@@ -15,7 +15,7 @@ void log_of_kafka(const rd_kafka_t* client, int level, const char* facility, con
   const auto* options = static_cast<const KafkaClientOptions*>(rd_kafka_opaque(client));
   // KafkaClient::fetch tries offset 0 on purpose.
   if (std::string_view(text).find("offset reset (at offset 0") != std::string_view::npos) return;
-  options->log(kafka_log_level(level), fmt::format("journal: kafka {}: {}", facility, text));
+  options->log(kafka_log_level(level, facility, text), fmt::format("journal: kafka {}: {}", facility, text));
 }
 
 Result<KafkaHandle> make(rd_kafka_type_t type, const KafkaClientOptions& options, const KafkaKeys& defaults,

@@ -12,7 +12,8 @@ shoal_test(unit_journal LABEL unit TIMEOUT 300
            THREADED file/log_thread_test.cpp
            LINKS shoal_journal_sim rapidcheck)
 
-shoal_test(unit_journal_kafka LABEL unit SOURCES kafka/kafka_connections_test.cpp
+shoal_test(unit_journal_kafka LABEL unit
+           SOURCES kafka/kafka_connections_test.cpp kafka/repeated_failures_test.cpp
            LINKS shoal_journal_kafka PkgConfig::RDKAFKA)
 
 shoal_test(unit_state_store LABEL unit SOURCES store/rocks_state_store_test.cpp store/store_sweeper_test.cpp
