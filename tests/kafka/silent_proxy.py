@@ -13,6 +13,8 @@ import socket
 import struct
 import threading
 
+METADATA_HEADER_BYTES = 9  # the correlation id, tagged fields and the throttle time
+
 
 class Request(enum.IntEnum):
     """Kafka's numbers of requests."""
@@ -36,6 +38,8 @@ class SilentProxy:
         self.naming = b""
         self.held = frozenset()
         self.crashes = 0
+        self.hides_broker = False  # metadata lists no broker, like that of a broker that is still fenced
+        self.hidden = []  # those responses
         self.unknown = b""  # the topic of the next write that is refused
         self.seen = threading.Event()  # a request was held since `hold`
         self.open = threading.Event()
@@ -119,7 +123,14 @@ class SilentProxy:
                     self.unknown = b""
                 server.sendall(size + body)
 
-    @staticmethod
-    def answers(client, server):
-        while data := server.recv(65_536):
-            client.sendall(data)
+    def answers(self, client, server):
+        # A compact array with broker 1: its id, host, port, rack and tagged fields.
+        brokers = struct.pack(">bib9sibb", 2, 1, 10, b"127.0.0.1", client.getsockname()[1], 0, 0)
+        with server.makefile("rb") as stream:
+            while len(size := stream.read(4)) == 4:
+                body = stream.read(struct.unpack(">i", size)[0])
+                if self.hides_broker and body.startswith(brokers, METADATA_HEADER_BYTES):
+                    body = body.replace(brokers, b"\x01", 1)
+                    size = struct.pack(">i", len(body))
+                    self.hidden.append(body)
+                client.sendall(size + body)

@@ -220,6 +220,18 @@ class SilentBroker(HostCase):
             self.wait_for_reason(host.start(), *known)
             self.assertEqual(0, host.stop())
 
+    def test_metadata_without_brokers_does_not_disconnect_a_host_for_good(self):
+        topics.create(self.bootstrap, {"unlisted": 1})
+        refreshing = {"topic.metadata.refresh.interval.ms": "200"}
+        host = self.make_echo(self.proxy, "unlisted", kafka_client=refreshing).start_ready()
+        self.produce("unlisted", records(10))
+        host.wait_finished(10)
+        self.proxy.hides_broker = True
+        host.wait(lambda: sum(b"unlisted" in body for body in self.proxy.hidden) > 20, "it keeps asking")
+        self.proxy.hides_broker = False
+        self.produce("unlisted", records(10))
+        host.wait_finished(20)
+
     def test_a_group_without_rights(self):
         topics.create(self.bootstrap, {"locked": 1})
         rule = ["--deny-principal", "User:shoal", "--operation", "All", "--group", "locked"]
