@@ -130,9 +130,6 @@ void TimeWorld::reset() {
       run_.breach("the reset is stuck: " + steps.obstacle());
   }
   missing_ = run_.plan.outputs;
-  // The dead letter of a record whose key is in another shard gets the same id again.
-  std::erase_if(outputs_,
-                [](const auto& output) { return lanes::parse_letter_id(output.first).has_value(); });
   run_.paused_sources.clear();
   run_.faults_end_ms = run_.now_ms + 3'000;
 }
