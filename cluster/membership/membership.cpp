@@ -66,6 +66,9 @@ void Membership::tick(std::int64_t now_ms, Outputs& outputs) {
       nack.subject = relay->subject;
       send(relay->asker, std::move(nack));
     }
+    // The member that admitted this node may have been too new to know them.
+    const Member* self = table_.find(self_->uid);
+    if (self != nullptr && self->state < MemberState::up) down_predecessors(*self_);
     settle();
     follow_downing();
     follow_leave();

@@ -154,6 +154,7 @@ class Membership final : private DetectorActions, private JoinActions {
   void admit(const Message& message, const std::string& from_address);
   void add_anybody(Message& welcome);
   void take_welcome(const Message& welcome);
+  bool down_predecessors(const Profile& node);
   const Member* namesake_of(const Message& request) const;
   Settings all_settings() const;
   std::string difference_of(const Settings& theirs) const;

@@ -132,16 +132,7 @@ void Membership::admit(const Message& message, const std::string& from_address) 
     replaced.member.state = MemberState::down;
     apply(replaced, Spread::told);
   }
-  const Member* former = table_.find_address(record.member.profile->address);
-  if (former != nullptr && former->uid() != uid) {
-    // An earlier process had this address, so it must be dead. The new process retries until the old one is
-    // removed.
-    if (former->state >= MemberState::exiting) return;
-    Record downed{*former, 0};
-    downed.member.state = MemberState::down;
-    apply(downed, Spread::told);
-    return;
-  }
+  if (down_predecessors(*record.member.profile)) return;  // the node retries until they are removed
   record.member.state = MemberState::joining;
   record.member.up_number = 0;
   apply(record, Spread::told);
@@ -150,6 +141,20 @@ void Membership::admit(const Message& message, const std::string& from_address) 
   answer.sequence = static_cast<std::uint32_t>(stable_after_ms());
   add_anybody(answer);
   outputs_->sends.push_back({from_address, std::move(answer)});
+}
+
+// Downs the earlier processes at the node's address, which must be dead. Returns whether there are any.
+bool Membership::down_predecessors(const Profile& node) {
+  std::vector<Record> found;
+  for (const Member& member : table_.members()) {
+    if (member.profile->address == node.address && member.uid() != node.uid) found.push_back({member, 0});
+  }
+  for (Record& record : found) {
+    if (record.member.state >= MemberState::exiting) continue;
+    record.member.state = MemberState::down;
+    apply(record, Spread::told);
+  }
+  return !found.empty();
 }
 
 // Returns the member at another address that has the unique name of the joining node, or null.

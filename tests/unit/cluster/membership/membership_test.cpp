@@ -123,6 +123,25 @@ TEST_F(MembershipTest, AViewIsAgreedOnAlthoughItsFirstAcknowledgementsWereLost) 
   EXPECT_TRUE(first->is_converged() && second->is_converged());
 }
 
+TEST_F(MembershipTest, ANodeDownsThePredecessorThatItsAdmitterDidNotKnow) {
+  const auto first = node(1, {}, {.seeds = {address(1)}});
+  const auto second = node(2, {}, {.seeds = {address(1)}});
+  first->start(0, outputs);
+  second->start(0, outputs);
+  exchange(*first, *second, 0);
+  ASSERT_EQ(second->table().find(Uid{2})->state, MemberState::joining);
+  Record predecessor{*first->table().find(Uid{1}), 0};
+  predecessor.member.profile = std::make_shared<const Profile>(Profile{"node-2", address(2), Uid{9}, {}});
+  Message gossip;
+  gossip.kind = MessageKind::gossip;
+  gossip.from = Uid{1};
+  gossip.to = Uid{2};
+  gossip.records = {predecessor};
+  second->receive(gossip, address(1), 0, outputs);
+  second->tick(100, outputs);
+  EXPECT_EQ(second->table().find(Uid{9})->state, MemberState::down);
+}
+
 TEST_F(MembershipTest, ARefusalNamesTheSettingThatDiffers) {
   const auto first = node(1, {{"shards", "64"}}, {.seeds = {address(1)}});
   const auto second = node(2, {{"shards", "32"}}, {.seeds = {address(1)}});
