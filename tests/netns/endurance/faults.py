@@ -35,11 +35,22 @@ def until(condition, what):
     raise TimeoutError(f"not within {PATIENCE_SECONDS} s: {what}")
 
 
+def has_joined(host):
+    assert host.process.poll() is None, host.log()
+    try:
+        return host.name in host.members()
+    except OSError:
+        return False
+
+
 class Faults:
     def __init__(self, deployment, dice):
         self.deployment, self.dice = deployment, dice
         self.counts = collections.Counter()
         self.busy = set()  # the processes that a fault is acting on
+        # A starting host that cannot reach the survivor may start the cluster again, which downs it.
+        # Only one of these two sets therefore has hosts at a time.
+        self.joining, self.isolated = set(), set()
         self.numbers = itertools.count()
         victims, members, broker = deployment.victims, deployment.members, [deployment.broker]
         self.faults = self.deal(
@@ -75,10 +86,14 @@ class Faults:
         target = self.dice.choice([one for one in targets if one not in self.busy])
         name = getattr(target, "name", "broker")
         self.busy.add(target)
+        if fault == self.partition or (fault, target) == (self.freeze, self.deployment.survivor):
+            yield from until(lambda: not self.joining, "no host is joining")
+            self.isolated.add(target)
         note(f"> {fault.__name__} {name}")
         yield from fault(target)
         note(f"< {fault.__name__} {name}")
         self.busy.remove(target)
+        self.isolated.discard(target)
         self.counts[fault.__name__ + " broker" * (name == "broker")] += 1
 
     def check(self):
@@ -88,10 +103,16 @@ class Faults:
 
     # Faults
 
+    def start(self, host):
+        yield from until(lambda: not self.isolated, "no host is isolated")
+        self.joining.add(host.start())
+        yield from until(lambda: has_joined(host), f"{host.name} joins")
+        self.joining.remove(host)
+
     def kill(self, host):
         host.kill()
         yield from lasting(self.dice.choice([0, 0, 2, 5, 13]))
-        host.start()
+        yield from self.start(host)
 
     def wipe(self, host):
         host.kill()
@@ -101,12 +122,12 @@ class Faults:
     def stop(self, host):
         host.process.terminate()
         yield from until(lambda: host.process.poll() is not None, f"{host.name} stops")
-        # 1: it was downed, or another fault has outlasted the grace. A new process has no handler yet.
-        assert host.process.returncode in (0, 1, -signal.SIGTERM), (host.process.returncode, host.log())
+        # 1: it was downed, or another fault has outlasted the grace.
+        assert host.process.returncode in (0, 1), (host.process.returncode, host.log())
 
     def terminate(self, host):
         yield from self.stop(host)
-        host.start()
+        yield from self.start(host)
 
     def down(self, host):
         """A frozen host is downed, and wakes up believing that it still has its shards."""
@@ -142,9 +163,10 @@ class Faults:
         yield from until(broker.answers, "the broker answers")
 
     def join_and_leave(self, host):
-        host.start()
+        yield from self.start(host)
         yield from lasting(20)
         yield from self.stop(host)
+        yield from self.command("cluster down", host.name, seconds=PATIENCE_SECONDS)  # if it could not leave
 
     # Operations
 
