@@ -26,7 +26,6 @@ bool OfferedTypes::offer(const lanes::LaneGroup& lanes, sharding::Sharding& shar
     const auto [group, shards] = lanes.group_shards(*type);
     wanted.back().group = group.substr(0, sharding::name_bytes_max);
     for (const ShardId shard : shards) wanted.back().assign(shard);
-    wanted.back().reads_ahead = wanted.back().spec.has_log();
     wanted.back().standbys = settings.standbys;
     wanted.back().wanted_definition = lanes.wanted_definition(*type);
     followed[number] = deployment_of(*rollout);

@@ -86,8 +86,7 @@ bool CoordinatorState::is_up_to_date(Uid member) const {
 
 bool CoordinatorState::reads_ahead(Uid member, TypeNumber type) const {
   const Report* report = report_of(member);
-  const Offer* offer = report == nullptr ? nullptr : report->find(type);
-  return offer != nullptr && offer->reads_ahead && table.find(type)->spec.has_log();
+  return report != nullptr && report->find(type) != nullptr && table.find(type)->spec.has_log();
 }
 
 std::size_t CoordinatorState::standbys_of(TypeNumber type) const {

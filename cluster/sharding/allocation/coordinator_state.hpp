@@ -37,7 +37,7 @@ struct CoordinatorState {
   const Report* newest_report() const;
   // Whether the member has tried to open all types of the highest revision that any member reports.
   bool is_up_to_date(Uid member) const;
-  // Whether the member has reported that it can read ahead in the logs of the type, which is in the table.
+  // Whether the member offers the type, and the type has logs to read. Requires: the table has the type.
   bool reads_ahead(Uid member, TypeNumber type) const;
   // Returns the highest number of standbys that a member asks for. Requires: the table has the type.
   std::size_t standbys_of(TypeNumber type) const;

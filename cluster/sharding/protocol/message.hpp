@@ -130,7 +130,6 @@ struct Offer {
   bool is_preparing = false;        // shards would wait for a replica, or for the module to get ready
   std::string group{};              // the Kafka consumer group whose assignment the shards follow, if any
   std::string assigned{};     // a bitmap of the shards whose partitions that group has assigned to the member
-  bool reads_ahead = false;   // the member can read ahead in the logs of the type's shards
   std::uint8_t standbys = 0;  // the number of standbys per shard in the member's application
   // The definition that the member has to run. If it is not that of `spec`, the member waits for a reopen.
   std::uint64_t wanted_definition = spec.definition;

@@ -143,7 +143,6 @@ void fields(Codec& codec, Offer& offer) {
   codec.flag("is preparing", offer.is_preparing);
   codec.text("group", offer.group, name_bytes_max);
   codec.text("assigned shards", offer.assigned, shards_max / 8);
-  codec.flag("reads ahead", offer.reads_ahead);
   codec.choice("standbys", offer.standbys, std::uint8_t{standbys_max});
 }
 

@@ -14,7 +14,6 @@ namespace shoal::sim::shards {
 
 // How a machine reads ahead.
 struct Reading {
-  bool is_supported = true;  // false for a host of an earlier version
   std::int64_t log_ms = 40;  // the time that it takes to read a whole log
   bool is_blocked = false;   // its disk is full
   bool hangs = false;
@@ -58,7 +57,7 @@ class ReaderOracle {
 };
 
 // Describes what is wrong with the readers of a quiet cluster, or returns an empty string. `models` has the
-// running hosts that can read ahead.
+// running hosts.
 std::string disorder_of_readers(const sharding::HomeTable& table,
                                 const std::map<Uid, const ReaderModel*>& models, std::size_t standbys);
 

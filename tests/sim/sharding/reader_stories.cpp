@@ -211,16 +211,6 @@ Outcome a_host_leaves_although_nobody_can_read_ahead(std::uint64_t seed, Shardin
   return it.cluster.outcome();
 }
 
-Outcome a_host_of_an_earlier_version_is_not_waited_for(std::uint64_t seed, ShardingBug bug) {
-  ReadingCluster it(ReadingCluster::setup(3, 1, seed, bug), 2);
-  it.reading(2).is_supported = false;
-  it.world.start(2);
-  it.hosts.expect(!it.world.run_until(15'000, [&] { return it.is_warming_up(); }), "no move warms up");
-  it.hosts.expect(it.owned_by(2) >= 5 && it.backed_by(2) == 0, "it gets shards, but is no standby");
-  it.hosts.expect_settled(30'000, "at the end");
-  return it.cluster.outcome();
-}
-
 Outcome colocated_shards_stay_together(std::uint64_t seed, ShardingBug bug) {
   Setup setup = strategy_setup_of(4, Journal::shared, seed, bug);
   setup.standbys = 1;
@@ -254,7 +244,6 @@ const std::vector<ShardingScenario>& reader_stories() {
       {"a_small_shard_hardly_waits", a_small_shard_hardly_waits},
       {"a_manual_move_survives_a_new_coordinator", a_manual_move_survives_a_new_coordinator},
       {"a_host_leaves_although_nobody_can_read_ahead", a_host_leaves_although_nobody_can_read_ahead},
-      {"a_host_of_an_earlier_version_is_not_waited_for", a_host_of_an_earlier_version_is_not_waited_for},
       {"colocated_shards_stay_together", colocated_shards_stay_together},
   };
   return all;

@@ -54,8 +54,7 @@ void ShardingWorld::offer(std::size_t node, std::size_t types) {
   std::vector<sharding::Offer> offers;
   for (std::uint32_t type = 0; type < std::min(types, setup_.types.size()); ++type) {
     offers.push_back({TypeNumber{type}, setup_.types[type], setup_.role, host.state_version});
-    offers.back().reads_ahead = host.machine.reading.is_supported;
-    if (offers.back().reads_ahead && setup_.types[type].has_log()) offers.back().standbys = setup_.standbys;
+    if (setup_.types[type].has_log()) offers.back().standbys = setup_.standbys;
     if (companion_ != nullptr) companion_->amend(node, offers.back());
   }
   const Result<void> offered = host.sharding->offer(std::move(offers));
@@ -436,7 +435,7 @@ std::string ShardingWorld::disorder() const {
     if (!world_.is_running(node)) continue;
     if (sharding(node).table().version() != table.version()) return "the tables have different versions";
     running += shards(node).size();
-    if (hosts_[node].machine.reading.is_supported) readers[uid(node)] = &hosts_[node].readers;
+    readers[uid(node)] = &hosts_[node].readers;
   }
   if (table.types().size() != setup_.types.size()) return "the table lacks a type";
   for (const auto& [number, type] : table.types()) {

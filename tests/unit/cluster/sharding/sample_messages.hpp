@@ -30,7 +30,7 @@ inline Report sample_report() {
           Uid{3},
           {2, 4},
           5,
-          {{cars, cars_spec(4), "back", 6, true, "group", "\1", true, 2, 8}},
+          {{cars, cars_spec(4), "back", 6, true, "group", "\1", 2, 8}},
           {shard},
           true,
           {{cars, {}}},

@@ -28,7 +28,8 @@ class AdminRequestsTest : public testing::Test {
 
   void add_host(std::uint64_t uid) {
     members_.set(uid, cluster::MemberState::up);
-    hosts_.try_emplace(Uid{uid}, Uid{uid}, Config{.has_journal = true, .coordinator_role = {}});
+    hosts_.try_emplace(Uid{uid}, Uid{uid},
+                       Config{.has_journal = true, .coordinator_role = {}, .warm_up_ms = 0});
     EXPECT_TRUE(host(uid).offer(
         {{cars, cars_spec(6), "", 1}, {drivers, {"drivers", 6, Durability::state, "murmur2"}, "", 1}}));
     host(uid).offer_strategies({{"first", "1"}});

@@ -46,7 +46,7 @@ class PlannerTest : public testing::Test {
                               [](const Home& home) { return home.owner.member; });
   }
 
-  Config config_;
+  Config config_{.coordinator_role = {}, .warm_up_ms = 0};
   Members members_;
   MemberList member_list_{Uid{1}};
   CoordinatorState known_{config_, member_list_};

@@ -17,8 +17,7 @@ class StandbysTest : public testing::Test {
   void SetUp() override {
     for (const std::uint64_t uid : {1U, 2U, 3U, 4U}) {
       members_.set(uid, cluster::MemberState::up);
-      report(uid).offers = {
-          {.number = cars, .spec = cars_spec(1), .role = "", .reads_ahead = true, .standbys = 2}};
+      report(uid).offers = {{.number = cars, .spec = cars_spec(1), .role = "", .standbys = 2}};
       report(uid).allows_warm_up = true;
     }
     Update update = next_of(known_.table);
@@ -170,7 +169,7 @@ TEST_F(StandbysTest, AMemberThatJoinsDuringAWarmUpEndsTheCooldownOfThatMove) {
   update.types = {{boats, spec}};
   update.policies = {{boats, {.choice = {"least-shards", {}}}}};
   const auto offer = [&](std::uint64_t uid) {
-    report(uid).offers.push_back({.number = boats, .spec = spec, .role = "", .reads_ahead = true});
+    report(uid).offers.push_back({.number = boats, .spec = spec, .role = ""});
   };
   for (const std::uint32_t shard : {0U, 1U, 2U}) {
     update.homes.push_back({{boats, ShardId{shard}}, home_at(2, update.version)});
