@@ -101,9 +101,13 @@ class PartitionWatermarks(HostCase):
             (2, "late"), (3, "no_time"), (4, "no_time"), (5, "undecodable"), (8, "late"), (9, "null_value")
         )
         self.expect(0, timed=4)
-        status = self.host.status()["event_time"]["sources"][0]
         wanted = {"late_total": 2, "no_time_total": 2, "future_total": 1, "disorder_max_ms": 4_000}
-        self.assertEqual(wanted, {name: status[name] for name in wanted})
+
+        def counters():
+            status = self.host.status()["event_time"]["sources"][0]
+            return {name: status[name] for name in wanted}
+
+        self.host.wait_equal(wanted, counters, "the source's counters")
         self.host.wait_equal(
             2_000, lambda: self.host.status()["event_time"]["types"][0].get("watermark_ms"), "the watermark"
         )
