@@ -177,22 +177,26 @@ class SilentBroker(HostCase):
     def test_bounds_that_are_reached_meanwhile(self):
         """What was taken may not finish, and what comes behind it is not taken."""
         topics.create(self.bootstrap, {"full": 1, "written": 1})
-        self.produce("written", [(b"sum", b'{"by": 1}')])
+        journal_proxy = self.proxies[1]
         full = self.make_echo(self.proxy, "full", dead_letter_topic="", in_flight_records_max=5).start_ready()
         source = {"name": "ones", "topics": ["written"], "type": "register", "message": "add"}
         tables = shoal_host.configuration(
-            self.proxy.address, DURABLE_MODULE, {**source, "dead_letter_topic": ""}, {}
+            journal_proxy.address, DURABLE_MODULE, {**source, "dead_letter_topic": ""}, {}
         )
         tables |= {"types.register": {"durability": "state"}, "journal": {"log": "kafka"}}
         written = Host(tables, shutdown_grace=f"{GRACE_MS}ms", progress_warning="2s")
         self.addCleanup(written.close)
+        written.start_ready().stop(END_SECONDS)  # the journal exists now, so only the shard's claim is held
+        self.produce("written", [(b"sum", b'{"by": 1}')])
         self.proxy.hold(Request.PRODUCE)
+        journal_proxy.hold(Request.PRODUCE, naming="shoal-journal-register")
         written.start()
         for _ in range(2):  # the first ones are taken
             self.produce("full", records(5))
             full.wait(lambda: full.source()["in_total"] >= 5, "records are taken")
         self.wait_for_reason(written, "written/0", "its shard is waiting for the journal")
         self.check_held(self.proxy, full, "full/0", "5 records are in flight", "in_flight_records_max")
+        journal_proxy.let_go()
         self.wait_ready(written)
         written.wait_finished(1)
 
