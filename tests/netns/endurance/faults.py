@@ -159,8 +159,16 @@ class Faults:
 
     def restart(self, broker):
         broker.kill()
+        broker.log_path.unlink()
         broker.launch()
         yield from until(broker.answers, "the broker answers")
+
+    def repair_broker(self):
+        """After a crash, Kafka 4.2 sometimes loses its group coordinator until it is restarted again."""
+        broker = self.deployment.broker
+        if b"No in-memory snapshot for epoch" in broker.log_path.read_bytes():
+            note("the broker's group coordinator has failed")
+            yield from self.restart(broker)
 
     def join_and_leave(self, host):
         yield from self.start(host)
