@@ -240,7 +240,7 @@ const std::vector<Scenario>& pipeline_runs() {
       {"pipelines_with_joins_and_leaves", run_gently, 12, 0, true, Workload::pipelines},
       {"pipelines_with_faults", run_with_faults, 30, 0, true, Workload::pipelines},
       {"floods_with_faults", run_with_faults, 4, 0, true, Workload::floods},
-      {"retries_with_faults", run_with_faults, 8, 0, true, Workload::retries},
+      {"retries_with_faults", run_with_faults, 20, 0, true, Workload::retries},
       {"growth_with_joins_and_leaves", run_gently, 4, 0, true, Workload::growth},
       {"growth_with_faults", run_with_faults, 10, 0, true, Workload::growth},
   };
