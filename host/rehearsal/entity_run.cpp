@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "host/lanes/entities/blocking_turn.hpp"
+#include "host/lanes/messages/lane_clock.hpp"
 #include "host/lanes/turns/last_turn.hpp"
 #include "host/lanes/turns/stored_record.hpp"
 #include "host/management/api/body_codec.hpp"
