@@ -9,6 +9,7 @@
 #include <future>
 
 #include "host/deployment/disk_store.hpp"
+#include "host/lanes/lane.hpp"
 #include "host/process/data_directory.hpp"
 #include "tests/modules/fixtures/test_modules.hpp"
 #include "tests/waiting.hpp"
