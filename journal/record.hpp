@@ -242,6 +242,8 @@ struct Producer {
   std::string_view transactional_id;
   // The last record whose emits that producer may have sent; 0 while its host owns the log.
   Sequence mark_max;
+  Sequence mark_min;         // a mark that Kafka is known to have committed, or 0
+  std::string_view journal;  // the journal that `mark_min` belongs to, named as in emit ids
 };
 
 struct ChangeTime {

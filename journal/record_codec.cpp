@@ -208,6 +208,8 @@ class BodyWriter {
   void put(const Producer& producer) {
     put(producer.transactional_id);
     sink_.put(producer.mark_max.value);
+    sink_.put(producer.mark_min.value);
+    put(producer.journal);
   }
 
   void put(const ChangeTime& time) {
@@ -545,7 +547,7 @@ bool RecordDecoder::read_body(std::string_view fields, RecordKind kind, RecordBo
       body = Crashes{reader.text(), reader.text()};
       break;
     case RecordKind::producer:
-      body = Producer{reader.text(), Sequence(reader.number())};
+      body = Producer{reader.text(), Sequence(reader.number()), Sequence(reader.number()), reader.text()};
       break;
     case RecordKind::change_times:
       change_times_.clear();

@@ -79,11 +79,12 @@ struct Refusal {
 };
 
 struct Outcome {
-  // The cause and the next step; empty for success. A failed transaction may still have committed.
+  // The cause and the next step; empty for success.
   std::string failure{};
   std::vector<journal::Sequence> marks{};  // for ReadMarks, one for each stream; 0 if it has no mark
   std::vector<Refusal> refusals{};         // for a transaction that failed because of its emits
   bool has_begun = true;                   // false if a transaction failed before anything was sent
+  bool may_have_committed = true;          // false if it failed before its commit was requested
 };
 
 }  // namespace shoal::transactions

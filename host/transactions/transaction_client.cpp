@@ -74,7 +74,7 @@ Result<void> TransactionClient::check_mark_topic(const ReadMarks& request) {
 }
 
 Result<void> TransactionClient::run(const Transaction& request, Outcome& outcome) {
-  outcome.has_begun = false;
+  outcome.has_begun = outcome.may_have_committed = false;
   outputs_ = options_.outputs();
   for (const Transaction::Part& part : request.parts) SHOAL_TRYV(check_outputs(part, outcome));
   outcome.has_begun = true;
@@ -85,6 +85,7 @@ Result<void> TransactionClient::run(const Transaction& request, Outcome& outcome
                                     : refusal_of(outcome.refusals.front().output, sent.error());
   }
   SHOAL_TRYV(add_marks(request));
+  outcome.may_have_committed = true;
   return producer_->commit();
 }
 

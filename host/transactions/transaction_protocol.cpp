@@ -50,6 +50,14 @@ std::string why_beyond_log(const lanes::EmitStream& stream, const MarkPlace& pla
       mark.value, stream.mark_max.value, place.group, place.topic, stream.id.shard.shard.value);
 }
 
+std::string why_out_of_date(const lanes::EmitStream& stream, const MarkPlace& place) {
+  return fmt::format(
+      "group {} has lost the mark that tells whether its last transaction was committed; restart the broker "
+      "that coordinates the group, so that it reloads the offsets; if they were deleted or have expired, "
+      "apply types.{}.outputs = \"at_least_once\" until the outputs are sent, which may repeat some",
+      place.group, stream.type);
+}
+
 }  // namespace
 
 // --- The lanes' calls
@@ -59,9 +67,7 @@ void TransactionProtocol::open(lanes::EmitStream stream) {
   const std::string journal = journal::hex(std::span(stream.journal).first(stream.journal.size() / 2));
   MarkPlace place{mark_group_prefix(options_.prefix) + journal, options_.prefix + stream.type};
   const journal::LogShard shard = stream.id.shard;
-  Stream opened{std::move(stream), std::move(place)};
-  opened.had_producer = !opened.spec.unfenced.empty();
-  streams_.insert_or_assign(shard, std::move(opened));
+  streams_.insert_or_assign(shard, Stream{std::move(stream), std::move(place)});
   has_news_ = true;
 }
 
@@ -75,6 +81,7 @@ void TransactionProtocol::ownership_proven(const lanes::EmitStreamId& id) {
   Stream* stream = find(id);
   if (stream == nullptr) return;
   const Sequence mark = std::exchange(stream->foreign_mark, std::nullopt).value();
+  stream->spec.mark_min = {};
   set_reason(*stream, stream->recovery, why_beyond_log(stream->spec, stream->place, mark));
   notify_streams();
   has_news_ = true;
@@ -275,11 +282,9 @@ void TransactionProtocol::apply(const ReadMarks& request, const Outcome& outcome
       notify({Event::Kind::prove_ownership, stream->spec.id});
       continue;
     }
-    if (std::exchange(stream->had_producer, false) && mark == Sequence{}) {
-      options_.warn(fmt::format(
-          "type {} shard {}: group {} has no mark for it: either it has never committed a transaction, or "
-          "Kafka deleted the mark after offsets.retention.minutes, and its last outputs may be repeated",
-          stream->spec.type, stream->spec.id.shard.shard.value, stream->place.group));
+    if (mark < stream->spec.mark_min) {
+      fail_stream(*stream, stream->recovery, why_out_of_date(stream->spec, stream->place), now_ns);
+      continue;
     }
     stream->recovery = {};
     advance(*stream, mark);
@@ -295,6 +300,7 @@ void TransactionProtocol::apply(const Transaction& request, const Outcome& outco
     } else if (outcome.has_begun) {
       stream->mark.reset();
       stream->spec.unfenced = producer_;
+      stream->spec.mark_min = outcome.may_have_committed ? stream->committed : Sequence{};
       if (outcome.refusals.empty()) stream->refusal = {};  // this failure has another cause
     }
   }

@@ -75,7 +75,6 @@ class TransactionProtocol final : public lanes::TransactionPort {
     MarkPlace place;
     std::optional<journal::Sequence> mark{};  // empty until it is read, and while a commit is in doubt
     journal::Sequence committed{};            // the highest mark that was ever known
-    bool had_producer = false;                // the mark should exist, since a producer had to be fenced
     std::string logging{};                    // the transactional id that the lane was asked to log
     std::string logged{};
     // A mark beyond the log, until the lane has shown that no later owner of the log can have committed it.

@@ -98,8 +98,9 @@ void print_records() {
       {TurnRecord{"a", 12, 3, events, effects}, States{states, effects}, Snapshot{states[0], "1.2.3"},
        CheckpointBegin{}, CheckpointPart{progress, pending, reminders, answers, asks, tells, letters},
        CheckpointEnd{Sequence(50)}, Renew{effects.emits_done}, Closed{}, EntitiesStarted{entities},
-       EntitiesStopped{entities}, Crashes{"crashes", "trace"}, Producer{"producer", Sequence{300}},
-       ChangeTimes{times}, Watermarks{2, 3, 4, 5}},
+       EntitiesStopped{entities}, Crashes{"crashes", "trace"},
+       Producer{"producer", Sequence{300}, Sequence{200}, "journal"}, ChangeTimes{times},
+       Watermarks{2, 3, 4, 5}},
       read, write);
   std::string message = std::string(kafka_head_bytes, '\0') + write(CheckpointBegin{});
   seal_kafka_message({KafkaMessageKind::records,

@@ -34,7 +34,7 @@ def describe(bootstrap, group):
 def administer(name, bootstrap, *words):
     """Runs a tool such as AclCommand. Kafka is moving them from one package to another."""
     with zipfile.ZipFile(requirements.tools_jar()) as jar:
-        has_moved = f"org/apache/kafka/tools/{name}.class" in jar.namelist()
+        has_moved = f"org/apache/kafka/tools/{name.replace('.', '/')}.class" in jar.namelist()
     package = "org.apache.kafka.tools" if has_moved else "kafka.admin"
     command = java(f"{package}.{name}", "--bootstrap-server", bootstrap, *words)
     subprocess.run(command, check=True, stdout=subprocess.DEVNULL, timeout=120)

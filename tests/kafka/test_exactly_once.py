@@ -341,6 +341,55 @@ class ExactlyOnce(ExactlyOnceCase):
         topics.commit(self.bootstrap, words[words.index("--group") + 1], topic, {int(shard): 0})
         host.wait_equal(71, lambda: self.out.counts()["asked"], "the alerts")
 
+    def crash_and_lose_marks(self, host):
+        """The host dies during a commit. Returns the group and the marks that it had."""
+        for _ in range(2):
+            self.send()
+            self.check_outputs(host)
+        self.proxy.hold(Request.END_TXN)
+        self.send()
+        self.wait_held(host)
+        host.kill()
+        self.proxy.let_go()
+        journal = dict(self.out.records[KEYS[0]][0].headers())["shoal-emit-id"].decode().split("/")[0]
+        group, topic = f"{self.name}-marks-{journal}", f"{self.name}-account"
+        consumer = Consumer({"bootstrap.servers": self.bootstrap, "group.id": group})
+        marks = consumer.committed([TopicPartition(topic, shard) for shard in range(SHARDS)], timeout=60)
+        consumer.close()
+        words = "--delete", "--group", group
+        java_group.administer("consumer.group.ConsumerGroupCommand", self.bootstrap, *words)
+        return group, topic, {mark.partition: mark.offset for mark in marks if mark.offset > 0}
+
+    def test_outputs_in_doubt_wait_until_a_lost_mark_is_back(self):
+        self.begin("lost")
+        host = self.host("account", self.proxy.address).start_ready()
+        marks = self.crash_and_lose_marks(host)
+        self.wait_unhealthy(host.start(), "has lost the mark")
+        host.kill()
+        self.wait_unhealthy(host.start(), "has lost the mark")
+        topics.commit(self.bootstrap, *marks)
+        self.finish(host)
+
+    def test_outputs_in_doubt_can_be_sent_without_their_mark(self):
+        self.begin("expired")
+        host = self.host("account", self.proxy.address, log="kafka").start_ready()
+        self.crash_and_lose_marks(host)
+        self.wait_unhealthy(host.start(), "has lost the mark", "at_least_once")
+        file = host.folder / "application.toml"
+        application = host.shoal("app", "show", "--document")[1]
+        for outputs in ("at_least_once", "exactly_once"):
+            file.write_text(application.replace("exactly_once", outputs))
+            code, *output = host.shoal("apply", file, "--yes", "--allow", "pause", seconds=300)
+            self.assertEqual(0, code, output)
+            self.send()
+            self.wait_ready(host)
+
+        def distinct():
+            self.out.counts()
+            return {key: len({one.value() for one in records}) for key, records in self.out.records.items()}
+
+        host.wait_equal(dict(self.sent), distinct, "the alerts")
+
     @unittest.skipUnless(LONG, "it takes half a minute; a unit test covers the thread")
     def test_a_call_that_does_not_return_is_abandoned(self):
         self.begin("hang")

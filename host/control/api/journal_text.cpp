@@ -257,6 +257,7 @@ struct AddBody {
   void operator()(const journal::EntitiesStopped& stopped) const { add_entities(stopped.entities); }
   void operator()(const journal::Producer& producer) const {
     object["transactional_id"] = management::percent_encode(producer.transactional_id);
+    if (producer.mark_min.value != 0) object["mark_min"] = producer.mark_min.value;
     if (producer.mark_max.value != 0) object["mark_max"] = producer.mark_max.value;
   }
   void operator()(const journal::ChangeTimes& times) const {

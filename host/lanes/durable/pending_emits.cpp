@@ -69,7 +69,7 @@ void PendingEmits::revoke() {
   retained_by_id_.clear();
   retained_letter_bytes_ = 0;
   noted_.reset();
-  checkpoint_begin_ = {};
+  replayed_done_ = checkpoint_begin_ = {};
   repeated_.clear();
 }
 
@@ -191,7 +191,10 @@ void PendingEmits::replay(const journal::EmitId& id, const journal::Emit& emit) 
 }
 
 void PendingEmits::replay_done(const std::optional<journal::EmitId>& through) {
-  if (through) recovered_.erase(recovered_.begin(), recovered_.upper_bound(*through));
+  if (!through) return;
+  const auto end = recovered_.upper_bound(*through);
+  if (end != recovered_.begin()) replayed_done_ = std::prev(end)->first.sequence;
+  recovered_.erase(recovered_.begin(), end);
 }
 
 void PendingEmits::replay_checkpoint_begin(journal::Sequence begin) {

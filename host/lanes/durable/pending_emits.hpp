@@ -12,6 +12,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "host/kafka/record_sender.hpp"
 #include "host/lanes/ledgers/letter_id.hpp"
@@ -101,6 +102,8 @@ class PendingEmits {
   void replay(const journal::EmitId& id, const journal::Emit& emit);
   void replay_done(const std::optional<journal::EmitId>& through);
   void recovered();
+  // Returns the last log record whose emits `replay_done` has dropped since the previous call, or 0.
+  journal::Sequence take_replayed_done() { return std::exchange(replayed_done_, {}); }
   // For a replay that passes a checkpoint. At its end, the earlier emits that it has not repeated are done.
   void replay_checkpoint_begin(journal::Sequence begin);
   void replay_checkpoint_end();
@@ -133,6 +136,7 @@ class PendingEmits {
   std::map<LetterId, journal::EmitId> retained_by_id_;
   std::size_t retained_letter_bytes_ = 0;
   std::optional<journal::EmitId> noted_;
+  journal::Sequence replayed_done_;
   journal::Sequence checkpoint_begin_;
   std::set<journal::EmitId> repeated_;  // the emits from before it that have been replayed since
 };

@@ -11,25 +11,35 @@ namespace shoal::lanes {
 void TransactionalEmits::replay(const journal::Producer& record) {
   producer_ = record.transactional_id;
   mark_max_ = record.mark_max;
+  mark_min_ = record.mark_min;
+  mark_journal_ = record.journal;
+  pending_.take_replayed_done();  // those may have been sent without a transaction
 }
 
 // The log may grow before its mark is checked. A later owner must still notice a mark beyond the present end.
 void TransactionalEmits::recovered() {
-  if (producer_.empty() || mark_max_ != journal::Sequence{}) return;
-  mark_max_ = journal::Sequence{log_.next().value - 1};
-  log_.append(journal::Producer{producer_, mark_max_});
+  const std::string_view name = pending_.log_name().substr(0, pending_.log_name().find('/'));
+  const bool is_imported = std::exchange(mark_journal_, name) != name;
+  if (producer_.empty()) return;
+  const std::pair logged{mark_min_, mark_max_};
+  if (mark_max_ == journal::Sequence{}) {
+    mark_max_ = journal::Sequence{log_.next().value - 1};
+    mark_min_ = std::max(mark_min_, pending_.take_replayed_done());
+  }
+  if (is_imported || !is_on() || !pending_.awaits_reports()) mark_min_ = {};
+  if (logged != std::pair{mark_min_, mark_max_}) log_.append(producer_record());
 }
 
 // A producer is only ever given emits that are in the log, so it needs no fence if all of them are done.
 void TransactionalEmits::open(std::string type, std::uint32_t shard_count, std::uint64_t ownership) {
   stream_ = EmitStreamId{log_.shard(), shared_->lane, ownership};
   shared_->port->open({*stream_, std::move(type), shard_count, journal_,
-                       pending_.awaits_reports() ? producer_ : "", mark_max_});
+                       pending_.awaits_reports() ? producer_ : "", mark_max_, mark_min_});
 }
 
 void TransactionalEmits::revoke() {
   producer_.clear();
-  mark_max_ = awaited_ = proof_ = staged_through_ = submitted_ = replaced_ = {};
+  mark_max_ = mark_min_ = awaited_ = proof_ = staged_through_ = submitted_ = replaced_ = {};
   faulty_ = {};
   refusals_ = 0;
   if (!stream_) return;
@@ -49,7 +59,7 @@ void TransactionalEmits::log_producer(std::string transactional_id) {
   producer_ = std::move(transactional_id);
   mark_max_ = {};
   awaited_ = log_.next();
-  log_.append(journal::Producer{producer_, mark_max_});
+  log_.append(producer_record());
 }
 
 void TransactionalEmits::confirm_producer() {
@@ -58,8 +68,9 @@ void TransactionalEmits::confirm_producer() {
 }
 
 void TransactionalEmits::prove_ownership() {
+  mark_min_ = {};  // the operator will be advised to reset the mark
   proof_ = log_.next();
-  log_.append(journal::Producer{producer_, mark_max_});
+  log_.append(producer_record());
 }
 
 void TransactionalEmits::confirm_ownership() {
@@ -68,7 +79,7 @@ void TransactionalEmits::confirm_ownership() {
 }
 
 void TransactionalEmits::append_to_checkpoint() const {
-  if (!producer_.empty()) log_.append_repeated(journal::Producer{producer_, mark_max_});
+  if (!producer_.empty()) log_.append_repeated(producer_record());
 }
 
 void TransactionalEmits::stage(const OutboxRecord& emit) {
@@ -104,6 +115,7 @@ void TransactionalEmits::expedite() {
 }
 
 void TransactionalEmits::committed(journal::Sequence mark) {
+  mark_min_ = mark;
   std::vector<shoal_header> headers;
   auto batch = batches_.begin();
   for (; batch != batches_.end(); ++batch) {

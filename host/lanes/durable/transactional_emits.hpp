@@ -44,6 +44,7 @@ class TransactionalEmits {
   // --- The log
   void claimed(const journal::Claimed& outcome) { journal_ = outcome.journal; }
   void replay(const journal::Producer& record);
+  // Requires: the pending emits have recovered.
   void recovered();
   // Opens the shard's emit stream. Requires: `is_on()`, and the shard has recovered.
   void open(std::string type, std::uint32_t shard_count, std::uint64_t ownership);
@@ -101,6 +102,7 @@ class TransactionalEmits {
   std::map<journal::EmitId, RetainedEmit> copy_before(journal::Sequence end) const;
 
  private:
+  journal::Producer producer_record() const { return {producer_, mark_max_, mark_min_, mark_journal_}; }
   void confirm_producer();
   void confirm_ownership();
   void submit_staged();
@@ -122,6 +124,8 @@ class TransactionalEmits {
   // The log's last `producer` record.
   std::string producer_;
   journal::Sequence mark_max_{};
+  journal::Sequence mark_min_{};  // follows each commit, without being logged
+  std::string mark_journal_;
   journal::Sequence awaited_{};  // that record's sequence number, until it is committed
   journal::Sequence proof_{};    // the same for the record of `prove_ownership`
 

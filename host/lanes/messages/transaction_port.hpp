@@ -35,6 +35,8 @@ struct EmitStream {
   std::string unfenced{};
   // A higher mark cannot belong to this log.
   journal::Sequence mark_max{};
+  // A lower mark is out of date, and so does not tell which emits `unfenced` has committed.
+  journal::Sequence mark_min{};
 };
 
 // All emits of some committed log records of one shard, in order.

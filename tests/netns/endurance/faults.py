@@ -52,6 +52,7 @@ class Faults:
         # Only one of these two sets therefore has hosts at a time.
         self.joining, self.isolated = set(), set()
         self.numbers = itertools.count()
+        self.repaired_at = 0
         victims, members, broker = deployment.victims, deployment.members, [deployment.broker]
         self.faults = self.deal(
             *[(fault, victims) for fault in (self.kill, self.kill, self.wipe, self.terminate, self.down)],
@@ -163,10 +164,13 @@ class Faults:
         broker.launch()
         yield from until(broker.answers, "the broker answers")
 
-    def repair_broker(self):
-        """After a crash, Kafka 4.2 sometimes loses its group coordinator until it is restarted again."""
+    def repair_broker(self, issue):
+        """After a crash, Kafka 4.2 sometimes loses its group coordinator or its offsets until a restart."""
         broker = self.deployment.broker
-        if b"No in-memory snapshot for epoch" in broker.log_path.read_bytes():
+        # A host reads a lost mark again only after a back-off of up to 30 s.
+        has_lost_marks = "has lost the mark" in str(issue) and time.monotonic() > self.repaired_at + 90
+        if has_lost_marks or b"No in-memory snapshot for epoch" in broker.log_path.read_bytes():
+            self.repaired_at = time.monotonic()
             note("the broker's group coordinator has failed")
             yield from self.restart(broker)
 

@@ -58,7 +58,7 @@ class Run:
                 note(state)
             assert time.monotonic() < progressed + PATIENCE_SECONDS, self.deployment.survivor.get("/v1/why")
             yield from lasting(3)
-            yield from self.faults.repair_broker()
+            yield from self.faults.repair_broker(issue)
             if any(fact[0] == "credit" for fact in missing):
                 yield from self.faults.settle_letters(PATIENCE_SECONDS)
         note(f"healed in {time.monotonic() - began:.0f} s: {resources.describe(self.samples[-1])}")

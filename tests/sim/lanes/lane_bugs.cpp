@@ -29,6 +29,7 @@ const char* name_of(LaneBug bug) {
                                 "reads_mark_before_fence",
                                 "splits_turns",
                                 "forgets_producer_id",
+                                "trusts_lost_marks",
                                 "takes_foreign_marks",
                                 "overtakes_retries",
                                 "ignores_stalled_outputs",

@@ -32,6 +32,7 @@ enum class LaneBug : std::uint8_t {
   reads_mark_before_fence,  // a shard's mark is read while that producer can still commit
   splits_turns,             // a transaction is committed between two emits of a turn
   forgets_producer_id,      // a checkpoint loses the transactional id
+  trusts_lost_marks,        // a missing mark is taken to mean that a commit has failed
   takes_foreign_marks,      // the marks of another journal are used
   overtakes_retries,        // an entity's later input runs while its retried turn waits
   ignores_stalled_outputs,  // a shard runs asks although it is at its limit of stalled outputs

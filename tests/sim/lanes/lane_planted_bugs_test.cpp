@@ -122,6 +122,10 @@ TEST(BugInTransactions, AMarkThatIsReadBeforeTheFenceIsCaught) {
 
 TEST(BugInTransactions, ASplitTurnIsCaught) { expect_caught_in_transactions(LaneBug::splits_turns, "split"); }
 
+TEST(BugInTransactions, ATrustedLostMarkIsCaught) {
+  expect_caught_in_transactions(LaneBug::trusts_lost_marks, "repeated");
+}
+
 TEST(BugInTransactions, AnIdThatACheckpointForgetsIsCaught) {
   expect_caught_in_transactions(LaneBug::forgets_producer_id, "repeated");
 }

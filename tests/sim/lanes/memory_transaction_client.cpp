@@ -60,10 +60,11 @@ void MemoryTransactionClient::fail(std::int64_t now_ns) {
   Chance& chance = *options_.chance;
   if (chance.once_in(2)) calls_.front()();
   if (chance.once_in(2)) options_.kafka->delay(calls_.front());
+  const bool is_in_doubt = calls_.size() == 1 && options_.bug != LaneBug::trusts_lost_marks;
   calls_.clear();
   options_.trace("its request gets no answer");
   if (chance.once_in(4)) return protocol_.abandon("the call has not returned", now_ns * protocol_speed);
-  protocol_.complete({"no answer"}, now_ns * protocol_speed);
+  protocol_.complete({.failure = "no answer", .may_have_committed = is_in_doubt}, now_ns * protocol_speed);
 }
 
 void MemoryTransactionClient::die() {

@@ -40,13 +40,20 @@ bool MemoryTransactions::commit(const Producer& producer) {
   Open* open = find(producer);
   if (open == nullptr) return false;
   consume(std::exchange(open->records, {}));
-  for (const auto& [key, mark] : std::exchange(open->marks, {})) marks_[key] = mark;
+  for (const auto& [key, mark] : std::exchange(open->marks, {})) {
+    marks_[key] = mark;
+    committers_[key].insert(producer.id);
+  }
   return true;
 }
 
-std::optional<std::uint64_t> MemoryTransactions::read_mark(const MarkKey& key) const {
+std::optional<std::uint64_t> MemoryTransactions::read_mark(const MarkKey& key) {
   for (const auto& [id, open] : producers_) {
     if (open.marks.contains(key)) return std::nullopt;
+  }
+  if (committers_[key].size() > 1) {
+    committers_.erase(key);
+    return 0;
   }
   return marks_.contains(key) ? marks_.at(key) : 0;
 }

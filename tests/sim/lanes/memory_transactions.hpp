@@ -7,6 +7,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <tuple>
 #include <utility>
@@ -38,8 +39,10 @@ class MemoryTransactions {
   bool send(const Producer& producer, SunkRecord record);
   bool add_mark(const Producer& producer, const MarkKey& key, std::uint64_t mark);
   bool commit(const Producer& producer);
-  // Returns 0 if there is no mark, and nullopt while an open transaction holds it.
-  std::optional<std::uint64_t> read_mark(const MarkKey& key) const;
+  // Returns 0 if there is no mark, and nullopt while an open transaction holds it. Like a coordinator that
+  // has loaded only a part of its log, it also returns 0 once whenever two producers have committed the mark.
+  // The shard's log then shows that the mark exists.
+  std::optional<std::uint64_t> read_mark(const MarkKey& key);
   const Marks& marks() const { return marks_; }
   bool refuses(const SunkRecord& record) const { return topics_.rejects(record); }
 
@@ -63,6 +66,7 @@ class MemoryTransactions {
   Chance& chance_;
   std::map<std::string, Open> producers_;
   Marks marks_;
+  std::map<MarkKey, std::set<std::string>> committers_;  // since the mark was last misreported
   std::vector<std::function<void()>> late_;
   // For each shard, the log record and the index of the last emit that the consumer has seen.
   std::map<std::string, std::pair<std::uint64_t, std::uint64_t>> consumed_;

@@ -106,7 +106,9 @@ Sequence SpoiledLog::append(LogShard shard, const RecordBody& body) {
   const bool forgets_id = options_.bug == LaneBug::forgets_producer_id &&
                           std::exchange(own.last_kind, kind_of(body)) == RecordKind::checkpoint_begin &&
                           kind_of(body) == RecordKind::producer;
-  own.last = log_->append(shard, forgets_id ? Producer{"nobody", std::get<Producer>(body).mark_max} : body);
+  RecordBody logged = body;
+  if (forgets_id) std::get<Producer>(logged).transactional_id = "nobody";
+  own.last = log_->append(shard, logged);
   const RecordHeader header{shard, own.epoch, own.last, kind_of(body)};
   if (options_.trace) options_.trace("appends " + text_of({header, body}));
   if (options_.bug == LaneBug::recovers_uncounted && only_changes_state(body)) {

@@ -76,7 +76,7 @@ TEST(RecordCodecTest, EachKindComesBack) {
   comes_back(EntitiesStarted{entities});
   comes_back(EntitiesStopped{entities});
   comes_back(Crashes{"crashes", "trace"});
-  comes_back(Producer{"shoal-journal-producer-a-1", Sequence{300}});
+  comes_back(Producer{"shoal-journal-producer-a-1", Sequence{300}, Sequence{200}, "0123456789abcdef"});
   const std::vector<ChangeTime> times{{"N14228", 1'700'000'000'000}, {"N24211", 0}};
   comes_back(ChangeTimes{times});
   comes_back(Watermarks{2, no_watermark, 1'800'000'000'000, 5});

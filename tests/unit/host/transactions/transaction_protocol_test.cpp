@@ -149,6 +149,30 @@ TEST_F(TransactionProtocolTest, AFencedHostDoesNotTakeTheNextHomesMarkForARestor
   EXPECT_THAT(stalls_, testing::IsEmpty());
 }
 
+TEST_F(TransactionProtocolTest, ALostMarkStallsAShardOnlyWhileItsCommitIsInDoubt) {
+  open_two();
+  protocol_.expedite(stream_id(0));
+  protocol_.submit(stream_id(0), batch_of({1}));
+  take_transaction();
+  complete();
+  protocol_.submit(stream_id(0), batch_of({2}));
+  take_transaction();
+  complete({.failure = "the transactional id has expired", .may_have_committed = false});
+  replace_producer({});
+  EXPECT_EQ(take_transaction(), (Marks{{0, 2}}));
+  complete();
+  protocol_.submit(stream_id(0), batch_of({3}));
+  take_transaction();
+  complete({"no answer"});
+  replace_producer({{0, 1}});
+  EXPECT_THAT(stalls_[0], HasSubstr("has lost the mark"));
+  ASSERT_TRUE(is_idle());
+  now_ns_ = protocol_.due_ns().value();
+  read_marks({{0, 3}});
+  EXPECT_EQ(stalls_[0], "");
+  EXPECT_EQ(committed_[0], 3U);
+}
+
 TEST_F(TransactionProtocolTest, ReportsARepeatedFailureUntilACommitSucceeds) {
   open_two();
   protocol_.submit(stream_id(0), batch_of({1}));
