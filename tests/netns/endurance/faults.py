@@ -172,6 +172,8 @@ class Faults:
         if has_lost_marks or b"No in-memory snapshot for epoch" in broker.log_path.read_bytes():
             self.repaired_at = time.monotonic()
             note("the broker's group coordinator has failed")
+            broker.process.terminate()  # another crash could have the same effect
+            yield from until(lambda: broker.process.poll() is not None, "the broker stops")
             yield from self.restart(broker)
 
     def join_and_leave(self, host):
