@@ -134,6 +134,7 @@ TEST_F(KafkaClientTest, ATopicWhosePartitionHasNoLeaderYetIsAskedForAgain) {
   BrokerSide(options(), "list", JournalId{1}).claim(0);
   const auto admin = KafkaAdmin::create(options());
   cluster_.fail_requests(kafka::api_list_offsets, RD_KAFKA_RESP_ERR_NOT_LEADER_FOR_PARTITION, 3);
+  cluster_.fail_requests(kafka::api_list_offsets, RD_KAFKA_RESP_ERR_UNKNOWN_LEADER_EPOCH, 3);
   const auto outcome = admin.value()->check("list", JournalId{2}, 30s);
   ASSERT_TRUE(outcome) << outcome.error().message;
   EXPECT_EQ(outcome.value(), KafkaTopicState::recreated);
