@@ -29,8 +29,9 @@ SHOAL = os.environ["SHOAL_BINARY"]
 FLIGHTS = ROOT / "tests" / "data" / "flights-2013.csv.gz"
 MARK = "SHOAL_DEMO_TEST_MARK"
 JANUARY = 27_004
+# The mock stores no marks, and its transaction markers have no checksum, so a source cannot read past them.
+WITHOUT_TRANSACTIONS = ["--set", "types.aircraft.outputs=at_least_once"]
 TOPICS = ["--topic", "flights:8", "--topic", "alerts:8", "--topic", "flights.dead-letters:8"]
-TOPICS += ["--topic", "shoal-journal-aircraft:8"]  # the mock would create it with too few partitions
 
 
 def flights(records):
@@ -160,9 +161,7 @@ class DemoTest(unittest.TestCase):
 
     def test_another_kafka_twice(self):
         kafka = self.start_kafka(TOPICS)
-        arguments = ["--kafka", kafka, "--records", "5000", "--rate", "2500"]
-        # The mock's transaction markers have no checksum, so the second pipeline could not read past them.
-        arguments += ["--set", "types.aircraft.outputs=at_least_once"]
+        arguments = ["--kafka", kafka, "--records", "5000", "--rate", "2500", *WITHOUT_TRANSACTIONS]
         code, output, errors = self.finish(self.start(*arguments))
         self.assertEqual(code, 0, output + errors)
         self.check_numbers(output, 5000)
@@ -176,7 +175,7 @@ class DemoTest(unittest.TestCase):
 
     def test_flights_that_count_twice_are_found(self):
         kafka = self.start_kafka(TOPICS)
-        process = self.start("--kafka", kafka, "--records", "2000", "--rate", "500")
+        process = self.start("--kafka", kafka, "--records", "2000", "--rate", "500", *WITHOUT_TRANSACTIONS)
         self.wait_for_line(process)
         process.send_signal(signal.SIGSTOP)
         again = ["--topic", "flights", "--key", "tailnum", "--bootstrap", kafka, "--limit", "1"]
