@@ -62,6 +62,8 @@ class Deployment:
         self.folder = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="shoal-utility-")))
         settings = {"log.retention.check.interval.ms": 5_000, "log.segment.delete.delay.ms": 1_000}
         settings |= {"log.initial.task.delay.ms": 1_000, "broker.session.timeout.ms": 6_000}
+        # Compaction keeps the coordinators' logs short, and with them the time that a restart takes.
+        settings |= {"offsets.topic.segment.bytes": 1 << 20, "transaction.state.log.segment.bytes": 1 << 20}
         self.broker = stack.enter_context(Broker(settings, ip=SERVICES_IP))
         topics.create(self.broker.bootstrap, PARTITIONS | dict.fromkeys(OUTPUTS, 1))
         self.application = application(options.outputs)

@@ -10,7 +10,7 @@ import signal
 import time
 
 import child
-from deployment import MODULES, SHARDS
+from deployment import JOURNAL_PREFIX, MODULES, SHARDS
 from network import SERVICES_IP
 from shoal_host import SHOAL, toml
 
@@ -52,7 +52,7 @@ class Faults:
         # Only one of these two sets therefore has hosts at a time.
         self.joining, self.isolated = set(), set()
         self.numbers = itertools.count()
-        self.repaired_at = 0
+        self.restarted_at = 0  # of the broker
         victims, members, broker = deployment.victims, deployment.members, [deployment.broker]
         self.faults = self.deal(
             *[(fault, victims) for fault in (self.kill, self.kill, self.wipe, self.terminate, self.down)],
@@ -163,14 +163,15 @@ class Faults:
         broker.log_path.unlink()
         broker.launch()
         yield from until(broker.answers, "the broker answers")
+        self.restarted_at = time.monotonic()
 
     def repair_broker(self, issue):
-        """After a crash, Kafka 4.2 sometimes loses its group coordinator or its offsets until a restart."""
+        """After a crash, Kafka 4.2's group coordinator may serve requests while it loads, which corrupts it.
+        A transaction that really hangs would outlast the restart."""
         broker = self.deployment.broker
-        # A host reads a lost mark again only after a back-off of up to 30 s.
-        has_lost_marks = "has lost the mark" in str(issue) and time.monotonic() > self.repaired_at + 90
-        if has_lost_marks or b"No in-memory snapshot for epoch" in broker.log_path.read_bytes():
-            self.repaired_at = time.monotonic()
+        # A host reads a mark again only after a back-off of up to 30 s.
+        lacks_marks = f"{JOURNAL_PREFIX}marks-" in str(issue) and time.monotonic() > self.restarted_at + 60
+        if lacks_marks or b"No in-memory snapshot for epoch" in broker.log_path.read_bytes():
             note("the broker's group coordinator has failed")
             broker.process.terminate()  # another crash could have the same effect
             yield from until(lambda: broker.process.poll() is not None, "the broker stops")
