@@ -281,7 +281,9 @@ GroupMember::~GroupMember() {
 Result<std::unique_ptr<GroupMember>> GroupMember::create(const config::Kafka& kafka, Options options) {
   auto state = std::make_shared<State>(std::move(options));
   const config::Source& source = state->source;
-  const Setting defaults[] = {{"client.id", state->options.client_id}};
+  // If the metadata request before a join fails, librdkafka joins only after its next periodic refresh.
+  const Setting defaults[] = {{"client.id", state->options.client_id},
+                              {"topic.metadata.refresh.interval.ms", "10000"}};
   std::vector<Setting> fixed{{"group.id", source.group},
                              {"partition.assignment.strategy", source.assignor},
                              {"enable.auto.commit", "false"},
