@@ -46,8 +46,8 @@ std::vector<Entry> entries_of(std::string_view section) {
     rest.remove_prefix(size);
     const lanes::SectionEntry& read = only_entry(entry.section);
     entry.is_report = read.report.has_value();
-    if (entry.is_report) continue;
     entry.is_credit = read.is_credit;
+    if (entry.is_report || entry.is_credit) continue;
     entry.kind = read.parts.kind;
     entry.is_awaited = read.parts.reply_to.is_set();
     entry.is_reliable = entry.is(lanes::EnvelopeKind::tell) && read.parts.tell != nullptr;
