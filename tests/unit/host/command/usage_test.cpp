@@ -152,7 +152,7 @@ class ConfigCommands : public testing::Test {
 };
 
 TEST_F(ConfigCommands, AGoodFileIsOk) {
-  write("[node]\nlanes = 2\n");
+  write("[node]\nlanes = 2\nmanagement_port = 0\n");
   const Outcome outcome = run_shoal({"check-config", "--config", file_});
   EXPECT_EQ(outcome.exit_code, 0) << outcome.err;
   EXPECT_EQ(outcome.out, file_ + ": ok\n");
@@ -201,7 +201,9 @@ dead_letter_topic = ""
 }
 
 TEST_F(ConfigCommands, WhatAHostWouldRefuseAtItsStartIsNamedAtOnce) {
-  write("[node]\ndata_dir = \"/dev/null/data\"\n[[modules]]\npath = \"/no/such/module.so\"\n");
+  write(
+      "[node]\nmanagement_port = 0\ndata_dir = \"/dev/null/data\"\n[[modules]]\npath = "
+      "\"/no/such/module.so\"\n");
   const Outcome outcome = run_shoal({"check-config", "--config", file_});
   EXPECT_EQ(outcome.exit_code, 78);
   EXPECT_EQ(outcome.err,
