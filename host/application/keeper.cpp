@@ -49,14 +49,15 @@ void Keeper::poll(std::int64_t now_ms) {
   is_leading_ ? lead(entry == table->end() ? 0 : entry->number) : follow();
 }
 
+// A raise does not consult the hosts that are waiting to join, so these keep reading the store.
 void Keeper::read_before_join() {
-  if (is_admitted() || is_calling_ || now_ms_ < call_due_ms_) return;
+  if (options_.store == nullptr || is_calling_ || now_ms_ < refresh_due_ms_) return;
   is_calling_ = true;
   options_.store->read([this](const Result<History>& stored) {
     is_calling_ = false;
     const bool is_over = admits_stored(stored) && has_read_store_;
     setback_ = stored || is_over ? "" : stored.error().message;
-    if (!is_over) call_due_ms_ = now_ms_ + refresh_retry_ms;
+    refresh_due_ms_ = now_ms_ + (is_over ? refresh_interval_min_ms : refresh_retry_ms);
   });
 }
 

@@ -95,6 +95,7 @@ class Keeper {
   std::string damage_;
   std::string unsaved_;
   std::int64_t save_due_ms_ = 0;
+  std::int64_t refresh_due_ms_ = 0;  // when the store is read again
 
   // These members are used only on the coordinator.
   bool is_leading_ = false;
@@ -102,7 +103,6 @@ class Keeper {
   bool is_stored_ = false;  // the store has revisions, so it alone decides
   std::optional<std::string> announced_at_refresh_;
   std::int64_t refresh_interval_ms_ = 0;
-  std::int64_t refresh_due_ms_ = 0;
   deployment::Answered on_announced_;  // answers the commit in progress
   Head committed_;                     // its revision
 };

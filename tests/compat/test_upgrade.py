@@ -3,6 +3,7 @@ between this build and the one of next_release.py, as docs/operations/upgrades.m
 
 import os
 import shutil
+import signal
 import subprocess
 import tempfile
 import unittest
@@ -119,6 +120,22 @@ class OfCluster(UpgradeCase):
         dead.program = NEXT
         dead.start()
         shards.wait(lambda: other.cluster()["cluster_version"] == int(NEXT_VERSION), "the raise finishes")
+
+    def test_an_old_host_that_is_waiting_to_join_exits_after_the_raise(self):
+        journal = self.enterContext(tempfile.TemporaryDirectory(prefix="shoal-journal-"))
+        cluster = Cluster("abc", tables={**traffic.tables(), "journal": {"directory": journal}})
+        self.addCleanup(cluster.close)
+        a, b, absent = cluster.hosts
+        self.assertEqual(0, a.start_ready(SECONDS).stop())
+        b.seeds = [absent.address]
+        b.start().wait(b.cluster, "b has checked the journal, and asks its seed", SECONDS)
+        b.process.send_signal(signal.SIGSTOP)  # or it would join a
+        a.program = NEXT
+        self.raise_version(a.start_ready(SECONDS))
+        self.assertEqual(0, a.stop())
+        b.process.send_signal(signal.SIGCONT)
+        self.assertEqual(78, b.wait_end())
+        self.assertRegex(b.log(5), f"the journal {BOTH_VERSIONS}")
 
     def test_a_new_cluster_without_a_journal_refuses_an_old_build(self):
         cluster = Cluster("ab", tables={"modules": [{"path": shoal_host.DURABLE_MODULE}]})
