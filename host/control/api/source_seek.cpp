@@ -109,7 +109,7 @@ Result<void> SourceSeek::plan(management::SourceOnHost& outcome) {
     outcome.partitions.back().target = target->second.value;
     moves_.push_back({partition, target->second});
   }
-  if (source().time.is_on()) SHOAL_TRYV(check_timed(targets, find));
+  if (source().time.is_on()) SHOAL_TRYV(check_timed(targets, find, outcome.warning));
   for (const auto& [partition, to] : moves_) {
     if (!partition.unseekable.empty()) return of_partition(partition, partition.unseekable);
     if (partition.deduplicated_for.count() == 0 || to >= partition.position.value_or(to)) continue;
@@ -123,8 +123,8 @@ Result<void> SourceSeek::plan(management::SourceOnHost& outcome) {
 
 // The entities of a timed type are erased with their whole pipeline, before the seek (see
 // pipeline_reset.hpp).
-Result<void> SourceSeek::check_timed(const sources::SeekTargets& targets,
-                                     const sources::FindOffsets& find) const {
+Result<void> SourceSeek::check_timed(const sources::SeekTargets& targets, const sources::FindOffsets& find,
+                                     std::string& warning) const {
   const auto refuse = [this](const std::string& why) {
     return error(ErrorCode::refused,
                  "{0}: to reprocess the whole pipeline, run 'shoal source pause {1}' and 'shoal source seek "
@@ -156,6 +156,10 @@ Result<void> SourceSeek::check_timed(const sources::SeekTargets& targets,
                       "earlier records show that they may have run",
                       name, first.value));
     }
+    if (source().time.kind == config::RecordTime::timestamp || partition.processed_until_ms < 0) continue;
+    warning =
+        "if the topic was truncated and its Kafka timestamps are out of order, records that have run may run "
+        "again: check that each new offset is that of a new record";
   }
   return success();
 }
