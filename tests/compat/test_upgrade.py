@@ -3,7 +3,6 @@ between this build and the one of next_release.py, as docs/operations/upgrades.m
 
 import os
 import shutil
-import signal
 import subprocess
 import tempfile
 import unittest
@@ -129,11 +128,11 @@ class OfCluster(UpgradeCase):
         self.assertEqual(0, a.start_ready(SECONDS).stop())
         b.seeds = [absent.address]
         b.start().wait(b.cluster, "b has checked the journal, and asks its seed", SECONDS)
-        b.process.send_signal(signal.SIGSTOP)  # or it would join a
+        b.pause()  # or it would join a
         a.program = NEXT
         self.raise_version(a.start_ready(SECONDS))
         self.assertEqual(0, a.stop())
-        b.process.send_signal(signal.SIGCONT)
+        b.resume()
         self.assertEqual(78, b.wait_end())
         self.assertRegex(b.log(5), f"the journal {BOTH_VERSIONS}")
 
