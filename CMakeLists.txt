@@ -9,12 +9,16 @@ set(CMAKE_CXX_VISIBILITY_PRESET hidden)
 set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
+if(NOT CMAKE_BUILD_TYPE)
+  set(CMAKE_BUILD_TYPE Release CACHE STRING "Release, RelWithDebInfo or Debug" FORCE)
+endif()
 # Most of the time of a source goes to headers and templates that its neighbours have, too.
+option(CMAKE_UNITY_BUILD "Compile several sources as one" ON)
 set(CMAKE_UNITY_BUILD_BATCH_SIZE 32)
 
 set(SHOAL_SANITIZER "" CACHE STRING "Sanitizers: empty, \"address,undefined\" or \"thread\"")
 option(SHOAL_REGISTRY "Build the module registry, which needs libprotobuf. The tests need it" ON)
-option(SHOAL_TESTS "Build the tests" ON)
+option(SHOAL_TESTS "Build the tests" OFF)
 option(SHOAL_TEST_WARNING_AS_ERROR "Treat warnings in the tests' sources as errors" OFF)
 option(SHOAL_BENCH "Build the programs of ./dev bench" OFF)
 set(SHOAL_TEST_TIME 1 CACHE STRING "So many times the time of a short run may a test take")
@@ -63,13 +67,8 @@ find_package(spdlog REQUIRED)
 # Debian and Ubuntu keep the queue's header in different folders.
 find_path(MOODYCAMEL_INCLUDE_DIR concurrentqueue.h
           PATH_SUFFIXES concurrentqueue/moodycamel concurrentqueue REQUIRED)
-pkg_check_modules(RDKAFKA IMPORTED_TARGET GLOBAL rdkafka>=2.10)
-if(NOT RDKAFKA_FOUND)
-  message(FATAL_ERROR "Shoal needs librdkafka 2.10 or later. Older versions can lose their partitions in a "
-                      "cooperative rebalance, and those before 2.6.1 cannot log in to Kafka 4 with SCRAM. "
-                      "Run ./dev build, which builds a current version, or name the prefix of your own in "
-                      "CMAKE_PREFIX_PATH.")
-endif()
+include(deploy/third_party/archives.cmake)
+include(deploy/third_party/librdkafka.cmake)
 
 # shoal_precompiled_headers(NAME HEADERS… LINKS…): precompiles these headers and the common libraries. Only
 # unity builds do so; the others reveal a missing #include.

@@ -49,9 +49,7 @@ file(CREATE_LINK ${PROJECT_SOURCE_DIR}/sdk/template ${CMAKE_BINARY_DIR}/share/te
 set(topic_template ${CMAKE_CURRENT_SOURCE_DIR}/command/scaffold/template)
 file(CREATE_LINK ${topic_template} ${CMAKE_BINARY_DIR}/share/topic-template SYMBOLIC)
 
-# An installed program keeps the librdkafka with which it was built.
-cmake_path(NORMAL_PATH RDKAFKA_LIBDIR)
-set_target_properties(shoal PROPERTIES INSTALL_RPATH ${RDKAFKA_LIBDIR})
+set_target_properties(shoal PROPERTIES INSTALL_RPATH ${SHOAL_INSTALL_RPATH})
 install(TARGETS shoal DESTINATION bin COMPONENT program)
 install(FILES ${demo_files} DESTINATION share/shoal/demo COMPONENT program)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/sdk/template DESTINATION share/shoal COMPONENT program

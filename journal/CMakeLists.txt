@@ -21,7 +21,7 @@ shoal_library(shoal_journal_kafka
   SOURCES kafka/fetch_queue.cpp kafka/first_messages.cpp kafka/kafka_admin.cpp kafka/kafka_client.cpp
           kafka/kafka_config.cpp kafka/kafka_connections.cpp kafka/kafka_credentials.cpp
           kafka/kafka_handles.cpp kafka/kafka_requests.cpp kafka/kafka_topic_monitor.cpp
-  LINKS shoal_journal PkgConfig::RDKAFKA)
+  LINKS shoal_journal shoal_rdkafka)
 target_link_libraries(shoal_journal_kafka PRIVATE OpenSSL::SSL)
 
 # Beside the logs, so that who needs these alone links no database.

@@ -1,4 +1,4 @@
-# What every change must pass: ./dev test and ./dev lint.
+# What every change must pass: ./dev test, ./dev test --gate and ./dev lint.
 name: gate
 on:
   pull_request:

@@ -53,10 +53,10 @@ def set_search_path(file, bundled):
     subprocess.run(["patchelf", "--set-rpath", path, file], check=True)
 
 
-def bundle(tree):
+def bundle(tree, built_program):
     """Returns the original files of the bundled copies, and those of the fallback copies."""
     program = tree / "bin/shoal"
-    files = dict(re.findall(r"^\s*(\S+) => (/\S+)", output("ldd", program), re.M))
+    files = dict(re.findall(r"^\s*(\S+) => (/\S+)", output("ldd", built_program), re.M))
     own = closure(needed(program), files, follows=lambda name: not SYSTEM.match(name))
     everything = closure(own, files, follows=lambda name: True)
     (tree / FALLBACK_FOLDER).mkdir(parents=True)

@@ -4,13 +4,13 @@ import datetime
 import json
 import pathlib
 import platform
-import re
 import urllib.parse
 import uuid
 
 import libraries
 
-VENDORED = pathlib.Path(__file__).resolve().parents[2] / "host/dashboard/vendor/README.md"
+ARCHIVES = pathlib.Path(__file__).resolve().parents[1] / "third_party/archives.txt"
+DASHBOARD_LIBRARIES = ("lit-html", "uplot")
 
 
 def component(namespace, name, version, **qualifiers):
@@ -43,8 +43,8 @@ def packed(bundled_files, librdkafka_version):
     found = packages(*libraries.packages_of([*set(bundled_files) - set(built), *libraries.COMPILED_IN]))
     if built:
         found.append(component("github/confluentinc", "librdkafka", f"v{librdkafka_version}"))
-    rows = re.findall(r"(?m)^\| \[(\S+)\]\S+ \| (\S+) \|", VENDORED.read_text(encoding="utf-8"))
-    return found + [component("npm", name, version) for name, version in rows]
+    versions = dict(row.split()[:2] for row in ARCHIVES.read_text(encoding="utf-8").splitlines())
+    return found + [component("npm", name, versions[name]) for name in DASHBOARD_LIBRARIES]
 
 
 def optional(fallback_files):

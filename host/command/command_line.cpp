@@ -78,9 +78,10 @@ void add_all_commands(const Command& root) {
 
 int run_command_line(const Process& process, int argument_count, const char* const* arguments) {
   const cluster::Build& build = cluster::this_build();
-  const std::string version =
+  std::string version =
       fmt::format("shoal {} (module ABI {}, cluster versions {} to {}, librdkafka {})", build.release,
                   SHOAL_ABI, build.version_min, build.version_max, kafka::library_version());
+  if (process::unoptimized_notice != nullptr) version += fmt::format("\n{}", process::unoptimized_notice);
   return run_program(
       {"shoal", "Shoal: an actor runtime for entities fed from Kafka", version, add_all_commands}, process,
       argument_count, arguments);

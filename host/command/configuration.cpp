@@ -17,6 +17,7 @@
 #include "host/process/data_directory.hpp"
 #include "host/process/exit_code.hpp"
 #include "host/process/logging.hpp"
+#include "host/process/version.hpp"
 
 namespace shoal::command {
 
@@ -45,6 +46,7 @@ void add_run(const Command& command) {
     const auto load = [&] { return load_configuration(source, command.process()); };
     SHOAL_TRY(loaded, load());
     process::start_logging(loaded.config.log);
+    if (process::unoptimized_notice != nullptr) spdlog::warn(process::unoptimized_notice);
     const int exit_code = host::run(std::move(loaded), load);
     process::await_log();
     return exit_code;

@@ -1,13 +1,13 @@
-# Writes FILES into the C++ source OUTPUT. Scripts and style sheets are compressed with GZIP: only browsers
-# load them, and all browsers accept gzip.
+# Writes the files at PATHS into the C++ source OUTPUT, under the names FILES. Scripts and style sheets are
+# compressed with GZIP: only browsers load them, and all browsers accept gzip.
 set(entries "")
-foreach(file IN LISTS FILES)
-  set(stored ${file})
+foreach(file path IN ZIP_LISTS FILES PATHS)
+  set(stored ${path})
   set(is_gzipped false)
   if(file MATCHES "\\.(js|css)$")
     set(stored ${OUTPUT}.gz)
     set(is_gzipped true)
-    execute_process(COMMAND ${GZIP} -9 --no-name --stdout ${file} OUTPUT_FILE ${stored}
+    execute_process(COMMAND ${GZIP} -9 --no-name --stdout ${path} OUTPUT_FILE ${stored}
                     COMMAND_ERROR_IS_FATAL ANY)
   endif()
   file(READ ${stored} digits HEX)

@@ -29,6 +29,6 @@ shoal_library(shoal_kafka
     topics.cpp
     transactional_producer.cpp
   LINKS shoal_config shoal_journal_kafka shoal_management_routes Threads::Threads)
-target_link_libraries(shoal_kafka PRIVATE PkgConfig::RDKAFKA spdlog::spdlog)
+target_link_libraries(shoal_kafka PRIVATE shoal_rdkafka spdlog::spdlog)
 
 add_subdirectory(feed)

@@ -2,7 +2,7 @@
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   set(SHOAL_ABI_GXX ${CMAKE_CXX_COMPILER})
 else()
-  find_program(SHOAL_ABI_GXX g++ REQUIRED)
+  set(SHOAL_ABI_GXX g++)  # looked up during the build, because the quick tier needs none
 endif()
 
 # Looked for again where it was not found before or is gone.

@@ -12,7 +12,7 @@ foreach(program fill_topic paced_producer raw_consumer raw_latency raw_recovery 
                 raw_transactions raw_transform)
   add_executable(bench_${program} ${program}.cpp)
   target_link_options(bench_${program} PRIVATE "LINKER:--no-as-needed")
-  target_link_libraries(bench_${program} PRIVATE mimalloc PkgConfig::RDKAFKA shoal_options)
+  target_link_libraries(bench_${program} PRIVATE mimalloc shoal_rdkafka shoal_options)
 endforeach()
 target_link_libraries(bench_raw_recovery PRIVATE shoal_journal_kafka)
 target_link_libraries(bench_raw_stats PRIVATE simdjson::simdjson)

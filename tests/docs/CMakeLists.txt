@@ -1,5 +1,6 @@
 add_test(NAME docs.pages COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_pages.py)
 set_tests_properties(docs.pages PROPERTIES LABELS docs TIMEOUT 120)
+shoal_quick_tier(docs.pages)
 
 add_test(NAME docs.reference
          COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/reference.py $<TARGET_FILE:shoal>)

@@ -61,7 +61,8 @@ shoal_precompiled(moving_host lanes)
 
 # Fetches the broker's jars and prepares its classes once, before any of the others asks for them.
 add_test(NAME kafka.jars COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/broker.py)
-set_tests_properties(kafka.jars PROPERTIES LABELS kafka TIMEOUT 900 SKIP_RETURN_CODE 77 COST 1001)
+set_tests_properties(kafka.jars PROPERTIES
+  LABELS "kafka;download;quick" TIMEOUT 900 SKIP_RETURN_CODE 77 COST 1001)
 
 set(environment SHOAL_BINARY=$<TARGET_FILE:shoal> SHOAL_AIRCRAFT_MODULE=$<TARGET_FILE:aircraft>
     SHOAL_ECHO_MODULE=$<TARGET_FILE:echo> SHOAL_OVERLOAD_MODULE=$<TARGET_FILE:overload>
@@ -94,6 +95,29 @@ function(shoal_kafka_test name)
     shoal_full_tier(kafka.${name})
   endif()
 endfunction()
+
+# shoal_quick_case(NAME CASE TARGET…): the quick tier runs this case of test_NAME.py, and builds only these
+# modules for it. The gate runs the case with the rest of its script.
+function(shoal_quick_case name case)
+  shoal_kafka_test(quick.${name} GATE TIMEOUT 600 COMMAND test_${name}.py -k ${case})
+  list(TRANSFORM ARGN REPLACE ".+" "$<TARGET_FILE:\\0>")
+  set_tests_properties(kafka.quick.${name} PROPERTIES
+    LABELS "quick;excerpt" REQUIRED_FILES "$<TARGET_FILE:shoal>;${ARGN}")
+endfunction()
+
+shoal_quick_case(apply_refusals what_does_not_fit echo)
+shoal_quick_case(calls repeated_call test_module_durable)
+shoal_quick_case(cluster_sources after_a_kill test_module_durable)
+shoal_quick_case(cluster_year in_kafka aircraft least-load test_module_bank test_module_durable
+                 test_module_misbehaving test_module_placing)
+shoal_quick_case(exactly_once kills_with_the_kafka_log test_module_durable)
+shoal_quick_case(hot_loading outlives test_module_tally)
+shoal_quick_case(joined_year no_flight_misses test_module_replicas)
+shoal_quick_case(joins backlog_runs_in_timestamp_order clicks)
+shoal_quick_case(pipelines each_word_once word-count)
+shoal_quick_case(placement each_partitioner echo)
+shoal_quick_case(services each_order_has_one_key checkout http)
+shoal_quick_case(workers singleton test_module_ticker)
 
 shoal_kafka_test(alarms TIMEOUT 1200)
 set_property(TEST kafka.alarms PROPERTY ENVIRONMENT
@@ -220,7 +244,7 @@ shoal_kafka_test(storm TIMEOUT 300 COMMAND with_broker.py $<TARGET_FILE:mock_hos
 
 # The Kafka log, by itself.
 add_executable(kafka_journal_log journal/kafka_client_test.cpp)
-target_link_libraries(kafka_journal_log PRIVATE shoal_journal_kafka shoal_options PkgConfig::RDKAFKA
+target_link_libraries(kafka_journal_log PRIVATE shoal_journal_kafka shoal_options shoal_rdkafka
                                                 GTest::gmock GTest::gtest_main)
 shoal_precompiled(kafka_journal_log tests)
 shoal_kafka_test(journal_log TIMEOUT 300 COMMAND with_broker.py $<TARGET_FILE:kafka_journal_log>)

@@ -1,30 +1,58 @@
-"""Goal: `./dev demo` works on a Debian 12 that has nothing else installed.
+"""Goal: `./dev demo`, and the manual's build with plain CMake, work on a Debian 12 that has nothing else.
 
-Method: it runs in a chroot, on a copy of the sources, and prints how long it took.
+Method: they run in a chroot, on a copy of the sources, and print how long they took.
 """
 
 import pathlib
+import re
 import shutil
 import sys
 import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "kafka"))
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "docs"))
 
 import bare_debian  # noqa: E402
 import requirements  # noqa: E402
+from bare_debian import ROOT, USER  # noqa: E402
+from pages import section  # noqa: E402
+
+CHECKED = "26,849 flights, none lost, none twice"
 
 
 class FirstBuild(unittest.TestCase):
-    def test_demo(self):
-        system = self.enterContext(bare_debian.BareDebian())
+    def setUp(self):
+        self.system = self.enterContext(bare_debian.BareDebian())
         skipped = shutil.ignore_patterns("build", ".git")
-        shutil.copytree(bare_debian.ROOT, system.home / "shoal", ignore=skipped, symlinks=True)
+        shutil.copytree(ROOT, self.system.home / "shoal", ignore=skipped, symlinks=True)
+
+    def build_first_module(self, folder, **where):
+        script = f"{folder}/shoal new counter && cd counter && cmake -S . -B build && cmake --build build"
+        self.system.run(f"{script} && ctest --test-dir build", **where)
+
+    def test_demo(self):
         # This machine's network may need certificate authorities of its own.
-        shutil.copy("/etc/ssl/certs/ca-certificates.crt", system.home)
-        output = system.run("time NODE_EXTRA_CA_CERTS=$HOME/ca-certificates.crt shoal/dev demo")
+        shutil.copy("/etc/ssl/certs/ca-certificates.crt", self.system.home)
+        output = self.system.run("time NODE_EXTRA_CA_CERTS=$HOME/ca-certificates.crt shoal/dev demo")
         print(output)
         self.assertRegex(output, r"the first build takes about \d+ minutes")
-        self.assertIn("26,849 flights, none lost, none twice", output)
+        self.assertIn(CHECKED, output)
+        self.build_first_module("shoal/build/bin")
+
+    def test_plain_cmake(self):
+        """The user has neither npm nor a network, but has the archives."""
+        page = section((ROOT / "docs/operations/install.md").read_text(encoding="utf-8"), "Build with CMake")
+        install, *build, demo = re.findall(r"(?m)^\$ ((?:.*\\\n)*.*)", page)
+        self.system.run(f"apt-get update && yes | {install.removeprefix('sudo ')}")
+        archives = self.system.home / "shoal/build/downloads"
+        shutil.copytree(ROOT / "build/downloads", archives)
+        self.system.run(f"chown -R {USER} shoal")
+        print(self.system.run("\n".join(["cd shoal", *(f"time {command}" for command in build)]), user=USER))
+        self.system.run("rm -r shoal")
+        self.assertIn(CHECKED, self.system.run(demo, user=USER))
+        self.assertNotIn("unoptimized", self.system.run(".local/bin/shoal --version", user=USER))
+        self.assertIn("[$ORIGIN/../lib/shoal]", self.system.run("readelf --dynamic .local/bin/shoal"))
+        self.build_first_module(".local/bin", user=USER)
 
 
 if __name__ == "__main__":

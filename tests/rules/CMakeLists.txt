@@ -10,4 +10,5 @@ add_test(NAME rules.headers COMMAND ${python} ${checker} headers --build ${CMAKE
 set_tests_properties(rules.checker rules.layers rules.sizes rules.words rules.terms rules.folders
                      PROPERTIES LABELS rules TIMEOUT 300)
 set_tests_properties(rules.headers PROPERTIES LABELS rules TIMEOUT 1800 PROCESSORS 2)
+shoal_quick_tier(rules.layers rules.sizes rules.words rules.terms rules.folders)
 shoal_full_tier(rules.headers)

@@ -8,7 +8,6 @@ OWN_FOLDERS = ("sdk", "cluster", "journal", "host", "plugins", "configs", "tests
 # Inputs of fuzz targets are bytes that nobody wrote.
 CORPUS = "tests/fuzz/corpus"
 FROZEN = "tests/compat/releases"
-THIRD_PARTY = "host/dashboard/vendor"
 TOP_FILES = ("dev", "CMakeLists.txt", "README.md", "CHANGELOG.md")
 CPP_ENDINGS = (".cpp", ".hpp", ".h", ".c")
 WEB_ENDINGS = (".js", ".css", ".html")
@@ -41,7 +40,7 @@ class Tree:
             candidates += sorted(
                 path
                 for path in (root / folder).rglob("*")
-                if not any(path.is_relative_to(root / exempt) for exempt in (CORPUS, FROZEN, THIRD_PARTY))
+                if not any(path.is_relative_to(root / exempt) for exempt in (CORPUS, FROZEN))
             )
         files = {}
         for path in candidates:

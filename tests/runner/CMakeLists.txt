@@ -44,13 +44,21 @@ function(shoal_full_tier)
   set_property(TEST ${ARGN} APPEND PROPERTY LABELS full)
 endfunction()
 
+# shoal_quick_tier(TEST…): adds tests of the calling folder to `./dev test`, which has all unit tests anyway.
+function(shoal_quick_tier)
+  if(NOT SHOAL_SANITIZER)
+    set_property(TEST ${ARGN} APPEND PROPERTY LABELS quick)
+  endif()
+endfunction()
+
 if(NOT SHOAL_SANITIZER)
   add_executable(runner_sample sample_test.cpp)
   target_link_libraries(runner_sample PRIVATE test_main)
   shoal_precompiled(runner_sample tests)
-  foreach(subject runner librdkafka packages)
+  foreach(subject runner third_party packages)
     add_test(NAME dev.${subject} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_${subject}.py)
     set_tests_properties(dev.${subject} PROPERTIES
-      LABELS rules TIMEOUT 300 ENVIRONMENT SHOAL_RUNNER_SAMPLE=$<TARGET_FILE:runner_sample>)
+      LABELS rules TIMEOUT 300
+      ENVIRONMENT "SHOAL_RUNNER_SAMPLE=$<TARGET_FILE:runner_sample>;SHOAL_DOWNLOAD_DIR=${SHOAL_DOWNLOAD_DIR}")
   endforeach()
 endif()

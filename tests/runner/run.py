@@ -1,4 +1,4 @@
-"""Builds and runs tests. Without arguments, it runs the gate that every change must pass."""
+"""Builds and runs tests. Without arguments, it runs the quick tier in the unoptimized build."""
 
 import argparse
 import contextlib
@@ -11,7 +11,7 @@ import sys
 import threading
 import time
 
-import failed
+import last_run
 import selection
 import suites
 
@@ -38,12 +38,13 @@ def parse():
     parser = argparse.ArgumentParser("./dev test", description=__doc__, allow_abbrev=False)
     add = parser.add_argument
     add("pattern", nargs="?", type=regular_expression, help="matches a test's name, its file, or Suite.Case")
-    add("--full", action="store_true", help="adds TSan, fuzzers, g++, Kafka 3.9 and the slower tests")
+    add("--gate", action="store_true", help="runs what every change must pass, optimized and under ASan")
+    add("--full", action="store_true", help="runs the gate, slower tests, TSan, fuzzers, g++, Kafka 3.9")
     add("--long", action="store_true", help="runs about ten times the seeds and rounds")
     add("--suite", action="append", choices=suites.SUITES, help="runs this suite instead of a tier")
     add("--repeat", type=int, default=1, metavar="N", help="runs each test N times, or until it fails")
     add("--list", action="store_true", help="prints the tests instead of building and running them")
-    add("--trees", action="store_true", help=argparse.SUPPRESS)  # the build trees that ./dev must configure
+    add("--plan", action="store_true", help=argparse.SUPPRESS)  # for ./dev: the suites, and their build trees
     return parser.parse_args()
 
 
@@ -52,7 +53,9 @@ def suites_of(arguments):
         return [suites.SUITES[name] for name in arguments.suite]
     if arguments.full or arguments.long:
         return suites.FULL if arguments.full else suites.LONG
-    return suites.BY_PATTERN if arguments.pattern else suites.GATE
+    if arguments.gate:
+        return suites.GATE
+    return suites.BY_PATTERN if arguments.pattern else suites.QUICK
 
 
 @contextlib.contextmanager
@@ -81,12 +84,16 @@ class Run:
         # With mimalloc the compilers take 3 to 7 % less time.
         environment = {**os.environ, "LD_PRELOAD": "libmimalloc.so", "MIMALLOC_LARGE_OS_PAGES": "1"}
         command = [*launcher, "ninja", "-C", self.tree, f"-j{JOBS}", *self.targets]
-        with open(f"{self.tree}.lock", "w", encoding="utf-8") as lock:
+        with open(f"{self.tree}.lock", "w", encoding="utf-8") as lock, contextlib.ExitStack() as downloads:
             fcntl.flock(lock, fcntl.LOCK_EX)
+            # A download that fails here is repeated, and reported, when it runs as a test.
+            for test in (test for test in self.tests if "download" in test.labels):
+                quiet = {"stdout": subprocess.DEVNULL, "stderr": subprocess.DEVNULL}
+                downloads.enter_context(subprocess.Popen(test.command, env=self.environment, **quiet))
             return not self.targets or subprocess.run(command, env=environment, **options).returncode == 0
 
     def test(self):
-        """Returns the failures, as failed.summary does."""
+        """Returns the failures, as last_run.failures does."""
         # Most tests wait more than they compute.
         command = ["ctest", "--test-dir", self.tree, f"-j{2 * JOBS}", "--output-on-failure"]
         command += ["--no-tests=error", "--resource-spec-file", HERE / "resources.json"]
@@ -95,10 +102,11 @@ class Run:
         # The thread sanitizer needs its fixed addresses, which address space randomization may occupy.
         if self.suite.tree == "tsan" and subprocess.run(["setarch", "-R", "true"]).returncode == 0:
             command = ["setarch", "-R", *command]
-        failed.forget(self.tree)
-        if subprocess.run(command, env=self.environment).returncode == 0:
-            return []
-        return failed.summary(self.tree, self.command)
+        last_run.forget(self.tree)
+        if subprocess.run(command, env=self.environment).returncode != 0:
+            return last_run.failures(self.tree, self.command)
+        print(f"dev: the slowest tests: {last_run.slowest(self.tree, 5)}", flush=True)
+        return []
 
 
 def build_ahead(runs):
@@ -128,7 +136,8 @@ def execute(runs):
 def main():
     arguments = parse()
     chosen = suites_of(arguments)
-    if arguments.trees:
+    if arguments.plan:
+        print(*(suite.name for suite in chosen))
         return print(*dict.fromkeys(suite.tree for suite in chosen))
     runs = [run for run in (Run(suite, arguments) for suite in chosen) if run.tests]
     if not runs:

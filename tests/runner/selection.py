@@ -21,7 +21,8 @@ class Test:
     name: str
     labels: set
     source: str  # the file of its GoogleTest cases; empty for a script
-    words: list  # its arguments, required files and environment values
+    command: list
+    needs: set  # the paths that it needs built
 
     def cases(self):
         return CASE.findall((ROOT / self.source).read_text(encoding="utf-8")) if self.source else []
@@ -29,6 +30,15 @@ class Test:
 
 def output(*command):
     return subprocess.run(command, check=True, stdout=subprocess.PIPE, text=True).stdout
+
+
+def paths(words):
+    return {os.path.realpath(word) for word in words if word.startswith("/")}
+
+
+def named_by(words):
+    """A test that names a module may also load the other modules of its folder."""
+    return paths(words) | {os.path.dirname(file) for file in paths(words) if file.endswith(".so")}
 
 
 def tests_of(tree):
@@ -40,9 +50,10 @@ def tests_of(tree):
     for entry in json.loads(listing)["tests"]:
         has = {one["name"]: one["value"] for one in entry["properties"]}
         environment = dict(one.split("=", 1) for one in has.get("ENVIRONMENT", ()))
-        words = [*entry.get("command", ()), *has.get("REQUIRED_FILES", ()), *environment.values()]
+        command = entry.get("command", [])
+        needs = paths(has.get("REQUIRED_FILES", ())) or named_by([*command, *environment.values()])
         source = environment.get("SHOAL_TEST_SOURCE", "")
-        found.append(Test(len(found) + 1, entry["name"], set(has.get("LABELS", ())), source, words))
+        found.append(Test(len(found) + 1, entry["name"], set(has.get("LABELS", ())), source, command, needs))
     return found
 
 
@@ -65,10 +76,8 @@ def matching(tests, pattern):
 
 
 def targets_of(tree, tests):
-    """A test needs the built files that it names, all modules of a folder if it names the folder or one of
-    them, and the whole product if it names the tree."""
-    named = {os.path.realpath(word) for test in tests for word in test.words if word.startswith("/")}
-    named |= {os.path.dirname(file) for file in named if file.endswith(".so")}
+    """A folder stands for all of its modules, and the tree for the whole product."""
+    named = {path for test in tests for path in test.needs}
     tree = tree.resolve()
     targets = list(PRODUCT) if str(tree) in named else []
     for line in output("ninja", "-C", tree, "-t", "targets", "all").splitlines():

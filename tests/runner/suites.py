@@ -3,6 +3,10 @@
 import dataclasses
 
 UNIT = frozenset({"unit", "kafka-mock"})
+# An excerpt is a single case of another test. Only the quick tier needs it.
+EXCERPT = frozenset({"excerpt"})
+# Tests try only a sample of their similar cases: see tests/sampling.hpp.
+SAMPLE = (("SHOAL_TEST_SAMPLE", "1"),)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -12,7 +16,7 @@ class Suite:
     name: str
     tree: str
     labels: frozenset = None
-    without: frozenset = frozenset()
+    without: frozenset = EXCERPT
     environment: tuple = ()
 
     def has(self, test):
@@ -22,11 +26,13 @@ class Suite:
 SUITES = {
     suite.name: suite
     for suite in (
+        Suite("quick", "dev", UNIT | {"quick"}, without=frozenset({"full"}), environment=SAMPLE),
+        Suite("dev", "dev", environment=SAMPLE),
         Suite("release", "release"),
-        Suite("asan", "asan"),
+        Suite("asan", "asan", environment=SAMPLE),
         Suite("kafka3", "release", frozenset({"kafka"}), environment=(("SHOAL_TEST_KAFKA", "3.9.1"),)),
         Suite("gcc", "gcc", UNIT),
-        Suite("tsan", "tsan"),
+        Suite("tsan", "tsan", environment=SAMPLE),
         Suite("fuzz", "fuzz"),
         Suite("debug", "debug"),
     )
@@ -34,12 +40,13 @@ SUITES = {
 
 
 def without(name, *labels):
-    return dataclasses.replace(SUITES[name], without=frozenset(labels))
+    return dataclasses.replace(SUITES[name], without=SUITES[name].without.union(labels))
 
 
+QUICK = [SUITES["quick"]]
 GATE = [without("release", *UNIT, "full"), without("asan", "sim", "full")]
 FULL = [without("release", *UNIT), SUITES["asan"], without("kafka3", "full")]
 FULL += [SUITES[name] for name in ("gcc", "tsan", "fuzz")]
 LONG = [SUITES["release"]]
-# A pattern finds the tests of the full tier too, each in the tree in which the gate would build it.
-BY_PATTERN = [without("asan", "sim"), without("release", *UNIT)]
+# A pattern finds the tests of all tiers.
+BY_PATTERN = [SUITES["dev"]]

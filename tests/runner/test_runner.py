@@ -9,7 +9,7 @@ import sys
 import tempfile
 import unittest
 
-import failed
+import last_run
 import selection
 import suites
 
@@ -20,7 +20,7 @@ SAMPLE_SOURCE = "tests/runner/sample_test.cpp"
 class Runner(unittest.TestCase):
     def setUp(self):
         self.root = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        for tree in ("release", "asan"):
+        for tree in ("dev", "release", "asan"):
             (self.root / "build" / tree).mkdir(parents=True)
             product = "".join(f"build {target}: phony\n" for target in selection.PRODUCT)
             self.append(tree, "build.ninja", "rule run\n command = $how $out\n" + product)
@@ -52,19 +52,35 @@ class Runner(unittest.TestCase):
             self.add("unit", "unit", tree=tree)
             self.add("sim", "sim", tree=tree)
         self.add("slow", "kafka;full", "false")
-        self.run_tests(0)
+        self.add("case", "quick;excerpt", "false")
+        self.run_tests(0, "--gate")
         self.assertEqual(["asan unit", "release sim"], self.built())
 
+    def test_the_quick_tier_has_the_unit_tests_and_the_marked_ones_with_sampled_counts(self):
+        for name, labels in (("unit", "unit"), ("sim", "sim;quick"), ("case", "quick;excerpt")):
+            self.add(name, labels, "printenv SHOAL_TEST_SAMPLE", "dev")
+        self.add("slow", "unit;full", "false", "dev")
+        self.add("other", "kafka", "false", "dev")
+        self.assertRegex("\n".join(self.run_tests(0)), r"the slowest tests: (\w+ \d+ s(, |\n)){3}")
+        self.assertEqual(["dev case", "dev sim", "dev unit"], self.built())
+
+    def test_a_download_runs_during_the_build(self):
+        fetched = self.root / "fetched"
+        self.add("jars", "quick;download", f"touch {fetched}", "dev")
+        wait = f"timeout 60 sh -c 'until test -e {fetched}; do sleep 0.1; done' && touch"
+        self.add("unit", "unit", tree="dev", how=wait)
+        self.run_tests(0)
+
     def test_a_pattern_builds_and_runs_only_its_tests(self):
-        self.add("other", "kafka", "false")
-        self.add("slow", "kafka;full")
+        self.add("other", "kafka", "false", "dev")
+        self.add("slow", "kafka;full", tree="dev")
         self.run_tests(0, "slo")
         self.run_tests(1, "nothing")
         self.run_tests(2, "(")
-        self.assertEqual(["release slow"], self.built())
+        self.assertEqual(["dev slow"], self.built())
 
     def test_a_pattern_selects_a_case(self):
-        self.add("unit", "unit", f"{SAMPLE} >{self.root}/said", "asan", source=SAMPLE_SOURCE)
+        self.add("unit", "unit", f"{SAMPLE} >{self.root}/said", "dev", source=SAMPLE_SOURCE)
         self.run_tests(0, "Sample.Passes")
         self.assertIn("Running 1 test ", (self.root / "said").read_text(encoding="utf-8"))
 
@@ -72,8 +88,8 @@ class Runner(unittest.TestCase):
         self.add("fine", "process")
         self.add("bad", "process", "seq 100; exit 1")
         self.add("broken", "unit", tree="asan", how="false")
-        *lines, _, bad, broken = self.run_tests(1)
-        last_lines = ["bad:", *(f"  {number}" for number in range(101 - failed.LINES, 101))]
+        *lines, _, bad, broken = self.run_tests(1, "--gate")
+        last_lines = ["bad:", *(f"  {number}" for number in range(101 - last_run.LINES, 101))]
         self.assertEqual(last_lines, lines[-len(last_lines) :])
         self.assertIn("the build of asan failed", broken)
         rerun = self.run_tests(1, *shlex.split(bad.partition("rerun: ./dev test")[2]))
@@ -86,6 +102,7 @@ class Runner(unittest.TestCase):
 
     def test_the_full_tier_has_every_test_of_this_tree_without_a_sanitizer(self):
         tests = selection.tests_of(pathlib.Path(SAMPLE).parent)
+        tests = [test for test in tests if not test.labels & suites.EXCERPT]
         plain = [suite for suite in suites.FULL if suite.name in ("release", "gcc")]
         self.assertEqual([], [test.name for test in tests if not any(suite.has(test) for suite in plain)])
         folders = (selection.ROOT / "tests" / name for name in ("unit", "sim", "kafka-mock"))

@@ -34,6 +34,7 @@ if(SHOAL_TESTS)
   add_subdirectory(sessions)
   shoal_test(sim_cluster LABEL sim TIMEOUT 300 COMPUTES
              SOURCES cluster_test.cpp ONCE planted_bugs_test.cpp replay_test.cpp LINKS shoal_sim)
+  shoal_quick_tier(sim_cluster.cluster)
   if(NOT SHOAL_SANITIZER)
     add_test(NAME sim.no_bugs_in_what_users_run
              COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/no_bugs_in.py

@@ -9,14 +9,14 @@
 #include <iostream>
 #include <numeric>
 
-#include "tests/sanitized.hpp"
+#include "tests/sampling.hpp"
 #include "tests/sim/scenarios.hpp"
 #include "tests/sim/seeds.hpp"
 
 namespace shoal::sim {
 namespace {
 
-std::uint64_t seeds() { return seed_count({.regular = 20, .sanitized = 2}); }
+std::uint64_t seeds() { return seed_count({.regular = 20, .sampled = 2}); }
 
 class ScenarioTest : public testing::TestWithParam<Scenario> {};
 
@@ -280,7 +280,7 @@ TEST(LeaveTest, NoTwoSidesGoOnWhileMembersLeave) {
 // A figure for people: nothing here depends on how fast it went.
 TEST(FiguresTest, ManyNodes) {
   WorldConfig config;
-  config.nodes = is_sanitized ? 50 : 100;
+  config.nodes = is_sampled() ? 50 : 100;
   World world(config);
   world.start_all();
   ASSERT_TRUE(world.run_until(120'000, [&] { return world.is_settled(); }));

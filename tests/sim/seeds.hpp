@@ -6,18 +6,18 @@
 #include <numeric>
 #include <vector>
 
-#include "tests/sanitized.hpp"
+#include "tests/sampling.hpp"
 
 namespace shoal::sim {
 
 struct SeedCounts {
   std::uint64_t regular = 0;
-  std::uint64_t sanitized = 0;
+  std::uint64_t sampled = 0;
 };
 
 // A long run takes ten times the seeds of a regular one, which keeps it within its time budget.
 inline std::uint64_t seed_count(SeedCounts counts) {
-  return (is_sanitized ? counts.sanitized : counts.regular) * (wants_full_counts() ? 10 : 1);
+  return (is_sampled() ? counts.sampled : counts.regular) * (wants_full_counts() ? 10 : 1);
 }
 
 // The seeds 1 to `count`. SHOAL_SIM_BATCH=N selects the Nth such range instead, so that a deeper search can

@@ -18,4 +18,4 @@ shoal_library(shoal_feed
     feed_topic.cpp
     mock_cluster.cpp
   LINKS shoal_csv shoal_kafka shoal_process)
-target_link_libraries(shoal_feed PRIVATE PkgConfig::RDKAFKA spdlog::spdlog)
+target_link_libraries(shoal_feed PRIVATE shoal_rdkafka spdlog::spdlog)

@@ -1,3 +1,3 @@
 shoal_test(mock_journal LABEL kafka-mock TIMEOUT 120
   THREADED kafka_client_test.cpp
-  LINKS kafka_test_cluster shoal_journal_kafka PkgConfig::RDKAFKA)
+  LINKS kafka_test_cluster shoal_journal_kafka shoal_rdkafka)

@@ -2,7 +2,8 @@
 
     made_up_cluster.py [--hosts N] [--shards N] [--port N]
 
-Use it to work on the page without building or running Shoal: edit a file, and reload.
+Use it to work on the page without running Shoal: edit a file, and reload. The page's libraries come from
+a build tree.
 """
 
 import argparse
@@ -15,7 +16,8 @@ import threading
 import time
 import urllib.parse
 
-PAGE = pathlib.Path(__file__).resolve().parents[3] / "host/dashboard"
+ROOT = pathlib.Path(__file__).resolve().parents[3]
+PAGE = ROOT / "host/dashboard"
 MARKUP = "<img src=x onerror=alert(1)>"
 LEVELS = {"lag": [2_000, 10_000, 60_000, 600_000], "work": [4_000, 8_000, 12_000, 16_000]}
 LEVELS["entities"] = [900, 1_800, 2_700, 3_600]
@@ -234,6 +236,12 @@ class Server(http.server.ThreadingHTTPServer):
         self.server_close()
 
 
+def newest_libraries():
+    folders = list(ROOT.glob("build/**/host/dashboard/vendor"))
+    assert folders, "no build tree has the page's libraries: run cmake --preset dev"
+    return max(folders, key=lambda folder: folder.stat().st_mtime)
+
+
 class Handler(http.server.SimpleHTTPRequestHandler):
     def __init__(self, *arguments):
         super().__init__(*arguments, directory=PAGE)
@@ -242,6 +250,7 @@ class Handler(http.server.SimpleHTTPRequestHandler):
         url = urllib.parse.urlsplit(self.path)
         if not url.path.startswith("/v1/"):
             self.path = self.path.removeprefix("/ui")
+            self.directory = newest_libraries().parent if self.path.startswith("/vendor/") else PAGE
             return super().do_GET()
         self.server.calls += 1
         document = self.server.cluster.document(url.path[4:], dict(urllib.parse.parse_qsl(url.query)))

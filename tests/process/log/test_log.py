@@ -4,12 +4,13 @@ whose stderr is a pipe that is full before it starts, or a disk without room."""
 import os
 import pathlib
 import signal
+import subprocess
 import sys
 import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "kafka"))
 
-from shoal_host import Host  # noqa: E402
+from shoal_host import SHOAL, Host  # noqa: E402
 
 
 class LogOfHost(unittest.TestCase):
@@ -37,6 +38,13 @@ class LogOfHost(unittest.TestCase):
             os.set_blocking(write_end, True)
         return read_end, write_end, size
 
+    def test_only_an_unoptimized_build_begins_with_the_notice_of_its_version(self):
+        _, *notice = subprocess.check_output([SHOAL, "--version"], text=True).splitlines()
+        host = self.start_prepared(None)
+        host.says("host test ")
+        first, *_ = host.log_path.read_text(encoding="utf-8").splitlines()
+        self.assertIn(notice[0] if notice else "host test ", first)
+
     def test_a_reader_that_stands_still_stops_nothing(self):
         _, write_end, _ = self.full_pipe()
         host = self.start_host(write_end)
@@ -50,7 +58,9 @@ class LogOfHost(unittest.TestCase):
         host = self.start_host(write_end)
         while size > 0:
             size -= len(os.read(read_end, min(size, 65536)))
-        self.assertIn(b"host test ", os.read(read_end, 65536))
+        written = b""
+        while b"host test " not in written:
+            written += os.read(read_end, 65536)
         self.assertEqual(0, host.stop())
         self.assertTrue(os.read(read_end, 65536).endswith(b"stopped\n"))
         self.assertTrue(os.get_blocking(write_end), "the descriptor is shared with others")

@@ -13,7 +13,7 @@ namespace shoal::sim::deployments {
 namespace {
 
 TEST(DeploymentWorld, KeepsItsPromises) {
-  const std::uint64_t seeds = seed_count({.regular = 30, .sanitized = 10});
+  const std::uint64_t seeds = seed_count({.regular = 30, .sampled = 10});
   Outcome total;
   for (const std::uint64_t seed : seed_batch(seeds)) {
     const Outcome outcome = run_world(seed);

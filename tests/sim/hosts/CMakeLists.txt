@@ -7,3 +7,4 @@ shoal_test(sim_hosts LABEL sim TIMEOUT 300 COMPUTES PRECOMPILED lane_tests
            ONCE hosts_planted_bugs_test.cpp
            LINKS shoal_host_sharding shoal_journal_sim shoal_lanes shoal_module_fixtures shoal_pipelines_sim
                  shoal_sim)
+shoal_quick_tier(sim_hosts.hosts)

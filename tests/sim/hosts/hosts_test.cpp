@@ -5,7 +5,7 @@
 #include <cstdlib>
 #include <iostream>
 
-#include "tests/sanitized.hpp"
+#include "tests/sampling.hpp"
 #include "tests/sim/hosts/scenarios.hpp"
 #include "tests/sim/seeds.hpp"
 
@@ -24,7 +24,7 @@ TEST_P(HostsTest, Holds) {
     ASSERT_TRUE(traced.breaches.empty()) << traced.breaches.front();
     return;
   }
-  const std::uint64_t seeds = seed_count({.regular = scenario.seeds, .sanitized = 2});
+  const std::uint64_t seeds = seed_count({.regular = scenario.seeds, .sampled = 2});
   Outcome all;
   for (const std::uint64_t seed : seed_batch(seeds)) {
     const Outcome one = run(scenario, seed, HostsBug::none);
@@ -40,7 +40,7 @@ TEST_P(HostsTest, Holds) {
             << " lost, " << all.lane_changes << " changes of lane\n";
   EXPECT_GT(all.answers, 0U);
   EXPECT_GE(all.replacements, scenario.replaces_module ? seeds : 0);
-  if (is_sanitized) return;
+  if (is_sampled()) return;
   if (scenario.workload == Workload::floods) {
     EXPECT_TRUE(all.was_blocked);
   } else if (scenario.nodes == 0) {
@@ -119,7 +119,7 @@ TEST(HostsWorld, TreatsAShardThatHasReturnedAsANewSender) {
 }
 
 TEST(HostsWorld, ReplaysToTheBit) {
-  for (std::uint64_t seed = 1; seed <= (is_sanitized ? 1 : 2); ++seed) {
+  for (std::uint64_t seed = 1; seed <= (is_sampled() ? 1 : 2); ++seed) {
     const std::uint64_t hash = run(random_runs().back(), seed, HostsBug::none).hash;
     EXPECT_EQ(hash, run(random_runs().back(), seed, HostsBug::none).hash) << "seed " << seed;
   }

@@ -21,3 +21,5 @@ shoal_test(sim_kafka_journal LABEL sim TIMEOUT 300 COMPUTES
 shoal_test(sim_backup LABEL sim TIMEOUT 300 COMPUTES
            SOURCES backup_world.cpp backup_test.cpp ../../unit/host/backup/export_format_test.cpp
            LINKS shoal_backup_core shoal_journal_sim)
+
+shoal_quick_tier(sim_journal.log_world sim_kafka_journal.kafka_world)

@@ -113,7 +113,7 @@ class Backup : public testing::TestWithParam<LogKind> {};
 TEST_P(Backup, AnExportOfARunningJournalIsOneCut) {
   std::size_t restarts = 0;
   std::size_t repeated_pauses = 0;
-  for (const std::uint64_t seed : seed_batch(seed_count({.regular = 60, .sanitized = 10}))) {
+  for (const std::uint64_t seed : seed_batch(seed_count({.regular = 60, .sampled = 10}))) {
     const Exported exported = export_running(GetParam(), seed, CutBug::none);
     ASSERT_EQ(exported.problem, "") << "seed " << seed;
     restarts += exported.copy.restarts;
@@ -135,7 +135,7 @@ TEST_P(Backup, PlantedBugsLoseOrRepeatTells) {
 TEST_P(Backup, AnInterruptedImportIsCompletedByTheNextOne) {
   std::string directory = testing::TempDir() + "shoal-export-XXXXXX";
   ASSERT_NE(::mkdtemp(directory.data()), nullptr);
-  for (const std::uint64_t seed : seed_batch(seed_count({.regular = 12, .sanitized = 2}))) {
+  for (const std::uint64_t seed : seed_batch(seed_count({.regular = 12, .sampled = 2}))) {
     const Exported exported =
         export_running(seed % 2 == 0 ? LogKind::file : LogKind::kafka, seed, CutBug::none);
     const backup::Manifest manifest = write_export(exported.copy, directory);

@@ -6,7 +6,7 @@
 
 #include <random>
 
-#include "tests/sanitized.hpp"
+#include "tests/sampling.hpp"
 #include "tests/sim/journal/memory_disk.hpp"
 #include "tests/sim/journal/owner.hpp"
 

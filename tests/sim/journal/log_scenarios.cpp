@@ -3,15 +3,15 @@
 #include <algorithm>
 #include <cstdlib>
 
-#include "tests/sanitized.hpp"
+#include "tests/sampling.hpp"
 #include "tests/sim/seeds.hpp"
 
 namespace shoal::sim {
 
-std::uint64_t seeds_of_a_run() { return seed_count({.regular = 2'000, .sanitized = 40}); }
+std::uint64_t seeds_of_a_run() { return seed_count({.regular = 2'000, .sampled = 40}); }
 
-std::uint64_t seeds_to_replay() { return is_sanitized ? 2 : 50; }
-std::uint64_t fewest_interleavings() { return is_sanitized ? 20 : 100; }
+std::uint64_t seeds_to_replay() { return is_sampled() ? 2 : 50; }
+std::uint64_t fewest_interleavings() { return is_sampled() ? 20 : 100; }
 
 std::optional<std::uint64_t> seed_to_trace() {
   const char* seed = std::getenv("SHOAL_SIM_SEED");
@@ -79,7 +79,7 @@ Explored explore(const ShortStory& story, LogBug bug) {
   plan.scripts = story.scripts;
   plan.switches_max = story.switches_max;
   // Until a bug is caught, but where none is planted to the end, which under a sanitizer takes minutes.
-  if (is_sanitized && bug == LogBug::none) plan.switches_max = std::min<std::uint64_t>(plan.switches_max, 1);
+  if (is_sampled() && bug == LogBug::none) plan.switches_max = std::min<std::uint64_t>(plan.switches_max, 1);
   plan.bug = bug;
   EveryChance chance;
   Explored explored;

@@ -8,7 +8,7 @@
 #include "host/modules/registry.hpp"
 #include "shoal/base/assert.hpp"
 #include "tests/modules/fixtures/test_modules.hpp"
-#include "tests/sanitized.hpp"
+#include "tests/sampling.hpp"
 #include "tests/sim/seeds.hpp"
 
 namespace shoal::sim {
@@ -55,9 +55,9 @@ struct DiaryModule {
 
 }  // namespace
 
-std::uint64_t lane_seeds_of_a_run() { return seed_count({.regular = 1'000, .sanitized = 20}); }
+std::uint64_t lane_seeds_of_a_run() { return seed_count({.regular = 1'000, .sampled = 20}); }
 
-std::uint64_t lane_seeds_to_replay() { return is_sanitized ? 3 : 30; }
+std::uint64_t lane_seeds_to_replay() { return is_sampled() ? 3 : 30; }
 
 const LaneTypes& diary_types() {
   static const DiaryModule module;

@@ -217,7 +217,7 @@ TEST(LaneWorld, HoldsWhenStandbysTakeOver) {
     return;
   }
   // Five consecutive seeds share a plan, and plans differ widely in their number of takeovers.
-  const std::uint64_t seeds = seed_count({.regular = 200, .sanitized = 20});
+  const std::uint64_t seeds = seed_count({.regular = 200, .sampled = 20});
   std::uint64_t continued = 0;
   for (const std::uint64_t seed : seed_batch(seeds)) {
     const LaneRun run = run_lane_standbys(seed, LaneBug::none);

@@ -12,7 +12,7 @@ namespace shoal::sim {
 namespace {
 
 TEST(SessionWorldTest, HoldsForEverySeed) {
-  const std::uint64_t seeds = seed_count({.regular = 200, .sanitized = 10});
+  const std::uint64_t seeds = seed_count({.regular = 200, .sampled = 10});
   for (const std::uint64_t seed : seed_batch(seeds)) {
     ASSERT_EQ(run_session_world(seed, SessionBug::none), "") << "seed " << seed;
   }

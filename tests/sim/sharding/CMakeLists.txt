@@ -10,4 +10,5 @@ if(SHOAL_TESTS)
                      strategy_world.cpp stall_stories.cpp split_stories.cpp reader_stories.cpp
                      reopen_runs.cpp reopen_world.cpp
              ONCE large_cluster_test.cpp sharding_planted_bugs_test.cpp LINKS shoal_sharding_sim)
+  shoal_quick_tier(sim_sharding.sharding)
 endif()

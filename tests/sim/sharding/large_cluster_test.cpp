@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "tests/sanitized.hpp"
+#include "tests/sampling.hpp"
 #include "tests/sim/sharding/sharding_scenarios.hpp"
 
 namespace shoal::sim::shards {

@@ -28,7 +28,7 @@ const auto name_of_scenario = [](const auto& each) { return std::string(each.par
 
 class RandomRunTest : public testing::TestWithParam<ShardingScenario> {};
 
-TEST_P(RandomRunTest, HoldsForEverySeed) { expect_to_hold(GetParam(), {.regular = 100, .sanitized = 2}); }
+TEST_P(RandomRunTest, HoldsForEverySeed) { expect_to_hold(GetParam(), {.regular = 100, .sampled = 2}); }
 
 // One type's moves let least-shards move shards of another, but only a minute later.
 // 2722, 3364, 8315: a new coordinator took an old handover from a member that left.
@@ -44,7 +44,7 @@ INSTANTIATE_TEST_SUITE_P(Splits, RandomRunTest, testing::ValuesIn(split_runs()),
 class StrategyRunTest : public RandomRunTest {};
 
 TEST_P(StrategyRunTest, HoldsForEverySeed) {
-  expect_to_hold(GetParam(), {.regular = strategy_run_seeds, .sanitized = 2});
+  expect_to_hold(GetParam(), {.regular = strategy_run_seeds, .sampled = 2});
 }
 
 // 488: a plan was applied that lacked a member whose report the new coordinator did not have yet.
@@ -60,7 +60,7 @@ INSTANTIATE_TEST_SUITE_P(All, StrategyRunTest, testing::ValuesIn(strategy_runs()
 class DeploymentRunTest : public RandomRunTest {};
 
 TEST_P(DeploymentRunTest, HoldsForEverySeed) {
-  expect_to_hold(GetParam(), {.regular = deployment_run_seeds, .sanitized = 2});
+  expect_to_hold(GetParam(), {.regular = deployment_run_seeds, .sampled = 2});
 }
 
 INSTANTIATE_TEST_SUITE_P(All, DeploymentRunTest, testing::ValuesIn(deployment_runs()), name_of_scenario);
@@ -68,14 +68,14 @@ INSTANTIATE_TEST_SUITE_P(All, DeploymentRunTest, testing::ValuesIn(deployment_ru
 class ReopenRunTest : public RandomRunTest {};
 
 TEST_P(ReopenRunTest, HoldsForEverySeed) {
-  expect_to_hold(GetParam(), {.regular = reopen_run_seeds, .sanitized = 2});
+  expect_to_hold(GetParam(), {.regular = reopen_run_seeds, .sampled = 2});
 }
 
 INSTANTIATE_TEST_SUITE_P(All, ReopenRunTest, testing::ValuesIn(reopen_runs()), name_of_scenario);
 
 class StoryTest : public testing::TestWithParam<ShardingScenario> {};
 
-TEST_P(StoryTest, EndsWell) { expect_to_hold(GetParam(), {.regular = 6, .sanitized = 1}); }
+TEST_P(StoryTest, EndsWell) { expect_to_hold(GetParam(), {.regular = 6, .sampled = 1}); }
 
 INSTANTIATE_TEST_SUITE_P(All, StoryTest, testing::ValuesIn(stories()), name_of_scenario);
 INSTANTIATE_TEST_SUITE_P(Splits, StoryTest, testing::ValuesIn(split_stories()), name_of_scenario);

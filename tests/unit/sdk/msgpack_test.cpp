@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "allocations.hpp"
-#include "tests/sanitized.hpp"
+#include "tests/sampling.hpp"
 
 namespace msgpack_test {
 

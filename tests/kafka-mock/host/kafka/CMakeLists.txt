@@ -1,7 +1,7 @@
 add_library(kafka_test_cluster STATIC test_cluster.cpp lane_fixture.cpp)
 target_include_directories(kafka_test_cluster PUBLIC ${PROJECT_SOURCE_DIR})
 target_link_libraries(kafka_test_cluster
-                      PUBLIC shoal_kafka GTest::gmock PRIVATE PkgConfig::RDKAFKA shoal_options)
+                      PUBLIC shoal_kafka GTest::gmock PRIVATE shoal_rdkafka shoal_options)
 shoal_precompiled(kafka_test_cluster tests)
 
 shoal_test(mock_host_kafka LABEL kafka-mock TIMEOUT 120

@@ -14,7 +14,7 @@ namespace {
 
 using testing::HasSubstr;
 
-auto some_seeds() { return seed_batch(seed_count({.regular = 10, .sanitized = 2})); }
+auto some_seeds() { return seed_batch(seed_count({.regular = 10, .sampled = 2})); }
 
 // Returns how many records each of the two bystanders gets.
 std::uint64_t add_traffic(CrashWorld& world) {

@@ -24,7 +24,7 @@ TEST(TimeWorld, EqualsABatchCalculation) {
   std::set<std::string> situations;
   for (const std::uint64_t seed : seed_batch(seed_count({50, 5})))
     situations.merge(expect_no_violation({seed}));
-  if (is_sanitized) return;
+  if (is_sampled()) return;
   EXPECT_THAT(situations, testing::ElementsAre("alignment", "full memory", "gate", "idleness",
                                                "replaced owner", "standby", "stash"));
 }

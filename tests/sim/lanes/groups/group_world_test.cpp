@@ -16,7 +16,7 @@ namespace {
 TEST(GroupWorld, HoldsItsInvariants) {
   std::uint64_t revoked = 0;
   std::uint64_t lost = 0;
-  for (const std::uint64_t seed : seed_batch(seed_count({.regular = 120, .sanitized = 8}))) {
+  for (const std::uint64_t seed : seed_batch(seed_count({.regular = 120, .sampled = 8}))) {
     const GroupWorld::Options options{
         .seed = seed, .is_durable = seed % 2 == 0, .loses_partitions = seed % 4 > 1};
     GroupWorld world(options);

@@ -11,7 +11,7 @@ namespace shoal::sim::moves {
 namespace {
 
 TEST(MovesWorld, HoldsOverManySeeds) {
-  const std::uint64_t seeds = seed_count({.regular = 300, .sanitized = 10});
+  const std::uint64_t seeds = seed_count({.regular = 300, .sampled = 10});
   MovesRun all;
   for (const std::uint64_t seed : seed_batch(seeds)) {
     const MovesRun run = run_moves(seed, MoveBug::none);

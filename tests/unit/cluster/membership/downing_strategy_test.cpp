@@ -10,7 +10,7 @@
 #include <array>
 
 #include "cluster/membership/downing.hpp"
-#include "tests/sanitized.hpp"
+#include "tests/sampling.hpp"
 
 namespace shoal::cluster {
 namespace {

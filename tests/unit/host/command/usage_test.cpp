@@ -81,9 +81,15 @@ TEST(Usage, EveryCommandHasHelp) {
 TEST(Usage, VersionNamesTheModuleAbiAndTheKafkaClient) {
   const Outcome outcome = run_shoal({"--version"});
   EXPECT_EQ(outcome.exit_code, 0);
+#ifdef __OPTIMIZE__
+  const std::string notice;
+#else
+  const std::string notice = "this build is unoptimized.*\\./dev build.*\n";
+#endif
   EXPECT_THAT(outcome.out,
               testing::MatchesRegex("shoal [0-9]+\\.[0-9]+\\.[0-9]+ \\(module ABI [0-9]+, cluster versions "
-                                    "[0-9]+ to [0-9]+, librdkafka 2\\.[0-9]+\\..*\\)\n"));
+                                    "[0-9]+ to [0-9]+, librdkafka 2\\.[0-9]+\\..*\\)\n" +
+                                    notice));
 }
 
 TEST(Usage, MistakesEndWithTwo) {

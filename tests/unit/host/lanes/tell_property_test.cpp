@@ -13,7 +13,7 @@
 
 #include "host/lanes/ledgers/tell_arrivals.hpp"
 #include "host/lanes/ledgers/tell_windows.hpp"
-#include "tests/sanitized.hpp"
+#include "tests/sampling.hpp"
 
 namespace shoal::lanes {
 namespace {

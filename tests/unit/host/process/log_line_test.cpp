@@ -7,7 +7,7 @@
 #include <nlohmann/json.hpp>
 #include <vector>
 
-#include "tests/sanitized.hpp"
+#include "tests/sampling.hpp"
 
 namespace shoal::process {
 namespace {

@@ -8,7 +8,7 @@
 #include <optional>
 #include <random>
 
-#include "tests/sanitized.hpp"
+#include "tests/sampling.hpp"
 #include "tests/sim/journal/memory_disk.hpp"
 #include "tests/sim/journal/owner.hpp"
 
@@ -20,7 +20,7 @@ using sim::Owner;
 using sim::Texts;
 
 constexpr std::uint64_t flip_segment_bytes = 2 * 1024;
-constexpr std::size_t byte_step = is_sanitized ? 29 : 1;
+const std::size_t byte_step = is_sampled() ? 29 : 1;
 
 std::vector<unsigned> masks_for(std::size_t at, char byte) {
   if (!wants_full_counts()) {

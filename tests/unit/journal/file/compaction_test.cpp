@@ -11,7 +11,7 @@
 
 #include "journal/file/data_file.hpp"
 #include "journal/record_codec.hpp"
-#include "tests/sanitized.hpp"
+#include "tests/sampling.hpp"
 #include "tests/sim/journal/memory_disk.hpp"
 #include "tests/sim/journal/owner.hpp"
 
@@ -312,7 +312,7 @@ TEST_F(CompactionTest, AnErrorOfTheDiskEndsIt) {
 
 // Journals of several owners with checkpoints here and there, cut as often as one likes.
 TEST_F(CompactionTest, WhereverItIsStoppedAllIsThere) {
-  const int rounds = wants_full_counts() ? 120 : is_sanitized ? 6 : 12;
+  const int rounds = wants_full_counts() ? 120 : is_sampled() ? 6 : 12;
   std::uint64_t freed = 0;
   for (int round = 0; round < rounds; ++round) {
     owners_.clear();

@@ -4,7 +4,7 @@ target_link_libraries(kafka_mock_cluster_process PRIVATE shoal_feed shoal_option
 
 shoal_test(mock_host_kafka_feed LABEL kafka-mock TIMEOUT 120
            THREADED feed_csv_test.cpp mock_cluster_test.cpp mock_process.cpp topic_reader.cpp
-           LINKS shoal_feed PkgConfig::RDKAFKA)
+           LINKS shoal_feed shoal_rdkafka)
 add_dependencies(mock_host_kafka_feed kafka_mock_cluster_process)
 target_compile_definitions(mock_host_kafka_feed PRIVATE
   SHOAL_MOCK_CLUSTER_PROCESS="$<TARGET_FILE:kafka_mock_cluster_process>"

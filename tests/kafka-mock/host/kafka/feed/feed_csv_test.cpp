@@ -21,7 +21,7 @@
 
 #include "tests/kafka-mock/host/kafka/feed/mock_process.hpp"
 #include "tests/kafka-mock/host/kafka/feed/topic_reader.hpp"
-#include "tests/sanitized.hpp"
+#include "tests/sampling.hpp"
 
 namespace shoal::kafka {
 namespace {

@@ -12,7 +12,7 @@
 #include <fstream>
 #include <limits>
 
-#include "tests/sanitized.hpp"
+#include "tests/sampling.hpp"
 
 namespace shoal::kafka {
 namespace {

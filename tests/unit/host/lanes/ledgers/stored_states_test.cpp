@@ -10,7 +10,7 @@
 #include <set>
 
 #include "host/lanes/messages/entity_ref.hpp"
-#include "tests/sanitized.hpp"
+#include "tests/sampling.hpp"
 
 namespace shoal::lanes {
 namespace {

@@ -1,4 +1,4 @@
-"""Summarizes the failed tests of a suite from the log of ctest's last run."""
+"""Finds the failed and the slowest tests of a suite in the log of ctest's last run."""
 
 import pathlib
 import re
@@ -14,30 +14,38 @@ def failed_names(text):
     return [line.partition(":")[2] for line in text.splitlines() if ":" in line]
 
 
-def outputs(text):
-    """What each test printed, by its name, out of ctest's log of a run."""
+def results(tree):
+    """(output, seconds) of each test, by its name."""
     found = {}
+    text = (tree / FOLDER / "LastTest.log").read_text(encoding="utf-8", errors="replace")
     for block in re.split(r"^ *\d+/\d+ Testing: ", text, flags=re.MULTILINE)[1:]:
         name, _, rest = block.partition("\n")
         rest = rest.partition("\nOutput:\n")[2].partition("\n")[2]  # below a line of dashes
-        found[name] = rest.partition("<end of output>")[0].rstrip()
+        output, _, rest = rest.partition("<end of output>")
+        seconds = re.search(r"Test time = +([\d.]+) sec", rest)
+        found[name] = (output.rstrip(), float(seconds[1]) if seconds else 0.0)
     return found
+
+
+def slowest(tree, count):
+    times = sorted(((seconds, name) for name, (_, seconds) in results(tree).items()), reverse=True)
+    return ", ".join(f"{name} {seconds:.0f} s" for seconds, name in times[:count])
 
 
 def forget(tree):
     (tree / FOLDER / "LastTestsFailed.log").unlink(missing_ok=True)
 
 
-def summary(tree, command):
+def failures(tree, command):
     """(last lines, verdict) for each failed test. `command` runs the suite."""
     try:
         names = failed_names((tree / FOLDER / "LastTestsFailed.log").read_text(encoding="utf-8"))
-        printed = outputs((tree / FOLDER / "LastTest.log").read_text(encoding="utf-8", errors="replace"))
+        printed = {name: output for name, (output, _) in results(tree).items()}
     except FileNotFoundError:
         return [("", f"dev: ctest failed; rerun: {command}")]
-    failures = []
+    found = []
     for name in names:
         lines = PASSED_CASE.sub("", printed.get(name, "")).splitlines()[-LINES:]
         verdict = f"dev: {name} failed; rerun: {command} {shlex.quote(f'^{name}$')}"
-        failures.append(("\n  ".join([f"{name}:", *lines]), verdict))
-    return failures
+        found.append(("\n  ".join([f"{name}:", *lines]), verdict))
+    return found
