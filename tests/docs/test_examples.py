@@ -17,6 +17,18 @@ RECIPES = ROOT / "docs/recipes"
 # These pages continue in the README's project. All other recipes use the project of the recipes' index.
 STRATEGY = RECIPES / "strategy.md"
 APPLICATIONS = ROOT / "docs/guide/applications.md"
+# Runs the application that the README begins with.
+FEEDING = """
+```sh
+shoal dev kafka --topic clicks:4 --bootstrap-file kafka.address >kafka.log 2>&1 &
+until [ -s kafka.address ]; do sleep 0.2; done
+export SHOAL_KAFKA__BOOTSTRAP_SERVERS=$(cat kafka.address)
+printf 'door|{"amount": %d}\\n' 3 4 | kcat -b "$SHOAL_KAFKA__BOOTSTRAP_SERVERS" -P -t clicks -K '|'
+shoal run --config app.toml --set node.data_dir=fed-data 2>fed.log &
+until shoal ask counter door get 2>/dev/null | grep '{"count":7}'; do sleep 0.2; done
+kill $(jobs -p) && wait
+```
+"""
 
 
 def read(page):
@@ -39,8 +51,9 @@ class Examples(unittest.TestCase):
         session.check(all_steps, ROOT, home)
 
     def test_first_module(self):
-        first_module = section(read(ROOT / "README.md"), "Your first module")
-        self.follow(first_module, read(STRATEGY), read(APPLICATIONS))
+        readme = read(ROOT / "README.md")
+        introduction, first_module = readme.partition("\n## ")[0], section(readme, "Your first module")
+        self.follow(first_module, read(STRATEGY), read(APPLICATIONS), introduction + FEEDING)
 
     def test_tutorial(self):
         self.follow(read(ROOT / "docs/tutorial.md"))

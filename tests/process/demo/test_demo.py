@@ -43,6 +43,10 @@ def whole(text):
     return None if text in ("NA", "") else int(text)
 
 
+def without_numbers(text):
+    return re.sub(r"\d([\d.,]*\d)?", "N", text)
+
+
 @functools.cache
 def calculate(records):
     """The module's rules, written again: the summaries by tailnum."""
@@ -158,6 +162,9 @@ class DemoTest(unittest.TestCase):
         self.assertGreaterEqual(len(re.findall(line, output, re.MULTILINE)), 3, output)
         self.assertNotIn("\r", output)
         self.assertEqual(errors, "")
+        transcript = re.search(r"(?s)```text\n(.*?)\n```", (ROOT / "README.md").read_text(encoding="utf-8"))[1]
+        for line in transcript.splitlines():
+            self.assertIn(without_numbers(line), without_numbers(output).splitlines())
 
     def test_another_kafka_twice(self):
         kafka = self.start_kafka(TOPICS)
