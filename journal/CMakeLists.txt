@@ -1,3 +1,4 @@
+pkg_check_modules(ISAL REQUIRED IMPORTED_TARGET GLOBAL libisal)
 shoal_library(shoal_journal
   SOURCES chain.cpp file/chunk_filler.cpp file/claim_files.cpp file/commit_buffer.cpp file/compaction.cpp
           crc32c.cpp file/data_file.cpp entity_records.cpp file/file_log.cpp file/file_lane_log.cpp
@@ -11,6 +12,7 @@ shoal_library(shoal_journal
           kafka/kafka_observer.cpp file/file_tail.cpp kafka/kafka_tail.cpp
           file/file_follower.cpp file/followed_logs.cpp kafka/kafka_follower.cpp state_store.cpp
   LINKS Threads::Threads)
+target_link_libraries(shoal_journal PRIVATE PkgConfig::ISAL)
 # An object of its own, which tests/compat replaces.
 set_source_files_properties(record_codec.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 

@@ -1,6 +1,5 @@
 #pragma once
-// These functions compute and verify the checksums of consecutive log records (see FORMAT.md), several
-// records at a time.
+// These functions compute and verify the checksums of consecutive log records (see FORMAT.md).
 
 #include <cstddef>
 #include <cstdint>

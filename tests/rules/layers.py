@@ -120,6 +120,7 @@ SIBLING_LAYERS = {
 LIBRARIES = (
     ("zmq", ("cluster/transport/*",), 1),
     ("rocksdb/", ("journal/store/rocks_*",), 4),
+    ("isa-l/", ("journal/crc32c.cpp",), 1),
     ("librdkafka/", ("host/kafka/*", "journal/kafka/*"), None),
     ("boost/dll", ("host/modules/*",), 1),
     ("archive", ("host/modules/*",), 1),
