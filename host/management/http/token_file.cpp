@@ -8,7 +8,6 @@
 #include <algorithm>
 #include <array>
 #include <cstring>
-#include <ctime>
 #include <set>
 #include <span>
 #include <utility>
@@ -16,6 +15,7 @@
 #include "cluster/transport/key_file.hpp"
 #include "shoal/base/descriptor.hpp"
 #include "shoal/base/trusted_path.hpp"
+#include "shoal/detail/iso_time.hpp"
 #include "shoal/detail/names.hpp"
 
 namespace shoal::management {
@@ -46,11 +46,10 @@ std::string token_hash(std::string_view token) {
   return token_hex(hash);
 }
 
-// Comparing with the canonical text rejects what strptime tolerates, such as February 30.
-Result<void> parse_token_expiry(const std::string& text, Caller& caller) {
-  std::tm time{};
-  if (!caller.expiry && ::strptime(text.c_str(), "%Y-%m-%dT%H:%M:%SZ", &time) != nullptr) {
-    caller.expiry = std::chrono::sys_seconds(std::chrono::seconds(::timegm(&time)));
+// Comparing with the canonical text rejects the other forms that IsoTimeParser accepts.
+Result<void> parse_token_expiry(std::string_view text, Caller& caller) {
+  if (const auto time = shoal::detail::IsoTimeParser::parse(text); time && !caller.expiry) {
+    caller.expiry = std::chrono::sys_seconds(std::chrono::seconds(time->seconds));
     if (caller.expiry_text() == text) return success();
   }
   return error(ErrorCode::bad_config,
@@ -69,7 +68,7 @@ Result<TokenEntry> parse_token_line(const transport::FileLine& line) {
   TokenEntry entry{line.number, std::string(hash), {std::string(line.words[0]), {}}};
   for (const std::string_view word : std::span(line.words).subspan(2)) {
     if (word.starts_with(expiry_prefix) && !entry.caller.grants.empty()) {
-      SHOAL_TRYV(parse_token_expiry(std::string(word.substr(expiry_prefix.size())), entry.caller));
+      SHOAL_TRYV(parse_token_expiry(word.substr(expiry_prefix.size()), entry.caller));
       continue;
     }
     SHOAL_TRY(grant, Grant::parse(word));

@@ -24,6 +24,8 @@ TEST(Timestamp, RoundsUpWhatIsFinerThanRecordsAre) {
   EXPECT_EQ(read_timestamp("1970-01-01T00:00:00.123000Z"), 123);
   EXPECT_EQ(read_timestamp("1970-01-01T00:00:00.1230001Z"), 124);
   EXPECT_EQ(read_timestamp("1970-01-01T00:00:00.9999Z"), 1'000);
+  EXPECT_EQ(read_timestamp("1970-01-01T01:00:00.0000000001+01:00"), 1);
+  EXPECT_EQ(read_timestamp("1970-01-01T01:00:00.1+01:00"), 100);
 }
 
 TEST(Timestamp, IsAWholeTimeFrom1970On) {
@@ -33,6 +35,13 @@ TEST(Timestamp, IsAWholeTimeFrom1970On) {
         "2026-03-01T00:00:60Z", "2026-03-01T00:00:00.Z", "2026-03-01T00:00:00+1:00",
         "2026-03-01T00:00:00+24:00", "2026-03-01T00:00:00+00:60", "2026-03-01T00:00:00Z ",
         "1969-12-31T23:59:59Z", "1970-01-01T00:00:00+01:00"}) {
+    EXPECT_FALSE(read_timestamp(text)) << text;
+  }
+}
+
+TEST(Timestamp, HasNoneOfTheOtherFormsOfIso8601) {
+  for (const char* text : {"2026-03-01T00:00+01:00", "2026-03-01T00:00:00+01", "2026-03-01T00:00:00+0100",
+                           "2026-03-01T00:00:00,5Z", "2026-03-01T00:00:00.123456"}) {
     EXPECT_FALSE(read_timestamp(text)) << text;
   }
 }

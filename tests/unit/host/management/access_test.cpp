@@ -225,6 +225,8 @@ TEST_F(AccessTest, AnExpiredTokenIsRefusedWithItsExpiry) {
 TEST(TokenExpiry, AMistypedTimeInvalidatesTheFile) {
   for (const char* rest :
        {"admin expires=", "admin expires=2027-03-01", "admin expires=2027-02-30T00:00:00Z",
+        "admin expires=2027-03-01T00:00:00", "admin expires=2027-03-01T00:00:00+01:00",
+        "admin expires=2027-03-01T00:00:00.5Z", "admin expires=2027-03-01T00:00:60Z",
         "expires=2027-03-01T00:00:00Z", "admin expires=2027-03-01T00:00:00Z expires=2028-03-01T00:00:00Z"})
     EXPECT_FALSE(parse_tokens("ana " + std::string(64, '0') + " " + rest, "tokens")) << rest;
 }
