@@ -3,92 +3,59 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
+#include "shoal/detail/json_decoder.hpp"
+
 namespace shoal::management {
 namespace {
 
 constexpr std::string_view space = " \t\r\n";
 
-// Counts brackets outside strings. Exact for valid JSON; invalid text is refused by the parser anyway.
-bool is_too_deep(std::string_view text, std::size_t depth_max) {
-  std::size_t depth = 0;
-  bool in_string = false;
-  for (std::size_t index = 0; index < text.size(); ++index) {
-    const char symbol = text[index];
-    if (in_string) {
-      if (symbol == '\\') ++index;
-      if (symbol == '"') in_string = false;
-    } else if (symbol == '"') {
-      in_string = true;
-    } else if (symbol == '{' || symbol == '[') {
-      if (++depth > depth_max) return true;
-    } else if ((symbol == '}' || symbol == ']') && depth > 0) {
-      --depth;
-    }
-  }
-  return false;
-}
-
-// Iterates over text that is known to be valid JSON, and therefore performs no checks.
-class ValidText {
+// Extends the SDK's parser, whose own `skip` stops at 32 levels, and tolerates the unpaired surrogates and
+// huge numbers that nlohmann-json rejects. Malformed text causes a DecodeError.
+class TextParser : public shoal::detail::JsonParser {
  public:
-  explicit ValidText(std::string_view text) : text_(text) { skip_space(); }
+  using JsonParser::JsonParser;
 
-  char symbol() const { return text_[position_]; }
-
-  void skip_symbol() {
-    ++position_;
-    skip_space();
-  }
-
-  std::string_view take_value() {
-    const std::size_t begin = position_;
-    std::size_t depth = 0;
+  // Consumes a value and returns its text, or an empty view if it is nested deeper than `depth_max`.
+  std::string_view take_value(std::size_t depth_max = SIZE_MAX) {
+    const char* const begin = at_;
     do {
-      const char first = text_[position_];
-      if (first == '"') {
-        skip_string();
-      } else {
-        if (first == '{' || first == '[') ++depth;
-        if (first == '}' || first == ']') --depth;
-        ++position_;
-      }
-    } while (position_ < text_.size() && (depth > 0 || !ends_value(begin)));
-    const std::string_view value = text_.substr(begin, position_ - begin);
-    skip_space();
-    return value;
+      const Kind kind = next().kind;
+      if (kind == Kind::array || kind == Kind::object) open_.push_back({kind});
+      if (open_.size() > depth_max) return {};
+      while (!open_.empty() && !enter_child(open_.back())) open_.pop_back();
+    } while (!open_.empty());
+    return trim_json({begin, at_});
   }
 
  private:
-  // A string, an array or an object ends with its closing character. A number or a literal ends at the
-  // following delimiter.
-  bool ends_value(std::size_t begin) const {
-    const char first = text_[begin];
-    if (first == '"' || first == '{' || first == '[') return true;
-    return std::string_view(",}] \t\r\n").find(text_[position_]) != std::string_view::npos;
+  using Kind = shoal::detail::Token::Kind;
+
+  struct Container {
+    Kind kind;
+    std::uint64_t child_count = 0;
+  };
+
+  // Advances to the container's next value. Returns false at its end.
+  bool enter_child(Container& container) {
+    if (container.kind == Kind::array) return has_element(0, container.child_count++);
+    if (!has_member(0, container.child_count++)) return false;
+    key();
+    return true;
   }
 
-  void skip_string() {
-    for (++position_; text_[position_] != '"'; ++position_) {
-      if (text_[position_] == '\\') ++position_;
-    }
-    ++position_;
-  }
-
-  void skip_space() {
-    while (position_ < text_.size() && space.find(text_[position_]) != std::string_view::npos) ++position_;
-  }
-
-  std::string_view text_;
-  std::size_t position_ = 0;
+  std::vector<Container> open_;
 };
 
 }  // namespace
 
 Result<void> check_json(std::string_view text, std::size_t depth_max) {
-  if (is_too_deep(text, depth_max))
-    return error(ErrorCode::invalid_argument, "the JSON is nested deeper than {} levels", depth_max);
-  // The parser treats a NUL as the end of the input, whatever follows.
-  if (text.find('\0') != std::string_view::npos || !nlohmann::json::accept(text)) {
+  try {
+    TextParser parser(text);
+    if (parser.take_value(depth_max).empty())
+      return error(ErrorCode::invalid_argument, "the JSON is nested deeper than {} levels", depth_max);
+    parser.finish();
+  } catch (const DecodeError&) {
     return error(ErrorCode::invalid_argument, "the text is not one JSON value in UTF-8");
   }
   return success();
@@ -107,38 +74,28 @@ std::string_view trim_json(std::string_view json) {
 }
 
 Result<std::vector<JsonMember>> split_object(std::string_view json) {
-  ValidText cursor(json);
-  cursor.skip_symbol();
+  TextParser parser(json);
+  parser.next();
   std::vector<JsonMember> members;
   std::set<std::string> names;
-  while (cursor.symbol() != '}') {
-    if (cursor.symbol() == ',') cursor.skip_symbol();
-    JsonMember member;
-    member.name = json_string(cursor.take_value());
-    cursor.skip_symbol();
-    member.value = cursor.take_value();
-    if (!names.insert(member.name).second)
-      return error(ErrorCode::invalid_argument, "the field \"{}\" appears twice", member.name);
-    members.push_back(std::move(member));
+  while (parser.has_member(0, members.size())) {
+    std::string name(parser.key());
+    if (!names.insert(name).second)
+      return error(ErrorCode::invalid_argument, "the field \"{}\" appears twice", name);
+    members.push_back({std::move(name), parser.take_value()});
   }
   return members;
 }
 
 std::vector<std::string_view> split_array(std::string_view json) {
-  ValidText cursor(json);
-  cursor.skip_symbol();
+  TextParser parser(json);
+  parser.next();
   std::vector<std::string_view> elements;
-  while (cursor.symbol() != ']') {
-    if (cursor.symbol() == ',') cursor.skip_symbol();
-    elements.push_back(cursor.take_value());
-  }
+  while (parser.has_element(0, elements.size())) elements.push_back(parser.take_value());
   return elements;
 }
 
-std::string json_string(std::string_view json) {
-  if (json.find('\\') == std::string_view::npos) return std::string(json.substr(1, json.size() - 2));
-  return nlohmann::json::parse(json).get<std::string>();
-}
+std::string json_string(std::string_view json) { return std::string(TextParser(json).next().text); }
 
 std::string canonical_json(std::string_view json) { return nlohmann::json::parse(json).dump(); }
 

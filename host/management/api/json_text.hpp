@@ -14,6 +14,7 @@ namespace shoal::management {
 inline constexpr std::size_t json_depth_max = 32;  // the deepest nesting of arrays and objects
 
 // Returns invalid_argument unless `text` is exactly one JSON value in UTF-8, nested at most `depth_max` deep.
+// It also rejects unpaired surrogates and numbers that overflow a double, as nlohmann-json does.
 Result<void> check_json(std::string_view text, std::size_t depth_max = json_depth_max);
 
 // A member of a JSON object. `value` points into the object's text.

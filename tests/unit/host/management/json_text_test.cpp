@@ -24,6 +24,11 @@ TEST(JsonText, RefusesWhatIsNoJson) {
   }
 }
 
+TEST(JsonText, RefusesWhatNlohmannWouldThrowOn) {
+  for (const char* text : {"[1e999]", R"({"a":["\ud800"]})", R"([{"\udc00":1}])"})
+    EXPECT_FALSE(check_json(text).has_value()) << text;
+}
+
 TEST(JsonText, RefusesANulAndWhatFollowsIt) {
   EXPECT_FALSE(check_json(std::string("{}\0", 3)).has_value());
   EXPECT_FALSE(check_json(std::string("{}\0x", 4)).has_value());
@@ -35,6 +40,13 @@ TEST(JsonText, BoundsTheDepth) {
   EXPECT_FALSE(check_json(std::string(1'000'000, '[')).has_value());
   EXPECT_TRUE(check_json("\"" + std::string(1'000, '[') + "\"").has_value())
       << "brackets in a string are text";
+}
+
+TEST(JsonText, SplitsValuesOfAnyDepth) {
+  const std::string deep = nested(100'000);
+  const std::string text = "[ " + deep + " , 1]";
+  ASSERT_TRUE(check_json(text, SIZE_MAX).has_value());
+  EXPECT_TRUE(split_array(text) == (std::vector<std::string_view>{deep, "1"}));
 }
 
 TEST(JsonText, MembersKeepTheirText) {
