@@ -8,6 +8,7 @@
 
 #include "cluster/sharding/protocol/policy.hpp"
 #include "host/config/duration.hpp"
+#include "host/management/api/json_text.hpp"
 #include "host/management/api/percent.hpp"
 
 namespace shoal::command {
@@ -148,13 +149,14 @@ Result<std::pair<std::string, std::string>> read_assignment(std::string_view tex
 
 std::string setting_json(std::string_view text) {
   // Longer text is not parsed: it is rejected later anyway, and may be nested too deeply to serialize.
-  const bool is_json = text.size() <= sharding::choice_bytes_max && check_json(text);
+  const bool is_json =
+      text.size() <= sharding::choice_bytes_max && check_json(management::without_byte_order_mark(text));
   const nlohmann::json value = is_json ? nlohmann::json::parse(text) : nlohmann::json(text);
   return value.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
 }
 
 Result<void> check_json(std::string_view text) {
-  if (nlohmann::json::accept(text)) return success();
+  if (management::check_json(text, SIZE_MAX)) return success();
   return wrong(text, "JSON: write one value, such as '{\"minutes\": 5}'");
 }
 

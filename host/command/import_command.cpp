@@ -55,7 +55,7 @@ bool read_import_line(std::FILE* input, std::string& line) {
 Result<std::optional<management::Edit>> parse_import_line(std::string_view line) {
   if (line.size() > import_line_bytes_max)
     return error(ErrorCode::invalid_argument, "the line exceeds {} bytes", import_line_bytes_max);
-  if (line.starts_with("\xEF\xBB\xBF")) line.remove_prefix(3);
+  line = management::without_byte_order_mark(line);
   if (line.find_first_not_of(" \t\r") == std::string_view::npos) return std::nullopt;
   SHOAL_TRYV(management::check_json(line, management::json_depth_max - 2));  // the request adds two levels
   management::Edit edit;

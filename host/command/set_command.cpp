@@ -6,6 +6,7 @@
 #include "host/command/command_line.hpp"
 #include "host/command/command_options.hpp"
 #include "host/command/output/edit_text.hpp"
+#include "host/management/api/json_text.hpp"
 #include "host/process/exit_code.hpp"
 
 namespace shoal::command {
@@ -28,8 +29,9 @@ Result<std::string> read_set_body(const std::string& argument) {
     body.resize(static_cast<std::size_t>(std::cin.gcount()));
   }
   if (body.size() > set_body_bytes_max) return error(ErrorCode::invalid_argument, "the value exceeds 1 MiB");
-  SHOAL_TRYV(check_json(body));
-  return body;
+  const std::string_view json = management::without_byte_order_mark(body);
+  SHOAL_TRYV(check_json(json));
+  return std::string(json);
 }
 
 // A request whose outcome is unknown is never repeated, because that could overwrite later turns.

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "host/management/api/json_codec.hpp"
+#include "host/management/api/json_text.hpp"
 #include "host/management/api/percent.hpp"
 #include "host/management/http/request_guard.hpp"
 #include "shoal/detail/names.hpp"
@@ -89,11 +90,13 @@ Result<void> parse_request(const Operation& operation, const Request& request,
       parse_query(question == std::string::npos ? "" : request.target.substr(question + 1), fields.query));
   if (!has_body(operation)) return success();
   if (!operation.body_field.empty()) {
-    fields.body.front().value.string() = request.body;
+    const Field& body = fields.body.front();
+    body.value.string() =
+        body.encoding == Field::Encoding::json ? without_byte_order_mark(request.body) : request.body;
     return success();
   }
   if (operation.accepts_form && is_form(request)) return parse_query(request.body, fields.body);
-  return read_request(request.body, fields.body);
+  return read_request(without_byte_order_mark(request.body), fields.body);
 }
 
 }  // namespace shoal::management

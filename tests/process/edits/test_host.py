@@ -55,6 +55,11 @@ class Edits(unittest.TestCase):
         self.restart()
         self.assertEqual([wanted] * len(DURABLE), [self.state(kind) for kind in DURABLE])
 
+    def test_a_patch_may_start_with_a_byte_order_mark(self):
+        self.set("plain", {"balance": 1, "serial": 4}, "--yes")
+        self.shoal("entity", "set", "plain", "a", '\ufeff{"balance": 5}', *PATCH)
+        self.assertEqual([5, 4], [self.state("plain")[field] for field in ("balance", "serial")])
+
     def test_bad_input_changes_nothing(self):
         for kind in ("plain", "pooled", "evented"):
             self.add(kind, 5)

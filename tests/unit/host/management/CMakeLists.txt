@@ -13,6 +13,7 @@ shoal_test(test_unit_host_management LABEL unit
     cluster_routes_test.cpp
     coordinator_routes_test.cpp
     dead_letter_routes_test.cpp
+    edit_routes_test.cpp
     history_test.cpp
     idempotency_key_test.cpp
     json_codec_test.cpp

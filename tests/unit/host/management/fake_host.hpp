@@ -252,6 +252,7 @@ class FakeHost : public HostApi {
   }
 
   void edit_entities(EditBatch batch, Callback<EditOutcomes> done) override {
+    edits = batch.edits;
     done(EditOutcomes{{batch.edits.size(), EditOutcome{EditStatus::changed}}});
   }
 
@@ -323,7 +324,8 @@ class FakeHost : public HostApi {
   std::string parked_entity;
   std::string unparked_type;
   std::string unparked_id;
-  std::string erased;  // TYPE/ID
+  std::vector<Edit> edits;  // of the last batch
+  std::string erased;       // TYPE/ID
   std::optional<std::uint64_t> dead_letters_after;
   std::size_t dead_letters_limit = 0;
   DeadLetterPage dead_letter_page;  // given once

@@ -29,6 +29,13 @@ TEST(JsonText, RefusesWhatNlohmannWouldThrowOn) {
     EXPECT_FALSE(check_json(text).has_value()) << text;
 }
 
+TEST(JsonText, RefusesAByteOrderMarkUnlessItWasRemoved) {
+  const std::string text = "\xEF\xBB\xBF{}";
+  EXPECT_FALSE(check_json(text).has_value());
+  EXPECT_EQ(without_byte_order_mark(text), "{}");
+  EXPECT_EQ(without_byte_order_mark("{}"), "{}");
+}
+
 TEST(JsonText, RefusesANulAndWhatFollowsIt) {
   EXPECT_FALSE(check_json(std::string("{}\0", 3)).has_value());
   EXPECT_FALSE(check_json(std::string("{}\0x", 4)).has_value());
