@@ -2,8 +2,11 @@
 // Compares shoal::json with nlohmann-json. The library converts the text to MessagePack, from which the SDK
 // must decode the same value, or also fail. So this checks both of the SDK's parsers.
 
+#include <cfenv>
+#include <cmath>
 #include <cstddef>
 #include <cstdint>
+#include <cstdlib>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <set>
@@ -17,6 +20,17 @@
 
 namespace shoal::fuzz {
 
+// Whether a double represents the number exactly.
+inline bool is_exact_double(const std::string& number) {
+  const auto rounded = [&](int direction) {
+    std::fesetround(direction);
+    const double value = std::strtod(number.c_str(), nullptr);
+    std::fesetround(FE_TONEAREST);
+    return value;
+  };
+  return rounded(FE_DOWNWARD) == rounded(FE_UPWARD);
+}
+
 // What the library makes of a text, apart from its values. The library dictates the function names.
 class JsonVerdict {
  public:
@@ -29,7 +43,11 @@ class JsonVerdict {
   static bool boolean(bool) { return true; }
   static bool number_integer(std::int64_t) { return true; }
   static bool number_unsigned(std::uint64_t) { return true; }
-  static bool number_float(double, const std::string&) { return true; }
+  bool number_float(double value, const std::string& text) {
+    if (std::fabs(value) < 0x1p53 && std::trunc(value) == value && !is_exact_double(text))
+      loses_digits = true;
+    return true;
+  }
   static bool string(const std::string&) { return true; }
   static bool binary(const nlohmann::json::binary_t&) { return true; }
   bool start_array(std::size_t) {
@@ -59,6 +77,7 @@ class JsonVerdict {
   bool is_valid = false;
   bool is_too_deep = false;
   bool has_duplicate = false;
+  bool loses_digits = false;  // some field would read a number differently from its double
   std::optional<Range> huge_number;
 
  private:
@@ -87,6 +106,7 @@ inline std::string_view disagreement_with_nlohmann(std::string_view text) {
     return is_valid_if_skipped(std::string(text)) ? "" : "a value that is skipped must match the grammar";
   }
   if (verdict.has_duplicate) return {};  // the library keeps only the last one
+  if (verdict.loses_digits) return {};
   std::string packed;
   nlohmann::json::to_msgpack(nlohmann::json::parse(text), packed);
   const std::optional<Sample> expected = decoded(msgpack, packed, UnknownFields::skip);

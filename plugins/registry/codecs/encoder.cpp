@@ -8,6 +8,7 @@
 
 #include "base64.hpp"
 #include "output.hpp"
+#include "shoal/detail/json_number.hpp"
 #include "shoal/detail/printable.hpp"
 #include "shoal/detail/utf8.hpp"
 
@@ -78,7 +79,6 @@ void Encoder::refuse(const char* reason) {
   throw_failure();
 }
 
-// As the SDK does, accepts 1400.0, but only up to 2^53, beyond which a double stands for several integers.
 template <class Integer>
 bool Encoder::read_integer(const Node& value, Integer& result) {
   const auto assign = [&](auto number) {
@@ -87,8 +87,7 @@ bool Encoder::read_integer(const Node& value, Integer& result) {
   };
   if (value.kind == Node::Kind::natural) return assign(value.number);
   if (value.kind == Node::Kind::negative) return assign(static_cast<std::int64_t>(value.number));
-  if (value.kind == Node::Kind::real && std::fabs(value.real) <= 0x1p53 && detail::is_integral(value.real))
-    return assign(static_cast<std::int64_t>(value.real));
+  if (detail::is_exact_integer(value)) return assign(static_cast<std::int64_t>(value.real));
   return reject("expected an integer", &value);
 }
 template bool Encoder::read_integer(const Node&, std::int32_t&);

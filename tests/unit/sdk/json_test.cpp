@@ -148,6 +148,21 @@ TEST(Json, TakesWholeNumbersInAnySpelling) {
   EXPECT_EQ(from<Real>(R"({"number": -7})").number, -7.0);
 }
 
+TEST(Json, NeverRoundsANumberToAnInteger) {
+  for (const char* number : {"9007199254740993.0", "-9007199254740993.0", "4503599627370497.5", "1e-400",
+                             "-1e-400", "1.00000000000000000001", "0.99999999999999999999",
+                             "45035996273704975e-1", "450359962737049750e-2", "450359962737049.75e1"}) {
+    EXPECT_THROW(from<std::int64_t>(number), shoal::DecodeError) << number;
+    EXPECT_THROW(from<std::uint64_t>(number), shoal::DecodeError) << number;
+    EXPECT_THROW(from<std::int8_t>(number), shoal::DecodeError) << number;
+  }
+  for (const char* number :
+       {"1400.00", "14e2", "14000e-1", "1.400E+3", "0.00014e7", "1400.000000000000000000000"})
+    EXPECT_EQ(from<std::int64_t>(number), 1400) << number;
+  for (const char* number : {"-0.0", "0.00", "0e-400"}) EXPECT_EQ(from<std::uint64_t>(number), 0U) << number;
+  EXPECT_EQ(from<std::int64_t>("-9007199254740991.0"), -9'007'199'254'740'991);
+}
+
 TEST(Json, RefusesNumbersOutOfTheFieldsRange) {
   EXPECT_EQ(error_of<Small>(R"({"number":128})"),
             "field 'number': the integer is out of the field's range (at byte 13 of 14)");

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <cmath>
 #include <cstdint>
 #include <cstdlib>
 #include <string>
@@ -56,6 +57,14 @@ struct DecimalParts {
     if (sign == '-') exponent = -exponent;
   }
 
+  // Whether the exponent moves the decimal point past the last digit that is not zero.
+  bool is_integer() const {
+    if (const std::size_t last = fraction.find_last_not_of('0'); last != std::string_view::npos)
+      return exponent > static_cast<std::int64_t>(last);
+    const std::size_t last = whole.find_last_not_of('0');
+    return last == std::string_view::npos || -exponent < static_cast<std::int64_t>(whole.size() - last);
+  }
+
   std::string_view whole;
   std::string_view fraction;
   std::uint64_t digits = 0;  // of `whole` and `fraction`, modulo 2^64
@@ -95,7 +104,16 @@ inline Token token_of_number(std::string_view text) {
     if (whole <= 1ULL << 63) return {.kind = Token::Kind::negative, .number = 0 - whole};
   }
   const double magnitude = magnitude_of(text);
-  return {.kind = Token::Kind::real, .real = is_negative ? -magnitude : magnitude};
+  return {.kind = Token::Kind::real, .real = is_negative ? -magnitude : magnitude, .text = text};
+}
+
+// Whether a token is a real that stands for exactly one integer, such as 1400.0. From 2^53 on, a double
+// stands for several. A double may also have lost a fraction, so the text decides if there is one.
+inline bool is_exact_integer(const Token& token) {
+  if (token.kind != Token::Kind::real || std::fabs(token.real) >= 0x1p53 ||
+      std::trunc(token.real) != token.real)
+    return false;
+  return token.text.empty() || token.text.ends_with(".0") || DecimalParts(token.text).is_integer();
 }
 
 }  // namespace shoal::detail

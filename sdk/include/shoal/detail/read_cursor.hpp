@@ -32,7 +32,8 @@ struct Token {
   // A boolean, an integer in two's complement, or the size of an array or object if the format declares it.
   std::uint64_t number = 0;
   double real = 0;
-  std::string_view text = {};  // valid until the parser's next call
+  // A string, or a JSON real as it is written, without its sign. It is valid until the parser's next call.
+  std::string_view text = {};
 };
 
 constexpr std::string_view to_string(Token::Kind kind) {

@@ -25,6 +25,7 @@
 
 #include "shoal/detail/byte_escapes.hpp"
 #include "shoal/detail/iso_time.hpp"
+#include "shoal/detail/json_number.hpp"
 #include "shoal/detail/preserved_fields.hpp"
 #include "shoal/detail/printable.hpp"
 #include "shoal/detail/read_cursor.hpp"
@@ -100,15 +101,11 @@ class ValueReader {
       unescape_bytes(value);
   }
 
-  // Accepts values such as 1400.0, but only up to 2^53, beyond which a double stands for several integers.
   [[gnu::always_inline]] std::uint64_t integer_of(const Token& token, const Target& target) const {
-    constexpr double exact_max = 9007199254740992.0;
     std::uint64_t number = token.number;
     bool is_negative = token.kind == Token::Kind::negative;
     if (!is_negative && token.kind != Token::Kind::natural) {
-      const bool is_exact = token.kind == Token::Kind::real && std::fabs(token.real) <= exact_max &&
-                            std::trunc(token.real) == token.real;
-      if (!is_exact) mismatch("an integer", token.kind);
+      if (!is_exact_integer(token)) mismatch("an integer", token.kind);
       number = static_cast<std::uint64_t>(static_cast<std::int64_t>(token.real));
       is_negative = token.real < 0;
     }

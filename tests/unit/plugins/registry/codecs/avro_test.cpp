@@ -139,6 +139,7 @@ TEST(Avro, AUnionOfReferencesNamesAndSelectsItsBranch) {
 TEST(Avro, AValueThatDoesNotFitNamesItsField) {
   const std::string cases[][3] = {
       {R"("int")", "2147483648", "f': the integer is out of"},
+      {R"("long")", "4503599627370497.5", "f': expected an integer"},
       {R"("int")", "null", "f': the field has no value"},
       {R"("int")", R"(1,"g":2)", "g': the schema has no such field"},
       {R"("int")", R"(1,"f":2)", "f': duplicate field"},
