@@ -46,6 +46,7 @@ class JsonVerdict {
   bool number_float(double value, const std::string& text) {
     if (std::fabs(value) < 0x1p53 && std::trunc(value) == value && !is_exact_double(text))
       loses_digits = true;
+    if (static_cast<float>(value) != std::strtof(text.c_str(), nullptr)) loses_digits = true;
     return true;
   }
   static bool string(const std::string&) { return true; }

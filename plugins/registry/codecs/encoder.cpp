@@ -4,6 +4,7 @@
 #include <charconv>
 #include <cmath>
 #include <limits>
+#include <type_traits>
 #include <utility>
 
 #include "base64.hpp"
@@ -140,7 +141,7 @@ bool Encoder::put_real(const Node& value) {
   } else if (value.kind == Node::Kind::negative) {
     number = static_cast<Real>(static_cast<std::int64_t>(value.number));
   } else if (value.kind == Node::Kind::real) {
-    number = static_cast<Real>(value.real);
+    number = static_cast<Real>(std::is_same_v<Real, float> ? double{detail::float_of(value)} : value.real);
     if (std::isinf(number) && !std::isinf(value.real))
       return reject("the number is out of the field's range");
   } else if (value.text == "NaN") {

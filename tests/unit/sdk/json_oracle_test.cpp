@@ -113,6 +113,11 @@ TEST(JsonOracle, RoundsNumbersAlike) {
   }
 }
 
+TEST(JsonOracle, AllowsForNumbersThatADoubleCannotCarry) {
+  for (const std::string member : {R"("i64":4503599627370497.5)", R"("u8":1e-400)", R"("real":7.038531e-26)"})
+    EXPECT_EQ(disagreement_with_nlohmann(R"({"must":true,)" + member + "}"), "") << member;
+}
+
 TEST(JsonOracle, WritesAndReadsASpecialCharacterAtEveryPosition) {
   GuardedPage page;
   for (std::size_t size = 0; size < 36; ++size) {

@@ -163,6 +163,17 @@ TEST(Json, NeverRoundsANumberToAnInteger) {
   EXPECT_EQ(from<std::int64_t>("-9007199254740991.0"), -9'007'199'254'740'991);
 }
 
+TEST(Json, RoundsToAFloatOnce) {
+  EXPECT_EQ(from<float>(shoal::encode(shoal::json, 7.038531e-26F)), 7.038531e-26F);
+  EXPECT_EQ(from<float>("-7.038531e-26"), -7.038531e-26F);
+  EXPECT_EQ(from<float>("16777217.0"), 16'777'216.0F) << "a tie goes to the even neighbour";
+  EXPECT_EQ(from<float>("16777217.000000000001"), 16'777'218.0F);
+  EXPECT_EQ(from<float>("7.0064923216240853547e-46"), 0x1p-149F) << "just above half of the smallest float";
+  for (const char* largest : {"3.4028235e38", "3.40282356e38", "340282356779733661637539395458142568447"})
+    EXPECT_EQ(from<float>(largest), 0x1.fffffep127F) << largest;
+  EXPECT_THROW(from<float>("340282356779733661637539395458142568448"), shoal::DecodeError);
+}
+
 TEST(Json, RefusesNumbersOutOfTheFieldsRange) {
   EXPECT_EQ(error_of<Small>(R"({"number":128})"),
             "field 'number': the integer is out of the field's range (at byte 13 of 14)");

@@ -1,7 +1,8 @@
 #pragma once
-// Converts JSON numbers to integers and to correctly rounded doubles, regardless of the locale.
+// Converts JSON numbers to integers and to correctly rounded doubles and floats, regardless of the locale.
 
 #include <algorithm>
+#include <bit>
 #include <charconv>
 #include <cmath>
 #include <cstdint>
@@ -57,6 +58,14 @@ struct DecimalParts {
     if (sign == '-') exponent = -exponent;
   }
 
+  // The power of ten by which the digits are multiplied if the decimal point is left out.
+  std::int64_t scale() const { return exponent - static_cast<std::int64_t>(fraction.size()); }
+
+  // The number as text for the C library. Without a decimal point, the locale does not matter.
+  std::string without_point() const {
+    return std::string(whole).append(fraction).append("e").append(std::to_string(scale()));
+  }
+
   // Whether the exponent moves the decimal point past the last digit that is not zero.
   bool is_integer() const {
     if (const std::size_t last = fraction.find_last_not_of('0'); last != std::string_view::npos)
@@ -76,7 +85,7 @@ inline double magnitude_of(std::string_view text) {
   static constexpr double powers[] = {1e0,  1e1,  1e2,  1e3,  1e4,  1e5,  1e6,  1e7,  1e8,  1e9,  1e10, 1e11,
                                       1e12, 1e13, 1e14, 1e15, 1e16, 1e17, 1e18, 1e19, 1e20, 1e21, 1e22};
   const DecimalParts parts(text);
-  const std::int64_t scale = parts.exponent - static_cast<std::int64_t>(parts.fraction.size());
+  const std::int64_t scale = parts.scale();
   // If the digits and the power of ten are exact doubles, one operation rounds correctly (Clinger, 1990).
   if (parts.whole.size() + parts.fraction.size() <= safe_digits_max && parts.digits <= 1ULL << 53 &&
       scale >= -22 && scale <= 22) {
@@ -87,9 +96,7 @@ inline double magnitude_of(std::string_view text) {
   double value = 0;
   if (std::from_chars(text.data(), text.data() + text.size(), value).ec == std::errc{}) return value;
 #endif
-  // Without a decimal point, the locale does not matter.
-  std::string plain(parts.whole);
-  return std::strtod(plain.append(parts.fraction).append("e").append(std::to_string(scale)).c_str(), nullptr);
+  return std::strtod(parts.without_point().c_str(), nullptr);
 }
 
 // Requires: JsonGrammar has accepted `text` as a number. An integer beyond 64 bits becomes a real.
@@ -114,6 +121,17 @@ inline bool is_exact_integer(const Token& token) {
       std::trunc(token.real) != token.real)
     return false;
   return token.text.empty() || token.text.ends_with(".0") || DecimalParts(token.text).is_integer();
+}
+
+// Returns the float that is nearest to a real, or infinity if the real is too large. Narrowing the double
+// rounds a second time, which can only be wrong if the double lies halfway between two floats. Such a double
+// ends in 28 zero bits, and the text then decides.
+inline float float_of(const Token& token) {
+  const auto narrowed = static_cast<float>(token.real);
+  const bool may_be_halfway =
+      std::countr_zero(std::bit_cast<std::uint64_t>(token.real)) >= 28 && double{narrowed} != token.real;
+  if (!may_be_halfway || token.text.empty()) return narrowed;
+  return std::copysign(std::strtof(DecimalParts(token.text).without_point().c_str(), nullptr), narrowed);
 }
 
 }  // namespace shoal::detail

@@ -115,8 +115,6 @@ class ValueReader {
   }
 
   [[gnu::always_inline]] double real_of(const Token& token, const Target& target) const {
-    // The largest float is written as 3.4028235e38, which is slightly larger, and must be read back.
-    constexpr double float_max = 3.4028235e38;
     const auto integer = static_cast<std::int64_t>(token.number);
     if (token.kind == Token::Kind::negative || token.kind == Token::Kind::natural) {
       const bool is_large = (integer < 0) != (token.kind == Token::Kind::negative);
@@ -126,9 +124,13 @@ class ValueReader {
       return is_large ? static_cast<double>(token.number) : static_cast<double>(integer);
     }
     if (token.kind != Token::Kind::real) return non_finite_of(token);
-    if (target.kind == Kind::real32 && std::isfinite(token.real) && std::fabs(token.real) > float_max)
-      in_.fail("the number is out of the field's range");
-    return token.real;
+    return target.kind == Kind::real32 ? narrow(token) : token.real;
+  }
+
+  [[gnu::noinline]] float narrow(Token token) const {
+    const float number = float_of(token);
+    if (std::isinf(number) && !std::isinf(token.real)) in_.fail("the number is out of the field's range");
+    return number;
   }
 
   [[gnu::noinline, gnu::cold]] double non_finite_of(Token token) const {

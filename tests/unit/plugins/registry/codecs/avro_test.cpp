@@ -102,6 +102,8 @@ TEST(Avro, EverySmallIntegerHasItsDigits) {
   for (int i = -10'001; i <= 10'001; ++i) ASSERT_EQ(schema.round_trip(std::to_string(i)), std::to_string(i));
 }
 
+TEST(Avro, AFloatIsRoundedOnce) { EXPECT_EQ(avro(R"("float")").round_trip("7.038531e-26"), "7.038531e-26"); }
+
 TEST(Avro, StructsReadNotANumberAndBytes) {
   for (const Codec& codec : {json, msgpack})
     EXPECT_TRUE(std::isnan(decode<double>(codec, avro(R"("float")").read("\0\0\xC0\x7F"s, codec))));
