@@ -4,17 +4,10 @@
 #include <nlohmann/json.hpp>
 
 #include "shoal/base/assert.hpp"
+#include "shoal/detail/json_grammar.hpp"
 
 namespace shoal::kafka {
 namespace {
-
-// Returns the end of the run of digits at `begin`, which is `begin` itself if there is no digit.
-std::size_t skip_digits(std::string_view text, std::size_t begin) {
-  while (begin < text.size() && text[begin] >= '0' && text[begin] <= '9') {
-    ++begin;
-  }
-  return begin;
-}
 
 bool needs_no_escape(char character) {
   return character >= ' ' && character <= '~' && character != '"' && character != '\\';
@@ -36,34 +29,9 @@ bool append_json_text(std::string& out, std::string_view text) {
 
 }  // namespace
 
-// number = [ "-" ] ( "0" / digit1-9 *digit ) [ "." 1*digit ] [ ( "e" / "E" ) [ "+" / "-" ] 1*digit ]   (RFC
-// 8259, 6)
 bool is_json_number(std::string_view text) {
-  std::size_t position = text.starts_with('-') ? 1 : 0;
-  const auto whole_end = skip_digits(text, position);
-  if (whole_end == position || (text[position] == '0' && whole_end > position + 1)) {
-    return false;
-  }
-  position = whole_end;
-  if (position < text.size() && text[position] == '.') {
-    const auto fraction_end = skip_digits(text, position + 1);
-    if (fraction_end == position + 1) {
-      return false;
-    }
-    position = fraction_end;
-  }
-  if (position < text.size() && (text[position] == 'e' || text[position] == 'E')) {
-    ++position;
-    if (position < text.size() && (text[position] == '+' || text[position] == '-')) {
-      ++position;
-    }
-    const auto exponent_end = skip_digits(text, position);
-    if (exponent_end == position) {
-      return false;
-    }
-    position = exponent_end;
-  }
-  return position == text.size();
+  const char* const end = text.data() + text.size();
+  return !text.empty() && shoal::detail::JsonGrammar(end).number(text.data()) == end;
 }
 
 bool is_null_field(std::string_view field) { return field.empty() || field == "NA"; }
