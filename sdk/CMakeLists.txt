@@ -19,6 +19,7 @@ set(CMAKE_LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/modules PARENT_SCOPE)
 
 set(SHOAL_SDK_INCLUDE_DIRECTORY include)
 set(SHOAL_SDK_PACKAGE_DIRECTORY share/cmake/shoal)
+set(SHOAL_SDK_MSGPACK_DIRECTORY include/shoal/msgpack-cxx)
 
 # shoal_sdk_component(NAME INCLUDE folder LINKS…): one component of the package, with its own export file.
 function(shoal_sdk_component component)
@@ -40,6 +41,27 @@ shoal_sdk_component(sdk INCLUDE include)
 shoal_sdk_component(json INCLUDE include LINKS shoal_sdk)
 shoal_sdk_component(msgpack INCLUDE include LINKS shoal_sdk)
 shoal_sdk_component(testkit INCLUDE testkit LINKS shoal_sdk)
+
+# msgpack-cxx consists of headers. The name of its CMake package differs between versions.
+find_path(SHOAL_MSGPACK_INCLUDE_DIR msgpack.hpp)
+if(NOT SHOAL_MSGPACK_INCLUDE_DIR)
+  message(FATAL_ERROR "msgpack-cxx was not found: install it (Debian and Ubuntu: libmsgpack-cxx-dev)")
+endif()
+target_include_directories(shoal_msgpack SYSTEM INTERFACE $<BUILD_INTERFACE:${SHOAL_MSGPACK_INCLUDE_DIR}>)
+# The stack size is only an initial capacity. With 0, decoding does not allocate.
+target_compile_definitions(shoal_msgpack INTERFACE MSGPACK_NO_BOOST MSGPACK_EMBED_STACK_SIZE=0)
+
+# The installed SDK has a copy for machines that lack the library. A copy must include the licence.
+find_file(SHOAL_MSGPACK_LICENCE NAMES copyright LICENSE_1_0.txt NO_DEFAULT_PATH
+          PATHS ${SHOAL_MSGPACK_INCLUDE_DIR}/.. PATH_SUFFIXES share/doc/libmsgpack-cxx-dev)
+if(SHOAL_MSGPACK_LICENCE)
+  install(DIRECTORY ${SHOAL_MSGPACK_INCLUDE_DIR}/msgpack DESTINATION ${SHOAL_SDK_MSGPACK_DIRECTORY}
+          COMPONENT sdk MESSAGE_NEVER)
+  install(FILES ${SHOAL_MSGPACK_INCLUDE_DIR}/msgpack.hpp ${SHOAL_MSGPACK_LICENCE}
+          DESTINATION ${SHOAL_SDK_MSGPACK_DIRECTORY} COMPONENT sdk)
+else()
+  message(STATUS "The SDK will have no copy of msgpack-cxx: set SHOAL_MSGPACK_LICENCE to its licence file")
+endif()
 
 install(DIRECTORY include/ testkit/ DESTINATION ${SHOAL_SDK_INCLUDE_DIRECTORY} COMPONENT sdk
         FILES_MATCHING PATTERN "*.h" PATTERN "*.hpp")

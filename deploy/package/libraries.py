@@ -17,6 +17,7 @@ COMPILED_IN = (
     "/usr/include/CLI/CLI.hpp",
     "/usr/include/concurrentqueue",
     "/usr/include/google/protobuf/descriptor.h",
+    "/usr/include/msgpack.hpp",
     "/usr/include/nlohmann/json.hpp",
     "/usr/include/protozero/version.hpp",
     "/usr/include/toml++/toml.h",

@@ -4,7 +4,7 @@ cmake_minimum_required(VERSION 3.22)
 project(shoal_registry LANGUAGES CXX)
 
 if(NOT TARGET shoal::sdk)
-  find_package(shoal CONFIG REQUIRED COMPONENTS sdk json)
+  find_package(shoal CONFIG REQUIRED COMPONENTS sdk json msgpack)
 endif()
 find_package(CURL 7.87 REQUIRED)
 add_subdirectory(codecs)

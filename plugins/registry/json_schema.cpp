@@ -8,7 +8,7 @@
 #include "json_rules.hpp"
 #include "shoal/detail/json_decoder.hpp"
 #include "shoal/detail/json_writer.hpp"
-#include "shoal/detail/msgpack_codec.hpp"
+#include "shoal/detail/msgpack_writer.hpp"
 #include "shoal/detail/printable.hpp"
 
 namespace shoal::registry {

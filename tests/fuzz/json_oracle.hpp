@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "codec_laws.hpp"
+#include "shoal/detail/msgpack_codec.hpp"
 #include "shoal/json.hpp"
 #include "shoal/msgpack.hpp"
 
@@ -97,6 +98,17 @@ inline bool is_valid_if_skipped(std::string text) {
   }
 }
 
+// JSON does not accept an array in place of a struct.
+struct KeyedMsgpackParser : detail::MsgpackParser {
+  using MsgpackParser::MsgpackParser;
+  static constexpr bool has_positional_structs = false;
+};
+inline constexpr Codec keyed_msgpack{
+    msgpack.id, msgpack.name, msgpack.encode,
+    [](std::string_view bytes, const detail::ValueSlot& value, const detail::ReadOptions& options) {
+      detail::ValueReader<KeyedMsgpackParser>(bytes, options).read_all(value);
+    }};
+
 // Returns the rule that the decoder breaks for this text, or an empty view.
 inline std::string_view disagreement_with_nlohmann(std::string_view text) {
   const std::optional<Sample> value = decoded(json, text, UnknownFields::skip);
@@ -110,7 +122,7 @@ inline std::string_view disagreement_with_nlohmann(std::string_view text) {
   if (verdict.loses_digits) return {};
   std::string packed;
   nlohmann::json::to_msgpack(nlohmann::json::parse(text), packed);
-  const std::optional<Sample> expected = decoded(msgpack, packed, UnknownFields::skip);
+  const std::optional<Sample> expected = decoded(keyed_msgpack, packed, UnknownFields::skip);
   if (value.has_value() != expected.has_value()) return "both parsers accept the same texts";
   if (!value) return {};
   const std::string written = encode(json, *value);

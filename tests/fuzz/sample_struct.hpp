@@ -51,10 +51,11 @@ struct Sample {
   std::chrono::sys_time<std::chrono::nanoseconds> at;
   std::chrono::sys_days day;
   std::chrono::milliseconds wait{};
+  std::vector<std::uint8_t> bytes;
   SHOAL_FIELDS(Sample, must, i8, i16, i32, i64, u8, u16, u32, u64, real, wide, text, maybe, leg, numbers,
-               legs, table, inner, tags, hashed, pairs, either, at, day, wait)
+               legs, table, inner, tags, hashed, pairs, either, at, day, wait, bytes)
   SHOAL_DEFAULTED(Sample, i8, i16, i32, i64, u8, u16, u32, u64, real, wide, text, numbers, legs, table, inner,
-                  tags, hashed, pairs, either, at, day, wait)
+                  tags, hashed, pairs, either, at, day, wait, bytes)
 };
 
 }  // namespace shoal::fuzz

@@ -130,6 +130,7 @@ LIBRARIES = (
     ("boost/outcome", ("sdk/base/*",), None),
     ("fmt/", ("sdk/base/*", "cluster/*", "journal/*", "host/*"), None),
     ("nlohmann/", ("host/*",), None),
+    ("msgpack", ("sdk/include/shoal/msgpack_define.hpp", "sdk/include/shoal/detail/msgpack_*"), 3),
     ("google/protobuf/", ("plugins/registry/codecs/protobuf_files.*",), 2),
     ("protozero/", ("host/tracing/*",), 1),
     ("toml++", ("host/config/*",), None),
@@ -230,6 +231,9 @@ def check_foreign(path, number, target):
     """One include of something that is not ours."""
     if is_standard(target) or (SYSTEM.match(target) and not is_library_free_sdk(path)):
         return []
+    entry = library_of(target)
+    if entry and any(fnmatch.fnmatch(path, place) for place in entry[1]):
+        return []
     if is_library_free_sdk(path):
         if target in C_STANDARD:
             return []
@@ -238,10 +242,9 @@ def check_foreign(path, number, target):
                 "sdk-core", path, number, f"needs the standard library and nothing else, not <{target}>"
             )
         ]
-    entry = library_of(target)
     if entry is None:
         return [Violation("library", path, number, f"<{target}> is of no library in tests/rules/layers.py")]
-    if path.startswith("tests/") or any(fnmatch.fnmatch(path, place) for place in entry[1]):
+    if path.startswith("tests/"):
         return []
     return [Violation("library", path, number, f"<{target}> belongs in {' or '.join(entry[1])}")]
 

@@ -87,6 +87,7 @@ class PlantedViolations(unittest.TestCase):
     def test_sdk_core_needs_the_standard_library_only(self):
         self.expect("sdk-core", "sdk/include/shoal/turn.hpp", HEADER + "#include <nlohmann/json.hpp>\n")
         self.expect("sdk-core", "sdk/include/shoal/turn.hpp", HEADER + "#include <unistd.h>\n")
+        self.expect("sdk-core", "sdk/include/shoal/turn.hpp", HEADER + "#include <msgpack.hpp>\n")
 
     def test_sizes(self):
         self.expect("line-length", "host/lanes/lane.cpp", "// " + "a" * 108 + "\n")

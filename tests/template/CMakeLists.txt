@@ -15,6 +15,7 @@ out_of_tree(aircraft project ${PROJECT_SOURCE_DIR}/plugins/aircraft aircraft.so)
 out_of_tree(least_load project ${PROJECT_SOURCE_DIR}/plugins/least-load least-load.so)
 out_of_tree(sdk_alone_needs_no_package project ${CMAKE_CURRENT_SOURCE_DIR}/core_only core_only.so
             -DCMAKE_DISABLE_FIND_PACKAGE_nlohmann_json=ON -DCMAKE_DISABLE_FIND_PACKAGE_Boost=ON)
+out_of_tree(msgpack_falls_back_to_the_sdks_copy project ${CMAKE_CURRENT_SOURCE_DIR}/msgpack_copy packed.so)
 out_of_tree(unknown_component_is_named refusal "component yaml: unknown component" yaml)
 out_of_tree(undefined_symbol_fails_the_build undefined_symbol)
 out_of_tree(target_settings_apply target_settings)

@@ -3,7 +3,7 @@
 #include <functional>
 
 #include "shoal/detail/json_decoder.hpp"
-#include "shoal/detail/msgpack_codec.hpp"
+#include "shoal/detail/msgpack_parser.hpp"
 
 namespace shoal::registry::codecs {
 
@@ -49,13 +49,13 @@ void Document::read(Parser& parser, std::string_view key, unsigned depth) {
   nodes_[index].descendant_count = static_cast<std::uint32_t>(nodes_.size() - index - 1);
 }
 
-// The JSON parser unescapes strings into a buffer that it reuses. Together they are shorter than the input,
-// so the copies never move.
+// The parsers reuse their buffers for unescaped strings and for the digits of integer keys. Together these
+// are at most twice as long as the input, so the copies never move.
 std::string_view Document::retain(std::string_view text) {
   const std::less<> less;
   if (text.empty() || (!less(text.data(), input_.data()) && less(text.data(), input_.data() + input_.size())))
     return text;
-  if (unescaped_.capacity() < input_.size()) unescaped_.reserve(input_.size());
+  if (unescaped_.capacity() < 2 * input_.size()) unescaped_.reserve(2 * input_.size());
   const std::size_t start = unescaped_.size();
   return std::string_view(unescaped_.append(text)).substr(start);
 }

@@ -13,7 +13,7 @@
 #include "base64.hpp"
 #include "shoal/buffer.hpp"
 #include "shoal/detail/json_writer.hpp"
-#include "shoal/detail/msgpack_codec.hpp"
+#include "shoal/detail/msgpack_writer.hpp"
 #include "wire_cursor.hpp"
 #include "workspace.hpp"
 

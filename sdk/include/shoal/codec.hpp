@@ -56,11 +56,25 @@ inline constexpr Codec raw{SHOAL_CODEC_BYTES, "raw",
                                  "codec, or receive a shoal::Raw");
                            }};
 
+namespace detail {
+
+// shoal/msgpack_define.hpp specializes this class. The declarations prevent a second error without it.
+template <class T>
+struct MsgpackConversion {
+  static_assert(always_false<T>, "a type with MSGPACK_DEFINE needs #include \"shoal/msgpack_define.hpp\"");
+  static void encode(const Codec& codec, const T& value, Buffer& out);
+  static void decode(const Codec& codec, std::string_view bytes, T& value);
+};
+
+}  // namespace detail
+
 // Appends the encoded `value` to `out`, or the bytes themselves if it is a Raw. Throws EncodeError.
 template <class T>
 void encode_into(const Codec& codec, const T& value, Buffer& out) {
   if constexpr (std::is_same_v<T, Raw>) {
     out.append(value.data);
+  } else if constexpr (detail::MsgpackDefined<T>) {
+    detail::MsgpackConversion<T>::encode(codec, value, out);
   } else {
     codec.encode(detail::ValueView::of(value), out);
   }
@@ -78,6 +92,8 @@ void decode_into(const Codec& codec, std::string_view bytes, T& value,
                  UnknownFields unknown_fields = UnknownFields::skip) {
   if constexpr (std::is_same_v<T, Raw>) {
     value.data = bytes;
+  } else if constexpr (detail::MsgpackDefined<T>) {
+    detail::MsgpackConversion<T>::decode(codec, bytes, value);
   } else {
     const auto input =
         unknown_fields == UnknownFields::skip ? detail::Input::message : detail::Input::settings;

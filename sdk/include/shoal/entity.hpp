@@ -76,7 +76,8 @@ concept Handles =
 // A message that gets its body as it is, like Raw. Uses braces, because compilers disagree on whether
 // is_constructible covers aggregate initialization.
 template <class Message>
-concept Undecoded = (!Described<Message>) && requires(std::string_view text) { Message{text}; };
+concept Undecoded = (!Described<Message> && !MsgpackDefined<Message>) &&
+                    requires(std::string_view text) { Message{text}; };
 
 template <class Behaviour>
 concept HandlesTombstones = requires(Behaviour& behaviour, Context& ctx) { behaviour.on(ctx, Tombstone{}); };
@@ -320,6 +321,8 @@ consteval auto entity(const char* name) {
   static_assert(std::default_initializable<Behaviour> || detail::ConstructedInTurn<Behaviour>,
                 "a behaviour must be constructible as Behaviour() or Behaviour(shoal::Context&)");
   static_assert(alignof(Behaviour) <= 4096, "a behaviour's alignment must not exceed 4096 bytes");
+  static_assert(!detail::MsgpackDefined<Behaviour>,
+                "MSGPACK_DEFINE cannot describe a state, which needs field names: add SHOAL_FIELDS");
   detail::check_hooks<Behaviour>();
   detail::check_type_name(name);
   Entity<Behaviour> entity{};

@@ -1,17 +1,18 @@
 #pragma once
 // shoal::msgpack converts between MessagePack and structs with SHOAL_FIELDS, without building a document
-// tree. It needs no other library; link the CMake target shoal::msgpack.
+// tree. It runs on msgpack-cxx, which the CMake target shoal::msgpack provides.
 //
-// A struct is a map, and all map keys are strings. Decoding follows the rules of shoal::json, except that a
-// std::string accepts both str and bin with any content. Declared sizes are checked against the remaining
-// input before anything is allocated, and trailing data is rejected.
+// A struct is written as a map, and all map keys as strings. Decoding follows the rules of shoal::json, and
+// also accepts what other programs write (sdk/turns.md has the list). Declared sizes are checked against the
+// remaining input before anything is allocated, and trailing data is rejected.
 
 #include <string_view>
 
 #include "shoal/codec.hpp"
 #include "shoal/detail/standard_library.hpp"
 
-// shoal_add_module compiles both functions once per project.
+// shoal_add_module compiles both functions once per project, so a module's sources do not include
+// msgpack-cxx.
 #ifdef SHOAL_COMPILED_CODEC_MSGPACK
 namespace shoal::detail {
 

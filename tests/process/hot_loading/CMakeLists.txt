@@ -20,6 +20,7 @@ if(TEST process_hot_hangs)
 endif()
 
 shoal_test_module(rehearsed SOURCE rehearsed_module.cpp JSON LINK_OPTIONS -Wl,--as-needed)
+target_link_libraries(test_module_rehearsed PRIVATE shoal::msgpack)
 foreach(suite Differences Limits)
   string(TOLOWER process_rehearsal_${suite} name)
   add_test(NAME ${name} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_rehearsal.py ${suite})

@@ -83,7 +83,15 @@ class OneHost(unittest.TestCase):
             self.assert_agree(message, [{}, [], 1, {"must": True, "unknown": 1}])
             for name, schema in fields.items():
                 numbers = NUMBERS if schema.get("type") in ("integer", "number") else [1]
-                self.assert_agree(message, [{"must": True, name: value} for value in (*numbers, *OTHERS)])
+                values = [*numbers, *OTHERS]
+                if message == "msgpack" and name in ("problem", "tree"):
+                    values = [value for value in values if not isinstance(value, list)]
+                self.assert_agree(message, [{"must": True, name: value} for value in values])
+
+    def test_only_messagepack_accepts_an_array_for_a_struct(self):
+        for message, code in (("json", 400), ("msgpack", 200)):
+            path = f"/v1/call/shapes/1/{message}?timeout_ms=25000"
+            self.assertEqual(code, self.host.request("POST", path, [True])[0])
 
     def test_messages_that_are_not_structs_agree_too(self):
         for message in ("numbers", "any", "bytes"):

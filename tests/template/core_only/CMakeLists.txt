@@ -1,4 +1,4 @@
-# No component of the SDK needs more than the C++ standard library. The version is asked for, too.
+# No component of the SDK needs another CMake package. The version is asked for, too.
 cmake_minimum_required(VERSION 3.22)
 project(core_only LANGUAGES CXX)
 find_package(shoal 0.1 CONFIG REQUIRED COMPONENTS sdk json msgpack testkit)

@@ -2,7 +2,7 @@
 shoal_test(sdk_codec_test LABEL unit
            SOURCES decode_errors_test.cpp field_types_test.cpp fields_test.cpp json_test.cpp
                    json_limits_test.cpp json_oracle_test.cpp msgpack_test.cpp standard_types_test.cpp
-                   allocations.cpp
+                   msgpack_foreign_test.cpp allocations.cpp
            LINKS shoal::sdk shoal::json shoal::msgpack nlohmann_json::nlohmann_json)
 shoal_test(sdk_context_test LABEL unit
            SOURCES context_test.cpp context_refusals_test.cpp context_module.cpp allocations.cpp
@@ -11,6 +11,8 @@ shoal_test(sdk_context_test LABEL unit
 # Its operators new and delete must not be seen where they are used.
 set_source_files_properties(allocations.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 shoal_test(sdk_state_test LABEL unit SOURCES state_test.cpp LINKS shoal::testkit shoal::json shoal::msgpack)
+shoal_test(sdk_msgpack_define_test LABEL unit SOURCES msgpack_define_test.cpp
+           LINKS shoal::testkit shoal::json shoal::msgpack)
 shoal_test(sdk_preserved_fields_test LABEL unit SOURCES preserved_fields_test.cpp
            LINKS shoal::testkit shoal::json shoal::msgpack)
 shoal_test(sdk_rows_test LABEL unit SOURCES rows_test.cpp row_keys_test.cpp allocations.cpp

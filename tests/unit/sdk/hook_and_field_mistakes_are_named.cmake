@@ -28,6 +28,13 @@ HOOK(Correct, static int configure(const Config&); static Admission admit(const 
      void on_stop(Context&, StopReason); void on(Context&, const Tombstone&);)
 HOOK(NoHooks, bool admit = false; void on(Context&, auto&);)
 
+struct Defined {  // as with MSGPACK_DEFINE
+  int number;
+  void msgpack_unpack(int);
+};
+constexpr auto type_defined = entity<Defined>("entity");
+const std::string without_header = encode(raw, Defined{}), as_field = encode(raw, std::vector<Defined>{});
+
 struct Odd {
   char* pointers[2];
   int first, second;
@@ -58,4 +65,7 @@ expect(1 "void on.shoal::Context&, shoal::Tombstone")
 expect(1 "unsupported field type")
 expect(1 "have the same name")
 expect(1 "wrap one of them in a struct")
-expect(16 "")
+expect(1 "MSGPACK_DEFINE cannot describe a state")
+expect(1 "MSGPACK_DEFINE can only be a whole message")
+expect(1 "MSGPACK_DEFINE needs #include")
+expect(19 "")

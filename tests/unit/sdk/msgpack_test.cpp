@@ -100,6 +100,20 @@ TEST(Msgpack, WritesWhatOthersRead) {
             "delay\xC0");
 }
 
+// Versions of msgpack-cxx differ in which reals they pack as integers, but stored bytes must not.
+TEST(Msgpack, WritesRealsAlikeWithEveryVersionOfTheLibrary) {
+  const auto bytes_of = [](auto number) { return shoal::encode(shoal::msgpack, number); };
+  EXPECT_EQ(bytes_of(1400.0), "\xCD\x05\x78");
+  EXPECT_EQ(bytes_of(-0.0F), "\0"s);
+  EXPECT_EQ(bytes_of(0.5), "\xCB\x3F\xE0\0\0\0\0\0\0"s);
+  EXPECT_EQ(bytes_of(0x1p62), "\xCF\x40\0\0\0\0\0\0\0"s);
+  EXPECT_EQ(bytes_of(0x1p63), "\xCB\x43\xE0\0\0\0\0\0\0"s);
+  EXPECT_EQ(bytes_of(-0x1p63), "\xCB\xC3\xE0\0\0\0\0\0\0"s);
+  EXPECT_EQ(bytes_of(0x1p64), "\xCB\x43\xF0\0\0\0\0\0\0"s);
+  EXPECT_EQ(bytes_of(0x1p63F), "\xCA\x5F\0\0\0"s);
+  EXPECT_EQ(bytes_of(0x1p64F), "\xCA\x5F\x80\0\0"s);
+}
+
 TEST(Msgpack, TakesWholeNumbersInAnyEncoding) {
   EXPECT_EQ(from<int>("\xCB\x40\x95\xE0\0\0\0\0\0"s), 1400) << "the double 1400.0";
   EXPECT_EQ(from<int>("\xD3\0\0\0\0\0\0\0\x07"s), 7) << "a wide positive number";
@@ -129,7 +143,7 @@ TEST(Msgpack, NamesFieldAndPosition) {
   EXPECT_EQ(error_of<Leg>("\x81\xA4"
                           "dest\xD4\x01\x02"s),
             "field 'dest': expected a string, found an extension (at byte 9 of 9)");
-  EXPECT_NE(error_of<Leg>("\x81\x01\x02"s).find("a map key is not a string"), std::string::npos);
+  EXPECT_NE(error_of<Leg>("\x81\xC0\x02"s).find("a map key is not a string"), std::string::npos);
   EXPECT_NE(error_of<Leg>("\x81\x90\x02"s).find("a map key is not a string"), std::string::npos);
   EXPECT_NE(error_of<Leg>("\xC1"s).find("not MessagePack"), std::string::npos);
   EXPECT_NE(error_of<Leg>("\x82\xA4"
@@ -137,6 +151,24 @@ TEST(Msgpack, NamesFieldAndPosition) {
                           "dest\xA0"s)
                 .find("duplicate"),
             std::string::npos);
+}
+
+TEST(Msgpack, NamesTheFieldOfMalformedInput) {
+  const std::string dest = "\x81\xA4" + "dest"s;
+  EXPECT_EQ(error_of<Leg>(dest + "\xA3IA"), "field 'dest': unexpected end of input (at byte 6 of 9)");
+  EXPECT_EQ(error_of<Leg>(dest + "\xDB\xFF\xFF\xFF\xFF"),
+            "field 'dest': unexpected end of input (at byte 6 of 11)");
+  EXPECT_EQ(error_of<Leg>(dest + "\xDD\xFF\xFF\xFF\xFF"),
+            "field 'dest': a declared size exceeds the remaining input (at byte 11 of 11)");
+  EXPECT_EQ(error_of<Leg>(dest + "\xC1"),
+            "field 'dest': not MessagePack: invalid type byte (at byte 6 of 7)");
+}
+
+TEST(Msgpack, AllocatesNothingToSkipALargeValue) {
+  const std::string bytes = "\x81\xA1x\xDD\0\x01\0\0"s + std::string(65'536, '\x90');
+  shoal::tests::reset_allocations();
+  from<Node>(bytes);
+  EXPECT_EQ(shoal::tests::allocations().count, 0U);
 }
 
 TEST(Msgpack, RefusesEveryPrefixAndWhatFollows) {

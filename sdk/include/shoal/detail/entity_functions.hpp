@@ -190,10 +190,10 @@ struct EntityFunctions {
     } else {
       Message message{};
       // A tell or an ask without required fields may omit its body. A record may not.
-      if (Described<Message> && body.size == 0 && turn.record == nullptr) {
-        read_no_body(ValueSlot::of(message));
-      } else {
+      if (!Described<Message> || body.size != 0 || turn.record != nullptr) {
         decode_into(codec, to_view(body), message);
+      } else if constexpr (Described<Message>) {
+        read_no_body(ValueSlot::of(message));
       }
       return message;
     }

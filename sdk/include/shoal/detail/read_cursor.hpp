@@ -51,6 +51,9 @@ class ReadCursor {
     bool is_struct;
   };
 
+  // Whether a message may have an array in place of a struct. A parser can redefine it.
+  static constexpr bool has_positional_structs = false;
+
   // Requires: `input` outlives this object.
   explicit ReadCursor(std::string_view input)
       : at_(input.data()), end_(input.data() + input.size()), begin_(input.data()) {

@@ -89,6 +89,9 @@ template <class T>
 concept Array = is_array<T>;
 
 template <class T>
+concept HoldsBytes = std::same_as<typename T::value_type, std::uint8_t>;
+
+template <class T>
 inline constexpr bool is_tuple = false;
 template <class... Part>
 inline constexpr bool is_tuple<std::tuple<Part...>> = true;
@@ -135,6 +138,10 @@ Described<T>&& requires(const T& time) {
                  requires Integer<typename T::rep> && std::is_signed_v<typename T::rep>;
                  requires T::period::den == 1 || (T::period::num == 1 && 1'000'000'000 % T::period::den == 0);
                };
+
+// A type that only msgpack-cxx can convert: see shoal/msgpack_define.hpp.
+template <class T>
+concept MsgpackDefined = (!Described<T>) && requires { &T::msgpack_unpack; };
 
 // The type of the number that represents T, even for an enum that is based on char or bool.
 template <class T>
@@ -225,8 +232,11 @@ struct ValidFields {
 // The reader and the writer share this class, so the compiler reports each unsupported type only once.
 template <class T>
 struct UnsupportedFieldType {
+  static_assert(!MsgpackDefined<T>,
+                "a type with MSGPACK_DEFINE can only be a whole message, reply or emit: add SHOAL_FIELDS to "
+                "use it as a state, an event, a row or a field");
   static_assert(
-      always_false<T>,
+      MsgpackDefined<T>,
       "unsupported field type: use bool, an integer, float, double, std::string, an enum, a struct "
       "with SHOAL_FIELDS, a std::chrono duration or system_clock time point, or a std::optional, "
       "variant, pair, tuple, array, vector, deque, set, map, unordered_set or unordered_map of these "

@@ -26,6 +26,7 @@
 #include "shoal/detail/byte_escapes.hpp"
 #include "shoal/detail/iso_time.hpp"
 #include "shoal/detail/json_number.hpp"
+#include "shoal/detail/msgpack_timestamp.hpp"
 #include "shoal/detail/preserved_fields.hpp"
 #include "shoal/detail/printable.hpp"
 #include "shoal/detail/read_cursor.hpp"
@@ -76,6 +77,8 @@ class ValueReader {
       case Kind::list:
       case Kind::set:
       case Kind::tuple:
+        if (token.kind == Token::Kind::bytes && slot.target->holds_bytes)
+          return assign_bytes(slot, token.text);
         expect(token, Token::Kind::array);
         return read_array(slot, token.number);
       case Kind::variant:
@@ -85,6 +88,10 @@ class ValueReader {
         expect(token, Token::Kind::object);
         return read_dictionary(slot, token.number);
       case Kind::object:
+        if constexpr (Parser::has_positional_structs) {
+          if (token.kind == Token::Kind::array && options_.input == Input::message)
+            return read_positional_struct(slot, token.number);
+        }
         expect(token, Token::Kind::object);
         return read_struct(slot, token.number);
       case Kind::optional:
@@ -158,9 +165,11 @@ class ValueReader {
   }
 
   [[gnu::noinline]] void assign_time(ValueSlot slot, Token token) const {
-    if (token.kind == Token::Kind::text) {
-      const std::optional<Instant> time = IsoTimeParser::parse(token.text);
-      if (!time) in_.fail("expected an ISO 8601 time, such as 2013-01-31T05:40:00Z");
+    if (const bool is_text = token.kind == Token::Kind::text;
+        is_text || token.kind == Token::Kind::extension) {
+      const auto time = is_text ? IsoTimeParser::parse(token.text) : instant_of_timestamp(token.text);
+      if (!time && is_text) in_.fail("expected an ISO 8601 time, such as 2013-01-31T05:40:00Z");
+      if (!time) in_.fail("the extension is not a valid timestamp");
       const std::optional<std::int64_t> ticks = ticks_of(*time, slot.target->tick);
       if (!ticks) in_.fail("the time is out of the field's range");
       token = {.kind = *ticks < 0 ? Token::Kind::negative : Token::Kind::natural,
@@ -170,6 +179,17 @@ class ValueReader {
       mismatch("an ISO 8601 time or an integer", token.kind);
     }
     slot.target->assign_integer(slot.value, integer_of(token, *slot.target));
+  }
+
+  [[gnu::noinline]] void assign_bytes(ValueSlot slot, std::string_view bytes) const {
+    const Target& target = *slot.target;
+    if (target.kind == Kind::list) {
+      target.clear(slot.value);
+    } else if (bytes.size() != target.size) {
+      in_.fail("expected binary data of length " + std::to_string(target.size));
+    }
+    for (std::size_t i = 0; i < bytes.size(); ++i)
+      *static_cast<std::uint8_t*>(target.child(slot.value, i).value) = static_cast<std::uint8_t>(bytes[i]);
   }
 
   [[gnu::noinline]] void read_array(ValueSlot slot, std::uint64_t size) {
@@ -210,7 +230,8 @@ class ValueReader {
     constexpr std::pair<Token::Kind, std::string_view> choices[] = {
         {boolean, "boolean"}, {natural, "integer"}, {negative, "integer"}, {natural, "number"},
         {negative, "number"}, {real, "number"},     {text, "string"},      {bytes, "string"},
-        {text, "time"},       {text, "number"},     {array, "array"}};
+        {text, "time"},       {text, "number"},     {array, "array"},      {bytes, "array"},
+        {extension, "time"}};
     for (const auto& [kind, name] : choices) {
       if (kind != token.kind || options_.input != Input::message) continue;
       const std::size_t index = index_of(name, slot.target->names);
@@ -286,13 +307,38 @@ class ValueReader {
       read(slots[field]);
       step.name = nullptr;
     }
+    leave_struct(target, seen);
+  }
+
+  // The elements are the fields in the order of SHOAL_FIELDS. Further ones are skipped, like unknown fields.
+  [[gnu::noinline]] void read_positional_struct(ValueSlot slot, std::uint64_t size) {
+    const Target& target = *slot.target;
+    ValueSlot slots[field_count_max];
+    target.field_slots(slot.value, slots);
+    Step& step = in_.enter();
+    std::uint64_t seen = 0;
+    for (std::size_t field = 0; in_.has_element(size, field); ++field) {
+      if (field < target.names.size()) {
+        step.name = &target.names[field];
+        seen |= std::uint64_t{1} << field;
+        read(slots[field]);
+      } else {
+        step = {.name = nullptr, .ordinal = field + 1, .is_struct = false};
+        in_.skip();
+      }
+    }
+    leave_struct(target, seen);
+  }
+
+  // `seen` has a bit for each field that was read.
+  [[gnu::always_inline]] void leave_struct(const Target& target, std::uint64_t seen) {
+    in_.leave();
     if (const std::uint64_t missing = target.required & ~seen) {
-      step.name = &target.names[static_cast<std::size_t>(std::countr_zero(missing))];
       in_.fail(options_.input == Input::stored
                    ? "the field is missing (list a new field in SHOAL_DEFAULTED, or make it a std::optional)"
-                   : "the field is missing");
+                   : "the field is missing",
+               target.names[static_cast<std::size_t>(std::countr_zero(missing))]);
     }
-    in_.leave();
   }
 
   // Fields usually arrive in order, so the search starts at `expected`. Returns field_count_max if it fails.

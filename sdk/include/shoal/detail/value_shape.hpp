@@ -92,7 +92,7 @@ inline constexpr auto shape_members = make_shape_members<T>();
 template <class T>
 constexpr Shape make_shape() {
   using Kind = Shape::Kind;
-  if constexpr (std::is_same_v<T, Raw>) {
+  if constexpr (std::is_same_v<T, Raw> || MsgpackDefined<T>) {
     return {.kind = Kind::any};
   } else if constexpr (std::is_void_v<T>) {
     return {.kind = Kind::none};

@@ -88,7 +88,8 @@ struct Target {
   TickLength tick = {};
 
   // A container.
-  std::size_t size = 0;  // of a tuple
+  std::size_t size = 0;      // of a tuple
+  bool holds_bytes = false;  // a list or a tuple of std::uint8_t, which accepts binary data
   void (*clear)(void* value) = nullptr;
   // Returns an element of a tuple, or creates the child of an optional, a list or a variant.
   ValueSlot (*child)(void* value, std::size_t index) = nullptr;
@@ -255,6 +256,7 @@ constexpr Target make_target() {
     return make_struct_target<T>();
   } else if constexpr (Optional<T> || List<T>) {
     return {.kind = Optional<T> ? Kind::optional : Kind::list,
+            .holds_bytes = HoldsBytes<T>,
             .clear = &Functions::clear,
             .child = &Functions::child};
   } else if constexpr (Set<T> || Dictionary<T>) {
@@ -262,7 +264,10 @@ constexpr Target make_target() {
             .clear = &Functions::clear,
             .insert = &Functions::insert};
   } else if constexpr (Array<T> || Tuple<T>) {
-    return {.kind = Kind::tuple, .size = std::tuple_size_v<T>, .child = &Functions::child};
+    return {.kind = Kind::tuple,
+            .size = std::tuple_size_v<T>,
+            .holds_bytes = HoldsBytes<T>,
+            .child = &Functions::child};
   } else if constexpr (Variant<T>) {
     return {.kind = Kind::variant, .names = alternative_names<T>, .child = &Functions::child};
   } else {

@@ -61,6 +61,17 @@ TEST(RegistryJson, ConvertsToAndFromMessagePack) {
   EXPECT_THAT(emitted("{}", "\x81\xA1z\xCA\xFF\xFF\xFF\xFF", SHOAL_CODEC_MSGPACK), StartsWith("field 'z': "));
 }
 
+// The keys' digits are longer than the whole input.
+TEST(RegistryJson, ConvertsIntegerKeysOfMessagePack) {
+  std::string packed = "\x8F";
+  std::string expected;
+  for (int key = -32; key < -17; ++key) {
+    packed += {static_cast<char>(key), '\x01'};
+    expected += (expected.empty() ? "{\"" : ",\"") + std::to_string(key) + "\":1";
+  }
+  EXPECT_EQ(emitted("{}", packed, SHOAL_CODEC_MSGPACK), expected + "}");
+}
+
 TEST(RegistrySettings, AnErrorNamesTheKey) {
   for (const auto& [text, key] : std::map<std::string, std::string>{
            {"{}", "url"},

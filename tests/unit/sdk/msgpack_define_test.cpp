@@ -1,0 +1,92 @@
+// Goal: a type with MSGPACK_DEFINE is a message, a reply and an emit, within the codec's bounds. Method: a
+// module in the testkit, and bytes written by hand.
+#include "shoal/msgpack_define.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <string>
+#include <string_view>
+
+#include "shoal/json.hpp"
+#include "shoal/shoal.hpp"
+#include "shoal/testkit.hpp"
+
+namespace {
+
+using testing::HasSubstr;
+
+struct Reading {
+  std::string_view sensor;
+  int value = 0;
+  MSGPACK_DEFINE(sensor, value)
+};
+
+struct Total {
+  int sum = 0;
+  MSGPACK_DEFINE_MAP(sum)
+};
+
+struct Both {
+  int x = 1;
+  MSGPACK_DEFINE(x)
+  SHOAL_FIELDS(Both, x)
+};
+
+struct Sensor {
+  int sum = 0;
+  SHOAL_FIELDS(Sensor, sum)
+
+  void on(shoal::Context& ctx, const Reading& reading) {
+    sum += reading.value;
+    ctx.emit("out", ctx.id(), reading);
+    ctx.reply(Total{sum});
+  }
+};
+
+std::string error_of(const shoal::Codec& codec, const std::string& bytes) {
+  try {
+    shoal::decode<Reading>(codec, bytes);
+  } catch (const shoal::DecodeError& error) {
+    return error.what();
+  }
+  return "no error";
+}
+
+TEST(MsgpackDefine, IsAMessageAReplyAndAnEmit) {
+  shoal::testkit::Kit kit("sensor");
+  const auto turn = kit.ask("a", "reading", "\x92\xA1t\x07");
+  ASSERT_TRUE(turn.reply.has_value());
+  EXPECT_EQ(turn.reply->body, "\x81\xA3sum\x07");
+  EXPECT_EQ(shoal::decode<Total>(shoal::msgpack, turn.reply->body).sum, 7);
+  ASSERT_EQ(turn.emits.size(), 1U);
+  EXPECT_EQ(turn.emits[0].value, "\x92\xA1t\x07");
+  EXPECT_EQ(kit.ask("a", "reading", "").status, shoal::Status::undecodable);
+}
+
+TEST(MsgpackDefine, AStringViewRefersToTheInput) {
+  const std::string bytes = "\x92\xA1t\x07";
+  EXPECT_EQ(static_cast<const void*>(shoal::decode<Reading>(shoal::msgpack, bytes).sensor.data()), &bytes[2]);
+}
+
+TEST(MsgpackDefine, RejectsBadInputBeforeTheLibraryAllocates) {
+  EXPECT_THAT(error_of(shoal::msgpack, "\xDD\xFF\xFF\xFF\xFF"), HasSubstr("exceeds the remaining input"));
+  EXPECT_THAT(error_of(shoal::msgpack, std::string(1'000'000, '\x91')), HasSubstr("32 levels"));
+  EXPECT_THAT(error_of(shoal::msgpack, "\x92\xA5t"), HasSubstr("unexpected end of input"));
+  EXPECT_THAT(error_of(shoal::msgpack, "\x90\x01"), HasSubstr("trailing bytes"));
+  EXPECT_EQ(error_of(shoal::msgpack, "\x92\x01\x02"),
+            "the value does not match the MSGPACK_DEFINE of Reading");
+}
+
+TEST(MsgpackDefine, NeedsTheMessagePackCodec) {
+  EXPECT_THAT(error_of(shoal::json, "[]"), HasSubstr("needs the codec shoal::msgpack"));
+  EXPECT_THROW(shoal::encode(shoal::json, Total{}), shoal::EncodeError);
+}
+
+TEST(MsgpackDefine, ShoalFieldsTakesPrecedence) {
+  EXPECT_EQ(shoal::encode(shoal::msgpack, Both{}), "\x81\xA1x\x01");
+}
+
+}  // namespace
+
+SHOAL_MODULE("sensors", "1", shoal::entity<Sensor>("sensor").on<Reading, Total>("reading", shoal::msgpack))
