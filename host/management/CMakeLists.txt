@@ -92,7 +92,7 @@ shoal_library(shoal_management_routes
   LINKS shoal_codec shoal_dashboard shoal_transport_keys
 )
 target_link_libraries(shoal_management_routes
-  PRIVATE Boost::headers nlohmann_json::nlohmann_json PkgConfig::libsodium)
+  PRIVATE Boost::headers nlohmann_json::nlohmann_json PkgConfig::libsodium shoal::msgpack)
 set_target_properties(shoal_management_routes PROPERTIES UNITY_BUILD_BATCH_SIZE 40)
 
 shoal_library(shoal_management

@@ -4,21 +4,29 @@
 
 #include <cstdint>
 #include <nlohmann/json.hpp>
-#include <vector>
+#include <utility>
 
 #include "host/management/api/json_text.hpp"
+#include "shoal/detail/msgpack_parser.hpp"
+#include "shoal/detail/msgpack_writer.hpp"
 #include "shoal/detail/printable.hpp"
+#include "shoal/detail/utf8.hpp"
 
 namespace shoal::management {
 namespace {
 
 using Document = nlohmann::json;
 
-std::string base64_of(const std::uint8_t* data, std::size_t size) {
-  std::string text(sodium_base64_encoded_len(size, sodium_base64_VARIANT_ORIGINAL), '\0');
-  sodium_bin2base64(text.data(), text.size(), data, size, sodium_base64_VARIANT_ORIGINAL);
+constexpr std::size_t shown_key_bytes_max = 64;  // in an error message
+
+Document base64_object(std::string_view bytes) {
+  std::string text(sodium_base64_encoded_len(bytes.size(), sodium_base64_VARIANT_ORIGINAL), '\0');
+  sodium_bin2base64(text.data(), text.size(), reinterpret_cast<const unsigned char*>(bytes.data()),
+                    bytes.size(), sodium_base64_VARIANT_ORIGINAL);
   text.pop_back();  // the terminator
-  return text;
+  Document shown = Document::object();
+  shown["base64"] = std::move(text);
+  return shown;
 }
 
 Result<std::string> bytes_of_base64(const std::string& text) {
@@ -44,151 +52,70 @@ Result<std::string> bytes_of_json(const Document& value) {
                "the message takes bytes: give a JSON string, or {\"base64\": \"...\"} for binary data");
 }
 
-// Validates the structure of one MessagePack value without building it. Every declared element and length
-// must be present in the input, and nesting must be within the limit. This bounds the converter's recursion
-// and allocations.
-class MessagePackCheck {
- public:
-  explicit MessagePackCheck(std::string_view bytes) : bytes_(bytes) {}
-
-  bool is_one_value() {
-    std::vector<std::uint64_t> open{1};  // the number of remaining items at each nesting level
-    while (!open.empty()) {
-      if (open.back() == 0) {
-        open.pop_back();
-        continue;
-      }
-      --open.back();
-      std::uint64_t children = 0;
-      if (!take_item(children)) return false;
-      if (children > 0) {
-        if (open.size() > json_depth_max || children > bytes_.size() - position_) return false;
-        open.push_back(children);
-      }
-    }
-    return position_ == bytes_.size();
-  }
-
- private:
-  bool take_item(std::uint64_t& children) {
-    std::uint64_t head = 0;
-    if (!take_number(1, head)) return false;
-    if (head <= 0x7f || head >= 0xe0) return true;
-    if (head <= 0x8f) return set_children((head & 0x0f) * 2, children);
-    if (head <= 0x9f) return set_children(head & 0x0f, children);
-    if (head <= 0xbf) return skip(head & 0x1f);
-    return take_sized_item(head, children);
-  }
-
-  bool take_sized_item(std::uint64_t head, std::uint64_t& children) {
-    std::uint64_t size = 0;
-    switch (head) {
-      case 0xc0:
-      case 0xc2:
-      case 0xc3:
-        return true;
-      case 0xc4:
-      case 0xc5:
-      case 0xc6:
-        return take_number(1U << (head - 0xc4), size) && skip(size);
-      case 0xc7:
-      case 0xc8:
-      case 0xc9:
-        return take_number(1U << (head - 0xc7), size) && skip(size + 1);
-      case 0xca:
-        return skip(4);
-      case 0xcb:
-        return skip(8);
-      case 0xcc:
-      case 0xcd:
-      case 0xce:
-      case 0xcf:
-        return skip(std::uint64_t{1} << (head - 0xcc));
-      case 0xd0:
-      case 0xd1:
-      case 0xd2:
-      case 0xd3:
-        return skip(std::uint64_t{1} << (head - 0xd0));
-      case 0xd4:
-      case 0xd5:
-      case 0xd6:
-      case 0xd7:
-      case 0xd8:
-        return skip((std::uint64_t{1} << (head - 0xd4)) + 1);
-      case 0xd9:
-      case 0xda:
-      case 0xdb:
-        return take_number(1U << (head - 0xd9), size) && skip(size);
-      case 0xdc:
-      case 0xdd:
-        return take_number(2U << (head - 0xdc), size) && set_children(size, children);
-      case 0xde:
-      case 0xdf:
-        return take_number(2U << (head - 0xde), size) && set_children(size * 2, children);
-      default:
-        return false;  // 0xc1 is never used
-    }
-  }
-
-  static bool set_children(std::uint64_t count, std::uint64_t& children) {
-    children = count;
-    return true;
-  }
-
-  bool take_number(std::size_t width, std::uint64_t& number) {
-    if (bytes_.size() - position_ < width) return false;
-    number = 0;
-    for (std::size_t index = 0; index < width; ++index) {
-      number = number << 8 | static_cast<unsigned char>(bytes_[position_++]);
-    }
-    return true;
-  }
-
-  bool skip(std::uint64_t size) {
-    if (bytes_.size() - position_ < size) return false;
-    position_ += size;
-    return true;
-  }
-
-  std::string_view bytes_;
-  std::size_t position_ = 0;
-};
-
-// JSON has no binary values. The depth is bounded by MessagePackCheck.
-void replace_binary(Document& value) {
-  if (value.is_binary()) {
-    const auto& binary = value.get_binary();
-    Document shown = Document::object();
-    shown["base64"] = base64_of(binary.data(), binary.size());
-    if (binary.has_subtype()) shown["type"] = static_cast<std::int8_t>(binary.subtype());
-    value = std::move(shown);
-  } else if (value.is_structured()) {
-    for (auto& child : value) replace_binary(child);
+// Requires: the depth is bounded.
+void pack(const Document& value, detail::MsgpackWriter& out) {
+  if (value.is_null()) return out.null();
+  if (value.is_boolean()) return out.boolean(value.get<bool>());
+  if (value.is_number_unsigned()) return out.natural(value.get<std::uint64_t>());
+  if (value.is_number_integer()) return out.integer(value.get<std::int64_t>());
+  // The number may have been rounded, so the module must not take it for an exact integer.
+  if (value.is_number_float()) return out.float64(value.get<double>());
+  if (value.is_string()) return out.text(value.get_ref<const std::string&>());
+  value.is_object() ? out.begin_object(value.size()) : out.begin_array(value.size());
+  for (auto child = value.begin(); child != value.end(); ++child) {
+    if (value.is_object()) out.key(child.key());
+    pack(*child, out);
   }
 }
 
+// The parser bounds the depth, and throws DecodeError.
+Document unpack(detail::MsgpackParser& in) {
+  using Kind = detail::Token::Kind;
+  const detail::Token token = in.next();
+  if (token.kind == Kind::null) return nullptr;
+  if (token.kind == Kind::boolean) return token.number != 0;
+  if (token.kind == Kind::natural) return token.number;
+  if (token.kind == Kind::negative) return static_cast<std::int64_t>(token.number);
+  if (token.kind == Kind::real) return token.real;
+  if (token.kind == Kind::text && detail::is_utf8(token.text)) return token.text;
+  if (token.kind == Kind::text || token.kind == Kind::bytes) return base64_object(token.text);
+  if (token.kind == Kind::extension) {
+    Document shown = base64_object(token.text.substr(1));
+    shown["type"] = static_cast<std::int8_t>(token.text.front());
+    return shown;
+  }
+  Document container = token.kind == Kind::array ? Document::array() : Document::object();
+  detail::ReadCursor::Step& step = in.enter();
+  for (step.ordinal = 1; step.ordinal <= token.number; ++step.ordinal) {
+    if (token.kind == Kind::array) {
+      container.push_back(unpack(in));
+      continue;
+    }
+    const std::string key(in.key());
+    if (!detail::is_utf8(key)) in.fail("a map key is not UTF-8");
+    const std::string_view name = detail::utf8_prefix(key, shown_key_bytes_max);
+    step.name = &name;
+    container[key] = unpack(in);
+    step.name = nullptr;
+  }
+  in.leave();
+  return container;
+}
+
 Result<std::string> json_of_message_pack(std::string_view body) {
-  if (!MessagePackCheck(body).is_one_value()) {
-    return error(ErrorCode::failed, "the body is not one MessagePack value of at most {} levels",
-                 json_depth_max);
-  }
-  Document value = Document::from_msgpack(body.begin(), body.end(), true, false);
-  if (value.is_discarded()) {
-    return error(ErrorCode::failed, "the MessagePack body has a map whose keys are not strings");
-  }
-  replace_binary(value);
   try {
+    detail::MsgpackParser in(body);
+    const Document value = unpack(in);
+    in.finish();
     return value.dump();
-  } catch (const Document::exception&) {
-    return error(ErrorCode::failed, "the MessagePack body has a string that is not UTF-8");
+  } catch (const DecodeError& failure) {
+    return error(ErrorCode::failed, "the MessagePack body cannot be converted to JSON: {}", failure.what());
   }
 }
 
 std::string json_of_bytes(std::string_view body) {
   if (detail::printable(body, body.size()) == body) return Document(body).dump();
-  Document shown = Document::object();
-  shown["base64"] = base64_of(reinterpret_cast<const std::uint8_t*>(body.data()), body.size());
-  return shown.dump();
+  return base64_object(body).dump();
 }
 
 }  // namespace
@@ -205,10 +132,11 @@ Result<std::string> transcode(std::string_view json, shoal_codec to) {
     case SHOAL_CODEC_BYTES:
       return bytes_of_json(Document::parse(json));
     case SHOAL_CODEC_MSGPACK: {
-      std::string packed;
-      Document::to_msgpack(Document::parse(json), packed);
+      Buffer packed;
+      detail::MsgpackWriter writer(packed);
+      pack(Document::parse(json), writer);
       // MessagePack is the only codec whose output can be longer than the JSON input.
-      if (packed.size() <= body_bytes_max) return packed;
+      if (packed.size() <= body_bytes_max) return std::string(packed.view());
       return error(
           ErrorCode::invalid_argument,
           "the body is {} bytes as MessagePack, but the limit for a message is 1 MiB: send a smaller message",

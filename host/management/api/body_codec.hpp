@@ -21,11 +21,11 @@ inline constexpr std::size_t body_bytes_max = 1024 * 1024;
 // or yields a message that is too large.
 Result<std::string> transcode(std::string_view json, shoal_codec to);
 
-// Converts a reply's body to JSON text. JSON is unchanged. In MessagePack, binary data becomes {"base64":
-// "..."}, an extension becomes {"base64": "...", "type": N}, and a non-finite number becomes null. A body
-// with the codec `bytes` becomes a JSON string if it is UTF-8 without control characters, and otherwise
-// {"base64": "..."}. An empty JSON or MessagePack body becomes null. Returns ErrorCode::failed if the body is
-// invalid for its codec.
+// Converts a reply's body to JSON text. JSON is unchanged. In MessagePack, binary data and a string that is
+// not UTF-8 become {"base64": "..."}, an extension becomes {"base64": "...", "type": N}, an integer key
+// becomes a string, and a non-finite number becomes null. A body with the codec `bytes` becomes a JSON string
+// if it is UTF-8 without control characters, and otherwise {"base64": "..."}. An empty JSON or MessagePack
+// body becomes null. Returns ErrorCode::failed if the body is invalid for its codec.
 Result<std::string> to_json(std::string_view body, shoal_codec from);
 
 }  // namespace shoal::management

@@ -36,6 +36,11 @@ TEST(BodyCodec, JsonBecomesMessagePack) {
             bytes({0x81, 0xa1, 'a', 0x94, 0x01, 0xc3, 0xc0, 0xa1, 'x'}));
 }
 
+TEST(BodyCodec, NumbersKeepTheirKindInMessagePack) {
+  const std::string numbers = "[-1,18446744073709551615,1.0,-0.0,0.1,1e+18,{},[]]";
+  EXPECT_EQ(shown(transcode(numbers, SHOAL_CODEC_MSGPACK).value(), SHOAL_CODEC_MSGPACK), numbers);
+}
+
 TEST(BodyCodec, RefusesWhatGrowsBeyondTheLargestMessage) {
   std::string numbers = "[0.1";
   for (int i = 0; i < 120'000; ++i) numbers += ",0.1";
@@ -74,6 +79,22 @@ TEST(BodyCodec, MessagePackBecomesJson) {
   EXPECT_EQ(shown(bytes({0xca, 0x7f, 0x80, 0, 0}), SHOAL_CODEC_MSGPACK), "null") << "infinity";
 }
 
+TEST(BodyCodec, AStringThatIsNotUtf8BecomesBase64) {
+  EXPECT_EQ(shown(bytes({0x92, 0xa2, 0x00, 0xff, 0xa2, 0xc3, 0xbc}), SHOAL_CODEC_MSGPACK),
+            "[{\"base64\":\"AP8=\"},\"\xc3\xbc\"]");
+}
+
+TEST(BodyCodec, IntegerKeysBecomeStrings) {
+  EXPECT_EQ(shown(bytes({0x82, 0xff, 0x81, 0x07, 0xa0, 0x01, 0xc0}), SHOAL_CODEC_MSGPACK),
+            "{\"-1\":{\"7\":\"\"},\"1\":null}");
+}
+
+TEST(BodyCodec, AnErrorInMessagePackNamesTheField) {
+  EXPECT_EQ(shown(bytes({0x81, 0xa1, 'a', 0x92, 0x01, 0xa5, 'x'}), SHOAL_CODEC_MSGPACK),
+            "error: the MessagePack body cannot be converted to JSON: field 'a[1]': unexpected end of input "
+            "(at byte 5 of 7)");
+}
+
 TEST(BodyCodec, EverySizedMessagePackItemIsWalked) {
   const std::string long_text(70'000, 'x');
   const nlohmann::json value = {
@@ -97,8 +118,8 @@ TEST(BodyCodec, RefusesBrokenMessagePack) {
                                            bytes({0xc6, 0xff, 0xff, 0xff, 0xff}),
                                            bytes({0xdb, 0xff, 0xff, 0xff, 0xff}),
                                            bytes({0xa5, 'a'}),
-                                           bytes({0x81, 0x01, 0x02}),
-                                           bytes({0xa1, 0xff}),
+                                           bytes({0x81, 0xc0, 0x02}),
+                                           bytes({0x81, 0xa1, 0xff, 0x01}),
                                            bytes({0xcd, 0x01}),
                                            deep};
   for (const std::string& body : bodies) {
