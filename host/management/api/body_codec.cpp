@@ -152,9 +152,7 @@ Result<std::string> to_json(std::string_view body, shoal_codec from) {
   if (body.empty()) return std::string("null");
   if (from == SHOAL_CODEC_MSGPACK) return json_of_message_pack(body);
   if (from != SHOAL_CODEC_JSON) return error(ErrorCode::failed, "the body has the unknown codec {}", from);
-  // The parser treats a NUL as the end of the input, and would ignore what follows.
-  if (body.find('\0') != std::string_view::npos || !Document::accept(body))
-    return error(ErrorCode::failed, "the body is not one JSON value in UTF-8");
+  if (!check_json(body, SIZE_MAX)) return error(ErrorCode::failed, "the body is not one JSON value in UTF-8");
   return std::string(body);
 }
 
