@@ -65,12 +65,14 @@ endif()
 
 install(DIRECTORY include/ testkit/ DESTINATION ${SHOAL_SDK_INCLUDE_DIRECTORY} COMPONENT sdk
         FILES_MATCHING PATTERN "*.h" PATTERN "*.hpp")
-configure_package_config_file(cmake/shoal-config.cmake.in ${CMAKE_CURRENT_BINARY_DIR}/shoal-config.cmake
+# Not in the binary directory itself, which can be the prefix build/sdk: find_package would find them there.
+set(generated ${CMAKE_CURRENT_BINARY_DIR}/generated)
+configure_package_config_file(cmake/shoal-config.cmake.in ${generated}/shoal-config.cmake
                               INSTALL_DESTINATION ${SHOAL_SDK_PACKAGE_DIRECTORY} NO_SET_AND_CHECK_MACRO)
-write_basic_package_version_file(${CMAKE_CURRENT_BINARY_DIR}/shoal-config-version.cmake
+write_basic_package_version_file(${generated}/shoal-config-version.cmake
                                  VERSION ${PROJECT_VERSION} COMPATIBILITY SameMinorVersion ARCH_INDEPENDENT)
-install(FILES ${CMAKE_CURRENT_BINARY_DIR}/shoal-config.cmake
-              ${CMAKE_CURRENT_BINARY_DIR}/shoal-config-version.cmake
+install(FILES ${generated}/shoal-config.cmake
+              ${generated}/shoal-config-version.cmake
               cmake/shoal_add_module.cmake cmake/module_exports.map cmake/pack_bundle.cmake
               cmake/hardening.cmake cmake/json_codec.cpp cmake/msgpack_codec.cpp
         DESTINATION ${SHOAL_SDK_PACKAGE_DIRECTORY} COMPONENT sdk)
