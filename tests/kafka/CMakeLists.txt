@@ -63,7 +63,7 @@ shoal_precompiled(moving_host lanes)
 
 add_executable(sensor_client sensor_client.cpp)
 target_include_directories(sensor_client SYSTEM PRIVATE ${SHOAL_MSGPACK_INCLUDE_DIR})
-target_link_libraries(sensor_client PRIVATE shoal_options PkgConfig::RDKAFKA)
+target_link_libraries(sensor_client PRIVATE shoal_options shoal_rdkafka)
 
 # Fetches the broker's jars and prepares its classes once, before any of the others asks for them.
 add_test(NAME kafka.jars COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/broker.py)

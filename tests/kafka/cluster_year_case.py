@@ -8,7 +8,7 @@ import sys
 
 import shoal_host
 import topics
-from year_case import LONG, PARTITIONS, YearCase
+from year_case import LONG, PARTITIONS, SAMPLE, YearCase
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "process" / "cluster"))
 
@@ -19,7 +19,7 @@ FEED_SECONDS = 3  # of the rows of one fault
 
 
 class ClusterYearCase(YearCase):
-    rows = None if LONG else 40_000
+    rows = None if LONG else 4_000 if SAMPLE else 40_000
 
     def start_cluster(self, make, name, journal, shards=SharedShards):
         """`make(**options)` gives a Cluster. It reads the new topic `name`, in a group of that name."""

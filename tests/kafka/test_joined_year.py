@@ -16,7 +16,7 @@ import unittest
 import oracle
 import requirements
 import topics
-from year_case import LONG, PARTITIONS, YearCase
+from year_case import LONG, PARTITIONS, SAMPLE, YearCase
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "process" / "cluster"))
 
@@ -24,12 +24,13 @@ from cluster_hosts import Cluster  # noqa: E402
 from shared_shards import CLUSTER, NODE, SHARDING, SharedShards  # noqa: E402
 
 CARRIER_PARTITIONS = 3
-DEFUNCT = 10_000  # carriers that are deleted again, so that the table takes a while to read
+# Carriers that are deleted again, so that the table takes a while to read.
+DEFUNCT = 2_000 if SAMPLE else 10_000
 UNUSED_TYPES = ("model", "loader", "reader", "slow-reader", "watcher", "slow-watcher")
 
 
 class JoinedYear(YearCase):
-    rows = None if LONG else 20_000
+    rows = None if LONG else 2_000 if SAMPLE else 20_000
 
     def read_flights(self):
         with gzip.open(oracle.FLIGHTS, "rt", encoding="utf-8") as file:
@@ -74,7 +75,7 @@ class JoinedYear(YearCase):
         codes = sorted({flight["carrier"] for flight in flights})
         self.produce_carriers(codes)
         topics.create(self.broker.bootstrap, {"flights": PARTITIONS})
-        portions = self.portions(4)
+        portions = self.portions(2 if SAMPLE else 4)
         with self.feeding("flights", next(portions), 1):
             pass
         shards = self.start_cluster()

@@ -19,6 +19,7 @@ from broker import Broker
 from shoal_host import Host
 
 LONG = os.environ.get("SHOAL_TEST_LONG") == "1"
+SAMPLE = os.environ.get("SHOAL_TEST_SAMPLE") == "1"
 PARTITIONS = 8
 
 

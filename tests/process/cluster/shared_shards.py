@@ -18,6 +18,7 @@ CLUSTER = {**PATIENT, "seed_timeout": "10m", "members_min": 3}
 SHARDING = {"quiet_period": "200ms", "handover_timeout": "2m"}
 NODE = {"lanes": 2, "shutdown_grace": "2m"}
 ROUNDS = 30 if os.environ.get("SHOAL_TEST_LONG") == "1" else 5
+SAMPLE = os.environ.get("SHOAL_TEST_SAMPLE") == "1"
 
 
 def table_of(host):
@@ -197,7 +198,8 @@ class SharedShards:
         assert [host.wait_end() for host in hosts] == [0] * len(hosts), f"{self}{self.logs()}"
 
     def faults(self, meanwhile):
-        """ROUNDS functions: each five are all kinds, in an order by chance. Three or four hosts run."""
+        """ROUNDS functions: each five are all kinds, in an order by chance. Three or four hosts run.
+        A sample is one kill."""
 
         def join_or_leave():
             return self.join() if len(self.running) == 3 else self.leave(self.anyone())
@@ -209,4 +211,6 @@ class SharedShards:
             join_or_leave,
             join_or_leave,
         ]
+        if SAMPLE:
+            return kinds[:1]
         return [fault for _ in range(ROUNDS // len(kinds)) for fault in self.chance.sample(kinds, len(kinds))]

@@ -162,8 +162,8 @@ class DemoTest(unittest.TestCase):
         self.assertGreaterEqual(len(re.findall(line, output, re.MULTILINE)), 3, output)
         self.assertNotIn("\r", output)
         self.assertEqual(errors, "")
-        transcript = re.search(r"(?s)```text\n(.*?)\n```", (ROOT / "README.md").read_text(encoding="utf-8"))[1]
-        for line in transcript.splitlines():
+        readme = (ROOT / "README.md").read_text(encoding="utf-8")
+        for line in re.search(r"(?s)```text\n(.*?)\n```", readme)[1].splitlines():
             self.assertIn(without_numbers(line), without_numbers(output).splitlines())
 
     def test_another_kafka_twice(self):

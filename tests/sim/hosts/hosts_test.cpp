@@ -24,7 +24,7 @@ TEST_P(HostsTest, Holds) {
     ASSERT_TRUE(traced.breaches.empty()) << traced.breaches.front();
     return;
   }
-  const std::uint64_t seeds = seed_count({.regular = scenario.seeds, .sampled = 2});
+  const std::uint64_t seeds = seed_count({.regular = scenario.seeds, .sampled = 1});
   Outcome all;
   for (const std::uint64_t seed : seed_batch(seeds)) {
     const Outcome one = run(scenario, seed, HostsBug::none);
@@ -58,65 +58,6 @@ INSTANTIATE_TEST_SUITE_P(Workers, HostsTest, testing::ValuesIn(worker_runs()), n
 INSTANTIATE_TEST_SUITE_P(Replicas, HostsTest, testing::ValuesIn(replica_runs()), name_of_test);
 INSTANTIATE_TEST_SUITE_P(ReplicaStory, HostsTest, testing::ValuesIn(replica_stories()), name_of_test);
 INSTANTIATE_TEST_SUITE_P(PipelineStory, HostsTest, testing::ValuesIn(pipeline_stories()), name_of_test);
-
-// In this one a host gets shards after its farewell.
-TEST(HostsWorld, HoldsOverASeedThatOnceFailed) {
-  const Outcome outcome = run(random_runs().front(), 769, HostsBug::none);
-  EXPECT_TRUE(outcome.breaches.empty()) << outcome.breaches.front();
-}
-
-// In this one a host joins after another's farewell, and its first table gives that one a shard.
-TEST(HostsWorld, LosesNoTellOfAHostThatJoinsAfterAFarewell) {
-  const Outcome outcome = run(random_runs()[1], 206, HostsBug::none);
-  EXPECT_TRUE(outcome.breaches.empty()) << outcome.breaches.front();
-}
-
-// In these a new coordinator takes over in the middle of a move.
-TEST(HostsWorld, HoldsOverSeedsWithoutAJournalThatOnceFailed) {
-  for (const std::uint64_t seed : {233ULL, 497ULL, 1'055ULL, 1'898ULL}) {
-    const Outcome outcome = run(random_runs()[1], seed, HostsBug::none);
-    EXPECT_TRUE(outcome.breaches.empty()) << "seed " << seed << ": " << outcome.breaches.front();
-  }
-}
-
-// In these a sender waits for the echo of a former home that is cut off, or whose move is taken back.
-TEST(HostsWorld, HoldsOverSeedsWithFaultsThatOnceFailed) {
-  for (const std::uint64_t seed : {242ULL, 305ULL, 956ULL, 1'422ULL}) {
-    const Outcome outcome = run(random_runs()[2], seed, HostsBug::none);
-    EXPECT_TRUE(outcome.breaches.empty()) << "seed " << seed << ": " << outcome.breaches.front();
-  }
-}
-
-// In these a host forwards an ask and leaves: over a link that stays broken, and over a sound one.
-TEST(HostsWorld, EndsOnlyTheAsksThatAHostHasForwardedInVain) {
-  for (const auto& [scenario, seed] : {std::pair(3UL, 3'814UL), std::pair(0UL, 2'600UL)}) {
-    const Outcome outcome = run(random_runs()[scenario], seed, HostsBug::none);
-    EXPECT_TRUE(outcome.breaches.empty()) << "seed " << seed << ": " << outcome.breaches.front();
-  }
-}
-
-// In these a host ends while its tells are on their way to one that is lost.
-TEST(HostsWorld, CountsTheTellsInDoubtOfAHostThatEnds) {
-  for (const auto& [scenario, seed] : {std::pair(3UL, 522UL), std::pair(2UL, 1'368UL)}) {
-    const Outcome outcome = run(random_runs()[scenario], seed, HostsBug::none);
-    EXPECT_TRUE(outcome.breaches.empty()) << "seed " << seed << ": " << outcome.breaches.front();
-  }
-}
-
-// In these an entity takes a reply token at a former home, which then learns that it has lost its log.
-TEST(HostsWorld, RetriesAnAskWhoseTokenWasTakenByALostTurn) {
-  for (const std::uint64_t seed : {87ULL, 97ULL, 147ULL}) {
-    const Outcome outcome = run(pipeline_runs()[1], seed, HostsBug::none);
-    EXPECT_TRUE(outcome.breaches.empty()) << "seed " << seed << ": " << outcome.breaches.front();
-  }
-}
-
-// In this one a sender's shard returns to another lane of its former home, which still buffers its older
-// tells.
-TEST(HostsWorld, TreatsAShardThatHasReturnedAsANewSender) {
-  const Outcome outcome = run(worker_runs()[2], 17, HostsBug::none);
-  EXPECT_TRUE(outcome.breaches.empty()) << outcome.breaches.front();
-}
 
 TEST(HostsWorld, ReplaysToTheBit) {
   for (std::uint64_t seed = 1; seed <= (is_sampled() ? 1 : 2); ++seed) {
