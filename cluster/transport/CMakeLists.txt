@@ -1,3 +1,5 @@
+# CMake 3.25 caches other flags than its first lookup returns, which would cause a rebuild. Look again.
+unset(CPPZMQ_FOUND CACHE)
 pkg_check_modules(CPPZMQ REQUIRED IMPORTED_TARGET GLOBAL cppzmq)
 pkg_check_modules(LIBSODIUM REQUIRED IMPORTED_TARGET libsodium)
 

@@ -55,7 +55,7 @@ if(NOT SHOAL_SANITIZER)
   add_executable(runner_sample sample_test.cpp)
   target_link_libraries(runner_sample PRIVATE test_main)
   shoal_precompiled(runner_sample tests)
-  foreach(subject runner third_party packages)
+  foreach(subject runner third_party packages shared_tree)
     add_test(NAME dev.${subject} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_${subject}.py)
     set_tests_properties(dev.${subject} PROPERTIES
       LABELS rules TIMEOUT 300

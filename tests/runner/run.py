@@ -83,6 +83,7 @@ class Run:
     def build(self, launcher=(), **options):
         # With mimalloc the compilers take 3 to 7 % less time.
         environment = {**os.environ, "LD_PRELOAD": "libmimalloc.so", "MIMALLOC_LARGE_OS_PAGES": "1"}
+        environment["MIMALLOC_SHOW_ERRORS"] = "0"  # the linker would warn that it gets no 1 GiB pages
         command = [*launcher, "ninja", "-C", self.tree, f"-j{JOBS}", *self.targets]
         with open(f"{self.tree}.lock", "w", encoding="utf-8") as lock, contextlib.ExitStack() as downloads:
             fcntl.flock(lock, fcntl.LOCK_EX)
