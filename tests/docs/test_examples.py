@@ -24,7 +24,9 @@ shoal dev kafka --topic clicks:4 --bootstrap-file kafka.address >kafka.log 2>&1 
 until [ -s kafka.address ]; do sleep 0.2; done
 export SHOAL_KAFKA__BOOTSTRAP_SERVERS=$(cat kafka.address)
 printf 'door|{"amount": %d}\\n' 3 4 | kcat -b "$SHOAL_KAFKA__BOOTSTRAP_SERVERS" -P -t clicks -K '|'
-shoal run --config app.toml --set node.data_dir=fed-data 2>fed.log &
+shoal run --config bare-host.toml --set node.data_dir=fed-data 2>fed.log &
+until shoal status >/dev/null 2>&1; do sleep 0.2; done
+shoal apply app.toml --yes
 until shoal ask counter door get 2>/dev/null | grep '{"count":7}'; do sleep 0.2; done
 kill $(jobs -p) && wait
 ```
