@@ -130,7 +130,7 @@ LIBRARIES = (
     ("boost/outcome", ("sdk/base/*",), None),
     ("fmt/", ("sdk/base/*", "cluster/*", "journal/*", "host/*"), None),
     ("nlohmann/", ("host/*",), None),
-    ("msgpack", ("sdk/include/shoal/msgpack_define.hpp", "sdk/include/shoal/detail/msgpack_*"), 3),
+    ("msgpack", ("sdk/include/shoal/msgpack_define.hpp", "sdk/include/shoal/detail/msgpack_library.hpp"), 2),
     ("google/protobuf/", ("plugins/registry/codecs/protobuf_files.*",), 2),
     ("protozero/", ("host/tracing/*",), 1),
     ("toml++", ("host/config/*",), None),

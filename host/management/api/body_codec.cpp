@@ -58,7 +58,7 @@ void pack(const Document& value, detail::MsgpackWriter& out) {
   if (value.is_boolean()) return out.boolean(value.get<bool>());
   if (value.is_number_unsigned()) return out.natural(value.get<std::uint64_t>());
   if (value.is_number_integer()) return out.integer(value.get<std::int64_t>());
-  // The number may have been rounded, so the module must not take it for an exact integer.
+  // From 2^53 on, the number may have been rounded, so the module must not take it for an exact integer.
   if (value.is_number_float()) return out.float64(value.get<double>());
   if (value.is_string()) return out.text(value.get_ref<const std::string&>());
   value.is_object() ? out.begin_object(value.size()) : out.begin_array(value.size());

@@ -11,3 +11,9 @@ if(NOT EXISTS ${SHOAL_MSGPACK_INCLUDE_DIR}/copyright)
 endif()
 
 shoal_add_module(packed SOURCES packed.cpp LINKS shoal::msgpack)
+
+get_target_property(directories shoal::sdk INTERFACE_INCLUDE_DIRECTORIES)
+if(NOT SHOAL_MSGPACK_INCLUDE_DIR IN_LIST directories)
+  message(FATAL_ERROR "a module that does not link shoal::msgpack would not find the SDK's copy")
+endif()
+shoal_add_module(unlinked SOURCES unlinked.cpp)

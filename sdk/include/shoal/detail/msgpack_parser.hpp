@@ -1,16 +1,14 @@
 #pragma once
 // The parser of shoal::msgpack. It runs msgpack-cxx for one token at a time, so it needs constant memory and
-// knows the position of each value. The CMake target sets MSGPACK_EMBED_STACK_SIZE to 0, without which the
-// library would allocate a stack for each token.
+// knows the position of each value.
 
 #include <charconv>
 #include <cstddef>
 #include <cstdint>
 #include <iterator>
-#include <msgpack/null_visitor.hpp>
-#include <msgpack/unpack.hpp>
 #include <string_view>
 
+#include "shoal/detail/msgpack_library.hpp"
 #include "shoal/detail/read_cursor.hpp"
 
 namespace shoal::detail {

@@ -5,10 +5,10 @@
 #include <bit>
 #include <cstddef>
 #include <cstdint>
-#include <msgpack/pack.hpp>
 #include <string_view>
 
 #include "shoal/buffer.hpp"
+#include "shoal/detail/msgpack_library.hpp"
 #include "shoal/detail/value_writer.hpp"
 
 namespace shoal::detail {

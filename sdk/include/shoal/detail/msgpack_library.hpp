@@ -1,0 +1,15 @@
+#pragma once
+// Includes the parts of msgpack-cxx that the codec uses. The target shoal::msgpack defines both macros, but a
+// module can use rows or windows without linking it.
+
+#if !defined(MSGPACK_NO_BOOST) && !__has_include(<boost/assert.hpp>)
+#define MSGPACK_NO_BOOST
+#endif
+// Otherwise the library would allocate a stack for each token.
+#ifndef MSGPACK_EMBED_STACK_SIZE
+#define MSGPACK_EMBED_STACK_SIZE 0
+#endif
+
+#include <msgpack/null_visitor.hpp>
+#include <msgpack/pack.hpp>
+#include <msgpack/unpack.hpp>
