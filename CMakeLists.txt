@@ -30,6 +30,9 @@ target_compile_options(shoal_options INTERFACE -Wall -Wextra -Wpedantic -Wshadow
 target_compile_options(shoal_options INTERFACE $<$<COMPILE_LANG_AND_ID:CXX,Clang>:-Wno-sign-conversion>)
 # GCC 12 sees overlapping copies in every inlined std::string concatenation (GCC bug 105651).
 target_compile_options(shoal_options INTERFACE $<$<COMPILE_LANG_AND_ID:CXX,GNU>:-Wno-restrict>)
+# At -O3, it also takes the members of partly constructed aggregates for uninitialized.
+target_compile_options(shoal_options INTERFACE
+                       $<$<AND:$<COMPILE_LANG_AND_ID:CXX,GNU>,$<CONFIG:Release>>:-Wno-maybe-uninitialized>)
 # GCC 13 sees writes out of bounds in what it inlines of fmt at -O3.
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13)
   target_compile_options(shoal_options INTERFACE $<$<COMPILE_LANGUAGE:CXX>:-Wno-array-bounds>
