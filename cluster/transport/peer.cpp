@@ -181,6 +181,9 @@ void Peer::receive_greetings(std::int64_t now_ms) {
 
 // Processes the connection's monitor events.
 void Peer::watch(std::int64_t now_ms) {
+  // ZeroMQ does not say why a handshake has failed. Until the welcome, `used_ms` is when the attempt began.
+  const std::int64_t timeout_ms = shared_.options.limits.handshake_ms;
+  const bool has_timed_out = now_ms - connection_->used_ms >= timeout_ms * 9 / 10;  // its timer is coarse
   bool has_ended = false;
   std::string warning;
   while (connection_->monitor.receive(parts_, 2)) {
@@ -190,6 +193,11 @@ void Peer::watch(std::int64_t now_ms) {
       warning = fmt::format("{} rejects this node's key: on that host, run {}", link_->address(),
                             how_to_allow(shared_.options.security->own.public_key, shared_.options.self.name,
                                          shared_.options.self.address));
+    } else if (event != ConnectionEvent::ended && has_timed_out) {
+      warning = fmt::format(
+          "the handshake with {} timed out after {} ms: check that a host of this cluster is running there, "
+          "and that neither host is starved of CPU",
+          link_->address(), timeout_ms);
     } else if (event != ConnectionEvent::ended && warning.empty()) {
       warning = fmt::format(
           "the handshake with {} failed: check that a host of this cluster is running there, and that its "

@@ -2,7 +2,9 @@
 // wrong; what waited keeps its bounds through all of it. Method: bare ZeroMQ listeners that are silent, talk
 // nonsense or lie; a process without descriptors; addresses that are forgotten as they are sent to.
 #include <gtest/gtest.h>
+#include <netinet/in.h>
 #include <sys/resource.h>
+#include <sys/socket.h>
 #include <unistd.h>
 
 #include <atomic>
@@ -14,6 +16,7 @@
 #include <zmq.hpp>
 
 #include "cluster/transport/hello.hpp"
+#include "shoal/base/descriptor.hpp"
 #include "tests/unit/cluster/transport/keyed_nodes.hpp"
 #include "tests/unit/cluster/transport/test_node.hpp"
 
@@ -92,6 +95,24 @@ TEST(StrangeListenerTest, WhoDoesNotAnswerAHelloGetsNothingElse) {
   const std::size_t hellos = silent.frames();
   EXPECT_LE(hellos, a.transport().counters().connections_failed + 1) << "one hello for each connection";
   EXPECT_EQ(a.transport().counters().connections_made, 0);
+}
+
+// The kernel accepts the connections of a process that gets no CPU.
+TEST(StrangeListenerTest, AHandshakeThatTimesOutDoesNotBlameTheKeys) {
+  const Descriptor listener(::socket(AF_INET, SOCK_STREAM, 0));
+  sockaddr_in bound{};
+  bound.sin_family = AF_INET;
+  bound.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+  socklen_t size = sizeof(bound);
+  ASSERT_EQ(::bind(listener.number(), reinterpret_cast<sockaddr*>(&bound), size), 0);
+  ASSERT_EQ(::listen(listener.number(), 64), 0);
+  ASSERT_EQ(::getsockname(listener.number(), reinterpret_cast<sockaddr*>(&bound), &size), 0);
+  const std::string address = "127.0.0.1:" + std::to_string(ntohs(bound.sin_port));
+  Options options = impatient();
+  options.limits.connect_ms = 60'000;
+  TestNode a(std::move(options));
+  ASSERT_TRUE(a.send(address, "secret"));
+  EXPECT_TRUE(a.wait_for_warning("the handshake with " + address + " timed out after 100 ms"));
 }
 
 TEST(StrangeListenerTest, WhoTalksNonsenseGetsNothingElse) {
