@@ -37,7 +37,7 @@ struct Row {
 
 // The memory that a row takes besides its id, key and value: the header, the allocator's overhead, and its
 // item in the tree.
-inline constexpr std::size_t row_bytes_beside = 48;
+inline constexpr std::size_t row_bytes_beside = 56;
 
 class Rows {
  public:
@@ -94,13 +94,18 @@ class Rows {
   void walk(std::size_t bytes, const std::function<void(const Row&)>& visit);
 
  private:
-  // Rows are ordered by the hash of the id first, so that a search reads only the rows of one entity.
+  // Rows are ordered by the hash of the id, the id, and the key. An item has enough of these that a search
+  // rarely reads a row other than the one that it finds.
   struct Item {
     std::uint64_t hash;
+    std::uint64_t abbreviation;  // see `abbreviate`
     Row* row;
   };
   struct Place;
 
+  std::uint64_t abbreviate(std::string_view key) const;
+  void add_collection(std::string_view key);
+  bool collides(const Place& place) const;
   std::size_t bytes_of(const Row& row) const;
   Row* make(const Place& place, std::string_view value);
   void free(Row* row);
@@ -108,7 +113,9 @@ class Rows {
 
   Options options_;
   BTree<Item> tree_;
-  mutable Row* last_found_ = nullptr;  // saves an update its second search
+  std::vector<std::string> collections_;  // the keys' prefixes before their first NUL
+  bool has_collision_ = false;            // whether two ids have had the same hash
+  mutable Row* last_found_ = nullptr;     // saves an update its second search
   std::size_t size_ = 0;
   std::size_t bytes_ = 0;
   std::size_t reported_bytes_ = 0;  // the part of `bytes_` that the budget knows of

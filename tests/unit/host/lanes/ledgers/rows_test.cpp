@@ -9,6 +9,7 @@
 #include <map>
 #include <random>
 #include <string>
+#include <vector>
 
 namespace shoal::lanes {
 namespace {
@@ -30,16 +31,41 @@ void expect_seeks(const Rows& rows, const std::string& entity, const RowModel& m
             text(lower == model.begin() ? model.end() : std::prev(lower)));
 }
 
-// The tree grows to three levels, and shrinks again.
-TEST(RowsTest, RandomChangesAreAsInAMap) {
+using MakeText = std::string (*)(std::mt19937&);
+
+std::string row_id(std::mt19937& random) {
+  return std::to_string(random() % 2 == 0 ? random() % 3 : random() % 200);
+}
+
+// XXH3 multiplies the second word by the first one's difference from its secret, which is zero here.
+std::string colliding_row_id(std::mt19937& random) {
+  return "\xb8\xfe\x6c\x39\x23\xa4\x4b\xbe" + std::to_string(10'000'000 + random() % 4) +
+         std::string(16, 'x');
+}
+
+std::string short_row_key(std::mt19937& random) {
+  return {static_cast<char>(random()), static_cast<char>(random() % 16)};
+}
+
+// There are more collections than get a number, and keys that differ only beyond their abbreviation, or in
+// trailing zeros.
+std::string collection_row_key(std::mt19937& random) {
+  std::string key(random() % 2 == 0 ? random() % 2 : random() % 30, 'c');
+  if (random() % 8 != 0) key += '\0';
+  key.append(random() % 2 * 6, 'k');
+  for (std::size_t left = random() % 5; left > 0; --left) key += "\0\1k\xFF"[random() % 4];
+  return key;
+}
+
+void expect_changes_as_in_a_map(int steps, MakeText make_id, MakeText make_key) {
   std::mt19937 random(20261230);
   Rows rows;
   std::map<std::string, RowModel> models;
-  for (int step = 0; step < 40'000 && !HasFailure(); ++step) {
-    const std::string entity = std::to_string(random() % 2 == 0 ? random() % 3 : random() % 200);
-    const std::string key{static_cast<char>(random()), static_cast<char>(random() % 16)};
+  for (int step = 0; step < steps && !testing::Test::HasFailure(); ++step) {
+    const std::string entity = make_id(random);
+    const std::string key = make_key(random);
     RowModel& model = models[entity];
-    if (random() % (step < 25'000 ? 3'000 : 100) == 0) {
+    if (random() % (step < steps * 5 / 8 ? 3'000 : 100) == 0) {
       rows.erase(entity);
       model.clear();
     } else if (random() % 4 == 0) {
@@ -61,6 +87,36 @@ TEST(RowsTest, RandomChangesAreAsInAMap) {
     std::erase_if(models, [](const auto& each) { return each.second.empty(); });
     EXPECT_TRUE(walked == models) << "step " << step;
   }
+}
+
+// The tree grows to three levels, and shrinks again.
+TEST(RowsTest, RandomChangesAreAsInAMap) { expect_changes_as_in_a_map(40'000, row_id, short_row_key); }
+
+TEST(RowsTest, KeysOfCollectionsKeepTheirOrder) {
+  expect_changes_as_in_a_map(16'000, row_id, collection_row_key);
+}
+
+TEST(RowsTest, IdsWithTheSameHashKeepTheirRowsApart) {
+  expect_changes_as_in_a_map(8'000, colliding_row_id, collection_row_key);
+}
+
+TEST(RowsTest, AnIdWithoutRowsDoesNotSeeThoseOfAnotherWithItsHash) {
+  std::mt19937 random(1);
+  const std::string present = colliding_row_id(random);
+  std::string absent = present;
+  absent[8] = '?';
+  Rows rows;
+  rows.put(present, "b", "value");
+  for (const char* key : {"a", "b", "c"}) expect_seeks(rows, absent, {}, key);
+  rows.erase(absent, "b");
+  rows.erase(absent);
+  rows.put(absent, "a", "other");
+  expect_seeks(rows, present, {{"b", "value"}}, "b");
+  std::vector<std::uint64_t> hashes;
+  rows.for_each_entity(
+      0, [&hashes](std::uint64_t hash, std::string_view) { return hashes.push_back(hash), true; });
+  ASSERT_EQ(hashes.size(), 2U);
+  EXPECT_EQ(hashes.front(), hashes.back());
 }
 
 TEST(RowsTest, ALargeEntityIsErasedAtOnceAndFreedInSteps) {
