@@ -90,6 +90,7 @@ struct KafkaAdmin::State {
 
   const KafkaClientOptions options;
   mutable KafkaConnections connections;
+  mutable std::set<std::string> seen;  // the topics that the last request for each has found
   KafkaHandle producer;
   KafkaQueueHandle reports;
   KafkaHandle consumer;
@@ -124,8 +125,13 @@ Error KafkaAdmin::State::failure(rd_kafka_resp_err_t code, const std::string& wh
 }
 
 Result<FoundTopic> KafkaAdmin::State::find(const std::string& topic, const KafkaDeadline& deadline) const {
-  auto found = find_topic(consumer.get(), MetadataScope::all_topics, topic, deadline);
+  // A known topic is requested alone, so that the cost does not grow with the Kafka cluster.
+  const auto scope = seen.erase(topic) > 0 ? MetadataScope::one_topic : MetadataScope::all_topics;
+  auto found = find_topic(consumer.get(), scope, topic, deadline);
+  // In the list of all topics, one that the client may not see is missing instead.
+  if (!found && found.error().code == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED) return FoundTopic{};
   if (!found) return failure(found.error().code, "topic " + topic);
+  if (found.value().partitions > 0) seen.insert(topic);
   connections.answered(found.value().broker);
   return std::move(found).value();
 }
@@ -407,12 +413,21 @@ Result<std::vector<ShardId>> KafkaAdmin::cut_shards(const std::string& type, std
 }
 
 Result<KafkaEnds> KafkaAdmin::ends(const std::map<std::string, std::uint32_t>& shards, milliseconds timeout) {
+  ShardsByType all;
+  for (const auto& [type, count] : shards) {
+    for (std::uint32_t shard = 0; shard < count; ++shard) all[type].emplace(shard);
+  }
+  return ends_of_shards(all, timeout);
+}
+
+Result<KafkaEnds> KafkaAdmin::ends_of_shards(const ShardsByType& shards, milliseconds timeout) {
   KafkaEnds found;
   const std::string& prefix = state_->options.topic_prefix;
   std::vector<KafkaListHandle> requests;
-  for (const auto& [type, count] : shards) {
+  for (const auto& [type, of_type] : shards) {
     const std::string topic = prefix + type;
-    for (std::int32_t partition = 0; std::cmp_less(partition, count); ++partition) {
+    for (const ShardId shard : of_type) {
+      const auto partition = static_cast<std::int32_t>(shard.value);
       if (requests.empty() || requests.back()->cnt == ends_at_once)
         requests.emplace_back(rd_kafka_topic_partition_list_new(ends_at_once));
       rd_kafka_topic_partition_list_add(requests.back().get(), topic.c_str(), partition)->offset =

@@ -9,6 +9,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -86,6 +87,8 @@ class KafkaAdmin {
   // Returns the end offsets of all shards. `shards` has each type's shard count.
   Result<KafkaEnds> ends(const std::map<std::string, std::uint32_t>& shards,
                          std::chrono::milliseconds timeout);
+  using ShardsByType = std::map<std::string, std::set<ShardId>>;
+  Result<KafkaEnds> ends_of_shards(const ShardsByType& shards, std::chrono::milliseconds timeout);
 
   // Returns the topics that begin with the prefix, without it, and their partition counts.
   Result<std::map<std::string, std::uint32_t>> topics(std::chrono::milliseconds timeout);

@@ -90,7 +90,7 @@ void KafkaFollower::refresh(Log& log, std::int64_t now_ns, std::optional<Offset>
     log.journal = *journal;
     log.chain.emplace(*journal, log.shard);
     log.place = shared_.topics.open(log.type, log.shard.shard);
-    shared_.options.watch(log.type);
+    log.watch = shared_.options.watch({log.type, log.shard.shard});
   }
   // The polled end may be older than the last write of this lane.
   if (end) log.end = std::max({log.end, *end, shared_.known_ends[log.shard]});

@@ -57,6 +57,7 @@ class KafkaFollower final : public LogFollower {
     LogShard shard;
     KafkaPlace place{};
     JournalId journal{};
+    KafkaWatch watch{};
     std::optional<KafkaChain> chain{};  // absent until the topic is ready
     std::optional<KafkaChain> taken{};  // as of the last result that was taken
     bool is_scanned = false;

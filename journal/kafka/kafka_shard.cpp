@@ -142,7 +142,7 @@ void KafkaShard::own() {
     deletable_ = Deletable{chain_.checkpoint()->offset, committed_};
   delete_what_may_go();
   const bool was_in_cluster = claim_.decision.coordinator_epoch > 0;
-  if (was_in_cluster) shared_.options.watch(request_.type);
+  if (was_in_cluster) watch_ = shared_.options.watch({request_.type, request_.shard});
   // A cluster member may take the shard back at once, and each of its fetches would wait 100 ms if the start
   // of the log had been deleted.
   skips_deletion_ = was_in_cluster && !request_.decision;

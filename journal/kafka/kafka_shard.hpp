@@ -37,9 +37,9 @@ struct KafkaLogOptions {
   std::function<std::string(const std::string& type)> writer_of = [](const std::string&) {
     return std::string();
   };
-  // Called when claiming a shard that a cluster has owned. From then on, `ends` must include the shard's
-  // type.
-  std::function<void(const std::string& type)> watch = [](const std::string&) {};
+  // Called when following a shard, and when claiming one that a cluster has owned. `ends` must include the
+  // shard until the result is destroyed.
+  std::function<KafkaWatch(WatchedShard)> watch = [](const WatchedShard&) { return nullptr; };
   // Called for each skipped Kafka record that Shoal did not write. A record is reported once, unless another
   // KafkaLog reads the shard later.
   std::function<void(const std::string& type, ShardId shard, Offset offset)> on_foreign =
@@ -223,6 +223,7 @@ class KafkaShard {
   std::deque<Message> ready_;      // messages that wait for the producer
   std::deque<Message> in_flight_;  // messages that the producer has accepted
   bool wants_read_back_ = false;
+  KafkaWatch watch_;
   Offset seen_end_;
 
   std::deque<ReadCommand> reads_;

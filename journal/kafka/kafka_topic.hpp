@@ -8,6 +8,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -25,6 +26,13 @@ using KafkaTicket = StrongId<struct KafkaTicketTag, std::uint64_t>;
 
 // The end offsets of partitions at some moment, that is, the offsets of their next messages.
 using KafkaEnds = std::unordered_map<LogShard, Offset>;
+
+// The end offset of a shard's partition is polled for as long as a watch of it exists.
+struct WatchedShard {
+  std::string type;
+  ShardId shard;
+};
+using KafkaWatch = std::shared_ptr<const WatchedShard>;
 
 struct KafkaWritten {
   KafkaPlace place;

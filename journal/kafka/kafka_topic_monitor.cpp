@@ -79,13 +79,16 @@ bool KafkaTopicMonitor::has_refusal() const {
   return std::ranges::any_of(topics_, [](const auto& one) { return one.second.is_refused; });
 }
 
-void KafkaTopicMonitor::watch(const std::string& type) {
-  {
-    const std::lock_guard lock(mutex_);
-    if (std::exchange(topics_.at(type).is_watched, true)) return;
+KafkaWatch KafkaTopicMonitor::watch(WatchedShard shard) {
+  KafkaWatch made = std::make_shared<const WatchedShard>(std::move(shard));
+  const std::lock_guard lock(mutex_);
+  watches_.push_back(made);
+  if (first_watch_ == nullptr) {
+    first_watch_ = made;
     ask_ends_at_ = std::chrono::steady_clock::now();
+    changed_.notify_one();
   }
-  changed_.notify_one();
+  return made;
 }
 
 std::shared_ptr<const KafkaEnds> KafkaTopicMonitor::ends_after(std::uint64_t& revision) const {
@@ -103,14 +106,17 @@ std::chrono::milliseconds KafkaTopicMonitor::silence() const {
 
 // Errors are ignored here, because `check` reports a broker that does not respond.
 void KafkaTopicMonitor::ask_ends() {
-  std::map<std::string, std::uint32_t> shards;
+  KafkaAdmin::ShardsByType shards;
   std::unique_lock lock(mutex_);
-  for (const auto& [type, topic] : topics_) {
-    if (topic.is_watched && topic.issue.empty()) shards[type] = topic.request.shards;
-  }
+  std::erase_if(watches_, [&](const auto& weak) {
+    const KafkaWatch watched = weak.lock();
+    if (watched && topics_.at(watched->type).issue.empty()) shards[watched->type].insert(watched->shard);
+    return watched == nullptr;
+  });
   if (!silent_since_) silent_since_ = std::chrono::steady_clock::now();
   lock.unlock();
-  auto ends = shards.empty() ? Result<KafkaEnds>(KafkaEnds{}) : admin_->ends(shards, options_.timeout);
+  auto ends =
+      shards.empty() ? Result<KafkaEnds>(KafkaEnds{}) : admin_->ends_of_shards(shards, options_.timeout);
   lock.lock();
   constexpr std::int64_t partitions_per_pause = 200;
   const std::int64_t pauses = ends ? std::ssize(ends.value()) / partitions_per_pause : 1;

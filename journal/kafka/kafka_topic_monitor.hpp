@@ -9,7 +9,7 @@
 //   reverted.
 // - Shards whose log records Kafka has deleted are told to write a checkpoint (a full copy of their state).
 //
-// The monitor also polls the end offsets of the topics that were passed to `watch`.
+// The monitor also polls the end offsets of the shards that this host owns or follows (see `watch`).
 //
 // Bounds: there is one topic per durable type, and the topics are handled one at a time.
 
@@ -41,8 +41,8 @@ class KafkaTopicMonitor {
     std::chrono::milliseconds timeout{5'000};  // the time limit for each topic
     std::chrono::milliseconds try_again_after{2'000};
     std::chrono::milliseconds check_interval{10'000};  // how often a healthy topic is checked
-    // The pause between two requests for the end offsets of the watched topics. It is up to ten times as
-    // long if they have many partitions.
+    // The pause between two requests for the end offsets of the watched shards. It is up to ten times as
+    // long if they are many.
     std::chrono::milliseconds ask_ends_after{100};
   };
 
@@ -76,10 +76,10 @@ class KafkaTopicMonitor {
   std::string issue() const;
   // Whether a topic is lost or unsuitable, so that an operator must act. [any-thread]
   bool has_refusal() const;
-  // Starts polling the end offsets of the type's topic, for `ends_after`.
-  // Requires: the topic has been added. [any-thread]
-  void watch(const std::string& type);
-  // Returns the end offsets of the watched topics, and updates `revision`. Returns null, without locking, if
+  // Polls the shard's end offset, for `ends_after`, until the result is destroyed.
+  // Requires: the type's topic has been added. [any-thread]
+  KafkaWatch watch(WatchedShard shard);
+  // Returns the end offsets of the watched shards, and updates `revision`. Returns null, without locking, if
   // no end offset has changed since the call that set `revision`. [any-thread]
   std::shared_ptr<const KafkaEnds> ends_after(std::uint64_t& revision) const;
   // Returns for how long the requests for end offsets have gone unanswered. [any-thread]
@@ -91,8 +91,7 @@ class KafkaTopicMonitor {
     std::optional<JournalId> journal;  // set when the topic first becomes usable
     std::string issue;                 // empty while the topic is healthy
     bool may_be_cut = false;           // Kafka may have deleted records while the topic's settings were wrong
-    bool is_watched = false;
-    bool is_refused = false;  // waiting does not end the issue
+    bool is_refused = false;           // waiting does not end the issue
   };
 
   KafkaTopicMonitor(Options options, std::unique_ptr<KafkaAdmin> admin);
@@ -113,6 +112,8 @@ class KafkaTopicMonitor {
   std::condition_variable changed_;
   std::map<std::string, Topic> topics_;
   std::vector<std::string> to_try_;
+  std::vector<std::weak_ptr<const WatchedShard>> watches_;
+  KafkaWatch first_watch_;  // is kept, so that a host that has lost its shards still measures `silence`
   std::string unanswered_;  // why the last check got no answer from Kafka; empty if Kafka answered
   std::chrono::steady_clock::time_point check_at_;
   std::chrono::steady_clock::time_point ask_ends_at_ = std::chrono::steady_clock::time_point::max();

@@ -90,7 +90,9 @@ Result<std::unique_ptr<journal::LaneLog>> KafkaShardLogs::make_log(std::function
     return *holds && type != host_sharding::coordinator_type ? std::nullopt : monitor->journal_of(type);
   };
   options.writer_of = [monitor = monitor_](const std::string& type) { return monitor->writer_of(type); };
-  options.watch = [monitor = monitor_](const std::string& type) { monitor->watch(type); };
+  options.watch = [monitor = monitor_](journal::WatchedShard shard) {
+    return monitor->watch(std::move(shard));
+  };
   options.ends = [monitor = monitor_, revision = std::uint64_t{0}]() mutable {
     return monitor->ends_after(revision);
   };

@@ -5,14 +5,17 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <atomic>
 #include <condition_variable>
 #include <cstdlib>
 #include <iostream>
 #include <mutex>
+#include <set>
 
 #include "journal/kafka/kafka_handles.hpp"
 #include "journal/kafka/kafka_topic_monitor.hpp"
 #include "tests/kafka-mock/journal/broker_side.hpp"
+#include "tests/waiting.hpp"
 
 namespace shoal::journal {
 namespace {
@@ -246,6 +249,46 @@ TEST(KafkaBroker, TheKeeperTellsWhatIsWrongAndWakesWhenItIsRight) {
   EXPECT_EQ(monitor.value()->issue(), "");
   const std::lock_guard again(mutex);
   EXPECT_LE(said.size(), 2U) << "what is wrong is said once, and that there is one replica";
+}
+
+TEST(KafkaBroker, OnlyTheEndsOfWatchedShardsArePolled) {
+  KafkaTopicMonitor::Options options;
+  options.client = client_options();
+  const auto monitor = KafkaTopicMonitor::start(std::move(options)).value();
+  monitor->add_topic({"watched", shard_count});
+  std::uint64_t revision = 0;
+  const auto polls = [&](const std::set<std::uint32_t>& shards) {
+    return comes_true([&] {
+      std::set<std::uint32_t> polled;
+      if (const auto ends = monitor->ends_after(revision)) {
+        for (const auto& [shard, end] : *ends) polled.insert(shard.shard.value);
+      }
+      return polled == shards;
+    });
+  };
+  KafkaWatch first = monitor->watch({"watched", ShardId(1)});
+  KafkaWatch second = monitor->watch({"watched", ShardId(3)});
+  EXPECT_TRUE(polls({1, 3}));
+  first.reset();
+  second.reset();
+  EXPECT_TRUE(polls({1})) << "one partition still shows whether Kafka responds";
+}
+
+TEST(KafkaBroker, ACheckRequestsOnlyItsOwnTopicAndNoticesItsDeletion) {
+  std::atomic<int> listings = 0;
+  KafkaClientOptions options = client_options();
+  options.consumer.emplace_back("debug", "metadata");
+  options.log = [&listings](KafkaLogLevel, const std::string& text) {
+    if (text.find("Request metadata for all topics") != std::string::npos) ++listings;
+  };
+  const auto admin = KafkaAdmin::create(options).value();
+  const JournalId journal = admin->prepare({"checked", shard_count}, 30s).value().journal;
+  ASSERT_GT(listings.exchange(0), 0);
+  EXPECT_EQ(admin->check("checked", journal, 30s).value(), KafkaTopicState::intact);
+  EXPECT_EQ(listings, 0);
+  ASSERT_TRUE(KafkaAdmin::create(client_options()).value()->remove("checked", 30s));
+  for (int round = 0; round < 2; ++round)
+    EXPECT_EQ(admin->check("checked", journal, 30s).value(), KafkaTopicState::gone);
 }
 
 }  // namespace

@@ -82,11 +82,20 @@ TEST(KafkaLogPriority, APrioritizedShardGetsTheNextChunk) {
   EXPECT_THAT(side.ends, ElementsAre(6));
 }
 
-TEST_F(KafkaLogTest, OnlyShardsThatAClusterHasHadAreWatched) {
+TEST_F(KafkaLogTest, AShardIsWatchedWhileItIsFollowedOrOwnedAfterACluster) {
   one_.claim();
   EXPECT_THAT(one_.watched, IsEmpty());
   two_.claim(Decision{5, 1});
   EXPECT_THAT(two_.watched, ElementsAre("list"));
+  EXPECT_FALSE(two_.last_watch.expired());
+  two_.log->close(two_.shard);
+  two_.settle();
+  EXPECT_TRUE(two_.last_watch.expired());
+  two_.log->follower()->follow("list", ShardId(0));
+  two_.log->follower()->refresh(0);
+  EXPECT_FALSE(two_.last_watch.expired());
+  two_.log->follower()->unfollow(two_.shard);
+  EXPECT_TRUE(two_.last_watch.expired());
 }
 
 TEST_F(KafkaLogTest, AnIdleOwnerFindsANewerClaimByTheEndOfItsPartition) {

@@ -32,7 +32,12 @@ class KafkaSide final : public LogListener {
     options.owner = OwnerId(owner);
     options.random = [next = owner * 100]() mutable { return ++next; };
     options.journal_of = [this](const std::string&) { return journal; };
-    options.watch = [this](const std::string& type) { watched.push_back(type); };
+    options.watch = [this](WatchedShard wanted) {
+      watched.push_back(wanted.type);
+      KafkaWatch made = std::make_shared<const WatchedShard>(std::move(wanted));
+      last_watch = made;
+      return made;
+    };
     options.on_foreign = [this](const std::string&, ShardId, Offset offset) {
       foreign.push_back(offset.value);
     };
@@ -122,6 +127,7 @@ class KafkaSide final : public LogListener {
   std::vector<std::string> full;
   int capacity = 0;
   std::vector<std::string> watched;
+  std::weak_ptr<const WatchedShard> last_watch;
   std::vector<std::int64_t> foreign;
   std::shared_ptr<const KafkaEnds> seen_ends;
 };
