@@ -237,7 +237,7 @@ class Server(http.server.ThreadingHTTPServer):
 
 
 def newest_libraries():
-    folders = list(ROOT.glob("build/**/host/dashboard/vendor"))
+    folders = list(ROOT.glob("build/*/host/dashboard/vendor"))
     assert folders, "no build tree has the page's libraries: run cmake --preset dev"
     return max(folders, key=lambda folder: folder.stat().st_mtime)
 
@@ -250,7 +250,8 @@ class Handler(http.server.SimpleHTTPRequestHandler):
         url = urllib.parse.urlsplit(self.path)
         if not url.path.startswith("/v1/"):
             self.path = self.path.removeprefix("/ui")
-            self.directory = newest_libraries().parent if self.path.startswith("/vendor/") else PAGE
+            if self.path.startswith("/vendor/"):
+                self.directory = str(newest_libraries().parent)
             return super().do_GET()
         self.server.calls += 1
         document = self.server.cluster.document(url.path[4:], dict(urllib.parse.parse_qsl(url.query)))
