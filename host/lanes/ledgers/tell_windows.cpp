@@ -109,6 +109,10 @@ TellWindows::Window* TellWindows::acknowledge(const TellTarget& target, const Te
   if (found == windows_.end() || found->second.source != mark.source || mark.number > found->second.next())
     return nullptr;
   Window& window = found->second;
+  // A fenced owner may be told of its successor's tells, whose numbers it has just given to its own.
+  if (window.is_staged && mark.number > window.first &&
+      !window.queue.is_logged_by(mark.number - window.first - 1, UINT64_MAX))
+    return nullptr;
   window.distance = mark.distance;
   if (mark.number > window.first) {
     const std::size_t count = mark.number - window.first;

@@ -104,7 +104,10 @@ TEST_F(TellWindowsTest, AnAcknowledgementOfOthersIsNotBelieved) {
   EXPECT_FALSE(windows_.acknowledge(target(ShardId{9}), {.source = window.source, .number = 1}, 0));
   EXPECT_FALSE(windows_.acknowledge(target(), {.source = window.source + 1, .number = 1}, 0));
   EXPECT_FALSE(acknowledge(window, 2, 0)) << "nobody has sent that one";
-  EXPECT_EQ(windows_.size(), 1U);
+  windows_.add(window, {"a", "coins", "2", "b", {}, {}, event_time_ms}, 0);
+  window.is_staged = true;
+  EXPECT_FALSE(acknowledge(window, 2, 0)) << "that one is not in the log yet";
+  EXPECT_EQ(windows_.size(), 2U);
 }
 
 TEST_F(TellWindowsTest, WhatDoesNotCountIsNotSentAgain) {
