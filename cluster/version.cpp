@@ -7,7 +7,7 @@ namespace shoal::cluster {
 namespace {
 
 constexpr Version supported_version_min = 1;
-constexpr Version supported_version_max = 1;
+constexpr Version supported_version_max = 2;
 
 std::atomic<Version> version_in_effect{supported_version_min};
 
@@ -29,7 +29,8 @@ Result<void> Build::check(Version version, std::string_view subject) const {
 }
 
 const Build& this_build() {
-  static const Build build{SHOAL_VERSION, supported_version_min, supported_version_max};
+  static const Build build{
+      SHOAL_VERSION, supported_version_min, supported_version_max, {{"types.latency", 2}}};
   return build;
 }
 

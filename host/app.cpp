@@ -305,6 +305,8 @@ Result<void> Host::make_lanes() {
     options.random_seed = process::random_number();
     options.host_number = host_number_;
     options.tell_hold = std::chrono::milliseconds(config_.node.tell_hold_ms);
+    // A tell waits for its sender's commit, and its acknowledgement for its receiver's.
+    options.tell_times.resend_after_ns += 2 * lanes::ns_per_ms * config_.node.latency_ms;
     options.on_issue = [this](lanes::PartitionEvent issue) { sources_->report_issue(std::move(issue)); };
     options.dead_letters = &*dead_letters_;
     if (traces_) options.spans = &traces_->queue_of(options.index);

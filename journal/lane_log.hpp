@@ -141,6 +141,24 @@ struct LogSpace {
   std::uint64_t freed_bytes = 0;  // the total that has become obsolete since the log was opened
 };
 
+enum class CommitPriority : std::uint8_t {
+  paced,   // it waits rather than delay urgent commits
+  urgent,  // it waits only for earlier commits of its own shard
+  forced,  // it never waits
+};
+
+// The part of a log whose shards commit separately, so that each shard's commit has its own cost.
+class ShardCommits {
+ public:
+  // Submits only this shard's appends. Returns false, and does nothing, if too many commits are in flight.
+  // The caller then tries again after the log's next result.
+  // Requires: the shard is claimed, and neither failed nor closed.
+  virtual bool try_submit(LogShard shard, CommitPriority priority) = 0;
+
+ protected:
+  ~ShardCommits() = default;
+};
+
 class LaneLog {
  public:
   virtual ~LaneLog() = default;
@@ -170,6 +188,8 @@ class LaneLog {
   // Submits all appends since the last call as one group commit. Each shard in the commit gets Committed or
   // Failed. A commit is not atomic: after a crash, a prefix of each shard's records may be present.
   virtual void submit() = 0;
+  // Null if one commit covers all shards.
+  virtual ShardCommits* shard_commits() { return nullptr; }
   virtual bool has_capacity() const = 0;
   virtual std::size_t record_bytes_max() const = 0;
   // Returns how many bytes of the shared log this shard prevents from being deleted: everything since the

@@ -7,6 +7,7 @@ namespace shoal::cluster {
 namespace {
 
 constexpr std::int64_t first_seed_lead_ms = 3'000;
+constexpr std::size_t askers_max = 1'024;
 
 }  // namespace
 
@@ -78,6 +79,7 @@ void Joiner::found_outsider(const std::string& address, Uid uid, std::uint32_t r
 }
 
 void Joiner::asked_by(const std::string& address, JoinActions& actions) {
+  if (state_ != State::joined && askers_.size() < askers_max) askers_.insert(address);
   if (awaits_answer_of(address) && asked_back_.insert(address).second) actions.ask_seed(address, round_);
 }
 
@@ -132,7 +134,8 @@ void Joiner::found_no_cluster(JoinActions& actions) {
 void Joiner::form(JoinActions& actions) {
   state_ = State::joined;
   actions.form_cluster();
-  for (const std::string& seed : other_seeds_) actions.invite(seed);
+  askers_.insert(other_seeds_.begin(), other_seeds_.end());
+  for (const std::string& address : std::exchange(askers_, {})) actions.invite(address);
 }
 
 }  // namespace shoal::cluster

@@ -69,7 +69,7 @@ class JoinActions {
   virtual void ask_seed(const std::string& address, std::uint32_t round) = 0;
   virtual void request_join(const std::string& address) = 0;
   virtual void form_cluster() = 0;
-  // Tells a seed that this node is a member now.
+  // Tells a seed, or a node that has asked, that this node is a member now.
   virtual void invite(const std::string& address) = 0;
   virtual void give_up() = 0;
 
@@ -133,8 +133,9 @@ class Joiner {
   // The seeds that were queried in response to their own query. That is done only once per seed, because two
   // nodes that both consider themselves the first seed would otherwise loop.
   std::set<std::string> asked_back_;
-  std::string member_address_;  // set in the state `requesting`
-  Uid member_uid_;              // set in the state `requesting`
+  std::set<std::string> askers_;  // they are invited if this node forms a cluster, and need not ask again
+  std::string member_address_;    // set in the state `requesting`
+  Uid member_uid_;                // set in the state `requesting`
   std::int64_t started_ms_ = 0;
   std::int64_t asking_since_ms_ = 0;
   std::int64_t requested_ms_ = 0;

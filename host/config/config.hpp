@@ -22,6 +22,8 @@ struct ModuleTable {
   std::string json = "{}";
 };
 
+inline constexpr std::uint32_t latency_ms_default = 50;
+
 struct Node {
   bool is_name_configured = false;       // otherwise the name is the machine's, which several hosts may share
   std::string name;                      // defaults to the machine's host name
@@ -30,6 +32,8 @@ struct Node {
   std::uint16_t management_port = 8558;  // 0 selects any free port
   std::string management_auth = "none";  // none or token
   std::uint32_t shutdown_grace_ms = 20'000;
+  // How long records and outputs may wait in each step, so that they share requests to Kafka.
+  std::uint32_t latency_ms = latency_ms_default;
   // How long an idle lane (worker thread) busy-polls before it sleeps.
   std::uint32_t lane_spin_us = 0;
   // How long back-pressure blocks a whole sending lane. After that, it blocks only the shards that send
@@ -199,10 +203,11 @@ struct EntityType {
   std::uint32_t standbys = 0;  // how many other hosts read ahead in each shard's log
   // Whether to refuse or accept an existing journal that was written for different source topics.
   std::string renamed_topics = "refuse";
-  std::string renamed_from{};              // the former name, which the type's log still has; empty for none
-  std::string outputs = "at_least_once";   // or exactly_once
-  std::string source_order = "timestamp";  // or arrival
-  bool remember_entities = false;          // restart entities automatically, as in Akka
+  std::string renamed_from{};             // the former name, which the type's log still has; empty for none
+  std::string outputs = "at_least_once";  // or exactly_once
+  std::optional<std::uint32_t> latency_ms{};  // nullopt selects node.latency
+  std::string source_order = "timestamp";     // or arrival
+  bool remember_entities = false;             // restart entities automatically, as in Akka
   std::uint32_t remembered_start_rate = 10'000;
   std::string passivate_after = "never";  // "never", or the idle time before passivation
   std::string erase_after = "never";      // "never", or the time without a change before erasure

@@ -38,6 +38,24 @@ void check_memory(const Node& node, std::vector<Problem>& problems) {
                                             node.memory_shed_target_percent, node.memory_shed_percent)});
 }
 
+// A record may wait for the latency twice: to be fetched, and for its commit. The default is always allowed,
+// so that no configuration is refused for a key that it does not have.
+void check_latency(const Config& config, const std::string& key, std::uint32_t latency_ms,
+                   std::vector<Problem>& problems) {
+  if (latency_ms <= latency_ms_default) return;
+  const std::pair<const char*, std::uint32_t> limits[] = {
+      {"node.lag_warning", config.node.lag_warning_ms},
+      {"node.progress_warning", config.node.progress_warning_ms},
+      {"sharding.handover_timeout", config.cluster.is_on() ? config.sharding.handover_timeout_ms : 0}};
+  constexpr std::uint32_t margin = 4;
+  for (const auto& [limit, limit_ms] : limits) {
+    if (limit_ms == 0 || latency_ms * margin <= limit_ms) continue;
+    problems.push_back({Origin{}, fmt::format("{0} is {1} ms, which is more than a quarter of {2} ({3} ms): "
+                                              "lower {0}, or raise {2}",
+                                              key, latency_ms, limit, limit_ms)});
+  }
+}
+
 void check_durable_only(const Config& config, std::vector<Problem>& problems) {
   for (const EntityType& type : config.types) {
     if (type.durability != Durability::none) continue;
@@ -197,6 +215,8 @@ void check_application(const Config& config, const Places& places, std::vector<P
 
 void check_requirements(const Config& config, const Places& places, std::vector<Problem>& problems) {
   check_needs_kafka(config, places, problems);
+  for (const EntityType& type : config.types)
+    check_latency(config, "types." + type.name + ".latency", type.latency_ms.value_or(0), problems);
   for (const EntityType& type : config.types) {
     if (type.durability == Durability::none || config.journal.mode != "off") continue;
     problems.push_back({Origin{}, fmt::format("types.{}.durability requires a journal, but this host runs "
@@ -218,6 +238,7 @@ void check_requirements(const Config& config, const Places& places, std::vector<
 
 void check_consistency(const Config& config, const Places& places, std::vector<Problem>& problems) {
   check_memory(config.node, problems);
+  check_latency(config, "node.latency", config.node.latency_ms, problems);
   check_ingress(config, problems);
   check_cluster(config, problems);
   check_journal(config, problems);

@@ -171,6 +171,7 @@ constexpr Key encoding_key(std::string_view name, std::string_view doc, std::str
 }
 
 constexpr std::uint64_t day_ms = 24 * 60 * 60 * 1'000;
+constexpr std::uint64_t latency_ms_max = 10'000;
 constexpr std::uint64_t memory_bytes_max = std::uint64_t{1} << 50;
 constexpr std::array<std::string_view, 2> authentications = {"none", "token"};
 constexpr std::array<std::string_view, 4> log_levels = {"debug", "info", "warning", "error"};
@@ -336,6 +337,9 @@ constexpr std::array all_keys = {
         .doc = "Whether the management port requires a token from ingress.token_file."},
     live_node_integer<&Node::shutdown_grace_ms>("shutdown_grace", "\"20s\"", 0, day_ms, "ms",
                                                 "How long a graceful shutdown may take before it is forced."),
+    node_integer<&Node::latency_ms>(
+        "latency", "\"50ms\"", 0, latency_ms_max, "ms",
+        "How long records and outputs may wait, so that they share requests to Kafka. Asks never wait."),
     tuning(live_node_integer<&Node::lane_spin_us>(
         "lane_spin", "\"0s\"", 0, 1'000'000, "us",
         "How long an idle lane busy-polls for work before it sleeps.")),
@@ -801,6 +805,9 @@ constexpr std::array all_keys = {
         .problem = erase_after_problem,
         .store = to_type<&EntityType::erase_after>,
         .doc = "How long a durable entity may stay unchanged before it is erased."},
+    type_integer<&EntityType::latency_ms>(
+        "latency", "", 0, latency_ms_max,
+        "ms", "Replaces node.latency for the type's commits, and for the fetches of its sources."),
     live_type_integer<&EntityType::active_entities_max>(
         "active_entities_max", "", 1, UINT32_MAX, "entities",
         "The maximum number of entities of the type that this host keeps in memory."),

@@ -22,6 +22,8 @@ Result<std::unique_ptr<Outputs>> Outputs::create(const config::Config& config, O
   of_producer.lane_count = config.node.lanes;
   of_producer.client_id = "shoal-" + config.node.name;
   of_producer.memory_bytes_max = budget.producer_bytes();
+  // Paced fetches and commits release outputs in bursts, which this only has to keep together.
+  of_producer.linger_ms = std::max(of_producer.linger_ms, config.node.latency_ms / 5);
   of_producer.is_idle = true;
   of_producer.on_reports = [lane = outputs->options_.lane](LaneIndex index,
                                                            std::span<const kafka::DeliveryReport> reports) {
@@ -52,7 +54,8 @@ void Outputs::make_transactions(const config::Config& config, const config::Memo
   protocol.prefix = config.journal.kafka_topic_prefix;
   protocol.host = fmt::format("{}-{:016x}", config.node.name, options_.host_number);
   protocol.lane_count = lane_count_;
-  protocol.interval_ns = config.kafka.transaction_interval_ms * lanes::ns_per_ms;
+  protocol.interval_ns =
+      std::max(config.kafka.transaction_interval_ms, config.node.latency_ms) * lanes::ns_per_ms;
   // A lane keeps running turns while one half of its backlog is being committed.
   protocol.transaction_bytes = std::min(protocol.transaction_bytes, budget.uncommitted_bytes() / 2);
   protocol.wake_lane = [lane = options_.lane](LaneIndex index) { lane(index).waker()(); };

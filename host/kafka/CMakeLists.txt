@@ -19,6 +19,7 @@ shoal_library(shoal_kafka
     newest_keys.cpp
     partitioner.cpp
     partitioner_choice.cpp
+    fetch_pacer.cpp
     prefetch_limiter.cpp
     producer.cpp
     producing.cpp

@@ -1,6 +1,7 @@
 #include "host/kafka/consumer_settings.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "journal/kafka/fetch_queue.hpp"
 
@@ -8,17 +9,20 @@ namespace shoal::kafka {
 
 namespace {
 
-// A queue is not refilled while a fetch waits for idle partitions, so a shorter queue needs a shorter wait.
-constexpr std::size_t short_queue_bytes = 32 * 1024 * 1024;
+constexpr const char* fetch_wait_key = "fetch.wait.max.ms";
+constexpr const char* fetch_bytes_key = "fetch.min.bytes";
+
+std::size_t queue_bytes_of(const LaneConsumer::Options& options) {
+  return std::min(options.prefetch_bytes_max / options.partition_count, options.queue_bytes_max);
+}
 
 }  // namespace
 
 std::vector<Setting> consumer_defaults(const LaneConsumer::Options& options) {
-  const std::size_t queue_bytes =
-      std::min(options.prefetch_bytes_max / options.partition_count, options.queue_bytes_max);
+  const std::size_t queue_bytes = queue_bytes_of(options);
   std::vector<Setting> settings{
       {"client.id", options.client_id},
-      {"fetch.wait.max.ms", queue_bytes < short_queue_bytes ? "10" : "50"},
+      {fetch_wait_key, "10"},  // until FetchPacer changes it
       {"fetch.error.backoff.ms", "100"},
       // From 2.3 on, librdkafka reports a missing partition only after this time.
       {"topic.metadata.propagation.max.ms", "5000"},
@@ -41,6 +45,38 @@ std::vector<Setting> consumer_fixed(const std::string& group) {
       // Without group membership, this only limits how long a commit or a close waits for a coordinator.
       {"session.timeout.ms", "3000"},
   };
+}
+
+void PacedFetches::start(rd_kafka_t* client, const config::Kafka& kafka,
+                         const LaneConsumer::Options& options) {
+  client_ = client;
+  if (!kafka.client.contains(fetch_wait_key) && !kafka.client.contains(fetch_bytes_key))
+    pacer_.emplace(options.latency, queue_bytes_of(options));
+}
+
+void PacedFetches::assigned() {
+  if (pacer_) pacer_->assigned(std::chrono::steady_clock::now());
+  update();
+}
+
+void PacedFetches::taken(PartitionSlot slot, std::span<const shoal_record> records) {
+  if (records.empty() || !pacer_) return;
+  std::size_t bytes = records.size() * journal::kafka_record_overhead_bytes;
+  for (const shoal_record& record : records) bytes += record.value.size;
+  pacer_->taken(slot, bytes, std::chrono::steady_clock::now());
+  update();
+}
+
+// librdkafka has no function for this, but reads the two integers from the client's configuration for each
+// request. The test kafka.pacing counts the fetches, and so fails if a later version copies them.
+void PacedFetches::update() {
+  if (!pacer_) return;
+  const FetchWait wait = pacer_->wait(std::chrono::steady_clock::now());
+  if (std::exchange(wait_, wait) == wait) return;
+  auto* const conf = const_cast<rd_kafka_conf_t*>(rd_kafka_conf(client_));
+  char why[128];
+  rd_kafka_conf_set(conf, fetch_wait_key, std::to_string(wait.time.count()).c_str(), why, sizeof(why));
+  rd_kafka_conf_set(conf, fetch_bytes_key, std::to_string(wait.bytes_min).c_str(), why, sizeof(why));
 }
 
 }  // namespace shoal::kafka

@@ -1,9 +1,12 @@
 #pragma once
-// These functions return the librdkafka properties of a LaneConsumer. Only this folder uses them.
+// These declarations set the librdkafka properties of a LaneConsumer. Only this folder uses them.
 
+#include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
+#include "host/kafka/fetch_pacer.hpp"
 #include "host/kafka/handle_config.hpp"
 #include "host/kafka/lane_consumer.hpp"
 
@@ -12,5 +15,21 @@ namespace shoal::kafka {
 // The properties that `[kafka.client]` can override, and those that it cannot.
 std::vector<Setting> consumer_defaults(const LaneConsumer::Options& options);
 std::vector<Setting> consumer_fixed(const std::string& group);
+
+// Makes a running consumer follow a FetchPacer, unless `[kafka.client]` sets its wait. [lane]
+class PacedFetches {
+ public:
+  // `client` must outlive this object.
+  void start(rd_kafka_t* client, const config::Kafka& kafka, const LaneConsumer::Options& options);
+  void assigned();
+  void taken(PartitionSlot slot, std::span<const shoal_record> records);
+  // Applies the wait for the present time. Call it periodically.
+  void update();
+
+ private:
+  rd_kafka_t* client_ = nullptr;
+  std::optional<FetchPacer> pacer_;
+  FetchWait wait_;
+};
 
 }  // namespace shoal::kafka

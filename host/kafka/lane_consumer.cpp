@@ -60,6 +60,7 @@ struct LaneConsumer::State {
   std::vector<ConsumerEvent> events;
   LaneCommits commits;
   PrefetchLimiter limiter;
+  PacedFetches fetches;
   std::optional<PartitionSlot> taking;  // being polled; errors without a record belong to it
   std::uint64_t uses = 0;
   int wake_fd = -1;
@@ -111,7 +112,8 @@ struct LaneConsumer::State {
   }
 
   // Returns the partitions' queues.
-  Result<std::vector<QueueHandle>> start_fetching(std::span<const PartitionStart> starts) const {
+  Result<std::vector<QueueHandle>> start_fetching(std::span<const PartitionStart> starts) {
+    fetches.assigned();
     const PartitionListHandle list(rd_kafka_topic_partition_list_new(static_cast<int>(starts.size())));
     std::vector<QueueHandle> queues;
     for (const PartitionStart& start : starts) {
@@ -262,12 +264,7 @@ struct LaneConsumer::State {
   }
 
   void handle_failed(rd_kafka_resp_err_t code, std::string_view detail) {
-    ConsumerEvent event;
-    const bool unreachable = error_code_of(code) == ErrorCode::unreachable;
-    event.kind = unreachable ? ConsumerEvent::Kind::unreachable : ConsumerEvent::Kind::failed;
-    event.message =
-        broker_error(code, fmt::format("kafka client {}", rd_kafka_name(client.get())), detail).message;
-    events.push_back(std::move(event));
+    events.push_back(client_event(rd_kafka_name(client.get()), code, detail));
   }
 
   void commit(std::span<const CommitPosition> positions, const std::string& note) {
@@ -354,6 +351,7 @@ Result<std::unique_ptr<LaneConsumer>> LaneConsumer::create(const config::Kafka& 
   });
   SHOAL_TRY(client, make_client(ClientKind::consumer, kafka, std::move(conf)));
   state->client = std::move(client);
+  state->fetches.start(state->client.get(), kafka, options);
   rd_kafka_poll_set_consumer(state->client.get());
   state->consumer_queue.reset(rd_kafka_queue_get_consumer(state->client.get()));
   SHOAL_ASSERT(state->consumer_queue);
@@ -411,6 +409,7 @@ std::size_t LaneConsumer::take(PartitionSlot index, std::span<shoal_record> reco
     if (count == 0) break;
   }
   state_->limiter.taken(index, records.first(filled));
+  state_->fetches.taken(index, records.first(filled));
   return filled;
 }
 
@@ -477,6 +476,7 @@ Result<void> LaneConsumer::commit_now(std::span<const CommitPosition> positions,
 
 void LaneConsumer::poll(std::vector<ConsumerEvent>& events) {
   state_->serve(std::chrono::milliseconds(0));
+  state_->fetches.update();
   std::move(state_->events.begin(), state_->events.end(), std::back_inserter(events));
   state_->events.clear();
 }

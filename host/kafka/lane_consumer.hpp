@@ -41,6 +41,7 @@ class LaneConsumer final : public PartitionReader {
     std::size_t partition_count = 1;  // how many partitions are expected to share that memory
     // A partition prefetches less than its share if this is lower. A large batch may still use the share.
     std::size_t queue_bytes_max = SIZE_MAX;
+    std::chrono::milliseconds latency{0};  // see FetchPacer
     bool joins = false;  // partitions with the same number are consumed together, in timestamp order
   };
 

@@ -1,6 +1,6 @@
 #pragma once
-// partition_event translates librdkafka's error for one partition into the event that the lane gets. Only
-// this folder uses it.
+// These functions translate librdkafka's error for a partition, or for the whole client, into the event that
+// the lane gets. Only this folder uses them.
 
 #include <fmt/core.h>
 #include <librdkafka/rdkafka.h>
@@ -36,6 +36,15 @@ inline ConsumerEvent partition_event(const std::string& name, rd_kafka_resp_err_
                                                              : ConsumerEvent::Kind::partition_failed;
     event.message = broker_error(code, name, detail).message;
   }
+  return event;
+}
+
+inline ConsumerEvent client_event(std::string_view client, rd_kafka_resp_err_t code,
+                                  std::string_view detail) {
+  ConsumerEvent event;
+  const bool unreachable = error_code_of(code) == ErrorCode::unreachable;
+  event.kind = unreachable ? ConsumerEvent::Kind::unreachable : ConsumerEvent::Kind::failed;
+  event.message = broker_error(code, fmt::format("kafka client {}", client), detail).message;
   return event;
 }
 

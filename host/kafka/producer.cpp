@@ -94,6 +94,7 @@ std::vector<Setting> producer_defaults(const config::Kafka& kafka, const Produce
   const auto kbytes = std::max(std::min<std::size_t>(options.queue_kbytes_max, half / 1024),
                                emit_bytes_max(kafka.client) / 1024 + 1);
   std::vector<Setting> settings = shared_producer_defaults(options.client_id);
+  settings.push_back({"linger.ms", std::to_string(options.linger_ms)});
   settings.push_back({"queue.buffering.max.messages", std::to_string(records)});
   settings.push_back({"queue.buffering.max.kbytes", std::to_string(kbytes)});
   return settings;

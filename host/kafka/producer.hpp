@@ -31,6 +31,7 @@ class Producer final : public RecordSender {
     OnReports on_reports;
     std::uint32_t lane_count = 1;  // LaneIndex 0..lane_count - 1 may send
     std::string client_id;
+    std::uint32_t linger_ms = 5;
     std::uint32_t queue_records_max = 500'000;
     std::uint32_t queue_kbytes_max = 262'144;
     // Lowers both limits so that the queue, including librdkafka's overhead, fits into this memory.

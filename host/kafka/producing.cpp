@@ -18,7 +18,6 @@ constexpr std::size_t record_bytes_max = 1'100'000;
 std::vector<Setting> shared_producer_defaults(const std::string& client_id) {
   return {
       {"client.id", client_id},
-      {"linger.ms", "5"},
       {"message.max.bytes", std::to_string(record_bytes_max)},
   };
 }

@@ -38,6 +38,9 @@ bool is_refusal(rd_kafka_resp_err_t code) {
 std::vector<Setting> transactional_defaults(const std::string& client_id) {
   std::vector<Setting> settings = shared_producer_defaults(client_id);
   settings.push_back({"transaction.timeout.ms", std::to_string(transaction_timeout.count())});
+  // A transaction makes large batches, and each record repeats most of its emit id. All clients read gzip.
+  settings.push_back({"compression.codec", "gzip"});
+  settings.push_back({"compression.level", "1"});
   // A coordinator answers CONCURRENT_TRANSACTIONS for the few milliseconds in which it ends a transaction.
   settings.push_back({"retry.backoff.ms", "10"});
   return settings;

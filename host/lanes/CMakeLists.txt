@@ -75,6 +75,7 @@ shoal_library(shoal_lanes PRECOMPILED lanes
     group/turn_watchdog.cpp
     context/type_rollout.cpp
     durable/checkpoint.cpp
+    durable/commit_pacer.cpp
     durable/continuous_replay.cpp
     durable/crash_log.cpp
     durable/dead_letter_emits.cpp
@@ -200,8 +201,8 @@ shoal_library(shoal_lanes PRECOMPILED lanes
     turns/turn_effects.cpp
     turns/turn_identity.cpp
     turns/turn_timing.cpp
-  LINKS shoal_config shoal_journal shoal_kafka shoal_envelopes shoal_management_routes shoal_modules
-        shoal_process spdlog::spdlog Threads::Threads)
+  LINKS shoal_codec shoal_config shoal_journal shoal_kafka shoal_envelopes shoal_management_routes
+        shoal_modules shoal_process spdlog::spdlog Threads::Threads)
 target_link_libraries(shoal_lanes PRIVATE PkgConfig::ZSTD)
 target_include_directories(shoal_lanes SYSTEM PUBLIC ${MOODYCAMEL_INCLUDE_DIR})
 # xxHash's functions are inlined: ids are short, and a call would cost as much as the hash.

@@ -44,7 +44,7 @@ void Lane::connect(const std::vector<Lane*>& lanes) {
 }
 
 void Lane::use_log(std::unique_ptr<journal::LaneLog> log) {
-  ctx_.log = std::move(log);
+  ctx_.use_log(std::move(log));
   outflow_.messages().share_ask_capacity();
 }
 
@@ -204,7 +204,7 @@ void Lane::sleep() {
   const auto now = ctx_.options.clock.now();
   auto due = tick_due_;
   for (const auto due_ns : {ctx_.shared_state.timers.next_due_ns(), durable_.next_due_ns(),
-                            replicas_.next_due_ns(), watermarks_.next_due_ns()}) {
+                            ctx_.pacer.next_due_ns(), replicas_.next_due_ns(), watermarks_.next_due_ns()}) {
     if (due_ns) due = std::min(due, Clock::time_point(std::chrono::nanoseconds(*due_ns)));
   }
   const auto timeout =
@@ -300,6 +300,10 @@ void Lane::shed(const ShedCommand& command, Shedding::Shed done) {
 void Lane::make_checkpoint(const journal::LogShard& shard) const {
   const Shard* found = ctx_.shards.find(shard);
   if (found != nullptr && found->is_open()) found->journal()->checkpoint().request();
+}
+
+void Lane::submit_pending() {
+  if (ctx_.log != nullptr) submit_appended(ctx_, CommitWait::caller);
 }
 
 TypeMemory* Lane::find_memory(TypeNumber type) const {

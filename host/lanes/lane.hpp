@@ -178,6 +178,8 @@ class Lane {
   // Requests a checkpoint (a full copy of the state) from a shard whose log has lost data. Does nothing
   // unless the shard is open on this lane.
   void make_checkpoint(const journal::LogShard& shard) const;
+  // Submits the commits that are being paced.
+  void submit_pending();
 
   // --- Inspection [lane]
   // Returns the object that this lane's shards of the type share, or null if the type is not open.

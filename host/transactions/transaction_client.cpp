@@ -25,6 +25,7 @@ Outcome TransactionClient::execute(const Request& request) {
 
 Result<void> TransactionClient::run(const InitProducer& request, Outcome&) {
   producer_.reset();
+  has_flushed_ = false;
   SHOAL_TRY(producer,
             TransactionalProducer::create(options_.kafka, {request.transactional_id, options_.client_id}));
   producer_ = std::move(producer);
@@ -84,7 +85,6 @@ Result<void> TransactionClient::run(const Transaction& request, Outcome& outcome
     return outcome.refusals.empty() ? sent.error()
                                     : refusal_of(outcome.refusals.front().output, sent.error());
   }
-  SHOAL_TRYV(add_marks(request));
   outcome.may_have_committed = true;
   return producer_->commit();
 }
@@ -139,7 +139,11 @@ Result<void> TransactionClient::send(const Transaction& request) {
       }
     }
   }
-  return producer_->flush();
+  // The marks travel while the emits do, except at first: the first failure hides the other's cause.
+  if (!std::exchange(has_flushed_, true)) SHOAL_TRYV(producer_->flush());
+  const Result<void> marked = add_marks(request);
+  SHOAL_TRYV(producer_->flush());
+  return marked;
 }
 
 Result<void> TransactionClient::add_marks(const Transaction& request) {

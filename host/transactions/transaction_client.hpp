@@ -51,6 +51,7 @@ class TransactionClient {
   const Options options_;
   Outputs outputs_;  // as of the start of the current transaction
   std::unique_ptr<kafka::TransactionalProducer> producer_;
+  bool has_flushed_ = false;  // Kafka has accepted emits of this producer
   std::unique_ptr<kafka::TopicClient> topics_;
   // What each tag of the current transaction stands for. Consecutive emits that do not differ share a tag.
   std::vector<Refusal> tags_;

@@ -15,6 +15,9 @@ inline constexpr std::size_t kafka_record_overhead_bytes = 480;
 // Whether a topic may have small, compressed records, which take far more memory than space in a response.
 enum class FetchedRecords { any, journal };
 
+// Returns how many bytes a response may have for one partition whose queue has `queue_bytes` of memory.
+std::size_t partition_fetch_bytes(std::size_t queue_bytes, FetchedRecords kind);
+
 // Returns the consumer properties with which one queue takes about `queue_bytes` of memory. A broker never
 // splits a producer's batch, so a larger batch exceeds that amount.
 std::vector<std::pair<const char*, std::string>> fetch_queue_settings(std::size_t queue_bytes,

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstring>
+#include <mutex>
 #include <random>
 #include <span>
 #include <utility>
@@ -90,6 +91,9 @@ struct KafkaAdmin::State {
 
   const KafkaClientOptions options;
   mutable KafkaConnections connections;
+  mutable std::mutex write_mutex;  // a writer takes all delivery reports
+  std::mutex catalog_mutex;        // a client can fetch a partition only once at a time
+  mutable std::mutex seen_mutex;
   mutable std::set<std::string> seen;  // the topics that the last request for each has found
   KafkaHandle producer;
   KafkaQueueHandle reports;
@@ -126,11 +130,14 @@ Error KafkaAdmin::State::failure(rd_kafka_resp_err_t code, const std::string& wh
 
 Result<FoundTopic> KafkaAdmin::State::find(const std::string& topic, const KafkaDeadline& deadline) const {
   // A known topic is requested alone, so that the cost does not grow with the Kafka cluster.
+  std::unique_lock lock(seen_mutex);
   const auto scope = seen.erase(topic) > 0 ? MetadataScope::one_topic : MetadataScope::all_topics;
+  lock.unlock();
   auto found = find_topic(consumer.get(), scope, topic, deadline);
   // In the list of all topics, one that the client may not see is missing instead.
   if (!found && found.error().code == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED) return FoundTopic{};
   if (!found) return failure(found.error().code, "topic " + topic);
+  lock.lock();
   if (found.value().partitions > 0) seen.insert(topic);
   connections.answered(found.value().broker);
   return std::move(found).value();
@@ -250,6 +257,7 @@ Result<void> KafkaAdmin::State::write_identity(const std::string& topic, const T
 Result<void> KafkaAdmin::State::write(const std::string& topic, const std::string& key, std::string value,
                                       const KafkaDeadline& deadline) const {
   const KafkaTopicHandle handle(rd_kafka_topic_new(producer.get(), topic.c_str(), nullptr));
+  const std::lock_guard lock(write_mutex);
   if (rd_kafka_produce(handle.get(), 0, RD_KAFKA_MSG_F_COPY, value.data(), value.size(), key.data(),
                        key.size(), nullptr) != 0) {
     return failure(rd_kafka_last_error(), "topic " + topic, nullptr, "Write");
@@ -301,6 +309,7 @@ Result<KafkaCatalog> KafkaAdmin::catalog(milliseconds timeout) {
   const auto apply = [&entries](std::string_view key, std::string_view value) {
     apply_catalog_record(entries, std::string(key), value);
   };
+  const std::lock_guard lock(state_->catalog_mutex);
   if (const auto read = read_first_partition(state_->consumer.get(), topic, apply, deadline); !read)
     return state_->failure(read.error().code, "topic " + topic);
   return entries;

@@ -116,6 +116,7 @@ KafkaTaken KafkaChain::take_records(Offset offset, const KafkaHead& head, const 
   if (head.epoch != owner_->epoch || has_gap_) return KafkaTaken::records_void;
   if (head.first != next_) {
     has_gap_ = head.first > next_;
+    if (marks.begins_checkpoint && head.first.value + head.count < next_.value) false_base_ = head.epoch;
     return KafkaTaken::records_void;
   }
   next_ = Sequence(head.first.value + head.count);

@@ -68,6 +68,9 @@ class KafkaChain {
   // reads. A lease allows an owner to do that for a limited time without checking that it is still the owner.
   std::uint32_t lease_ms() const { return owner_ && !is_closed_ ? longest_lease_ms(*owner_) : 0; }
   const std::optional<KafkaCheckpoint>& checkpoint() const { return checkpoint_; }
+  // The last epoch in which a message that begins a checkpoint was repeated behind a later one. A reader
+  // could take the copy for the base, and only a later epoch's records would disprove it.
+  std::optional<Epoch> false_base() const { return false_base_; }
   // Whether the shard can be recovered. That is impossible if the log's beginning was deleted and the
   // checkpoint at its new beginning has no end.
   bool is_whole() const { return !is_cut_ || checkpoint_.has_value(); }
@@ -101,6 +104,7 @@ class KafkaChain {
   bool is_cut_ = false;
   std::vector<Begun> begun_;  // the epoch's unfinished checkpoints
   std::optional<KafkaCheckpoint> checkpoint_;
+  std::optional<Epoch> false_base_;
 };
 
 // The epoch that a claim at this offset opens.

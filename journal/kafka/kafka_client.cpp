@@ -59,9 +59,14 @@ struct KafkaClient::State {
     // The log's start offset after a deletion. The client's own cached start offset may have been deleted.
     std::int64_t beginning = RD_KAFKA_OFFSET_BEGINNING;
     bool awaits_deletion = false;  // the place is in `to_delete`
-    KafkaTopicHandle to_write;
     KafkaTopicHandle to_read;
     std::optional<Fetch> fetch;
+  };
+  // Members that depend on a client are declared after it, so that they are destroyed first.
+  struct Producer {
+    KafkaHandle client;
+    KafkaQueueHandle reports;
+    std::map<std::string, KafkaTopicHandle> topics{};
   };
   struct Refused {
     KafkaPlace place;
@@ -70,12 +75,10 @@ struct KafkaClient::State {
     rd_kafka_resp_err_t code;
   };
 
-  Result<void> make_producer();
-  void end_producer();
-  bool serve_producer(KafkaEvents& events);
+  Result<void> add_producer();
+  bool serve_refused(KafkaEvents& events);
+  bool serve_producer(std::size_t index, KafkaEvents& events);
   void report(const rd_kafka_message_t& message, KafkaEvents& events);
-  void take_error(rd_kafka_event_t* event);
-  void give_up_producer(const char* why);
   void check_clock(KafkaEvents& events);
   void request_deletions();
   bool serve_answers();
@@ -91,8 +94,12 @@ struct KafkaClient::State {
         queue, [](rd_kafka_t*, void* self) { static_cast<State*>(self)->signal_more(); }, this);
   }
   // [any-thread]
+  void set_more() {
+    if (!has_more.exchange(true)) signalled_at = std::chrono::steady_clock::now();
+  }
+  // [any-thread]
   void signal_more() {
-    has_more.store(true);
+    set_more();
     wake();
   }
 
@@ -102,9 +109,7 @@ struct KafkaClient::State {
   const KafkaClientOptions options;
   const std::function<void()> wake;
   KafkaConnections connections;
-  // Members that depend on a client are declared after it, so that they are destroyed first.
-  KafkaHandle producer;
-  KafkaQueueHandle reports;
+  std::deque<Producer> producers;
   KafkaHandle consumer;
   KafkaQueueHandle consumer_errors;
   KafkaQueueHandle answers;  // to deletions
@@ -115,36 +120,28 @@ struct KafkaClient::State {
   std::set<std::string> fetched_topics;  // the consumer knows their leaders
   std::vector<Refused> refused;
   std::size_t under_way = 0;
-  std::chrono::steady_clock::time_point waits_since;  // for the next delivery report
-  bool is_producer_dead = false;
+  std::chrono::steady_clock::time_point waits_since;     // for the next delivery report
+  std::chrono::steady_clock::time_point unpolled_since;  // the current poll's events are no older
   std::uint64_t uses = 0;
   std::vector<KafkaPlace> fetching;
-  std::atomic<bool> has_more{false};  // since the last poll
+  std::atomic<bool> has_more{false};                                  // since the last poll
+  std::atomic<std::chrono::steady_clock::time_point> signalled_at{};  // when `has_more` was set
 };
 
-Result<void> KafkaClient::State::make_producer() {
+Result<void> KafkaClient::State::add_producer() {
   SHOAL_TRY(made, make_kafka_producer(options));
-  producer = std::move(made);
-  reports.reset(rd_kafka_queue_get_main(producer.get()));
+  KafkaQueueHandle reports(rd_kafka_queue_get_main(made.get()));
   wake_on(reports.get());
-  is_producer_dead = false;
-  under_way = 0;
+  producers.push_back({std::move(made), std::move(reports)});
+  set_more();  // for the events that have come before `wake_on`
   return success();
-}
-
-void KafkaClient::State::end_producer() {
-  for (Place& place : places) place.to_write.reset();
-  if (reports) rd_kafka_queue_cb_event_enable(reports.get(), nullptr, nullptr);
-  reports.reset();
-  if (producer) rd_kafka_purge(producer.get(), RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_INFLIGHT);
-  producer.reset();
 }
 
 Result<std::unique_ptr<KafkaClient>> KafkaClient::create(KafkaClientOptions options,
                                                          std::function<void()> wake) {
   options.producer.emplace_back("statistics.interval.ms", "1000");  // drives the timeout checks
   auto state = std::make_unique<State>(std::move(options), std::move(wake));
-  SHOAL_TRYV(state->make_producer());
+  SHOAL_TRYV(state->add_producer());
   SHOAL_TRY(consumer, make_kafka_consumer(state->options));
   state->consumer = std::move(consumer);
   state->consumer_errors.reset(rd_kafka_queue_get_main(state->consumer.get()));
@@ -157,7 +154,11 @@ KafkaClient::KafkaClient(std::unique_ptr<State> state) : state_(std::move(state)
 
 KafkaClient::~KafkaClient() {
   while (!state_->fetching.empty()) stop(state_->fetching.back());
-  state_->end_producer();
+  for (const State::Producer& producer : state_->producers) {
+    rd_kafka_queue_cb_event_enable(producer.reports.get(), nullptr, nullptr);
+    rd_kafka_purge(producer.client.get(), RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_INFLIGHT);
+  }
+  state_->producers.clear();
   rd_kafka_queue_cb_event_enable(state_->answers.get(), nullptr, nullptr);
   state_->places.clear();
 }
@@ -176,25 +177,25 @@ KafkaPlace KafkaClient::open(const std::string& type, ShardId shard) {
 
 // --- Writing --------------------------------------------------------------------------------------
 
-bool KafkaClient::produce(KafkaPlace place, KafkaTicket ticket, std::string_view message) {
-  if (state_->is_producer_dead) return false;
-  State::Place& at = state_->places[place.value];
-  if (!at.to_write) at.to_write.reset(rd_kafka_topic_new(state_->producer.get(), at.topic.c_str(), nullptr));
+// If another producer cannot be created, because the process lacks threads, the last one serves instead.
+bool KafkaClient::produce(KafkaProducer producer, KafkaPlace place, KafkaTicket ticket,
+                          std::string_view message) {
+  while (producer.value >= state_->producers.size() && state_->add_producer()) continue;
+  State::Producer& own =
+      state_->producers[std::min<std::size_t>(producer.value, state_->producers.size() - 1)];
+  const State::Place& at = state_->places[place.value];
+  KafkaTopicHandle& topic = own.topics[at.topic];
+  if (!topic) topic.reset(rd_kafka_topic_new(own.client.get(), at.topic.c_str(), nullptr));
   const std::string_view key = kafka_key_of(message);
-  const int failed = rd_kafka_produce(at.to_write.get(), at.partition, RD_KAFKA_MSG_F_COPY,
-                                      const_cast<char*>(message.data()), message.size(), key.data(),
-                                      key.size(), delivery_tag_of(place, ticket));
+  const int failed =
+      rd_kafka_produce(topic.get(), at.partition, RD_KAFKA_MSG_F_COPY, const_cast<char*>(message.data()),
+                       message.size(), key.data(), key.size(), delivery_tag_of(place, ticket));
   if (failed == 0) {
     if (state_->under_way++ == 0) state_->waits_since = std::chrono::steady_clock::now();
     return true;
   }
   const rd_kafka_resp_err_t code = rd_kafka_last_error();
   if (code == RD_KAFKA_RESP_ERR__QUEUE_FULL) return false;
-  if (code == RD_KAFKA_RESP_ERR__FATAL) {
-    state_->give_up_producer(rd_kafka_err2str(code));
-    state_->signal_more();
-    return false;
-  }
   state_->refused.push_back({place, ticket, message.size(), code});
   state_->signal_more();
   return true;
@@ -212,20 +213,10 @@ void KafkaClient::State::report(const rd_kafka_message_t& message, KafkaEvents& 
   const std::string reason =
       outcome.is_acknowledged ? "" : rd_kafka_err2str(message.err) + missing_acl(message.err, "Write");
   outcome.reason = reason;
+  outcome.broker = rd_kafka_message_broker_id(&message);
+  outcome.round_trip_ns = std::max<std::int64_t>(rd_kafka_message_latency(&message), 0) * 1'000;
+  outcome.unpolled_ns = std::chrono::nanoseconds(waits_since - unpolled_since).count();
   events.written(outcome);
-}
-
-void KafkaClient::State::take_error(rd_kafka_event_t* event) {
-  const rd_kafka_resp_err_t code = rd_kafka_event_error(event);
-  if (code == RD_KAFKA_RESP_ERR__FATAL) return give_up_producer(rd_kafka_event_error_string(event));
-  connections.take(event);
-}
-
-// Purges the producer, so that all its messages are reported as failed. A new producer then replaces it.
-void KafkaClient::State::give_up_producer(const char* why) {
-  if (std::exchange(is_producer_dead, true)) return;
-  warn(fmt::format("replacing the journal's producer after a fatal error: {}", why));
-  rd_kafka_purge(producer.get(), RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_INFLIGHT);
 }
 
 // Called once a second, when librdkafka reports its statistics.
@@ -237,8 +228,8 @@ void KafkaClient::State::check_clock(KafkaEvents& events) {
                                  options.bootstrap_servers, failure.empty() ? "" : ": ", failure));
 }
 
-bool KafkaClient::State::serve_producer(KafkaEvents& events) {
-  bool came = !refused.empty();
+bool KafkaClient::State::serve_refused(KafkaEvents& events) {
+  const bool came = !refused.empty();
   for (const Refused& each : std::exchange(refused, {})) {
     events.written({each.place,
                     each.ticket,
@@ -247,23 +238,24 @@ bool KafkaClient::State::serve_producer(KafkaEvents& events) {
                     {},
                     rd_kafka_err2str(each.code) + missing_acl(each.code, "Write")});
   }
+  return came;
+}
+
+bool KafkaClient::State::serve_producer(std::size_t index, KafkaEvents& events) {
+  bool came = false;
   for (int left = events_at_once; left > 0; --left) {
-    const KafkaEventHandle event(rd_kafka_queue_poll(reports.get(), 0));
+    const KafkaEventHandle event(rd_kafka_queue_poll(producers[index].reports.get(), 0));
     if (!event) break;
     came = true;
     const rd_kafka_event_type_t type = rd_kafka_event_type(event.get());
-    if (type == RD_KAFKA_EVENT_ERROR) take_error(event.get());
+    if (type == RD_KAFKA_EVENT_ERROR) connections.take(event.get());
     if (type == RD_KAFKA_EVENT_STATS) check_clock(events);
     if (type != RD_KAFKA_EVENT_DR) continue;
     while (const rd_kafka_message_t* message = rd_kafka_event_message_next(event.get())) {
       report(*message, events);
     }
   }
-  if (!is_producer_dead || under_way > 0) return came;
-  end_producer();
-  const auto made = make_producer();
-  SHOAL_ASSERT(made.has_value());  // this configuration was accepted before
-  return true;
+  return came;
 }
 
 // --- Deleting -------------------------------------------------------------------------------------
@@ -402,15 +394,17 @@ bool KafkaClient::State::serve_fetch(KafkaPlace place, KafkaEvents& events) {
 }
 
 bool KafkaClient::poll(KafkaEvents& events) {
+  state_->unpolled_since = state_->signalled_at;
   if (!state_->has_more.exchange(false)) return false;
-  bool came = state_->serve_producer(events);
+  bool came = state_->serve_refused(events);
+  for (std::size_t i = 0; i < state_->producers.size(); ++i) came = state_->serve_producer(i, events) || came;
   came = state_->serve_answers() || came;
   // The events of one fetch may stop or start other fetches. A fetch that is skipped as a result is served by
   // the next poll.
   for (std::size_t i = 0; i < state_->fetching.size(); ++i) {
     came = state_->serve_fetch(state_->fetching[i], events) || came;
   }
-  if (came) state_->has_more.store(true);
+  if (came) state_->set_more();
   return came;
 }
 

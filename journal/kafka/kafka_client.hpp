@@ -1,10 +1,10 @@
 #pragma once
-// KafkaClient implements KafkaTopics with librdkafka, for one lane (worker thread). It has an idempotent
-// producer with acks=all, and a consumer that fetches individual partitions. The lane's KafkaLog owns the
-// client. All calls are made on the lane's thread [lane], and librdkafka's threads call the wake function.
+// KafkaClient implements KafkaTopics with librdkafka, for one lane (worker thread). It has producers with
+// acks=all, and a consumer that fetches individual partitions. All producers but the first are created when
+// they are first used. The lane's KafkaLog owns the client. All calls are made on the lane's thread [lane],
+// and librdkafka's threads call the wake function.
 //
-// Starting or stopping a fetch waits for a librdkafka thread, but not for a broker. After a fatal producer
-// error, all pending messages fail and the producer is replaced.
+// Starting or stopping a fetch waits for a librdkafka thread, but not for a broker.
 //
 // Bounds: `fetch_queue_bytes` per fetched partition. KafkaLog applies back-pressure long before the pending
 // writes reach the producer's limit of 64 MiB.
@@ -27,7 +27,8 @@ class KafkaClient final : public KafkaTopics {
   KafkaClient& operator=(const KafkaClient&) = delete;
 
   KafkaPlace open(const std::string& type, ShardId shard) override;
-  bool produce(KafkaPlace place, KafkaTicket ticket, std::string_view message) override;
+  bool produce(KafkaProducer producer, KafkaPlace place, KafkaTicket ticket,
+               std::string_view message) override;
   void fetch(KafkaPlace place, std::optional<Offset> from) override;
   void stop(KafkaPlace place) override;
   void hold(KafkaPlace place) override;

@@ -33,11 +33,13 @@ Result<KafkaHandle> make(rd_kafka_type_t type, const KafkaClientOptions& options
 
 Result<KafkaHandle> make_kafka_producer(const KafkaClientOptions& options) {
   return make(RD_KAFKA_PRODUCER, options,
-              {{"client.id", options.client_id},
-               // Each message is already a batch.
-               {"linger.ms", "0"}},
+              {{"client.id", options.client_id}, {"compression.codec", "zstd"}, {"compression.level", "1"}},
               options.producer,
-              {{"enable.idempotence", "true"},
+              // Idempotence would allow only five requests in flight, each for one partition. The log's
+              // sequence numbers void duplicates and gaps anyway.
+              {{"enable.idempotence", "false"},
+               {"max.in.flight.requests.per.connection", "64"},
+               {"linger.ms", "0"},  // each message is already a batch
                {"acks", "all"},
                {"allow.auto.create.topics", "false"},
                {"message.timeout.ms", std::to_string(options.message_timeout_ms)},

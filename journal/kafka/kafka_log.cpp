@@ -88,18 +88,19 @@ void KafkaLog::give_back(const ReadChunk& chunk) {
   wake_for(before);
 }
 
-Sequence KafkaLog::append(LogShard shard, const RecordBody& body) {
-  KafkaShard& own = shard_of(shard);
-  if (!own.has_appended()) appended_.push_back(shard);
-  return own.append(body);
-}
+Sequence KafkaLog::append(LogShard shard, const RecordBody& body) { return shard_of(shard).append(body); }
 
 void KafkaLog::submit() {
-  for (const LogShard shard : appended_) {
-    const auto at = shards_.find(shard);
-    if (at != shards_.end()) at->second.shard->submit();
+  for (const auto& [shard, entry] : shards_) {
+    if (entry.shard->has_appended()) try_submit(shard, CommitPriority::forced);
   }
-  appended_.clear();
+}
+
+bool KafkaLog::try_submit(LogShard shard, CommitPriority priority) {
+  const Entry& entry = shards_.at(shard);
+  if (!shared_.windows.admit(entry.place, priority)) return false;
+  entry.shard->submit();
+  return true;
 }
 
 bool KafkaLog::has_capacity() const {
@@ -108,7 +109,7 @@ bool KafkaLog::has_capacity() const {
 
 void KafkaLog::close(LogShard shard) {
   append(shard, Closed{});
-  submit();
+  try_submit(shard, CommitPriority::forced);
 }
 
 // --- What came of it ------------------------------------------------------------------------------
@@ -193,6 +194,7 @@ KafkaShard* KafkaLog::shard_at(KafkaPlace place) const {
 
 void KafkaLog::written(const KafkaWritten& outcome) {
   shared_.bytes_waiting -= outcome.bytes - kafka_head_bytes;
+  shared_.windows.written(outcome);
   if (outcome.is_acknowledged || shared_.bytes_waiting == 0) broker_answers();
   if (KafkaShard* const shard = shard_at(outcome.place)) shard->written(outcome);
 }

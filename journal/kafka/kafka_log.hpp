@@ -24,7 +24,7 @@
 
 namespace shoal::journal {
 
-class KafkaLog final : public LaneLog, private KafkaEvents {
+class KafkaLog final : public LaneLog, private ShardCommits, private KafkaEvents {
  public:
   KafkaLog(std::unique_ptr<KafkaTopics> topics, KafkaLogOptions options);
   ~KafkaLog() override;
@@ -37,6 +37,7 @@ class KafkaLog final : public LaneLog, private KafkaEvents {
   void prioritize(LogShard shard) override { shared_.prioritized.insert(shard); }
   Sequence append(LogShard shard, const RecordBody& body) override;
   void submit() override;
+  ShardCommits* shard_commits() override { return this; }
   bool has_capacity() const override;
   std::size_t record_bytes_max() const override { return options_.record_bytes_max; }
   std::uint64_t retained_bytes(LogShard) const override { return 0; }
@@ -50,6 +51,8 @@ class KafkaLog final : public LaneLog, private KafkaEvents {
     KafkaPlace place;
     std::unique_ptr<KafkaShard> shard;
   };
+
+  bool try_submit(LogShard shard, CommitPriority priority) override;
 
   void written(const KafkaWritten& outcome) override;
   void fetched(KafkaPlace place, Offset offset, std::string_view bytes) override;
@@ -76,7 +79,6 @@ class KafkaLog final : public LaneLog, private KafkaEvents {
   std::vector<ClaimRequest> claims_;  // the claims that wait until their topic is ready
   std::unordered_map<LogShard, Entry> shards_;
   std::unordered_map<KafkaPlace, KafkaShard*> by_place_;
-  std::vector<LogShard> appended_;  // the shards with appends since the last submit
   std::vector<KafkaOutcome> delivering_;
   std::unordered_map<std::uint32_t, std::string> chunks_;  // the chunks that the lane holds
   std::uint32_t next_chunk_id_ = 0;

@@ -138,7 +138,7 @@ void KafkaShard::own() {
   end_fetch();
   shared_.outcomes.emplace_back(Claimed{shard_, epoch_, claim_.decision, next_,
                                         chain_.owner()->earlier_lease_ms, chain_.epochs(), journal_});
-  if (chain_.checkpoint() && chain_.checkpoint()->offset > *chain_.first_offset())
+  if (chain_.checkpoint() && chain_.checkpoint()->offset > *chain_.first_offset() && !chain_.false_base())
     deletable_ = Deletable{chain_.checkpoint()->offset, committed_};
   delete_what_may_go();
   const bool was_in_cluster = claim_.decision.coordinator_epoch > 0;
@@ -212,10 +212,11 @@ void KafkaShard::send() {
     // Readers rely on an epoch not beginning with a gap (KafkaChain::disproves_base).
     if (!in_flight_.empty() && committed_ < chain_.epochs().back().first) return;
     Message& message = ready_.front();
-    if (!shared_.topics.produce(place_, message.ticket, message.bytes)) {
+    if (!shared_.topics.produce(shared_.windows.producer_of(place_), place_, message.ticket, message.bytes)) {
       shared_.is_blocked = true;
       return;
     }
+    shared_.windows.sent(place_, message.ticket);
     if (fetching_ == Fetching::peek) end_fetch();  // the acknowledgement replaces it
     const bool is_small = message.bytes.capacity() * shared_.spare.size() <= shared_.options.append_bytes_max;
     if (is_small && shared_.spare.size() < spare_max) shared_.spare.push_back(std::move(message.bytes));
@@ -288,6 +289,10 @@ std::optional<KafkaTaken> KafkaShard::take_as_owner(Offset offset, const KafkaMe
   if (!taken || !chain_.owner()) {
     fail(LogFailure::damaged,
          taken ? "its topic was reset and no longer contains its claim" : taken.error().message);
+    return std::nullopt;
+  }
+  if (chain_.false_base() == epoch_) {
+    fail(LogFailure::storage, "a retry has written the beginning of a checkpoint twice");
     return std::nullopt;
   }
   note_owner(message, taken.value());

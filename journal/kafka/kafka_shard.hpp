@@ -20,6 +20,7 @@
 #include <variant>
 #include <vector>
 
+#include "journal/kafka/commit_windows.hpp"
 #include "journal/kafka/kafka_chain.hpp"
 #include "journal/kafka/kafka_message.hpp"
 #include "journal/kafka/kafka_topic.hpp"
@@ -85,6 +86,7 @@ struct KafkaShared {
   KafkaTopics& topics;
   const KafkaLogOptions& options;
   std::vector<KafkaOutcome> outcomes;
+  CommitWindows windows;
   std::vector<std::string> spare;  // reusable message buffers
   std::uint64_t next_ticket = 1;
   std::size_t bytes_waiting = 0;  // the size of the appended log records that have no outcome yet

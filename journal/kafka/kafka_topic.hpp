@@ -3,8 +3,8 @@
 // Tests substitute an in-memory implementation. Each lane (worker thread) has its own instance, and
 // everything except the wake function runs on the lane's thread. [lane]
 //
-// The messages (Kafka records) of a partition are never reordered. A message that is reported as failed may
-// still have been written, and so may later messages.
+// A retry may write a message (a Kafka record) twice, or behind a later one. A message that is reported as
+// failed may still have been written, and so may later messages.
 
 #include <cstddef>
 #include <cstdint>
@@ -21,6 +21,8 @@ namespace shoal::journal {
 
 // A handle for a partition, as returned by `open`.
 using KafkaPlace = StrongId<struct KafkaPlaceTag, std::uint32_t>;
+// Selects one of the producers, each of which has its own connections. They are numbered from 0.
+using KafkaProducer = StrongId<struct KafkaProducerTag, std::uint32_t>;
 // Identifies a produced message.
 using KafkaTicket = StrongId<struct KafkaTicketTag, std::uint64_t>;
 
@@ -38,9 +40,12 @@ struct KafkaWritten {
   KafkaPlace place;
   KafkaTicket ticket;
   std::size_t bytes = 0;
-  bool is_acknowledged = false;  // if false, the write failed, but may still have happened
-  std::optional<Offset> offset;  // absent if the broker deduplicated the message
-  std::string_view reason;       // the reason for a failure; valid during the call
+  bool is_acknowledged = false;    // if false, the write failed, but may still have happened
+  std::optional<Offset> offset;    // absent if the broker did not report it
+  std::string_view reason;         // the reason for a failure; valid during the call
+  std::int32_t broker = 0;         // the id of the broker that has acknowledged it
+  std::int64_t round_trip_ns = 0;  // from `produce` until now; 0 if it is unknown
+  std::int64_t unpolled_ns = 0;    // at most this much of that time was spent waiting for `poll`
 };
 
 // Receives the results of the calls to KafkaTopics.
@@ -68,7 +73,8 @@ class KafkaTopics {
   // Opens a shard's partition in its type's topic. Opening it again returns the same place.
   virtual KafkaPlace open(const std::string& type, ShardId shard) = 0;
   // Copies the message, and later calls `written` once. Returns false and does nothing if the queue is full.
-  virtual bool produce(KafkaPlace place, KafkaTicket ticket, std::string_view message) = 0;
+  virtual bool produce(KafkaProducer producer, KafkaPlace place, KafkaTicket ticket,
+                       std::string_view message) = 0;
   // Fetches from this offset until `stop`. If the offset is absent or out of range, the fetch starts at the
   // partition's beginning. Requires: the partition is not being fetched.
   virtual void fetch(KafkaPlace place, std::optional<Offset> from) = 0;

@@ -163,12 +163,24 @@ std::optional<KafkaTopicMonitor::Topic> KafkaTopicMonitor::next_topic() {
 
 void KafkaTopicMonitor::run() {
   while (const auto topic = next_topic()) {
+    std::erase_if(preparations_, [](const auto& each) {
+      return each.second.wait_for(std::chrono::seconds(0)) == std::future_status::ready;
+    });
+    if (preparations_.contains(topic->request.type)) continue;
     if (topic->journal) {
       check(*topic);
     } else {
-      prepare(*topic);
+      begin_preparation(*topic);
     }
   }
+  preparations_.clear();  // waits for them
+}
+
+// A preparation takes some thirty round trips, so each has a thread of its own.
+void KafkaTopicMonitor::begin_preparation(const Topic& topic) {
+  constexpr std::size_t preparations_max = 8;
+  if (preparations_.size() == preparations_max) preparations_.erase(preparations_.begin());
+  preparations_[topic.request.type] = std::async(std::launch::async, [this, topic] { prepare(topic); });
 }
 
 void KafkaTopicMonitor::prepare(const Topic& topic) {

@@ -11,13 +11,14 @@
 //
 // The monitor also polls the end offsets of the shards that this host owns or follows (see `watch`).
 //
-// Bounds: there is one topic per durable type, and the topics are handled one at a time.
+// Bounds: there is one topic per durable type, and a few topics are prepared at a time.
 
 #include <atomic>
 #include <chrono>
 #include <condition_variable>
 #include <cstdint>
 #include <functional>
+#include <future>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -43,7 +44,7 @@ class KafkaTopicMonitor {
     std::chrono::milliseconds check_interval{10'000};  // how often a healthy topic is checked
     // The pause between two requests for the end offsets of the watched shards. It is up to ten times as
     // long if they are many.
-    std::chrono::milliseconds ask_ends_after{100};
+    std::chrono::milliseconds ask_ends_after{200};
   };
 
   // Starts the monitor's thread, without waiting for a broker. [control]
@@ -99,6 +100,7 @@ class KafkaTopicMonitor {
   std::optional<Topic> next_topic();
   void ask_ends();
   void wake_all();
+  void begin_preparation(const Topic& topic);
   void prepare(const Topic& topic);
   void check(const Topic& topic);
   void check_settings(const Topic& topic);
@@ -121,6 +123,7 @@ class KafkaTopicMonitor {
   std::shared_ptr<const KafkaEnds> ends_;
   std::atomic<std::uint64_t> ends_revision_{0};
   bool is_stopping_ = false;
+  std::map<std::string, std::future<void>> preparations_;  // by type; only the thread uses it
   std::thread thread_;
 };
 

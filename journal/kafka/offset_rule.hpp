@@ -6,7 +6,7 @@
 // The offsets of a partition are consecutive. If the offset that Kafka acknowledges directly follows that of
 // the owner's previous message, no claim can lie between the two messages. Otherwise the owner must read the
 // partition back to find out. That is necessary if there is a gap, if the offset is lower than expected, or
-// if there is no offset at all, which is how librdkafka reports a deduplicated message.
+// if there is no offset at all.
 
 #include <cstdint>
 #include <optional>

@@ -2,8 +2,8 @@
 
     bench.py --build DIR [GROUP] [--json FILE] [--long] [--row ID]… [--runs N] [--against DIR]
 
-Groups: apply, cluster, dashboard, ingress, jobs, journal, kafka, large, local, repair, replicas, sharding,
-strategies, streams, swap, windows.
+Groups: apply, cluster, dashboard, distance, ingress, jobs, journal, kafka, large, local, repair, replicas,
+sharding, steady, strategies, streams, swap, windows.
 The figures are medians; no speed fails a run. The JSON is an array of {id, value, unit, floor, ratio,
 command}; the ratio is value by floor, over variants of a row (1 and 2 lanes) the worst counts.
 """
@@ -20,6 +20,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "kafka")
 import apply_rows  # noqa: E402  (needs the path above)
 import cluster_rows  # noqa: E402
 import dashboard_rows  # noqa: E402
+import distance_rows  # noqa: E402
 import ingress_rows  # noqa: E402
 import job_rows  # noqa: E402
 import journal_rows  # noqa: E402
@@ -31,6 +32,7 @@ import replica_rows  # noqa: E402
 import requirements  # noqa: E402
 import sharding_rows  # noqa: E402
 import shoal_host  # noqa: E402
+import steady_rows  # noqa: E402
 import strategy_rows  # noqa: E402
 import stream_rows  # noqa: E402
 import swap_rows  # noqa: E402
@@ -40,6 +42,7 @@ GROUPS = {
     "apply": apply_rows.measure,
     "cluster": cluster_rows.measure,
     "dashboard": dashboard_rows.measure,
+    "distance": distance_rows.measure,
     "ingress": ingress_rows.measure,
     "jobs": job_rows.measure,
     "journal": journal_rows.measure,
@@ -49,6 +52,7 @@ GROUPS = {
     "repair": repair_rows.measure,
     "replicas": replica_rows.measure,
     "sharding": sharding_rows.measure,
+    "steady": steady_rows.measure,
     "strategies": strategy_rows.measure,
     "streams": stream_rows.measure,
     "swap": swap_rows.measure,
@@ -58,6 +62,7 @@ GROUPS = {
 SINGLE_ROWS = {
     "apply": apply_rows.ROWS,
     "dashboard": dashboard_rows.ROWS,
+    "distance": distance_rows.ROWS,
     "ingress": ingress_rows.ROWS,
     "jobs": job_rows.ROWS,
     "kafka": kafka_rows.ROWS,
@@ -65,6 +70,7 @@ SINGLE_ROWS = {
     "repair": repair_rows.ROWS,
     "replicas": replica_rows.ROWS,
     "sharding": sharding_rows.ROWS,
+    "steady": steady_rows.ROWS,
     "strategies": strategy_rows.ROWS,
     "streams": stream_rows.ROWS,
     "swap": swap_rows.ROWS,

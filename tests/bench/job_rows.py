@@ -60,7 +60,9 @@ class JobRuns(Runs):
         records = self.years * len(self.flights)
         return records, records // 4
 
-    def durable_host(self, entity_type, topic, sinks=None, message="record", receiver=None, **settings):
+    def durable_host(
+        self, entity_type, topic, sinks=None, message="record", node=None, receiver=None, **settings
+    ):
         tables = self.tables(entity_type, topic, sinks, durability="state", receiver=receiver)
         for name in TYPES_WITH_ROWS:
             tables.setdefault(f"types.{name}", {"durability": "state", "shards": 1})
@@ -68,7 +70,7 @@ class JobRuns(Runs):
         source["message"] = message
         tables[f"types.{entity_type}"] |= settings
         tables["journal"] = {"log": "kafka", "kafka_topic_prefix": f"{source['group']}-"}
-        return self.shoal_host.Host(tables, lanes=2)
+        return self.shoal_host.Host(tables, lanes=2, **(node or {}))
 
     def raw_stats(self):
         return float(self.program("raw_stats", "flights", PARTITIONS, *self.steady_part))

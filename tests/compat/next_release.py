@@ -23,8 +23,7 @@ HEARTBEAT_END = 'codec.flag("plans", heartbeat.plans_shards);'
 EDITS = {
     "cluster/version.cpp": {
         "supported_version_max = ": "supported_version_max = 1 + ",
-        "supported_version_max}": 'supported_version_max,\n'
-        '{{"modules.config.preview", supported_version_max}}}',
+        '{{"types.latency"': '{{"modules.config.preview", supported_version_max}, {"types.latency"',
     },
     "cluster/sharding/protocol/wire.cpp": {
         HEARTBEAT_END: HEARTBEAT_END + 'if (codec.since(NEXT_VERSION("field"))) codec.constant("next", 42);',

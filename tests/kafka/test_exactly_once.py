@@ -216,7 +216,9 @@ class ExactlyOnce(ExactlyOnceCase):
 
     def test_a_refused_emit_stops_only_its_shard(self):
         self.begin("refused", {"max.message.bytes": "100000"})
-        host = self.host("account").start_ready()
+        tables = self.tables("account")
+        tables["kafka"]["client"] = {"compression.codec": "none"}  # the long alert would shrink
+        host = self.enterContext(Host(tables, lanes=2)).start_ready()
         self.send()
         self.check_outputs(host)
         ids = {key: dict(records[0].headers())["shoal-emit-id"] for key, records in self.out.records.items()}

@@ -17,3 +17,9 @@ def wait_until(condition, what, seconds=60.0, every=0.02, progress=lambda: None)
                 raise TimeoutError(f"not within {seconds:g} s: {what() if callable(what) else what}")
             deadline = time.monotonic() + seconds
         time.sleep(every)
+
+
+def let_pass(seconds):
+    """For a time that is the subject itself: a modelled delay, or the window of a measurement."""
+    if seconds > 0:
+        time.sleep(seconds)

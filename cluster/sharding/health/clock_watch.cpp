@@ -40,11 +40,15 @@ void ClockWatch::step(Uid coordinator, Now now, Outputs& outputs) {
 
 void ClockWatch::exchange(Uid member, Now now, Outputs& outputs) {
   Peer& peer = peers_[member];
+  // The coordinator acts on skew, and decides between two medians.
+  const bool is_followed_closely = member == coordinator_ || member_list_.self() == coordinator_;
+  const std::int64_t others = std::ssize(peers_) - 1;
   if (const auto reply = std::exchange(peer.reply, std::nullopt)) {
     const auto round_trip_ms = static_cast<std::int64_t>(static_cast<std::uint64_t>(now.ms) - reply->sent_ms);
     if (round_trip_ms >= 0 && round_trip_ms <= precision_ms) {
       peer.offset_ms = static_cast<std::int64_t>(reply->wall_ms) + round_trip_ms / 2 - now.ms;
-      peer.query_due_ms = now.ms + query_interval_ms;
+      peer.query_due_ms =
+          now.ms + query_interval_ms * (is_followed_closely ? 1 : 1 + others / peers_per_interval);
     }
   }
   if (const auto query = std::exchange(peer.query, std::nullopt)) {

@@ -20,6 +20,8 @@ class ClockWatch {
  public:
   static constexpr std::int64_t skew_ms_max = 5'000;
   static constexpr std::int64_t query_interval_ms = 5'000;
+  // With more peers the interval grows, so that a member's traffic does not.
+  static constexpr std::int64_t peers_per_interval = 8;
   // The longest accepted round trip. Smaller changes of a clock are treated as noise.
   static constexpr std::int64_t precision_ms = 1'000;
 

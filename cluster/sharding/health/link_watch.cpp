@@ -4,6 +4,8 @@
 #include <tuple>
 #include <utility>
 
+#include "cluster/version.hpp"
+
 namespace shoal::sharding {
 
 namespace {
@@ -13,6 +15,8 @@ constexpr std::uint32_t silent_rounds_min = 3;
 // When a member dies, the others stop hearing it within a round, but their last pings still vouch for it. The
 // evidence for a broken link must outlast that.
 constexpr std::uint32_t evidence_max = 4;
+
+constexpr std::uint32_t quiet_pings_max = 8;  // per round
 
 bool lists(const std::vector<Uid>& members, Uid member) {
   return std::ranges::find(members, member) != members.end();
@@ -32,7 +36,7 @@ void LinkWatch::step(const Self& self, std::int64_t now_ms, Outputs& outputs) {
   if (now_ms < next_round_ms_) return;
   next_round_ms_ = std::max(next_round_ms_, now_ms - round_ms / 2) + round_ms;
   const Uid uid = member_list_.self();
-  own_ = {.lacks_journal = self.lacks_journal};
+  const Ping previous = std::exchange(own_, {.lacks_journal = self.lacks_journal});
   follow_members();
   judge_peers();
   const Graph links = broken_links();
@@ -42,9 +46,14 @@ void LinkWatch::step(const Self& self, std::int64_t now_ms, Outputs& outputs) {
   if (self.coordinator == uid && !deferring_.contains(uid)) own_.sidelined = choose_sidelined(links);
   const Ping* verdict = ping_of(self.coordinator);
   is_sidelined_ = !broken_.empty() && (verdict == nullptr || lists(verdict->sidelined, uid));
-  if (peers_.empty()) return;
-  Send& send = outputs.sends.emplace_back(Send{{}, own_});
-  for (const auto& [member, peer] : peers_) send.to.push_back(member);
+  Send send{{}, own_};
+  const bool has_news = own_ != Ping{} || previous != Ping{};
+  std::uint32_t turn = ++round_;
+  for (const auto& [member, peer] : peers_) {
+    const bool is_turn = turn++ % (skipped_rounds_ + 1) == 0;
+    if (is_turn || has_news || !peer.has_pinged || peer.last != Ping{}) send.to.push_back(member);
+  }
+  if (!send.to.empty()) outputs.sends.push_back(std::move(send));
 }
 
 // Only members that are up and reachable take part. Between two members, a broken link is a partition.
@@ -55,11 +64,15 @@ void LinkWatch::follow_members() {
   for (const Uid member : active) {
     if (member != member_list_.self()) peers_[member] = std::move(known[member]);
   }
+  // Hosts without cluster version 2 expect a ping in every round.
+  const auto peer_count = static_cast<std::uint32_t>(peers_.size());
+  skipped_rounds_ = cluster::active_version() >= 2 ? (peer_count - 1) / quiet_pings_max : 0;
 }
 
 void LinkWatch::judge_peers() {
   for (auto& [member, peer] : peers_)
-    peer.silent_rounds = std::min(peer.silent_rounds + 1, silent_rounds_min);
+    peer.silent_rounds = std::min(peer.silent_rounds + 1, silent_rounds_min + skipped_rounds_);
+  const std::uint32_t evidence_needed = evidence_max + skipped_rounds_;
   for (auto& [member, peer] : peers_) {
     const bool is_silent = ping_of(member) == nullptr;
     const auto vouches = [this, subject = member](const auto& other) {
@@ -67,11 +80,11 @@ void LinkWatch::judge_peers() {
       return ping != nullptr && !lists(ping->silent, subject);
     };
     if (is_silent && std::ranges::any_of(peers_, vouches)) {
-      peer.evidence = std::min(peer.evidence + 1, evidence_max);
+      peer.evidence = std::min(peer.evidence + 1, evidence_needed);
     } else if (peer.evidence > 0) {
       --peer.evidence;
     }
-    peer.is_broken = peer.evidence >= (peer.is_broken ? 1 : evidence_max);
+    peer.is_broken = peer.evidence >= (peer.is_broken ? 1 : evidence_needed);
     if (is_silent) own_.silent.push_back(member);
     if (peer.is_broken) own_.broken.push_back(member);
   }
@@ -83,7 +96,7 @@ const Ping* LinkWatch::ping_of(Uid member) const {
   const auto found = peers_.find(member);
   if (found == peers_.end()) return nullptr;
   const Peer& peer = found->second;
-  return peer.has_pinged && peer.silent_rounds < silent_rounds_min ? &peer.last : nullptr;
+  return peer.has_pinged && peer.silent_rounds < silent_rounds_min + skipped_rounds_ ? &peer.last : nullptr;
 }
 
 bool LinkWatch::has_role(Uid member) const {

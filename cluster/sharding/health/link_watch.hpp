@@ -2,8 +2,9 @@
 // LinkWatch finds broken links: pairs of members that cannot talk to each other, although a third member
 // reaches both. Membership ignores such a fault, because it also probes indirectly.
 //
-// Every member pings every other member once per round. Silence is counted in rounds, so a pause of this host
-// blames nobody. The object holds the last ping of each member.
+// A member pings every other member once per round. In a large cluster it pings only a few in turn, for as
+// long as neither end has anything to report. Silence is counted in rounds, so a pause of this host blames
+// nobody. The object holds the last ping of each member.
 
 #include <cstdint>
 #include <map>
@@ -70,6 +71,8 @@ class LinkWatch {
   const HomeTable& table_;
   std::map<Uid, Peer> peers_;
   std::int64_t next_round_ms_ = 0;
+  std::uint32_t round_ = 0;
+  std::uint32_t skipped_rounds_ = 0;  // between two pings to the same member, while all is well
   Ping own_;
   std::set<Uid> broken_;
   std::set<Uid> deferring_;

@@ -60,8 +60,9 @@ void HostControl::poll(ForeignTypes::Clock::time_point now) {
   lag_.poll(shards_.view().get(), process::steady_ms(), process::unix_ms());
   watermarks_.poll(shards_.view().get(), process::steady_ms());
   for (std::uint32_t index = 0; index < options_.lanes->count(); ++index) {
-    const std::uint64_t delay_ms = options_.lanes->lane(LaneIndex{index}).counters().log_delay_ms;
-    slow_commits_.add({LaneIndex{index}, static_cast<std::int64_t>(delay_ms), process::steady_ms()});
+    const lanes::LaneCounters& counters = options_.lanes->lane(LaneIndex{index}).counters();
+    slow_commits_.add({LaneIndex{index}, static_cast<std::int64_t>(counters.log_delay_ms.load()),
+                       process::steady_ms(), static_cast<std::int64_t>(counters.log_queued_ms.load())});
   }
   explainer_.poll(process::steady_ms());
   if (now >= issues_due_) {
@@ -133,8 +134,8 @@ std::vector<management::HealthIssue> HostControl::issues(const std::vector<Check
   rejections_.add_warnings(all);
   watermarks_.add_warnings(all);
   add_crash_warnings(*options_.crashes->list(), *options_.types, process::unix_ms(), all);
-  if (const auto commit_ms = slow_commits_.recent_ms(process::steady_ms()))
-    add_slow_journal_warnings(*options_.types, *commit_ms, all);
+  if (const auto delay = slow_commits_.recent(process::steady_ms()))
+    add_slow_journal_warnings(*options_.types, *delay, all);
   add_checkpoint_warning(*options_.lanes, all);
   if (const auto memory = options_.shedder->status(); memory.used_bytes > memory.limit_bytes) {
     all.push_back({.code = "memory_over_limit",

@@ -159,16 +159,22 @@ void add_standalone_warnings(const config::Config& config, std::vector<managemen
   }
 }
 
-void add_slow_journal_warnings(const lanes::TypeDirectory& types, std::int64_t commit_ms,
+void add_slow_journal_warnings(const lanes::TypeDirectory& types, const SlowCommits::Delay& delay,
                                std::vector<management::HealthIssue>& issues) {
+  const std::string cause =
+      delay.is_queued
+          ? fmt::format(
+                "a commit has waited {} in this host's own queue, because a lane has more busy "
+                "shards than its connection to a broker can commit: add lanes, hosts or brokers",
+                management::duration_text(delay.ms))
+          : fmt::format("its storage has taken at least {} for a commit, and replies and outputs wait for it",
+                        management::duration_text(delay.ms));
   for (const auto& type : types.all()) {
     if (type->durability == lanes::Durability::none) continue;
-    issues.push_back(
-        {.code = "slow_journal",
-         .message = fmt::format("type {}: the journal is slow on this host", type->name),
-         .cause = fmt::format("a commit has taken at least {}, and replies and outputs wait for it",
-                              management::duration_text(commit_ms)),
-         .type = type->name});
+    issues.push_back({.code = "slow_journal",
+                      .message = fmt::format("type {}: the journal is slow on this host", type->name),
+                      .cause = cause,
+                      .type = type->name});
   }
 }
 

@@ -11,6 +11,7 @@
 #include "host/management/api/check.hpp"
 #include "host/management/api/health_issue.hpp"
 
+#include "host/control/health/slow_commits.hpp"
 namespace shoal::control {
 
 // Converts an issue of the cluster's sharding, which fails the check `sharding` unless it is a warning.
@@ -20,8 +21,8 @@ management::Severity severity_of(sharding::HealthIssue::Kind kind);
 // Adds the warnings about settings that have no effect on a standalone host.
 void add_standalone_warnings(const config::Config& config, std::vector<management::HealthIssue>& issues);
 
-// Adds a warning for each durable type that a commit of the journal has taken at least `commit_ms`.
-void add_slow_journal_warnings(const lanes::TypeDirectory& types, std::int64_t commit_ms,
+// Adds a warning for each durable type that the journal's commits are slow.
+void add_slow_journal_warnings(const lanes::TypeDirectory& types, const SlowCommits::Delay& delay,
                                std::vector<management::HealthIssue>& issues);
 
 // Adds a warning if some shards cannot write checkpoints.

@@ -33,7 +33,10 @@ void TurnPause::set(std::chrono::milliseconds duration) {
   gate_->changed.notify_all();
   if (duration.count() == 0) return;
   for (std::uint32_t index = 0; index < lanes_.count(); ++index)
-    lanes_.lane(LaneIndex{index}).put([gate = gate_](lanes::Lane&) { gate->pass(); });
+    lanes_.lane(LaneIndex{index}).put([gate = gate_](lanes::Lane& lane) {
+      lane.submit_pending();
+      gate->pass();
+    });
 }
 
 }  // namespace shoal::control

@@ -5,6 +5,7 @@
 #include "host/config/duration.hpp"
 #include "host/config/pipelines.hpp"
 #include "host/config/type_settings.hpp"
+#include "host/lanes/messages/lane_clock.hpp"
 #include "journal/ids.hpp"
 
 namespace shoal::control {
@@ -97,6 +98,20 @@ void read_pipeline(const config::Config& config, const std::string& type, lanes:
   });
 }
 
+// Watermarks wait for finished records and for acknowledgements, so a timed type defers neither. Nor may the
+// wait of a state look like lag.
+lanes::CommitIntervals commit_intervals_of(const config::Config& config, const std::string& type) {
+  const std::int64_t latency_ms = settings_of(config, type).latency_ms.value_or(config.node.latency_ms);
+  std::int64_t state_ms = latency_ms == 0 || is_timed(config, type) ? 0 : 1'000;
+  for (const std::int64_t warning_ms : {config.node.lag_warning_ms, config.node.progress_warning_ms}) {
+    if (warning_ms > 0) state_ms = std::min(state_ms, warning_ms / 4);
+  }
+  constexpr std::int64_t acknowledgement_ms_max = 200;  // well below the timeout of a retransmission
+  const std::int64_t acknowledgement_ms = std::min({4 * latency_ms, acknowledgement_ms_max, state_ms});
+  const auto at_least_latency = [&](std::int64_t ms) { return std::max(ms, latency_ms) * lanes::ns_per_ms; };
+  return {at_least_latency(0), at_least_latency(acknowledgement_ms), at_least_latency(state_ms)};
+}
+
 Result<lanes::TypePolicy> read_policy(const config::EntityType& from, const modules::EntityType& type) {
   const std::string prefix = "types." + type.name + ".";
   lanes::TypePolicy policy;
@@ -160,6 +175,7 @@ Result<lanes::TypePolicy> type_policy(const config::Config& config, const module
   SHOAL_TRY(policy, read_policy(config::settings_of(config, type.name), type));
   SHOAL_TRYV(read_replication(config, type, policy));
   read_pipeline(config, type.name, policy);
+  policy.intervals = commit_intervals_of(config, type.name);
   if (type.behaviour.takes_alarms() && !policy.is_timed) {
     return error(ErrorCode::bad_config,
                  "type {0} has on_alarm, but does not run on event time: set `time` in its sources, or set "

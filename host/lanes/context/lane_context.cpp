@@ -47,6 +47,7 @@ std::unique_ptr<ShardJournal> LaneContext::make_journal(const LaneType& type, Sh
   made.turn = &durable_turn;
   made.outputs = &table.sinks;
   made.lease_ns = std::chrono::nanoseconds(options.lease).count();
+  made.intervals = plan.policy.intervals;
   made.checkpoint_bytes = options.checkpoint_bytes;
   made.stalled_bytes = options.stalled_bytes;
   made.tell_times = options.tell_times;

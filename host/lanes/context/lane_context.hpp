@@ -11,11 +11,13 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <utility>
 
 #include "host/lanes/context/lane_options.hpp"
 #include "host/lanes/context/shard_table.hpp"
 #include "host/lanes/context/time_slice.hpp"
 #include "host/lanes/context/turn_lease.hpp"
+#include "host/lanes/durable/commit_pacer.hpp"
 #include "host/lanes/durable/held_outputs.hpp"
 #include "host/lanes/durable/log_reads.hpp"
 #include "host/lanes/durable/origins.hpp"
@@ -67,6 +69,10 @@ struct LaneContext {
                     letter_order.index + 1};
     return letter_order;
   }
+  void use_log(std::unique_ptr<journal::LaneLog> given) {
+    log = std::move(given);
+    pacer.use_log(*log);
+  }
   // Requires: no turn is running on the lane.
   void set_outputs(const OutputTable& next);
   // Creates the journal of a shard of a durable type.
@@ -101,6 +107,7 @@ struct LaneContext {
   LogReads log_reads;
   // The outputs that must not be sent until the changes that caused them are committed to the log.
   HeldOutputs held;
+  CommitPacer pacer{options.clock};
   TransactionalEmits::Shared transactions{options.transactions, options.index, &table.sinks, &counters};
   bool uses_transactions = false;  // a shard with exactly-once output has been on the lane
   // Collects what the current turn adds to its shard's log, such as events.

@@ -1,6 +1,7 @@
 #include "host/lanes/durable/held_outputs.hpp"
 
 #include <algorithm>
+#include <span>
 
 #include "host/lanes/durable/shard_journal.hpp"
 #include "shoal/base/assert.hpp"
@@ -12,105 +13,121 @@ namespace {
 constexpr std::size_t spare_batches = 4;
 constexpr std::size_t spare_batch_bytes = 4 * 1024 * 1024;
 
-// Iterates over the parts' outputs in order. It tracks which belong to a lost part, and where the other parts
-// begin among the remaining outputs.
-class PartWalk {
- public:
-  explicit PartWalk(std::vector<HeldOutputs::Part>& parts) : parts_(parts) {}
-
-  // `is_begun(part)`: whether the part begins at or before the next position. `begin(part)` updates its
-  // start.
-  template <class IsBegun, class Begin>
-  bool is_of_lost(IsBegun&& is_begun, Begin&& begin) {
-    for (; next_ < parts_.size() && is_begun(parts_[next_]); ++next_) begin(parts_[next_]);
-    return next_ > 0 && parts_[next_ - 1].is_lost();
-  }
-
- private:
-  std::vector<HeldOutputs::Part>& parts_;
-  std::size_t next_ = 0;
-};
+void clear(Outputs& outputs) {
+  outputs.records.roll_back({0, 0, 0});
+  outputs.outgoing.roll_back({0, 0, 0});
+}
 
 }  // namespace
 
-bool HeldOutputs::Part::is_lost() const { return ownership != journal->ownership(); }
+bool HeldOutputs::Part::is_lost() const { return has_turns && ownership != journal->ownership(); }
 
-std::uint64_t HeldOutputs::Batch::drop_lost(const std::function<void(const ReplyAddress&)>& reply_lost) {
-  std::uint64_t tells = 0;
-  for (const Part& part : parts) {
-    if (!part.is_lost()) continue;
-    tells += part.tells;
-    for (const ReplyAddress& asker : part.deferred) reply_lost(asker);
+// An ask or a reply between entities may have an outside caller behind it, which only its origin knows.
+CommitWait HeldOutputs::Part::wait() const {
+  if (!deferred.empty()) return CommitWait::caller;
+  CommitWait found = has_records() || tells > 0 ? CommitWait::outputs : CommitWait::state;
+  for (std::size_t at = begin.outgoing.envelope_bytes; at < end.outgoing.envelope_bytes;) {
+    const Envelope& envelope = batch->outputs.outgoing.envelope_at(at);
+    const bool is_tell = envelope.kind() == EnvelopeKind::tell;
+    if (!is_tell && envelope.kind() != EnvelopeKind::acknowledgement) return CommitWait::caller;
+    found = std::min(found, is_tell ? CommitWait::outputs : CommitWait::acknowledgement);
+    at += envelope.size();
   }
+  return found;
+}
 
-  Outputs remaining;
-  const auto begin_records = [&remaining](Part& part) { part.begin.records = remaining.records.mark(); };
-  PartWalk of_records(parts);
-  for (std::size_t at = outputs.records.taken(); !outputs.records.empty(); outputs.records.pop(), ++at) {
-    const auto is_begun = [at](const Part& part) { return part.begin.records.records <= at; };
-    if (!of_records.is_of_lost(is_begun, begin_records)) remaining.records.add(outputs.records.front());
-  }
-  of_records.is_of_lost([](const Part&) { return true; }, begin_records);
-
-  const auto begin_messages = [&remaining](Part& part) { part.begin.outgoing = remaining.outgoing.mark(); };
-  PartWalk of_messages(parts);
-  std::size_t at = 0;
-  outputs.outgoing.take_all([&](Envelope& envelope, const AskStart* start) {
-    const auto is_begun = [at](const Part& part) { return part.begin.outgoing.envelope_bytes <= at; };
-    if (!of_messages.is_of_lost(is_begun, begin_messages)) {
-      remaining.outgoing.add_copy(envelope, start);
-    } else if (envelope.kind() == EnvelopeKind::reply ||
-               (start == nullptr && envelope.reply_to().is_set())) {  // a forwarded ask
+std::uint64_t HeldOutputs::Part::drop(const std::function<void(const ReplyAddress&)>& reply_lost) const {
+  for (const ReplyAddress& asker : deferred) reply_lost(asker);
+  std::uint64_t lost = tells;
+  if (batch == nullptr) return lost;
+  const auto drop_message = [&](const Envelope& envelope, const AskStart* start) {
+    if (envelope.kind() == EnvelopeKind::reply ||
+        (start == nullptr && envelope.reply_to().is_set())) {  // a forwarded ask
       reply_lost(envelope.reply_to());
     } else if (envelope.kind() == EnvelopeKind::tell && envelope.is_plain_tell()) {
-      ++tells;
+      ++lost;
     }
-    at += envelope.size();
-  });
-  of_messages.is_of_lost([](const Part&) { return true; }, begin_messages);
-
-  outputs = std::move(remaining);
-  std::erase_if(parts, [](const Part& part) { return part.is_lost(); });
-  return tells;
+  };
+  batch->outputs.outgoing.for_each_between(begin.outgoing, end.outgoing, drop_message);
+  return lost;
 }
 
-void HeldOutputs::seal() {
-  if (open_.empty()) return;
-  open_.bytes = open_.outputs.bytes();
-  sealed_bytes_ += open_.bytes;
-  sealed_.push_back(std::move(open_));
-  if (spare_.empty()) {
-    open_ = Batch{};
-    return;
+void HeldOutputs::seal(Outputs& unheld, const std::function<void(const Part&)>& sealed) {
+  const Outputs::Mark end = open_.outputs.mark();
+  const Outputs::Mark first = open_.parts.empty() ? end : open_.parts.front().begin;
+  open_.outputs.records.for_each({0, 0, 0}, first.records.records,
+                                 [&](const OutboxRecord& record) { unheld.records.add(record); });
+  open_.outputs.outgoing.for_each_between(
+      {0, 0, 0}, first.outgoing,
+      [&](const Envelope& envelope, const AskStart* start) { unheld.outgoing.add_copy(envelope, start); });
+  ++sealed_number_;
+  sealed_asks_ += end.outgoing.asks - first.outgoing.asks;
+  parts_ += open_.parts.size();
+  Batch* batch = nullptr;
+  auto records = open_.records.begin();
+  for (std::size_t index = 0; index < open_.parts.size(); ++index) {
+    Part& part = open_.parts[index];
+    part.end = index + 1 < open_.parts.size() ? open_.parts[index + 1].begin : end;
+    const std::size_t envelopes_at = part.begin.outgoing.envelope_bytes;
+    SHOAL_ASSERT(part.begin.records.records <= part.end.records.records &&
+                 envelopes_at <= part.end.outgoing.envelope_bytes);
+    if (part.has_records() || envelopes_at < part.end.outgoing.envelope_bytes || part.tells > 0) {
+      if (batch == nullptr) batch = &take_open_outputs();
+      part.batch = batch;
+      ++batch->parts;
+    }
+    sealed(part);
+    ShardJournal& journal = *part.journal;
+    Queue& queue = journal.held();
+    for (std::uint32_t run = 0; run < part.runs; ++run) queue.records.push_back(*records++);
+    queue.parts.push_back(std::move(part));
+    if (queue.parts.size() == 1) list(journal);
   }
-  open_ = std::move(spare_.back());
-  spare_.pop_back();
+  clear(open_.outputs);
+  open_.parts.clear();
+  open_.records.clear();
 }
 
-void HeldOutputs::pop() {
-  ++left_number_;
-  SHOAL_ASSERT(!sealed_.empty());
-  Batch batch = std::move(sealed_.front());
-  sealed_.pop_front();
-  sealed_bytes_ -= batch.bytes;
-  batch.stage = BatchStage::run;
-  batch.parts.clear();
-  batch.records.clear();
-  if (spare_.size() < spare_batches && batch.bytes <= spare_batch_bytes) spare_.push_back(std::move(batch));
+HeldOutputs::Batch& HeldOutputs::take_open_outputs() {
+  if (!spare_.empty()) {
+    spare_.back().key() = sealed_number_;
+    batches_.insert(batches_.end(), std::move(spare_.back()));
+    spare_.pop_back();
+  }
+  Batch& batch = batches_[sealed_number_];
+  batch.number = sealed_number_;
+  std::swap(batch.outputs, open_.outputs);
+  sealed_bytes_ += batch.outputs.bytes();
+  return batch;
+}
+
+void HeldOutputs::list(ShardJournal& journal) {
+  Queue& queue = journal.held();
+  if (!queue.parts.empty() && !std::exchange(queue.is_listed, true)) listed_.push_back(&journal);
+}
+
+void HeldOutputs::pop(Queue& queue, std::size_t count) {
+  std::ptrdiff_t runs = 0;
+  for (const Part& part : std::span(queue.parts).first(count)) {
+    runs += part.runs;
+    sealed_asks_ -= part.end.outgoing.asks - part.begin.outgoing.asks;
+    if (part.batch != nullptr && --part.batch->parts == 0) recycle(*part.batch);
+  }
+  parts_ -= count;
+  queue.parts.erase(queue.parts.begin(), queue.parts.begin() + static_cast<std::ptrdiff_t>(count));
+  queue.records.erase(queue.records.begin(), queue.records.begin() + runs);
+}
+
+void HeldOutputs::recycle(Batch& batch) {
+  const std::size_t bytes = batch.outputs.bytes();
+  sealed_bytes_ -= bytes;
+  clear(batch.outputs);
+  auto node = batches_.extract(batch.number);
+  if (spare_.size() < spare_batches && bytes <= spare_batch_bytes) spare_.push_back(std::move(node));
 }
 
 bool HeldOutputs::has_part_of(const ShardJournal& journal) const {
-  const auto has_part = [&journal](const Batch& batch) {
-    return std::any_of(batch.parts.begin(), batch.parts.end(),
-                       [&journal](const Part& part) { return part.journal == &journal; });
-  };
-  return has_part(open_) || std::any_of(sealed_.begin(), sealed_.end(), has_part);
-}
-
-std::size_t HeldOutputs::claimed_asks() const {
-  std::size_t claimed = open_.outputs.outgoing.claimed_asks();
-  for (const Batch& batch : sealed_) claimed += batch.outputs.outgoing.claimed_asks();
-  return claimed;
+  return !journal.held().parts.empty() || std::ranges::count(open_.parts, &journal, &Part::journal) > 0;
 }
 
 }  // namespace shoal::lanes

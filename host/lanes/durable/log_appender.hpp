@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <variant>
 
+#include "host/lanes/durable/commit_schedule.hpp"
 #include "host/lanes/durable/log_ownership.hpp"
 #include "host/lanes/ledgers/last_changes.hpp"
 #include "journal/lane_log.hpp"
@@ -27,6 +28,7 @@ class LogAppender {
       : log_(log), shard_(shard), ownership_(ownership), last_changes_(last_changes) {}
 
   journal::LogShard shard() const { return shard_; }
+  CommitSchedule& schedule() { return schedule_; }
   journal::Sequence next() const { return journal::Sequence{ownership_.next()}; }
   std::size_t record_bytes_max() const { return log_->record_bytes_max(); }
   bool fits(const journal::RecordBody& body) const {
@@ -95,13 +97,16 @@ class LogAppender {
     SHOAL_ASSERT(sequence == next());
     ownership_.advance();
     note_state_version(body);
-    return journal::encoded_bytes(body);
+    const std::size_t bytes = journal::encoded_bytes(body);
+    schedule_.bytes += bytes;
+    return bytes;
   }
 
   journal::LaneLog* log_;
   journal::LogShard shard_;
   LogOwnership& ownership_;
   LastChanges* last_changes_;
+  CommitSchedule schedule_;
   std::size_t new_bytes_ = 0;
   std::size_t new_tell_bytes_ = 0;
   std::size_t repeated_bytes_ = 0;

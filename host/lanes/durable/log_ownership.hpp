@@ -81,6 +81,10 @@ class LogOwnership {
   // Called when the log records up to and including `through` are committed. Renews the lease accordingly.
   void count_through(journal::Sequence through);
   bool awaits_commit() const { return !handed_over_.empty(); }
+  // When the oldest commit in flight was submitted, on the steady clock; INT64_MAX if there is none.
+  std::int64_t in_flight_since_ns() const {
+    return handed_over_.empty() ? INT64_MAX : handed_over_.front().at.steady_ns;
+  }
 
   // Whether the previous owner's lease has expired, so that the previous owner can no longer serve stale
   // reads. Only the steady clock is used here, because that clock never jumps ahead.

@@ -42,7 +42,9 @@ ShardJournal::ShardJournal(Options options)
       checkpoint_({appender_, ownership_, positions_.logged(), emits_, transactions_, tells_, asks_,
                    requests_, reminders_, rows_, options_.remembers ? &remembered_.entities() : nullptr,
                    last_changes_.get(), &watermarks_},
-                  options_.checkpoint_bytes) {}
+                  options_.checkpoint_bytes) {
+  schedule().intervals = options_.intervals;
+}
 
 // A reader's answers must not make the host's own shards reject requests.
 void ShardJournal::begin_reading_ahead() {
@@ -152,6 +154,7 @@ void ShardJournal::revoke() {
 }
 
 void ShardJournal::clear_parts() {
+  list_held();
   continuous_.reset();
   positions_.clear();
   emits_.revoke();
@@ -199,6 +202,7 @@ std::uint64_t ShardJournal::begin(Turn& turn) {
   // With durability `events`, a turn that is too large would discard the staged forwarded records.
   if (next_.bytes() > record_bytes_max / staged_share || (options_.takes_events && tells_.staged_bytes() > 0))
     flush();
+  schedule().bytes += CommitSchedule::turn_bytes;
   turn.send_to(options_.held->open().outputs, options_.turn);
   options_.turn->begin(reminders_);
   options_.turn->rows().begin(rows_, record_bytes_max / 2);
@@ -449,12 +453,8 @@ bool ShardJournal::may_leave(const HeldOutputs::Part& part, const ClockReading& 
          (part.appended || ownership_.has_lease(now));
 }
 
-bool ShardJournal::renew(HeldOutputs::Part& part, std::int64_t now_ns) {
-  if (committed() < part.needs || !may_reply(now_ns)) return false;
-  appender_.append(journal::Renew{emits_.note_done()});
-  part.needs = appended();
-  part.appended = true;
-  return true;
+void ShardJournal::renew() {
+  if (!has_unsubmitted()) appender_.append(journal::Renew{emits_.note_done()});
 }
 
 void ShardJournal::append_unlogged(std::int64_t now_ns) {

@@ -69,6 +69,7 @@ class ShardJournal {
     DurableTurn* turn = nullptr;
     const SinkNames* outputs = nullptr;  // the names that the log uses for the lane's output topics
     std::int64_t lease_ns = 0;
+    CommitIntervals intervals{};
     // The log growth after which a checkpoint is due. The value is raised to twice the last checkpoint's
     // size.
     std::size_t checkpoint_bytes = checkpoint_bytes_default;
@@ -96,6 +97,9 @@ class ShardJournal {
   // --- The components
   LogOwnership& log_ownership() { return ownership_; }
   const LogOwnership& log_ownership() const { return ownership_; }
+  CommitSchedule& schedule() { return appender_.schedule(); }
+  HeldOutputs::Queue& held() { return held_; }
+  const HeldOutputs::Queue& held() const { return held_; }
   Positions& positions() { return positions_; }
   const Positions& positions() const { return positions_; }
   PendingEmits& emits() { return emits_; }
@@ -133,6 +137,7 @@ class ShardJournal {
   std::uint64_t ownership() const { return ownership_.number(); }
   std::uint64_t committed() const { return ownership_.committed(); }
   std::uint64_t appended() const { return ownership_.appended(); }
+  bool has_unsubmitted() const { return is_open() && ownership_.has_uncommitted(); }
   std::uint32_t state_version() const { return appender_.state_version(); }
   bool may_reply(std::int64_t now_ns) const { return ownership_.may_reply(now_ns); }
   // The log sequence number that has to be committed for all turns so far to be durable.
@@ -188,6 +193,7 @@ class ShardJournal {
     ownership_.count_through(through);
     transactions_.log_committed(through);
     emits_.log_committed(through);
+    list_held();
   }
 
   // --- Losing the log
@@ -232,6 +238,10 @@ class ShardJournal {
   void add_part(const Turn& turn) {
     options_.held->add_part(*this, ownership(), turn.sends() ? turn.sending_from() : turn.mark_now());
   }
+  // Lets a consumed Kafka record finish only after the commit of the shard's turns so far.
+  void hold_record(std::uint64_t origin, Ticket ticket) {
+    options_.held->add_record(*this, ownership(), origin, ticket);
+  }
   // Called when an entity has loaded a state that is in the log.
   void state_loaded(const journal::StoredState& state) { recorder_->keep_state(state); }
   // Returns the state to which the entity reverts after a failed turn, if the recorder still has it. The
@@ -275,9 +285,8 @@ class ShardJournal {
   void batch_ended(HeldOutputs::Part& part);
   // Whether the part is committed, so that its outputs may be released.
   bool may_leave(const HeldOutputs::Part& part, const ClockReading& now) const;
-  // Renews the lease by appending a log record, whose commit the part then waits for. Returns false if the
-  // part is waiting for something other than the lease.
-  bool renew(HeldOutputs::Part& part, std::int64_t now_ns);
+  // Makes sure that there is a log record to submit, whose commit renews the lease.
+  void renew();
   // Logs the offsets of Kafka records that changed nothing, if these offsets have waited too long for a log
   // record, and likewise which emits are done. Call it at each tick, when nothing is staged.
   void append_unlogged(std::int64_t now_ns);
@@ -301,6 +310,9 @@ class ShardJournal {
   void prove_ownership();
 
  private:
+  void list_held() {
+    if (!held_.parts.empty()) options_.held->list(*this);
+  }
   bool joins_earlier_part(const Turn& turn);
   shoal_status publish(Turn& turn, const void* slot, const DurableState& state);
   shoal_status describe_for_feed(Turn& turn, std::string_view id, const void* slot);
@@ -319,6 +331,7 @@ class ShardJournal {
                                                                           : LastChanges::Starts::ignored)
                        : nullptr;
   LogAppender appender_;
+  HeldOutputs::Queue held_;
   Positions positions_;
   PendingEmits emits_;
   TransactionalEmits transactions_;

@@ -32,6 +32,10 @@ class ShardWatermarks {
   bool is_memory_full() const { return pipeline_.is_memory_full; }
   void set_pipeline(const Pipeline& pipeline) { pipeline_ = pipeline; }
 
+  // See WatermarkReport::awaited_ms.
+  std::int64_t awaited_ms() const { return awaited_ms_; }
+  void set_awaited_ms(std::int64_t time_ms) { awaited_ms_ = time_ms; }
+
   void replay(const Watermarks& record) { logged_ = record; }
   void append(LogAppender& log, const Watermarks& next) {
     logged_ = next;
@@ -46,6 +50,7 @@ class ShardWatermarks {
   Watermarks logged_;
   std::uint64_t sequence_ = 0;
   Pipeline pipeline_;
+  std::int64_t awaited_ms_ = awaits_any_advance;
 };
 
 }  // namespace shoal::lanes

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "host/config/config.hpp"
+#include "host/lanes/durable/commit_schedule.hpp"
 #include "host/lanes/entities/generations.hpp"
 #include "host/lanes/eviction/eviction.hpp"
 #include "host/lanes/ledgers/circuit_breaker.hpp"
@@ -42,6 +43,7 @@ struct TypePolicy {
   }
 
   Durability durability = Durability::none;
+  CommitIntervals intervals{};  // `latency_ns` also paces the fetches of the type's sources
   // Emits and dead letters are sent in Kafka transactions. Requires a durable type.
   bool is_exactly_once = false;
   // Each shard has one entity, which always runs (see Worker).

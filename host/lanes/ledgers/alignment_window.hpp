@@ -24,7 +24,8 @@ class AlignmentWindow {
     samples_[oldest_] = watermark_ms;
     oldest_ = (oldest_ + 1) % samples_.size();
   }
-  // Both return INT64_MIN until there have been enough records.
+  // These return INT64_MIN until there have been enough records. `recent_ms` is a quarter of a window old.
+  std::int64_t recent_ms() const { return samples_[(oldest_ + samples_.size() * 3 / 4) % samples_.size()]; }
   std::int64_t oldest_ms() const { return samples_[oldest_]; }
   std::int64_t newest_ms() const { return samples_[(oldest_ + samples_.size() - 1) % samples_.size()]; }
 

@@ -71,14 +71,13 @@ class Outbox {
   // Returns the record with this index, whose headers are stored in `headers`. Several threads may read an
   // outbox that no longer changes.
   OutboxRecord record_at(std::size_t at, std::vector<shoal_header>& headers) const;
+  // The result is valid like that of `front`.
+  OutboxRecord record_at(std::size_t at) { return record_at(at, front_headers_); }
   OutputIndex output_at(std::size_t at) const { return records_[at].output; }
 
   std::size_t records_since(const Mark& mark) const { return records_.size() - mark.records; }
   std::size_t bytes() const { return bytes_.size(); }
   bool empty() const { return next_ == records_.size(); }
-  // The number of records that `pop` has removed since the outbox was last empty. Removed records keep their
-  // indexes, so Mark::records includes them.
-  std::size_t taken() const { return next_; }
 
   // Returns the oldest record, which is valid until the next call of any method except `pop`.
   // Requires: the outbox is not empty.
@@ -105,7 +104,6 @@ class Outbox {
     Range value;
   };
 
-  OutboxRecord record_at(std::size_t at) { return record_at(at, front_headers_); }
   Range store(shoal_bytes bytes);
   shoal_bytes view(Range range) const;
 

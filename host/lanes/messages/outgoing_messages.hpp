@@ -109,13 +109,13 @@ class OutgoingMessages {
   // Returns the envelope at that byte offset. The reference is valid until the next envelope is added.
   const Envelope& envelope_at(std::size_t at) const { return envelopes_.at(at); }
 
-  // Calls `visit(Envelope&, const AskStart*)` for each envelope in order, then clears the buffer. The second
+  // Calls `visit(Envelope&, const AskStart*)` for each envelope between the marks, in order. The second
   // argument is null unless the envelope is an ask by an entity of this lane. `visit` must not add to the
   // buffer.
   template <class Visit>
-  void take_all(Visit&& visit) {
-    std::size_t next_ask = 0;
-    for (std::size_t at = 0; at < envelopes_.bytes();) {
+  void for_each_between(const Mark& begin, const Mark& end, Visit&& visit) {
+    std::size_t next_ask = begin.asks;
+    for (std::size_t at = begin.envelope_bytes; at < end.envelope_bytes;) {
       Envelope& envelope = envelopes_.at(at);
       const bool asks = next_ask < asks_.size() && asks_[next_ask].envelope_at == at;
       if (asks) {
@@ -126,6 +126,11 @@ class OutgoingMessages {
       }
       at += envelope.size();
     }
+  }
+  // Like `for_each_between` for all envelopes, and then clears the buffer.
+  template <class Visit>
+  void take_all(Visit&& visit) {
+    for_each_between({0, 0, 0}, mark(), visit);
     roll_back({0, 0, 0});
   }
 

@@ -5,6 +5,7 @@
 
 #include <fmt/core.h>
 
+#include "cluster/version.hpp"
 #include "host/lanes/messages/entity_ref.hpp"
 #include "host/lanes/messages/lane_clock.hpp"
 #include "journal/fields.hpp"
@@ -91,10 +92,11 @@ AskId take_ask_id(journal::FieldReader& fields) {
 
 std::optional<WatermarkReport> read_report(std::string_view bytes) {
   journal::FieldReader fields(bytes);
-  const WatermarkReport report{
+  WatermarkReport report{
       TypeNumber{fields.number_of<std::uint32_t>()}, ShardId{fields.number_of<std::uint32_t>()},
       Watermarks{fields.number(), fields.signed_number(), fields.signed_number(), fields.signed_number()},
       fields.number() != 0, fields.number() != 0};
+  if (!fields.at_end()) report.awaited_ms = fields.signed_number();
   const Watermarks& marks = report.watermarks;
   const bool is_valid = fields.ok() && std::min(marks.partitions_ms, marks.output_ms) >= no_watermark &&
                         marks.output_ms <= marks.input_ms;
@@ -213,6 +215,7 @@ void SectionWriter::add(const WatermarkReport& report) {
     journal::put_signed(fields, time_ms);
   fields.put(report.is_memory_full ? 1U : 0U);
   fields.put(report.has_stash ? 1U : 0U);
+  if (cluster::active_version() >= 2) journal::put_signed(fields, report.awaited_ms);
   end_entry(fields.end());
 }
 

@@ -69,6 +69,7 @@ void publish_queues(LaneContext& ctx, Outflow& outflow, std::int64_t log_polled_
   ctx.counters.log_freed_bytes = space.freed_bytes;
   ctx.counters.log_delay_ms =
       static_cast<std::uint64_t>(outflow.batches().delay_ns(log_polled_ns) / ns_per_ms);
+  ctx.counters.log_queued_ms = static_cast<std::uint64_t>(ctx.pacer.queued_ns(log_polled_ns) / ns_per_ms);
 }
 
 }  // namespace shoal::lanes

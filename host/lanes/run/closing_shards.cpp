@@ -179,6 +179,7 @@ void ClosingShards::remove(Shard& shard) {
   if (ShardJournal* journal = shard.journal()) {
     ctx_.log_reads.drop(journal->log_shard());
     ctx_.origins.forget(journal->emits().origin());
+    ctx_.pacer.forget(*journal);
     journal->transactions().revoke();
   }
   ctx_.shards.remove(shard);

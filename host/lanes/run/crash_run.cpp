@@ -222,7 +222,7 @@ void CrashRun::append_note(Shard& shard) {
 
 // The notes go first, because a lease must not start later than the submission of its record.
 void CrashRun::submit() {
-  if (std::exchange(has_appended_, false)) commit_checkpoints(ctx_);
+  if (std::exchange(has_appended_, false)) submit_appended(ctx_, CommitWait::caller);
   outflow_.release();
 }
 

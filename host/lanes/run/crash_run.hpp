@@ -13,7 +13,7 @@ namespace shoal::lanes {
 // Called during a shard's recovery.
 void replay_crashes(LaneContext& ctx, Shard& shard, const journal::Crashes& record);
 // Draws the conclusions from how the log's previous owner has ended. Call it before the shard's first turn,
-// and submit what it appends with `commit_checkpoints`.
+// and submit what it appends with `submit_appended`.
 void open_crash_log(LaneContext& ctx, Shard& shard);
 
 class CrashRun {

@@ -18,6 +18,7 @@ namespace {
 
 constexpr std::size_t records_per_clock_check = 32;  // during a replay
 constexpr std::int64_t replay_slice_ns_max = 3'000'000;
+constexpr std::int64_t lease_overlap_ns = 500'000'000;
 constexpr Backoff claim_pauses{1'000, 60'000};
 constexpr auto last_count_timeout = std::chrono::seconds(12);
 // At shutdown there may be no next owner to send the last emits, and a first transaction can take seconds.
@@ -93,13 +94,19 @@ bool DurableShards::poll() {
   const std::int64_t others_ns = came ? std::min(now_ns - replay_until_ns_, replay_slice_ns_max) : 0;
   replay_until_ns_ = now_ns + std::max(ctx_.options.replay_slice.count(), others_ns);
   replay();
-  if (ctx_.log->poll(*this)) came = true;
+  if (poll_log()) came = true;
   if (ctx_.store != nullptr && ctx_.store->poll(*this)) came = true;
   if (handle_transaction_events(ctx_)) came = true;
   if (open_due(now_ns)) came = true;
-  if (std::exchange(has_crash_notes_, false)) commit_checkpoints(ctx_);
+  if (std::exchange(has_crash_notes_, false)) submit_appended(ctx_, CommitWait::caller);
   if (came) outflow_.release();
   return came;
+}
+
+bool DurableShards::poll_log() {
+  if (!ctx_.log->poll(*this)) return false;
+  ctx_.pacer.log_progressed();
+  return true;
 }
 
 void DurableShards::claimed(const journal::Claimed& outcome) {
@@ -232,11 +239,14 @@ void DurableShards::fetch_or_open(Shard& shard) {
     opening_.emplace(now_ns, shard.journal()->log_shard());
     return;
   }
-  // A lane releases its outputs in order, so a turn that had to wait for the previous owner's lease would
-  // delay the shards that were already running. Without a coordinator, all shards open together.
+  // The shard's turns overlap the end of the previous owner's lease, but their outputs wait for it in a
+  // buffer that the running shards need too. Without a coordinator, all shards open together.
   const LogOwnership& ownership = shard.journal()->log_ownership();
-  if (shard.decision() == DecisionStamp{} || ownership.may_reply(now_ns)) return open(shard);
-  opening_.emplace(ownership.answers_from_ns(), shard.journal()->log_shard());
+  const std::int64_t open_ns = ownership.answers_from_ns() - lease_overlap_ns;
+  const bool opens = shard.decision() == DecisionStamp{} || now_ns >= open_ns;
+  if (!ownership.may_reply(now_ns))
+    opening_.emplace(opens ? ownership.answers_from_ns() : open_ns, shard.journal()->log_shard());
+  if (opens) open(shard);
 }
 
 // Continues with the shards that have read their logs, until the slice is over. Returns false if none is due.
@@ -432,6 +442,8 @@ void DurableShards::begin_close(Shard& shard) {
   if (!shard.is_open()) publish_closed(shard, -1);
   shard.flags().is_leaving = true;
   ctx_.counters.shard_failures.clear(shard.journal()->log_shard());
+  shard.journal()->schedule().intervals = {};
+  ctx_.pacer.add(*shard.journal(), CommitWait::caller);
   shard.journal()->transactions().expedite();
   std::erase(ctx_.shared_state.lists[ShardList::to_claim], &shard);
   messages_.take_up_waiting(shard);
@@ -471,7 +483,6 @@ void DurableShards::close_logs(const std::function<void()>& wait) {
   const auto began = until - last_count_timeout;
   for (Shard* shard : ctx_.shared_state.lists.take(ShardList::leaving))
     shard->journal()->log_ownership().closed();  // without a `closed` record
-  outflow_.batches().submit();
   const auto all_closed = [this] {
     return std::none_of(ctx_.shards.durable().begin(), ctx_.shards.durable().end(), [](const auto& entry) {
       const ShardJournal::Phase phase = entry.second.shard->journal()->phase();
@@ -480,8 +491,9 @@ void DurableShards::close_logs(const std::function<void()>& wait) {
   };
   while (ctx_.options.clock.now() < until && !(ctx_.held.empty() && all_closed())) {
     outflow_.outputs().take_reports();
-    bool goes_on = ctx_.log->poll(*this);
+    bool goes_on = poll_log();
     goes_on |= handle_transaction_events(ctx_);
+    outflow_.batches().submit();
     outflow_.batches().release_committed();
     if (ctx_.held.empty()) {
       const auto waited = ctx_.options.clock.now() - began;

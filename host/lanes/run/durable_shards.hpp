@@ -99,6 +99,7 @@ class DurableShards final : private journal::LogListener, private journal::Store
   void claim(Shard& shard);
   bool may_claim(const Shard& shard) const;
   void forget_read_ahead(Shard& shard);
+  bool poll_log();
   void replay();
   bool replay_records(Shard& shard, std::string_view& bytes);
   void end_read(Shard& shard);

@@ -168,7 +168,7 @@ void erase_entity(LaneContext& ctx, Outflow& outflow, Shard* shard, std::string_
 
 void read_history(LaneContext& ctx, const Shard* shard, journal::EntityRecords::Wanted wanted,
                   const LogReads::Done& done) {
-  const ShardJournal* journal = shard == nullptr ? nullptr : shard->journal();
+  ShardJournal* journal = shard == nullptr ? nullptr : shard->journal();
   if (journal == nullptr) {
     return done(error(ErrorCode::unavailable, "the entity's type is not durable, or is not open yet"));
   }
@@ -182,6 +182,7 @@ void read_history(LaneContext& ctx, const Shard* shard, journal::EntityRecords::
   }
   const journal::Sequence from = wanted.from;
   ctx.log_reads.begin_history(journal->log_shard(), std::move(wanted), done);
+  ctx.pacer.submit_now(*journal);
   ctx.log->read(journal->log_shard(), from);
 }
 

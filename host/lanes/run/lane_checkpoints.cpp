@@ -81,7 +81,7 @@ void write_checkpoints(LaneContext& ctx, const StoreBacklog& backlog) {
   ctx.counters.shards_damaged.store(damaged, std::memory_order_relaxed);
   ctx.counters.shards_fenced.store(fenced, std::memory_order_relaxed);
   ctx.counters.shards_growing.store(growing, std::memory_order_relaxed);
-  commit_checkpoints(ctx);
+  submit_appended(ctx, CommitWait::state);
   if (ctx.release_memory_at_ns == 0 || now_ns < ctx.release_memory_at_ns) return;
   ctx.release_memory_at_ns = 0;
   process::release_free_memory();
@@ -96,16 +96,15 @@ void catch_up_checkpoints(LaneContext& ctx, const StoreBacklog& backlog) {
     if (!ctx.log->has_capacity() || backlog.is_full()) break;
     has_written |= shard->checkpoint().write(shard_bytes_a_tick);
   }
-  if (has_written) commit_checkpoints(ctx);
+  if (has_written) submit_appended(ctx, CommitWait::state);
 }
 
-void commit_checkpoints(LaneContext& ctx) {
-  const ClockReading now = ctx.options.clock.read_all();  // before the submit: the lease starts no later
-  ctx.log->submit();
+void submit_appended(LaneContext& ctx, CommitWait wait) {
   for (const auto& [key, durable] : ctx.shards.durable()) {
-    Shard* shard = durable.shard;
-    if (shard->is_open()) shard->journal()->log_ownership().handed_over(now);
+    ShardJournal& journal = *durable.shard->journal();
+    if (journal.has_unsubmitted()) ctx.pacer.add(journal, wait);
   }
+  ctx.pacer.submit_due();
 }
 
 }  // namespace shoal::lanes

@@ -15,8 +15,8 @@ void write_checkpoints(LaneContext& ctx, const StoreBacklog& backlog);
 // Writes another part of each checkpoint that the shard's turns have outpaced. Call it after each round of
 // work. Requires: no batch of messages is being processed.
 void catch_up_checkpoints(LaneContext& ctx, const StoreBacklog& backlog);
-// Submits, for a commit, the log records that shards have appended outside a batch of messages.
+// Schedules the commit of all appended log records, including those from outside a batch of messages.
 // Requires: the lane has a log.
-void commit_checkpoints(LaneContext& ctx);
+void submit_appended(LaneContext& ctx, CommitWait wait);
 
 }  // namespace shoal::lanes

@@ -20,6 +20,8 @@ namespace {
 using Claim = kafka::GroupAssignment::Claim;
 using OwnClaim = LanePartition::Claim;
 
+// This allows responses of the full size. A longer queue would only cost page faults and cache misses.
+constexpr std::size_t queue_bytes_max = std::size_t{64} << 20U;
 // Alignment pauses the partitions of a backfill in turn, so all their queues fill up.
 constexpr std::size_t timed_queue_bytes_max = std::size_t{24} << 20U;
 
@@ -240,7 +242,9 @@ Result<std::unique_ptr<kafka::PartitionReader>> LaneSources::make_consumer(const
   options.connections = plan.connections;
   options.prefetch_bytes_max = plan.prefetch_bytes_max;
   options.partition_count = plan.partitions_per_lane;
-  if (plan.time.is_on()) options.queue_bytes_max = timed_queue_bytes_max;
+  options.queue_bytes_max = plan.time.is_on() ? timed_queue_bytes_max : queue_bytes_max;
+  options.latency =
+      std::chrono::milliseconds(ctx_.shards.find(plan.type)->plan.policy.intervals.latency_ns / ns_per_ms);
   options.joins = joins_by_timestamp(plan.type);
   SHOAL_TRY(consumer, kafka::LaneConsumer::create(ctx_.options.kafka, plan.group, options));
   return std::unique_ptr<kafka::PartitionReader>(std::move(consumer));

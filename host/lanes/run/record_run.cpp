@@ -71,6 +71,9 @@ bool RecordRun::run() {
   while (run_batch() && outflow_.capacity().for_record() && nobody_waits() && !ctx_.slice.is_over()) {
     if (!outflow_.messages().admit_records() || !take_more(reader, partition)) break;
   }
+  // A paused partition may be waiting for its commit.
+  if (partition.shard().is_durable() && ctx_.pacer.is_pacing() && !reader.blockers(partition).empty())
+    ctx_.pacer.add(*partition.shard().journal(), CommitWait::caller);
   outflow_.release();
   if (is_measured) partition.shard().work().add(ctx_.steady_ns() - began_ns);
   return true;
@@ -228,7 +231,7 @@ bool RecordRun::run_batch() {
   note_arrival(ctx_, partition.shard(), to_view(entity_id_of(record)), result);
   const Ticket ticket = partition.ledger().add(Offset{record.offset}, outputs, end);
   if (journal != nullptr) [[unlikely]]
-    ctx_.held.add_record(partition.origin(), ticket);
+    partition.shard().journal()->hold_record(partition.origin(), ticket);
   if (outputs == 0) reader.finished(partition, end);
 }
 
@@ -351,7 +354,7 @@ void RecordRun::send_forward(const shoal_record& record, std::uint64_t hash, Sha
                                   .tell = &mark,
                                   .sender_id = tell.sender_id});
   count_forward(partition, Offset{record.offset});
-  ctx_.held.add_record(partition.origin(), partition.ledger().add(Offset{record.offset}, 1, RecordEnd::done));
+  journal.hold_record(partition.origin(), partition.ledger().add(Offset{record.offset}, 1, RecordEnd::done));
 }
 
 // Leaves the current record and all following ones in Kafka, so that no partition of a join gets ahead.
@@ -470,7 +473,7 @@ void RecordRun::finish_retained(Shard& shard, const Retained& retained, const Tu
   partition->ledger().more(ticket, outputs, end);
   if (is_durable) {
     partition->shard().journal()->positions().sum_up_record();
-    ctx_.held.add_record(partition->origin(), ticket);
+    partition->shard().journal()->hold_record(partition->origin(), ticket);
   }
   if (result.retained) {
     if (ctx_.turn.stashes()) partition->note_stash();

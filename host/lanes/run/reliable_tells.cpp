@@ -156,6 +156,7 @@ void ReliableTells::finish(Shard& shard, const Envelope& message, const TurnResu
     if (!shard.tells().arrivals().is_held(message.tell_mark()))
       shard.journal()->dead_letters().add(ctx_.turn, message, result.reason);
   }
+  shard.journal()->schedule().bytes += message.size();
   shard.journal()->end_tell(message.tell_mark());
   acknowledge_later(shard);
 }

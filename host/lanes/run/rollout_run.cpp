@@ -135,7 +135,7 @@ bool RolloutRun::run_slice(LaneLoad load) {
   const bool has_worked = steps_left < slice_steps_max;
   if (has_worked) {
     outflow_.release();
-    if (ctx_.log != nullptr) commit_checkpoints(ctx_);
+    if (ctx_.log != nullptr) submit_appended(ctx_, CommitWait::caller);
   } else if (waits) {
     outflow_.backlog().write();  // for which a checkpoint may wait
   }

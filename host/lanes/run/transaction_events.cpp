@@ -36,7 +36,7 @@ bool handle_transaction_events(LaneContext& ctx) {
         break;
     }
   }
-  if (has_appended) commit_checkpoints(ctx);
+  if (has_appended) submit_appended(ctx, CommitWait::caller);
   return !events.empty();
 }
 

@@ -4,7 +4,7 @@
 #include <span>
 #include <utility>
 
-#include "host/lanes/run/lane_checkpoints.hpp"
+#include "host/lanes/intake/partition_time.hpp"
 #include "host/lanes/run/partition_times.hpp"
 
 namespace shoal::lanes {
@@ -14,6 +14,12 @@ namespace {
 constexpr std::int64_t sweep_pause_ns = 5 * ns_per_ms;
 // The pause after a sweep that has logged something. It limits the log's growth, and each stage's latency.
 constexpr std::int64_t logging_sweep_pause_ns = 25 * ns_per_ms;
+// An advance that nobody waits for is logged at this interval, unless it is large.
+constexpr std::int64_t unawaited_interval_ns = 3'000 * ns_per_ms;
+constexpr std::int64_t large_advance_ms = 10'000;
+// The intervals of a host's reports grow with the cluster, so that its number of messages does not.
+constexpr std::int64_t report_interval_per_peer_ns = 5 * ns_per_ms;
+constexpr std::int64_t repeated_peers_max = 8;
 // While memory is full and a stash may hold the pipeline, partitions may lead it by this much event time.
 constexpr std::int64_t stash_lead_first_ms = 1'000;
 constexpr std::int64_t stash_doubling_ns = 250 * ns_per_ms;
@@ -99,7 +105,15 @@ struct WatermarkRun::TypeView {
   struct OwnPartitions {
     std::uint32_t count = 0;
     std::int64_t time_ms = INT64_MAX;
+    bool nears_alignment = false;  // one of them pauses soon, unless the pipeline advances
   };
+
+  // Whether a watermark's advance has to be logged now.
+  bool logs(std::int64_t from_ms, std::int64_t to_ms) const {
+    if (to_ms <= from_ms) return false;
+    const auto next = std::ranges::lower_bound(awaited_ms, from_ms);
+    return logs_any || to_ms - large_advance_ms >= from_ms || (next != awaited_ms.end() && *next < to_ms);
+  }
 
   const TypePolicy& policy;
   std::uint64_t epoch = 0;
@@ -108,6 +122,8 @@ struct WatermarkRun::TypeView {
   std::optional<InputBound> all_partitions{};     // nullopt if the type has no source
   std::vector<std::uint32_t> partition_counts{};  // see LaneSources::partition_counts
   std::vector<OwnPartitions> own{};               // what this lane reads, by shard
+  std::vector<std::int64_t> awaited_ms{};         // by the pipeline's shards, in ascending order
+  bool logs_any = false;
 };
 
 void WatermarkRun::connect(const WatermarkRun& first, std::vector<Inbox*> inboxes) {
@@ -118,6 +134,7 @@ void WatermarkRun::connect(const WatermarkRun& first, std::vector<Inbox*> inboxe
 bool WatermarkRun::advance() {
   const std::int64_t now_ns = ctx_.steady_ns();
   publish(now_ns);
+  broadcast(now_ns);
   if (board_->version() != version_) is_stale_ = true;
   if (!is_stale_ || now_ns < sweep_due_ns_) return false;
   is_stale_ = false;
@@ -125,7 +142,9 @@ bool WatermarkRun::advance() {
   const bool has_news = std::exchange(version_, version) != version;
   if (has_news) table_ = board_->table();
   const bool has_logged = !ctx_.is_draining() && ctx_.log->has_capacity() && sweep(now_ns);
-  if (has_logged) commit_checkpoints(ctx_);
+  if (has_logged) ctx_.pacer.submit_due();
+  if (has_logged && now_ns >= unawaited_due_ns_) unawaited_due_ns_ = now_ns + unawaited_interval_ns;
+  publish(now_ns);
   sweep_due_ns_ = now_ns + (has_logged ? logging_sweep_pause_ns : sweep_pause_ns);
   return has_logged || has_news;
 }
@@ -135,8 +154,12 @@ bool WatermarkRun::sweep(std::int64_t now_ns) {
   bool has_logged = false;
   for (const LaneType& type : ctx_.shards.types()) {
     if (!type.plan.policy.is_timed) continue;
-    const TypeView view = view_of(type);
+    TypeView view = view_of(type);
     const ShardWatermarks::Pipeline pipeline = alignment_of(type.name->number, view, now_ns);
+    view.awaited_ms = board_->awaited_ms(view.policy.pipeline);
+    view.logs_any = view.policy.intervals.latency_ns == 0 || now_ns >= unawaited_due_ns_ ||
+                    pipeline.is_memory_full ||
+                    std::ranges::binary_search(view.awaited_ms, awaits_any_advance);
     type.for_each_shard([&](Shard& shard) {
       if (!shard.may<Work::upkeep>()) return;
       has_logged |= sweep(view, shard);
@@ -172,12 +195,20 @@ bool WatermarkRun::sweep(const TypeView& view, Shard& shard) {
   // No other shard depends on the input watermark, so it is logged for its own sake only to fire an alarm.
   const auto alarm = journal.reminders().earliest_alarm();
   const bool fires = next.input_ms > logged.input_ms && alarm && alarm->time_ms < next.input_ms;
-  const bool logs = fires || next.epoch != logged.epoch || next.partitions_ms > logged.partitions_ms ||
-                    next.output_ms > logged.output_ms;
-  if (logs) journal.append_watermarks(next);
+  const bool logs = fires || next.epoch != logged.epoch ||
+                    view.logs(logged.partitions_ms, next.partitions_ms) ||
+                    view.logs(logged.output_ms, next.output_ms);
+  if (logs) {
+    journal.append_watermarks(next);
+    ctx_.pacer.add(journal, CommitWait::outputs);
+  }
+  std::int64_t awaited_ms = alarm ? std::max<std::int64_t>(alarm->time_ms, 0) : awaits_no_advance;
+  if (!view.own.empty() && view.own[status.shard.value].nears_alignment) awaited_ms = awaits_any_advance;
+  const bool has_news = logs || awaited_ms != journal.watermarks().awaited_ms();
+  journal.watermarks().set_awaited_ms(awaited_ms);
   if (fires) shard.wakeups().set_watermark(next.input_ms);
   // The board also lacks the values of a shard that has just recovered, or has been reset.
-  if (logs || EpochTable(table_, logged.epoch).at(status.type, status.shard) != logged)
+  if (has_news || EpochTable(table_, logged.epoch).at(status.type, status.shard) != logged)
     unpublished_.emplace_back(status.type, status.shard);
   return logs;
 }
@@ -196,7 +227,9 @@ WatermarkRun::TypeView WatermarkRun::view_of(const LaneType& type) {
     if (reader->plan().type != type.name->number) continue;
     for (const auto& partition : reader->partitions()) {
       TypeView::OwnPartitions& own = view.own[partition->shard().id().value];
-      own = {own.count + 1, std::min(own.time_ms, partition->watermark_ms())};
+      const PartitionTime* time = partition->time();
+      own = {own.count + 1, std::min(own.time_ms, partition->watermark_ms()),
+             own.nears_alignment || (time != nullptr && time->alignment().recent_ms() > view.pipeline_ms)};
     }
   }
   await_counts(type, view);
@@ -249,29 +282,65 @@ ShardTimeStatus WatermarkRun::status_of(const TypeView& view, const Shard& shard
   return status;
 }
 
+WatermarkReport WatermarkRun::report_of(const Shard& shard) const {
+  if (!shard.is_durable()) return {};
+  const ShardWatermarks& own = shard.journal()->watermarks();
+  const auto& budget = ctx_.shards.find(shard.type_number())->plan.policy.row_budget;
+  // The rest of the overdraft is for the turns that run after the unstashing.
+  const bool awaits_unstash =
+      !shard.input_skips().waiting.stashes().empty() &&
+      (budget == nullptr || budget->bytes_used < budget->bytes_max + budget->overdraft_bytes / 2);
+  return {shard.type_number(), shard.id(),      own.logged(), budget != nullptr && budget->is_full(),
+          awaits_unstash,      own.awaited_ms()};
+}
+
 // A replaced owner lacks its successor's alarms and tells. It cannot commit, and so publishes nothing new.
 void WatermarkRun::publish(std::int64_t now_ns) {
   reports_.clear();
   std::erase_if(unpublished_, [this](const ShardKey& key) {
     const Shard* shard = ctx_.shards.find(key.first, key.second);
     if (shard == nullptr || !shard->is_durable() || !shard->is_open()) return true;
-    const ShardWatermarks& own = shard->journal()->watermarks();
-    if (shard->journal()->committed() < own.sequence()) return false;
-    const auto& budget = ctx_.shards.find(key.first)->plan.policy.row_budget;
-    // The rest of the overdraft is for the turns that run after the unstashing.
-    const bool awaits_unstash =
-        !shard->input_skips().waiting.stashes().empty() &&
-        (budget == nullptr || budget->bytes_used < budget->bytes_max + budget->overdraft_bytes / 2);
-    reports_.push_back(
-        {key.first, key.second, own.logged(), budget != nullptr && budget->is_full(), awaits_unstash});
+    if (shard->journal()->committed() < shard->journal()->watermarks().sequence()) return false;
+    reports_.push_back(report_of(*shard));
     return true;
   });
   if (reports_.empty()) return;
-  if (RemoteRouter* remote = outflow_.messages().remote()) remote->broadcast(reports_);
+  if (outflow_.messages().remote() != nullptr) {
+    board_->post(reports_);
+    has_posted_ = true;
+  }
   if (!board_->merge(reports_, now_ns)) return;
+  is_stale_ = true;
   for (Inbox* inbox : inboxes_) {
     if (inbox != &ctx_.inbox) inbox->put(std::span<const kafka::DeliveryReport>{});
   }
+}
+
+void WatermarkRun::broadcast(std::int64_t now_ns) {
+  if (!has_posted_ || now_ns < board_->send_due_ns()) return;
+  has_posted_ = false;
+  RemoteRouter& remote = *outflow_.messages().remote();
+  const std::int64_t interval_ns = remote.peer_count() * report_interval_per_peer_ns;
+  remote.broadcast(board_->take_posted(now_ns + std::min(interval_ns, watermark_repeat_ns / 2)));
+}
+
+std::optional<std::int64_t> WatermarkRun::next_due_ns() const {
+  if (!is_on_ || (!is_stale_ && !has_posted_)) return std::nullopt;
+  return std::min(is_stale_ ? sweep_due_ns_ : INT64_MAX, has_posted_ ? board_->send_due_ns() : INT64_MAX);
+}
+
+// Lanes repeat their reports together. A flag expires unless it is repeated every time.
+bool WatermarkRun::is_repeat_due() {
+  const std::int64_t round = ctx_.steady_ns() / watermark_repeat_ns;
+  if (std::exchange(repeat_round_, round) == round) return false;
+  const RemoteRouter* remote = outflow_.messages().remote();
+  const std::int64_t rounds = remote == nullptr ? 1 : 1 + (remote->peer_count() - 1) / repeated_peers_max;
+  bool has_flag = false;
+  ctx_.shards.for_each([&](const Shard& shard) {
+    const WatermarkReport report = report_of(shard);
+    has_flag = has_flag || report.is_memory_full || report.has_stash;
+  });
+  return round % rounds == 0 || has_flag;
 }
 
 void WatermarkRun::tick() {
@@ -280,11 +349,8 @@ void WatermarkRun::tick() {
   if (!is_on_ && !was_on) return;
   tick_partition_times(sources_, table_, ctx_.options.clock.wall_ns() / ns_per_ms);
   is_stale_ = true;
-  const bool repeats = ctx_.steady_ns() >= repeat_due_ns_;
-  if (repeats) {
-    repeat_due_ns_ = ctx_.steady_ns() + watermark_repeat_ns;
-    unpublished_.clear();
-  }
+  const bool repeats = is_repeat_due();
+  if (repeats) unpublished_.clear();
   std::vector<ShardTimeStatus> statuses;
   for (const LaneType& type : ctx_.shards.types()) {
     if (!is_timed(type)) continue;

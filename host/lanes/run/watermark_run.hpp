@@ -34,10 +34,8 @@ class WatermarkRun {
   bool run() { return is_on_ && advance(); }
   // Updates the statuses on the board, and repeats the reports.
   void tick();
-  // When the next sweep is due, on the steady clock.
-  std::optional<std::int64_t> next_due_ns() const {
-    return is_on_ && is_stale_ ? std::optional(sweep_due_ns_) : std::nullopt;
-  }
+  // When `run` has to be called next, on the steady clock.
+  std::optional<std::int64_t> next_due_ns() const;
 
  private:
   struct TypeView;
@@ -54,7 +52,10 @@ class WatermarkRun {
   TypeView view_of(const LaneType& type);
   void await_counts(const LaneType& type, TypeView& view);
   ShardTimeStatus status_of(const TypeView& view, const Shard& shard) const;
+  WatermarkReport report_of(const Shard& shard) const;
+  bool is_repeat_due();
   void publish(std::int64_t now_ns);
+  void broadcast(std::int64_t now_ns);
 
   LaneContext& ctx_;
   Outflow& outflow_;
@@ -68,8 +69,10 @@ class WatermarkRun {
   std::map<TypeNumber, GrowthGuard> guards_;
   std::map<TypeNumber, Stall> stalls_;
   std::int64_t sweep_due_ns_ = 0;
-  std::int64_t repeat_due_ns_ = 0;
-  bool is_on_ = false;  // the lane has a timed type
+  std::int64_t repeat_round_ = -1;
+  std::int64_t unawaited_due_ns_ = 0;  // from then on, advances that nobody waits for are logged too
+  bool has_posted_ = false;            // the board may have reports of this lane for the other members
+  bool is_on_ = false;                 // the lane has a timed type
   bool is_stale_ = false;
 };
 

@@ -1,126 +1,113 @@
 #include "host/lanes/send/durable_batches.hpp"
 
 #include <algorithm>
-#include <string>
-#include <unordered_set>
+#include <span>
 
 namespace shoal::lanes {
 
 namespace {
 
-constexpr std::size_t held_batches_max = 64;
+constexpr std::size_t held_batches_max = 1'024;
+constexpr std::size_t held_parts_max = 65'536;
 
 }  // namespace
-
-// Takes a batch from the previous stage to this one. Returns false if the batch has to wait.
-bool DurableBatches::enter(Batch& batch, BatchStage stage) {
-  switch (stage) {
-    case BatchStage::run:
-      break;
-    case BatchStage::appended:
-      for (HeldOutputs::Part& part : batch.parts) {
-        if (!part.is_lost()) part.journal->batch_ended(part);
-      }
-      break;
-    case BatchStage::submitted:
-      submit(batch);
-      break;
-    case BatchStage::committed:
-      return is_committed(batch);
-    case BatchStage::released:
-      return release(batch);
-  }
-  return true;
-}
-
-bool DurableBatches::advance(Batch& batch, BatchStage target) {
-  while (batch.stage != target && enter(batch, next_stage(batch.stage)))
-    batch.stage = next_stage(batch.stage);
-  return batch.stage == target;
-}
 
 void DurableBatches::submit() {
   acknowledge_tells();
   if (!ctx_.held.open().empty()) {
-    advance(ctx_.held.open(), BatchStage::submitted);
-    ctx_.held.seal();
+    for (Part& part : ctx_.held.open().parts) {
+      if (part.has_turns && !part.is_lost()) part.journal->batch_ended(part);
+    }
+    ctx_.held.seal(ctx_.shared_state.outputs, [this](const Part& part) {
+      if (part.journal->has_unsubmitted())
+        ctx_.pacer.add(*part.journal, ctx_.pacer.is_pacing() ? part.wait() : CommitWait::caller);
+    });
     messages_.share_ask_capacity();
   }
+  // Pacing must never be the cause of back-pressure.
+  if (ctx_.pacer.is_pacing() && (is_above(2) || backlog_.is_full() || ctx_.is_draining())) ctx_.pacer.hurry();
+  ctx_.pacer.submit_due();
   serve_states();
 }
 
 bool DurableBatches::release_committed() {
-  if (ctx_.held.front() == nullptr && ctx_.shared_state.lists[ShardList::resending].empty() &&
-      resent_.empty())
+  if (ctx_.held.listed().empty() && ctx_.shared_state.lists[ShardList::resending].empty() && resent_.empty())
     return true;
   now_ = ctx_.options.clock.read_all();
   if (!resend()) return false;
-  while (Batch* batch = ctx_.held.front()) {
-    // A batch that has waited for the producer is checked again: a lease may have expired, or a log been
-    // lost.
-    batch->stage = BatchStage::submitted;
-    if (!advance(*batch, BatchStage::released)) return batch->stage != BatchStage::committed;
-    ctx_.held.pop();
-  }
-  return true;
+  bool is_producer_full = false;
+  std::erase_if(ctx_.held.listed(), [&](ShardJournal* journal) {
+    const Obstacle obstacle = release(*journal);
+    is_producer_full |= obstacle == Obstacle::producer;
+    journal->held().is_listed = obstacle != Obstacle::commit;  // a commit lists the shard again
+    return obstacle == Obstacle::commit;
+  });
+  if (!leaving_.empty()) messages_.send(leaving_);
+  ctx_.pacer.submit_due();
+  return !is_producer_full;
 }
 
-void DurableBatches::submit(Batch& batch) {
-  const ClockReading now = ctx_.options.clock.read_all();  // before the submit: the lease starts no later
-  batch.committed_ns = now.steady_ns;
-  ctx_.log->submit();
-  for (const HeldOutputs::Part& part : batch.parts) {
-    if (!part.is_lost()) part.journal->log_ownership().handed_over(now);
-  }
-}
-
-// A part that lacks only a lease appends a record to renew it, and waits for that.
-bool DurableBatches::is_committed(Batch& batch) const {
-  for (HeldOutputs::Part& part : batch.parts) {
-    if (part.is_lost() || part.journal->may_leave(part, now_)) continue;
-    if (part.journal->renew(part, now_.steady_ns)) {
-      renew_leases(*part.journal);
-      batch.committed_ns = now_.steady_ns;
+// A part that has waited for the producer is checked again: the lease may have expired, or the log been lost.
+DurableBatches::Obstacle DurableBatches::release(ShardJournal& journal) {
+  HeldOutputs::Queue& queue = journal.held();
+  const bool takes_records = ctx_.transactions.backlog_bytes < ctx_.options.uncommitted_bytes_max;
+  bool is_producer_full = false;
+  std::size_t parts = 0;
+  std::size_t runs = 0;
+  for (Part& part : queue.parts) {
+    if (part.is_lost()) {
+      drop(part);
+    } else {
+      if (part.has_turns && !journal.may_leave(part, now_)) break;
+      is_producer_full = (part.has_records() && !takes_records) || !send(part);
+      if (is_producer_full) break;
     }
-    return false;
+    for (const HeldOutputs::Records& records : std::span(queue.records).subspan(runs, part.runs))
+      finish(records);
+    runs += part.runs;
+    ++parts;
   }
+  ctx_.held.pop(queue, parts);
+  if (is_producer_full) return Obstacle::producer;
+  // Only now are the emits of each log record complete, and they must share a transaction.
+  journal.transactions().submit();
+  if (queue.parts.empty() || journal.committed() < queue.parts.front().needs) return Obstacle::commit;
+  if (!journal.may_reply(now_.steady_ns)) return Obstacle::earlier_lease;
+  renew_lease(journal);
+  return Obstacle::commit;
+}
+
+// The first part lacks only a lease. One commit proves the ownership for all parts that need it.
+void DurableBatches::renew_lease(ShardJournal& journal) const {
+  journal.renew();
+  for (Part& part : journal.held().parts) {
+    if (!part.appended) part.needs = journal.appended();
+    part.appended = true;
+    ctx_.pacer.add(journal, part.wait());
+  }
+}
+
+// Returns false if the producer is full. The next call then continues with the record that it has refused.
+bool DurableBatches::send(Part& part) {
+  if (part.batch == nullptr) return true;
+  Outputs& outputs = part.batch->outputs;
+  for (std::size_t& at = part.begin.records.records; at < part.end.records.records; ++at) {
+    if (!outputs_.send(outputs.records.record_at(at))) return false;
+  }
+  if (leaving_.bytes() >= release_bytes) messages_.send(leaving_);
+  outputs.outgoing.for_each_between(
+      part.begin.outgoing, part.end.outgoing,
+      [this](const Envelope& envelope, const AskStart* start) { leaving_.add_copy(envelope, start); });
   return true;
 }
 
-// Submits the renewal that `first` has appended, together with those that all other waiting parts need.
-// Otherwise, reads of n idle shards would block the lane's outputs for n consecutive commits.
-void DurableBatches::renew_leases(ShardJournal& first) const {
-  std::unordered_set<ShardJournal*> renewed{&first};
-  for (Batch& batch : ctx_.held.sealed()) {
-    for (HeldOutputs::Part& part : batch.parts) {
-      if (part.is_lost() || part.appended || part.journal->may_leave(part, now_)) continue;
-      if (renewed.contains(part.journal)) {
-        part.needs = std::max(part.needs, part.journal->appended());  // that renewal follows this turn, too
-        part.appended = true;
-      } else if (part.journal->renew(part, now_.steady_ns)) {
-        renewed.insert(part.journal);
-      }
-    }
-  }
-  ctx_.log->submit();
-  for (ShardJournal* journal : renewed) journal->log_ownership().handed_over(now_);
-}
-
-bool DurableBatches::release(Batch& batch) {
-  if (std::ranges::any_of(batch.parts, &HeldOutputs::Part::is_lost)) {
-    const std::uint64_t tells = batch.drop_lost([this](const ReplyAddress& asker) {
-      add_host_reply(ctx_.outgoing(), asker, SHOAL_STATUS_IN_DOUBT,
-                     "the shard lost its log before the turn was committed: it may have taken effect");
-    });
-    if (RemoteRouter* remote = messages_.remote())
-      remote->count_in_doubt(tells, "were handled or sent by a shard that then lost its log");
-  }
-  if (ctx_.transactions.backlog_bytes >= ctx_.options.uncommitted_bytes_max) return false;
-  if (!outputs_.send(batch.outputs.records)) return false;
-  for (const HeldOutputs::Part& part : batch.parts) part.journal->transactions().submit();
-  messages_.send(batch.outputs.outgoing);
-  for (const HeldOutputs::Records& records : batch.records) finish(records);
-  return true;
+void DurableBatches::drop(const Part& part) {
+  const std::uint64_t tells = part.drop([this](const ReplyAddress& asker) {
+    add_host_reply(ctx_.outgoing(), asker, SHOAL_STATUS_IN_DOUBT,
+                   "the shard lost its log before the turn was committed: it may have taken effect");
+  });
+  if (RemoteRouter* remote = messages_.remote())
+    remote->count_in_doubt(tells, "were handled or sent by a shard that then lost its log");
 }
 
 void DurableBatches::finish(const HeldOutputs::Records& records) const {
@@ -148,6 +135,7 @@ void DurableBatches::serve_states() {
     if (!shard->is_open() || !shard->reloads().is_due()) continue;
     shard->reloads().start();
     ctx_.log_reads.begin_reload(shard->journal()->log_shard());
+    ctx_.pacer.submit_now(*shard->journal());
     ctx_.log->read(shard->journal()->log_shard(), journal::Sequence{1});
   }
 }
@@ -175,18 +163,18 @@ bool DurableBatches::resend(ShardJournal& journal) {
   return true;
 }
 
-bool DurableBatches::is_full() const {
-  return ctx_.held.bytes() >= ctx_.options.held_bytes_max || ctx_.held.batches() >= held_batches_max ||
+// Whether one of the limits, divided by `divisor`, is reached.
+bool DurableBatches::is_above(std::size_t divisor) const {
+  return ctx_.held.bytes() * divisor >= ctx_.options.held_bytes_max ||
+         ctx_.held.batches() * divisor >= held_batches_max || ctx_.held.parts() * divisor >= held_parts_max ||
          !ctx_.log->has_capacity();
 }
 
 std::int64_t DurableBatches::delay_ns(std::int64_t at_ns) const {
-  const Batch* batch = ctx_.held.front();
-  if (batch == nullptr) return 0;
-  const bool waits = std::ranges::any_of(batch->parts, [](const HeldOutputs::Part& part) {
-    return !part.is_lost() && part.journal->committed() < part.needs;
-  });
-  return waits ? std::max<std::int64_t>(0, at_ns - batch->committed_ns) : 0;
+  std::int64_t oldest_ns = at_ns;
+  for (const auto& [key, durable] : ctx_.shards.durable())
+    oldest_ns = std::min(oldest_ns, durable.shard->journal()->log_ownership().in_flight_since_ns());
+  return at_ns - oldest_ns;
 }
 
 }  // namespace shoal::lanes

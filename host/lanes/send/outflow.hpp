@@ -16,9 +16,6 @@
 
 namespace shoal::lanes {
 
-// Outputs and messages are released in the middle of a batch once they reach this size.
-inline constexpr std::size_t release_bytes = 1024 * 1024;
-
 class Outflow {
  public:
   // A scope for turns that share one clock reading. The turns' outputs are released when the scope ends.
@@ -83,8 +80,8 @@ class Outflow {
   LaneContext& ctx_;
   OutputSender outputs_{ctx_};
   MessageSender messages_{ctx_};
-  DurableBatches batches_{ctx_, outputs_, messages_};
   StoreBacklog backlog_{ctx_};
+  DurableBatches batches_{ctx_, outputs_, messages_, backlog_};
   bool waits_for_producer_ = false;
 };
 

@@ -60,37 +60,36 @@ std::optional<std::uint32_t> OutputSender::slot_for(OutputIndex output) {
 }
 
 bool OutputSender::send(Outbox& outbox) {
-  while (!outbox.empty()) {
-    const OutboxRecord record = outbox.front();
-    if (record.output == foreign_sink) [[unlikely]] {
-      keep_foreign(record);
-      outbox.pop();
-      continue;
-    }
-    if (ctx_.uses_transactions && stage_for_transaction(ctx_.origin_of(record.tag), record)) {
-      outbox.pop();
-      continue;
-    }
-    const std::optional<std::uint32_t> slot = slot_for(record.output);
-    if (!slot) return false;
-    const std::uint64_t tag = with_output(record.tag, *slot);
-    const kafka::SendResult sent =
-        ctx_.options.producer->send(ctx_.options.index, tag, ctx_.table.outputs[record.output].handle,
-                                    record.key, record.value, record.headers, record.timestamp_ms);
-    if (sent.status == kafka::SendStatus::queue_full) return false;
-    OutputCounters& output = ctx_.counters.outputs[record.output];
-    count(output.emitted);
-    if (sent.status == kafka::SendStatus::sent) {
-      count(output.sent_bytes, record.key.size + record.value.size);
-    } else {
-      count(output.failed);
-      not_sent({with_output(tag, record.output), false, false, 0, sent.reason,
-                std::make_shared<const kafka::RecordCopy>(
-                    kafka::copy_of(record.key, record.value, record.headers, record.timestamp_ms)),
-                sent.too_large});
-    }
-    outbox.pop();
+  for (; !outbox.empty(); outbox.pop()) {
+    if (!send(outbox.front())) return false;
   }
+  return true;
+}
+
+bool OutputSender::send(const OutboxRecord& record) {
+  if (record.output == foreign_sink) [[unlikely]] {
+    keep_foreign(record);
+    return true;
+  }
+  if (ctx_.uses_transactions && stage_for_transaction(ctx_.origin_of(record.tag), record)) return true;
+  const std::optional<std::uint32_t> slot = slot_for(record.output);
+  if (!slot) return false;
+  const std::uint64_t tag = with_output(record.tag, *slot);
+  const kafka::SendResult sent =
+      ctx_.options.producer->send(ctx_.options.index, tag, ctx_.table.outputs[record.output].handle,
+                                  record.key, record.value, record.headers, record.timestamp_ms);
+  if (sent.status == kafka::SendStatus::queue_full) return false;
+  OutputCounters& output = ctx_.counters.outputs[record.output];
+  count(output.emitted);
+  if (sent.status == kafka::SendStatus::sent) {
+    count(output.sent_bytes, record.key.size + record.value.size);
+    return true;
+  }
+  count(output.failed);
+  not_sent({with_output(tag, record.output), false, false, 0, sent.reason,
+            std::make_shared<const kafka::RecordCopy>(
+                kafka::copy_of(record.key, record.value, record.headers, record.timestamp_ms)),
+            sent.too_large});
   return true;
 }
 

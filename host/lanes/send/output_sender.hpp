@@ -25,6 +25,7 @@ class OutputSender {
   // Passes the outbox's records to the producer. Returns true when the outbox is empty, and false while the
   // producer is full. Exactly-once emits are only staged in their shards' TransactionalEmits.
   bool send(Outbox& outbox);
+  bool send(const OutboxRecord& record);
   // Processes a bounded number of delivery reports from the lane's inbox. Returns false if there was no
   // report.
   bool take_reports();

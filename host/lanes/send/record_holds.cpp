@@ -22,7 +22,7 @@ void release_output(LaneContext& ctx, const Origin& origin, std::uint64_t tag) {
     if (!journal->is_open()) return;
     journal->dead_letters().oversized_acknowledged(tag);
     ctx.held.add_part(*journal, journal->ownership(), ctx.held.open().outputs.mark());
-    return ctx.held.add_record(origin.partition->origin(), ticket);
+    return journal->hold_record(origin.partition->origin(), ticket);
   }
   const RecordEnd end = ledger.end(ticket);
   if (ledger.acknowledge(ticket)) origin.reader->finished(*origin.partition, end);

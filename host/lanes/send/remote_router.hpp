@@ -67,6 +67,7 @@ class RemoteRouter {
   }
   std::vector<Refusal> take_refused() { return std::exchange(refused_, {}); }
   void broadcast(std::span<const WatermarkReport> reports) { queues_.broadcast(reports); }
+  std::int64_t peer_count() const { return std::ssize(members_.reachable()); }
 
   // --- Receiving
   // Called when the lane starts on a batch from another host.

@@ -257,7 +257,8 @@ struct LaneCounters {
   std::atomic<std::uint64_t> log_full{0};        // 1 if the journal is out of space
   std::atomic<std::uint64_t> log_bytes{0};       // from journal::LogSpace, as of the last tick
   std::atomic<std::uint64_t> log_freed_bytes{0};
-  std::atomic<std::uint64_t> log_delay_ms{0};         // the age of the oldest uncommitted batch
+  std::atomic<std::uint64_t> log_delay_ms{0};         // the age of the oldest commit in flight
+  std::atomic<std::uint64_t> log_queued_ms{0};        // how long a commit that is due has waited for its turn
   std::atomic<std::uint64_t> store_backlog_bytes{0};  // states that wait to be written to the state store
   std::atomic<std::uint64_t> store_rebuilds{0};       // shards whose store was rebuilt from the log
   std::atomic<std::uint64_t> store_stuck{0};          // 1 if the state store cannot be written

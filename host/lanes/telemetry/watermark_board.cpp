@@ -1,6 +1,7 @@
 #include "host/lanes/telemetry/watermark_board.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 namespace shoal::lanes {
@@ -28,6 +29,9 @@ bool WatermarkBoard::merge(std::span<const WatermarkReport> reports, std::int64_
     Watermarks& known = shards[report.shard.value];
     const Watermarks newest = newest_of(known, report.watermarks);
     has_changed |= std::exchange(known, newest) != newest;
+    std::vector<std::int64_t>& awaited = awaited_ms_[report.type];
+    awaited.resize(shards.size(), awaits_no_advance);
+    has_changed |= std::exchange(awaited[report.shard.value], report.awaited_ms) != report.awaited_ms;
   }
   if (has_changed) version_.fetch_add(1, std::memory_order_release);
   return has_changed;
@@ -43,6 +47,31 @@ bool WatermarkBoard::has_stash(std::span<const TypeNumber> types, std::int64_t n
   return std::ranges::any_of(stash_until_ns_, [&](const auto& until) {
     return now_ns < until.second && std::ranges::count(types, until.first) > 0;
   });
+}
+
+std::vector<std::int64_t> WatermarkBoard::awaited_ms(std::span<const TypeNumber> types) const {
+  std::vector<std::int64_t> all;
+  std::unique_lock lock(mutex_);
+  for (const auto& [type, shards] : awaited_ms_) {
+    if (std::ranges::count(types, type) > 0)
+      std::ranges::remove_copy(shards, std::back_inserter(all), awaits_no_advance);
+  }
+  lock.unlock();
+  std::ranges::sort(all);
+  return all;
+}
+
+void WatermarkBoard::post(std::span<const WatermarkReport> reports) {
+  const std::lock_guard lock(mutex_);
+  for (const WatermarkReport& report : reports) posted_[{report.type, report.shard}] = report;
+}
+
+std::vector<WatermarkReport> WatermarkBoard::take_posted(std::int64_t next_due_ns) {
+  const std::lock_guard lock(mutex_);
+  std::vector<WatermarkReport> reports;
+  for (const auto& [shard, report] : std::exchange(posted_, {})) reports.push_back(report);
+  if (!reports.empty()) send_due_ns_ = next_due_ns;
+  return reports;
 }
 
 void WatermarkBoard::show(LaneIndex lane, std::vector<ShardTimeStatus> statuses) {

@@ -12,6 +12,7 @@
 #include <mutex>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "host/lanes/messages/watermark_report.hpp"
@@ -71,6 +72,14 @@ class WatermarkBoard {
   // These two functions return whether a recent report has had the flag.
   bool is_memory_full(std::int64_t now_ns) const { return now_ns < memory_full_until_ns_.load(); }
   bool has_stash(std::span<const TypeNumber> types, std::int64_t now_ns) const;
+  // Returns the times that the shards of these types wait for, in ascending order.
+  std::vector<std::int64_t> awaited_ms(std::span<const TypeNumber> types) const;
+
+  // Keeps the newest report of each shard for the other members, so that all lanes share one message.
+  void post(std::span<const WatermarkReport> reports);
+  // When `take_posted` may be called, on the steady clock. It takes no lock.
+  std::int64_t send_due_ns() const { return send_due_ns_; }
+  std::vector<WatermarkReport> take_posted(std::int64_t next_due_ns);
 
   // Replaces the statuses of the lane's open shards.
   void show(LaneIndex lane, std::vector<ShardTimeStatus> statuses);
@@ -79,8 +88,11 @@ class WatermarkBoard {
  private:
   std::atomic<std::uint64_t> version_{0};
   std::atomic<std::int64_t> memory_full_until_ns_{INT64_MIN};
+  std::atomic<std::int64_t> send_due_ns_{0};
   mutable std::mutex mutex_;  // guards the following members
   Table table_;
+  std::map<TypeNumber, std::vector<std::int64_t>> awaited_ms_;  // indexed like `table_`
+  std::map<std::pair<TypeNumber, ShardId>, WatermarkReport> posted_;
   std::map<TypeNumber, std::int64_t> stash_until_ns_;
   std::map<LaneIndex, std::vector<ShardTimeStatus>> statuses_;
 };

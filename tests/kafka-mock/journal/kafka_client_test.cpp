@@ -43,33 +43,11 @@ class KafkaClientTest : public testing::Test {
   kafka::TestCluster cluster_;
 };
 
-TEST_F(KafkaClientTest, WhatIsReportedWithoutAnOffsetIsSearched) {
+TEST_F(KafkaClientTest, AShardIsClaimedAgainAfterAFailedWrite) {
   BrokerSide side(options(), "list", JournalId{1});
   side.claim(0);
   append_one(side);
-  EXPECT_EQ(side.through[side.shard(0)], Sequence(1));
-  // A success, to librdkafka, of a message that is not there.
-  answer(RD_KAFKA_RESP_ERR_DUPLICATE_SEQUENCE_NUMBER);
-  append_one(side);
-  EXPECT_EQ(side.through[side.shard(0)], Sequence(1));
-  ASSERT_EQ(side.failures.size(), 1U);
-  EXPECT_EQ(side.failures.front().reason, LogFailure::storage);
-  EXPECT_THAT(side.failures.front().message, HasSubstr("acknowledged but is missing from its topic"));
-}
-
-TEST_F(KafkaClientTest, AClaimThatIsReportedWithoutAnOffsetIsSearched) {
-  BrokerSide side(options(), "list", JournalId{1});
-  answer(RD_KAFKA_RESP_ERR_DUPLICATE_SEQUENCE_NUMBER);
-  side.claim(0);
-  ASSERT_EQ(side.refusals.size(), 1U);
-  EXPECT_EQ(side.refusals.front().reason, ClaimRefusal::storage);
-}
-
-TEST_F(KafkaClientTest, AProducerThatIsDeadIsReplaced) {
-  BrokerSide side(options(), "list", JournalId{1});
-  side.claim(0);
-  append_one(side);
-  answer(RD_KAFKA_RESP_ERR_OUT_OF_ORDER_SEQUENCE_NUMBER);
+  answer(RD_KAFKA_RESP_ERR_INVALID_RECORD);
   append_one(side);
   ASSERT_EQ(side.failures.size(), 1U);
   EXPECT_EQ(side.failures.front().reason, LogFailure::storage);

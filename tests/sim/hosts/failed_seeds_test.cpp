@@ -52,6 +52,12 @@ TEST(HostsWorld, CountsTheTellsInDoubtOfAHostThatEnds) {
   }
 }
 
+// In this one a fenced owner, in the middle of a batch, gets acknowledgements of its successor's tells.
+TEST(HostsWorld, IgnoresAnAcknowledgementOfTellsThatAreNotLogged) {
+  const Outcome outcome = run(pipeline_runs()[1], 28, HostsBug::none);
+  EXPECT_TRUE(outcome.breaches.empty()) << outcome.breaches.front();
+}
+
 // In these an entity takes a reply token at a former home, which then learns that it has lost its log.
 TEST(HostsWorld, RetriesAnAskWhoseTokenWasTakenByALostTurn) {
   for (const std::uint64_t seed : {87ULL, 97ULL, 147ULL}) {

@@ -36,6 +36,8 @@ const modules::Registry& loaded_modules() {
 
 lanes::TypePolicy policy_of(const Plan& plan, const modules::EntityType& type) {
   lanes::TypePolicy policy;
+  if (plan.is_paced)
+    policy.intervals = {50 * lanes::ns_per_ms, 200 * lanes::ns_per_ms, 1'000 * lanes::ns_per_ms};
   if (plan.has_replicas && type.name == type_names[2]) {
     policy.replica_bytes_max = replica_bytes_max;
     policy.source_count = 1;
@@ -427,6 +429,7 @@ void Host::step_lane(std::uint32_t index) {
       });
   }
   if (now_ms() >= stalled_until_ms(Part::lane_logs) && logs_.work(index)) has_worked = true;
+  if (logs_.has_overtaken()) around_.oracle.breach("ordered commits: one has overtaken another of its shard");
   if (!state.sink->reports.empty()) {
     if (around_.chance.once_in(2)) lane.put(std::exchange(state.sink->reports, {}));
     has_worked = true;

@@ -1,11 +1,13 @@
 #include "tests/sim/hosts/host_logs.hpp"
 
+#include <algorithm>
 #include <array>
 #include <utility>
 
 #include "host/sharding/coordinator_log.hpp"
 #include "journal/kafka/kafka_log.hpp"
 #include "shoal/base/assert.hpp"
+#include "tests/sim/hosts/spoiled_pacing.hpp"
 #include "tests/sim/hosts/worker_oracle.hpp"
 #include "tests/sim/pipelines/pipelines.hpp"
 
@@ -20,6 +22,7 @@ constexpr std::uint32_t worker_partitions = worker_types.size() * worker_count;
 
 SharedJournal::SharedJournal(const Plan& plan)
     : kind(plan.log),
+      bug(plan.bug),
       record_bytes(plan.workload == Workload::floods ? pipelines::flood_record_bytes : 64 * 1024),
       partition_count(first_worker_partition + (plan.has_workers ? worker_partitions : 0)) {
   kafka.first_partitions = {
@@ -53,7 +56,11 @@ std::unique_ptr<journal::LaneLog> HostLogs::open() {
     options.record_bytes_max = journal_.record_bytes;
     options.chunk_bytes = 2'048;
     options.wake = [] {};
-    return std::make_unique<journal::KafkaLog>(std::move(client), std::move(options));
+    if (journal_.bug == HostsBug::paced_commit_overtaken) client->alternate_producers();
+    auto log = std::make_unique<journal::KafkaLog>(std::move(client), std::move(options));
+    if (journal_.bug != HostsBug::reply_before_commit && journal_.bug != HostsBug::paced_turns_left_behind)
+      return log;
+    return std::make_unique<SpoiledPacing>(std::move(log), *clients_.back(), journal_.bug);
   }
   journal::FileLaneLogOptions options;
   options.log.owner = journal::OwnerId{random()};
@@ -77,16 +84,20 @@ bool HostLogs::work(std::size_t log) {
     files_[log]->idle();
     return false;
   }
-  constexpr std::array failures = {Landing::written_and_failed, Landing::failed, Landing::failed_and_stray};
-  bool has_landed = false;
-  for (std::uint32_t partition = 0; partition < journal_.partition_count; ++partition) {
-    const Landing landing = fails_ ? failures[chance_.below(failures.size())] : Landing::acknowledged;
-    if (!clients_[log]->land(partition, landing)) continue;
-    has_landed = true;
-    fails_ = false;
+  constexpr std::array failures = {Landing::written_and_failed, Landing::failed, Landing::failed_and_stray,
+                                   Landing::written_and_retried};
+  MemoryClient& client = *clients_[log];
+  if (!client.has_under_way()) return client.has_news();
+  for (std::uint32_t producer = 0; producer < journal::CommitWindows::producers_max; ++producer) {
+    for (std::uint64_t left = chance_.below(4); left > 0; --left) {
+      const Landing landing = fails_ ? failures[chance_.below(failures.size())] : Landing::acknowledged;
+      if (client.land_oldest(journal::KafkaProducer(producer), landing)) fails_ = false;
+    }
   }
-  return has_landed || clients_[log]->has_news();
+  return true;
 }
+
+bool HostLogs::has_overtaken() const { return std::ranges::any_of(clients_, &MemoryClient::has_overtaken); }
 
 void HostLogs::die() {
   for (MemoryClient* client : clients_) client->leave();

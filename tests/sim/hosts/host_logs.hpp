@@ -19,6 +19,7 @@ struct SharedJournal {
   void land_a_stray(Chance& chance);
 
   LogKind kind;
+  HostsBug bug;
   std::size_t record_bytes;
   MemoryDisk disk;
   std::uint32_t partition_count;
@@ -36,6 +37,7 @@ class HostLogs {
   bool work(std::size_t log);
   // Kafka fails one of the next writes. A file log is not affected.
   void fail_a_write() { fails_ = true; }
+  bool has_overtaken() const;
   void heal() { fails_ = false; }
   // The host dies in the middle of what its logs have to do: a write may be torn, a sync left out.
   void die();

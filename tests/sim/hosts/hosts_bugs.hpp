@@ -23,6 +23,9 @@ enum class HostsBug : std::uint8_t {
   pull_answered_early,      // the answer to a pull includes changes that are not committed
   erasure_missed,           // an answer omits the erasures, as if their tombstones had expired
   turn_before_replica,      // a host treats its empty replica as complete
+  reply_before_commit,      // an urgent commit is reported when it is submitted
+  paced_commit_overtaken,   // a shard's next commit takes another connection, although one is in flight
+  paced_turns_left_behind,  // a shard closes its log without the turns of its paced commits
 };
 
 inline constexpr std::array all_hosts_bugs = {HostsBug::flush_overtakes,        HostsBug::flush_ack_overtakes,
@@ -45,7 +48,10 @@ inline const char* name_of(HostsBug bug) {
                                 "worker_not_restarted",
                                 "pull_answered_early",
                                 "erasure_missed",
-                                "turn_before_replica"};
+                                "turn_before_replica",
+                                "reply_before_commit",
+                                "paced_commit_overtaken",
+                                "paced_turns_left_behind"};
   return names[static_cast<std::size_t>(bug)];
 }
 

@@ -42,6 +42,18 @@ void expect_caught(HostsBug bug, const Scenario& scenario, std::string_view guar
   FAIL() << name_of(bug) << " was not caught";
 }
 
+TEST(BugInPacing, AReplyBeforeItsCommitIsCaught) {
+  expect_caught(HostsBug::reply_before_commit, random_runs().back(), "emit ");
+}
+
+TEST(BugInPacing, AnOvertakenCommitIsCaught) {
+  expect_caught(HostsBug::paced_commit_overtaken, random_runs().front(), "ordered commits");
+}
+
+TEST(BugInPacing, PacedTurnsThatAHandoverLeavesBehindAreCaught) {
+  expect_caught(HostsBug::paced_turns_left_behind, random_runs().front(), "the offset of partition");
+}
+
 TEST(BugInWorkers, AWorkerThatIsNotStartedAfterAMoveIsCaught) {
   expect_caught(HostsBug::worker_not_restarted, worker_runs().front(), "workers");
 }

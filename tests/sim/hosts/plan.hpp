@@ -41,6 +41,7 @@ struct Plan {
   std::size_t nodes = 3;
   std::vector<std::size_t> lanes;  // by node; empty: each incarnation has one to three
   LogKind log = LogKind::file;
+  bool is_paced = true;  // the Kafka log commits with the default `latency`, instead of at once
   Workload workload = Workload::messages;
   bool replaces_module = false;
   bool has_workers = false;   // the hosts also run the `worker_types`; requires a journal

@@ -14,6 +14,7 @@ Outcome run(const Scenario& scenario, std::uint64_t seed, HostsBug bug, std::ost
   if (scenario.nodes == 0 && seed % 5 == 0) plan.link_bytes_max = 300;
   if (scenario.nodes != 0)
     plan.lanes = {1, 2, 2 + seed / 2 % 2, 2, 1};  // so that each host gets a shard of each type
+  plan.is_paced = seed % 8 != 0;
   plan.workload = scenario.workload;
   plan.replaces_module = scenario.replaces_module;
   plan.has_workers = scenario.has_workers;

@@ -21,7 +21,8 @@ class SpoiledTopics final : public KafkaTopics, private KafkaEvents {
       : client_(std::move(client)), bug_(bug), owner_(owner) {}
 
   KafkaPlace open(const std::string& type, ShardId shard) override { return client_->open(type, shard); }
-  bool produce(KafkaPlace place, KafkaTicket ticket, std::string_view message) override;
+  bool produce(KafkaProducer producer, KafkaPlace place, KafkaTicket ticket,
+               std::string_view message) override;
   void fetch(KafkaPlace place, std::optional<Offset> from) override { client_->fetch(place, from); }
   void stop(KafkaPlace place) override { client_->stop(place); }
   void hold(KafkaPlace place) override { client_->hold(place); }
@@ -57,8 +58,9 @@ class SpoiledTopics final : public KafkaTopics, private KafkaEvents {
   std::vector<KafkaWritten> early_;
 };
 
-bool SpoiledTopics::produce(KafkaPlace place, KafkaTicket ticket, std::string_view bytes) {
-  if (!client_->produce(place, ticket, bytes)) return false;
+bool SpoiledTopics::produce(KafkaProducer producer, KafkaPlace place, KafkaTicket ticket,
+                            std::string_view bytes) {
+  if (!client_->produce(producer, place, ticket, bytes)) return false;
   const KafkaMessage message = decode_kafka_message(bytes).value();
   Spoiled& at = places_[place];
   const bool is_claim = message.head.kind == KafkaMessageKind::claim;

@@ -24,10 +24,12 @@ void MemoryKafka::mirror(std::uint32_t partition, std::int64_t start) {
   of.low = start;
 }
 
-bool MemoryClient::produce(KafkaPlace place, KafkaTicket ticket, std::string_view message) {
+bool MemoryClient::produce(KafkaProducer producer, KafkaPlace place, KafkaTicket ticket,
+                           std::string_view message) {
   std::deque<Sent>& sent = under_way_[place.value];
   if (sent.size() >= under_way_max) return false;
-  sent.push_back({ticket, std::string(message)});
+  if (alternates_) producer = KafkaProducer(static_cast<std::uint32_t>(sent.size() % 2));
+  sent.push_back({ticket, std::string(message), producer, served_[producer]});
   return true;
 }
 
@@ -37,7 +39,20 @@ bool MemoryClient::land(std::uint32_t partition, Landing landing) {
   Sent message = std::move(sent.front());
   sent.pop_front();
   KafkaWritten outcome{KafkaPlace(partition), message.ticket, message.message.size(), false, {}, "planned"};
+  outcome.round_trip_ns = (++served_[message.producer] - message.served_before) * service_ns;
+  if (to_lose_.erase(partition) > 0) landing = Landing::failed;
   switch (landing) {
+    case Landing::written_and_retried:
+      kafka_.append(partition, message.message);
+      [[fallthrough]];
+    case Landing::retried:
+      sent.insert(sent.begin() + static_cast<std::ptrdiff_t>(chance_.below(sent.size() + 1)),
+                  std::move(message));
+      return true;
+    case Landing::acknowledged_and_stray:
+      kafka_.strays.push_back({partition, message.message});
+      landing = Landing::acknowledged;
+      [[fallthrough]];
     case Landing::acknowledged:
     case Landing::acknowledged_without_offset:
     case Landing::written_and_failed: {
@@ -54,6 +69,25 @@ bool MemoryClient::land(std::uint32_t partition, Landing landing) {
   }
   written_.push_back(outcome);
   return true;
+}
+
+bool MemoryClient::land_oldest(KafkaProducer producer, Landing landing) {
+  std::optional<std::pair<KafkaTicket, std::uint32_t>> oldest;
+  for (const auto& [partition, sent] : under_way_) {
+    const auto first = std::ranges::find(sent, producer, &Sent::producer);
+    if (first != sent.end() && (!oldest || first->ticket < oldest->first))
+      oldest = {first->ticket, partition};
+  }
+  if (!oldest) return false;
+  std::deque<Sent>& sent = under_way_[oldest->second];
+  const auto first = std::ranges::find(sent, producer, &Sent::producer);
+  has_overtaken_ = has_overtaken_ || first != sent.begin();
+  std::rotate(sent.begin(), first, first + 1);
+  return land(oldest->second, landing);
+}
+
+bool MemoryClient::has_under_way() const {
+  return std::ranges::any_of(under_way_, [](const auto& each) { return !each.second.empty(); });
 }
 
 bool MemoryClient::has_news() const {

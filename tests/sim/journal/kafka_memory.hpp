@@ -9,6 +9,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -61,6 +62,9 @@ enum class Landing : std::uint8_t {
   written_and_failed,  // its acknowledgement is lost
   failed,
   failed_and_stray,
+  retried,                 // perhaps behind later messages
+  written_and_retried,     // likewise
+  acknowledged_and_stray,  // an attempt that has timed out is still on its way
 };
 
 // The client of one process. Places are partitions.
@@ -72,7 +76,8 @@ class MemoryClient final : public journal::KafkaTopics {
   journal::KafkaPlace open(const std::string& type, ShardId shard) override {
     return journal::KafkaPlace(kafka_.first_partitions[type] + shard.value);
   }
-  bool produce(journal::KafkaPlace place, journal::KafkaTicket ticket, std::string_view message) override;
+  bool produce(journal::KafkaProducer producer, journal::KafkaPlace place, journal::KafkaTicket ticket,
+               std::string_view message) override;
   void fetch(journal::KafkaPlace place, std::optional<Offset> from) override;
   void stop(journal::KafkaPlace place) override { fetches_.erase(place.value); }
   void hold(journal::KafkaPlace place) override { fetches_.at(place.value).is_held = true; }
@@ -84,6 +89,14 @@ class MemoryClient final : public journal::KafkaTopics {
 
   // The next message of a partition that is under way; false: there is none.
   bool land(std::uint32_t partition, Landing landing);
+  // Like `land`, for the oldest message of a producer: a broker serves a connection one request at a time.
+  bool land_oldest(journal::KafkaProducer producer, Landing landing);
+  bool has_under_way() const;
+  // Whether a message has overtaken one of its partition on another connection.
+  bool has_overtaken() const { return has_overtaken_; }
+  // These two functions are for planted bugs.
+  void alternate_producers() { alternates_ = true; }
+  void lose_next(std::uint32_t partition) { to_lose_.insert(partition); }
   // A poll may find something.
   bool has_news() const;
   // Told with the next poll: what a client says by itself.
@@ -94,10 +107,13 @@ class MemoryClient final : public journal::KafkaTopics {
 
  private:
   static constexpr std::size_t under_way_max = 6;
+  static constexpr std::int64_t service_ns = 4'000'000;  // what each request seems to take
 
   struct Sent {
     journal::KafkaTicket ticket;
     std::string message;
+    journal::KafkaProducer producer;
+    std::int64_t served_before;  // by its connection, when it was sent
   };
   struct Fetch {
     std::int64_t next;
@@ -114,6 +130,10 @@ class MemoryClient final : public journal::KafkaTopics {
   std::deque<journal::KafkaWritten> written_;
   std::map<std::uint32_t, Fetch> fetches_;
   std::vector<Notice> notices_;
+  std::map<journal::KafkaProducer, std::int64_t> served_;
+  std::set<std::uint32_t> to_lose_;
+  bool alternates_ = false;
+  bool has_overtaken_ = false;
 };
 
 }  // namespace shoal::sim

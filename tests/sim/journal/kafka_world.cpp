@@ -32,9 +32,15 @@ void KafkaWorld::kill(std::size_t index) {
 
 void KafkaWorld::land(KafkaProcess& process, std::uint32_t shard) {
   Landing landing = Landing::acknowledged;
-  if (plan_.has_faults && chance_.once_in(12)) {
-    constexpr std::array faults = {Landing::acknowledged_without_offset, Landing::acknowledged_without_offset,
-                                   Landing::written_and_failed, Landing::failed, Landing::failed_and_stray};
+  if (plan_.has_faults && chance_.once_in(8)) {
+    constexpr std::array faults = {Landing::acknowledged_without_offset,
+                                   Landing::acknowledged_without_offset,
+                                   Landing::written_and_failed,
+                                   Landing::failed,
+                                   Landing::failed_and_stray,
+                                   Landing::retried,
+                                   Landing::written_and_retried,
+                                   Landing::acknowledged_and_stray};
     landing = faults[chance_.below(faults.size())];
   }
   if (!process.client().land(shard, landing)) return;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <string>
 
+#include "cluster/version.hpp"
 #include "tests/sim/sharding/sharding_scenarios.hpp"
 
 namespace shoal::sim::shards {
@@ -197,6 +198,25 @@ Outcome a_link_stays_broken(std::uint64_t seed, ShardingBug bug) {
   return ward.heal();
 }
 
+// Members of a large cluster ping each other only in turn.
+Outcome a_link_breaks_in_a_large_cluster(std::uint64_t seed, ShardingBug bug) {
+  cluster::activate(cluster::this_build().version_max);
+  constexpr std::size_t nodes = 10;
+  Ward ward(setup_of(nodes, Journal::shared, seed, bug));
+  ward.expect_calm(10'000);
+  const std::size_t one = seed % nodes;
+  const std::size_t other = (seed + 3) % nodes;
+  ward.world.cut(one, other);
+  ward.world.run_for(17'000);
+  for (std::size_t node = 0; node < nodes; ++node) {
+    ward.hosts.expect(node == one || node == other || !ward.says(node, IssueKind::sidelined),
+                      "no other host is sidelined");
+  }
+  ward.hosts.expect(ward.says(one, IssueKind::sidelined) != ward.says(other, IssueKind::sidelined),
+                    "one end is sidelined");
+  return ward.heal();
+}
+
 Outcome one_host_has_two_broken_links(std::uint64_t seed, ShardingBug bug) {
   Ward ward(setup_of(5, Journal::shared, seed, bug));
   const std::size_t sick = seed % 5;
@@ -276,6 +296,7 @@ const std::vector<ShardingScenario>& stall_stories() {
       {"a_shard_fails_to_open", a_shard_fails_to_open},
       {"a_link_stays_broken_with_a_journal", a_link_stays_broken<Journal::shared>},
       {"a_link_stays_broken_without_a_journal", a_link_stays_broken<Journal::none>},
+      {"a_link_breaks_in_a_large_cluster", a_link_breaks_in_a_large_cluster},
       {"one_host_has_two_broken_links", one_host_has_two_broken_links},
       {"no_host_reaches_all_others", no_host_reaches_all_others},
       {"one_of_two_clocks_is_skewed", a_clock_is_skewed<2>},

@@ -5,7 +5,7 @@ shoal_test(unit_journal LABEL unit TIMEOUT 300
                    file/data_file_test.cpp entity_records_test.cpp fields_test.cpp file/file_log_test.cpp
                    file/file_lane_log_test.cpp file/identity_test.cpp file/journal_reader_test.cpp
                    kafka/kafka_admin_rules_test.cpp kafka/kafka_catalog_test.cpp
-                   kafka/kafka_chain_test.cpp kafka/kafka_log_test.cpp
+                   kafka/commit_windows_test.cpp kafka/kafka_chain_test.cpp kafka/kafka_log_test.cpp
                    kafka/kafka_message_test.cpp file/log_property_test.cpp kafka/offset_rule_test.cpp
                    file/posix_storage_test.cpp record_codec_test.cpp file/sector_test.cpp
                    store/store_codec_test.cpp store_mark_test.cpp writer_test.cpp

@@ -78,6 +78,8 @@ lanes::TypePolicy TimeHost::policy_of(std::size_t stage) const {
   lanes::TypePolicy policy;
   policy.durability = lanes::Durability::state;
   policy.is_timed = true;
+  constexpr std::int64_t latency_ns = 50 * lanes::ns_per_ms;
+  if (plan.has_kafka_log) policy.intervals = {latency_ns, latency_ns, latency_ns};
   if (stage > 0) policy.upstream = {type_of(stage - 1)};
   policy.pipeline = {type_of(0), type_of(1), type_of(2)};
   policy.source_count = static_cast<std::uint32_t>(std::ranges::count(plan.topics, stage, &Topic::stage));

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "cluster/version.hpp"
 #include "host/lanes/turns/letter.hpp"
 #include "tests/sim/hosts/sections.hpp"
 #include "tests/sim/lanes/event_time/time_host.hpp"
@@ -18,7 +19,7 @@ constexpr std::int64_t stuck_after_ms = 15'000;
 // the transport for everything else, which is only delayed.
 class LossyLink final : public lanes::HostLink {
  public:
-  explicit LossyLink(TimeRun& run) : run_(run) {}
+  explicit LossyLink(TimeRun& run) : run_(run) { cluster::activate(cluster::this_build().version_max); }
 
   bool is_open() const override { return true; }
   bool send(std::string_view section) override {

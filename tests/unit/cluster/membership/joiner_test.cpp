@@ -57,6 +57,14 @@ TEST_F(JoinerTest, TheFirstSeedBeginsWhenAllOthersWereOutsidersTwice) {
   EXPECT_EQ(invited, (std::vector<std::string>{"b", "c"}));
 }
 
+TEST_F(JoinerTest, TheFounderInvitesTheNodesThatHaveAsked) {
+  Joiner joiner({.seeds = {"a", "b"}}, "a");
+  joiner.start(0, *this);
+  joiner.asked_by("x", *this);
+  answer(joiner, {"b", "b"});
+  EXPECT_EQ(invited, (std::vector<std::string>{"b", "x"}));
+}
+
 TEST_F(JoinerTest, NoClusterIsFormedWhileThatIsRuledOut) {
   Joiner joiner({.seeds = {"all"}}, "a");
   joiner.set_seeds({{"a"}, SeedRule::not_yet}, "a", 0);

@@ -27,6 +27,20 @@ void expect_problem(const Cluster& cluster, const std::string& words) {
   EXPECT_NE(problems[0].find(words), std::string::npos) << problems[0];
 }
 
+TEST(ClusterConsistency, ALatencyMustLeaveTimeForAHandover) {
+  Config config;
+  config.cluster.bind = "127.0.0.1:25520";
+  config.sharding.handover_timeout_ms = 100;
+  std::vector<Problem> problems;
+  check_consistency(config, {}, problems);
+  EXPECT_TRUE(problems.empty()) << "the default is always allowed";
+  config.types.emplace_back().name = "car";
+  config.types[0].latency_ms = 60;
+  check_consistency(config, {}, problems);
+  ASSERT_EQ(problems.size(), 1U);
+  EXPECT_TRUE(problems[0].text.ends_with("lower types.car.latency, or raise sharding.handover_timeout"));
+}
+
 TEST(ClusterValues, AddressesHaveAHostAndAPort) {
   EXPECT_EQ(read_host_port("[fe80::1%eth0]:7")->host, "fe80::1%eth0");
   EXPECT_EQ(read_host_port("a.b-c_d:65535")->port, 65'535);

@@ -37,7 +37,7 @@ TEST(Quantity, DoesNotOverflow) {
 // A document omits a key whose canonical form equals the default's text.
 TEST(Quantity, DefaultsAreCanonical) {
   for (const Key& key : keys()) {
-    if (!is_quantity(key)) continue;
+    if (!is_quantity(key) || key.default_rule == Default::absent) continue;
     const std::string_view text = key.literal.substr(1, key.literal.size() - 2);
     EXPECT_EQ(canonical_quantity(key, text), text) << pattern(key);
   }

@@ -7,6 +7,7 @@ shoal_test(unit_host_kafka LABEL unit
     key_format_test.cpp
     partitioner_choice_test.cpp
     partitioner_test.cpp
+    fetch_pacer_test.cpp
     prefetch_limiter_test.cpp
   LINKS shoal_kafka)
 # The parts of `shoal feed csv` that need no broker.

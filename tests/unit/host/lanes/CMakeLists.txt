@@ -19,6 +19,7 @@ shoal_test(unit_host_lanes LABEL unit PRECOMPILED lane_tests
     durable/held_outputs_test.cpp
     durable/log_reads_test.cpp
     durable/checkpoint_test.cpp
+    durable/commit_pacer_test.cpp
     durable/dead_letter_emits_test.cpp
     durable/event_recorder_test.cpp
     durable/log_appender_test.cpp

@@ -194,7 +194,7 @@ std::unique_ptr<kafka::PartitionReader> FakeTopic::make_consumer() {
 }
 
 LanePartTest::LanePartTest() : table_(fake_table()) {
-  ctx_.log = std::make_unique<MemoryLog>(journal_, [] {});
+  ctx_.use_log(std::make_unique<MemoryLog>(journal_, [] {}));
   outflow_.messages().connect({&ctx_.inbox});
 }
 

@@ -59,6 +59,16 @@ class KafkaChainTest : public testing::Test {
   KafkaChain chain_{chain_journal, chain_shard};
 };
 
+TEST_F(KafkaChainTest, ACheckpointThatIsRepeatedBehindALaterMessageIsAFalseBase) {
+  take(claim(1));
+  take(records(1, 1), begins(1));
+  EXPECT_EQ(take(records(1, 1), begins(1)), records_void);
+  EXPECT_EQ(chain_.false_base(), std::nullopt) << "the log continues from either copy";
+  take(records(1, 2));
+  EXPECT_EQ(take(records(1, 1), begins(1)), records_void);
+  EXPECT_EQ(chain_.false_base(), Epoch(1));
+}
+
 TEST_F(KafkaChainTest, OfTwoClaimsTheFirstOffsetWins) {
   EXPECT_EQ(take(head(KafkaMessageKind::identity)), passed);
   EXPECT_EQ(take(claim(1, 10)), claim_holds);

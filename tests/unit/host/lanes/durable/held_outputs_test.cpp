@@ -1,6 +1,5 @@
-// Goal: what is held is counted from the turn that sent it until its batch has left, also where a batch
-// leaves bit by bit or loses something before it leaves; what shards have sent that lose their logs goes, and
-// nothing of the others. Method: batches of messages of known size; shards without a log.
+// Goal: each shard's parts are queued with exactly its own outputs, which are counted until they have left.
+// Method: batches of messages of known size; shards without a log.
 
 #include "host/lanes/durable/held_outputs.hpp"
 
@@ -19,134 +18,109 @@ namespace {
 
 class HeldOutputsTest : public testing::Test {
  protected:
-  // Gives the bytes it takes.
-  std::size_t send(std::size_t body_bytes) {
-    const std::string body(body_bytes, 'b');
-    EnvelopeParts parts;
-    parts.body = to_bytes(body);
-    EXPECT_TRUE(held_.open().outputs.outgoing.add(parts));
-    return Envelope::size_of(parts);
-  }
-  void take_outgoing() {
-    held_.front()->outputs.outgoing.take_all([](Envelope&, const AskStart*) {});
-  }
-
-  HeldOutputs held_;
-};
-
-TEST_F(HeldOutputsTest, BatchesAreCountedUntilTheyHaveLeft) {
-  EXPECT_EQ(held_.bytes(), 0U);
-  const std::size_t first = send(100) + send(1'000);
-  held_.seal();
-  const std::size_t second = send(5'000'000);
-  EXPECT_EQ(held_.bytes(), first + second);
-  held_.seal();
-  EXPECT_EQ(held_.batches(), 2U);
-  const std::size_t third = send(10);
-  EXPECT_EQ(held_.bytes(), first + second + third);
-  take_outgoing();
-  held_.pop();
-  EXPECT_EQ(held_.bytes(), second + third);
-  // What had to be left out of a batch before it left.
-  held_.front()->outputs = {};
-  held_.pop();
-  EXPECT_EQ(held_.bytes(), third);
-  held_.seal();
-  take_outgoing();
-  held_.pop();
-  EXPECT_EQ(held_.bytes(), 0U);
-  EXPECT_TRUE(held_.empty());
-  EXPECT_EQ(held_.front(), nullptr);
-}
-
-TEST_F(HeldOutputsTest, ABatchWhoseMemoryIsUsedAgainHasNothingOfTheOneBefore) {
-  for (int i = 0; i < 10; ++i) {
-    const std::size_t bytes = send(100);
-    held_.add_record(1, Ticket{7});
-    EXPECT_EQ(held_.bytes(), bytes);
-    held_.seal();
-    EXPECT_TRUE(held_.open().empty());
-    ASSERT_EQ(held_.front()->records.size(), 1U);
-    EXPECT_EQ(held_.front()->records[0].count, 1U);
-    take_outgoing();
-    held_.pop();
-    EXPECT_EQ(held_.bytes(), 0U);
-  }
-}
-
-// Three shards that send one after another: a record and a reply each.
-class LostShardsTest : public testing::Test {
- protected:
-  LostShardsTest() {
+  HeldOutputsTest() {
     EXPECT_TRUE(registry_.load(tests::test_module("durable"), {}, {}).has_value());
     for (std::uint32_t shard = 0; shard < 3; ++shard) {
       ShardJournal::Options options;
       options.type = registry_.find_type("account");
       options.shard = ShardId{shard};
+      options.held = &held_;
       shards_.push_back(std::make_unique<ShardJournal>(std::move(options)));
     }
-    for (std::uint32_t shard = 0; shard < 3; ++shard) {
-      held_.add_part(*shards_[shard], shards_[shard]->ownership(), held_.open().outputs.mark());
-      held_.open().outputs.records.add({shard, 0, null_bytes, null_bytes, {}, -1});
-      EnvelopeParts reply;
-      reply.kind = EnvelopeKind::reply;
-      reply.reply_to.slot = shard;
-      held_.open().outputs.outgoing.add_unbounded(reply);
-    }
-    held_.seal();
   }
 
-  void lose(std::uint32_t shard) {
-    shards_[shard]->revoke();
-    held_.front()->drop_lost([this](const ReplyAddress& address) { told_.push_back(address.slot); });
+  void begin_part(std::uint32_t shard) {
+    held_.add_part(*shards_[shard], shards_[shard]->ownership(), held_.open().outputs.mark());
   }
-  // Of which shards they are.
-  std::vector<std::uint32_t> take_records() {
-    std::vector<std::uint32_t> taken;
-    for (Outbox& records = held_.front()->outputs.records; !records.empty(); records.pop())
-      taken.push_back(records.front().output);
-    return taken;
+  // Returns the size of the envelope, which is addressed to the slot `asker` if it is a reply.
+  std::size_t send(EnvelopeKind kind, std::uint32_t asker = 0) {
+    EnvelopeParts parts;
+    parts.kind = kind;
+    parts.reply_to.slot = asker;
+    return held_.open().outputs.outgoing.add_unbounded(parts).size();
   }
-  std::vector<std::uint32_t> take_replies() {
-    std::vector<std::uint32_t> taken;
-    held_.front()->outputs.outgoing.take_all(
-        [&](const Envelope& reply, const AskStart*) { taken.push_back(reply.reply_to().slot); });
-    return taken;
+  std::vector<CommitWait> seal() {
+    std::vector<CommitWait> waits;
+    held_.seal(unheld_, [&waits](const HeldOutputs::Part& part) { waits.push_back(part.wait()); });
+    return waits;
   }
+  HeldOutputs::Queue& queue(std::uint32_t shard) { return shards_[shard]->held(); }
 
   tests::TestDirectory directory_;
   modules::Registry registry_{modules::Registry::Options{
       directory_ / "copies", [](shoal_log_level, std::string_view, std::string_view) {}, "0.1.0"}};
-  std::vector<std::unique_ptr<ShardJournal>> shards_;
   HeldOutputs held_;
-  std::vector<std::uint32_t> told_;
+  std::vector<std::unique_ptr<ShardJournal>> shards_;
+  Outputs unheld_;
 };
 
-using Shards = std::vector<std::uint32_t>;
-
-TEST_F(LostShardsTest, WhatTheOthersHaveSentStays) {
-  lose(1);
-  EXPECT_EQ(take_records(), (Shards{0, 2}));
-  EXPECT_EQ(take_replies(), (Shards{0, 2}));
-  EXPECT_EQ(told_, (Shards{1}));
+TEST_F(HeldOutputsTest, ABatchIsCountedUntilItsLastPartHasLeft) {
+  std::size_t first = 0;
+  for (const std::uint32_t shard : {0U, 1U}) {
+    begin_part(shard);
+    first += send(EnvelopeKind::tell);
+  }
+  seal();
+  begin_part(0);
+  const std::size_t second = send(EnvelopeKind::tell);
+  seal();
+  EXPECT_EQ(held_.bytes(), first + second);
+  held_.pop(queue(0), 2);
+  EXPECT_EQ(held_.bytes(), first);
+  EXPECT_EQ(held_.left_number(), 0U) << "a later batch has overtaken the first";
+  held_.pop(queue(1), 1);
+  EXPECT_EQ(held_.bytes(), 0U);
+  EXPECT_EQ(held_.left_number(), 2U);
+  EXPECT_TRUE(held_.empty());
 }
 
-// The batch waits for the producer meanwhile.
-TEST_F(LostShardsTest, AnotherOneMayBeLostLater) {
-  lose(0);
-  lose(1);
-  EXPECT_EQ(take_records(), (Shards{2}));
-  EXPECT_EQ(take_replies(), (Shards{2}));
-  EXPECT_EQ(told_, (Shards{0, 1}));
+TEST_F(HeldOutputsTest, APartWithoutOutputsKeepsNoBatch) {
+  for (const std::uint64_t ticket : {7U, 8U, 10U}) shards_[0]->hold_record(1, Ticket{ticket});
+  EXPECT_EQ(seal(), std::vector{CommitWait::state});
+  EXPECT_EQ(held_.batches(), 0U);
+  EXPECT_TRUE(held_.has_part_of(*shards_[0]));
+  ASSERT_EQ(queue(0).records.size(), 2U);
+  EXPECT_EQ(queue(0).records[0].count, 2U);
+  held_.pop(queue(0), 1);
+  EXPECT_TRUE(queue(0).records.empty());
 }
 
-TEST_F(LostShardsTest, WhatHasLeftMeanwhileIsNoMistake) {
-  held_.front()->outputs.records.pop();
-  lose(0);
-  lose(2);
-  EXPECT_EQ(take_records(), (Shards{1}));
-  EXPECT_EQ(take_replies(), (Shards{1}));
-  EXPECT_EQ(told_, (Shards{0, 2}));
+TEST_F(HeldOutputsTest, APartWaitsLikeItsMostUrgentOutput) {
+  using enum CommitWait;
+  begin_part(0);
+  send(EnvelopeKind::acknowledgement);
+  begin_part(1);
+  send(EnvelopeKind::acknowledgement);
+  send(EnvelopeKind::tell);
+  begin_part(2);
+  send(EnvelopeKind::tell);
+  send(EnvelopeKind::reply);
+  begin_part(0);
+  held_.open().outputs.records.add({0, 0, null_bytes, null_bytes, {}, -1});
+  EXPECT_EQ(seal(), (std::vector{acknowledgement, outputs, caller, outputs}));
+}
+
+TEST_F(HeldOutputsTest, OutputsBeforeTheFirstPartAreNotHeld) {
+  const std::size_t bytes = send(EnvelopeKind::reply);
+  begin_part(0);
+  seal();
+  EXPECT_EQ(unheld_.bytes(), bytes);
+  EXPECT_EQ(held_.bytes(), 0U);
+}
+
+TEST_F(HeldOutputsTest, OnlyTheAskersOfALostShardAreTold) {
+  for (std::uint32_t shard = 0; shard < 3; ++shard) {
+    begin_part(shard);
+    send(EnvelopeKind::reply, shard);
+    send(EnvelopeKind::tell);
+  }
+  seal();
+  shards_[1]->revoke();
+  EXPECT_FALSE(queue(0).parts[0].is_lost());
+  ASSERT_TRUE(queue(1).parts[0].is_lost());
+  std::vector<std::uint32_t> told;
+  EXPECT_EQ(queue(1).parts[0].drop([&told](const ReplyAddress& asker) { told.push_back(asker.slot); }), 1U);
+  EXPECT_EQ(told, std::vector{1U});
 }
 
 }  // namespace

@@ -26,6 +26,7 @@ class FakeLog final : public journal::LaneLog {
   void read(journal::LogShard, journal::Sequence) override {}
   void give_back(const journal::ReadChunk&) override {}
   void submit() override {}
+  journal::ShardCommits* shard_commits() override { return commits; }
   bool has_capacity() const override { return true; }
   std::size_t record_bytes_max() const override { return 4096; }
   std::uint64_t retained_bytes(journal::LogShard) const override { return 0; }
@@ -48,6 +49,8 @@ class FakeLog final : public journal::LaneLog {
   const Body& body(std::size_t sequence) {
     return std::get<Body>(at(sequence).body);
   }
+
+  journal::ShardCommits* commits = nullptr;
 
  private:
   std::vector<std::string> records_;

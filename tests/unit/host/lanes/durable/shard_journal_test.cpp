@@ -48,7 +48,7 @@ TEST_F(ShardJournalTest, AChangeLeavesWhenItCommitsAndAReadWithinTheLease) {
   journal_.batch_ended(read_only);
   EXPECT_TRUE(journal_.may_leave(read_only, clocks_at(1000)));
   EXPECT_FALSE(journal_.may_leave(read_only, clocks_at(5000)));
-  EXPECT_TRUE(journal_.renew(read_only, 5000));
+  journal_.renew();
   EXPECT_FALSE(journal_.may_leave(read_only, clocks_at(5000)));
   count(5000);
   EXPECT_TRUE(journal_.may_leave(read_only, clocks_at(5000)));
@@ -95,7 +95,8 @@ TEST_F(ShardJournalTest, TellsWithoutOutputsAddOnePartToEachBatch) {
     emit("v");
     EXPECT_EQ(finish(), 2) << "an output must be in a part of its own shard";
     journal_.batch_ended(held_.open().parts.at(0));
-    held_.seal();
+    Outputs unheld;
+    held_.seal(unheld, [](const HeldOutputs::Part&) {});
   }
 }
 

@@ -74,7 +74,7 @@ TEST_F(DurableShardsPart, OnlyTheOwnerOfALogCanProveItsOwnership) {
 TEST_F(DurableShardsPart, AShardThatWaitsForThePreviousLeaseDelaysNoOtherShard) {
   MemoryJournal::Log& log = journal_.logs[{type_, ShardId{0}}];
   log.epoch = 1;
-  log.lease_ms = 500;
+  log.lease_ms = 2000;
   TypePolicy policy;
   policy.durability = Durability::state;
   const LaneType& type = add_type(policy);
@@ -87,8 +87,8 @@ TEST_F(DurableShardsPart, AShardThatWaitsForThePreviousLeaseDelaysNoOtherShard) 
   messages_.run();
   EXPECT_EQ(answers_, Lines{"b1"});
   EXPECT_FALSE(shard().is_open());
-  EXPECT_EQ(durable_.next_due_ns(), now_ns_ + 500 * ns_per_ms);
-  pass_ms(500);
+  EXPECT_EQ(durable_.next_due_ns(), now_ns_ + 1500 * ns_per_ms) << "it opens a little before the lease ends";
+  pass_ms(1500);
   poll_log();
   EXPECT_TRUE(shard().is_open());
 }

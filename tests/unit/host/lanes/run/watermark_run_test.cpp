@@ -29,6 +29,7 @@ class WatermarkRunTest : public testing::Test {
     for (const auto& [name, upstream] : {std::pair("first", feeder_), std::pair("second", first_)}) {
       TypePlan plan = plan_of(name);
       plan.policy.is_timed = true;
+      plan.policy.intervals = intervals_;
       plan.policy.upstream = {upstream};
       plan.policy.pipeline = {feeder_, first_, second_};
       lane_->open_type(plan);
@@ -59,7 +60,7 @@ class WatermarkRunTest : public testing::Test {
   }
 
   void report(ShardId shard, const Watermarks& watermarks) {
-    const WatermarkReport one{feeder_, shard, watermarks};
+    const WatermarkReport one{feeder_, shard, watermarks, false, false, awaits_no_advance};
     lane_->watermarks().merge(std::span(&one, 1), now_ns_);
   }
   void feed_until(std::int64_t time_ms) {
@@ -105,6 +106,7 @@ class WatermarkRunTest : public testing::Test {
   const TypeNumber second_ = journal::type_number("second");
   TellMark next_{.source = 7, .peer_type = feeder_};
   std::uint64_t epoch_ = 0;
+  CommitIntervals intervals_;
   std::int64_t now_ns_ = 1'000 * ns_per_ms;
   MemoryJournal disk_;
   tests::TestDirectory directory_;
@@ -124,6 +126,22 @@ TEST_F(WatermarkRunTest, ShardsWithoutMessagesFollowTheSlowestUpstreamShardAndTh
   const std::uint64_t commits = disk_.commits;
   run_ms(5'000);
   EXPECT_EQ(disk_.commits, commits);
+}
+
+TEST_F(WatermarkRunTest, AnAdvanceIsLoggedPromptlyOnlyIfAnAlarmWaitsForIt) {
+  intervals_ = {50 * ns_per_ms, 50 * ns_per_ms, 50 * ns_per_ms};
+  crash();
+  feed_until(10);
+  const std::uint64_t commits = disk_.commits;
+  for (const std::int64_t time_ms : {20, 30}) feed_until(time_ms);
+  EXPECT_EQ(disk_.commits, commits);
+  tell("alarm", 40);
+  feed_until(50);
+  EXPECT_FALSE(first_journal().reminders().earliest_alarm());
+  feed_until(60);
+  EXPECT_LT(published(second_).output_ms, 60);
+  run_ms(7'000);
+  EXPECT_EQ(published(second_).output_ms, 60);
 }
 
 TEST_F(WatermarkRunTest, AWatermarkIsPublishedOnlyAfterItsCommit) {

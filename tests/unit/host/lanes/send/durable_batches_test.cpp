@@ -11,18 +11,16 @@ class DurableBatchesPart : public LanePartTest {
   DurableBatches& batches_ = outflow_.batches();
 };
 
-TEST_F(DurableBatchesPart, ABatchGoesThroughItsStages) {
+TEST_F(DurableBatchesPart, AnEmitWaitsForItsCommitAndThenForTheProducer) {
   open_durable();
   feed({"emit"});
   records_.run();
   EXPECT_TRUE(batches_.release_committed());
-  EXPECT_EQ(ctx_.held.front()->stage, BatchStage::submitted);
   EXPECT_EQ(batches_.delay_ns(now_ns_ + 7), 7);
   EXPECT_EQ(producer_.values, Lines{});
   producer_.status = kafka::SendStatus::queue_full;
   poll_log();
   EXPECT_FALSE(batches_.release_committed());
-  EXPECT_EQ(ctx_.held.front()->stage, BatchStage::committed);
   EXPECT_EQ(counters_->done, 0U);
   producer_.status = kafka::SendStatus::sent;
   EXPECT_TRUE(batches_.release_committed());
@@ -36,12 +34,12 @@ TEST_F(DurableBatchesPart, OneCommitRenewsAllExpiredLeases) {
   const std::uint64_t before = shard(0).journal()->appended() + shard(1).journal()->appended();
   for (const std::uint32_t number : {0U, 1U, 0U, 1U}) {
     ShardJournal* journal = shard(number).journal();
-    ctx_.held.open().parts.push_back({journal, journal->ownership(), 0, false, {}});
+    ctx_.held.add_part(*journal, journal->ownership(), {});
     batches_.submit();
   }
   batches_.release_committed();
   EXPECT_EQ(shard(0).journal()->appended() + shard(1).journal()->appended(), before + 2);
-  EXPECT_EQ(ctx_.held.batches(), 4U);
+  EXPECT_EQ(ctx_.held.parts(), 4U);
   poll_log();
   EXPECT_TRUE(ctx_.held.empty());
 }
@@ -58,10 +56,10 @@ TEST_F(DurableBatchesPart, TheAskerOfALostBatchIsToldSo) {
 
 TEST_F(DurableBatchesPart, TheBatchesThatWaitAreBounded) {
   open_durable();
-  for (int i = 0; i < 100; ++i) tell("a0", "x");
+  for (int i = 0; i < 1'100; ++i) tell("a0", "x");
   while (messages_.run()) continue;
   EXPECT_TRUE(batches_.is_full());
-  EXPECT_EQ(turns_.size(), 64U);
+  EXPECT_EQ(turns_.size(), 1'024U);
   poll_log();
   EXPECT_TRUE(outflow_.capacity().for_message());
 }
