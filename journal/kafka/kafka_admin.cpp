@@ -91,8 +91,8 @@ struct KafkaAdmin::State {
 
   const KafkaClientOptions options;
   mutable KafkaConnections connections;
-  mutable std::mutex write_mutex;  // a writer takes all delivery reports
-  std::mutex catalog_mutex;        // a client can fetch a partition only once at a time
+  mutable std::recursive_mutex write_mutex;  // its holder takes all delivery reports
+  std::mutex catalog_mutex;                  // a client can fetch a partition only once at a time
   mutable std::mutex seen_mutex;
   mutable std::set<std::string> seen;  // the topics that the last request for each has found
   KafkaHandle producer;
@@ -123,7 +123,7 @@ KafkaAdmin::~KafkaAdmin() {
 Error KafkaAdmin::State::failure(rd_kafka_resp_err_t code, const std::string& what, const char* detail,
                                  std::string_view operation) const {
   if (!is_without_answer(code)) return admin_error(code, what, detail, operation);
-  connections.take_all(reports.get());
+  if (const std::unique_lock lock(write_mutex, std::try_to_lock); lock) connections.take_all(reports.get());
   connections.take_all(errors.get());
   return error(ErrorCode::unreachable, "the journal {}: {}", what, connections.no_answer());
 }
