@@ -215,8 +215,6 @@ void check_application(const Config& config, const Places& places, std::vector<P
 
 void check_requirements(const Config& config, const Places& places, std::vector<Problem>& problems) {
   check_needs_kafka(config, places, problems);
-  for (const EntityType& type : config.types)
-    check_latency(config, "types." + type.name + ".latency", type.latency_ms.value_or(0), problems);
   for (const EntityType& type : config.types) {
     if (type.durability == Durability::none || config.journal.mode != "off") continue;
     problems.push_back({Origin{}, fmt::format("types.{}.durability requires a journal, but this host runs "
@@ -236,9 +234,15 @@ void check_requirements(const Config& config, const Places& places, std::vector<
   }
 }
 
+void check_type_latencies(const Config& config, std::vector<Problem>& problems) {
+  for (const EntityType& type : config.types)
+    check_latency(config, "types." + type.name + ".latency", type.latency_ms.value_or(0), problems);
+}
+
 void check_consistency(const Config& config, const Places& places, std::vector<Problem>& problems) {
   check_memory(config.node, problems);
   check_latency(config, "node.latency", config.node.latency_ms, problems);
+  check_type_latencies(config, problems);
   check_ingress(config, problems);
   check_cluster(config, problems);
   check_journal(config, problems);

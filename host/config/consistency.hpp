@@ -18,7 +18,9 @@ using Places = std::map<std::string, Origin>;
 void check_application(const Config& config, const Places& places, std::vector<Problem>& problems);
 // Checks that the host has what the application needs, such as a Kafka cluster or a journal.
 void check_requirements(const Config& config, const Places& places, std::vector<Problem>& problems);
-// Runs both, and checks the host's own keys.
+// Checks the types' latencies against the host's timeouts. A stored application runs even if it fails this.
+void check_type_latencies(const Config& config, std::vector<Problem>& problems);
+// Runs all three, and checks the host's own keys.
 void check_consistency(const Config& config, const Places& places, std::vector<Problem>& problems);
 
 // Returns the location of a list element, or a default Origin if the element is not from the file.

@@ -1,10 +1,12 @@
 """Goal: a host makes few requests on an ordinary day, and pacing changes no guarantee. Method: a proxy counts
 and delays the requests. All limits on rates are upper ones, which a slow machine cannot exceed."""
 
+import os
 import unittest
 
 import requirements
 from distant_broker import DistantBroker
+from shoal_host import Host, application_of
 from word_stream import WordStream
 
 SECONDS = 3
@@ -51,6 +53,24 @@ class Pacing(unittest.TestCase):
             self.assertLess(self.host.request("POST", "/v1/entities/word/a/tell", told)[0], 300)
             ask = {"message": "get", "body": {}, "timeout_ms": 8_000}
             self.assertIn(f'"count":{count}', self.host.request("POST", "/v1/entities/word/a/ask", ask)[1])
+
+    def test_apply_checks_a_latency_against_the_hosts_own_timeouts(self):
+        stream = WordStream(self.broker.bootstrap, self.broker.far, shards=1)
+        tables = stream.tables()
+        application = application_of(tables)
+        own = {name: table for name, table in tables.items() if name not in application}
+        folders = [os.environ["SHOAL_EXAMPLE_MODULES"]]
+        host = self.enterContext(Host(own, lag_warning="8s", module_directories=folders)).start_ready()
+        application["types.word"]["latency"] = "3s"
+        self.assertIn("lower types.word.latency, or raise node.lag_warning", host.apply(application, code=1))
+        application["types.word"]["latency"] = "2s"
+        host.apply(application)
+
+        self.assertEqual(0, host.stop())
+        file = host.folder / "shoal.toml"
+        file.write_text(file.read_text(encoding="utf-8").replace('"8s"', '"1s"'), encoding="utf-8")
+        host.start_ready()
+        self.assertEqual(200, host.ask("word", "a", "get")[0], "a lower threshold stops no type")
 
     def test_kills_with_uncommitted_turns_lose_and_double_nothing(self):
         self.start(shards=8, outputs="exactly_once", latency="1s")

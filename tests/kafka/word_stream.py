@@ -52,9 +52,9 @@ class WordStream:
         self.input, self.output = f"{self.name}-in", f"{self.name}-out"
         topics.create(near, {self.input: shards, self.output: shards}, replicas=replicas)
 
-    def host(self, outputs="at_least_once", **node):
+    def tables(self, outputs="at_least_once"):
         source = {"name": "in", "topics": [self.input], "type": "line", "message": "text", "group": self.name}
-        tables = {
+        return {
             "kafka": {"bootstrap_servers": self.far},
             "journal": {"log": "kafka", "kafka_topic_prefix": f"{self.name}-log-"},
             "modules": [{"path": os.path.join(os.environ["SHOAL_EXAMPLE_MODULES"], "word-count.so")}],
@@ -63,7 +63,9 @@ class WordStream:
             "types.line": {"durability": "state", "workers": "partitions"},
             "types.word": {"durability": "state", "shards": self.shards, "outputs": outputs},
         }
-        return Host(tables, **node)
+
+    def host(self, outputs="at_least_once", **node):
+        return Host(self.tables(outputs), **node)
 
     def feed(self, rate):
         records = ((f"k{number}", f"w{number * 7 % WORDS}") for number in itertools.count())

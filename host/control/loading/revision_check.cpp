@@ -11,6 +11,7 @@
 
 #include "host/application/draft.hpp"
 #include "host/application/elements.hpp"
+#include "host/config/consistency.hpp"
 #include "host/config/document_text.hpp"
 #include "host/config/source_keys.hpp"
 #include "host/config/suggestion.hpp"
@@ -251,6 +252,9 @@ void RevisionCheck::check(application::Candidate candidate, const application::R
   }
   for (const config::Unresolved& unresolved : resolved.value().unresolved)
     work->verdict.problems.push_back(unresolved.message);
+  std::vector<config::Problem> latencies;
+  config::check_type_latencies(resolved.value().config, latencies);
+  for (const config::Problem& problem : latencies) work->verdict.problems.push_back(problem.text);
   if (!work->verdict.problems.empty()) return work->done(work->verdict);
   work->config = std::move(resolved.value().config);
   work->config.definitions = work->revision().definitions;
