@@ -10,6 +10,10 @@
 #define MSGPACK_EMBED_STACK_SIZE 0
 #endif
 
+// The first of the library's headers uses these without including them.
+#include <cstddef>
+#include <cstdint>
+
 #include <msgpack/null_visitor.hpp>
 #include <msgpack/pack.hpp>
 #include <msgpack/unpack.hpp>
