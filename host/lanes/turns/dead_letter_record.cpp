@@ -34,6 +34,24 @@ bool is_dead_letter(const shoal_record& record) {
   return is_one;
 }
 
+DeadLetterKind shown_kind(LetterKind kind) {
+  switch (kind) {
+    case LetterKind::record:
+      return DeadLetterKind::record;
+    case LetterKind::tell:
+      return DeadLetterKind::tell;
+    case LetterKind::reply:
+      return DeadLetterKind::reply;
+    case LetterKind::emit:
+      return DeadLetterKind::emit;
+    case LetterKind::ask:
+      return DeadLetterKind::ask;
+    case LetterKind::reminder:
+      break;
+  }
+  return DeadLetterKind::turn;
+}
+
 }  // namespace
 
 std::optional<OutputIndex> output_of_letter(const PartitionPlan& plan, const shoal_record& record) {
@@ -175,33 +193,23 @@ OutboxRecord DeadLetterRecord::to(OutputIndex output, std::uint64_t tag) const {
   return {output, tag, key_, value_, headers_, -1};
 }
 
-DeadLetterEntry entry_of(const kafka::RecordCopy& letter) {
-  const auto header = [&letter](std::string_view name) {
-    const auto found = std::ranges::find(letter.headers, name, [](const auto& one) { return one.first; });
-    return found == letter.headers.end() ? std::string() : found->second.value_or("");
-  };
+DeadLetterEntry entry_of(const kafka::RecordCopy& record) {
+  const Letter letter = read_letter(record).value_or(Letter{});
   DeadLetterEntry entry;
-  entry.time_ms = letter.timestamp_ms;
-  const std::string reason = header(letter_header::reason);
+  entry.time_ms = record.timestamp_ms;
+  entry.kind = shown_kind(letter.kind);
   for (std::uint8_t number = 0; number < dead_letter_reasons; ++number) {
-    if (name_of(DeadLetterReason{number}) == reason) entry.reason = DeadLetterReason{number};
+    if (name_of(DeadLetterReason{number}) == letter.reason) entry.reason = DeadLetterReason{number};
   }
-  entry.detail = header(letter_header::error).substr(0, DeadLetterLog::detail_bytes_max);
-  entry.type = header(letter_header::entity_type);
-  entry.id = letter.key.value_or("");
-  entry.message = header(letter_header::message);
-  entry.body_bytes = letter.value ? letter.value->size() : 0;
-  if (std::string type = header(letter_header::sender_type); !type.empty())
-    entry.sender = {std::move(type), header(letter_header::sender_id)};
-  entry.kind = entry.sender ? DeadLetterKind::tell : DeadLetterKind::reply;
-  if (!header(letter_header::source_offset).empty() && header(letter_header::reply_status).empty())
-    entry.kind = DeadLetterKind::record;
-  if (!header(letter_header::sink).empty()) entry.kind = DeadLetterKind::emit;
-  if (!header(letter_header::asked_type).empty()) {
-    entry.kind = DeadLetterKind::ask;
-    entry.sender = {entry.type, entry.id};  // a cancelled ask is a letter of its asker
-  }
-  if (!header(letter_header::reminder).empty()) entry.kind = DeadLetterKind::turn;
+  entry.detail = letter.error.substr(0, DeadLetterLog::detail_bytes_max);
+  entry.type = letter.type;
+  entry.id = letter.entity;
+  entry.message = letter.message;
+  entry.body_bytes = record.value ? record.value->size() : 0;
+  if (const auto type = letter.header(letter_header::sender_type))
+    entry.sender = {std::string(*type), std::string(letter.header(letter_header::sender_id).value_or(""))};
+  // A cancelled ask is a letter of its asker.
+  if (letter.kind == LetterKind::ask) entry.sender = {entry.type, entry.id};
   return entry;
 }
 

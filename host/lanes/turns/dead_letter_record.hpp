@@ -85,6 +85,6 @@ class DeadLetterRecord {
 };
 
 // Converts a dead letter from a shard's log into an entry for `shoal dead-letters`.
-DeadLetterEntry entry_of(const kafka::RecordCopy& letter);
+DeadLetterEntry entry_of(const kafka::RecordCopy& record);
 
 }  // namespace shoal::lanes

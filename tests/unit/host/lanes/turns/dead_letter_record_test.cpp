@@ -94,6 +94,20 @@ TEST_F(DeadLetterRecordTest, AReplayHasTheOriginalHeadersAndPosition) {
   EXPECT_FALSE(read_letter({"id", {}, {original.begin(), original.end()}}));
 }
 
+TEST_F(DeadLetterRecordTest, IsListedUnderItsEntitysIdWhereThatIsNotItsKey) {
+  Source source({{"shoal-message", "an original header"}});
+  source.record.key = to_bytes(std::string_view("key"));
+  source.record.entity_id = to_bytes(std::string_view("id"));
+  const auto type = registry_.find_type("register");
+  const DeadLetterRecord letter(
+      source.record, {"flights", *type, DeadLetterReason::turn_failed, "why", {}, {{0xab, 1}, {2, 3}}});
+  const DeadLetterEntry entry = entry_of(letter.copy());
+  EXPECT_EQ(entry.id, "id");
+  EXPECT_EQ(entry.message, "");
+  EXPECT_EQ(entry.kind, DeadLetterKind::record);
+  EXPECT_EQ(entry.reason, DeadLetterReason::turn_failed);
+}
+
 TEST_F(DeadLetterRecordTest, OfOneThatAPatternHasFoundThereIsNone) {
   const Headers headers = {{"trace", "1"}};
   const Source first(headers);
