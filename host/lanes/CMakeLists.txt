@@ -55,6 +55,7 @@ shoal_library(shoal_lanes PRECOMPILED lanes
     run/retrying_asks.cpp
     run/rollout_run.cpp
     run/scan_run.cpp
+    run/settler.cpp
     run/shard_waits.cpp
     run/skip_messages.cpp
     run/skip_outputs.cpp
@@ -185,7 +186,7 @@ shoal_library(shoal_lanes PRECOMPILED lanes
     turns/dead_letter_record.cpp
     turns/durable_turn.cpp
     turns/row_changes.cpp
-    turns/retained.cpp
+    turns/owned_input.cpp
     turns/emit_converter.cpp
     turns/entity_watches.cpp
     turns/forwarded_record.cpp

@@ -234,9 +234,10 @@ class Lane {
   ReliableTells tells_{ctx_, outflow_};
   ForwardRun forwards_{ctx_, outflow_, sources_, records_, tells_};
   MessageRun messages_{ctx_, outflow_, tells_, [this] { run_tasks(); }};
-  ReadyRun ready_{ctx_, outflow_, records_, messages_};
-  CrashRun crashes_{ctx_, outflow_, ready_};
-  BlockingRun blocking_{ctx_, outflow_, records_, messages_};
+  Settler settler_{ctx_, outflow_, records_, messages_, tells_};
+  ReadyRun ready_{ctx_, outflow_, messages_, settler_};
+  CrashRun crashes_{ctx_, outflow_, settler_};
+  BlockingRun blocking_{ctx_, outflow_, settler_};
   DueTurns due_{ctx_, outflow_};
   WatermarkRun watermarks_{ctx_, outflow_, sources_};
   ExpiryRun expiry_{ctx_, outflow_, sources_};

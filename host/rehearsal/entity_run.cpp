@@ -136,8 +136,9 @@ void EntityRun::begin(std::size_t number, const shoal_record* record, std::int64
   turn_->send_to(outputs_, settings_.is_durable ? &durable_ : nullptr);
   turn_->set_shard_count(settings_.shards);
   turn_->begin_batch((version_.sample.unix_ms + static_cast<std::int64_t>(number)) * lanes::ns_per_ms, 0);
-  turn_->begin(
-      {.shard = ShardId{entity_.shard}, .entity_id = entity_.id, .record = record, .alarm_ms = alarm_ms});
+  lanes::Input input{entity_.id, lanes::OwnCall{.event_time_ms = alarm_ms}};
+  if (record != nullptr) input.content = lanes::RecordView{record};
+  turn_->begin(ShardId{entity_.shard}, input);
   if (settings_.is_timed)
     turn_->set_timing(turn_->abi()->event_time_ms >= 0 ? SHOAL_TIMING_TIMED : SHOAL_TIMING_UNTIMED);
   turn_->entity().type = &type_;

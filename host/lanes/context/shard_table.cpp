@@ -128,7 +128,7 @@ void ShardTable::remove_reader(Shard& shard) {
 void ShardTable::retire(std::unique_ptr<Shard> shard) {
   shared_state_.lists.remove(*shard);
   shedding_.forget(*shard);
-  shard->begin_stop(SHOAL_STOP_REASON_SHUTDOWN, [](const Retained&) { SHOAL_ASSERT(false); });
+  shard->begin_stop(SHOAL_STOP_REASON_SHUTDOWN, [](const Input&) { SHOAL_ASSERT(false); });
   removed_.push_back(std::move(shard));
 }
 
@@ -143,7 +143,7 @@ void ShardTable::free_removed(Turn& turn, const std::function<bool()>& may_go_on
 }
 
 void ShardTable::destroy(std::unique_ptr<Shard>& shard) {
-  shard->throw_away([](const Retained&) { SHOAL_ASSERT(false); });
+  shard->throw_away([](const Input&) { SHOAL_ASSERT(false); });
   shared_state_.lists.remove(*shard);
   shard.reset();
 }

@@ -11,45 +11,16 @@
 namespace shoal::lanes {
 namespace {
 
-std::string_view sender_type_of(const Turn& turn, const Envelope& tell) {
-  const Catalogue::Entry* sender = turn.options().catalogue->find(tell.tell_mark().peer_type);
-  return sender == nullptr ? std::string_view("?") : sender->type->name;
-}
-
-const Catalogue::Entry* find_receiver(const Turn& turn, TypeNumber type) {
-  return turn.options().catalogue == nullptr ? nullptr : turn.options().catalogue->find(type);
-}
-
-std::string_view message_name_of(const Turn& turn, TypeNumber type, MessageNumber number) {
-  const Catalogue::Entry* receiver = find_receiver(turn, type);
-  const modules::MessageType* message =
-      receiver == nullptr ? nullptr : receiver->type->find_any_message(number);
-  return message == nullptr ? std::string_view() : message->name;
-}
-
-DeadLetterRecord::Cause cause_of(const Turn& turn, const Envelope& tell, DeadLetterReason reason,
-                                 const LetterStamp& stamp) {
-  return {sender_type_of(turn, tell),
-          *turn.entity().type,
-          reason,
-          turn.error(),
-          message_name_of(turn, tell.type(), tell.message()),
-          stamp};
-}
-
-// Whether the tell carries a record whose source has no dead-letter topic.
-bool is_only_counted(const Envelope& tell) {
-  return tell.is_forward() && !ForwardedRecord(to_view(tell.body())).letter_sink();
-}
-
-DeadLetterRecord successor_of(const Turn& turn, const Letter& earlier, DeadLetterReason reason,
-                              const LetterId& id) {
-  return {earlier, {{}, *turn.entity().type, reason, turn.error(), {}, {id, earlier.order}}};
+// Whether the turn's input is a forwarded record whose source has no dead-letter topic.
+bool is_only_counted(const Turn& turn) {
+  const Envelope* tell = turn.message();
+  return tell != nullptr && tell->is_forward() && !ForwardedRecord(to_view(tell->body())).letter_sink();
 }
 
 }  // namespace
 
 LetterStamp DeadLetterEmits::next_stamp(const Turn& turn) const {
+  if (turn.letter() != nullptr) return {needs_.next.letters().next_id(), turn.letter()->letter.order};
   return {needs_.next.letters().next_id(),
           {needs_.next.sequence().value, needs_.next.emit_count() + turn.emits()}};
 }
@@ -57,7 +28,8 @@ LetterStamp DeadLetterEmits::next_stamp(const Turn& turn) const {
 // Another shard will get the replay of a misplaced record.
 LetterStamp DeadLetterEmits::stamp_for(const Turn& turn, const shoal_record& record) const {
   LetterStamp stamp = next_stamp(turn);
-  const Catalogue::Entry* type = find_receiver(turn, needs_.type);
+  const Catalogue::Entry* type =
+      turn.options().catalogue == nullptr ? nullptr : turn.options().catalogue->find(needs_.type);
   if (type != nullptr && needs_.recorded->source().worker.empty() &&
       (!is_entity_id(to_view(entity_id_of(record)), *type->placement) ||
        type->placement->home(entity_id_of(record)).value != turn.abi()->shard))
@@ -65,7 +37,8 @@ LetterStamp DeadLetterEmits::stamp_for(const Turn& turn, const shoal_record& rec
   return stamp;
 }
 
-LetterStamp DeadLetterEmits::add_oversized(const Turn& turn, const shoal_record& record, std::uint64_t tag) {
+LetterStamp DeadLetterEmits::add_oversized(const Turn& turn, std::uint64_t tag) {
+  const shoal_record& record = *turn.input().record();
   const LetterStamp stamp = stamp_for(turn, record);
   needs_.next.letters().reserve(stamp.id);
   const DurableTurn::SourceMark& source = needs_.recorded->source();
@@ -85,20 +58,45 @@ void DeadLetterEmits::oversized_acknowledged(std::uint64_t tag) {
   needs_.recorder.append_staged();
 }
 
-std::optional<OutputIndex> DeadLetterEmits::route(TypeNumber sender) const {
-  return needs_.routes == nullptr ? std::nullopt : needs_.routes->find(needs_.type, sender);
+// This host may not know the dead-letter topic of a removed source.
+std::optional<OutputIndex> DeadLetterEmits::route(const Turn& turn, const Envelope* tell) const {
+  if (tell != nullptr && tell->is_forward()) {
+    const auto sink = ForwardedRecord(to_view(tell->body())).letter_sink();
+    if (const auto output = sink ? turn.options().sinks->find_logged(*sink) : std::nullopt) return output;
+  }
+  if (needs_.routes == nullptr) return std::nullopt;
+  return needs_.routes->find(needs_.type, tell == nullptr ? needs_.type : tell->tell_mark().peer_type);
 }
 
-// This host may not know the dead-letter topic of a removed source.
-std::optional<OutputIndex> DeadLetterEmits::route(const Turn& turn, const Envelope& tell) const {
-  const auto sink = tell.is_forward() ? ForwardedRecord(to_view(tell.body())).letter_sink() : std::nullopt;
-  const auto output = sink ? turn.options().sinks->find_logged(*sink) : std::nullopt;
-  return output ? output : route(tell.tell_mark().peer_type);
+bool DeadLetterEmits::add_to_turn(Turn& turn) const {
+  if (turn.input().is_for<PartitionOffset>()) {
+    record_refused(turn);
+    return true;
+  }
+  if (is_only_counted(turn)) return true;
+  DeadLetterRecord letter(turn.input(), cause_of(turn, DeadLetterReason::refused_by_turn, next_stamp(turn)));
+  issue_next();
+  return send(turn, letter,
+              turn.letter() != nullptr ? turn.letter()->target.dead_letters : route(turn, turn.message()));
+}
+
+bool DeadLetterEmits::add(Turn& turn, DeadLetterReason reason, Replay replay) const {
+  if (turn.input().is_for<PartitionOffset>()) return record_failed(turn, reason);
+  if (is_only_counted(turn)) return true;
+  DeadLetterRecord letter(turn.input(), cause_of(turn, reason, next_stamp(turn)));
+  if (replay == Replay::record) letter.add_header(letter_header::rerun, "true");
+  if (turn.letter() == nullptr) {
+    stage_or_truncate(turn, letter, turn.message());
+  } else if (!stage(turn, [&] { return send(turn, letter, turn.letter()->target.dead_letters); })) {
+    return false;
+  }
+  issue_next();
+  return true;
 }
 
 // The letter goes into the turn's own record if both fit, so that no crash can separate them. For a turn with
 // outputs there is no choice, because its emits carry that record's sequence.
-void DeadLetterEmits::add_to_turn(Turn& turn) const {
+void DeadLetterEmits::record_refused(Turn& turn) const {
   constexpr DeadLetterReason reason = DeadLetterReason::refused_by_turn;
   const shoal_record& record = *needs_.recorded->record();
   const bool has_record =
@@ -107,11 +105,11 @@ void DeadLetterEmits::add_to_turn(Turn& turn) const {
   const std::size_t bytes = record.key.size + record.value.size + needs_.recorded->bytes();
   const LetterStamp stamp = stamp_for(turn, record);
   if (turn.sends() || (has_record && bytes <= needs_.next.bytes_max() / 2)) {
-    if (!send(turn, record, reason, stamp)) return;
+    if (!send_record(turn, reason, stamp)) return;
     turn.sent_dead_letter();
     return needs_.next.letters().issue(stamp.id);
   }
-  if (!stage(turn, record, reason, stamp)) return;
+  if (!stage(turn, [&] { return send_record(turn, reason, stamp); })) return;
   if (needs_.takes_events && !has_record) {
     needs_.positions.stage(needs_.recorded->source(), record);
     needs_.recorded->set_record(nullptr);
@@ -124,7 +122,8 @@ void DeadLetterEmits::add_to_turn(Turn& turn) const {
   needs_.recorder.append_staged();
 }
 
-bool DeadLetterEmits::add(Turn& turn, const shoal_record& record, DeadLetterReason reason) const {
+bool DeadLetterEmits::record_failed(Turn& turn, DeadLetterReason reason) const {
+  const shoal_record& record = *turn.input().record();
   // A turn that refused the record has noted its position already.
   const bool is_refused = reason == DeadLetterReason::refused_by_turn;
   if (!output_of_letter(*needs_.recorded->source().plan, record)) {
@@ -136,7 +135,7 @@ bool DeadLetterEmits::add(Turn& turn, const shoal_record& record, DeadLetterReas
     needs_.next.letters().issue_after_failure();
   } else {
     const LetterStamp stamp = stamp_for(turn, record);
-    if (!stage(turn, record, reason, stamp)) return false;
+    if (!stage(turn, [&] { return send_record(turn, reason, stamp); })) return false;
     needs_.next.letters().issue(stamp.id);
   }
   needs_.positions.stage(needs_.recorded->source(), record);
@@ -146,53 +145,13 @@ bool DeadLetterEmits::add(Turn& turn, const shoal_record& record, DeadLetterReas
 }
 
 // The letter becomes the turn's last emit. Returns false if the outbox is full.
-bool DeadLetterEmits::send(Turn& turn, const shoal_record& record, DeadLetterReason reason,
-                           const LetterStamp& stamp) const {
-  const DurableTurn::SourceMark& source = needs_.recorded->source();
-  DeadLetterRecord letter(
-      record, {source.plan->topic, *turn.entity().type, reason, turn.error(),
-               message_name_of(turn, needs_.type, message_of(record, source.message)), stamp, source.worker});
+bool DeadLetterEmits::send_record(Turn& turn, DeadLetterReason reason, const LetterStamp& stamp) const {
+  DeadLetterRecord letter(turn.input(), cause_of(turn, reason, stamp));
   letter.add_header(emit_id_header, needs_.recorded->emit_id(turn.emits()));
-  return turn.send(letter.to(*source.plan->dead_letters, 0));
+  return turn.send(letter.to(*needs_.recorded->source().plan->dead_letters, 0));
 }
 
-bool DeadLetterEmits::add_tell_to_turn(Turn& turn) const {
-  const Envelope& tell = *turn.message();
-  if (is_only_counted(tell)) return true;
-  DeadLetterRecord letter(tell, cause_of(turn, tell, DeadLetterReason::refused_by_turn, next_stamp(turn)));
-  issue_next();
-  return send(turn, letter, route(turn, tell));
-}
-
-void DeadLetterEmits::add(Turn& turn, const Envelope& tell, DeadLetterReason reason) const {
-  if (is_only_counted(tell)) return;
-  DeadLetterRecord letter(tell, cause_of(turn, tell, reason, next_stamp(turn)));
-  stage(turn, letter, tell);
-  issue_next();
-}
-
-void DeadLetterEmits::add(Turn& turn, const AskReply& reply, DeadLetterReason reason, bool may_rerun) const {
-  DeadLetterRecord letter(reply, {{}, *turn.entity().type, reason, turn.error(), {}, next_stamp(turn)});
-  if (may_rerun) letter.add_header(letter_header::rerun, "true");
-  stage(turn, letter, route(needs_.type));
-  issue_next();
-}
-
-bool DeadLetterEmits::add_replayed_to_turn(Turn& turn) const {
-  DeadLetterRecord next =
-      successor_of(turn, turn.letter()->letter, DeadLetterReason::refused_by_turn, next_stamp(turn).id);
-  issue_next();
-  return send(turn, next, turn.letter()->target.dead_letters);
-}
-
-bool DeadLetterEmits::add(Turn& turn, const ReplayedLetter& letter, DeadLetterReason reason) const {
-  DeadLetterRecord next = successor_of(turn, letter.letter, reason, next_stamp(turn).id);
-  if (!stage(turn, [&] { return send(turn, next, letter.target.dead_letters); })) return false;
-  issue_next();
-  return true;
-}
-
-bool DeadLetterEmits::add_original(Turn& turn, const OutboxRecord& emit) const {
+bool DeadLetterEmits::emit_original(Turn& turn, const OutboxRecord& emit) const {
   return stage(turn, [&] {
     std::vector<shoal_header> headers(emit.headers.begin(), emit.headers.end());
     headers.push_back({to_bytes(emit_id_header), to_bytes(needs_.recorded->emit_id(turn.emits()))});
@@ -209,29 +168,18 @@ bool DeadLetterEmits::send(Turn& turn, DeadLetterRecord& letter, std::optional<O
   return turn.send(record);
 }
 
-void DeadLetterEmits::stage(Turn& turn, DeadLetterRecord& letter, std::optional<OutputIndex> output) const {
-  const auto send_letter = [&] { return send(turn, letter, output); };
+// Kafka may no longer have a forwarded record, so its letter must keep the value. A large one therefore gets
+// an empty log record, and part of the headroom. The rest is for the end of the tell.
+void DeadLetterEmits::stage_or_truncate(Turn& turn, DeadLetterRecord& letter, const Envelope* tell) const {
+  const auto send_letter = [&, output = route(turn, tell)] { return send(turn, letter, output); };
+  const std::size_t bytes_max = needs_.next.bytes_max();
+  if (tell != nullptr && tell->is_forward() && tell->body().size > bytes_max / 2) {
+    needs_.recorder.append_staged();
+    if (stage(turn, send_letter, bytes_max + bytes_max / 32)) return;
+  }
   if (stage(turn, send_letter)) return;
   letter.drop_value();
   stage(turn, send_letter);
-}
-
-bool DeadLetterEmits::stage(Turn& turn, const shoal_record& record, DeadLetterReason reason,
-                            const LetterStamp& stamp) const {
-  return stage(turn, [&] { return send(turn, record, reason, stamp); });
-}
-
-// Kafka may no longer have a forwarded record, so its letter must keep the value. A large one therefore gets
-// an empty log record, and part of the headroom. The rest is for the end of the tell.
-void DeadLetterEmits::stage(Turn& turn, DeadLetterRecord& letter, const Envelope& tell) const {
-  const std::optional<OutputIndex> output = route(turn, tell);
-  const std::size_t bytes_max = needs_.next.bytes_max();
-  if (tell.is_forward() && tell.body().size > bytes_max / 2) {
-    needs_.recorder.append_staged();
-    const auto send_letter = [&] { return send(turn, letter, output); };
-    if (stage(turn, send_letter, bytes_max + bytes_max / 32)) return;
-  }
-  stage(turn, letter, output);
 }
 
 bool DeadLetterEmits::stage(Turn& turn, const std::function<bool()>& send_letter) const {

@@ -35,56 +35,46 @@ class DeadLetterEmits {
     std::function<void(const Turn&)> hold_outputs;  // holds back the turn's outputs until the commit
   };
 
+  // What a replay of a reply's letter runs: the reply, or the Kafka record that the ask has kept.
+  enum class Replay : std::uint8_t { input, record };
+
   explicit DeadLetterEmits(Needs needs) : needs_(std::move(needs)) {}
 
-  // Adds the dead letter for a Kafka record that the turn (the entity's handler) has refused. Call it before
-  // the turn is logged. Requires: `lacks_dead_letter(turn)`, which stays true if the dead letter does not
-  // fit.
-  void add_to_turn(Turn& turn) const;
-  // Called for a Kafka record that has become a dead letter. The dead letter is emitted if the record's
-  // source has a dead-letter topic. Returns false, and changes nothing, if it does not fit into a log record.
-  bool add(Turn& turn, const shoal_record& record, DeadLetterReason reason) const;
-
-  // Adds the dead letter for a reliable (retransmitted) tell that the turn has refused. Call it before the
-  // turn is logged. Returns false if the lane's buffer of outgoing Kafka records is full.
-  bool add_tell_to_turn(Turn& turn) const;
-  // Adds a dead letter to the next log record, for a reliable tell or a reply whose turn failed or never ran.
-  void add(Turn& turn, const Envelope& tell, DeadLetterReason reason) const;
-  // With `may_rerun`, a replay runs the reply's Kafka record instead of the reply.
-  void add(Turn& turn, const AskReply& reply, DeadLetterReason reason, bool may_rerun = false) const;
-  // Adds the dead letter for something of the shard's own that an operator has skipped.
-  void add(Turn& turn, DeadLetterRecord& letter) const { stage(turn, letter, route(needs_.type)); }
-  // Likewise, for a tell that the shard cannot deliver.
-  void add_undelivered(Turn& turn, DeadLetterRecord& letter, const Envelope& tell) const {
-    stage(turn, letter, tell);
+  // Adds the dead letter for an input that the turn (the entity's handler) has refused. Call it before the
+  // turn is logged. Returns false if the turn has to fail, because the lane's buffer of outgoing Kafka
+  // records is full. A consumed record never causes that: `lacks_dead_letter(turn)` stays true instead.
+  bool add_to_turn(Turn& turn) const;
+  // Adds the dead letter for the input of a turn that has failed or never ran. Returns false, and changes
+  // nothing, if the letter of a consumed record or of a replay does not fit into a log record. Any other
+  // letter loses its value instead.
+  bool add(Turn& turn, DeadLetterReason reason, Replay replay = Replay::input) const;
+  // Adds the dead letter for something of the shard's own that an operator has skipped. `tell` is set for a
+  // tell that the shard cannot deliver.
+  void add_skipped(Turn& turn, DeadLetterRecord& letter, const Envelope* tell = nullptr) const {
+    stage_or_truncate(turn, letter, tell);
   }
   // Returns the stamp for a record's letter that is too large for the log, and so is sent directly with
   // `tag`.
-  LetterStamp add_oversized(const Turn& turn, const shoal_record& record, std::uint64_t tag);
+  LetterStamp add_oversized(const Turn& turn, std::uint64_t tag);
   // Called when Kafka has acknowledged that letter. Logs it as issued, and its record as processed.
   void oversized_acknowledged(std::uint64_t tag);
   void revoke() { oversized_.clear(); }
 
-  // These two functions are like those for a tell, for a replayed letter that has failed again. They return
-  // false, and change nothing, if the new letter does not fit.
-  bool add_replayed_to_turn(Turn& turn) const;
-  bool add(Turn& turn, const ReplayedLetter& letter, DeadLetterReason reason) const;
-  // Adds the emit that a replayed letter once was. Returns false if it does not fit.
-  bool add_original(Turn& turn, const OutboxRecord& emit) const;
+  // Emits what a replayed letter once was. Returns false if it does not fit.
+  bool emit_original(Turn& turn, const OutboxRecord& emit) const;
 
  private:
   LetterStamp next_stamp(const Turn& turn) const;
   LetterStamp stamp_for(const Turn& turn, const shoal_record& record) const;
-  std::optional<OutputIndex> route(TypeNumber sender) const;
-  std::optional<OutputIndex> route(const Turn& turn, const Envelope& tell) const;
+  std::optional<OutputIndex> route(const Turn& turn, const Envelope* tell) const;
   void issue_next() const { needs_.next.letters().issue(LetterId(needs_.next.letters().next_id())); }
-  bool send(Turn& turn, const shoal_record& record, DeadLetterReason reason, const LetterStamp& stamp) const;
-  bool stage(Turn& turn, const shoal_record& record, DeadLetterReason reason, const LetterStamp& stamp) const;
+  void record_refused(Turn& turn) const;
+  bool record_failed(Turn& turn, DeadLetterReason reason) const;
+  bool send_record(Turn& turn, DeadLetterReason reason, const LetterStamp& stamp) const;
+  bool send(Turn& turn, DeadLetterRecord& letter, std::optional<OutputIndex> output) const;
+  void stage_or_truncate(Turn& turn, DeadLetterRecord& letter, const Envelope* tell) const;
   bool stage(Turn& turn, const std::function<bool()>& send_letter) const;
   bool stage(Turn& turn, const std::function<bool()>& send_letter, std::size_t record_bytes_max) const;
-  void stage(Turn& turn, DeadLetterRecord& letter, const Envelope& tell) const;
-  bool send(Turn& turn, DeadLetterRecord& letter, std::optional<OutputIndex> output) const;
-  void stage(Turn& turn, DeadLetterRecord& letter, std::optional<OutputIndex> output) const;
 
   Needs needs_;
   std::map<std::uint64_t, std::pair<LetterId, journal::SourcePosition>> oversized_;  // by tag

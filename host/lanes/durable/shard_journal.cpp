@@ -206,7 +206,7 @@ std::uint64_t ShardJournal::begin(Turn& turn) {
   turn.send_to(options_.held->open().outputs, options_.turn);
   options_.turn->begin(reminders_);
   options_.turn->rows().begin(rows_, record_bytes_max / 2);
-  if (turn.ask_reply() == nullptr && turn.letter() == nullptr && turn.message() == nullptr) [[likely]] {
+  if (turn.input().is_for<PartitionOffset>()) [[likely]] {
     options_.turn->set_record(turn.abi()->record);
   } else if (turn.abi()->record != nullptr) {
     options_.turn->set_kept_record();
@@ -244,12 +244,12 @@ shoal_status ShardJournal::turn_ended(Turn& turn, std::string_view id, const voi
   if (publisher_) [[unlikely]] {
     if (const shoal_status status = publish(turn, slot, state); status != SHOAL_STATUS_OK) return status;
   }
-  if (turn.dead_lettered()) [[unlikely]] {
-    if (lacks_dead_letter(turn)) dead_letters_.add_to_turn(turn);
-    if (tells_.is_finished_by(turn) && !dead_letters_.add_tell_to_turn(turn)) return SHOAL_STATUS_OVERLOADED;
-  }
-  if (turn.letter() != nullptr && !prepare_settlement(turn)) return SHOAL_STATUS_OVERLOADED;
-  if (turn.changed() || (turn.message() != nullptr && turn.message()->is_request())) requests_.prepare(turn);
+  const bool settles_letter = requests_.letters().is_settled_by(turn);
+  if (settles_letter) options_.turn->require_record(letter_mark_bytes);
+  if (turn.dead_lettered() && (settles_letter || lacks_dead_letter(turn) || tells_.is_finished_by(turn)) &&
+      !dead_letters_.add_to_turn(turn)) [[unlikely]]
+    return SHOAL_STATUS_OVERLOADED;
+  if (turn.changed() || turn.input().is_request()) requests_.prepare(turn);
   const Recorder::Outcome outcome = recorder_->record(turn, id, slot, state);
   if (requests_.has_prepared()) requests_.drop_prepared();
   if (outcome.status != SHOAL_STATUS_OK) return outcome.status;
@@ -276,18 +276,11 @@ shoal_status ShardJournal::turn_ended(Turn& turn, std::string_view id, const voi
   if (waits && !joins_earlier_part(turn)) {
     add_part(turn);
     HeldOutputs::Part& part = options_.held->open().parts.back();
-    if (message != nullptr && message->is_plain_tell() && turn.letter() == nullptr) ++part.tells;
+    if (turn.input().is_for<MessageSource>() && message->is_plain_tell()) ++part.tells;
     if (defers) part.deferred.push_back(message->asker());
   }
   turn.sent_is_recorded();
   return SHOAL_STATUS_OK;
-}
-
-// Returns false if the turn has refused its replayed letter, and the new letter cannot be sent.
-bool ShardJournal::prepare_settlement(Turn& turn) {
-  if (!requests_.letters().is_settled_by(turn)) return true;
-  options_.turn->require_record(letter_mark_bytes);
-  return !turn.dead_lettered() || dead_letters_.add_replayed_to_turn(turn);
 }
 
 // The tells in a batch alternate between shards, so each would otherwise begin a part. A turn without outputs
@@ -355,7 +348,7 @@ Result<void> ShardJournal::rows_edited(Turn& turn, std::string_view id) {
 // An erasure is a turn without an entity, so that its batch is submitted, and its tombstone waits for that.
 Result<void> ShardJournal::stage_erasure(Turn& turn, std::string_view id, std::int64_t now_ns) {
   turn.begin_batch(now_ns, turn.steady_now_ns());
-  turn.begin({.shard = options_.shard, .entity_id = id});
+  turn.begin(options_.shard, {id});
   turn.set_tag(begin(turn));
   if (publisher_ && publisher_->publish_erasure(turn) != SHOAL_STATUS_OK)
     return error(ErrorCode::overloaded, turn.error());

@@ -320,7 +320,6 @@ class ShardJournal {
   void clear_parts();
   void replay(std::span<const journal::Reminder> changes);
   void replay(std::span<const journal::LetterMark> marks);
-  bool prepare_settlement(Turn& turn);
 
   // Each component depends only on the members that are declared above it.
   Options options_;

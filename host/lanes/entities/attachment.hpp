@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "host/lanes/ledgers/timer_queue.hpp"
-#include "host/lanes/turns/retained.hpp"
+#include "host/lanes/turns/owned_input.hpp"
 #include "journal/lane_store.hpp"
 #include "shoal/base/result.hpp"
 
@@ -68,9 +68,9 @@ struct EditTurn {
 };
 
 // An entity of a blocking type runs its turns in a thread pool. An OwnTurn is such a turn that waits for a
-// thread, and that has a cause other than a queued message. A `Retained` here is the reply to an ask.
+// thread, and that has a cause other than a queued message. An OwnedInput here is the reply to an ask.
 using OwnTurn =
-    std::variant<TimerQueue::Due, Retained, OnDescribed, LastTurn, SwitchTurn, StartTurn, EditTurn>;
+    std::variant<TimerQueue::Due, OwnedInput, OnDescribed, LastTurn, SwitchTurn, StartTurn, EditTurn>;
 
 struct Attachment {
   EntityMode mode = EntityMode::running;
@@ -84,7 +84,7 @@ struct Attachment {
   std::uint32_t retries = 0;
   bool exceeds_row_budget = false;  // the last attempt needed more memory for rows and reminders
   TimerId retry_due;
-  std::uint64_t retried_stamp = 0;  // the Retained::stamp of that turn's input
+  std::uint64_t retried_stamp = 0;  // the OwnedInput::stamp of that turn's input
   std::string failure;              // why the entity is reloading, or why its SwitchTurn failed
   // The state that was read from the state store, kept until the entity has an object. Revision 0 means that
   // the store had no state.
@@ -102,17 +102,17 @@ struct Attachment {
   bool has_deferred = false;
   std::uint32_t stuck_in = 0;  // the `Generations::attempt` in which the entity's SwitchTurn failed
   std::list<OwnTurn> own;
-  std::list<Retained> stash;
-  // The entity's mailbox. A Retained is an owning copy of a Kafka record, message or reply.
-  std::list<Retained> waiting;
+  std::list<OwnedInput> stash;
+  // The entity's mailbox.
+  std::list<OwnedInput> waiting;
   std::size_t retained_bytes = 0;  // the total size of `stash` and `waiting`
   // The Kafka records that have reached the front of the mailbox while the entity's ordered asks were at
   // their limit, or the shard's circuit breaker was open. An open breaker also sets aside reliable tells.
   // They are older than their kind in `waiting`, and newer than those in `stash`.
-  std::list<Retained> held;
+  std::list<OwnedInput> held;
 
   // The queue whose first element runs next.
-  std::list<Retained>& next_queue() { return holds_records || held.empty() ? waiting : held; }
+  std::list<OwnedInput>& next_queue() { return holds_records || held.empty() ? waiting : held; }
   bool has_held_tells() const { return holds_tells && !held.empty(); }
   bool has_queued() const { return !waiting.empty() || !held.empty(); }
 

@@ -72,7 +72,7 @@ void BlockingPool::loop(Worker& worker) {
     }
     std::unique_ptr<BlockingTurn> turn = take();
     if (!turn) return;
-    const bool is_record = turn->retained && turn->retained->record() != nullptr;
+    const bool is_record = turn->input && (*turn->input)->is_for<PartitionOffset>();
     if (is_record && draining_.load(std::memory_order_acquire)) {
       turn->end = BlockingEnd::not_begun;
     } else {

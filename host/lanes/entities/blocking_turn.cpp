@@ -79,7 +79,7 @@ void BlockingTurn::run_calls(std::int64_t steady_ns, TurnWatch& watch) {
   call_end_ns = lanes::steady_ns();
   if (status != SHOAL_STATUS_OK) {
     turn.roll_back();
-    if (status == SHOAL_STATUS_UNDECODABLE && !retained) status = SHOAL_STATUS_FAILED;
+    if (status == SHOAL_STATUS_UNDECODABLE && !input) status = SHOAL_STATUS_FAILED;
     // An undecodable body never reached the behaviour: the entity is as it was before.
     const bool is_intact =
         status == SHOAL_STATUS_UNDECODABLE || (status == SHOAL_STATUS_RETRY && !turn.is_delayed());
@@ -97,7 +97,7 @@ void BlockingTurn::clear() {
   call = nullptr;
   rule = {};
   last_reason = 0;
-  retained.reset();
+  input.reset();
   deadline_ns = 0;
   on_described = nullptr;
   edit = {};

@@ -20,7 +20,7 @@
 #include "host/lanes/messages/outgoing_messages.hpp"
 #include "host/lanes/telemetry/turn_watch.hpp"
 #include "host/lanes/turns/catalogue.hpp"
-#include "host/lanes/turns/retained.hpp"
+#include "host/lanes/turns/owned_input.hpp"
 #include "host/lanes/turns/turn.hpp"
 
 namespace shoal::lanes {
@@ -77,11 +77,11 @@ struct BlockingTurn {
   BlockingCall call;        // empty if the turn only runs `on_stop` or describes the state
   LeaveRule rule;
   shoal_stop_reason last_reason = 0;  // the stop reason of a last turn, or 0 to skip `on_stop`
-  std::optional<Retained> retained;   // the message, reply or ScheduledTurn that the turn handles
+  std::optional<OwnedInput> input;    // the message, reply or ScheduledTurn that the turn handles
   std::int64_t deadline_ns = 0;       // the deadline of that message
   OnDescribed on_described;           // set if the turn only describes the state
   EditTurn edit;                      // set if the turn only applies an edit
-  bool is_unhandled = false;          // the entity's module version has no handler for `retained`
+  bool is_unhandled = false;          // the entity's module version has no handler for `input`
   // If `switches_to.type` is set, the turn only moves the entity to that module version.
   TypedSlot switches_to;
   WithoutState without_state = WithoutState::fail;

@@ -61,9 +61,8 @@ void capture_in_pool(const ShardContext& context, const Turn& turn, const Entity
   if (!next.call && (next.last_reason == 0 || !next.type->behaviour.takes_stops())) return;
   next.capture = begin_capture(context, turn, entity, turn.message());
   if (!next.capture || !next.call) return;
-  if (next.retained)
-    visit_cause(context, *next.retained,
-                [&](const auto& cause) { capture_cause(*next.capture, turn, cause); });
+  if (next.input)
+    visit_cause(context, **next.input, [&](const auto& cause) { capture_cause(*next.capture, turn, cause); });
   next.call = captured_call(*next.capture, next.turn, std::move(next.call));
 }
 

@@ -13,7 +13,7 @@ class ConstructorTurn {
   ConstructorTurn(const ShardContext& context, const Turn& beside, std::string_view id)
       : turn_(options_of(beside)) {
     turn_.begin_batch(beside.abi()->now_ns, beside.steady_now_ns());
-    turn_.begin({.phase = SHOAL_PHASE_CONSTRUCT, .shard = context.id, .entity_id = id});
+    turn_.begin(context.id, {id, OwnCall{SHOAL_PHASE_CONSTRUCT}});
     turn_.set_shard_count(context.placement->shard_count());
     if (context.policy.is_timed) turn_.set_timing(SHOAL_TIMING_UNTIMED);
     if (context.journal) durable_.begin(context.journal->reminders());

@@ -95,7 +95,7 @@ management::EditOutcomes EntityEdits::apply(Turn& turn, const management::EditBa
   for (const Edit& edit : batch.edits) {
     const WatchedTurn watch = needs_.context.watched(edit.id);
     const WatchedState access = needs_.context.watched_state(edit.id);
-    needs_.context.begin(turn, {.shard = needs_.context.id, .entity_id = edit.id});
+    needs_.context.begin(turn, {edit.id});
     Result<EditDraft> draft = edit.is_row()            ? edit_row(turn, edit, batch.options)
                               : needs_.context.journal ? edit_durable(turn, edit, batch.options, stored)
                                                        : edit_volatile(turn, edit, batch.options);
@@ -110,7 +110,7 @@ management::EditOutcomes EntityEdits::apply(Turn& turn, const management::EditBa
     outcomes.push_back(outcome_of_draft(std::move(draft)));
     if (bytes > edit_batch_bytes_max) break;
   }
-  turn.begin({});  // the turn must not keep a view of an id
+  turn.begin();  // the turn must not keep a view of an id
   outcomes.resize(batch.edits.size(), deferred);
   return {std::move(outcomes)};
 }

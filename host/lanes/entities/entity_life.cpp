@@ -61,11 +61,11 @@ void EntityLife::constructed(const Turn& turn, Entity& entity) {
   if (Attachment* attachment = entities_.attachment_of(entity)) attachment->mode = EntityMode::replaying;
 }
 
-TurnResult EntityLife::not_constructed(Turn& turn, Entity& entity, shoal_status status, Retained cause) {
+TurnResult EntityLife::not_constructed(Turn& turn, Entity& entity, shoal_status status, const Input& cause) {
   turn.roll_back();
   if (status == SHOAL_STATUS_RETRY) {
     entities_.attach(entity).mode = EntityMode::backing_off;
-    return retries_.schedule(turn, entity, std::move(cause), TurnRetries::Cause::handler);
+    return retries_.schedule(turn, entity, OwnedInput(cause), TurnRetries::Cause::handler);
   }
   ++context_.generations().usage(entity.side()).turns;
   reruns_.count_failure(turn, entity.side());
@@ -75,7 +75,7 @@ TurnResult EntityLife::not_constructed(Turn& turn, Entity& entity, shoal_status 
 
 // --- Turns
 
-std::optional<Retained> EntityLife::take_waiting(const EntityRef& ready) {
+std::optional<OwnedInput> EntityLife::take_waiting(const EntityRef& ready) {
   Attachment* attachment = prepare_waiting(ready);
   if (attachment == nullptr) return std::nullopt;
   if (!context_.blockers<Work::turn>().has_any(crash_gate)) return waiting_.take(*attachment);
@@ -152,9 +152,10 @@ TurnResult EntityLife::own_ended(Turn& turn, Entity& entity, shoal_status status
   return own_recorded(turn, entity, status);
 }
 
-TurnResult EntityLife::run_scheduled(Turn& turn, Entity& entity, bool is_new, ScheduledTurn scheduled) {
+TurnResult EntityLife::run_scheduled(Turn& turn, Entity& entity, bool is_new,
+                                     const ScheduledTurn& scheduled) {
   const auto [moved, status] = handle(turn, entity, is_new, scheduled);
-  if (status == SHOAL_STATUS_RETRY) return retry(turn, *moved, is_new, Retained(std::move(scheduled)));
+  if (status == SHOAL_STATUS_RETRY) return retry(turn, *moved, is_new, OwnedInput(moved->id(), scheduled));
   return own_recorded(turn, *moved, status);
 }
 
@@ -171,8 +172,34 @@ TurnResult EntityLife::own_recorded(Turn& turn, Entity& entity, shoal_status sta
   return {};
 }
 
+// Returns whether the turn's message was stashed.
+bool EntityLife::apply(Turn& turn, Entity& entity, const Input& input) {
+  EntityChanges& changes = turn.changes();
+  bool retained = false;
+  if (changes.ordered_asks > 0) order_asks(turn);
+  if (!changes.replies.empty() && !context_.journal) context_.requests().keep_deferred_replies(turn);
+  if (!changes.timers.empty() || changes.receive_timeout || changes.stash || changes.unstash) {
+    Attachment& attachment = entities_.attach(entity);
+    for (TimerChange& change : changes.timers) timers_.change(turn, entity, attachment, change);
+    if (changes.receive_timeout)
+      timers_.set_receive_timeout(turn, entity, attachment, *changes.receive_timeout);
+    if (changes.stash && !turn.dead_lettered()) {
+      waiting_.stash(turn, attachment, OwnedInput(input));
+      retained = true;
+    }
+    if (changes.unstash) waiting_.unstash(entity, attachment);
+  }
+  if (changes.erase) {
+    erased(entity.id());
+  } else if (changes.stop_reason != 0) {
+    leave(turn, entity, changes.stop_reason);
+  }
+  return retained;
+}
+
 void EntityLife::apply_own(Turn& turn, Entity& entity) {
-  apply(turn, entity, []() -> Retained { SHOAL_ASSERT(false); });
+  SHOAL_ASSERT(!turn.stashes());
+  apply(turn, entity, {});
 }
 
 void EntityLife::edited(Turn& turn, Entity& entity) {
@@ -192,7 +219,7 @@ void EntityLife::order_asks(const Turn& turn) const {
 
 // The object stays if that is safe, so that an attempt costs no read of the log. A new one has lost the
 // effects of its constructor. In either case the entity keeps its timers.
-TurnResult EntityLife::retry(Turn& turn, Entity& entity, bool is_new, Retained cause) {
+TurnResult EntityLife::retry(Turn& turn, Entity& entity, bool is_new, OwnedInput cause) {
   const bool is_changed = context_.journal && snapshots_.is_changed(turn, entity);
   // A handler that has not asked for the retry may have changed its object halfway.
   const bool is_suspect = !context_.journal && turn.is_delayed();
@@ -214,25 +241,26 @@ TurnResult EntityLife::retry(Turn& turn, Entity& entity, bool is_new, Retained c
     retries_.expedite(entity.id());
     return result;
   }
-  if (!turn.is_delayed() || !cause.is_message() || !cause.envelope().is_outside_call())
+  if (!turn.is_delayed() || cause->message() == nullptr || !cause->message()->is_outside_call())
     return retries_.schedule(turn, entity, std::move(cause), TurnRetries::Cause::handler);
   if (is_new) {
     retries_.end(entity, attachment);
     waiting_.make_ready(entity);
   } else {
     // An empty turn takes the call's place, so that the entity gets its object back and keeps its timers.
-    retries_.schedule(turn, entity, Retained(ScheduledTurn{}), TurnRetries::Cause::handler);
+    retries_.schedule(turn, entity, OwnedInput(entity.id(), {}), TurnRetries::Cause::handler);
   }
   return {DeadLetterReason::overloaded};
 }
 
-TurnResult EntityLife::await_module(Turn& turn, std::string_view id, Retained cause) {
+TurnResult EntityLife::await_module(Turn& turn) {
   turn.roll_back();
-  if (cause.is_message() && turns_away(turn, cause.envelope())) return {DeadLetterReason::unreadable};
+  if (turn.message() != nullptr && turns_away(turn, *turn.message())) return {DeadLetterReason::unreadable};
+  const std::string_view id = turn.input().entity_id;
   Entity* entity = entities_.find(id, hash_of(id));
   if (entity == nullptr) entity = &entities_.insert(id, hash_of(id));
   entities_.attach(*entity).mode = EntityMode::backing_off;
-  return retries_.schedule(turn, *entity, std::move(cause), TurnRetries::Cause::unreadable_state);
+  return retries_.schedule(turn, *entity, OwnedInput(turn.input()), TurnRetries::Cause::unreadable_state);
 }
 
 bool EntityLife::turns_away(Turn& turn, const Envelope& message) const {
@@ -367,7 +395,7 @@ void EntityLife::queue_last_turn(Entity& entity, shoal_stop_reason reason) {
 
 void EntityLife::unload(Turn& turn, Entity& entity) {
   const WatchedState watch = context_.watched_state(entity.id());
-  context_.begin(turn, context_.start_of(SHOAL_PHASE_STOP, entity));
+  context_.begin(turn, SHOAL_PHASE_STOP, entity);
   snapshots_.retain(turn, entity);
   destroy_object(entity);
   end(entity);
@@ -458,7 +486,7 @@ void EntityLife::erased(std::string_view id) {
     attachment->is_reread = false;
     retries_.end(*entity, *attachment);
     // A retried timer or reminder belongs to the erased entity.
-    if (!attachment->waiting.empty() && attachment->waiting.front().scheduled() != nullptr)
+    if (!attachment->waiting.empty() && attachment->waiting.front()->scheduled() != nullptr)
       waiting_.take(*attachment);
   }
   end(*entity);

@@ -67,7 +67,7 @@ class EntityLife {
   // Called instead of `construct` if the caller has run the constructor successfully.
   void constructed(const Turn& turn, Entity& entity);
   // Afterwards the entity is gone or backing off. `cause` is the turn for which it was to be constructed.
-  TurnResult not_constructed(Turn& turn, Entity& entity, shoal_status status, Retained cause);
+  TurnResult not_constructed(Turn& turn, Entity& entity, shoal_status status, const Input& cause);
   // Loads a durable entity's state into its new object. If that fails, the entity becomes unreadable (see
   // UnrecoveredEntities) and may be gone, and the result is false.
   bool load_state(Turn& turn, Entity& entity) {
@@ -80,7 +80,7 @@ class EntityLife {
   // --- Turns
   // Dequeues the next message of a ready entity. Returns nullopt if there is no message, or if the message
   // may not run yet.
-  std::optional<Retained> take_waiting(const EntityRef& ready);
+  std::optional<OwnedInput> take_waiting(const EntityRef& ready);
   // Returns the entity's attachment if the entity could run its next queued message now, and otherwise null.
   Attachment* prepare_waiting(const EntityRef& ready);
   // Submits a turn to a blocking type's thread pool, which has exclusive use of the entity's slot until the
@@ -92,11 +92,9 @@ class EntityLife {
   Handled handle(Turn& turn, Entity& entity, bool is_new, const Cause& cause);
   const TurnReruns& reruns() const { return reruns_; }
   // Called when a message's turn has ended and has been recorded for the log. `is_new` says that the entity's
-  // object was constructed for this message. `make_retained` copies the message if the behaviour (the
-  // entity's code) stashes it, or asks for a retry.
-  template <class MakeRetained>
-  TurnResult received(Turn& turn, Entity& entity, shoal_status status, bool is_new,
-                      MakeRetained&& make_retained);
+  // object was constructed for this message. `input` is copied if the behaviour (the entity's code) stashes
+  // it, or asks for a retry.
+  TurnResult received(Turn& turn, Entity& entity, shoal_status status, bool is_new, const Input& input);
   // Called if the entity's generation has no handler for the turn's message. The entity is unchanged.
   TurnResult unhandled(Turn& turn, Entity& entity, bool is_new, std::string_view what);
   // Called when a turn has come back from the thread pool.
@@ -106,7 +104,7 @@ class EntityLife {
   // Like `own_ended`, after `handle`.
   TurnResult own_recorded(Turn& turn, Entity& entity, shoal_status status);
   // Calls `handle` for a scheduled turn, and ends the turn, which can be retried.
-  TurnResult run_scheduled(Turn& turn, Entity& entity, bool is_new, ScheduledTurn scheduled);
+  TurnResult run_scheduled(Turn& turn, Entity& entity, bool is_new, const ScheduledTurn& scheduled);
   // Applies the EntityChanges of a turn without a message.
   void apply_own(Turn& turn, Entity& entity);
 
@@ -118,9 +116,9 @@ class EntityLife {
   const TurnRetries& retries() const { return retries_; }
   // Discards a turn that has returned RETRY, and schedules its repetition. `is_new` is as for `received`.
   // An outside call that the host has delayed is refused instead.
-  TurnResult retry(Turn& turn, Entity& entity, bool is_new, Retained cause);
+  TurnResult retry(Turn& turn, Entity& entity, bool is_new, OwnedInput cause);
   // Makes a turn wait until its entity's state can be read. Requires: the entity is unreadable.
-  TurnResult await_module(Turn& turn, std::string_view id, Retained cause);
+  TurnResult await_module(Turn& turn);
   // Whether the message is an external call to an unreadable entity, which fails at once instead of waiting.
   bool turns_away(Turn& turn, const Envelope& message) const;
 
@@ -161,8 +159,7 @@ class EntityLife {
   void erased(std::string_view id);
 
  private:
-  template <class MakeRetained>
-  bool apply(Turn& turn, Entity& entity, MakeRetained&& make_retained);
+  bool apply(Turn& turn, Entity& entity, const Input& input);
   void order_asks(const Turn& turn) const;
   shoal_status record(Turn& turn, Entity& entity) const;
   template <class Call>
@@ -236,12 +233,11 @@ template <class Call>
   return reruns_.run(turn, entity, {std::cref(call), fallback_lacks == nullptr, is_new});
 }
 
-template <class MakeRetained>
 [[gnu::always_inline]] inline TurnResult EntityLife::received(Turn& turn, Entity& entity, shoal_status status,
-                                                              bool is_new, MakeRetained&& make_retained) {
+                                                              bool is_new, const Input& input) {
   if (status != SHOAL_STATUS_OK) [[unlikely]] {
     if (!reruns_.awaits_state()) ++context_.generations().usage(entity.side()).turns;
-    return status == SHOAL_STATUS_RETRY ? retry(turn, entity, is_new, make_retained())
+    return status == SHOAL_STATUS_RETRY ? retry(turn, entity, is_new, OwnedInput(input))
                                         : failed(turn, entity, status, is_new);
   }
   ++context_.generations().usage(entity.side()).turns;
@@ -249,33 +245,7 @@ template <class MakeRetained>
   const auto reason = turn.dead_lettered() ? DeadLetterReason::refused_by_turn : DeadLetterReason::none;
   if (!turn.changed()) [[likely]]
     return {reason};
-  return {reason, apply(turn, entity, make_retained)};
-}
-
-// Returns whether the turn's message was stashed.
-template <class MakeRetained>
-bool EntityLife::apply(Turn& turn, Entity& entity, MakeRetained&& make_retained) {
-  EntityChanges& changes = turn.changes();
-  bool retained = false;
-  if (changes.ordered_asks > 0) order_asks(turn);
-  if (!changes.replies.empty() && !context_.journal) context_.requests().keep_deferred_replies(turn);
-  if (!changes.timers.empty() || changes.receive_timeout || changes.stash || changes.unstash) {
-    Attachment& attachment = entities_.attach(entity);
-    for (TimerChange& change : changes.timers) timers_.change(turn, entity, attachment, change);
-    if (changes.receive_timeout)
-      timers_.set_receive_timeout(turn, entity, attachment, *changes.receive_timeout);
-    if (changes.stash && !turn.dead_lettered()) {
-      waiting_.stash(turn, attachment, make_retained());
-      retained = true;
-    }
-    if (changes.unstash) waiting_.unstash(entity, attachment);
-  }
-  if (changes.erase) {
-    erased(entity.id());
-  } else if (changes.stop_reason != 0) {
-    leave(turn, entity, changes.stop_reason);
-  }
-  return retained;
+  return {reason, apply(turn, entity, input)};
 }
 
 }  // namespace shoal::lanes

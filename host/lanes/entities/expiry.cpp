@@ -35,7 +35,7 @@ void Expiry::step(Turn& turn, Sweep& sweep, std::size_t erasures_max) {
     ++sweep.count;
   }
   journal.flush();
-  turn.begin({});  // it must not refer to the last id
+  turn.begin();  // it must not refer to the last id
 }
 
 // Waiting input may be about to change the entity. A parked or unreadable entity cannot change, however much

@@ -82,14 +82,12 @@ auto call_of(const Cause& cause) {
   };
 }
 
-// Calls `visit` with the cause of the queued turn. The argument refers to memory that `retained` owns, and
-// that keeps its address when `retained` is moved.
+// Calls `visit` with the argument for the input's handler. Requires: the content is not an OwnCall.
 template <class Visit>
-auto visit_cause(const ShardContext& context, const Retained& retained, Visit&& visit) {
-  if (const AskReply* reply = retained.reply()) return visit(*reply);
-  if (retained.letter() && retained.letter()->reply() != nullptr) return visit(*retained.letter()->reply());
-  if (const ScheduledTurn* scheduled = retained.scheduled()) return visit(*scheduled);
-  return visit(context.body_of(retained));
+auto visit_cause(const ShardContext& context, const Input& input, Visit&& visit) {
+  if (const AskReply* reply = input.reply()) return visit(*reply);
+  if (const ScheduledTurn* scheduled = input.scheduled()) return visit(*scheduled);
+  return visit(context.body_of(input));
 }
 
 }  // namespace shoal::lanes

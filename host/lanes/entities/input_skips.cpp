@@ -17,19 +17,19 @@ Attachment* find_attachment(const ShardEntities& entities, std::string_view id) 
   return entity == nullptr ? nullptr : entities.attachment_of(*entity);
 }
 
-std::string describe_input(const ShardContext& context, const Retained& input) {
-  if (const shoal_record* record = input.any_record())
+std::string describe_input(const ShardContext& context, const Input& input) {
+  if (input.reply() != nullptr) return "a reply";
+  if (const shoal_record* record = input.record())
     return fmt::format("the record at {}/{} offset {}", to_view(record->topic), record->partition,
                        record->offset);
-  if (input.reply() != nullptr) return "a reply";
-  if (input.scheduled() != nullptr && input.scheduled()->phase == SHOAL_PHASE_ALARM) return "the alarm";
+  if (input.phase() == SHOAL_PHASE_ALARM) return "the alarm";
   if (input.scheduled() != nullptr) return fmt::format("the scheduled turn '{}'", input.scheduled()->name);
-  const auto* message = context.generations().known().find_any_message(input.envelope().message());
+  const auto* message = context.generations().known().find_any_message(*input.message_number());
   return fmt::format("the message '{}'", message == nullptr ? std::string_view("?") : message->name);
 }
 
 std::string describe_stash(const ShardContext& context, const Attachment& attachment) {
-  return "the stash begins with " + describe_input(context, attachment.stash.front());
+  return "the stash begins with " + describe_input(context, *attachment.stash.front());
 }
 
 }  // namespace
@@ -56,14 +56,14 @@ SkipProgress InputSkips::inspect(const BlockageName& name) const {
   const Attachment* attachment = find_attachment(entities, name.subject);
   if (attachment == nullptr || name.number == 0) return progress;
   const bool is_turn = name.kind == BlockageName::Kind::turn;
-  for (const std::list<Retained>* queue : {&attachment->held, &attachment->waiting}) {
-    for (const Retained& input : *queue) {
+  for (const std::list<OwnedInput>* queue : {&attachment->held, &attachment->waiting}) {
+    for (const OwnedInput& input : *queue) {
       if (is_turn ? input.stamp() != name.number : !input.is_skipped()) continue;
-      if (progress.remaining++ == 0) progress.cause = describe_input(context, input) + " is queued";
+      if (progress.remaining++ == 0) progress.cause = describe_input(context, *input) + " is queued";
     }
   }
   if (!is_turn) {
-    for (const Retained& input : attachment->stash)
+    for (const OwnedInput& input : attachment->stash)
       progress.remaining += input.stamp() <= name.number ? 1U : 0U;
     if (!attachment->stash.empty()) progress.cause = describe_stash(context, *attachment);
   } else if (attachment->in_pool && attachment->retries > 0 && attachment->retried_stamp == name.number) {
@@ -80,8 +80,8 @@ std::uint64_t InputSkips::skip(const BlockageName& name) const {
     skipped =
         waiting.skip_stashed(*entities.find(name.subject, hash_of(name.subject)), *attachment, name.number);
   } else {
-    for (std::list<Retained>* queue : {&attachment->held, &attachment->waiting}) {
-      const auto input = std::ranges::find(*queue, name.number, &Retained::stamp);
+    for (std::list<OwnedInput>* queue : {&attachment->held, &attachment->waiting}) {
+      const auto input = std::ranges::find(*queue, name.number, &OwnedInput::stamp);
       if (input == queue->end() || input->is_skipped()) continue;
       input->skip();
       ++skipped;
@@ -91,11 +91,12 @@ std::uint64_t InputSkips::skip(const BlockageName& name) const {
   return skipped;
 }
 
-TurnResult InputSkips::reject(Turn& turn, const Entity& entity, const Retained& input) const {
+TurnResult InputSkips::reject(Turn& turn, const Entity& entity) const {
+  const Input& input = turn.input();
   Attachment& attachment = *entities.attachment_of(entity);
   const auto error = context.retrying().errors.find(std::string(entity.id()));
   const bool was_retried =
-      error != context.retrying().errors.end() && attachment.retried_stamp == input.stamp();
+      error != context.retrying().errors.end() && attachment.retried_stamp == input.stamp;
   turn.set_error(was_retried ? "its turn was being retried: " + error->second
                              : "it was waiting at its entity");
   retries.end(entity, attachment);
@@ -103,14 +104,13 @@ TurnResult InputSkips::reject(Turn& turn, const Entity& entity, const Retained& 
   if (const ScheduledTurn* scheduled = input.scheduled(); scheduled != nullptr && scheduled->is_durable()) {
     const kafka::RecordCopy content{std::string(entity.id()), scheduled->payload, {}};
     const LetterStamp stamp{
-        derive_letter_id(fmt::format("{}/reminder/{}", context.journal->emits().log_name(), input.stamp())),
+        derive_letter_id(fmt::format("{}/reminder/{}", context.journal->emits().log_name(), input.stamp)),
         {context.journal->appended(), 0}};
-    DeadLetterRecord letter(content,
-                            {{}, *turn.entity().type, DeadLetterReason::skipped, turn.error(), {}, stamp});
+    DeadLetterRecord letter(content, cause_of(turn, DeadLetterReason::skipped, stamp));
     const bool is_alarm = scheduled->phase == SHOAL_PHASE_ALARM;
     letter.add_header(letter_header::reminder, is_alarm ? std::string_view("(alarm)") : scheduled->name);
     if (is_alarm) letter.add_number(letter_header::event_time, scheduled->due_ms);
-    context.journal->dead_letters().add(turn, letter);
+    context.journal->dead_letters().add_skipped(turn, letter);
     context.journal->end_reminder(turn, entity.id());
   }
   return {DeadLetterReason::skipped};

@@ -21,7 +21,7 @@ struct InputSkips {
   SkipProgress inspect(const BlockageName& name) const;
   std::uint64_t skip(const BlockageName& name) const;
   // Ends the turn that has begun for marked input, without calling the module.
-  TurnResult reject(Turn& turn, const Entity& entity, const Retained& input) const;
+  TurnResult reject(Turn& turn, const Entity& entity) const;
 
   const ShardContext& context;
   const ShardEntities& entities;

@@ -36,16 +36,16 @@ void OwnTurns::enter(Turn& turn, Entity& entity) const {
   if (context_.journal) context_.journal->enter(turn, ShardEntities::slot(entity));
 }
 
-TurnResult OwnTurns::run_scheduled(Turn& turn, Entity& entity, ScheduledTurn scheduled) {
+TurnResult OwnTurns::run_scheduled(Turn& turn, Entity& entity, const ScheduledTurn& scheduled) {
   if (context_.blocks()) {
     std::unique_ptr<BlockingTurn> next = context_.blocking->make();
-    next->call = call_of(*next->retained.emplace(std::move(scheduled)).scheduled());
+    next->call = call_of(*next->input.emplace(entity.id(), scheduled)->scheduled());
     life_.lend_to_pool(turn, entity, std::move(next));
     return {};
   }
   const WatchedTurn watch = context_.watched(entity.id());
   enter(turn, entity);
-  return life_.run_scheduled(turn, entity, false, std::move(scheduled));
+  return life_.run_scheduled(turn, entity, false, scheduled);
 }
 
 TurnResult OwnTurns::run_stop_message(Turn& turn, const EntityRef& ready) {
@@ -55,7 +55,7 @@ TurnResult OwnTurns::run_stop_message(Turn& turn, const EntityRef& ready) {
   attachment->stop_message_due = false;
   if (context_.guard().is_parked(entity->id())) return {};
   const MessageNumber number = *context_.policy.stop_message;
-  context_.begin(turn, context_.start_of(SHOAL_PHASE_RECEIVE, *entity));
+  context_.begin(turn, SHOAL_PHASE_RECEIVE, *entity);
   const MessageBody body{modules::MessageType::no_index, number,
                          empty_body(context_.type_of(*entity).message(number).codec)};
   if (context_.blocks()) {
@@ -109,7 +109,7 @@ TurnResult OwnTurns::fire(Turn& turn, Entity& entity, Attachment& attachment, co
   if (due.id == attachment.mode_due) return end_mode(turn, entity, attachment);
   std::optional<EntityTimer> named = timers_.take_named(turn, entity, attachment, due.id);
   if (!named) return {};
-  context_.begin(turn, context_.start_of(SHOAL_PHASE_TIMER, entity));
+  context_.begin(turn, SHOAL_PHASE_TIMER, entity);
   if (!context_.type_of(entity).behaviour.takes_timers()) {
     TimerChange cancel;
     cancel.name = named->name;
@@ -124,7 +124,7 @@ TurnResult OwnTurns::fire(Turn& turn, Entity& entity, Attachment& attachment, co
 
 TurnResult OwnTurns::fire_receive_timeout(Turn& turn, Entity& entity, Attachment& attachment) {
   if (!timers_.take_receive_timeout(turn, entity, attachment)) return {};
-  context_.begin(turn, context_.start_of(SHOAL_PHASE_RECEIVE_TIMEOUT, entity));
+  context_.begin(turn, SHOAL_PHASE_RECEIVE_TIMEOUT, entity);
   if (!context_.type_of(entity).behaviour.takes_receive_timeouts()) {
     timers_.set_receive_timeout(turn, entity, attachment, {});
     return life_.unhandled(turn, entity, false, "on_receive_timeout");
@@ -138,7 +138,7 @@ TurnResult OwnTurns::end_mode(Turn& turn, Entity& entity, Attachment& attachment
   if (attachment.mode == EntityMode::stopping) {
     note_stop_timeout(entity);
     const WatchedTurn watch = context_.watched(entity.id());
-    context_.begin(turn, context_.start_of(SHOAL_PHASE_STOP, entity));
+    context_.begin(turn, SHOAL_PHASE_STOP, entity);
     life_.end_with_last_turn(turn, entity, SHOAL_STOP_REASON_PASSIVATED);
   } else if (attachment.mode == EntityMode::backing_off) {
     waiting_.make_ready(entity);

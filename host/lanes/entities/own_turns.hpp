@@ -32,7 +32,7 @@ class OwnTurns {
 
  private:
   void enter(Turn& turn, Entity& entity) const;
-  TurnResult run_scheduled(Turn& turn, Entity& entity, ScheduledTurn scheduled);
+  TurnResult run_scheduled(Turn& turn, Entity& entity, const ScheduledTurn& scheduled);
   TurnResult fire_receive_timeout(Turn& turn, Entity& entity, Attachment& attachment);
   TurnResult end_mode(Turn& turn, Entity& entity, Attachment& attachment);
   void note_stop_timeout(const Entity& entity) const;

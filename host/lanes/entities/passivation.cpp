@@ -52,7 +52,7 @@ bool Passivation::passivate(Turn& turn, Entity& entity) {
     return false;
   }
   const WatchedTurn watch = context_.watched(entity.id());
-  context_.begin(turn, context_.start_of(SHOAL_PHASE_STOP, entity));
+  context_.begin(turn, SHOAL_PHASE_STOP, entity);
   life_.leave(turn, entity, SHOAL_STOP_REASON_PASSIVATED);
   return true;
 }

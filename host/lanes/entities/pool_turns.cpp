@@ -29,23 +29,18 @@ auto next_own(Attachment& attachment) {
   return std::ranges::find_if(attachment.own, [&attachment](const OwnTurn& own) {
     if (attachment.retries == 0) return true;
     const auto* due = std::get_if<TimerQueue::Due>(&own);
-    return due == nullptr ? !std::holds_alternative<Retained>(own) : due->id == attachment.mode_due;
+    return due == nullptr ? !std::holds_alternative<OwnedInput>(own) : due->id == attachment.mode_due;
   });
 }
 
-bool has_message(const Retained& retained) {
-  if (retained.letter()) return retained.letter()->reply() == nullptr;
-  return retained.is_message() || retained.record() != nullptr;
-}
-
-// The only call without a retained cause is that of the stop message.
+// The only call without an input is that of the stop message.
 void report_call(const ShardContext& context, const Turn& turn, const Entity& entity,
                  const BlockingTurn& done) {
   const auto report = [&](const auto& cause) {
     TurnTelemetry(context, turn, cause)
         .end(turn, entity, done.status, {done.call_start_ns, done.call_end_ns});
   };
-  if (done.retained) return visit_cause(context, *done.retained, report);
+  if (done.input) return visit_cause(context, **done.input, report);
   report(MessageBody{modules::MessageType::no_index, *context.policy.stop_message, null_bytes});
 }
 
@@ -82,20 +77,20 @@ TurnResult PoolTurns::start_one(Turn& turn, Entity& entity, OwnTurn own) {
   if (const auto* due = std::get_if<TimerQueue::Due>(&own))
     return own_turns_.fire(turn, entity, attachment, *due);
   if (std::holds_alternative<StartTurn>(own)) return start_worker(turn, entity);
-  if (auto* reply = std::get_if<Retained>(&own)) {
+  if (auto* reply = std::get_if<OwnedInput>(&own)) {
     start(turn, context_.ref_of(entity), *reply);
     attachment.was_own = true;
   } else if (const auto* last = std::get_if<LastTurn>(&own)) {
     std::unique_ptr<BlockingTurn> next = context_.blocking->make();
     next->last_reason = context_.is_suspended() ? 0 : last->reason;
-    context_.begin(turn, context_.start_of(SHOAL_PHASE_STOP, entity));
+    context_.begin(turn, SHOAL_PHASE_STOP, entity);
     life_.lend_to_pool(turn, entity, std::move(next));
   } else if (auto* edit = std::get_if<EditTurn>(&own)) {
     std::unique_ptr<BlockingTurn> next = context_.blocking->make();
     next->edit = std::move(*edit);
     next->constructs = !has_object(attachment.mode);
     Entity& placed = next->constructs ? life_.place(turn, entity) : entity;
-    context_.begin(turn, context_.start_of(SHOAL_PHASE_CONSTRUCT, placed));
+    context_.begin(turn, SHOAL_PHASE_CONSTRUCT, placed);
     life_.lend_to_pool(turn, placed, std::move(next));
   } else if (std::holds_alternative<SwitchTurn>(own)) {
     attachment.is_switching = false;
@@ -108,7 +103,7 @@ TurnResult PoolTurns::start_one(Turn& turn, Entity& entity, OwnTurn own) {
   } else {
     std::unique_ptr<BlockingTurn> next = context_.blocking->make();
     next->on_described = std::move(done);
-    context_.begin(turn, context_.start_of(SHOAL_PHASE_STOP, entity));  // in which it may do nothing
+    context_.begin(turn, SHOAL_PHASE_STOP, entity);  // in which it may do nothing
     life_.lend_to_pool(turn, entity, std::move(next));
   }
   return {};
@@ -118,12 +113,12 @@ TurnResult PoolTurns::start_one(Turn& turn, Entity& entity, OwnTurn own) {
 TurnResult PoolTurns::start_worker(Turn& turn, Entity& unplaced) {
   if (entities_.is_made(unplaced) || entities_.is_retrying(unplaced)) return {};
   Entity& entity = life_.place(turn, unplaced);
-  context_.begin(turn, context_.start_of(SHOAL_PHASE_RECEIVE, entity));
+  context_.begin(turn, SHOAL_PHASE_RECEIVE, entity);
   if (const auto reason = life_.check_new(turn, entity.id()); reason != DeadLetterReason::none)
     return {reason};
   std::unique_ptr<BlockingTurn> next = context_.blocking->make();
   next->constructs = true;
-  next->call = call_of(*next->retained.emplace(ScheduledTurn{}).scheduled());
+  next->call = call_of(*next->input.emplace(entity.id(), ScheduledTurn{})->scheduled());
   life_.lend_to_pool(turn, entity, std::move(next));
   return {};
 }
@@ -137,7 +132,7 @@ void PoolTurns::start_switch(Turn& turn, Entity& entity) {
   Attachment& attachment = *entities_.attachment_of(entity);
   attachment.is_switching = true;
   attachment.stuck_in = context_.generations().attempt();
-  context_.begin(turn, context_.start_of(SHOAL_PHASE_CONSTRUCT, entity));
+  context_.begin(turn, SHOAL_PHASE_CONSTRUCT, entity);
   life_.lend_to_pool(turn, entity, std::move(next));
 }
 
@@ -158,49 +153,47 @@ void PoolTurns::finish_switch(Turn& turn, Entity& entity, const BlockingTurn& do
     life_.queue_last_turn(entity, SHOAL_STOP_REASON_PASSIVATED);
 }
 
-bool PoolTurns::needs_switch(const Entity& entity, const Retained& retained) const {
+bool PoolTurns::needs_switch(const Entity& entity, const Input& input) const {
   const Generations& generations = context_.generations();
-  return generations.are_two() && has_message(retained) &&
+  return generations.are_two() && input.message_number() &&
          entities_.attachment_of(entity)->stuck_in != generations.attempt() &&
-         switches_.side_for(entity.side(), entity.hash(), context_.body_of(retained).message) !=
-             entity.side();
+         switches_.side_for(entity.side(), entity.hash(), *input.message_number()) != entity.side();
 }
 
-TurnResult PoolTurns::start(Turn& turn, const EntityRef& ready, Retained& retained) {
+TurnResult PoolTurns::start(Turn& turn, const EntityRef& ready, const OwnedInput& input) {
   Entity* found = entities_.at(ready);
   Attachment& attachment = *entities_.attachment_of(*found);
   attachment.was_own = false;
   const bool is_new = !has_object(attachment.mode);
   if (is_new) {
-    found = &life_.place(turn, *found,
-                         visit_cause(context_, retained, [](const auto& cause) { return number_of(cause); }));
-  } else if (needs_switch(*found, retained)) {
-    waiting_.put_back(attachment, std::move(retained));
+    found = &life_.place(turn, *found, input->message_number());
+  } else if (needs_switch(*found, *input)) {
+    waiting_.put_back(attachment, input);
     start_switch(turn, *found);
     return {DeadLetterReason::none, true};
   }
   Entity& entity = *found;
-  context_.begin(turn, context_.start_of(retained, entity));
-  if (retained.is_skipped())
-    return InputSkips{context_, entities_, waiting_, life_.retries()}.reject(turn, entity, retained);
+  context_.begin(turn, *input);
+  if (input.is_skipped())
+    return InputSkips{context_, entities_, waiting_, life_.retries()}.reject(turn, entity);
   // A reply was screened when it arrived, but its entity may be parked between two attempts.
-  if (context_.guard().screens() && (retained.reply() == nullptr || entities_.is_retrying(entity))) {
+  if (context_.guard().screens() && (!input->is_for<OpenAsk>() || entities_.is_retrying(entity))) {
     if (const auto reason = context_.guard().screen(turn); reason != DeadLetterReason::none) return {reason};
   }
   if (is_new) {
     if (const auto reason = life_.check_new(turn, entity.id()); reason != DeadLetterReason::none)
       return {reason};
-  } else if (has_message(retained)) {
+  } else if (input->message_number()) {
     activity_.touch(turn, entity);
   }
   std::unique_ptr<BlockingTurn> next = context_.blocking->make();
-  visit_cause(context_, retained, [&](const auto& cause) {
+  visit_cause(context_, *input, [&](const auto& cause) {
     next->is_unhandled = missing_handler(context_.type_of(entity), cause) != nullptr;
     next->call = call_of(cause);
   });
   next->constructs = is_new;
-  if (retained.is_message()) next->deadline_ns = retained.envelope().deadline_ns();
-  next->retained = std::move(retained);
+  if (input->message() != nullptr) next->deadline_ns = input->message()->deadline_ns();
+  next->input = input;
   life_.lend_to_pool(turn, entity, std::move(next));
   return {DeadLetterReason::none, true};
 }
@@ -217,8 +210,7 @@ TurnResult PoolTurns::complete(Turn& turn, BlockingTurn& done) {
     context_.shared_state->watches.end(*done.capture);
   }
   const TurnResult result = settle(turn, *entity, done);
-  if (done.retained && done.retained->is_message() && done.retained->envelope().is_request())
-    context_.requests().settle(turn, result);
+  if (turn.input().is_request()) context_.requests().settle(turn, result);
   resume(done.entity);
   return result;
 }
@@ -228,13 +220,12 @@ TurnResult PoolTurns::settle(Turn& turn, Entity& entity, BlockingTurn& done) {
     case BlockingEnd::ran:
       break;
     case BlockingEnd::construct_failed:
-      return life_.not_constructed(turn, entity, done.status, done.retained->copy());
+      return life_.not_constructed(turn, entity, done.status, **done.input);
     case BlockingEnd::too_late:
       turn.set_error("the deadline passed before the entity's turn");
       return {DeadLetterReason::deadline};
     case BlockingEnd::unhandled:
-      return life_.unhandled(turn, entity, false,
-                             visit_cause(context_, *done.retained, [&](const auto& cause) {
+      return life_.unhandled(turn, entity, false, visit_cause(context_, **done.input, [&](const auto& cause) {
                                return missing_handler(*done.type, cause);
                              }));
     case BlockingEnd::not_begun:
@@ -258,12 +249,13 @@ TurnResult PoolTurns::settle(Turn& turn, Entity& entity, BlockingTurn& done) {
   }
   report_call(context_, turn, entity, done);
   if (done.constructs) life_.constructed(turn, entity);
-  if (!done.retained) return life_.own_ended(turn, entity, done.status);
+  if (!done.input) return life_.own_ended(turn, entity, done.status);
+  const Input& input = **done.input;
   Attachment& attachment = *entities_.attachment_of(entity);
-  if (has_message(*done.retained) && !done.constructs) activity_.touch(turn, entity);
-  if (done.retained->scheduled() == nullptr) attachment.last_message_ns = turn.steady_now_ns();
+  if (input.message_number() && !done.constructs) activity_.touch(turn, entity);
+  if (input.scheduled() == nullptr) attachment.last_message_ns = turn.steady_now_ns();
   if (done.status != SHOAL_STATUS_RETRY) life_.retries().end(entity, attachment);
-  return life_.received(turn, entity, done.status, done.constructs, [&] { return done.retained->copy(); });
+  return life_.received(turn, entity, done.status, done.constructs, input);
 }
 
 // Makes the entity ready if it has more to do. A later incarnation is already ready.

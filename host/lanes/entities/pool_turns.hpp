@@ -36,10 +36,10 @@ class PoolTurns {
   // If the turn had to be dropped instead, the result gives the reason; otherwise the result is empty.
   // Requires: the BlockingPort has capacity.
   TurnResult start_own(Turn& turn, const EntityRef& ready);
-  // Submits the turn of a queued message. If the result has `retained` set, the submitted turn now owns the
-  // message.
+  // Submits the turn of a queued message. If the result has `retained` set, the submitted turn has taken a
+  // copy of the input.
   // Requires: the BlockingPort has capacity.
-  TurnResult start(Turn& turn, const EntityRef& ready, Retained& retained);
+  TurnResult start(Turn& turn, const EntityRef& ready, const OwnedInput& input);
   // Completes a turn that has come back from the pool, and returns the result for the turn's message.
   TurnResult complete(Turn& turn, BlockingTurn& done);
   // Calls `done` with the entity's state as one JSON value. The state is read between two turns of the
@@ -53,7 +53,7 @@ class PoolTurns {
   TurnResult start_worker(Turn& turn, Entity& unplaced);
   void start_switch(Turn& turn, Entity& entity);
   void finish_switch(Turn& turn, Entity& entity, const BlockingTurn& done);
-  bool needs_switch(const Entity& entity, const Retained& retained) const;
+  bool needs_switch(const Entity& entity, const Input& input) const;
 
   const ShardContext& context_;
   ShardEntities& entities_;

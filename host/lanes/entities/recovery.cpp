@@ -248,7 +248,7 @@ bool Recovery::avoid_barred(std::string_view id, std::optional<Side>& side) cons
 // Returns null, and marks the entity as unreadable, if it can't switch.
 Entity* Recovery::switch_to(Turn& turn, Entity& entity, Side side) {
   if (side != context_.generations().side_of(entity.hash())) switches_.note_stray();
-  context_.begin(turn, context_.start_of(SHOAL_PHASE_RECEIVE, entity));
+  context_.begin(turn, SHOAL_PHASE_RECEIVE, entity);
   const Result<Entity*> switched = switches_.switch_entity(turn, entity);
   if (switched) return switched.value();
   life_.not_recovered(turn, entity,
@@ -289,7 +289,7 @@ void Recovery::replay_state(const journal::StoredState& state) {
 // `entity` may be null.
 Entity* Recovery::recover(Turn& turn, std::string_view id, Entity* entity, std::optional<Side> side) {
   if (entity == nullptr) entity = &entities_.insert(id, hash_of(id));
-  context_.begin(turn, context_.start_of(SHOAL_PHASE_RECEIVE, *entity));
+  context_.begin(turn, SHOAL_PHASE_RECEIVE, *entity);
   entity = side ? &life_.place_on(turn, *entity, *side) : &life_.place(turn, *entity);
   context_.prepare(turn, *entity, entities_.attachment_of(*entity));
   turn.enter(SHOAL_PHASE_CONSTRUCT);
@@ -418,7 +418,7 @@ void Recovery::reloaded(Turn& turn) {
     Attachment* attachment = entity == nullptr ? nullptr : entities_.attachment_of(*entity);
     if (attachment == nullptr) return;
     const WatchedState watch = context_.watched_state(id);
-    context_.begin(turn, context_.start_of(SHOAL_PHASE_RECEIVE, *entity));
+    context_.begin(turn, SHOAL_PHASE_RECEIVE, *entity);
     turn.set_error(attachment->failure);
     if (has_object(attachment->mode)) {
       snapshots_.retain(turn, *entity);

@@ -6,6 +6,7 @@
 #include <fmt/core.h>
 
 #include "host/lanes/entities/handler_call.hpp"
+#include "host/lanes/turns/forwarded_record.hpp"
 #include "host/modules/bounded_writer.hpp"
 #include "shoal/base/assert.hpp"
 #include "shoal/base/bytes.hpp"
@@ -28,12 +29,11 @@ Shard::Shard(Options options) : context_(std::move(options), this) {
 
 Shard::~Shard() { SHOAL_ASSERT(entities_.size() == 0); }
 
-// Runs the turn of a record, message, reply or ScheduledTurn. If `entity` is null, it is created.
-// `make_retained` copies the message if it has to wait.
-template <class Body, class MakeRetained>
-[[gnu::always_inline]] inline TurnResult Shard::receive(Turn& turn, Entity* entity, std::string_view id,
-                                                        std::uint64_t hash, const Body& body,
-                                                        MakeRetained&& make_retained) {
+// Calls the handler for the turn's input. If `entity` is null, it is created.
+template <class Body>
+[[gnu::always_inline]] inline TurnResult Shard::receive(Turn& turn, Entity* entity, std::uint64_t hash,
+                                                        const Body& body) {
+  const Input& input = turn.input();
   if (guard().screens()) [[unlikely]] {
     if (const auto reason = guard().screen(turn); reason != DeadLetterReason::none) return {reason};
   }
@@ -43,13 +43,14 @@ template <class Body, class MakeRetained>
   const bool is_new = entity == nullptr || !entities_.is_made(*entity);
   if (is_new) {
     // Only a key's first record pays for the check of its partition.
+    const std::string_view id = input.entity_id;
     const DeadLetterReason reason = life_.check_new(turn, id);
-    if (reason == DeadLetterReason::unreadable) return life_.await_module(turn, id, make_retained());
+    if (reason == DeadLetterReason::unreadable) return life_.await_module(turn);
     if (reason != DeadLetterReason::none) return {reason};
     if (context_.journal && snapshots_.is_in_store(entity, id, hash)) [[unlikely]]
-      return waiting_.add(turn, snapshots_.await_state(entity, id, hash), make_retained());
+      return waiting_.add(turn, snapshots_.await_state(entity, id, hash));
     if (entity == nullptr) {
-      if (context_.blocks()) return waiting_.add_first(turn, id, hash, make_retained());
+      if (context_.blocks()) return waiting_.add_first(turn, hash);
       entity = &entities_.insert(id, hash);
     }
     entity = &life_.place(turn, *entity, number_of(body));
@@ -60,10 +61,10 @@ template <class Body, class MakeRetained>
   if (is_new) {
     const auto [made, status] = life_.construct(turn, *entity);
     entity = made;
-    if (status != SHOAL_STATUS_OK) return life_.not_constructed(turn, *entity, status, make_retained());
+    if (status != SHOAL_STATUS_OK) return life_.not_constructed(turn, *entity, status, input);
   }
   if (context_.journal) [[unlikely]] {
-    if (is_new && !life_.load_state(turn, *entity)) return life_.await_module(turn, id, make_retained());
+    if (is_new && !life_.load_state(turn, *entity)) return life_.await_module(turn);
     context_.journal->enter(turn, ShardEntities::slot(*entity));
     if (is_new)
       context_.journal->entity_activated(turn, ShardEntities::slot(*entity), ShardEntities::durable(*entity));
@@ -83,7 +84,7 @@ template <class Body, class MakeRetained>
     if (!std::is_same_v<Body, ScheduledTurn>) attachment.last_message_ns = turn.steady_now_ns();
     if (status != SHOAL_STATUS_RETRY) life_.retries().end(*entity, attachment);
   }
-  return life_.received(turn, *entity, status, is_new, make_retained);
+  return life_.received(turn, *entity, status, is_new, input);
 }
 
 [[gnu::always_inline]] inline DeadLetterReason Shard::admit(Turn& turn, const shoal_record& record,
@@ -119,178 +120,144 @@ template <class Body, class MakeRetained>
   return DeadLetterReason::none;
 }
 
-template <class MakeRetained>
 [[gnu::always_inline]] inline TurnResult Shard::receive_record(Turn& turn, const shoal_record& record,
                                                                const modules::MessageType& message,
-                                                               std::uint64_t hash, Entity* guess,
-                                                               MakeRetained&& make_retained) {
-  const std::string_view id = to_view(turn.abi()->entity_id);
+                                                               std::uint64_t hash, Entity* guess) {
+  const std::string_view id = turn.input().entity_id;
   if (const auto reason = admit(turn, record, message, hash); reason != DeadLetterReason::none)
     return {reason};
   Entity* entity = entities_.find(id, hash, guess);
   const Blockers blocked = blockers<Work::turn>();
   if (blocked.has_any(crash_gate)) [[unlikely]]
-    return defer_message(turn, entity, make_retained());
+    return defer_input(turn, entity);
   if ((!blocked.empty() || ordered_asks().is_full(id)) && !blocks()) [[unlikely]]
-    return enqueue(turn, id, make_retained());
+    return enqueue(turn);
   if (entity != nullptr && waiting_.has_to_wait_as_record(entities_.attachment_of(*entity))) [[unlikely]]
-    return waiting_.add(turn, *entity, make_retained());
-  return receive(turn, entity, id, hash, context_.body_of(record, message), make_retained);
+    return waiting_.add(turn, *entity);
+  return receive(turn, entity, hash, MessageBody{message.index, message.number, message_body_of(record)});
 }
 
 TurnResult Shard::run(Turn& turn, const shoal_record& record, const modules::MessageType& message,
                       std::uint64_t hash, Entity* guess, std::uint64_t tag) {
   const std::string_view id = id_of(record);
   const WatchedTurn watch = context_.watched(id);
-  context_.begin(
-      turn,
-      {.phase = SHOAL_PHASE_RECEIVE, .shard = context_.id, .entity_id = id, .record = &record, .tag = tag});
-  return receive_record(turn, record, message, hash, guess,
-                        [&] { return Retained(record, message.number, tag); });
+  context_.begin(turn, {id, RecordView{&record, message.number}, PartitionOffset{tag}});
+  return receive_record(turn, record, message, hash, guess);
 }
 
-TurnResult Shard::run(Turn& turn, const Envelope& tell, const ForwardedRecord& forwarded, Entity* guess) {
-  const shoal_record& record = forwarded.record();
-  const WatchedTurn watch = context_.watched(tell.id());
-  context_.begin(turn, {.shard = context_.id, .entity_id = tell.id(), .record = &record, .message = &tell});
-  const modules::MessageType* known = generations().known().find_any_message(tell.message());
-  if (known == nullptr) [[unlikely]] {
-    turn.set_error(why_unknown_message);
-    return {DeadLetterReason::unknown_message};
-  }
-  if (guard().screens() && forwarded.refuses_crashing() && guard().has_crashed(tell.id(), record)) {
-    turn.set_error(why_crashed);
-    return {DeadLetterReason::crashed};
-  }
-  return receive_record(turn, record, *known, tell.hash(), guess, [&] { return Retained(tell); });
-}
-
-TurnResult Shard::refuse(Turn& turn, const shoal_record& record, std::uint64_t tag, DeadLetterReason reason,
-                         std::string_view why) const {
-  context_.begin(turn, {.phase = SHOAL_PHASE_RECEIVE,
-                        .shard = context_.id,
-                        .entity_id = id_of(record),
-                        .record = &record,
-                        .tag = tag});
-  turn.set_error(why);
-  return {reason};
-}
-
-bool Shard::is_filtered(Turn& turn, const shoal_record& record, std::uint64_t tag) const {
-  const std::string_view id = id_of(record);
-  const WatchedTurn watch = context_.watched(id);
-  context_.begin(turn, {.shard = context_.id, .entity_id = id, .record = &record, .tag = tag});
-  if (generations().are_two()) turn.entity().type = &generations()[generations().side_of(hash_of(id))];
+bool Shard::is_filtered(Turn& turn, const Input& input) const {
+  const WatchedTurn watch = context_.watched(input.entity_id);
+  context_.begin(turn, input);
+  if (generations().are_two())
+    turn.entity().type = &generations()[generations().side_of(hash_of(input.entity_id))];
   const modules::Behaviour& behaviour = turn.entity().type->behaviour;
   modules::BoundedWriter reason(reason_bytes_max);
-  if (!behaviour.can_admit() || behaviour.admit(record, reason.abi()) != SHOAL_STATUS_DEAD_LETTER)
+  if (!behaviour.can_admit() || behaviour.admit(*input.record(), reason.abi()) != SHOAL_STATUS_DEAD_LETTER)
     return false;
   turn.set_error(reason.text());
   return true;
 }
 
-TurnResult Shard::refuse(Turn& turn, const ReplayedLetter& letter, DeadLetterReason reason,
-                         std::string_view why) const {
-  context_.begin(turn, context_.start_of(letter));
-  turn.set_error(why);
-  return {reason};
-}
-
 TurnResult Shard::run(Turn& turn, const Envelope& message, Entity* guess) {
   const WatchedTurn watch = context_.watched(message.id());
-  context_.begin(
-      turn,
-      {.phase = SHOAL_PHASE_RECEIVE, .shard = context_.id, .entity_id = message.id(), .message = &message});
+  context_.begin(turn, Input::of(message));
   const modules::MessageType* known = generations().known().find_any_message(message.message());
-  if (known == nullptr) [[unlikely]] {
-    turn.set_error(why_unknown_message);
-    return {DeadLetterReason::unknown_message};
-  }
+  if (known == nullptr) [[unlikely]]
+    return turn.refuse(DeadLetterReason::unknown_message, why_unknown_message);
   const MessageBody body{known->index, known->number, message.body()};
   if (message.is_request()) [[unlikely]]
-    return run_request(turn, message, body, guess);
-  return receive_or_keep(turn, message, body, guess);
+    return receive_request(turn, message, body, guess);
+  return receive_message(turn, message, body, guess);
 }
 
-TurnResult Shard::run_request(Turn& turn, const Envelope& message, const MessageBody& body, Entity* guess) {
+TurnResult Shard::receive_request(Turn& turn, const Envelope& message, const MessageBody& body,
+                                  Entity* guess) {
   if (const auto reason = requests().admit(turn)) {
     if (is_durable() && turn.sends()) journal()->add_part(turn);
     return {*reason};
   }
-  const TurnResult result = receive_or_keep(turn, message, body, guess);
+  const TurnResult result = receive_message(turn, message, body, guess);
   requests().settle(turn, result);
   return result;
 }
 
-[[gnu::always_inline]] inline TurnResult Shard::receive_or_keep(Turn& turn, const Envelope& message,
+[[gnu::always_inline]] inline TurnResult Shard::receive_message(Turn& turn, const Envelope& message,
                                                                 const MessageBody& body, Entity* guess) {
   Entity* entity = entities_.find(message.id(), message.hash(), guess);
   if (entity == nullptr && message.only_if_active()) return {DeadLetterReason::not_active};
-  const auto make_retained = [&] { return Retained(message); };
   if (blockers<Work::turn>().has_any(crash_gate)) [[unlikely]]
-    return defer_message(turn, entity, make_retained());
+    return defer_input(turn, entity);
   if (entity != nullptr && waiting_.has_to_wait(entities_.attachment_of(*entity), message)) [[unlikely]] {
     if (life_.turns_away(turn, message)) return {DeadLetterReason::unreadable};
-    return waiting_.add(turn, *entity, make_retained());
+    return waiting_.add(turn, *entity);
   }
-  return receive(turn, entity, message.id(), message.hash(), body, make_retained);
+  return receive(turn, entity, message.hash(), body);
 }
 
-TurnResult Shard::run(Turn& turn, const AskReply& reply) {
-  const WatchedTurn watch = context_.watched(reply.asker_id);
-  context_.begin(turn, context_.start_of(reply));
+TurnResult Shard::run(Turn& turn, const Input& input, Entity* guess) {
+  const WatchedTurn watch = context_.watched(input.entity_id);
+  context_.begin(turn, input);
+  if (input.letter() != nullptr) return receive_letter(turn);
+  if (input.reply() != nullptr) return receive_reply(turn, *input.reply());
+  return receive_forwarded(turn, *input.message(), guess);
+}
+
+TurnResult Shard::receive_forwarded(Turn& turn, const Envelope& tell, Entity* guess) {
+  const shoal_record& record = *turn.abi()->record;
+  const modules::MessageType* known = generations().known().find_any_message(tell.message());
+  if (known == nullptr) [[unlikely]]
+    return turn.refuse(DeadLetterReason::unknown_message, why_unknown_message);
+  if (guard().screens() && ForwardedRecord(to_view(tell.body())).refuses_crashing() &&
+      guard().has_crashed(tell.id(), record))
+    return turn.refuse(DeadLetterReason::crashed, why_crashed);
+  return receive_record(turn, record, *known, tell.hash(), guess);
+}
+
+TurnResult Shard::receive_reply(Turn& turn, const AskReply& reply) {
   const std::uint64_t hash = hash_of(reply.asker_id);
   Entity* entity = entities_.find(reply.asker_id, hash);
-  const auto make_retained = [&] { return Retained(reply); };
   const Blockers blocked = blockers<Work::turn>();
   if (blocked.has_any(crash_gate)) [[unlikely]] {
     // A stopping entity runs no queued message, but may need the reply in order to stop.
     const Attachment* attachment = entity == nullptr ? nullptr : entities_.attachment_of(*entity);
-    if (attachment == nullptr || attachment->mode != EntityMode::stopping)
-      return defer_message(turn, entity, make_retained());
+    if (attachment == nullptr || attachment->mode != EntityMode::stopping) return defer_input(turn, entity);
   }
   if (!blocked.empty() && !blocks()) [[unlikely]]
-    return enqueue(turn, reply.asker_id, make_retained());
+    return enqueue(turn);
   if (entity != nullptr && (!entities_.is_active(*entity) || entities_.is_retrying(*entity))) [[unlikely]]
-    return waiting_.add(turn, *entity, make_retained());
+    return waiting_.add(turn, *entity);
   if (entity != nullptr && blocks()) {
     if (const auto reason = guard().screen(turn); reason != DeadLetterReason::none) return {reason};
-    waiting_.add_own(*entity, make_retained());
+    waiting_.add_own(*entity, OwnedInput(turn.input()));
     return {DeadLetterReason::none, true};
   }
-  return receive(turn, entity, reply.asker_id, hash, reply, make_retained);
+  return receive(turn, entity, hash, reply);
 }
 
-TurnResult Shard::run(Turn& turn, const std::shared_ptr<const ReplayedLetter>& letter) {
-  const Envelope& message = letter->envelope();
-  const WatchedTurn watch = context_.watched(message.id());
-  context_.begin(turn, context_.start_of(*letter));
-  if (letter->letter.kind == LetterKind::record) {
-    const auto reason =
-        admit(turn, *letter->record(), generations().known().message(message.message()), message.hash());
+TurnResult Shard::receive_letter(Turn& turn) {
+  const Input& input = turn.input();
+  const std::uint64_t hash = hash_of(input.entity_id);
+  if (const auto* view = std::get_if<RecordView>(&input.content)) {
+    const auto reason = admit(turn, *view->record, generations().known().message(view->message), hash);
     if (reason != DeadLetterReason::none) return {reason};
   }
-  if (const auto reason = message.is_request() ? requests().admit(turn) : std::nullopt) return {*reason};
-  Entity* entity = entities_.find(message.id(), message.hash());
-  Retained retained(letter);
+  if (const auto reason = input.is_request() ? requests().admit(turn) : std::nullopt) return {*reason};
+  Entity* entity = entities_.find(input.entity_id, hash);
   TurnResult result;
   if (blockers<Work::turn>().has_any(crash_gate)) {
-    result = defer_message(turn, entity, std::move(retained));
+    result = defer_input(turn, entity);
   } else if (entity != nullptr && waiting_.has_to_wait(entities_.attachment_of(*entity))) {
-    result = waiting_.add(turn, *entity, std::move(retained));
+    result = waiting_.add(turn, *entity);
   } else {
-    result = receive_retained(turn, entity, message.id(), retained);
+    result = receive_any(turn, entity, hash);
   }
-  if (message.is_request()) requests().settle(turn, result);
+  if (input.is_request()) requests().settle(turn, result);
   return result;
 }
 
-TurnResult Shard::receive_retained(Turn& turn, Entity* entity, std::string_view id,
-                                   const Retained& retained) {
-  const std::uint64_t hash = entity == nullptr ? hash_of(id) : entity->hash();
-  return visit_cause(context_, retained, [&](const auto& cause) {
-    return receive(turn, entity, id, hash, cause, [&] { return retained.copy(); });
-  });
+TurnResult Shard::receive_any(Turn& turn, Entity* entity, std::uint64_t hash) {
+  return visit_cause(context_, turn.input(),
+                     [&](const auto& cause) { return receive(turn, entity, hash, cause); });
 }
 
 void Shard::end_ordered_ask(const AskReply& reply) {
@@ -317,27 +284,24 @@ std::size_t Shard::worker_capacity() const {
   return open == 0 ? std::max(parallelism, idle_worker_records_min) : parallelism - open;
 }
 
-TurnResult Shard::run_retained(Turn& turn, const EntityRef& ready, const Retained& retained) {
+TurnResult Shard::run(Turn& turn, const EntityRef& ready, const OwnedInput& input) {
   Entity* entity = entities_.at(ready);
   SHOAL_ASSERT(entity != nullptr);
-  const WatchedTurn watch = context_.watched(entity->id());
-  context_.begin(turn, context_.start_of(retained, *entity));
-  const bool is_reminder = retained.scheduled() != nullptr && retained.scheduled()->is_durable();
-  if (is_reminder) wakeups_.fire_again(turn, *retained.scheduled());
-  // An entity without an object is removed if its state cannot be loaded, but its id is still needed then.
-  const std::string kept_id(entities_.is_made(*entity) ? std::string_view() : entity->id());
+  const WatchedTurn watch = context_.watched(input->entity_id);
+  context_.begin(turn, *input);
+  const bool is_reminder = input->scheduled() != nullptr && input->scheduled()->is_durable();
+  if (is_reminder) wakeups_.fire_again(turn, *input->scheduled());
   const TurnResult result =
-      retained.is_skipped()
-          ? input_skips().reject(turn, *entity, retained)
-          : receive_retained(turn, entity, kept_id.empty() ? entity->id() : kept_id, retained);
+      input.is_skipped() ? input_skips().reject(turn, *entity) : receive_any(turn, entity, entity->hash());
   if (is_reminder && result.reason == DeadLetterReason::none && !result.retained)
     context_.memory->reminder_ran();
-  if (retained.is_message() && retained.envelope().is_request()) requests().settle(turn, result);
+  if (input->is_request()) requests().settle(turn, result);
   return result;
 }
 
 // Queues a record or reply at its entity, as a blocking type always does.
-TurnResult Shard::enqueue(Turn& turn, std::string_view id, Retained retained) {
+TurnResult Shard::enqueue(Turn& turn) {
+  const std::string_view id = turn.input().entity_id;
   const std::uint64_t hash = hash_of(id);
   Entity* entity = entities_.find(id, hash);
   if (entity == nullptr) {
@@ -346,7 +310,7 @@ TurnResult Shard::enqueue(Turn& turn, std::string_view id, Retained retained) {
     entities_.attach(*entity).mode = EntityMode::backing_off;
   }
   if (!entities_.attach(*entity).has_queued()) waiting_.make_ready(*entity);
-  return waiting_.add(turn, *entity, std::move(retained));
+  return waiting_.add(turn, *entity);
 }
 
 std::optional<std::uint64_t> Shard::find_backlog(const EntityRef& ready) const {
@@ -356,19 +320,15 @@ std::optional<std::uint64_t> Shard::find_backlog(const EntityRef& ready) const {
   return entity->hash();
 }
 
-void Shard::refused(const Retained& retained) const { requests().forget(retained.envelope()); }
-
 // Whether the entity is parked is decided when its turn is due, because a rollback may unpark it.
-[[gnu::noinline]] TurnResult Shard::defer_message(Turn& turn, Entity* entity, Retained retained) {
-  if (guard().is_type_suspended() && retained.is_message() && retained.envelope().reply_to().is_set()) {
-    turn.set_error(why_suspended(type().name));
-    return {DeadLetterReason::suspended};
-  }
-  const std::string_view entity_id = to_view(turn.abi()->entity_id);
-  const auto reason = entity == nullptr ? life_.check_new(turn, entity_id) : DeadLetterReason::none;
+[[gnu::noinline]] TurnResult Shard::defer_input(Turn& turn, Entity* entity) {
+  if (guard().is_type_suspended() && turn.message() != nullptr && turn.message()->reply_to().is_set())
+    return turn.refuse(DeadLetterReason::suspended, why_suspended(type().name));
+  const auto reason =
+      entity == nullptr ? life_.check_new(turn, turn.input().entity_id) : DeadLetterReason::none;
   const bool may_change = reason == DeadLetterReason::parked || reason == DeadLetterReason::unreadable;
   if (reason != DeadLetterReason::none && !may_change) return {reason};
-  return waiting_.defer(turn, entity, entity_id, std::move(retained));
+  return waiting_.defer(turn, entity);
 }
 
 void Shard::follow_crashes() {
@@ -392,12 +352,12 @@ Result<void> Shard::park(std::string_view id, std::int64_t unix_ms) {
   return success();
 }
 
-const Retained* Shard::next_waiting(const EntityRef& ready) {
+const OwnedInput* Shard::next_waiting(const EntityRef& ready) {
   Attachment* attachment = life_.prepare_waiting(ready);
   return attachment == nullptr ? nullptr : &attachment->next_queue().front();
 }
 
-Retained Shard::take_deferred(const EntityRef& ready) {
+OwnedInput Shard::take_deferred(const EntityRef& ready) {
   return waiting_.take(*entities_.attachment_of(*entities_.at(ready)));
 }
 
@@ -472,7 +432,7 @@ bool Shard::stop_some(Turn& turn, const std::function<bool()>& may_go_on) {
     if (!may_go_on()) return false;
   }
   if (!stop_.stop_some(turn, may_go_on)) return false;
-  if (!is_open()) throw_away([](const Retained&) {});
+  if (!is_open()) throw_away([](const Input&) {});
   return true;
 }
 

@@ -152,34 +152,31 @@ class Shard {
     }
   }
 
-  // Runs a Kafka record as a message of the kind `message`. `hash` is the hash_of the entity's id, and
-  // `guess` is null or the result of `prefetch_entity`. The turn's output records get `tag`, which comes back
-  // in their delivery reports. If the record becomes a dead letter, `turn.error()` has the details.
+  // These functions run an input, or queue it at its entity. If it becomes a dead letter, `turn.error()` has
+  // the details. `guess` is null or the result of `prefetch_entity`. The first two are the hot paths.
+  //
+  // Runs a Kafka record as a message of the kind `message`. `hash` is the hash_of the entity's id. The turn's
+  // output records get `tag`, which comes back in their delivery reports.
   TurnResult run(Turn& turn, const shoal_record& record, const modules::MessageType& message,
                  std::uint64_t hash, Entity* guess, std::uint64_t tag);
-  // Makes the Kafka record a dead letter without calling the module. `why` has the details.
-  TurnResult refuse(Turn& turn, const ReplayedLetter& letter, DeadLetterReason reason,
-                    std::string_view why) const;
-  TurnResult refuse(Turn& turn, const shoal_record& record, std::uint64_t tag, DeadLetterReason reason,
-                    std::string_view why) const;
-  // Whether the module's `admit` rejects a record that will not run. If so, `turn.error()` has the details.
-  bool is_filtered(Turn& turn, const shoal_record& record, std::uint64_t tag) const;
   // Runs a tell or an ask.
   TurnResult run(Turn& turn, const Envelope& message, Entity* guess);
-  // Runs the Kafka record that `tell` carries.
-  TurnResult run(Turn& turn, const Envelope& tell, const ForwardedRecord& forwarded, Entity* guess);
-  // Runs the asker's `on_reply`, and first activates the asker if necessary. The reply overtakes the asker's
-  // queued messages.
-  TurnResult run(Turn& turn, const AskReply& reply);
-  // Runs a dead letter again, behind its entity's queued messages. Requires: the type knows its message.
-  TurnResult run(Turn& turn, const std::shared_ptr<const ReplayedLetter>& letter);
+  // Runs a forwarded record, a reply, or a replayed dead letter whose message the type knows. A reply
+  // overtakes the asker's queued messages.
+  TurnResult run(Turn& turn, const Input& input, Entity* guess = nullptr);
+  // Runs an input that `take_waiting` returned.
+  TurnResult run(Turn& turn, const EntityRef& ready, const OwnedInput& input);
+  // Begins a turn that calls no handler, such as that of a record which cannot be converted.
+  void begin(Turn& turn, const Input& input) const { context_.begin(turn, input); }
+  // Whether the module's `admit` rejects a record that will not run. If so, `turn.error()` has the details.
+  bool is_filtered(Turn& turn, const Input& input) const;
   // Called when the `on_reply` of an ordered ask has ended. Schedules what has waited for it: the asker's
   // next reply, and its Kafka records. `reply` is invalid afterwards.
   void end_ordered_ask(const AskReply& reply);
   // Restores the order of the asks in the log. Call it when the log has been read, before any turn.
   void recover_ordered_asks() const;
   // See WaitingTurns::remove_held_if.
-  void remove_held_if(const std::function<bool(const Retained&)>& removes) const {
+  void remove_held_if(const std::function<bool(const Input&)>& removes) const {
     waiting_.remove_held_if(removes);
   }
 
@@ -188,14 +185,12 @@ class Shard {
 
   // Dequeues the next message of a ready entity. Returns nullopt if there is no message, or if the message
   // may not run yet.
-  std::optional<Retained> take_waiting(const EntityRef& ready) { return life_.take_waiting(ready); }
+  std::optional<OwnedInput> take_waiting(const EntityRef& ready) { return life_.take_waiting(ready); }
   // Returns the hash of the entity's id if its mailbox is not empty.
   std::optional<std::uint64_t> find_backlog(const EntityRef& ready) const;
-  // Runs a message that `take_waiting` returned.
-  TurnResult run_retained(Turn& turn, const EntityRef& ready, const Retained& retained);
   // Called for a message that `take_waiting` returned but that will not run. If the message is a deduplicated
   // request, its sender may then retry it.
-  void refused(const Retained& retained) const;
+  void refused(const Input& input) const { requests().forget(*input.message()); }
 
   // --- Retries (see retries.md)
   const RetryingEntities& retrying() const { return context_.retrying(); }
@@ -212,8 +207,8 @@ class Shard {
   // Reads unparked entities from the log if their recovery was skipped.
   void recover_unparked();
   // Returns the message that the entity could run next, or null. `take_deferred` then dequeues it.
-  const Retained* next_waiting(const EntityRef& ready);
-  Retained take_deferred(const EntityRef& ready);
+  const OwnedInput* next_waiting(const EntityRef& ready);
+  OwnedInput take_deferred(const EntityRef& ready);
   // Schedules the entity's queued messages. Does nothing if the entity is gone.
   void make_ready(const EntityRef& ready);
   // Empty if the entity is gone.
@@ -315,18 +310,19 @@ class Shard {
  private:
   DeadLetterReason admit(Turn& turn, const shoal_record& record, const modules::MessageType& known,
                          std::uint64_t hash) const;
-  TurnResult defer_message(Turn& turn, Entity* entity, Retained retained);
-  TurnResult run_request(Turn& turn, const Envelope& message, const MessageBody& body, Entity* guess);
-  TurnResult receive_or_keep(Turn& turn, const Envelope& message, const MessageBody& body, Entity* guess);
-  TurnResult receive_retained(Turn& turn, Entity* entity, std::string_view id, const Retained& retained);
-  TurnResult enqueue(Turn& turn, std::string_view id, Retained retained);
-  std::size_t worker_capacity() const;
-  template <class MakeRetained>
+  TurnResult receive_request(Turn& turn, const Envelope& message, const MessageBody& body, Entity* guess);
   TurnResult receive_record(Turn& turn, const shoal_record& record, const modules::MessageType& message,
-                            std::uint64_t hash, Entity* guess, MakeRetained&& make_retained);
-  template <class Body, class MakeRetained>
-  TurnResult receive(Turn& turn, Entity* entity, std::string_view id, std::uint64_t hash, const Body& body,
-                     MakeRetained&& make_retained);
+                            std::uint64_t hash, Entity* guess);
+  TurnResult receive_message(Turn& turn, const Envelope& message, const MessageBody& body, Entity* guess);
+  TurnResult receive_forwarded(Turn& turn, const Envelope& tell, Entity* guess);
+  TurnResult receive_reply(Turn& turn, const AskReply& reply);
+  TurnResult receive_letter(Turn& turn);
+  TurnResult receive_any(Turn& turn, Entity* entity, std::uint64_t hash);
+  template <class Body>
+  TurnResult receive(Turn& turn, Entity* entity, std::uint64_t hash, const Body& body);
+  TurnResult defer_input(Turn& turn, Entity* entity);
+  TurnResult enqueue(Turn& turn);
+  std::size_t worker_capacity() const;
 
   // Each component depends only on the members declared above it. An active entity's turn reads the members
   // up to `work_`.

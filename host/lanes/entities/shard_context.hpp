@@ -150,8 +150,8 @@ class ShardContext : public ShardOptions {
   void publish_objects() const;
 
   // Every call into a behaviour starts here.
-  [[gnu::always_inline]] void begin(Turn& turn, const TurnStart& start) const {
-    turn.begin(start);
+  [[gnu::always_inline]] void begin(Turn& turn, const Input& input) const {
+    turn.begin(id, input);
     turn.set_shard_count(shard_count_);
     turn.entity().type = &generations().old_type();  // a placeholder until the entity is known
     if (journal || turn.durable() != nullptr) [[unlikely]] {
@@ -159,6 +159,9 @@ class ShardContext : public ShardOptions {
       if (policy.is_timed)
         turn.set_timing(timing_of(turn, policy.upstream, journal->reminders().watermark_ms()));
     }
+  }
+  void begin(Turn& turn, shoal_phase phase, const Entity& entity) const {
+    begin(turn, {entity.id(), OwnCall{phase}});
   }
   // Directs the turn's outputs to the buffer that is held back until the log commits. For a shard without a
   // log, directs them to the lane's ordinary buffer.
@@ -177,31 +180,8 @@ class ShardContext : public ShardOptions {
   EntityRef ref_of(const Entity& entity) const {
     return {type_number, id, entity.block(), entity.incarnation()};
   }
-  TurnStart start_of(shoal_phase phase, const Entity& entity) const {
-    return {.phase = phase, .shard = id, .entity_id = entity.id()};
-  }
-  TurnStart start_of(const Retained& retained, const Entity& entity) const;
-  TurnStart start_of(const AskReply& reply) const {
-    return {.phase = SHOAL_PHASE_REPLY,
-            .shard = id,
-            .entity_id = reply.asker_id,
-            .record = reply.record,
-            .tag = journal ? 0 : reply.cause,
-            .reply = &reply};
-  }
-  TurnStart start_of(const ReplayedLetter& replayed) const {
-    return {.phase = replayed.reply() == nullptr ? SHOAL_PHASE_RECEIVE : SHOAL_PHASE_REPLY,
-            .shard = id,
-            .entity_id = replayed.letter.entity,
-            .record = replayed.record(),
-            .message = replayed.tell(),
-            .tag = replayed.target.tag,
-            .reply = replayed.reply(),
-            .letter = &replayed};
-  }
-  MessageBody body_of(const shoal_record& record, const modules::MessageType& message) const;
-  // Requires: `retained` is a Kafka record or a message.
-  MessageBody body_of(const Retained& retained) const;
+  // Requires: the input has a message number.
+  MessageBody body_of(const Input& input) const;
 
   // Explains to users which other shard the id belongs to.
   std::string why_elsewhere(std::string_view entity_id) const;
@@ -281,35 +261,10 @@ template <Work work>
   of_turn.timers = attachment == nullptr ? 0 : attachment->timers.size();
 }
 
-inline TurnStart ShardContext::start_of(const Retained& retained, const Entity& entity) const {
-  if (retained.letter()) return start_of(*retained.letter());
-  if (retained.reply() != nullptr) return start_of(*retained.reply());
-  if (const ScheduledTurn* scheduled = retained.scheduled()) {
-    TurnStart start = start_of(scheduled->phase, entity);
-    if (scheduled->phase == SHOAL_PHASE_ALARM) start.alarm_ms = scheduled->due_ms;
-    return start;
-  }
-  const bool is_record = retained.record() != nullptr;
-  TurnStart start = start_of(SHOAL_PHASE_RECEIVE, entity);
-  if (is_record) start.tag = retained.tag();
-  start.record = retained.any_record();
-  start.message = is_record ? nullptr : &retained.envelope();
-  return start;
-}
-
-inline MessageBody ShardContext::body_of(const shoal_record& record,
-                                         const modules::MessageType& message) const {
-  return {message.index, message.number, message_body_of(record)};
-}
-
-inline MessageBody ShardContext::body_of(const Retained& retained) const {
-  const modules::KnownType& known = generations().known();
-  if (retained.any_record() != nullptr)
-    return body_of(*retained.any_record(), known.message(retained.message()));
-  const Envelope& message = retained.envelope();
-  if (retained.letter() && retained.letter()->record() != nullptr)
-    return body_of(*retained.letter()->record(), known.message(message.message()));
-  return {known.message(message.message()).index, message.message(), message.body()};
+inline MessageBody ShardContext::body_of(const Input& input) const {
+  const modules::MessageType& known = generations().known().message(*input.message_number());
+  const shoal_record* record = input.record();
+  return {known.index, known.number, record != nullptr ? message_body_of(*record) : input.message()->body()};
 }
 
 }  // namespace shoal::lanes

@@ -118,7 +118,7 @@ void ShardRollout::visit(Turn& turn, std::uint32_t block) {
   } else {
     const WatchedTurn watch = context.watched(entity.id());
     const WatchedState access = context.watched_state(entity.id());
-    context.begin(turn, context.start_of(SHOAL_PHASE_CONSTRUCT, entity));
+    context.begin(turn, SHOAL_PHASE_CONSTRUCT, entity);
     const Result<Entity*> switched = needs_.switches.switch_entity(turn, entity);
     if (switched) return;
     if (!context.generations().is_final() || !context.generations().resets())

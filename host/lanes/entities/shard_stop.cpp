@@ -31,7 +31,7 @@ bool ShardStop::send_stop_messages(Turn& turn, const std::function<bool()>& may_
       if (!attachment->waiting.empty()) return false;
     }
     const WatchedTurn watch = context_.watched(entity->id());
-    context_.begin(turn, context_.start_of(SHOAL_PHASE_STOP, *entity));
+    context_.begin(turn, SHOAL_PHASE_STOP, *entity);
     life_.leave(turn, *entity, SHOAL_STOP_REASON_PASSIVATED);
   }
   for (; next_block_ < entities_.block_count(); ++next_block_) {
@@ -69,7 +69,7 @@ void ShardStop::stop(Turn& turn, Entity& entity) {
   if (!entities_.is_active(entity) || context_.is_suspended()) return discard(entity, drop_);
   if (Attachment* attachment = entities_.attachment_of(entity)) waiting_.drop(*attachment, drop_);
   const WatchedTurn watch = context_.watched(entity.id());
-  context_.begin(turn, context_.start_of(SHOAL_PHASE_STOP, entity));
+  context_.begin(turn, SHOAL_PHASE_STOP, entity);
   life_.last_turn(turn, entity, reason_);
   life_.erase(entity);
 }

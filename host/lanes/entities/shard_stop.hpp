@@ -53,7 +53,7 @@ class ShardStop {
   const WaitingTurns& waiting_;
   EntityLife& life_;
   shoal_stop_reason reason_ = 0;  // 0 until `begin`, which means no last turn
-  DropWaiting drop_ = [](const Retained&) {};
+  DropWaiting drop_ = [](const Input&) {};
   std::uint32_t next_block_ = 0;
   std::uint32_t next_attached_block_ = 0;
   // The position in the EntityTable that `send_stop_messages` has reached.

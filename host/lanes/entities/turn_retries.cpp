@@ -9,7 +9,7 @@
 
 namespace shoal::lanes {
 
-TurnResult TurnRetries::schedule(const Turn& turn, const Entity& entity, Retained retained,
+TurnResult TurnRetries::schedule(const Turn& turn, const Entity& entity, OwnedInput input,
                                  Cause cause) const {
   Attachment& attachment = *entities_.attachment_of(entity);
   RetryingEntities& retrying = context_.retrying();
@@ -21,8 +21,8 @@ TurnResult TurnRetries::schedule(const Turn& turn, const Entity& entity, Retaine
   } else {
     retrying.errors.erase(std::string(entity.id()));
   }
-  attachment.retried_stamp = waiting_.stamp(turn, retained);
-  waiting_.put_back(attachment, std::move(retained));
+  attachment.retried_stamp = waiting_.stamp(turn, input);
+  waiting_.put_back(attachment, std::move(input));
   const Backoff backoff{context_.policy.failure.backoff_min_ms, context_.policy.failure.backoff_max_ms};
   const std::int64_t pause_ns = backoff.pause_ms(attachment.retries, turn.abi()->random) * ns_per_ms;
   if (!timers_.set_retry(entity, attachment, turn.steady_now_ns() + pause_ns)) waiting_.make_ready(entity);

@@ -23,9 +23,9 @@ class TurnRetries {
               const WaitingTurns& waiting)
       : context_(context), entities_(entities), timers_(timers), waiting_(waiting) {}
 
-  // `retained` is the cause of `turn`, whose error says why it has to wait.
+  // `input` is the cause of `turn`, whose error says why it has to wait.
   // Requires: the entity has an attachment.
-  TurnResult schedule(const Turn& turn, const Entity& entity, Retained retained, Cause cause) const;
+  TurnResult schedule(const Turn& turn, const Entity& entity, OwnedInput input, Cause cause) const;
   // Ends the back-off of the entity with this id, if it has one.
   void expedite(std::string_view id) const;
   // Called when the entity's turn has ended in another way, or has left the mailbox.

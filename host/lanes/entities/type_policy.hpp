@@ -24,7 +24,7 @@
 #include "host/lanes/ledgers/row_budget.hpp"
 #include "host/lanes/telemetry/counters.hpp"
 #include "host/lanes/telemetry/save_meter.hpp"
-#include "host/lanes/turns/retained.hpp"
+#include "host/lanes/turns/owned_input.hpp"
 
 namespace shoal::lanes {
 
@@ -121,13 +121,13 @@ class TypeMemory {
   }
 
   // Accounts for a message or Kafka record that is stashed or queued at its entity.
-  void retained(const Retained& one) {
+  void retained(const OwnedInput& one) {
     show(counters_->retained_bytes, retained_bytes_ += one.bytes());
-    if (one.is_message()) retained_message_bytes_ += one.bytes();
+    if (one.counts_as_message()) retained_message_bytes_ += one.bytes();
   }
-  void retained_gone(const Retained& one) {
+  void retained_gone(const OwnedInput& one) {
     show(counters_->retained_bytes, retained_bytes_ -= one.bytes());
-    if (one.is_message()) retained_message_bytes_ -= one.bytes();
+    if (one.counts_as_message()) retained_message_bytes_ -= one.bytes();
   }
   // The result excludes Kafka records, which have a separate limit per partition.
   std::size_t retained_message_bytes() const { return retained_message_bytes_; }

@@ -14,8 +14,8 @@ namespace shoal::lanes {
 namespace {
 
 // Whether an earlier turn has cancelled or replaced a reminder since it was queued.
-bool is_obsolete(const ShardContext& context, const Entity& entity, const Retained& queued) {
-  const ScheduledTurn* scheduled = queued.scheduled();
+bool is_obsolete(const ShardContext& context, const Entity& entity, const OwnedInput& queued) {
+  const ScheduledTurn* scheduled = queued->scheduled();
   if (scheduled == nullptr || !scheduled->is_durable()) return false;
   const auto current = context.journal->reminders().find(entity.id(), scheduled->name);
   std::string content;
@@ -28,61 +28,67 @@ bool is_obsolete(const ShardContext& context, const Entity& entity, const Retain
 
 // Every message of a blocking type is queued, and a forwarded record may exceed the limit once converted, so
 // an empty queue has to accept even a large one. Without `entity_bytes`, only the type's limit applies.
-bool WaitingTurns::has_capacity(Turn& turn, const Retained& retained,
+bool WaitingTurns::has_capacity(Turn& turn, const OwnedInput& input,
                                 std::optional<std::size_t> entity_bytes) const {
-  const bool may_be_large = context_.blocks() || retained.any_record() != nullptr;
+  const bool may_be_large = context_.blocks() || input->consumed_record() != nullptr;
   const std::size_t bytes = !entity_bytes || (may_be_large && *entity_bytes == 0)
-                                ? std::min(retained.bytes(), retained_bytes_max)
-                                : retained.bytes();
+                                ? std::min(input.bytes(), retained_bytes_max)
+                                : input.bytes();
   RetainedBytes now{entity_bytes.value_or(0), context_.memory->retained_message_bytes()};
   // Forwarded records leave half of the type's limit to the messages for which they may be waiting.
-  if (retained.any_record() != nullptr) now.of_type *= 2;
-  if (!retained.is_message() || now.has_capacity_for(bytes)) return true;
+  if (input->consumed_record() != nullptr) now.of_type *= 2;
+  if (!input.counts_as_message() || now.has_capacity_for(bytes)) return true;
   turn.set_error("too many messages are queued for the entity, or for its type");
   return false;
 }
 
-TurnResult WaitingTurns::add(Turn& turn, Entity& entity, Retained retained) const {
+TurnResult WaitingTurns::add(Turn& turn, Entity& entity) const {
+  return add(turn, entity, OwnedInput(turn.input()));
+}
+
+TurnResult WaitingTurns::add(Turn& turn, Entity& entity, OwnedInput input) const {
   Attachment& attachment = *entities_.attachment_of(entity);
   // A full stash must not keep out the message that would unstash it.
   const std::size_t own_bytes = attachment.waiting.empty() ? 0 : attachment.retained_bytes;
   const auto bytes = attachment.has_deferred ? std::nullopt : std::optional(own_bytes);
-  if (!has_capacity(turn, retained, bytes)) return {DeadLetterReason::overloaded};
-  push(attachment, std::move(retained));
+  if (!has_capacity(turn, input, bytes)) return {DeadLetterReason::overloaded};
+  push(attachment, std::move(input));
   if ((context_.blocks() || !attachment.held.empty()) && attachment.waiting.size() == 1) make_ready(entity);
   return {DeadLetterReason::none, true};
 }
 
-void WaitingTurns::push(Attachment& attachment, Retained retained) const {
-  attachment.retained_bytes += retained.bytes();
-  context_.memory->retained(retained);
-  if (context_.blocks()) context_.blocking->waits(retained.bytes());
-  attachment.waiting.push_back(std::move(retained));
+void WaitingTurns::push(Attachment& attachment, OwnedInput input) const {
+  attachment.retained_bytes += input.bytes();
+  context_.memory->retained(input);
+  if (context_.blocks()) context_.blocking->waits(input.bytes());
+  attachment.waiting.push_back(std::move(input));
 }
 
-TurnResult WaitingTurns::add_first(Turn& turn, std::string_view id, std::uint64_t hash, Retained retained) {
-  if (!has_capacity(turn, retained, 0)) return {DeadLetterReason::overloaded};
-  Entity& entity = entities_.insert(id, hash);
+TurnResult WaitingTurns::add_first(Turn& turn, std::uint64_t hash) {
+  OwnedInput input(turn.input());
+  if (!has_capacity(turn, input, 0)) return {DeadLetterReason::overloaded};
+  Entity& entity = entities_.insert(input->entity_id, hash);
   entities_.attach(entity).mode = EntityMode::backing_off;
-  return add(turn, entity, std::move(retained));
+  return add(turn, entity, std::move(input));
 }
 
-TurnResult WaitingTurns::defer(Turn& turn, Entity* entity, std::string_view id, Retained retained) {
-  if (!has_capacity(turn, retained, std::nullopt)) return {DeadLetterReason::overloaded};
+TurnResult WaitingTurns::defer(Turn& turn, Entity* entity) {
+  OwnedInput input(turn.input());
+  if (!has_capacity(turn, input, std::nullopt)) return {DeadLetterReason::overloaded};
   if (entity == nullptr) {
-    entity = &entities_.insert(id, hash_of(id));
+    entity = &entities_.insert(input->entity_id, hash_of(input->entity_id));
     entities_.attach(*entity).mode = EntityMode::backing_off;
   }
   Attachment& attachment = entities_.attach(*entity);
   attachment.has_deferred = true;
-  push(attachment, std::move(retained));
+  push(attachment, std::move(input));
   context_.defer(context_.ref_of(*entity));
   return {DeadLetterReason::none, true};
 }
 
 // Held records do not count against the entity's limit, or they would cause its messages to be refused.
 bool WaitingTurns::has_next(const Entity& entity, Attachment& attachment) const {
-  std::list<Retained>& waiting = attachment.waiting;
+  std::list<OwnedInput>& waiting = attachment.waiting;
   for (; !waiting.empty() && is_obsolete(context_, entity, waiting.front()); waiting.pop_front()) {
     attachment.retained_bytes -= waiting.front().bytes();
     context_.memory->retained_gone(waiting.front());
@@ -93,9 +99,9 @@ bool WaitingTurns::has_next(const Entity& entity, Attachment& attachment) const 
       is_breaker_open || asks.is_full(entity.id()) || (asks.leaves_records() && !attachment.held.empty());
   attachment.holds_tells = attachment.has_held_tells();
   while (attachment.holds_records && !waiting.empty()) {
-    const Retained& next = waiting.front();
-    const bool is_tell = next.is_message() && next.envelope().has_tell_mark() && next.any_record() == nullptr;
-    if (is_tell ? !is_breaker_open && !attachment.holds_tells : next.any_record() == nullptr) break;
+    const bool is_record = waiting.front()->consumed_record() != nullptr;
+    const bool is_tell = !is_record && waiting.front()->is_for<TellWindow>();
+    if (is_tell ? !is_breaker_open && !attachment.holds_tells : !is_record) break;
     attachment.holds_tells = attachment.holds_tells || is_tell;
     attachment.retained_bytes -= waiting.front().bytes();
     attachment.held.splice(attachment.held.end(), waiting, waiting.begin());
@@ -114,41 +120,41 @@ void WaitingTurns::release_breaker_held() const {
 
 // Called before something is put at the front of the queue that is older than the held records.
 void WaitingTurns::requeue_held(Attachment& attachment) {
-  for (const Retained& retained : attachment.held) attachment.retained_bytes += retained.bytes();
+  for (const OwnedInput& input : attachment.held) attachment.retained_bytes += input.bytes();
   attachment.waiting.splice(attachment.waiting.begin(), attachment.held);
 }
 
-Retained WaitingTurns::take(Attachment& attachment) const {
-  std::list<Retained>& queue = attachment.next_queue();
-  Retained retained = std::move(queue.front());
+OwnedInput WaitingTurns::take(Attachment& attachment) const {
+  std::list<OwnedInput>& queue = attachment.next_queue();
+  OwnedInput input = std::move(queue.front());
   queue.pop_front();
   if (attachment.waiting.empty()) attachment.has_deferred = false;
-  if (&queue == &attachment.waiting) attachment.retained_bytes -= retained.bytes();
-  context_.memory->retained_gone(retained);
-  if (context_.blocks()) context_.blocking->waits_no_more(retained.bytes());
-  return retained;
+  if (&queue == &attachment.waiting) attachment.retained_bytes -= input.bytes();
+  context_.memory->retained_gone(input);
+  if (context_.blocks()) context_.blocking->waits_no_more(input.bytes());
+  return input;
 }
 
-void WaitingTurns::put_back(Attachment& attachment, Retained retained) const {
+void WaitingTurns::put_back(Attachment& attachment, OwnedInput input) const {
   requeue_held(attachment);
-  push(attachment, std::move(retained));
+  push(attachment, std::move(input));
   attachment.waiting.splice(attachment.waiting.begin(), attachment.waiting,
                             std::prev(attachment.waiting.end()));
 }
 
-std::uint64_t WaitingTurns::stamp(const Turn& turn, Retained& retained) const {
-  if (retained.stamp() == 0) {
+std::uint64_t WaitingTurns::stamp(const Turn& turn, OwnedInput& input) const {
+  if (input.stamp() == 0) {
     last_stamp_ = std::max(last_stamp_ + 1, static_cast<std::uint64_t>(turn.abi()->now_ns / 1'000));
-    retained.set_stamp(last_stamp_);
+    input.set_stamp(last_stamp_);
   }
-  return retained.stamp();
+  return input.stamp();
 }
 
 std::size_t WaitingTurns::skip_stashed(const Entity& entity, Attachment& attachment,
                                        std::uint64_t through) const {
   if (attachment.stash.empty()) return 0;
   stashes_.erase(attachment.stash.front().stamp());
-  std::list<Retained> later;
+  std::list<OwnedInput> later;
   for (auto next = attachment.stash.begin(); next != attachment.stash.end();) {
     const auto one = next++;
     one->stamp() <= through ? one->skip() : later.splice(later.end(), attachment.stash, one);
@@ -160,17 +166,17 @@ std::size_t WaitingTurns::skip_stashed(const Entity& entity, Attachment& attachm
   return skipped;
 }
 
-void WaitingTurns::stash(const Turn& turn, Attachment& attachment, Retained retained) const {
-  stamp(turn, retained);
-  if (attachment.stash.empty()) stashes_.emplace(retained.stamp(), to_view(turn.abi()->entity_id));
-  attachment.retained_bytes += retained.bytes();
-  context_.memory->retained(retained);
-  attachment.stash.push_back(std::move(retained));
+void WaitingTurns::stash(const Turn& turn, Attachment& attachment, OwnedInput input) const {
+  stamp(turn, input);
+  if (attachment.stash.empty()) stashes_.emplace(input.stamp(), to_view(turn.abi()->entity_id));
+  attachment.retained_bytes += input.bytes();
+  context_.memory->retained(input);
+  attachment.stash.push_back(std::move(input));
 }
 
 void WaitingTurns::unstash(const Entity& entity, Attachment& attachment) const {
   if (context_.blocks()) {
-    for (const Retained& retained : attachment.stash) context_.blocking->waits(retained.bytes());
+    for (const OwnedInput& input : attachment.stash) context_.blocking->waits(input.bytes());
   }
   if (!attachment.stash.empty()) {
     stashes_.erase(attachment.stash.front().stamp());
@@ -184,28 +190,28 @@ void WaitingTurns::drop(Attachment& attachment, const DropWaiting& dropped) cons
   if (!attachment.stash.empty()) stashes_.erase(attachment.stash.front().stamp());
   requeue_held(attachment);
   if (context_.blocks()) {
-    for (const Retained& retained : attachment.waiting) context_.blocking->waits_no_more(retained.bytes());
+    for (const OwnedInput& input : attachment.waiting) context_.blocking->waits_no_more(input.bytes());
   }
-  for (std::list<Retained>* list : {&attachment.stash, &attachment.waiting}) {
-    for (const Retained& retained : *list) {
-      context_.memory->retained_gone(retained);
-      if (retained.is_message()) context_.requests().forget(retained.envelope());
-      dropped(retained);
+  for (std::list<OwnedInput>* list : {&attachment.stash, &attachment.waiting}) {
+    for (const OwnedInput& input : *list) {
+      context_.memory->retained_gone(input);
+      if (input->message() != nullptr) context_.requests().forget(*input->message());
+      dropped(*input);
     }
     list->clear();
   }
   attachment.retained_bytes = 0;
 }
 
-void WaitingTurns::remove_held_if(const std::function<bool(const Retained&)>& removes) const {
+void WaitingTurns::remove_held_if(const std::function<bool(const Input&)>& removes) const {
   if (context_.blocks()) return;
   context_.ordered_asks().for_each_asker([&](std::string_view id) {
     const Entity* entity = entities_.find(id, hash_of(id));
     Attachment* attachment = entity == nullptr ? nullptr : entities_.attachment_of(*entity);
     if (attachment == nullptr) return;
-    const std::size_t removed = attachment->held.remove_if([&](const Retained& retained) {
-      if (retained.record() == nullptr || !removes(retained)) return false;
-      context_.memory->retained_gone(retained);
+    const std::size_t removed = attachment->held.remove_if([&](const OwnedInput& input) {
+      if (!input->is_for<PartitionOffset>() || !removes(*input)) return false;
+      context_.memory->retained_gone(input);
       return true;
     });
     if (removed > 0) make_ready(*entity);
@@ -219,7 +225,7 @@ void WaitingTurns::add_own(const Entity& entity, OwnTurn own) const {
 
 void WaitingTurns::drop_own(Attachment& attachment) const {
   for (OwnTurn& own : attachment.own) {
-    if (auto* reply = std::get_if<Retained>(&own)) push(attachment, std::move(*reply));
+    if (auto* reply = std::get_if<OwnedInput>(&own)) push(attachment, std::move(*reply));
     if (std::holds_alternative<SwitchTurn>(own)) attachment.is_switching = false;
     if (const auto* done = std::get_if<OnDescribed>(&own)) {
       (*done)(error(ErrorCode::not_found, "the entity of type {} has just stopped", context_.type->name));

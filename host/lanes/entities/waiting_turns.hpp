@@ -23,7 +23,7 @@
 namespace shoal::lanes {
 
 // Receives a queued Kafka record or message that will never be handled.
-using DropWaiting = std::function<void(const Retained&)>;
+using DropWaiting = std::function<void(const Input&)>;
 
 class WaitingTurns {
  public:
@@ -42,12 +42,12 @@ class WaitingTurns {
     return has_to_wait(attachment) ||
            (attachment != nullptr && attachment->has_held_tells() && message.has_tell_mark());
   }
-  // Appends the message to the entity's queue. Requires: the entity has an attachment.
-  TurnResult add(Turn& turn, Entity& entity, Retained retained) const;
+  // Appends the turn's input to the entity's queue. Requires: the entity has an attachment.
+  TurnResult add(Turn& turn, Entity& entity) const;
   // Queues the first message of a blocking entity, which has no object until a pool thread constructs it.
-  TurnResult add_first(Turn& turn, std::string_view id, std::uint64_t hash, Retained retained);
+  TurnResult add_first(Turn& turn, std::uint64_t hash);
   // Queues a message of a gated shard (see CrashGuard). `entity` may be null.
-  TurnResult defer(Turn& turn, Entity* entity, std::string_view id, Retained retained);
+  TurnResult defer(Turn& turn, Entity* entity);
   // While the entity's ordered asks are at their limit, or the shard's circuit breaker is open, this sets
   // aside the Kafka records at the front of its queue, so that messages and replies can pass them. An open
   // breaker does the same to reliable tells. Returns whether anything can run now.
@@ -55,13 +55,13 @@ class WaitingTurns {
   // Schedules the entities whose input was set aside while the circuit breaker was open.
   void release_breaker_held() const;
   // Dequeues the oldest message that can run. Requires: there is one.
-  Retained take(Attachment& attachment) const;
+  OwnedInput take(Attachment& attachment) const;
   // Undoes `take`.
-  void put_back(Attachment& attachment, Retained retained) const;
+  void put_back(Attachment& attachment, OwnedInput input) const;
   // Gives the turn's input a stamp if it has none, and returns it. Stamps follow the Unix time in
   // microseconds, so that they keep growing when the shard is opened again.
-  std::uint64_t stamp(const Turn& turn, Retained& retained) const;
-  void stash(const Turn& turn, Attachment& attachment, Retained retained) const;
+  std::uint64_t stamp(const Turn& turn, OwnedInput& input) const;
+  void stash(const Turn& turn, Attachment& attachment, OwnedInput input) const;
   // The ids of the entities that have a stash, by the stamp of its first message.
   const std::map<std::uint64_t, std::string>& stashes() const { return stashes_; }
   // Marks the stashed messages with stamps up to `through` as skipped, moves them to the front of the queue,
@@ -72,7 +72,7 @@ class WaitingTurns {
   // Removes all messages and passes them to `dropped`, stashed messages first.
   void drop(Attachment& attachment, const DropWaiting& dropped) const;
   // Visits the Kafka records that wait for ordered asks, and removes those for which `removes` returns true.
-  void remove_held_if(const std::function<bool(const Retained&)>& removes) const;
+  void remove_held_if(const std::function<bool(const Input&)>& removes) const;
 
   // Requires: the type is a blocking type.
   void add_own(const Entity& entity, OwnTurn own) const;
@@ -83,8 +83,9 @@ class WaitingTurns {
   void make_ready(const Entity& entity) const;
 
  private:
-  bool has_capacity(Turn& turn, const Retained& retained, std::optional<std::size_t> entity_bytes) const;
-  void push(Attachment& attachment, Retained retained) const;
+  bool has_capacity(Turn& turn, const OwnedInput& input, std::optional<std::size_t> entity_bytes) const;
+  TurnResult add(Turn& turn, Entity& entity, OwnedInput input) const;
+  void push(Attachment& attachment, OwnedInput input) const;
   static void requeue_held(Attachment& attachment);
 
   const ShardContext& context_;

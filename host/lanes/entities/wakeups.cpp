@@ -94,17 +94,17 @@ TurnResult Wakeups::run_reminder(Turn& turn, const Reminders::Due& due) {
 bool Wakeups::overtake_retry(const Entity& entity, const Reminders::Due& due) {
   Attachment& attachment = *entities_.attachment_of(entity);
   if (attachment.retries == 0 || !attachment.exceeds_row_budget) return false;
-  std::list<Retained>& waiting = attachment.waiting;
+  std::list<OwnedInput>& waiting = attachment.waiting;
   auto place = waiting.begin();
   for (std::size_t ahead = 1;
-       place != waiting.end() && place->scheduled() != nullptr && place->scheduled()->is_durable();
+       place != waiting.end() && (*place)->scheduled() != nullptr && (*place)->scheduled()->is_durable();
        ++place, ++ahead) {
-    if (ahead == overtaking_reminders_max || place->scheduled()->name == due.name) return false;
+    if (ahead == overtaking_reminders_max || (*place)->scheduled()->name == due.name) return false;
   }
-  std::optional<ScheduledTurn> scheduled = scheduled_turn_of(due);
+  const std::optional<ScheduledTurn> scheduled = scheduled_turn_of(due);
   if (!scheduled) return false;
   const bool is_first = place == waiting.begin();
-  waiting_.put_back(attachment, Retained(std::move(*scheduled)));
+  waiting_.put_back(attachment, OwnedInput(due.entity, *scheduled));
   if (!is_first) waiting.splice(place, waiting, waiting.begin());
   life_.retries().expedite(due.entity);
   return true;
@@ -146,10 +146,7 @@ TurnResult Wakeups::remind(Turn& turn, Entity* entity, const Reminders::Due& due
   const WatchedTurn watch = context_.watched(due.entity);
   const bool is_alarm = due.name == alarm_name;
   const shoal_phase phase = is_alarm ? SHOAL_PHASE_ALARM : SHOAL_PHASE_REMINDER;
-  context_.begin(turn, {.phase = phase,
-                        .shard = context_.id,
-                        .entity_id = due.entity,
-                        .alarm_ms = is_alarm ? due.due_ms : no_event_time});
+  context_.begin(turn, {due.entity, OwnCall{phase, is_alarm ? due.due_ms : no_event_time}});
   if (context_.guard().is_parked(due.entity)) return {DeadLetterReason::parked};
   const bool is_new = entity == nullptr;
   if (is_new) {
@@ -163,12 +160,13 @@ TurnResult Wakeups::remind(Turn& turn, Entity* entity, const Reminders::Due& due
   }
   context_.journal->reminder_fires(due, turn.abi()->now_ns / ns_per_ms);
   context_.prepare(turn, *entity, entities_.attachment_of(*entity));
-  std::optional<ScheduledTurn> scheduled = scheduled_turn_of(due);
+  const std::optional<ScheduledTurn> scheduled = scheduled_turn_of(due);
   if (is_new) {
     const auto [made, status] = life_.construct(turn, *entity);
     entity = made;
     if (status != SHOAL_STATUS_OK)
-      return life_.not_constructed(turn, *entity, status, Retained(scheduled.value_or(ScheduledTurn{})));
+      return life_.not_constructed(turn, *entity, status,
+                                   *OwnedInput(due.entity, scheduled.value_or(ScheduledTurn{})));
     if (!life_.load_state(turn, *entity)) return {DeadLetterReason::unreadable};
   }
   context_.journal->enter(turn, ShardEntities::slot(*entity));
@@ -180,7 +178,7 @@ TurnResult Wakeups::remind(Turn& turn, Entity* entity, const Reminders::Due& due
                              : "the reminder's content cannot be decoded");
     return life_.own_ended(turn, *entity, SHOAL_STATUS_FAILED);
   }
-  const TurnResult result = life_.run_scheduled(turn, *entity, is_new, std::move(*scheduled));
+  const TurnResult result = life_.run_scheduled(turn, *entity, is_new, *scheduled);
   if (result.reason == DeadLetterReason::none && !result.retained) context_.memory->reminder_ran();
   return result;
 }
@@ -237,8 +235,8 @@ const Entity* Wakeups::find_notifiable(std::string_view id) const {
   if (stand_in != nullptr && stand_in->side() == entity->side() && context_.is_former_stand_in(*stand_in))
     return nullptr;
   const Attachment* attachment = entities_.attachment_of(*entity);
-  const auto is_change = [](const Retained& queued) {
-    return queued.is_message() && queued.envelope().from_host() && !queued.letter();
+  const auto is_change = [](const OwnedInput& queued) {
+    return queued->is_for<MessageSource>() && queued->message()->from_host();
   };
   if (attachment != nullptr &&
       (!has_object(attachment->mode) || holds_what_waits(attachment->mode) ||
@@ -250,7 +248,7 @@ const Entity* Wakeups::find_notifiable(std::string_view id) const {
 // Requires: the entity is not in the table.
 TurnResult Wakeups::start(Turn& turn, std::string_view id, std::uint64_t hash) {
   const WatchedTurn watch = context_.watched(id);
-  context_.begin(turn, {.phase = SHOAL_PHASE_RECEIVE, .shard = context_.id, .entity_id = id});
+  context_.begin(turn, {id});
   if (life_.check_new(turn, id) != DeadLetterReason::none) return {};  // it is parked or unreadable
   if (context_.journal && snapshots_.is_in_store(nullptr, id, hash)) {
     snapshots_.await_state(nullptr, id, hash);  // it starts when its state has arrived
@@ -291,7 +289,7 @@ void Wakeups::returned(Turn& turn, Entity& entity, journal::SharedState state) {
   attachment.mode_due = {};
   if (!attachment.waiting.empty()) return waiting_.make_ready(entity);
   const WatchedTurn watch = context_.watched(entity.id());
-  context_.begin(turn, context_.start_of(SHOAL_PHASE_RECEIVE, entity));
+  context_.begin(turn, SHOAL_PHASE_RECEIVE, entity);
   make_active(turn, entity);
 }
 
@@ -302,7 +300,7 @@ TurnResult Wakeups::make_active(Turn& turn, Entity& unplaced) {
   const auto [made, status] = life_.construct(turn, placed);
   Entity& entity = *made;
   if (status != SHOAL_STATUS_OK)
-    return life_.not_constructed(turn, entity, status, Retained(ScheduledTurn{}));
+    return life_.not_constructed(turn, entity, status, *OwnedInput(entity.id(), {}));
   if (context_.journal) {
     if (!life_.load_state(turn, entity)) return {};
     context_.journal->enter(turn, ShardEntities::slot(entity));

@@ -69,14 +69,8 @@ void BlockingRun::complete(std::unique_ptr<BlockingTurn> done) {
   const TurnResult result = shard.pool_turns().complete(ctx_.turn, *done);
   if (done->on_described) {
     done->on_described(std::move(*done->description));
-  } else if (!done->retained || done->retained->scheduled() != nullptr) {
-    outflow_.messages().settle_own(shard, result);
-  } else if (done->retained->record() != nullptr) {
-    records_.finish_retained(shard, *done->retained, result);
-  } else if (const AskReply* reply = done->retained->reply()) {
-    messages_.replies().settle(shard, *reply, result);
   } else {
-    messages_.settle(*done->retained, result);
+    settler_.settle(shard, ctx_.turn.input(), result);
   }
   ctx_.shards.find(shard.type_number())->blocking->give_back(std::move(done));
 }
@@ -97,32 +91,22 @@ void BlockingRun::send_next(const EntityRef& ready) {
   if (shard.is_suspended() && !shard.is_closing()) return ctx_.shared_state.suspended_ready.push_back(ready);
   const MeasuredTurn measured = ctx_.measured(shard);
   outflow_.messages().settle_own(shard, shard.pool_turns().start_own(ctx_.turn, ready));
-  while (auto retained = shard.take_waiting(ready)) send_retained(shard, ready, *retained);
+  while (const auto input = shard.take_waiting(ready)) send(shard, ready, *input);
   outflow_.messages().settle_own(shard, shard.pool_turns().start_own(ctx_.turn, ready));
 }
 
-void BlockingRun::send_retained(Shard& shard, const EntityRef& ready, Retained& retained) {
-  if (retained.record() != nullptr) {
-    // A host that stops leaves it uncommitted: it is read again after the restart.
-    if (ctx_.is_draining() || records_.is_given_back(retained)) return;
-    const TurnResult result = shard.pool_turns().start(ctx_.turn, ready, retained);
-    if (!result.retained) records_.finish_retained(shard, retained, result);
-    return;
-  }
-  if (retained.scheduled() != nullptr)
-    return outflow_.messages().settle_own(shard, shard.pool_turns().start(ctx_.turn, ready, retained));
-  if (const AskReply* reply = retained.reply())
-    return messages_.replies().settle(shard, *reply, shard.pool_turns().start(ctx_.turn, ready, retained));
-  if (outflow_.messages().refuse_late(retained.envelope())) return shard.refused(retained);
+void BlockingRun::send(Shard& shard, const EntityRef& ready, const OwnedInput& input) {
+  // A host that stops leaves a record uncommitted: it is read again after the restart.
+  if ((ctx_.is_draining() && input->is_for<PartitionOffset>()) || !settler_.admit(shard, *input)) return;
   // Its asker repeats it anyway, and a service that hangs must not delay the shutdown.
-  if (ctx_.is_draining() && retained.envelope().is_retrying()) {
-    shard.refused(retained);
-    return outflow_.messages().refuse(retained, DeadLetterReason::no_shard, "the host is shutting down");
+  if (ctx_.is_draining() && input->message() != nullptr && input->message()->is_retrying()) {
+    shard.refused(*input);
+    return outflow_.messages().refuse(*input, DeadLetterReason::no_shard, "the host is shutting down");
   }
-  const TurnResult result = shard.pool_turns().start(ctx_.turn, ready, retained);
+  const TurnResult result = shard.pool_turns().start(ctx_.turn, ready, input);
   if (result.retained) return;
-  shard.refused(retained);
-  messages_.settle(retained, result);
+  if (input->message() != nullptr) shard.refused(*input);
+  settler_.settle(shard, *input, result);
 }
 
 }  // namespace shoal::lanes

@@ -8,15 +8,14 @@
 #include <vector>
 
 #include "host/lanes/entities/returned_turns.hpp"
-#include "host/lanes/run/message_run.hpp"
-#include "host/lanes/run/record_run.hpp"
+#include "host/lanes/run/settler.hpp"
 
 namespace shoal::lanes {
 
 class BlockingRun {
  public:
-  BlockingRun(LaneContext& ctx, Outflow& outflow, RecordRun& records, MessageRun& messages)
-      : ctx_(ctx), outflow_(outflow), records_(records), messages_(messages) {}
+  BlockingRun(LaneContext& ctx, Outflow& outflow, Settler& settler)
+      : ctx_(ctx), outflow_(outflow), settler_(settler) {}
 
   // Creates the lane's connection to the type's pool, if the type is blocking. It replaces an earlier one.
   // Requires: the type has no shard on this lane yet.
@@ -39,12 +38,11 @@ class BlockingRun {
   void complete(std::unique_ptr<BlockingTurn> done);
   bool send_turns(BlockingPort& port);
   void send_next(const EntityRef& ready);
-  void send_retained(Shard& shard, const EntityRef& ready, Retained& retained);
+  void send(Shard& shard, const EntityRef& ready, const OwnedInput& input);
 
   LaneContext& ctx_;
   Outflow& outflow_;
-  RecordRun& records_;
-  MessageRun& messages_;
+  Settler& settler_;
   ReturnedTurns returned_turns_{ctx_.inbox};
   std::vector<BlockingPort*> ports_;
 };

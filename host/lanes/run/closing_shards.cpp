@@ -40,9 +40,9 @@ void ClosingShards::close(Shard& shard, std::chrono::milliseconds limit, OnShard
 }
 
 void ClosingShards::stop_at_shutdown(Shard& shard) {
-  shard.stop_all(ctx_.turn, [this](const Retained& retained) {
-    if (retained.is_message() && retained.envelope().is_plain_tell())
-      outflow_.messages().refuse(retained, DeadLetterReason::shard_lost,
+  shard.stop_all(ctx_.turn, [this](const Input& input) {
+    if (input.message() != nullptr && input.message()->is_plain_tell())
+      outflow_.messages().refuse(input, DeadLetterReason::shard_lost,
                                  "the host shut down while the message was waiting for its entity");
   });
 }
@@ -98,11 +98,10 @@ bool ClosingShards::do_step(Closing& closing) {
     case CloseStep::replies:
       if (!end_asks(closing, now)) return false;
       shard.states().stop_retaining();
-      shard.begin_stop(SHOAL_STOP_REASON_SHUTDOWN, [this, &shard](const Retained& retained) {
-        outflow_.messages().refuse(retained, DeadLetterReason::no_shard, why_closing);
-        if (retained.reply() != nullptr && !shard.is_durable())
-          outflow_.messages().dead_letters().add_failed_reply(shard.type().name, *retained.reply(),
-                                                              DeadLetterReason::no_shard, why_closing);
+      shard.begin_stop(SHOAL_STOP_REASON_SHUTDOWN, [this, &shard](const Input& input) {
+        outflow_.messages().refuse(input, DeadLetterReason::no_shard, why_closing);
+        if (input.is_for<OpenAsk>() && !shard.is_durable())
+          outflow_.messages().report(shard, input, DeadLetterReason::no_shard, why_closing);
       });
       return true;
     case CloseStep::stop:

@@ -167,10 +167,10 @@ bool CrashRun::may_run(Shard& shard, std::string_view id, TurnIdentity identity)
 // Each `try_run` returns false if the turn stays in the queue.
 bool CrashRun::try_run(Shard& shard, const EntityRef& ready) {
   if (shard.blockers<Work::turn>().has_any(crash_gate)) {
-    const Retained* next = shard.next_waiting(ready);
+    const OwnedInput* next = shard.next_waiting(ready);
     if (next == nullptr) return true;
-    if (!may_run(shard, shard.id_of(ready), identify(*next))) return false;
-    ready_.run_retained(shard, ready, shard.take_deferred(ready));
+    if (!may_run(shard, shard.id_of(ready), identify(**next))) return false;
+    settler_.run(shard, ready, shard.take_deferred(ready));
     after_turn(shard);
   }
   shard.make_ready(ready);
@@ -196,8 +196,7 @@ bool CrashRun::try_run(Shard& shard, NextReminder) {
   if (runs && !may_run(shard, due->entity, {})) return false;
   shard.deferred().has_reminder = false;
   if (!fires) return true;
-  outflow_.messages().settle_scheduled(shard, due->entity, due->name == alarm_name,
-                                       shard.wakeups().run_reminder(ctx_.turn, *due));
+  outflow_.messages().settle_own(shard, shard.wakeups().run_reminder(ctx_.turn, *due));
   if (runs) after_turn(shard);
   defer_reminder(shard);
   return true;

@@ -6,7 +6,7 @@
 #include <map>
 #include <string_view>
 
-#include "host/lanes/run/ready_run.hpp"
+#include "host/lanes/run/settler.hpp"
 
 namespace shoal::lanes {
 
@@ -18,8 +18,8 @@ void open_crash_log(LaneContext& ctx, Shard& shard);
 
 class CrashRun {
  public:
-  CrashRun(LaneContext& ctx, Outflow& outflow, ReadyRun& ready)
-      : ctx_(ctx), outflow_(outflow), ready_(ready) {}
+  CrashRun(LaneContext& ctx, Outflow& outflow, Settler& settler)
+      : ctx_(ctx), outflow_(outflow), settler_(settler) {}
 
   // Applies any change in the list of crashes.
   void follow() {
@@ -53,7 +53,7 @@ class CrashRun {
 
   LaneContext& ctx_;
   Outflow& outflow_;
-  ReadyRun& ready_;
+  Settler& settler_;
   CrashBoard* const board_ = ctx_.options.crashes;  // may be null
   std::uint64_t version_ = 0;
   std::map<TypeNumber, std::uint32_t> attempts_;  // each type's `Generations::attempt` at the last tick

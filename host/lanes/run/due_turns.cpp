@@ -51,8 +51,7 @@ std::size_t DueTurns::run_reminders(Shard& shard, std::int64_t now_ms) {
       break;
     }
     const MeasuredTurn measured = ctx_.measured(shard);
-    outflow_.messages().settle_scheduled(shard, due->entity, due->name == alarm_name,
-                                         shard.wakeups().run_reminder(ctx_.turn, *due));
+    outflow_.messages().settle_own(shard, shard.wakeups().run_reminder(ctx_.turn, *due));
   }
   // Alarms that back-pressure has stopped must get the free capacity before more input does.
   if (shard.journal()->reminders().has_due_alarm()) ctx_.shared_state.are_reminders_due = true;

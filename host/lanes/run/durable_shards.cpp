@@ -412,8 +412,8 @@ void DurableShards::forget(Shard& shard) {
 }
 
 void DurableShards::throw_away(Shard& shard) {
-  shard.throw_away([this](const Retained& retained) {
-    outflow_.messages().refuse(retained, DeadLetterReason::shard_lost,
+  shard.throw_away([this](const Input& input) {
+    outflow_.messages().refuse(input, DeadLetterReason::shard_lost,
                                "the shard lost its log while the message was waiting for its entity");
   });
 }

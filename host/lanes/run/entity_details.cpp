@@ -69,20 +69,20 @@ void show_asks(const LaneContext& ctx, AskTable& asks, const Shard& shard, std::
   }
 }
 
-EntityState::Queued shown_input(const modules::KnownType& type, const Retained& input) {
-  if (const shoal_record* record = input.any_record()) {
-    return {"record", shown_message_name(type, input.message()), record->value.size,
+EntityState::Queued shown_input(const modules::KnownType& type, const Input& input) {
+  if (const AskReply* reply = input.reply()) return {"reply", "", reply->reply.body.size};
+  if (const shoal_record* record = input.record()) {
+    return {"record", shown_message_name(type, *input.message_number()), record->value.size,
             management::DeadLetter::Position{std::string(to_view(record->topic)), record->partition,
                                              record->offset}};
   }
-  if (const AskReply* reply = input.reply()) return {"reply", "", reply->reply.body.size};
   if (const ScheduledTurn* scheduled = input.scheduled()) {
     if (scheduled->phase == SHOAL_PHASE_CONSTRUCT) return {"start"};
     if (scheduled->phase == SHOAL_PHASE_ALARM) return {"alarm"};
     return {scheduled->phase == SHOAL_PHASE_REMINDER ? "reminder" : "timer", scheduled->name,
             scheduled->payload.size()};
   }
-  const Envelope& message = input.envelope();
+  const Envelope& message = *input.message();
   return {message.asker().is_set() ? "ask" : "tell", shown_message_name(type, message.message()),
           message.body().size};
 }
@@ -91,10 +91,10 @@ void show_queues(const Shard& shard, std::string_view id, EntityState& shown) {
   const Entity* entity = shard.entities().find(id, hash_of(id));
   const Attachment* attachment = entity == nullptr ? nullptr : shard.entities().attachment_of(*entity);
   if (attachment == nullptr) return;
-  for (const std::list<Retained>* queue : {&attachment->stash, &attachment->held, &attachment->waiting}) {
+  for (const std::list<OwnedInput>* queue : {&attachment->stash, &attachment->held, &attachment->waiting}) {
     shown.queued_count += queue->size();
-    for (const Retained& input : *queue) {
-      EntityState::Queued queued = shown_input(shard.generations().known(), input);
+    for (const OwnedInput& input : *queue) {
+      EntityState::Queued queued = shown_input(shard.generations().known(), *input);
       queued.is_stashed = queue == &attachment->stash;
       if (!add_detail(shown, shown.queued, std::move(queued))) break;
     }

@@ -78,7 +78,7 @@ void describe_entity(LaneContext& ctx, Outflow& outflow, Shard* shard, std::stri
                      const journal::ReadState* stored) {
   if (shard == nullptr)
     return done(error(ErrorCode::unavailable, "the entity's shard is not open: try again"));
-  ctx.turn.begin({});  // if the module crashes, no record is blamed
+  ctx.turn.begin();  // if the module crashes, no record is blamed
   ShardJournal* journal = shard->journal();
   if (journal == nullptr) return shard->describe(id, std::move(done));
   if (const auto checked = check_log(*journal, outflow); !checked) return done(checked.error());
@@ -95,7 +95,7 @@ void list_rows(LaneContext& ctx, Outflow& outflow, Shard* shard, const RowQuery&
   if (!shard->is_durable())
     return done(error(ErrorCode::refused, "type {} has no rows: its durability is none", shard->type().name));
   if (const auto checked = check_log(*shard->journal(), outflow); !checked) return done(checked.error());
-  ctx.turn.begin({});  // if the module crashes, no record is blamed
+  ctx.turn.begin();  // if the module crashes, no record is blamed
   await_commit(ctx, outflow, *shard,
                [done = std::move(done), page = page_of(*shard, query)](const Result<void>& commit) {
                  commit ? done(page) : done(commit.error());
@@ -120,7 +120,7 @@ std::optional<EntityCopy> copy_entity(LaneContext& ctx, Shard* shard, std::strin
   if (shard == nullptr || !shard->is_open() || shard->is_closing() || shard->blocks() ||
       shard->guard().is_parked(id))
     return std::nullopt;
-  ctx.turn.begin({});  // if the module crashes, no record is blamed
+  ctx.turn.begin();  // if the module crashes, no record is blamed
   auto saved = shard->save(id, bytes_max);
   if (!saved) return std::nullopt;
   EntityCopy copy{std::move(saved).value()};
@@ -152,7 +152,7 @@ void erase_entity(LaneContext& ctx, Outflow& outflow, Shard* shard, std::string_
                       type));
   }
   if (const auto checked = check_log(*shard->journal(), outflow); !checked) return done(checked.error());
-  ctx.turn.begin({});  // if the module crashes, no record is blamed
+  ctx.turn.begin();  // if the module crashes, no record is blamed
   Result<void> outcome = shard->erase(ctx.turn, id, ctx.options.clock.wall_ns());
   if (outcome) shard->guard().unpark(id);
   if (outcome && shard->guard().parked().contains(id))

@@ -43,12 +43,12 @@ void return_held_records(SourceReader& reader, LanePartition& partition) {
       partition.is_leaving())
     return;
   OffsetLedger& ledger = partition.ledger();
-  const auto ticket_if_own = [&](const Retained& held) -> std::optional<Ticket> {
+  const auto ticket_if_own = [&](const Input& held) -> std::optional<Ticket> {
     if (origin_number_of(held.tag()) != partition.origin()) return std::nullopt;
     return ledger.ticket_of(ticket_of(held.tag()), ticket_bits);
   };
   std::vector<Ticket> tickets;
-  partition.shard().remove_held_if([&](const Retained& held) {
+  partition.shard().remove_held_if([&](const Input& held) {
     if (const auto ticket = ticket_if_own(held)) tickets.push_back(*ticket);
     return false;
   });
@@ -62,7 +62,7 @@ void return_held_records(SourceReader& reader, LanePartition& partition) {
     ++returned;
   }
   if (returned == 0) return;
-  partition.shard().remove_held_if([&](const Retained& held) {
+  partition.shard().remove_held_if([&](const Input& held) {
     const auto ticket = ticket_if_own(held);
     if (!ticket || *ticket < ledger.next_ticket()) return false;
     partition.release(payload_bytes(*held.record()));

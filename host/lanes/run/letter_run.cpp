@@ -66,7 +66,12 @@ config::SourceTime time_rules_of(const LaneSources& sources, const ReplayedLette
 // The letter names its entity and its message, so only its value and its time remain to be found.
 TurnResult convert_and_run(LaneContext& ctx, const LaneSources& sources, Shard& shard,
                            const std::shared_ptr<ReplayedLetter>& letter) {
-  if (letter->record() == nullptr) return shard.run(ctx.turn, letter);
+  const Input input = Input::of(*letter);
+  if (letter->record() == nullptr) return shard.run(ctx.turn, input);
+  const auto refuse = [&](DeadLetterReason reason, std::string_view why) {
+    shard.begin(ctx.turn, input);
+    return ctx.turn.refuse(reason, why);
+  };
   const config::SourceTime rules = time_rules_of(sources, *letter);
   RecordPreparer preparer({.format = std::string(letter->letter.header(letter_header::format).value_or("")),
                            .reads_time = rules.kind == config::RecordTime::message},
@@ -74,15 +79,15 @@ TurnResult convert_and_run(LaneContext& ctx, const LaneSources& sources, Shard& 
   shoal_record record = *letter->record();
   const Prepared prepared = preparer.prepare(record, shard.generations().old_type());
   if (prepared.must_wait) return {DeadLetterReason::overloaded};
-  if (!prepared.is_ready()) return shard.refuse(ctx.turn, *letter, prepared.reason, prepared.why);
+  if (!prepared.is_ready()) return refuse(prepared.reason, prepared.why);
   if (rules.is_on() && shard.is_durable()) {
     const std::int64_t watermark_ms = shard.journal()->watermarks().input_ms();
     stamp_record(record, rules);
     if (const auto reason = judge_record(record, rules, watermark_ms); reason != DeadLetterReason::none)
-      return shard.refuse(ctx.turn, *letter, reason, why_untimely(record, watermark_ms));
+      return refuse(reason, why_untimely(record, watermark_ms));
   }
   letter->set_prepared(record);
-  return shard.run(ctx.turn, letter);
+  return shard.run(ctx.turn, input);
 }
 
 }  // namespace
@@ -211,14 +216,15 @@ LetterRun::Step LetterRun::replay(const std::shared_ptr<Job>& job, std::size_t i
                                   LaneSources& sources) {
   if (shard.ordered_asks().is_full(job->request.letters[index].entity)) return Step::receiver_busy;
   Letter copy = job->request.letters[index];
-  const ReplayedLetter::Target target = address(copy, shard, sources);
-  const auto letter = std::make_shared<ReplayedLetter>(std::move(copy), target);
+  ReplayedLetter::Target target = address(copy, shard, sources);
+  target.settle = std::bind_front(&LetterRun::settle, this);
+  const auto letter = std::make_shared<ReplayedLetter>(std::move(copy), std::move(target));
   const TurnResult result = convert_and_run(ctx_, sources, shard, letter);
   if (is_postponed(result.reason)) return Step::receiver_busy;
   count(ctx_.counters.messages);
   flights_[letter->letter.id] = {letter, job, index};
   ++job->running;
-  settle(letter, result);
+  settle(*letter, result);
   return Step::taken;
 }
 
@@ -255,15 +261,14 @@ std::optional<LetterOutcome> LetterRun::emit_again(const std::shared_ptr<Job>& j
   const std::uint64_t tag = shard.is_durable() ? 0 : ctx_.replay_holds.next_tag();
   const auto letter = std::make_shared<const ReplayedLetter>(
       read, ReplayedLetter::Target{.type = shard.type_number(), .shard = shard.id(), .tag = tag});
-  ctx_.turn.begin({.shard = shard.id(), .entity_id = {}, .tag = tag});
+  shard.begin(ctx_.turn, {});
   if (shard.is_durable()) {
-    shard.journal()->begin(ctx_.turn);
-    if (!shard.journal()->dead_letters().add_original(ctx_.turn, letter->emit(*output)))
+    if (!shard.journal()->dead_letters().emit_original(ctx_.turn, letter->emit(*output)))
       return LetterOutcome::refused;
     mark_settled(shard, read.id);
     return LetterOutcome::done;
   }
-  ctx_.turn.send_to(ctx_.shared_state.outputs, nullptr);
+  ctx_.turn.set_tag(tag);
   if (!ctx_.turn.send(letter->emit(*output))) return LetterOutcome::refused;
   flights_[read.id] = {letter, job, index};
   ++job->running;
@@ -271,21 +276,27 @@ std::optional<LetterOutcome> LetterRun::emit_again(const std::shared_ptr<Job>& j
   return std::nullopt;
 }
 
-void LetterRun::settle(const std::shared_ptr<const ReplayedLetter>& letter, const TurnResult& result) {
-  if (is_postponed(result.reason)) return land(*letter, LetterOutcome::retry);
-  if (result.reason == DeadLetterReason::unknown_message)
-    return land(*letter, LetterOutcome::unknown_message);
-  Shard& shard = *ctx_.shards.find(letter->target.type, letter->target.shard);
+// Called after each attempt to run a letter's turn.
+void LetterRun::settle(const ReplayedLetter& letter, const TurnResult& result) {
+  if (is_postponed(result.reason)) return land(letter, LetterOutcome::retry);
+  if (result.reason == DeadLetterReason::unknown_message) return land(letter, LetterOutcome::unknown_message);
+  Shard& shard = *ctx_.shards.find(letter.target.type, letter.target.shard);
   const bool has_failed = result.reason != DeadLetterReason::none;
-  if (has_failed) report(shard, *letter, result.reason);
-  if (!shard.is_durable()) return settle_without_log(shard, letter, result);
+  if (has_failed) {
+    outflow_.messages().dead_letters().add(ctx_.turn.input(), {.type = shard.type().name,
+                                                               .message = letter.letter.message,
+                                                               .reason = result.reason,
+                                                               .detail = ctx_.turn.error(),
+                                                               .source = "(replay)"});
+  }
+  if (!shard.is_durable()) return settle_without_log(shard, letter.shared_from_this(), result);
   if (result.retained) return;
   // A turn that has refused the letter has logged the new one already.
-  if (has_failed && !shard.requests().letters().is_settled(letter->letter.id) &&
-      !shard.journal()->dead_letters().add(ctx_.turn, *letter, result.reason))
-    return land(*letter, LetterOutcome::refused);
-  mark_settled(shard, letter->letter.id);
-  land(*letter, has_failed ? LetterOutcome::failed_again : LetterOutcome::done);
+  if (has_failed && !shard.requests().letters().is_settled(letter.letter.id) &&
+      !shard.journal()->dead_letters().add(ctx_.turn, result.reason))
+    return land(letter, LetterOutcome::refused);
+  mark_settled(shard, letter.letter.id);
+  land(letter, has_failed ? LetterOutcome::failed_again : LetterOutcome::done);
 }
 
 // Like a record's offset, the letter is settled only when the turn's outputs are safe.
@@ -298,8 +309,7 @@ void LetterRun::settle_without_log(Shard& shard, const std::shared_ptr<const Rep
   if (result.reason != DeadLetterReason::none) {
     const LetterStamp stamp{unsettled_letter_id(shard, derive_letter_id(text_of(letter->letter.id))),
                             letter->letter.order};
-    const DeadLetterRecord again(letter->letter,
-                                 {{}, *turn.entity().type, result.reason, turn.error(), {}, stamp});
+    const DeadLetterRecord again(turn.input(), cause_of(turn, result.reason, stamp));
     const bool is_sent = target.dead_letters && turn.send(again.to(*target.dead_letters, 0));
     outcome = is_sent ? LetterOutcome::failed_again : LetterOutcome::refused;
   }
@@ -326,15 +336,6 @@ void LetterRun::land(const ReplayedLetter& letter, LetterOutcome outcome) {
   job->outcomes[flight.mapped().index] = outcome;
   job->advanced_ns = ctx_.steady_ns();
   --job->running;
-}
-
-void LetterRun::report(const Shard& shard, const ReplayedLetter& letter, DeadLetterReason reason) {
-  DeadLetters& reports = outflow_.messages().dead_letters();
-  const DeadLetters::Meant meant{shard.type().name, letter.letter.message, letter.letter.entity};
-  const std::string& error = ctx_.turn.error();
-  if (letter.reply() != nullptr) return reports.add_failed_reply(meant.type, *letter.reply(), reason, error);
-  if (letter.tell() != nullptr) return reports.add_message(*letter.tell(), meant, reason, error);
-  reports.add_record(*letter.record(), {"(replay)", to_view(letter.record()->topic)}, meant, reason, error);
 }
 
 // A durable shard's outcomes leave after the commit, like any reply.

@@ -33,8 +33,6 @@ class LetterRun {
   void add(const Shard& shard, const Envelope& ask);
   // Works on the requests for one time slice. Returns false if none of them could advance.
   bool run(LaneSources& sources) { return !jobs_.empty() && run_jobs(sources); }
-  // Called after each attempt to run a letter's turn.
-  void settle(const std::shared_ptr<const ReplayedLetter>& letter, const TurnResult& result);
   void tick();
 
  private:
@@ -67,10 +65,10 @@ class LetterRun {
   ReplayedLetter::Target address(Letter& letter, const Shard& shard, LaneSources& sources) const;
   // Returns nullopt if the outcome depends on Kafka's acknowledgement.
   std::optional<LetterOutcome> emit_again(const std::shared_ptr<Job>& job, std::size_t index, Shard& shard);
+  void settle(const ReplayedLetter& letter, const TurnResult& result);
   void settle_without_log(Shard& shard, const std::shared_ptr<const ReplayedLetter>& letter,
                           const TurnResult& result);
   void land(const ReplayedLetter& letter, LetterOutcome outcome);
-  void report(const Shard& shard, const ReplayedLetter& letter, DeadLetterReason reason);
   void answer(const Job& job, const Shard* shard);
 
   LaneContext& ctx_;

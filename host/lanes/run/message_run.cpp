@@ -230,14 +230,6 @@ void MessageRun::run_accepted(Shard& shard, Envelope& message) {
                  text_of(result.reason, ctx_.turn.error()));
 }
 
-void MessageRun::settle(const Retained& message, const TurnResult& result) {
-  if (message.letter()) return letters_.settle(message.letter(), result);
-  if (result.retained) return;
-  settle(message.envelope(), result);
-  sender_.taken_up(message);
-}
-
-// The message has had its turn, or is queued. Its asker is notified if the behaviour has not replied.
 void MessageRun::settle(const Envelope& message, const TurnResult& result) {
   if (result.retained) {
     if (remote_ != nullptr) remote_->on_retained(message);
@@ -245,8 +237,6 @@ void MessageRun::settle(const Envelope& message, const TurnResult& result) {
   }
   if (result.reason == DeadLetterReason::no_shard) [[unlikely]]
     return sender_.refuse(message, result.reason, ctx_.turn.error());
-  if (message.has_tell_mark()) [[unlikely]]
-    return tells_.settle(*ctx_.shards.find(message.type(), message.shard()), message, result);
   if (result.reason == DeadLetterReason::misplaced_key &&
       ctx_.shards.find(message.type())->memory->was_reopened)
     return readdress(message);

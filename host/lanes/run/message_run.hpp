@@ -46,9 +46,9 @@ class MessageRun {
   }
   SlowQueue& slow() { return slow_; }
 
-  // Called after an attempt to run a message that was queued at its entity. `result` says whether the message
-  // was handled or stays queued.
-  void settle(const Retained& message, const TurnResult& result);
+  // Called when a plain tell or an ask has had its turn, or is queued. Its asker is notified if the behaviour
+  // has not replied.
+  void settle(const Envelope& message, const TurnResult& result);
   ReplyRun& replies() { return replies_; }
   ReplicaHomes& replica_homes() { return replica_homes_; }
   LetterRun& letters() { return letters_; }
@@ -89,7 +89,6 @@ class MessageRun {
   void run_turn(Envelope& message, const Heading& heading);
   void run_blocked(Shard& shard, const Envelope& message, Blockers blocked);
   void defer_messages(Shard& shard, const Envelope& first);
-  void settle(const Envelope& message, const TurnResult& result);
   void run_other(Envelope& envelope);
   void run_incompatible(const Envelope& message);
   void run_flush(const Envelope& flush);

@@ -15,7 +15,7 @@ Prepared PreparationRun::prepare(const SourceReader& reader, const LanePartition
   Prepared prepared = screen(reader, type, record);
   if (prepared.is_ready()) {
     const WatchedTurn watch(ctx_.shared_state.turn_watch, type.number, "", shard.id());
-    ctx_.turn.begin({.shard = shard.id(), .entity_id = "", .record = &record});
+    ctx_.turn.begin(shard.id(), {"", RecordView{&record}});
     ctx_.turn.entity().type = &type;
     prepared = reader.preparer()->prepare(record, type);
   }

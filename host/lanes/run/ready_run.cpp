@@ -87,8 +87,8 @@ void ReadyRun::run_mailbox(const EntityRef& ready) {
   if (shard.is_suspended()) return ctx_.shared_state.suspended_ready.push_back(ready);
   const MeasuredTurn measured = ctx_.measured(shard);
   outflow_.messages().settle_own(shard, shard.own_turns().run_stop_message(ctx_.turn, ready));
-  while (const auto retained = shard.take_waiting(ready)) {
-    run_retained(shard, ready, *retained);
+  while (const auto input = shard.take_waiting(ready)) {
+    settler_.run(shard, ready, *input);
     if (!ctx_.slice.ends_with_turn() && !outflow_.must_release()) continue;
     if (const auto id_hash = shard.find_backlog(ready)) {
       ctx_.shared_state.ready.push_back(ready);
@@ -97,20 +97,6 @@ void ReadyRun::run_mailbox(const EntityRef& ready) {
     }
   }
   ctx_.slice.count_turn();  // for the stop message, if any
-}
-
-void ReadyRun::run_retained(Shard& shard, const EntityRef& ready, const Retained& retained) {
-  if (retained.record() != nullptr) return records_.run_retained(shard, ready, retained);
-  if (retained.scheduled() != nullptr) {
-    const std::string id(shard.id_of(ready));  // a failed turn may destroy the entity
-    const bool is_alarm = retained.scheduled()->phase == SHOAL_PHASE_ALARM;
-    return outflow_.messages().settle_scheduled(shard, id, is_alarm,
-                                                shard.run_retained(ctx_.turn, ready, retained));
-  }
-  if (const AskReply* reply = retained.reply())
-    return messages_.replies().settle(shard, *reply, shard.run_retained(ctx_.turn, ready, retained));
-  if (outflow_.messages().refuse_late(retained.envelope())) return shard.refused(retained);
-  messages_.settle(retained, shard.run_retained(ctx_.turn, ready, retained));
 }
 
 // The attempts are bounded over all shards; the next round does the rest. Returns true if some entities were

@@ -10,14 +10,14 @@
 #include <optional>
 
 #include "host/lanes/run/message_run.hpp"
-#include "host/lanes/run/record_run.hpp"
+#include "host/lanes/run/settler.hpp"
 
 namespace shoal::lanes {
 
 class ReadyRun {
  public:
-  ReadyRun(LaneContext& ctx, Outflow& outflow, RecordRun& records, MessageRun& messages)
-      : ctx_(ctx), outflow_(outflow), records_(records), messages_(messages) {}
+  ReadyRun(LaneContext& ctx, Outflow& outflow, MessageRun& messages, Settler& settler)
+      : ctx_(ctx), outflow_(outflow), messages_(messages), settler_(settler) {}
 
   // Runs entities' timers, and expires the deadlines of asks.
   bool run_timers();
@@ -25,8 +25,6 @@ class ReadyRun {
   // when the entity stopped. Before that, passivates entities of shards that exceed their limit of active
   // entities.
   bool run_ready();
-  // Runs a message that was dequeued from the entity `ready`.
-  void run_retained(Shard& shard, const EntityRef& ready, const Retained& retained);
 
   // Shards without a log are suspended while their lease has expired (see TurnLease). Resumes them if the
   // lease has been extended since. Requires: `is_lease_expired` is set.
@@ -39,8 +37,8 @@ class ReadyRun {
 
   LaneContext& ctx_;
   Outflow& outflow_;
-  RecordRun& records_;
   MessageRun& messages_;
+  Settler& settler_;
   // An entity that cannot drain its mailbox within a time slice goes to the back of the ready queue. This
   // counts the queue's entries up to the last such entity. At 0, the SlowQueue may run again.
   std::size_t unfinished_ = 0;

@@ -206,7 +206,7 @@ bool RecordRun::run_batch() {
     return;
   if (result.reason == DeadLetterReason::none && running_->has_crashing &&
       partition.shard().guard().has_crashed(partition.shard().id_of(record), record)) [[unlikely]] {
-    result = heading.shard->refuse(ctx_.turn, record, tag, DeadLetterReason::crashed, why_crashed);
+    result = refuse(record, tag, DeadLetterReason::crashed, why_crashed);
   } else if (result.reason == DeadLetterReason::none) {
     result = heading.shard->run(ctx_.turn, record, *running_->message, heading.hash, heading.entity, tag);
   }
@@ -222,7 +222,7 @@ bool RecordRun::run_batch() {
         reader.plan().misplaced == config::MisplacedRecords::forward)
       ctx_.turn.set_error("the record was skipped instead of being forwarded to its shard: replay it");
     end = RecordEnd::dead_letter;
-    outputs += add_dead_letter(reader, partition, record, tag, result.reason);
+    outputs += add_dead_letter(reader, partition, result.reason);
   } else if (result.retained) [[unlikely]] {
     ++outputs;
     partition.retain(payload_bytes(record));
@@ -253,20 +253,20 @@ TurnResult RecordRun::judge_time(shoal_record& record, std::uint64_t tag, const 
   PartitionTime& time = *partition.time();
   const PartitionTime::Now now = now_for_judging(ctx_, partition.shard());
   time.observe(record, now);
-  Shard& shard = partition.shard();
+  const Shard& shard = partition.shard();
   const std::int64_t watermark_ms = std::max(time.watermark().newest_ms(), now.shard_watermark_ms);
   // A record that the module filters out needs no valid time.
   if (has_bad_time(record, running_->reader->plan().preparation, prepared.reason, watermark_ms) &&
       !(running_->has_crashing && shard.guard().has_crashed(shard.id_of(record), record))) [[unlikely]] {
     const std::string why(ctx_.turn.error());
-    if (shard.is_filtered(ctx_.turn, record, tag)) return {DeadLetterReason::refused_by_admit};
+    if (shard.is_filtered(ctx_.turn, input_of(record, tag))) return {DeadLetterReason::refused_by_admit};
     ctx_.turn.set_error(why);
   }
   const DeadLetterReason reason =
       prepared.reason == DeadLetterReason::none ? time.judge(record, now) : prepared.reason;
   if (reason == DeadLetterReason::no_time) count(partition.counters().no_time);
   if (reason == prepared.reason) return prepared;
-  return shard.refuse(ctx_.turn, record, tag, reason, why_untimely(record, watermark_ms));
+  return refuse(record, tag, reason, why_untimely(record, watermark_ms));
 }
 
 // Returns nullopt if the partition now waits before the record. Otherwise the result has a reason if the
@@ -278,7 +278,7 @@ std::optional<TurnResult> RecordRun::prepare(shoal_record& record, Heading& head
     wait_before(record, prepared.why);
     return std::nullopt;
   }
-  if (!prepared.is_ready()) return shard.refuse(ctx_.turn, record, tag, prepared.reason, prepared.why);
+  if (!prepared.is_ready()) return refuse(record, tag, prepared.reason, prepared.why);
   if (const MessageNumber message = message_of(record, running_->reader->plan().message);
       message != running_->message->number)
     running_->message = &shard.generations().known().message(message);
@@ -407,21 +407,37 @@ void RecordRun::stop_before(const shoal_record& record) {
   running_->reader->block(*running_->partition, std::string(ctx_.turn.error()));
 }
 
-// Sends the record to the dead-letter topic, if there is one. Returns the number of holds on the record.
-std::uint32_t RecordRun::add_dead_letter(SourceReader& reader, LanePartition& partition,
-                                         const shoal_record& record, std::uint64_t tag,
+Input RecordRun::input_of(const shoal_record& record, std::uint64_t tag) const {
+  return {running_->partition->shard().id_of(record),
+          RecordView{&record, message_of(record, running_->reader->plan().message)}, PartitionOffset{tag}};
+}
+
+// Makes a record of the running batch a dead letter without calling the module.
+TurnResult RecordRun::refuse(const shoal_record& record, std::uint64_t tag, DeadLetterReason reason,
+                             std::string_view why) {
+  running_->partition->shard().begin(ctx_.turn, input_of(record, tag));
+  return ctx_.turn.refuse(reason, why);
+}
+
+// Sends the turn's record to the dead-letter topic, if there is one. Returns the number of holds on it.
+std::uint32_t RecordRun::add_dead_letter(const SourceReader& reader, const LanePartition& partition,
                                          DeadLetterReason reason) {
+  const Input& input = ctx_.turn.input();
+  const shoal_record& record = *input.record();
+  const std::uint64_t tag = input.tag();
   const modules::KnownType& type = partition.shard().generations().known();
-  const std::string& message = type.message(message_of(record, reader.plan().message)).name;
   const bool has_format = !reader.plan().preparation.format.empty();
   if (const auto framing = framing_error(record.value);
       framing && reason == DeadLetterReason::undecodable && !has_format)
     ctx_.turn.set_error(*framing);
-  outflow_.messages().dead_letters().add_record(
-      record, {reader.plan().name, partition.plan().topic, has_format},
-      {type.name, message, partition.shard().id_of(record)}, reason, ctx_.turn.error());
+  outflow_.messages().dead_letters().add(input, {.type = type.name,
+                                                 .message = type.message(*input.message_number()).name,
+                                                 .reason = reason,
+                                                 .detail = ctx_.turn.error(),
+                                                 .source = reader.plan().name,
+                                                 .has_format = has_format});
   ShardJournal* journal = partition.shard().journal();
-  if (journal != nullptr && journal->dead_letters().add(ctx_.turn, record, reason)) return 0;
+  if (journal != nullptr && journal->dead_letters().add(ctx_.turn, reason)) return 0;
   const auto output = output_of_letter(partition.plan(), record);
   if (!output) return 0;
   if (journal != nullptr)
@@ -429,13 +445,10 @@ std::uint32_t RecordRun::add_dead_letter(SourceReader& reader, LanePartition& pa
   Outbox& outbox = journal == nullptr ? ctx_.outbox() : ctx_.held.open().outputs.records;
   const LetterStamp stamp =
       journal != nullptr
-          ? journal->dead_letters().add_oversized(ctx_.turn, record, tag)
+          ? journal->dead_letters().add_oversized(ctx_.turn, tag)
           : LetterStamp{unsettled_letter_id(partition.shard(), derive_letter_id(record, type.number)),
                         ctx_.next_letter_order()};
-  const Worker* worker = partition.shard().worker();
-  const DeadLetterRecord letter(
-      record, {partition.plan().topic, *ctx_.turn.entity().type, reason, ctx_.turn.error(), message, stamp,
-               worker == nullptr ? std::string_view() : worker->id()});
+  const DeadLetterRecord letter(input, cause_of(ctx_.turn, reason, stamp));
   const OutboxRecord sent = letter.to(*output, tag);
   if (!outbox.add(sent)) {
     outflow_.outputs().retain(
@@ -449,26 +462,26 @@ void RecordRun::abandon(const Shard& shard) {
   if (paused() == &shard) end_batch();
 }
 
-void RecordRun::run_retained(Shard& shard, const EntityRef& ready, const Retained& retained) {
-  if (is_given_back(retained)) return;
-  if (shard.is_durable()) set_source(*ctx_.origin_of(retained.tag()).partition);
-  finish_retained(shard, retained, shard.run_retained(ctx_.turn, ready, retained));
+bool RecordRun::resume(const Shard& shard, const Input& input) {
+  const LanePartition* partition = ctx_.origin_of(input.tag()).partition;
+  if (partition != nullptr && shard.is_durable()) set_source(*partition);
+  return partition != nullptr;
 }
 
 // The record had one hold in its ledger. From now on, its turn's emits or its turn's commit hold it instead.
-void RecordRun::finish_retained(Shard& shard, const Retained& retained, const TurnResult& result) {
+void RecordRun::settle(Shard& shard, const Input& input, const TurnResult& result) {
   note_plain_tells(shard);
   const bool is_durable = shard.is_durable();
   std::uint32_t outputs = is_durable ? 1 : holds_of_turn(ctx_, shard);
-  if (is_given_back(retained)) return;
-  note_dequeued(ctx_, shard, to_view(entity_id_of(*retained.record())), result);
-  SourceReader* reader = ctx_.origin_of(retained.tag()).reader;
-  LanePartition* partition = ctx_.origin_of(retained.tag()).partition;
-  const Ticket ticket = partition->ledger().ticket_of(ticket_of(retained.tag()), ticket_bits);
+  SourceReader* reader = ctx_.origin_of(input.tag()).reader;
+  LanePartition* partition = ctx_.origin_of(input.tag()).partition;
+  if (partition == nullptr) return;
+  note_dequeued(ctx_, shard, to_view(entity_id_of(*input.record())), result);
+  const Ticket ticket = partition->ledger().ticket_of(ticket_of(input.tag()), ticket_bits);
   RecordEnd end = RecordEnd::done;
   if (result.reason != DeadLetterReason::none) {
     end = RecordEnd::dead_letter;
-    outputs += add_dead_letter(*reader, *partition, *retained.record(), retained.tag(), result.reason);
+    outputs += add_dead_letter(*reader, *partition, result.reason);
   }
   partition->ledger().more(ticket, outputs, end);
   if (is_durable) {
@@ -479,7 +492,7 @@ void RecordRun::finish_retained(Shard& shard, const Retained& retained, const Tu
     if (ctx_.turn.stashes()) partition->note_stash();
     return;
   }
-  partition->release(payload_bytes(*retained.record()));
+  partition->release(payload_bytes(*input.record()));
   if (partition->ledger().acknowledge(ticket)) reader->finished(*partition, end);
 }
 

@@ -36,15 +36,11 @@ class RecordRun {
   // again.
   void abandon(const Shard& shard);
 
-  // Runs `retained`, a record that was queued at the entity `ready` until that entity could handle it.
-  void run_retained(Shard& shard, const EntityRef& ready, const Retained& retained);
-  // Called when a record that was queued at its entity has been handled.
-  void finish_retained(Shard& shard, const Retained& retained, const TurnResult& result);
-  // Whether the record's partition has been released. If so, the partition's new owner consumes the record
-  // again.
-  bool is_given_back(const Retained& retained) const {
-    return ctx_.origin_of(retained.tag()).partition == nullptr;
-  }
+  // Prepares the turn of a record that was queued at its entity. Returns false if the record's partition has
+  // been released, in which case the partition's new owner consumes the record again.
+  bool resume(const Shard& shard, const Input& input);
+  // Called after each attempt to run such a record.
+  void settle(Shard& shard, const Input& input, const TurnResult& result);
 
  private:
   struct Running {
@@ -85,8 +81,11 @@ class RecordRun {
   std::size_t cut_batch();
   void rewind_before(const shoal_record& record);
   void stop_before(const shoal_record& record);
-  std::uint32_t add_dead_letter(SourceReader& reader, LanePartition& partition, const shoal_record& record,
-                                std::uint64_t tag, DeadLetterReason reason);
+  Input input_of(const shoal_record& record, std::uint64_t tag) const;
+  TurnResult refuse(const shoal_record& record, std::uint64_t tag, DeadLetterReason reason,
+                    std::string_view why);
+  std::uint32_t add_dead_letter(const SourceReader& reader, const LanePartition& partition,
+                                DeadLetterReason reason);
 
   LaneContext& ctx_;
   Outflow& outflow_;

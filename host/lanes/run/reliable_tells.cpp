@@ -122,7 +122,7 @@ bool ReliableTells::run_forwarded(Shard& shard, const Envelope& tell, const Forw
     finish(shard, tell, {});
     return true;
   }
-  const TurnResult result = shard.run(ctx_.turn, tell, forwarded, guess);
+  const TurnResult result = shard.run(ctx_.turn, Input::of(tell, forwarded.record()), guess);
   if (result.reason == DeadLetterReason::overloaded) return false;
   note_arrival(ctx_, shard, tell.id(), result);
   finish(shard, tell, result);
@@ -132,18 +132,21 @@ bool ReliableTells::run_forwarded(Shard& shard, const Envelope& tell, const Forw
 void ReliableTells::report_letter(const Shard& shard, const Envelope& tell, DeadLetterReason reason) {
   if (!tell.is_forward())
     return outflow_.messages().drop(ctx_.turn.outgoing(), tell, reason, ctx_.turn.error());
-  const ForwardedRecord forwarded(to_view(tell.body()));
-  if (const auto framing = framing_error(message_body_of(forwarded.record()));
+  const Input& input = ctx_.turn.input();
+  if (const auto framing = framing_error(message_body_of(*input.record()));
       framing && reason == DeadLetterReason::undecodable)
     ctx_.turn.set_error(*framing);
   const modules::MessageType* message = shard.generations().known().find_any_message(tell.message());
-  outflow_.messages().dead_letters().add_record(
-      forwarded.record(), {tell.sender_id(), to_view(forwarded.record().topic)},
-      {shard.type().name, message == nullptr ? std::string_view() : message->name, tell.id()}, reason,
-      ctx_.turn.error());
+  outflow_.messages().dead_letters().add(input,
+                                         {.type = shard.type().name,
+                                          .message = message == nullptr ? std::string_view() : message->name,
+                                          .reason = reason,
+                                          .detail = ctx_.turn.error(),
+                                          .source = tell.sender_id()});
 }
 
 void ReliableTells::settle(Shard& shard, const Envelope& message, const TurnResult& result) {
+  if (result.retained || result.reason == DeadLetterReason::no_shard) return;
   note_dequeued(ctx_, shard, message.id(), result);
   finish(shard, message, result);
 }
@@ -154,7 +157,7 @@ void ReliableTells::finish(Shard& shard, const Envelope& message, const TurnResu
     report_letter(shard, message, result.reason);
     // The record of a turn that has refused the tell has the letter already.
     if (!shard.tells().arrivals().is_held(message.tell_mark()))
-      shard.journal()->dead_letters().add(ctx_.turn, message, result.reason);
+      shard.journal()->dead_letters().add(ctx_.turn, result.reason);
   }
   shard.journal()->schedule().bytes += message.size();
   shard.journal()->end_tell(message.tell_mark());

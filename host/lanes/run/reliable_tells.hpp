@@ -10,6 +10,7 @@
 #include <string>
 
 #include "host/lanes/send/outflow.hpp"
+#include "host/lanes/turns/forwarded_record.hpp"
 
 namespace shoal::lanes {
 
@@ -33,7 +34,7 @@ class ReliableTells {
   void run(Shard& shard, const Envelope& message, Entity* guess);
   // Runs a record from the shard's ForwardQueues. Returns false if it has to stay there.
   bool run_forwarded(Shard& shard, const Envelope& tell, const ForwardedRecord& forwarded, Entity* guess);
-  // Called when the entity has handled a queued tell. The tell is not retransmitted, whatever the outcome.
+  // Called after each attempt to run a queued tell. It is retransmitted only if its shard is closing.
   void settle(Shard& shard, const Envelope& message, const TurnResult& result);
   void run_acknowledgement(const Envelope& acknowledgement);
   // Retransmits tells that were not acknowledged in time. If there is capacity now, also asks senders to

@@ -179,11 +179,12 @@ bool ReplicaRun::notify(Shard& shard, std::string_view id, MessageNumber message
     const TurnResult result = shard.run(ctx_.turn, tell, nullptr);
     if (result.reason == DeadLetterReason::overloaded) break;  // the worker's queue is full
     if (result.reason != DeadLetterReason::none) {
-      ctx_.turn.set_error(fmt::format("the change message of worker {} for {}/{}: {}", id,
-                                      replicas[change->replica].type, change->entry->id, ctx_.turn.error()));
+      outflow_.messages().report(
+          shard, {}, result.reason,
+          fmt::format("the change message of worker {} for {}/{}: {}", id, replicas[change->replica].type,
+                      change->entry->id, ctx_.turn.error()));
     }
     shard.change_watch(id).pop();
-    outflow_.messages().settle_own(shard, result);
   }
   return count > 0;
 }

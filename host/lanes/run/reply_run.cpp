@@ -61,7 +61,8 @@ void ReplyRun::run(const Envelope& reply) {
   const ReplyAddress address = asks_.latest(reply.reply_to());
   Ask* open = asks_.find(address);
   const bool is_late = address != reply.reply_to() && !reply.is_deferred();
-  if (open == nullptr || (is_late && !open->is_retrying())) return sender_.dead_letters().add_reply(reply);
+  if (open == nullptr || (is_late && !open->is_retrying()))
+    return sender_.dead_letters().add_late_reply(reply);
   if (open->is_retrying()) [[unlikely]] {
     if (retrying_.stays_open(address, reply)) return;
   } else if (reply.from_host() && stays_open(*open, address, reply.status())) {
@@ -169,7 +170,7 @@ void ReplyRun::run_turn(Shard& shard, AskReply reply) {
   std::optional<StoredRecord> record;
   if (reply.place != AskPlace{})
     reply.record = record.emplace(shard.ordered_asks().record_of(reply.place)).get();
-  settle(shard, reply, shard.run(ctx_.turn, reply));
+  settle(shard, reply, shard.run(ctx_.turn, Input::of(reply)));
 }
 
 // A shard is listed whenever it has a ready reply. It may be listed twice, or after it has lost its log.
@@ -202,14 +203,14 @@ void ReplyRun::settle(Shard& shard, const AskReply& reply, const TurnResult& res
 void ReplyRun::end_ask(Shard& shard, const AskReply& reply, const TurnResult& result) {
   Turn& turn = ctx_.turn;
   const bool has_failed = result.reason != DeadLetterReason::none;
-  if (has_failed)
-    sender_.dead_letters().add_failed_reply(shard.type().name, reply, result.reason, turn.error());
+  if (has_failed) sender_.report(shard, turn.input(), result.reason, turn.error());
   if (ShardJournal* journal = shard.journal()) {
     if (!has_failed) return;
     // An `on_reply` that has refused its reply keeps its effects, but has also ended the ask.
     const bool may_rerun =
         is_definite_failure(reply.reply.status) && journal->asks().is_sole_effect(reply.cause);
-    journal->dead_letters().add(turn, reply, result.reason, may_rerun);
+    using Replay = DeadLetterEmits::Replay;
+    journal->dead_letters().add(turn, result.reason, may_rerun ? Replay::record : Replay::input);
     return journal->end_ask(turn, reply.cause);
   }
   shard.ask_ended();
@@ -218,8 +219,7 @@ void ReplyRun::end_ask(Shard& shard, const AskReply& reply, const TurnResult& re
     const LetterOrder order = ctx_.next_letter_order();
     const LetterId id = derive_letter_id(
         fmt::format("{}/{}/{}", ctx_.options.host_number, ctx_.options.index.value, text_of(order)));
-    turn.send(DeadLetterRecord(reply, {{}, *turn.entity().type, result.reason, turn.error(), {}, {id, order}})
-                  .to(*output, 0));
+    turn.send(DeadLetterRecord(turn.input(), cause_of(turn, result.reason, {id, order})).to(*output, 0));
   }
   if (reply.cause != 0) release_message(ctx_, reply.cause, holds_of_turn(ctx_, shard));
 }
@@ -307,14 +307,13 @@ bool ReplyRun::cut_off(const Shard& shard) {
 void ReplyRun::abandon_ordered(const Shard& shard) {
   if (shard.is_durable()) return;
   shard.ordered_asks().for_each_kept([&](const AskReply& reply) {
-    sender_.dead_letters().add_failed_reply(shard.type().name, reply, DeadLetterReason::no_shard,
-                                            why_closing);
+    sender_.report(shard, Input::of(reply), DeadLetterReason::no_shard, why_closing);
   });
 }
 
 void ReplyRun::abandon(const Shard& shard, const Ask& ask) {
   const AskReply none{{}, {ask.continuation_id, 0, to_bytes(ask.payload)}, ask.asker_id};
-  sender_.dead_letters().add_failed_reply(shard.type().name, none, DeadLetterReason::no_shard, why_closing);
+  sender_.report(shard, Input::of(none), DeadLetterReason::no_shard, why_closing);
 }
 
 }  // namespace shoal::lanes

@@ -27,7 +27,7 @@ void ScanRun::fail_all(const Error& cause) {
 bool ScanRun::run_slice() {
   using Step = EntityScan::Step;
   ctx_.begin_turns(ctx_.steady_ns());
-  ctx_.turn.begin({});  // if the module crashes, no record is blamed
+  ctx_.turn.begin();  // if the module crashes, no record is blamed
   const std::int64_t until_ns = ctx_.turn.steady_now_ns() + scan_slice_ns;
   bool worked = false;
   for (std::size_t left = jobs_.size(); left > 0 && !worked; --left) {

@@ -17,9 +17,7 @@ namespace {
 
 // The letter is the emit of a turn that runs no entity's code.
 DeadLetterEmits& begin_letter(const SkipScope& scope) {
-  Turn& turn = scope.ctx.turn;
-  turn.begin({.shard = scope.shard.id(), .entity_id = {}});
-  turn.set_tag(scope.shard.journal()->begin(turn));
+  scope.shard.begin(scope.ctx.turn, {});
   return scope.shard.journal()->dead_letters();
 }
 
@@ -44,7 +42,7 @@ void log_ask_letter(SkipScope& scope, const Ask& ask, std::string_view error) {
   if (const auto* known = receiver == nullptr ? nullptr : receiver->type->find_any_message(message.message()))
     letter.add_header(letter_header::message, known->name);
   scope.report(letter.copy());
-  begin_letter(scope).add(scope.ctx.turn, letter);
+  begin_letter(scope).add_skipped(scope.ctx.turn, letter);
   journal.flush();
 }
 
@@ -81,14 +79,17 @@ void skip_first_tell(SkipScope& scope, const TellTarget& target, const TellWindo
   // The acknowledgement may be logged after the letter, so the id must be the same after a crash.
   cause.stamp.id.number = window.first;
   if (scope.shard.is_durable()) cause.stamp.id = cause.stamp.id.issued_by(scope.shard.id().value);
-  DeadLetterRecord letter(envelope.add(parts_of(window, tell, mark)), cause);
+  const Envelope& sent = envelope.add(parts_of(window, tell, mark));
+  std::optional<ForwardedRecord> forwarded;
+  if (sent.is_forward()) forwarded.emplace(to_view(sent.body()));
+  DeadLetterRecord letter(forwarded ? Input::of(sent, forwarded->record()) : Input::of(sent), cause);
   const Catalogue::Entry* receiver =
       scope.ctx.catalogue.find(journal::type_number(receiver_of(scope.shard, window)));
   letter.add_header(letter_header::entity_type, receiver == nullptr ? window.type : receiver->type->name);
   scope.report(letter.copy());
   std::uint32_t holds = 0;
   if (scope.shard.is_durable()) {
-    begin_letter(scope).add_undelivered(scope.ctx.turn, letter, envelope.at(0));
+    begin_letter(scope).add_skipped(scope.ctx.turn, letter, &sent);
     scope.shard.requests().letters().issue(cause.stamp.id);
   } else if (const auto output = scope.letter_output()) {
     holds = scope.ctx.outbox().add(letter.to(*output, window.queue.cause(0))) ? 1 : 0;

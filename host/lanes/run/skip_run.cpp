@@ -15,16 +15,15 @@ struct SkipMethod {
   void (*skip)(SkipScope&, const BlockageName&);
 };
 
-// Whether a durable shard would keep one more dead letter in its log, for lack of a topic.
-bool adds_letter_to_log(const SkipScope& scope, const Retained& input) {
-  if (input.letter()) return false;  // its new letter replaces the old one
-  if (input.is_message()) {
-    const Envelope& message = input.envelope();
-    return message.has_tell_mark() &&
-           !scope.ctx.table.dead_letter_routes.find(scope.shard.type_number(), message.tell_mark().peer_type);
+// Whether a durable shard would keep one more dead letter in its log, for lack of a topic. The new letter of
+// a replay replaces the old one.
+bool adds_letter_to_log(const SkipScope& scope, const Input& input) {
+  if (input.is_for<TellWindow>()) {
+    const TypeNumber sender = input.message()->tell_mark().peer_type;
+    return !scope.ctx.table.dead_letter_routes.find(scope.shard.type_number(), sender);
   }
   const bool is_reminder = input.scheduled() != nullptr && input.scheduled()->is_durable();
-  return (is_reminder || input.reply() != nullptr) && !scope.letter_output();
+  return (is_reminder || input.is_for<OpenAsk>()) && !scope.letter_output();
 }
 
 // Returns why skipping would push older dead letters out of the log, or an empty string. A stash is admitted
@@ -36,10 +35,10 @@ std::string input_obstacle(const SkipScope& scope, const BlockageName& name) {
   if (attachment == nullptr || !scope.shard.is_durable() || name.number == 0) return "";
   std::size_t letters = 0;
   std::size_t bytes = 0;
-  const auto add = [&](const std::list<Retained>& queue, std::uint64_t first) {
-    for (const Retained& input : queue) {
+  const auto add = [&](const std::list<OwnedInput>& queue, std::uint64_t first) {
+    for (const OwnedInput& input : queue) {
       const bool is_named = first <= input.stamp() && input.stamp() <= name.number;
-      if (!is_named || input.is_skipped() || !adds_letter_to_log(scope, input)) continue;
+      if (!is_named || input.is_skipped() || !adds_letter_to_log(scope, *input)) continue;
       ++letters;
       bytes += input.bytes() + header_bytes;
     }

@@ -30,12 +30,11 @@ struct SkipScope {
   // The letter's id is derived from `identity`, which must be the same if the work is skipped again after a
   // crash. `error` must outlive the result.
   DeadLetterRecord::Cause cause(std::string_view error, std::string_view identity, LetterOrder order) const {
-    return {shard.type().name,
-            shard.generations().with_newest_state(),
-            DeadLetterReason::skipped,
-            error,
-            {},
-            {derive_letter_id(identity), order}};
+    return {.type = shard.generations().with_newest_state(),
+            .reason = DeadLetterReason::skipped,
+            .error = error,
+            .stamp = {derive_letter_id(identity), order},
+            .sender_type = shard.type().name};
   }
   // Counts a dead letter for `output`, or returns false if it has to wait for another request. A letter
   // without an output must not push an older one out of the log.

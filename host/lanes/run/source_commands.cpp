@@ -140,8 +140,8 @@ Result<std::vector<std::string>> SourceCommands::begin_reset(TypeNumber type, Sh
     return ids_in_memory(*shard);
   }
   shard->requests().letters().clear();
-  shard->throw_away([this](const Retained& retained) {
-    outflow_.messages().refuse(retained, DeadLetterReason::shard_lost,
+  shard->throw_away([this](const Input& input) {
+    outflow_.messages().refuse(input, DeadLetterReason::shard_lost,
                                "an operator has reset the shard's entities");
   });
   ctx_.shared_state.are_workers_due = true;

@@ -44,73 +44,89 @@ bool has_reached_handler(DeadLetterReason reason) {
   return reason == turn_failed || reason == undecodable || reason == refused_by_turn;
 }
 
+// Returns the input's Kafka record, unless it is one that a reply has kept.
+const shoal_record* own_record(const Input& input) {
+  return input.reply() == nullptr ? input.record() : nullptr;
+}
+
+std::string log_line(const Input& input, const DeadLetters::Failure& failure) {
+  if (const shoal_record* record = own_record(input)) {
+    return fmt::format("source {}: dead letter: {}/{} offset {}", failure.source, to_view(record->topic),
+                       record->partition, record->offset);
+  }
+  if (input.message() != nullptr)
+    return fmt::format("dead letter: message {} to type {}", shown(failure.message), shown(failure.type));
+  if (input.reply() != nullptr) return fmt::format("dead letter: a reply to type {}", failure.type);
+  if (input.phase() == SHOAL_PHASE_ALARM)
+    return fmt::format("an alarm of type {} failed, and will be retried", failure.type);
+  return fmt::format("a timer, reminder or other scheduled turn of type {} failed", failure.type);
+}
+
 }  // namespace
 
-template <class SetCause>
-void DeadLetters::show_to_watch(std::string_view type, std::string_view id, const Envelope* message,
-                                DeadLetterReason reason, std::string_view detail,
-                                const SetCause& set_cause) const {
-  if (options_.watches == nullptr || options_.watches->empty()) return;
-  const auto capture = options_.watches->begin(type, id, message, options_.clock.steady_ns());
+void DeadLetters::add(const Input& input, const Failure& failure) {
+  if (own_record(input) != nullptr) {
+    count_reason(counters_.record_dead_letters_by_reason, failure.reason);
+  } else {
+    count_message(failure.reason);
+  }
+  if (input.phase() != SHOAL_PHASE_ALARM) count_for_type(failure.type, failure.reason);
+  if (stores_next()) keep(entry_for(input, failure), failure.reason, failure.detail);
+  if (options_.watches != nullptr && !options_.watches->empty()) show_to_watch(input, failure);
+  if (lines_.admits())
+    spdlog::warn("{}: {}", log_line(input, failure), text_of(failure.reason, failure.detail));
+}
+
+DeadLetterEntry DeadLetters::entry_for(const Input& input, const Failure& failure) const {
+  DeadLetterEntry entry;
+  entry.kind = DeadLetterKind::turn;
+  entry.type = failure.type;
+  if (const shoal_record* record = own_record(input)) {
+    entry.kind = DeadLetterKind::record;
+    entry.message = failure.message;
+    entry.body_bytes = record->value.size;
+    entry.position = {std::string(to_view(record->topic)), record->partition, record->offset};
+  } else if (const Envelope* message = input.message()) {
+    entry.kind = message->asker().is_set() ? DeadLetterKind::ask : DeadLetterKind::tell;
+    entry.message = failure.message;
+    entry.body_bytes = message->body().size;
+    if (options_.sender_of) entry.sender = options_.sender_of(*message);
+  } else if (const AskReply* reply = input.reply()) {
+    entry.kind = DeadLetterKind::reply;
+    entry.body_bytes = reply->continuation.payload.size;
+  } else if (input.phase() == SHOAL_PHASE_ALARM) {
+    entry.message = "(alarm)";
+  } else {
+    return entry;  // the id may have been in the entity, which a failed turn destroys
+  }
+  entry.id = input.entity_id.substr(0, SHOAL_ENTITY_ID_BYTES_MAX);
+  return entry;
+}
+
+// Shows a dead letter to those who watch its receiver.
+void DeadLetters::show_to_watch(const Input& input, const Failure& failure) const {
+  const shoal_record* record = own_record(input);
+  const Envelope* message = record == nullptr ? input.message() : nullptr;
+  if (record == nullptr && message == nullptr && input.reply() == nullptr) return;
+  const bool is_unconverted =
+      record != nullptr && failure.has_format && !is_null(record->value) && is_null(record->body);
+  if (has_reached_handler(failure.reason) && !is_unconverted) return;
+  const auto capture =
+      options_.watches->begin(failure.type, input.entity_id, message, options_.clock.steady_ns());
   if (!capture) return;
-  set_cause(*capture);
-  capture->set_refusal(reason, detail, options_.clock.wall_ns());
+  if (record != nullptr) {
+    capture->set_record(*record);
+    capture->set_body(failure.message, message_body_of(*record), std::nullopt);
+  } else if (message != nullptr) {
+    capture->set_body(failure.message, message->body(), std::nullopt);
+  } else {
+    capture->set_reply(*input.reply());
+  }
+  capture->set_refusal(failure.reason, failure.detail, options_.clock.wall_ns());
   options_.watches->end(*capture);
 }
 
-void DeadLetters::add_record(const shoal_record& record, const Origin& origin, const Meant& meant,
-                             DeadLetterReason reason, std::string_view detail) {
-  count_reason(counters_.record_dead_letters_by_reason, reason);
-  count_for_type(meant.type, reason);
-  if (stores_next()) {
-    DeadLetterEntry entry;
-    entry.kind = DeadLetterKind::record;
-    entry.type = meant.type;
-    entry.id = meant.id.substr(0, SHOAL_ENTITY_ID_BYTES_MAX);
-    entry.message = meant.message;
-    entry.body_bytes = record.value.size;
-    entry.position = {std::string(origin.topic), record.partition, record.offset};
-    keep(std::move(entry), reason, detail);
-  }
-  const bool is_unconverted = origin.has_format && !is_null(record.value) && is_null(record.body);
-  if (is_unconverted || !has_reached_handler(reason)) {
-    show_to_watch(meant.type, meant.id, nullptr, reason, detail, [&](TurnCapture& capture) {
-      capture.set_record(record);
-      capture.set_body(meant.message, message_body_of(record), std::nullopt);
-    });
-  }
-  if (lines_.admits()) {
-    spdlog::warn("source {}: dead letter: {}/{} offset {}: {}", origin.source, origin.topic, record.partition,
-                 record.offset, text_of(reason, detail));
-  }
-}
-
-void DeadLetters::add_message(const Envelope& message, const Meant& meant, DeadLetterReason reason,
-                              std::string_view detail) {
-  count(counters_.message_dead_letters);
-  count_reason(counters_.message_dead_letters_by_reason, reason);
-  count_for_type(meant.type, reason);
-  if (stores_next()) {
-    DeadLetterEntry entry;
-    entry.kind = message.asker().is_set() ? DeadLetterKind::ask : DeadLetterKind::tell;
-    entry.type = meant.type;
-    entry.id = message.id();
-    entry.message = meant.message;
-    entry.body_bytes = message.body().size;
-    if (options_.sender_of) entry.sender = options_.sender_of(message);
-    keep(std::move(entry), reason, detail);
-  }
-  if (!has_reached_handler(reason))
-    show_to_watch(meant.type, message.id(), &message, reason, detail, [&](TurnCapture& capture) {
-      capture.set_body(meant.message, message.body(), std::nullopt);
-    });
-  if (lines_.admits()) {
-    spdlog::warn("dead letter: message {} to type {}: {}", shown(meant.message), shown(meant.type),
-                 text_of(reason, detail));
-  }
-}
-
-void DeadLetters::add_reply(const Envelope& reply) {
+void DeadLetters::add_late_reply(const Envelope& reply) {
   count_reason(counters_.message_dead_letters_by_reason, DeadLetterReason::nobody_waits);
   if (!stores_next()) return;
   DeadLetterEntry entry;
@@ -122,8 +138,7 @@ void DeadLetters::add_reply(const Envelope& reply) {
 void DeadLetters::add_in_doubt(std::uint64_t tells, std::string_view how) {
   const std::string detail =
       fmt::format("{} tells {}: they may have run, and are not sent again", tells, how);
-  count(counters_.message_dead_letters);
-  count_reason(counters_.message_dead_letters_by_reason, DeadLetterReason::home_lost);
+  count_message(DeadLetterReason::home_lost);
   if (stores_next()) {
     DeadLetterEntry entry;
     entry.kind = DeadLetterKind::tell;
@@ -132,60 +147,9 @@ void DeadLetters::add_in_doubt(std::uint64_t tells, std::string_view how) {
   spdlog::warn("lane {}: {}", options_.lane.value, detail);
 }
 
-void DeadLetters::add_turn(std::string_view type, DeadLetterReason reason, std::string_view detail) {
-  count(counters_.message_dead_letters);
-  count_reason(counters_.message_dead_letters_by_reason, reason);
-  count_for_type(type, reason);
-  if (stores_next()) {
-    DeadLetterEntry entry;
-    entry.kind = DeadLetterKind::turn;
-    entry.type = type;
-    keep(std::move(entry), reason, detail);
-  }
-  if (lines_.admits())
-    spdlog::warn("a timer, reminder or other scheduled turn of type {} failed: {}", type,
-                 text_of(reason, detail));
-}
-
-void DeadLetters::add_alarm(std::string_view type, std::string_view id, DeadLetterReason reason,
-                            std::string_view detail) {
-  count(counters_.message_dead_letters);
-  count_reason(counters_.message_dead_letters_by_reason, reason);
-  if (stores_next()) {
-    DeadLetterEntry entry;
-    entry.kind = DeadLetterKind::turn;
-    entry.type = type;
-    entry.id = id;
-    entry.message = "(alarm)";
-    keep(std::move(entry), reason, detail);
-  }
-  if (lines_.admits())
-    spdlog::warn("an alarm of type {} failed, and will be retried: {}", type, text_of(reason, detail));
-}
-
-void DeadLetters::add_failed_reply(std::string_view type, const AskReply& reply, DeadLetterReason reason,
-                                   std::string_view detail) {
-  count(counters_.message_dead_letters);
-  count_reason(counters_.message_dead_letters_by_reason, reason);
-  count_for_type(type, reason);
-  if (stores_next()) {
-    DeadLetterEntry entry;
-    entry.kind = DeadLetterKind::reply;
-    entry.type = type;
-    entry.id = reply.asker_id;
-    entry.body_bytes = reply.continuation.payload.size;
-    keep(std::move(entry), reason, detail);
-  }
-  if (!has_reached_handler(reason))
-    show_to_watch(type, reply.asker_id, nullptr, reason, detail,
-                  [&](TurnCapture& capture) { capture.set_reply(reply); });
-  if (lines_.admits()) spdlog::warn("dead letter: a reply to type {}: {}", type, text_of(reason, detail));
-}
-
 void DeadLetters::add_skipped(std::string_view type, DeadLetterEntry entry) {
   constexpr DeadLetterReason reason = DeadLetterReason::skipped;
-  count(counters_.message_dead_letters);
-  count_reason(counters_.message_dead_letters_by_reason, reason);
+  count_message(reason);
   count_for_type(type, reason);
   const std::string detail = entry.detail;
   if (stores_next()) keep(std::move(entry), reason, detail);
@@ -200,6 +164,11 @@ void DeadLetters::tick() {
   stored_since_tick_ = 0;
   if (const std::uint64_t more = lines_.take_suppressed(); more > 0)
     spdlog::warn("lane {}: {} more dead letters", options_.lane.value, more);
+}
+
+void DeadLetters::count_message(DeadLetterReason reason) {
+  count(counters_.message_dead_letters);
+  count_reason(counters_.message_dead_letters_by_reason, reason);
 }
 
 void DeadLetters::count_for_type(std::string_view type, DeadLetterReason reason) const {

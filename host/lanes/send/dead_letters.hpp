@@ -18,8 +18,8 @@
 #include "host/lanes/telemetry/counters.hpp"
 #include "host/lanes/telemetry/dead_letter_log.hpp"
 #include "host/lanes/telemetry/log_bound.hpp"
-#include "host/lanes/turns/ask_reply.hpp"
 #include "host/lanes/turns/entity_watches.hpp"
+#include "host/lanes/turns/input.hpp"
 #include "shoal/abi/entity.h"
 
 namespace shoal::lanes {
@@ -43,40 +43,27 @@ class DeadLetters {
     std::function<TypeCounters*(std::string_view type)> counters_of{};
     EntityWatches* watches = nullptr;  // may be null
   };
-  // The names of the intended entity type and message. A name is empty if it is unknown.
-  struct Meant {
+  struct Failure {
+    // The names of the intended entity type and message. A name is empty if it is unknown.
     std::string_view type;
-    std::string_view message;
-    std::string_view id{};  // only for a Kafka record
-  };
-  struct Origin {
-    std::string_view source;
-    std::string_view topic;
-    bool has_format = false;
+    std::string_view message{};
+    DeadLetterReason reason;
+    std::string_view detail{};
+    std::string_view source{};  // the name of a Kafka record's source
+    bool has_format = false;    // whether that source converts its values
   };
 
   // `counters` must outlive this object.
   DeadLetters(Options options, LaneCounters& counters) : options_(std::move(options)), counters_(counters) {}
 
-  void add_record(const shoal_record& record, const Origin& origin, const Meant& meant,
-                  DeadLetterReason reason, std::string_view detail);
-  // Adds a tell or an ask.
-  void add_message(const Envelope& message, const Meant& meant, DeadLetterReason reason,
-                   std::string_view detail);
+  // Adds an input whose turn has failed, or could not run. An alarm is retried, so it does not count among
+  // the type's rejected inputs.
+  void add(const Input& input, const Failure& failure);
   // Adds a reply whose ask has already ended.
-  void add_reply(const Envelope& reply);
+  void add_late_reply(const Envelope& reply);
   // Adds a single dead letter for `tells` tells that may have been lost together with the receiving host.
   // `how` describes the loss.
   void add_in_doubt(std::uint64_t tells, std::string_view how);
-  // Adds a failed turn that has no sender to notify.
-  void add_turn(std::string_view type, DeadLetterReason reason, std::string_view detail);
-  // Adds a failed alarm. It is retried, so it does not count among the type's rejected inputs.
-  void add_alarm(std::string_view type, std::string_view id, DeadLetterReason reason,
-                 std::string_view detail);
-
-  // Adds an `on_reply` that has failed, or could not run.
-  void add_failed_reply(std::string_view type, const AskReply& reply, DeadLetterReason reason,
-                        std::string_view detail);
   // Adds an emit, an ask or a tell of `type` that an operator has skipped.
   void add_skipped(std::string_view type, DeadLetterEntry entry);
   // Stores, for operators, a dead letter that was recovered from a shard's log. It is not counted again.
@@ -85,10 +72,9 @@ class DeadLetters {
   void tick();
 
  private:
-  // Shows a dead letter to those who watch its receiver. `set_cause` takes the TurnCapture.
-  template <class SetCause>
-  void show_to_watch(std::string_view type, std::string_view id, const Envelope* message,
-                     DeadLetterReason reason, std::string_view detail, const SetCause& set_cause) const;
+  DeadLetterEntry entry_for(const Input& input, const Failure& failure) const;
+  void show_to_watch(const Input& input, const Failure& failure) const;
+  void count_message(DeadLetterReason reason);
   void count_for_type(std::string_view type, DeadLetterReason reason) const;
   // Whether the next dead letter is stored. Between two ticks, only as many entries are stored as the lane's
   // ring buffer can hold.

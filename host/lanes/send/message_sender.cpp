@@ -193,10 +193,10 @@ void MessageSender::refuse(const Envelope& message, DeadLetterReason reason, std
   drop(ctx_.outgoing(), message, reason, text);
 }
 
-void MessageSender::refuse(const Retained& retained, DeadLetterReason reason, std::string_view text) {
-  if (!retained.is_message()) return;
-  refuse(retained.envelope(), reason, text);
-  taken_up(retained);
+void MessageSender::refuse(const Input& input, DeadLetterReason reason, std::string_view text) {
+  if (!input.is_for<MessageSource>()) return;
+  refuse(*input.message(), reason, text);
+  taken_up(*input.message());
 }
 
 EnvelopeBuffer MessageSender::take_unhandled(const ShardKey& shard) {
@@ -230,7 +230,7 @@ void MessageSender::drop(OutgoingMessages& outgoing, const Envelope& message, De
   // An outside caller gets 503, and nothing is wrong with its message.
   const bool is_back_pressure = message.is_outside_call() && (reason == DeadLetterReason::overloaded ||
                                                               reason == DeadLetterReason::unreadable);
-  if (!is_expected && !is_back_pressure) dead_letters_.add_message(message, meant_by(message), reason, text);
+  if (!is_expected && !is_back_pressure) report(message, reason, text);
   if (!message.reply_to().is_set()) return;
   // A forwarded ask has had a turn already, so its refusal cannot promise that it has not run.
   add_host_reply(outgoing, message.reply_to(),
@@ -239,18 +239,18 @@ void MessageSender::drop(OutgoingMessages& outgoing, const Envelope& message, De
 }
 
 void MessageSender::give_up(const AskRetry& retry, shoal_status status, std::string_view text) {
-  const Envelope& message = retry.message.at(0);
-  dead_letters_.add_message(
-      message, meant_by(message),
-      status == SHOAL_STATUS_OVERLOADED ? DeadLetterReason::overloaded : DeadLetterReason::no_shard,
-      fmt::format("attempt {}, the last, was refused as {}", retry.retries + 1, text));
+  report(retry.message.at(0),
+         status == SHOAL_STATUS_OVERLOADED ? DeadLetterReason::overloaded : DeadLetterReason::no_shard,
+         fmt::format("attempt {}, the last, was refused as {}", retry.retries + 1, text));
 }
 
-DeadLetters::Meant MessageSender::meant_by(const Envelope& message) const {
-  const Catalogue::Entry* known = ctx_.catalogue.find(message.type());
-  if (known == nullptr) return {};
-  const modules::MessageType* found = known->type->find_any_message(message.message());
-  return {known->type->name, found == nullptr ? std::string_view() : found->name};
+void MessageSender::report(const Envelope& message, DeadLetterReason reason, std::string_view text) {
+  DeadLetters::Failure failure{.type = {}, .reason = reason, .detail = text};
+  if (const Catalogue::Entry* known = ctx_.catalogue.find(message.type())) {
+    failure.type = known->type->name;
+    if (const auto* found = known->type->find_any_message(message.message())) failure.message = found->name;
+  }
+  dead_letters_.add(Input::of(message), failure);
 }
 
 // A reliable tell names its sender. For an ask, only the lane that waits for the reply knows it.

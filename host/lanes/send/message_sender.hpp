@@ -80,9 +80,9 @@ class MessageSender {
   // message whose shard has moved is returned to its sender, and one whose shard is reopening is kept. Any
   // other message becomes a dead letter.
   void refuse(const Envelope& message, DeadLetterReason reason, std::string_view text);
-  // Refuses an item that was queued at an entity, like the overload above. A Kafka record will be consumed
+  // Refuses an input that was queued at an entity, like the overload above. A Kafka record will be consumed
   // again, and a durable entity's ask will be resent.
-  void refuse(const Retained& retained, DeadLetterReason reason, std::string_view text);
+  void refuse(const Input& input, DeadLetterReason reason, std::string_view text);
   // Returns the messages that were kept for the shard. They are older than those that wait for it.
   EnvelopeBuffer take_unhandled(const ShardKey& shard);
   // Turns messages that arrive from another host during shutdown into dead letters. Their askers cannot be
@@ -95,8 +95,8 @@ class MessageSender {
     return true;
   }
   // Called when a message leaves its entity's queue or stash.
-  void taken_up(const Retained& message) {
-    if (remote_ != nullptr) remote_->taken_up(message.envelope());
+  void taken_up(const Envelope& message) {
+    if (remote_ != nullptr) remote_->taken_up(message);
   }
   // Makes the message a dead letter, and notifies its asker through `outgoing`. If a handler ran for the
   // message, `outgoing` is that handler's output buffer.
@@ -108,12 +108,11 @@ class MessageSender {
   // letter.
   void settle_own(const Shard& shard, const TurnResult& result) {
     if (result.reason != DeadLetterReason::none)
-      dead_letters_.add_turn(shard.type().name, result.reason, ctx_.turn.error());
+      report(shard, ctx_.turn.input(), result.reason, ctx_.turn.error());
   }
-  // Like `settle_own`, for a turn of the entity `id` that may be its alarm.
-  void settle_scheduled(const Shard& shard, std::string_view id, bool is_alarm, const TurnResult& result) {
-    if (!is_alarm || result.reason == DeadLetterReason::none) return settle_own(shard, result);
-    dead_letters_.add_alarm(shard.type().name, id, result.reason, ctx_.turn.error());
+  // Counts and logs a reply or a turn of the shard's own as a dead letter.
+  void report(const Shard& shard, const Input& input, DeadLetterReason reason, std::string_view text) {
+    dead_letters_.add(input, {.type = shard.type().name, .reason = reason, .detail = text});
   }
 
  private:
@@ -124,7 +123,7 @@ class MessageSender {
     return ctx_.shared_state.ordered_ask_bytes < lane_ordered_bytes_max ? asks_.capacity() : 0;
   }
   std::size_t unopened_asks() const { return ctx_.outgoing().claimed_asks() + ctx_.held.claimed_asks(); }
-  DeadLetters::Meant meant_by(const Envelope& message) const;
+  void report(const Envelope& message, DeadLetterReason reason, std::string_view text);
   std::optional<DeadLetterEntry::Sender> sender_of(const Envelope& message);
 
   LaneContext& ctx_;

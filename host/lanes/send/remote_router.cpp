@@ -63,7 +63,7 @@ bool RemoteRouter::takes_answer(const Envelope& envelope) {
   if (queues_.has_capacity(host, envelope) || envelope.kind() == EnvelopeKind::resume) {
     queues_.add(host, envelope);
   } else if (envelope.kind() == EnvelopeKind::reply) {
-    dead_letters_.add_reply(envelope);
+    dead_letters_.add_late_reply(envelope);
   } else if (envelope.kind() == EnvelopeKind::returned) {
     refuse(envelope, DeadLetterReason::overloaded,
            "the shard has moved, and the queue to the sender's host is full");

@@ -20,7 +20,7 @@ struct BlockageName {
     emits,    // the rejected emits of the log records up to `number`, or of a partition's records up to it
     letters,  // the rejected dead letters, which no log has, of a partition's records up to offset `number`
     record,   // a partition's misplaced record at offset `number`
-    turn,     // an entity's retried input with the stamp `number` (see Retained::stamp)
+    turn,     // an entity's retried input with the stamp `number` (see OwnedInput::stamp)
     stash,    // an entity's stashed input with stamps up to `number`
     ask,      // the retrying ask `number`
     asks,     // the failing ones among the retrying asks up to `number`

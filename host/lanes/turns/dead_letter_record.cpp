@@ -8,7 +8,6 @@
 #include "host/lanes/ledgers/refused_emits.hpp"
 #include "host/lanes/ledgers/source_positions.hpp"
 #include "host/lanes/turns/durable_turn.hpp"
-#include "host/lanes/turns/forwarded_record.hpp"
 #include "host/lanes/turns/partition_plan.hpp"
 #include "shoal/base/bytes.hpp"
 
@@ -66,47 +65,60 @@ LetterId derive_letter_id(const shoal_record& record, TypeNumber type) {
                                       record.timestamp_ms, record_crc(record)));
 }
 
-DeadLetterRecord::DeadLetterRecord(const shoal_record& record, const Cause& cause)
-    : key_(record.key), value_(record.value) {
-  add_consumed(record, cause.origin, cause);
+DeadLetterRecord::Cause cause_of(const Turn& turn, DeadLetterReason reason, const LetterStamp& stamp) {
+  DeadLetterRecord::Cause cause{*turn.entity().type, reason, turn.error(), stamp};
+  const auto find = [catalogue = turn.options().catalogue](TypeNumber type) {
+    const Catalogue::Entry* entry = catalogue == nullptr ? nullptr : catalogue->find(type);
+    return entry == nullptr ? nullptr : entry->type.get();
+  };
+  const auto* receiver = find(cause.type.number);
+  if (const auto number = turn.input().message_number(); number && receiver != nullptr) {
+    if (const auto* message = receiver->find_any_message(*number)) cause.message = message->name;
+  }
+  if (turn.input().is_for<TellWindow>()) {
+    const auto* sender = find(turn.message()->tell_mark().peer_type);
+    cause.sender_type = sender == nullptr ? std::string_view("?") : sender->name;
+  }
+  return cause;
 }
 
-void DeadLetterRecord::add_consumed(const shoal_record& record, std::string_view topic, const Cause& cause) {
-  add_record(record, topic, cause);
-  if (!cause.message.empty()) add_header(letter_header::message, cause.message);
-  if (!cause.worker.empty() || !is_null(record.entity_id))
-    add_header(letter_header::entity_id, cause.worker.empty() ? to_view(record.entity_id) : cause.worker);
+DeadLetterRecord::DeadLetterRecord(const Input& input, const Cause& cause) {
+  if (input.letter() != nullptr) {
+    set_earlier(input.letter()->letter, cause);
+  } else if (input.reply() != nullptr) {
+    set_reply(*input.reply(), cause);
+  } else if (const shoal_record* record = input.record()) {
+    set_record(*record, cause);
+    if (!cause.message.empty()) add_header(letter_header::message, cause.message);
+    if (!is_null(record->entity_id) || input.entity_id != to_view(key_))
+      add_header(letter_header::entity_id, input.entity_id);
+  } else {
+    set_tell(*input.message(), cause);
+  }
   add_entity_type(cause);
 }
 
-DeadLetterRecord::DeadLetterRecord(const Envelope& tell, const Cause& cause)
-    : key_(to_bytes(tell.id())), value_(tell.body()) {
-  if (tell.is_forward()) {
-    const ForwardedRecord forwarded(to_view(tell.body()));
-    key_ = forwarded.record().key;
-    value_ = forwarded.record().value;
-    add_consumed(forwarded.record(), to_view(forwarded.record().topic), cause);
-    return;
-  }
+void DeadLetterRecord::set_tell(const Envelope& tell, const Cause& cause) {
+  key_ = to_bytes(tell.id());
+  value_ = tell.body();
   if (!tell.traceparent().empty()) add_header("traceparent", tell.traceparent());
   add_cause(cause);
   if (!cause.message.empty()) add_header(letter_header::message, cause.message);
-  add_header(letter_header::sender_type, cause.origin);
+  add_header(letter_header::sender_type, cause.sender_type);
   add_header(letter_header::sender_id, tell.sender_id());
   if (tell.has_request_id()) add_header(letter_header::request_id, tell.request_id());
   if (tell.event_time_ms() >= 0) add_number(letter_header::event_time, tell.event_time_ms());
-  add_entity_type(cause);
 }
 
-DeadLetterRecord::DeadLetterRecord(const AskReply& reply, const Cause& cause)
-    : key_(reply.record == nullptr ? to_bytes(reply.asker_id) : reply.record->key),
-      value_(reply.record == nullptr ? reply.continuation.payload : reply.record->value) {
+void DeadLetterRecord::set_reply(const AskReply& reply, const Cause& cause) {
   if (reply.record == nullptr) {
+    key_ = to_bytes(reply.asker_id);
+    value_ = reply.continuation.payload;
     if (management::TraceContext::Text text; reply.trace.is_set())
       add_text("traceparent", std::string(reply.trace.format(text)));
     add_cause(cause);
   } else {
-    add_record(*reply.record, to_view(reply.record->topic), cause);
+    set_record(*reply.record, cause);
     if (reply.asker_id != to_view(key_)) add_header(letter_header::entity_id, reply.asker_id);
     if (reply.continuation.payload.size > 0)
       add_header(letter_header::continuation, to_view(reply.continuation.payload));
@@ -117,12 +129,12 @@ DeadLetterRecord::DeadLetterRecord(const AskReply& reply, const Cause& cause)
   add_number(letter_header::reply_codec, reply.reply.codec);
   if (reply.reply.body.size <= reply_header_bytes_max)
     add_header(letter_header::reply, to_view(reply.reply.body));
-  add_entity_type(cause);
 }
 
 // The reason keeps its place, because it marks where the host's headers begin.
-DeadLetterRecord::DeadLetterRecord(const Letter& earlier, const Cause& cause)
-    : key_(bytes_or_null(earlier.record.key)), value_(bytes_or_null(earlier.record.value)) {
+void DeadLetterRecord::set_earlier(const Letter& earlier, const Cause& cause) {
+  key_ = bytes_or_null(earlier.record.key);
+  value_ = bytes_or_null(earlier.record.value);
   for (const auto& [name, value] : earlier.record.headers) {
     if (name == letter_header::reason) {
       add_cause(cause);
@@ -130,7 +142,6 @@ DeadLetterRecord::DeadLetterRecord(const Letter& earlier, const Cause& cause)
       headers_.push_back({to_bytes(name), bytes_or_null(value)});
     }
   }
-  add_entity_type(cause);
 }
 
 DeadLetterRecord::DeadLetterRecord(const kafka::RecordCopy& content, const Cause& cause)
@@ -141,7 +152,9 @@ DeadLetterRecord::DeadLetterRecord(const kafka::RecordCopy& content, const Cause
   add_entity_type(cause);
 }
 
-void DeadLetterRecord::add_record(const shoal_record& record, std::string_view topic, const Cause& cause) {
+void DeadLetterRecord::set_record(const shoal_record& record, const Cause& cause) {
+  key_ = record.key;
+  value_ = record.value;
   std::string_view emit_id;
   for_each_header(record, [&](const shoal_header& header) {
     if (to_view(header.name) == emit_id_header) {
@@ -152,7 +165,7 @@ void DeadLetterRecord::add_record(const shoal_record& record, std::string_view t
     return true;
   });
   add_cause(cause);
-  add_header(letter_header::source_topic, topic);
+  add_header(letter_header::source_topic, to_view(record.topic));
   add_number(letter_header::source_partition, record.partition);
   add_number(letter_header::source_offset, record.offset);
   add_number(letter_header::source_timestamp, record.timestamp_ms);

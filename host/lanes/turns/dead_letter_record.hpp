@@ -16,8 +16,8 @@
 #include "host/lanes/messages/outbox.hpp"
 #include "host/lanes/telemetry/dead_letter.hpp"
 #include "host/lanes/telemetry/dead_letter_log.hpp"
-#include "host/lanes/turns/ask_reply.hpp"
 #include "host/lanes/turns/letter.hpp"
+#include "host/lanes/turns/turn.hpp"
 #include "host/modules/entity_type.hpp"
 #include "shoal/abi/entity.h"
 
@@ -36,23 +36,18 @@ LetterId derive_letter_id(const shoal_record& record, TypeNumber type);
 class DeadLetterRecord {
  public:
   struct Cause {
-    std::string_view origin;  // the name of a Kafka record's source, or the entity type of a tell's sender
     const modules::EntityType& type;
     DeadLetterReason reason;
     std::string_view error;
-    std::string_view message{};  // the message name of a record or a tell, which `type` may not know
     LetterStamp stamp{};
-    std::string_view worker{};  // the receiver of a record, unless that is its key
+    std::string_view message{};      // the message name of a record or a tell, which `type` may not know
+    std::string_view sender_type{};  // that of a tell
   };
 
-  // The arguments must outlive this object.
-  DeadLetterRecord(const shoal_record& record, const Cause& cause);
-  // The letter of a forwarded record is that of the record itself.
-  DeadLetterRecord(const Envelope& tell, const Cause& cause);
-  // If the ask has kept a Kafka record, the letter is a copy of that record, as if its own turn had failed.
-  DeadLetterRecord(const AskReply& reply, const Cause& cause);
-  // For a replayed letter that has failed again.
-  DeadLetterRecord(const Letter& earlier, const Cause& cause);
+  // The arguments must outlive this object. The letter of a forwarded record is that of the record itself. So
+  // is that of a reply whose ask has kept a record. A replayed letter keeps its earlier headers.
+  // Requires: the input is a record, a reliable tell, a reply or a replayed letter.
+  DeadLetterRecord(const Input& input, const Cause& cause);
   // For an emit, an ask or a reminder that an operator has skipped. The caller adds the headers that say
   // which.
   DeadLetterRecord(const kafka::RecordCopy& content, const Cause& cause);
@@ -73,16 +68,21 @@ class DeadLetterRecord {
   kafka::RecordCopy copy() const { return kafka::copy_of(key_, value_, headers_, -1); }
 
  private:
-  void add_record(const shoal_record& record, std::string_view topic, const Cause& cause);
-  void add_consumed(const shoal_record& record, std::string_view topic, const Cause& cause);
+  void set_earlier(const Letter& earlier, const Cause& cause);
+  void set_record(const shoal_record& record, const Cause& cause);
+  void set_tell(const Envelope& tell, const Cause& cause);
+  void set_reply(const AskReply& reply, const Cause& cause);
   void add_cause(const Cause& cause);
   void add_entity_type(const Cause& cause);
 
-  shoal_bytes key_;
-  shoal_bytes value_;
+  shoal_bytes key_{};
+  shoal_bytes value_{};
   std::deque<std::string> texts_;  // the headers' values that this object has computed
   std::vector<shoal_header> headers_;
 };
+
+// Describes why the turn's input has failed. The result is valid until the turn changes.
+DeadLetterRecord::Cause cause_of(const Turn& turn, DeadLetterReason reason, const LetterStamp& stamp);
 
 // Converts a dead letter from a shard's log into an entry for `shoal dead-letters`.
 DeadLetterEntry entry_of(const kafka::RecordCopy& record);

@@ -110,7 +110,7 @@ void MessageEffects::send_reply(Turn& turn, const shoal_reply& reply) {
 }
 
 MessageEffects::Token MessageEffects::token_of(const Turn& turn) {
-  Token content{turn.options_.host_number, turn.asker(), turn.message_->is_request() ? 1U : 0U};
+  Token content{turn.options_.host_number, turn.asker(), turn.message()->is_request() ? 1U : 0U};
   if (const HostIndex host = std::exchange(content.address.host, this_host); host != this_host)
     content.host_number = turn.options_.hosts->uid_of(host);
   return content;
@@ -284,7 +284,7 @@ shoal_status MessageEffects::retrying_ask(const shoal_turn* abi, const shoal_mes
 // The session is a hash of the random identity of the asker's log, in which no number is used twice.
 shoal_status MessageEffects::request_id(const shoal_turn* abi, shoal_bytes* value) {
   Turn& turn = of(abi);
-  const Envelope* message = turn.message_;
+  const Envelope* message = turn.message();
   if (message == nullptr || !(message->has_request_id() || message->is_retrying()))
     return SHOAL_STATUS_NOT_FOUND;
   if (message->has_request_id()) {
@@ -337,7 +337,7 @@ shoal_status MessageEffects::forward(const shoal_turn* abi, const shoal_message*
   Turn& turn = of(abi);
   if (message->timeout_ms != 0 || turn.answered_) return SHOAL_STATUS_INVALID_ARGUMENT;
   return address(abi, message, SHOAL_MESSAGE_ONLY_IF_ACTIVE, [&turn](EnvelopeParts& parts) {
-    const Envelope* own = turn.message_;
+    const Envelope* own = turn.message();
     if (turn.asker().is_set()) parts.kind = EnvelopeKind::ask;
     // A reliable tell is deduplicated by its number.
     if (own != nullptr && !is_reliable(turn, parts)) {
@@ -357,7 +357,7 @@ shoal_status MessageEffects::forward(const shoal_turn* abi, const shoal_message*
 }
 
 shoal_status MessageEffects::forward_ask(Turn& turn, EnvelopeParts& parts) {
-  const Envelope& own = *turn.message_;
+  const Envelope& own = *turn.message();
   const AskId id = own.has_ask_id() ? own.ask_id() : AskId{};
   parts.ask_id = own.has_ask_id() && (parts.is_to_durable || id.is_retrying) ? &id : nullptr;
   parts.reply_to = own.reply_to();

@@ -8,13 +8,13 @@
 
 namespace shoal::lanes {
 
-ReplayedLetter::ReplayedLetter(Letter read, const Target& to) : letter(std::move(read)), target(to) {
+ReplayedLetter::ReplayedLetter(Letter read, Target to) : letter(std::move(read)), target(std::move(to)) {
   for (const auto& [name, value] : letter.record.headers) {
     if (name == letter_header::reason) break;
     headers_.push_back({to_bytes(name), bytes_or_null(value)});
   }
   if (letter.kind == LetterKind::emit) return;
-  restore_envelope();
+  if (letter.kind == LetterKind::tell) restore_tell();
   if (letter.kind != LetterKind::tell && letter.number(letter_header::source_offset)) restore_record();
   if (letter.kind == LetterKind::reply) restore_reply();
 }
@@ -47,20 +47,17 @@ std::string_view ReplayedLetter::traceparent() const {
   return {};
 }
 
-void ReplayedLetter::restore_envelope() {
-  EnvelopeParts parts{.type = target.type,
-                      .shard = target.shard,
-                      .message = target.message,
-                      .id = letter.entity,
-                      .hash = hash_of(letter.entity),
-                      .from_host = true,
-                      .event_time_ms = event_time_ms()};
-  if (letter.kind == LetterKind::tell) {
-    parts.body = bytes_or_null(letter.record.value);
-    parts.request_id = to_view(bytes_of(letter_header::request_id)).substr(0, request_key_bytes_max);
-    parts.traceparent = traceparent();
-  }
-  envelope_.add(parts);
+void ReplayedLetter::restore_tell() {
+  envelope_.add({.type = target.type,
+                 .shard = target.shard,
+                 .message = target.message,
+                 .id = letter.entity,
+                 .hash = hash_of(letter.entity),
+                 .body = bytes_or_null(letter.record.value),
+                 .traceparent = traceparent(),
+                 .request_id = to_view(bytes_of(letter_header::request_id)).substr(0, request_key_bytes_max),
+                 .from_host = true,
+                 .event_time_ms = event_time_ms()});
 }
 
 void ReplayedLetter::restore_record() {

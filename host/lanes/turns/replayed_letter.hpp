@@ -3,6 +3,8 @@
 // The lane (worker thread) that replays the letter shares it with the entity's queue.
 
 #include <cstdint>
+#include <functional>
+#include <memory>
 #include <optional>
 #include <vector>
 
@@ -10,10 +12,11 @@
 #include "host/lanes/messages/outbox.hpp"
 #include "host/lanes/turns/ask_reply.hpp"
 #include "host/lanes/turns/letter.hpp"
+#include "host/lanes/turns/turn_result.hpp"
 
 namespace shoal::lanes {
 
-class ReplayedLetter {
+class ReplayedLetter : public std::enable_shared_from_this<ReplayedLetter> {
  public:
   struct Target {
     TypeNumber type;
@@ -21,17 +24,17 @@ class ReplayedLetter {
     MessageNumber message{};                    // unused for a reply or an emit
     std::uint64_t tag = 0;                      // for the outputs of a shard without a log
     std::optional<OutputIndex> dead_letters{};  // where the letter goes if it fails again
+    // Called after each attempt to run the letter from its entity's queue.
+    std::function<void(const ReplayedLetter&, const TurnResult&)> settle{};
   };
 
   // Requires: the letter is an emit, or its entity id is valid.
-  ReplayedLetter(Letter read, const Target& to);
+  ReplayedLetter(Letter read, Target to);
   ReplayedLetter(const ReplayedLetter&) = delete;
   ReplayedLetter& operator=(const ReplayedLetter&) = delete;
 
-  // A tell from the host, which stands for the letter in its entity's queue. Requires: it is not an emit.
-  const Envelope& envelope() const { return envelope_.at(0); }
   // These three functions return the turn's causes, or null. A reply may come with a record.
-  const Envelope* tell() const { return letter.kind == LetterKind::tell ? &envelope() : nullptr; }
+  const Envelope* tell() const { return envelope_.empty() ? nullptr : &envelope_.at(0); }
   const shoal_record* record() const { return record_ ? &*record_ : nullptr; }
   const AskReply* reply() const { return reply_ ? &*reply_ : nullptr; }
   // Gives the record a copy of its converted value, and its time. Requires: there is a record.
@@ -46,7 +49,7 @@ class ReplayedLetter {
   shoal_bytes bytes_of(std::string_view header) const;
   std::int64_t event_time_ms() const;
   std::string_view traceparent() const;
-  void restore_envelope();
+  void restore_tell();
   void restore_record();
   void restore_reply();
 

@@ -19,9 +19,7 @@ void Turn::copy_call(const Turn& other) {
   abi_.state = this;
   abi_.now_ns = now_ns;
   entity_ = other.entity_;
-  message_ = other.message_;
-  ask_reply_ = other.ask_reply_;
-  letter_ = other.letter_;
+  input_ = other.input_;
   tag_ = other.tag_;
   span_id_ = other.span_id_;
 }
@@ -81,7 +79,7 @@ void Turn::restart() {
 // or an alarm always runs, because that is how rows expire. So does a stop message, which cannot wait.
 shoal_status Turn::check_row_budget() {
   const bool is_stop_message =
-      abi_.phase == SHOAL_PHASE_RECEIVE && message_ == nullptr && abi_.record == nullptr;
+      abi_.phase == SHOAL_PHASE_RECEIVE && message() == nullptr && abi_.record == nullptr;
   exceeds_row_budget_ = abi_.phase != SHOAL_PHASE_REMINDER && abi_.phase != SHOAL_PHASE_ALARM &&
                         !is_stop_message && !erases() &&
                         durable_->exceeds_row_budget(to_view(abi_.entity_id));
@@ -93,9 +91,9 @@ shoal_status Turn::check_row_budget() {
 
 management::TraceContext Turn::incoming_trace() const {
   using management::TraceContext;
-  if (ask_reply_ != nullptr) return ask_reply_->trace;
+  if (ask_reply() != nullptr) return ask_reply()->trace;
   if (abi_.record == nullptr)
-    return message_ == nullptr ? TraceContext{} : TraceContext::parse(message_->traceparent());
+    return message() == nullptr ? TraceContext{} : TraceContext::parse(message()->traceparent());
   shoal_header header{};
   for (std::uint32_t i = 0; abi_.record->header(abi_.record, i, &header) == SHOAL_STATUS_OK; ++i) {
     if (to_view(header.name) == traceparent_header) return TraceContext::parse(to_view(header.value));

@@ -20,12 +20,12 @@
 #include "host/lanes/messages/outgoing_messages.hpp"
 #include "host/lanes/messages/outputs.hpp"
 #include "host/lanes/replicas/replica_board.hpp"
-#include "host/lanes/turns/ask_reply.hpp"
 #include "host/lanes/turns/catalogue.hpp"
 #include "host/lanes/turns/durable_turn.hpp"
 #include "host/lanes/turns/entity_changes.hpp"
-#include "host/lanes/turns/prepared_record.hpp"
+#include "host/lanes/turns/input.hpp"
 #include "host/lanes/turns/sink_names.hpp"
+#include "host/lanes/turns/turn_result.hpp"
 #include "shoal/abi/entity.h"
 #include "shoal/base/bytes.hpp"
 #include "shoal/base/ids.hpp"
@@ -33,7 +33,6 @@
 namespace shoal::lanes {
 
 class EmitConverter;
-class ReplayedLetter;
 
 // The size limit for one stashed message or Kafka record, and also for everything that is stashed or queued
 // at one entity.
@@ -50,21 +49,6 @@ struct RetainedBytes {
   bool has_capacity_for(std::size_t bytes) const {
     return of_entity + bytes <= retained_bytes_max && of_type + bytes <= type_retained_bytes_max;
   }
-};
-
-// The arguments of a call. The data that they point to must stay valid until the turn ends.
-struct TurnStart {
-  shoal_phase phase = SHOAL_PHASE_RECEIVE;
-  ShardId shard;
-  std::string_view entity_id;
-  const shoal_record* record = nullptr;  // the Kafka record that caused the turn, or its ordered ask
-  const Envelope* message = nullptr;     // set if a tell or an ask caused the turn
-  // A correlation id that is attached to the emitted Kafka records and comes back in their delivery reports.
-  // It identifies the consumed record or the log record that is waiting for these deliveries.
-  std::uint64_t tag = 0;
-  const AskReply* reply = nullptr;         // set if the reply to an ask caused the turn
-  const ReplayedLetter* letter = nullptr;  // set if the cause is a dead letter that is being replayed
-  std::int64_t alarm_ms = no_event_time;   // set if an alarm caused the turn
 };
 
 // The entity whose turn it is, and its current use of bounded resources.
@@ -100,10 +84,12 @@ class Turn {
   }
   std::int64_t steady_now_ns() const { return steady_now_ns_; }
 
-  // Starts a call. The previous turn's effects must have been taken. The function is inline, like the code
-  // that prepares the entity, because building a TurnStart in memory and copying it would stall on store
-  // forwarding. Anything that only some turns need is computed lazily.
-  void begin(const TurnStart& start);
+  // Starts a call. The previous turn's effects must have been taken, and `input` must stay valid until the
+  // turn ends. The function is inline, like the code that prepares the entity, because building an Input in
+  // memory and copying it would stall on store forwarding. Anything that only some turns need is computed
+  // lazily.
+  void begin(ShardId shard = {}, const Input& input = {});
+  const Input& input() const { return input_; }
   // The caller fills this in before it calls the behaviour.
   TurnEntity& entity() { return entity_; }
   const TurnEntity& entity() const { return entity_; }
@@ -120,7 +106,7 @@ class Turn {
   // The event time of the turn's tells and asks. In a timed type, it has to be one that holds the watermark.
   std::int64_t sent_time_ms() const {
     if (abi_.timing != SHOAL_TIMING_UNTIMED) return abi_.event_time_ms;
-    return ask_reply_ == nullptr ? no_event_time : ask_reply_->event_time_ms;
+    return ask_reply() == nullptr ? no_event_time : ask_reply()->event_time_ms;
   }
   // Sets the buffers for the turn's outputs and for its log data. `durable` is null for a non-durable entity.
   // Both buffers must outlive the turn.
@@ -132,9 +118,9 @@ class Turn {
   OutgoingMessages& outgoing() const { return *options_.outgoing; }
   DurableTurn* durable() const { return durable_; }
   // Null unless a tell or an ask caused the turn. A forwarded record has both a tell and a record.
-  const Envelope* message() const { return message_; }
+  const Envelope* message() const { return input_.message(); }
   // Null unless the reply to an ask caused the turn.
-  const AskReply* ask_reply() const { return ask_reply_; }
+  const AskReply* ask_reply() const { return input_.reply(); }
   // The trace context of the turn's message or Kafka record. For a reply, it is that of the ask.
   management::TraceContext incoming_trace() const;
   // The id of the turn's span, or 0 if the turn is not recorded as one.
@@ -143,7 +129,7 @@ class Turn {
   // The status of the turn's own reply, or OK if it has sent none.
   shoal_status replied_status() const { return replied_status_; }
   // Null unless the turn replays a dead letter.
-  const ReplayedLetter* letter() const { return letter_; }
+  const ReplayedLetter* letter() const { return input_.letter(); }
   // Whether the turn's Kafka record or message is stashed, and so runs again later.
   bool stashes() const { return changed_ && changes_.stash && !dead_lettered_; }
   // Whether the turn has asked to erase its entity.
@@ -183,6 +169,11 @@ class Turn {
 
   // Sets the error text when the host itself, rather than the module, refuses a Kafka record.
   void set_error(std::string_view text) { error_ = text; }
+  // Ends a turn that has begun without calling the module, and makes its input a dead letter.
+  TurnResult refuse(DeadLetterReason reason, std::string_view why) {
+    set_error(why);
+    return {reason};
+  }
   // Says why an effect was refused. If the module then reports an error, the text is appended to it.
   void explain_refusal(std::string_view text) {
     error_ = text;
@@ -276,16 +267,16 @@ class Turn {
     return changes_;
   }
   // The address of the asker that waits for this turn's reply.
-  ReplyAddress asker() const { return message_ == nullptr ? ReplyAddress{} : message_->asker(); }
+  ReplyAddress asker() const { return message() == nullptr ? ReplyAddress{} : message()->asker(); }
   // The W3C traceparent for whatever the turn sends, or an empty view. It names the turn's span, if any.
   std::string_view traceparent() {
-    return message_ != nullptr && abi_.record == nullptr && span_id_ == 0 ? message_->traceparent()
-                                                                          : format_traceparent();
+    return message() != nullptr && abi_.record == nullptr && span_id_ == 0 ? message()->traceparent()
+                                                                           : format_traceparent();
   }
   std::string_view format_traceparent();
   // The bytes that stashing the turn's message would retain.
   std::size_t message_bytes() const {
-    if (message_ != nullptr) return message_->size();
+    if (message() != nullptr) return message()->size();
     return abi_.record == nullptr ? 0 : payload_bytes(*abi_.record);
   }
 
@@ -295,9 +286,7 @@ class Turn {
   std::int64_t steady_now_ns_ = 0;
   Mark mark_{};  // where the turn's outputs begin, if it has any
   TurnEntity entity_;
-  const Envelope* message_ = nullptr;
-  const AskReply* ask_reply_ = nullptr;
-  const ReplayedLetter* letter_ = nullptr;
+  Input input_;
   DurableTurn* durable_ = nullptr;
   std::uint64_t tag_ = 0;
   std::uint64_t span_id_ = 0;
@@ -340,22 +329,17 @@ inline void Turn::reset() {
   exceeds_row_budget_ = false;
 }
 
-inline void Turn::begin(const TurnStart& start) {
-  abi_.phase = start.phase;
-  abi_.entity_id = to_bytes(start.entity_id);
+[[gnu::always_inline]] inline void Turn::begin(ShardId shard, const Input& input) {
+  abi_.phase = input.phase();
+  abi_.entity_id = to_bytes(input.entity_id);
   abi_.random = next_random();
-  abi_.record = start.record;
+  abi_.record = input.record();
   abi_.timing = SHOAL_TIMING_NONE;
-  abi_.event_time_ms = start.alarm_ms;
-  if (start.reply != nullptr) abi_.event_time_ms = start.reply->event_time_ms;
-  if (start.message != nullptr) abi_.event_time_ms = start.message->event_time_ms();
-  if (start.record != nullptr) abi_.event_time_ms = event_time_of(*start.record);
-  abi_.shard = start.shard.value;
-  abi_.expects_reply = start.message != nullptr && start.message->asker().is_set() ? 1 : 0;
-  message_ = start.message;
-  ask_reply_ = start.reply;
-  letter_ = start.letter;
-  tag_ = start.tag;
+  abi_.event_time_ms = input.event_time_ms();
+  abi_.shard = shard.value;
+  abi_.expects_reply = input.message() != nullptr && input.message()->asker().is_set() ? 1 : 0;
+  input_ = input;
+  tag_ = input.tag();
   span_id_ = 0;
   reset();
 }

@@ -150,7 +150,7 @@ struct TurnEffects {
     Turn& turn = of(abi);
     if (turn.changes_.stash) return SHOAL_STATUS_INVALID_ARGUMENT;
     // ForwardRun limits the forwarded records, which hold back their senders while they are stashed.
-    const bool is_forwarded = turn.message_ != nullptr && turn.message_->is_forward();
+    const bool is_forwarded = turn.message() != nullptr && turn.message()->is_forward();
     if (!is_forwarded && !turn.entity_.retained.has_capacity_for(turn.message_bytes()))
       return SHOAL_STATUS_OVERLOADED;
     turn.change().stash = true;

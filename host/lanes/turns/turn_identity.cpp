@@ -35,14 +35,6 @@ TurnIdentity identify_message(const Envelope& message) {
   return identity_from(CrashCause::unnumbered, content);
 }
 
-TurnIdentity identify_letter(const ReplayedLetter& replayed) {
-  return identity_from(CrashCause::request, replayed.letter.id.series, replayed.letter.id.number);
-}
-
-TurnIdentity identify_logged_reply(const AskReply& reply) {
-  return identity_from(CrashCause::reply, reply.cause);
-}
-
 }  // namespace
 
 // The timestamp tells a recreated topic from the original.
@@ -51,27 +43,25 @@ TurnIdentity identify(const shoal_record& record) {
                        record.timestamp_ms);
 }
 
+TurnIdentity identify(const Input& input) {
+  if (const ReplayedLetter* replayed = input.letter())
+    return identity_from(CrashCause::request, replayed->letter.id.series, replayed->letter.id.number);
+  if (input.reply() != nullptr) return identity_from(CrashCause::reply, input.reply()->cause);
+  if (input.record() != nullptr) return identify(*input.record());
+  return input.message() == nullptr ? TurnIdentity{} : identify_message(*input.message());
+}
+
+// Only a log numbers its shard's asks.
 TurnIdentity identify(const Turn& turn) {
-  if (turn.letter() != nullptr) return identify_letter(*turn.letter());
-  if (turn.message() != nullptr && !turn.message()->is_forward()) return identify_message(*turn.message());
+  if (!turn.input().is_for<OpenAsk>() || turn.durable() != nullptr) return identify(turn.input());
   const AskReply* reply = turn.ask_reply();
-  const shoal_record* record = turn.abi()->record;
-  if (reply == nullptr) return record == nullptr ? TurnIdentity{} : identify(*record);
-  if (turn.durable() != nullptr) return identify_logged_reply(*reply);
+  const shoal_record* record = reply->record;
   if (record != nullptr) {
     return identity_from(CrashCause::unnumbered, hash_of(to_view(reply->continuation.payload)),
                          hash_of(to_view(record->topic)), record->partition, record->offset);
   }
   return identity_from(CrashCause::unnumbered, hash_of(to_view(reply->continuation.payload)),
                        hash_of(to_view(reply->reply.body)));
-}
-
-TurnIdentity identify(const Retained& retained) {
-  if (retained.letter()) return identify_letter(*retained.letter());
-  if (retained.any_record() != nullptr) return identify(*retained.any_record());
-  if (retained.scheduled() != nullptr) return {};
-  return retained.is_message() ? identify_message(retained.envelope())
-                               : identify_logged_reply(*retained.reply());
 }
 
 std::string_view module_file_of(const modules::EntityType& type) {

@@ -6,15 +6,14 @@
 
 #include "host/lanes/ledgers/crash.hpp"
 #include "host/lanes/telemetry/turn_watch.hpp"
-#include "host/lanes/turns/retained.hpp"
 #include "host/lanes/turns/turn.hpp"
 
 namespace shoal::lanes {
 
 TurnIdentity identify(const shoal_record& record);
 TurnIdentity identify(const Turn& turn);
-// Requires: the message is for a durable entity.
-TurnIdentity identify(const Retained& retained);
+// Requires: the input is for a durable entity.
+TurnIdentity identify(const Input& input);
 
 // The label of the type's generation, or an empty text if it has none.
 std::string_view module_file_of(const modules::EntityType& type);

@@ -127,7 +127,7 @@ Host::~Host() {
   for (std::uint32_t lane = 0; lane < lanes_.size(); ++lane) {
     for (const auto& type : types_) {
       group_->lane(LaneIndex{lane}).for_each_shard(type->number, [](lanes::Shard& shard) {
-        shard.throw_away([](const lanes::Retained&) {});
+        shard.throw_away([](const lanes::Input&) {});
       });
     }
   }

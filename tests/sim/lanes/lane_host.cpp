@@ -37,7 +37,7 @@ LaneWorld::Host::~Host() {
   if (lane_ == nullptr) return;
   for (const auto& type : world_.types_)
     lane_->for_each_shard(type->number,
-                          [](lanes::Shard& shard) { shard.throw_away([](const lanes::Retained&) {}); });
+                          [](lanes::Shard& shard) { shard.throw_away([](const lanes::Input&) {}); });
 }
 
 std::int64_t LaneWorld::Host::steady_ns() const {

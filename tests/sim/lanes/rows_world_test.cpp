@@ -93,7 +93,7 @@ class RowsWorld final : public WithFakeLane {
 
   void run_turn(const std::string& id) {
     turn_.begin_batch(now_ns(), 0);
-    turn_.begin({SHOAL_PHASE_RECEIVE, {}, id});
+    turn_.begin({}, {id});
     owner_->begin(turn_);
     owner_->enter(turn_, &slot_);
     Oracle changed = oracle_;

@@ -37,7 +37,7 @@ TimeHost::~TimeHost() {
     senders_[index.value].die();
     for (const auto& type : types_) {
       group_->lane(index).for_each_shard(
-          type->number, [](lanes::Shard& shard) { shard.throw_away([](const lanes::Retained&) {}); });
+          type->number, [](lanes::Shard& shard) { shard.throw_away([](const lanes::Input&) {}); });
     }
   }
 }

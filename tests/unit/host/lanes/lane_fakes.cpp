@@ -199,7 +199,7 @@ LanePartTest::LanePartTest() : table_(fake_table()) {
 }
 
 LanePartTest::~LanePartTest() {
-  ctx_.shards.for_each([](Shard& one) { one.throw_away([](const Retained&) {}); });
+  ctx_.shards.for_each([](Shard& one) { one.throw_away([](const Input&) {}); });
 }
 
 LaneOptions LanePartTest::options() {

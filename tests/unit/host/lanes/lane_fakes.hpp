@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "host/lanes/run/durable_shards.hpp"
+#include "host/lanes/run/settler.hpp"
 #include "tests/unit/host/lanes/memory_log.hpp"
 
 namespace shoal::lanes {
@@ -121,6 +122,7 @@ class LanePartTest : public testing::Test {
   RecordRun records_{ctx_, outflow_, sources_};
   ReliableTells tells_{ctx_, outflow_};
   MessageRun messages_{ctx_, outflow_, tells_, [] {}};
+  Settler settler_{ctx_, outflow_, records_, messages_, tells_};
   ReadAheads read_aheads_{ctx_};
   DurableShards durable_{ctx_, outflow_, sources_, records_, messages_, read_aheads_};
 

@@ -9,7 +9,7 @@ namespace {
 class LaneLoadsTest : public LanePartTest {
  protected:
   ~LaneLoadsTest() override {
-    lane_->for_each_shard(type_, [](Shard& one) { one.throw_away([](const Retained&) {}); });
+    lane_->for_each_shard(type_, [](Shard& one) { one.throw_away([](const Input&) {}); });
   }
 
   // Shard 0 is open, and is measured.

@@ -54,7 +54,7 @@ TEST(TypeMemory, RecordsThatWaitAreSeenAndLeaveMessagesTheirCapacity) {
   record.header = [](const shoal_record*, std::uint32_t, shoal_header*) -> shoal_status {
     return SHOAL_STATUS_NOT_FOUND;
   };
-  const Retained retained(record, {}, 0);
+  const OwnedInput retained({"", RecordView{&record}, PartitionOffset{0}});
   memory.retained(retained);
   EXPECT_EQ(counters->retained_bytes.load(), retained.bytes());
   EXPECT_EQ(memory.retained_message_bytes(), 0U);

@@ -15,7 +15,7 @@ class TimeSlicePart : public LanePartTest {
     ns_per_turn_ = 10 * ns_per_ms;
   }
 
-  ReadyRun ready_{ctx_, outflow_, records_, messages_};
+  ReadyRun ready_{ctx_, outflow_, messages_, settler_};
 };
 
 TEST_F(TimeSlicePart, FastTurnsRarelyReadTheClock) {

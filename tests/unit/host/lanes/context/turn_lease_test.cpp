@@ -40,8 +40,8 @@ class TurnLeasePart : public LanePartTest {
     EXPECT_EQ(run_all(), Lines{});
   }
 
-  ReadyRun ready_{ctx_, outflow_, records_, messages_};
-  BlockingRun blocking_{ctx_, outflow_, records_, messages_};
+  ReadyRun ready_{ctx_, outflow_, messages_, settler_};
+  BlockingRun blocking_{ctx_, outflow_, settler_};
   DueTurns due_{ctx_, outflow_};
   ClosingShards closing_{ctx_, outflow_, sources_, records_, messages_.replies(), durable_};
 };

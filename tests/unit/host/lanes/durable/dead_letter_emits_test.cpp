@@ -13,7 +13,7 @@ namespace {
 class DeadLetterEmitsTest : public WithOpenLog {
  protected:
   DeadLetterEmitsTest() { begin_turn(0); }
-  bool add() { return letters_.add(turn_, records_.back(), DeadLetterReason::undecodable); }
+  bool add() { return letters_.add(turn_, DeadLetterReason::undecodable); }
 
   bool is_held_ = false;
   EventRecorder recorder_{next_};

@@ -102,7 +102,7 @@ class WithFakeLane : public testing::Test {
   }
 
   void start_turn(std::int64_t offset) {
-    turn_.begin({SHOAL_PHASE_RECEIVE, {}, "a", &records_.emplace_back(record_at(offset))});
+    turn_.begin({}, {"a", RecordView{&records_.emplace_back(record_at(offset))}, PartitionOffset{0}});
   }
   void emit(std::string_view value) { turn_.send({0, 0, null_bytes, to_bytes(value), {}, -1}); }
   void persist(std::string_view event) {

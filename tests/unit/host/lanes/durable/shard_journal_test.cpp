@@ -76,7 +76,7 @@ TEST_F(ShardJournalTest, TellsWithoutOutputsAddOnePartToEachBatch) {
   EnvelopeBuffer envelopes;
   TellMark mark{.source = 9};
   const auto receive = [&] {
-    turn_.begin({SHOAL_PHASE_RECEIVE, {}, "a", nullptr, &envelopes.add(EnvelopeParts{.tell = &mark})});
+    turn_.begin({}, Input::of(envelopes.add(EnvelopeParts{.id = "a", .tell = &mark})));
     ++mark.number;
     journal_.begin(turn_);
   };

@@ -104,7 +104,7 @@ TEST_F(ShardTellsTest, OnlyTellsWithoutARecordAreTakenBack) {
 TEST_F(ShardTellsTest, ATurnFinishesATellOnlyUntilTheLogHoldsIt) {
   start_turn(0);
   EXPECT_FALSE(tells_.is_finished_by(turn_));
-  turn_.begin({SHOAL_PHASE_RECEIVE, {}, "a", nullptr, &envelopes_.add(EnvelopeParts{.tell = &arrived_})});
+  turn_.begin({}, Input::of(envelopes_.add(EnvelopeParts{.id = "a", .tell = &arrived_})));
   EXPECT_TRUE(tells_.is_finished_by(turn_));
   tells_.hold(arrived_);
   EXPECT_FALSE(tells_.is_finished_by(turn_));

@@ -24,7 +24,7 @@ TEST(EntityLifePart, MessagesWaitWhileAFailedEntityBacksOff) {
   FakeLife fake(ShardKind::plain, policy);
   Entity& entity = fake.make("a");
   fake.life.own_ended(fake.turn, entity, SHOAL_STATUS_FAILED);
-  fake.waiting.add(fake.turn, entity, tell_of(""));
+  queue_tell(fake.waiting, fake.turn, entity, "");
   EXPECT_FALSE(fake.life.take_waiting(fake.context.ref_of(entity)));
   EXPECT_EQ(fake.shared_state.timers.size(), 1U);
   EXPECT_EQ(fake.memory.entities(), 0U);

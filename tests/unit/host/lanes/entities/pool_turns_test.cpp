@@ -11,11 +11,11 @@ namespace {
 struct PoolTurnsPart : testing::Test, FakeLife {
   // The entity's first message is out, and a second one waits.
   PoolTurnsPart() : FakeLife(ShardKind::blocking) {
-    waiting.add_first(turn, "a", hash_of("a"), tell_of("first"));
-    waiting.add(turn, *find("a"), tell_of("second"));
+    turn.begin({}, *first);
+    waiting.add_first(turn, hash_of("a"));
+    queue_tell(waiting, turn, *find("a"), "second");
     ref = port->take_ready();
-    Retained first = life.take_waiting(ref).value();
-    pool.start(turn, ref, first);
+    pool.start(turn, ref, life.take_waiting(ref).value());
   }
   void complete_first() {
     BlockingTurn done(turn.options());
@@ -23,9 +23,10 @@ struct PoolTurnsPart : testing::Test, FakeLife {
     done.turn.entity().type = &context.type_of(*find("a"));
     done.constructs = true;
     done.call = [](const modules::EntityType&, void*, const shoal_turn*) { return SHOAL_STATUS_OK; };
-    done.retained = tell_of("first");
+    done.input = first;
     pool.complete(turn, done);
   }
+  const OwnedInput first = tell_of("first");
   OwnTurns own{context, entities, timers, waiting, life};
   ShardStop stop{context, entities, waiting, life};
   PoolTurns pool{context, entities, activity, waiting, switches, life, own, stop};
@@ -43,7 +44,7 @@ TEST_F(PoolTurnsPart, TheNextMessageWaitsUntilTheTurnIsBack) {
 
 TEST_F(PoolTurnsPart, TheLastTurnOfAClosingShardFollowsTheTurnThatIsOut) {
   int dropped = 0;
-  stop.begin(SHOAL_STOP_REASON_SHUTDOWN, [&](const Retained&) { ++dropped; });
+  stop.begin(SHOAL_STOP_REASON_SHUTDOWN, [&](const Input&) { ++dropped; });
   EXPECT_FALSE(stop.stop_some(turn, [] { return true; }));
   complete_first();
   EXPECT_EQ(dropped, 1);

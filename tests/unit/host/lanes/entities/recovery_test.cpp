@@ -66,7 +66,7 @@ TEST_F(RecoveryPart, AnEntityThatIsHalfReloadedHasNoTurnAndNoSnapshot) {
   context.journal->recovered();
   Entity& entity = entities.insert("a", hash_of("a"));
   entities.attach(entity).mode = EntityMode::reloading;
-  waiting.add(turn, entity, tell_of("waits"));
+  queue_tell(waiting, turn, entity, "waits");
   reloads.add("a");
   reloads.start();
   replay("a", 1, "x");
@@ -75,7 +75,7 @@ TEST_F(RecoveryPart, AnEntityThatIsHalfReloadedHasNoTurnAndNoSnapshot) {
   snapshots.append_active(entity, EntitySnapshots::Target::log_and_store);
   EXPECT_EQ(log.snapshots, Texts{});
   ShardStop stop(context, entities, waiting, life);
-  stop.begin(SHOAL_STOP_REASON_SHUTDOWN, [](const Retained&) {});
+  stop.begin(SHOAL_STOP_REASON_SHUTDOWN, [](const Input&) {});
   EXPECT_TRUE(stop.stop_some(turn, [] { return true; }));
   EXPECT_EQ(calls, Texts{});
 }

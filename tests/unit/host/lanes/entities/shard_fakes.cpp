@@ -118,7 +118,7 @@ FakeLife::~FakeLife() {
 
 Entity& FakeLife::make(std::string_view id, std::string_view state) {
   Entity& entity = entities.insert(id, hash_of(id));
-  context.begin(turn, context.start_of(SHOAL_PHASE_RECEIVE, entity));
+  context.begin(turn, SHOAL_PHASE_RECEIVE, entity);
   context.prepare(turn, entity, nullptr);
   life.construct(turn, entity);
   object(id) = state;
@@ -139,14 +139,21 @@ std::shared_ptr<const modules::EntityType> newer_type(FakeContext& fake) {
   return std::make_shared<const modules::EntityType>(nullptr, table, &fake.calls);
 }
 
-Retained tell_of(std::string_view body) {
+OwnedInput tell_of(std::string_view body) {
   EnvelopeParts parts;
   parts.kind = EnvelopeKind::tell;
   parts.id = "a";
   parts.message = modules::message_number(only_message.name);
   parts.body = to_bytes(body);
   EnvelopeBuffer buffer;
-  return Retained(buffer.add(parts));
+  return OwnedInput(Input::of(buffer.add(parts)));
+}
+
+TurnResult queue_tell(const WaitingTurns& waiting, const Turn& beside, Entity& entity, std::string_view body) {
+  const OwnedInput tell = tell_of(body);
+  Turn turn(beside.options());
+  turn.begin({}, *tell);
+  return waiting.add(turn, entity);
 }
 
 journal::StatesRead answer_of(const std::string& id, const std::string& state) {

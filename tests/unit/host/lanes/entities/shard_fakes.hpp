@@ -105,7 +105,9 @@ struct FakeLife : FakeContext {
 // The type of the fakes with state version 2, which can also write version 1.
 std::shared_ptr<const modules::EntityType> newer_type(FakeContext& fake);
 // A tell for the entity "a".
-Retained tell_of(std::string_view body);
+OwnedInput tell_of(std::string_view body);
+// Queues such a tell, without changing `beside`.
+TurnResult queue_tell(const WaitingTurns& waiting, const Turn& beside, Entity& entity, std::string_view body);
 // The store's answer with one state of revision 1.
 journal::StatesRead answer_of(const std::string& id, const std::string& state);
 

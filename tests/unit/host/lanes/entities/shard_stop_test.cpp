@@ -14,7 +14,7 @@ TEST(ShardStopPart, EntitiesEndInSlicesWithLastTurnsOnlyInAnOpenShard) {
     fake.waiting.stash(fake.turn, fake.entities.attach(fake.make("a")), tell_of(""));
     fake.make("b");
     int dropped = 0;
-    stop.begin(SHOAL_STOP_REASON_SHUTDOWN, [&](const Retained&) { ++dropped; });
+    stop.begin(SHOAL_STOP_REASON_SHUTDOWN, [&](const Input&) { ++dropped; });
     EXPECT_EQ(fake.life.check_new(fake.turn, "c"), DeadLetterReason::no_shard);
     EXPECT_FALSE(stop.stop_some(fake.turn, [&] { return dropped == 0; }));
     EXPECT_EQ(fake.memory.entities(), 1U);

@@ -35,7 +35,7 @@ class ShardTest : public testing::Test {
     turn_.begin_batch(1'700'000'000'000'000'000, 1'000'000'000);
   }
   ~ShardTest() override {
-    shard_->stop_all(turn_, [](const Retained&) {});
+    shard_->stop_all(turn_, [](const Input&) {});
   }
 
   const modules::MessageType& message(std::string_view name) const {

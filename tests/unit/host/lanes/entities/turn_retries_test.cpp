@@ -79,7 +79,7 @@ class TurnRetriesPart : public DeliveryPart, public testing::WithParamInterface<
   static inline std::atomic<bool> is_down;
   static inline bool is_unreadable;
   static inline std::atomic<int> attempts;
-  BlockingRun blocking_{ctx_, outflow_, records_, messages_};
+  BlockingRun blocking_{ctx_, outflow_, settler_};
   DueTurns due_{ctx_, outflow_};
 
  private:

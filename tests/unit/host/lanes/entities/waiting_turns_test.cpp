@@ -17,20 +17,20 @@ struct WaitingTurnsPart : testing::Test, FakeContext {
 TEST_F(WaitingTurnsPart, UnstashedMessagesComeFirst) {
   waiting.stash(turn, attachment, tell_of("old"));
   EXPECT_FALSE(waiting.has_to_wait(&attachment));
-  waiting.add(turn, entity, tell_of("new"));
+  queue_tell(waiting, turn, entity, "new");
   waiting.unstash(entity, attachment);
   EXPECT_EQ(shared_state.ready.size(), 1U);
-  EXPECT_EQ(to_view(waiting.take(attachment).envelope().body()), "old");
-  EXPECT_EQ(to_view(waiting.take(attachment).envelope().body()), "new");
+  EXPECT_EQ(to_view(waiting.take(attachment)->message()->body()), "old");
+  EXPECT_EQ(to_view(waiting.take(attachment)->message()->body()), "new");
   EXPECT_EQ(memory.retained_message_bytes(), 0U);
 }
 
 TEST_F(WaitingTurnsPart, AMessageBeyondTheBoundIsRefusedUntilOthersGo) {
   const std::string half(retained_bytes_max / 2, 'x');
-  EXPECT_TRUE(waiting.add(turn, entity, tell_of(half)).retained);
-  EXPECT_EQ(waiting.add(turn, entity, tell_of(half)).reason, DeadLetterReason::overloaded);
-  waiting.drop(attachment, [](const Retained&) {});
-  EXPECT_TRUE(waiting.add(turn, entity, tell_of(half)).retained);
+  EXPECT_TRUE(queue_tell(waiting, turn, entity, half).retained);
+  EXPECT_EQ(queue_tell(waiting, turn, entity, half).reason, DeadLetterReason::overloaded);
+  waiting.drop(attachment, [](const Input&) {});
+  EXPECT_TRUE(queue_tell(waiting, turn, entity, half).retained);
 }
 
 }  // namespace

@@ -56,14 +56,14 @@ TEST(WakeupsPart, AFetchedStateIsConvertedBeforeItsGenerationEnds) {
     generations.follow({older, newer_type(fake), 0});
     const auto stored = std::make_shared<const journal::ReadState>(journal::ReadState{"a", 1, 2, "stored"});
     Entity& entity = fake.snapshots.await_state(nullptr, "a", hash_of("a"));
-    fake.waiting.add(fake.turn, entity, tell_of("waits"));
+    queue_tell(fake.waiting, fake.turn, entity, "waits");
     if (arrives_first) wakeups.states_fetched(fake.turn, {{}, {{"a", stored}}});
     StuckEntities stuck;
     fake.snapshots.append_checked(fake.turn, stored, stuck);
     if (!arrives_first) wakeups.states_fetched(fake.turn, {{}, {{"a", stored}}});
     fake.states.ledger().drop(1);
     generations.follow({older});
-    fake.context.begin(fake.turn, fake.context.start_of(SHOAL_PHASE_RECEIVE, entity));
+    fake.context.begin(fake.turn, SHOAL_PHASE_RECEIVE, entity);
     fake.context.prepare(fake.turn, entity, fake.entities.attachment_of(entity));
     ASSERT_EQ(fake.life.construct(fake.turn, entity).status, SHOAL_STATUS_OK);
     ASSERT_EQ(fake.snapshots.load(entity), std::nullopt) << arrives_first;

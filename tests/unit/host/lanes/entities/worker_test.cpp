@@ -51,7 +51,7 @@ class WorkerPart : public LanePartTest {
   }
 
   TypePolicy policy_;
-  ReadyRun ready_{ctx_, outflow_, records_, messages_};
+  ReadyRun ready_{ctx_, outflow_, messages_, settler_};
   DueTurns due_{ctx_, outflow_};
 };
 

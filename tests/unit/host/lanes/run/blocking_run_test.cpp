@@ -8,7 +8,7 @@ namespace {
 
 class BlockingRunPart : public LanePartTest {
  protected:
-  BlockingRun blocking_{ctx_, outflow_, records_, messages_};
+  BlockingRun blocking_{ctx_, outflow_, settler_};
 };
 
 TEST_F(BlockingRunPart, TurnsGoOutToThePoolUpToItsBound) {

@@ -59,7 +59,7 @@ class DeliveryPart : public LanePartTest {
   std::ptrdiff_t turns_of(const std::string& turn) const { return std::ranges::count(turns_, turn); }
   static std::string on_reply(shoal_status status) { return "a0 on_reply " + std::to_string(status); }
 
-  ReadyRun ready_{ctx_, outflow_, records_, messages_};
+  ReadyRun ready_{ctx_, outflow_, messages_, settler_};
   ClosingShards closing_{ctx_, outflow_, sources_, records_, messages_.replies(), durable_};
   ClosedShard closed_;
 };

@@ -87,7 +87,7 @@ TEST_F(LaneBreakersPart, AModuleClosesItWhenItsEntitiesBeginToSwitch) {
   add_shards(policy_);
   feed_junk(3);
   run_for_ms(0);
-  BlockingRun blocking{ctx_, outflow_, records_, messages_};
+  BlockingRun blocking{ctx_, outflow_, settler_};
   RolloutRun rollouts{ctx_, outflow_, blocking, read_aheads_};
   modules::Rollout rollout{shard().generations().shared(0),
                            std::make_shared<modules::EntityType>(nullptr, table_, &turns_),
@@ -108,7 +108,7 @@ TEST_F(LaneBreakersPart, RecordsThatOnlyAGenerationOnTrialFailsDoNotOpenIt) {
   faulty = table_;
   faulty.admit = [](auto...) -> shoal_status { return SHOAL_STATUS_FAILED; };
   faulty.receive = [](auto...) -> shoal_status { return SHOAL_STATUS_FAILED; };
-  BlockingRun blocking{ctx_, outflow_, records_, messages_};
+  BlockingRun blocking{ctx_, outflow_, settler_};
   RolloutRun rollouts{ctx_, outflow_, blocking, read_aheads_};
   const modules::Rollout rollout{.old_type = shard().generations().shared(0),
                                  .new_type = std::make_shared<modules::EntityType>(nullptr, faulty, &turns_),

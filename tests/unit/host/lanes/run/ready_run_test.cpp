@@ -8,7 +8,7 @@ namespace {
 
 class ReadyRunPart : public LanePartTest {
  protected:
-  ReadyRun ready_{ctx_, outflow_, records_, messages_};
+  ReadyRun ready_{ctx_, outflow_, messages_, settler_};
 };
 
 TEST_F(ReadyRunPart, TimersAndDeadlinesComeInTheirTime) {

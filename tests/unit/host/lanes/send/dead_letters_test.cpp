@@ -48,8 +48,9 @@ TEST_F(DeadLettersTest, ARecordIsKnownByItsPlace) {
   record.value = to_bytes(std::string_view("secret"));
   record.partition = 3;
   record.offset = 17;
-  letters_.add_record(record, {"flights", "flights-2013"}, {"aircraft", "flight", to_view(record.key)},
-                      DeadLetterReason::undecodable, "field 'dep': expected a number");
+  record.topic = to_bytes(std::string_view("flights-2013"));
+  letters_.add({to_view(record.key), RecordView{&record}},
+               {"aircraft", "flight", DeadLetterReason::undecodable, "field 'dep': expected a number"});
   const DeadLetterEntry entry = last();
   EXPECT_EQ(entry.kind, DeadLetterKind::record);
   EXPECT_EQ(entry.reason, DeadLetterReason::undecodable);
@@ -66,11 +67,11 @@ TEST_F(DeadLettersTest, ARecordIsKnownByItsPlace) {
 }
 
 TEST_F(DeadLettersTest, AMessageIsKnownByWhoWasMeantAndWhoAsked) {
-  letters_.add_message(message(buffer_, EnvelopeKind::ask), {"account", "get"}, DeadLetterReason::parked, "");
+  letters_.add(Input::of(message(buffer_, EnvelopeKind::ask)), {"account", "get", DeadLetterReason::parked});
   EXPECT_EQ(last().kind, DeadLetterKind::ask);
   ASSERT_TRUE(last().sender);
   EXPECT_EQ(last().sender->id, "a7");
-  letters_.add_message(message(buffer_, EnvelopeKind::tell), {}, DeadLetterReason::no_shard, "not open");
+  letters_.add(Input::of(message(buffer_, EnvelopeKind::tell)), {"", "", DeadLetterReason::no_shard});
   EXPECT_EQ(last().kind, DeadLetterKind::tell);
   EXPECT_EQ(last().type, "");
   EXPECT_EQ(counters_.message_dead_letters, 2U);
@@ -79,9 +80,9 @@ TEST_F(DeadLettersTest, AMessageIsKnownByWhoWasMeantAndWhoAsked) {
 }
 
 TEST_F(DeadLettersTest, RepliesAndTurnsHaveAReasonToo) {
-  letters_.add_reply(message(buffer_, EnvelopeKind::reply));
+  letters_.add_late_reply(message(buffer_, EnvelopeKind::reply));
   EXPECT_EQ(last().kind, DeadLetterKind::reply);
-  letters_.add_turn("account", DeadLetterReason::turn_failed, "no coins");
+  letters_.add({}, {"account", "", DeadLetterReason::turn_failed, "no coins"});
   EXPECT_EQ(last().kind, DeadLetterKind::turn);
   EXPECT_EQ(last().detail, "no coins");
   EXPECT_EQ(messages(DeadLetterReason::nobody_waits), 1U);
@@ -92,11 +93,11 @@ TEST_F(DeadLettersTest, RepliesAndTurnsHaveAReasonToo) {
 TEST_F(DeadLettersTest, AFloodIsCountedAndItsFirstAreRetained) {
   const std::size_t sent = DeadLetterLog::entries_per_lane + 500;
   for (std::size_t i = 0; i < sent; ++i)
-    letters_.add_turn("account", DeadLetterReason::turn_failed, std::to_string(i));
+    letters_.add({}, {"account", "", DeadLetterReason::turn_failed, std::to_string(i)});
   EXPECT_EQ(last().detail, std::to_string(DeadLetterLog::entries_per_lane - 1));
   EXPECT_EQ(messages(DeadLetterReason::turn_failed), sent);
   letters_.tick();
-  letters_.add_turn("account", DeadLetterReason::turn_failed, "after the tick");
+  letters_.add({}, {"account", "", DeadLetterReason::turn_failed, "after the tick"});
   EXPECT_EQ(last().detail, "after the tick");
 }
 

@@ -75,7 +75,7 @@ TEST_F(BlockersPart, AShardThatClosesFinishesWhatItHasAccepted) {
   open_durable();
   durable_.begin_close(shard());
   EXPECT_EQ(row_of(Blocker::leaving), "..x.....xx......");
-  shard().begin_stop(SHOAL_STOP_REASON_SHUTDOWN, [](const Retained&) {});
+  shard().begin_stop(SHOAL_STOP_REASON_SHUTDOWN, [](const Input&) {});
   EXPECT_EQ(row_of(Blocker::closing), "..xxxx..xx...xxx");
 }
 

@@ -21,6 +21,7 @@ using Headers = std::vector<std::pair<std::string, std::string>>;
 struct Source {
   explicit Source(Headers all) : headers(std::move(all)) {
     record.size = sizeof(record);
+    record.topic = to_bytes(std::string_view("flights"));
     record.partition = 3;
     record.offset = 17;
     record.timestamp_ms = 1'234;
@@ -44,7 +45,8 @@ class DeadLetterRecordTest : public testing::Test {
   Headers letter_of(const Headers& headers, DeadLetterReason reason) {
     const Source source(headers);
     const auto type = registry_.find_type("register");
-    const DeadLetterRecord letter(source.record, {"flights", *type, reason, "why", {}, {{0xab, 1}, {2, 3}}});
+    const DeadLetterRecord letter({"", RecordView{&source.record}},
+                                  {*type, reason, "why", {{0xab, 1}, {2, 3}}});
     const OutboxRecord sent = letter.to(1, 0);
     EXPECT_EQ(sent.timestamp_ms, -1) << "the present";
     Headers all;
@@ -99,8 +101,8 @@ TEST_F(DeadLetterRecordTest, IsListedUnderItsEntitysIdWhereThatIsNotItsKey) {
   source.record.key = to_bytes(std::string_view("key"));
   source.record.entity_id = to_bytes(std::string_view("id"));
   const auto type = registry_.find_type("register");
-  const DeadLetterRecord letter(
-      source.record, {"flights", *type, DeadLetterReason::turn_failed, "why", {}, {{0xab, 1}, {2, 3}}});
+  const DeadLetterRecord letter({"id", RecordView{&source.record}},
+                                {*type, DeadLetterReason::turn_failed, "why", {{0xab, 1}, {2, 3}}});
   const DeadLetterEntry entry = entry_of(letter.copy());
   EXPECT_EQ(entry.id, "id");
   EXPECT_EQ(entry.message, "");
