@@ -7,7 +7,7 @@ foreach(folder config process modules strategies kafka lanes transactions dashbo
   add_subdirectory(${folder})
 endforeach()
 
-shoal_library(shoal_app PRECOMPILED lanes SOURCES app.cpp
+shoal_library(shoal_app PRECOMPILED lanes SOURCES app.cpp feature_list.cpp
               LINKS shoal_control shoal_management shoal_node shoal_rehearsal shoal_sources shoal_strategies
                     shoal_transactions)
 

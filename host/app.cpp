@@ -18,8 +18,7 @@
 #include "host/control/api/cluster_peers.hpp"
 #include "host/control/api/crash_monitor.hpp"
 #include "host/control/api/crash_notifier.hpp"
-#include "host/control/api/host_control.hpp"
-#include "host/control/api/input_exchange.hpp"
+#include "host/control/api/host_parts.hpp"
 #include "host/control/api/replica_monitor.hpp"
 #include "host/control/control_loop.hpp"
 #include "host/control/http_ports.hpp"
@@ -37,13 +36,15 @@
 #include "host/control/storage/shard_logs.hpp"
 #include "host/control/storage/stored_logs.hpp"
 #include "host/deployment/disk_store.hpp"
+#include "host/feature_list.hpp"
 #include "host/kafka/client_config.hpp"
 #include "host/kafka/credential_watch.hpp"
 #include "host/kafka/topics.hpp"
 #include "host/lanes/group/hang_detector.hpp"
 #include "host/lanes/group/lane_group.hpp"
 #include "host/lanes/group/turn_watchdog.hpp"
-#include "host/lanes/lane.hpp"
+#include "host/lanes/lane_parts.hpp"
+#include "host/lanes/run/replica_run.hpp"
 #include "host/lanes/turns/crash_report.hpp"
 #include "host/modules/module_directories.hpp"
 #include "host/modules/registry.hpp"
@@ -114,7 +115,7 @@ class Host {
   Result<void> make_sources();
   Result<void> make_revisions();
   void make_loading();
-  void make_host_control();
+  void make_features();
   Result<void> check_application(const config::Config& next, const std::set<std::string>& types) const;
   Result<std::optional<journal::JournalId>> journal_identity() const;
   Result<application::HostFacts> facts() const;
@@ -194,10 +195,9 @@ class Host {
   std::optional<rehearsal::Rehearsals> rehearsals_;
   std::optional<control::ApplicationRequests> requests_;
   control::HttpPorts ports_{config_};
-  std::unique_ptr<control::HostControl> host_control_;
+  std::unique_ptr<control::HostParts> parts_;
   std::optional<control::OtherMembers> other_members_;
   std::optional<control::CrashNotifier> crash_notifier_;
-  std::optional<control::InputExchange> input_exchange_;
 };
 
 Result<void> Host::start() {
@@ -250,10 +250,10 @@ Result<void> Host::start() {
   if (outputs_->producer() != nullptr) SHOAL_TRYV(make_sources());
   SHOAL_TRYV(make_revisions());
   make_loading();
-  make_host_control();
+  make_features();
   lanes_->hold_workers();
   lanes_->start();
-  SHOAL_TRYV(ports_.start(*host_control_, types_, memory_limit_));
+  SHOAL_TRYV(ports_.start(parts_->routes, types_, memory_limit_));
   spdlog::info("host {} {} runs with {} lanes; management on 127.0.0.1:{}", config_.node.name,
                process::version, lanes_->count(), ports_.management_port());
   return success();
@@ -264,8 +264,7 @@ control::ReplicaMonitor::Options Host::replica_options() {
   options.config = &current_;
   options.wake_lanes = [this] { lanes_->wake(); };
   options.tell_lanes = [this] {
-    for (std::uint32_t index = 0; index < lanes_->count(); ++index)
-      lanes_->lane(LaneIndex{index}).put([](lanes::Lane& lane) { lane.follow_replicas(); });
+    lanes_->on_each_lane([](lanes::Lane& lane) { lane.part<lanes::ReplicaRun>().follow_board(); });
   };
   options.running_definition = [this](const std::string& type) {
     const auto open = types_.find(type);
@@ -324,7 +323,7 @@ Result<void> Host::make_lanes() {
     if (sharding_)
       options.on_shard = [this](const lanes::ShardEvent& event) { sharding_->on_shard_event(event); };
     options.handover_timeout = std::chrono::milliseconds(config_.sharding.handover_timeout_ms);
-    made.push_back(std::make_unique<lanes::Lane>(std::move(options)));
+    made.push_back(lanes::make_lane(std::move(options)));
     if (logs_) SHOAL_TRYV(logs_->give(*made.back()));
     if (kafka_logs_) SHOAL_TRYV(kafka_logs_->give(*made.back()));
     if (stores_) stores_->give(*made.back(), memory_limit_ / unwritten_share / config_.node.lanes);
@@ -468,7 +467,7 @@ void Host::make_loading() {
   loading_.emplace(std::move(options));
 }
 
-void Host::make_host_control() {
+void Host::make_features() {
   rehearsals_.emplace(
       rehearsal::HostParts{&current_, lanes_.get(), &types_, sources_.get(),
                            stores_ ? &stores_->store() : nullptr, &replicas_.board(), view_of_sharding()},
@@ -481,28 +480,27 @@ void Host::make_host_control() {
     requests_->use_strategy({std::move(type), std::move(name), std::move(settings), config_.node.name},
                             std::move(done));
   };
-  host_control_ = std::make_unique<control::HostControl>(
-      control::HostControl::Options{&current_,
-                                    &control_,
-                                    lanes_.get(),
-                                    &types_,
-                                    sources_.get(),
-                                    &*watchdog_,
-                                    &*shedder_,
-                                    &*dead_letters_,
-                                    stores_.get(),
-                                    kafka_logs_.get(),
-                                    journal_claim_ ? &*journal_claim_ : nullptr,
-                                    &*loading_,
-                                    sharding_.get(),
-                                    &crashes_->board(),
-                                    &replicas_,
-                                    &ports_,
-                                    credentials_.get(),
-                                    traces_.get(),
-                                    &*requests_,
-                                    &outputs_->current(),
-                                    use_strategy});
+  parts_.reset(new control::HostParts{.config = current_,
+                                      .control = control_,
+                                      .lanes = *lanes_,
+                                      .types = types_,
+                                      .loading = *loading_,
+                                      .sources = sources_.get(),
+                                      .outputs = outputs_->current(),
+                                      .dead_letters = *dead_letters_,
+                                      .store = stores_ ? &stores_->store() : nullptr,
+                                      .sharding = sharding_.get(),
+                                      .use_strategy = use_strategy});
+  add_features(*parts_,
+               {.application = *requests_,
+                .watchdog = *watchdog_,
+                .journal = {kafka_logs_.get(), journal_claim_ ? &*journal_claim_ : nullptr, stores_.get()},
+                .crashes = *crashes_,
+                .replicas = replicas_,
+                .shedder = *shedder_,
+                .ports = ports_,
+                .credentials = credentials_.get(),
+                .traces = traces_.get()});
 }
 
 // A type that is running has already been compared with the journal, unless it is about to be reopened.
@@ -588,14 +586,12 @@ Result<void> Host::make_cluster() {
   options.on_members = [this](node::Members members) { sharding_->follow(std::move(members)); };
   SHOAL_TRY(cluster, node::ClusterNode::start(std::move(options)));
   cluster_ = std::move(cluster);
-  host_control_->attach(*cluster_);
   other_members_.emplace(
-      *cluster_, [this] { return sharding_->view(); }, *host_control_);
-  host_control_->attach(*other_members_);
+      *cluster_, [this] { return sharding_->view(); }, parts_->routes);
+  parts_->shards.attach(*cluster_, *other_members_);
+  parts_->features.join(*other_members_);
   peers_->attach(*other_members_);
-  crashes_->attach(*other_members_);
   crash_notifier_.emplace(*other_members_);
-  if (sources_) input_exchange_.emplace(*other_members_, *sources_);
   return start_sharding();
 }
 
@@ -640,7 +636,7 @@ void Host::reload() {
   if (!next) {
     spdlog::error("the configuration was not reloaded, and the previous one stays in effect: {}",
                   next.error().message);
-    host_control_->reload_refused(next.error().message);
+    parts_->health.reload_refused(next.error().message);
     return;
   }
   for (const std::string& warning : next.value().warnings) spdlog::warn("{}", warning);
@@ -650,10 +646,8 @@ void Host::reload() {
   const std::shared_ptr<const config::Application> application = current_.get();
   current_.set({own, *application});
   process::change_logging(config_.log);
-  for (std::uint32_t index = 0; index < lanes_->count(); ++index) {
-    const std::chrono::microseconds spin(config_.node.lane_spin_us);
-    lanes_->lane(LaneIndex{index}).put([spin](lanes::Lane& lane) { lane.set_spin(spin); });
-  }
+  const std::chrono::microseconds spin(config_.node.lane_spin_us);
+  lanes_->on_each_lane([spin](lanes::Lane& lane) { lane.set_spin(spin); });
   spdlog::info("reloaded the configuration: {} keys changed", reload.changed.size());
   for (const std::string& key : reload.changed) spdlog::info("{} has changed", key);
   for (const std::string& key : reload.needs_restart)
@@ -665,9 +659,9 @@ void Host::reload() {
                     keys.error().message);
   }
   loading_->reload([this, reload](const Result<void>& applied) {
-    if (applied) return host_control_->reload_applied(reload);
+    if (applied) return parts_->health.reload_applied(reload);
     spdlog::error("the application in the host's file was not applied: {}", applied.error().message);
-    host_control_->reload_refused(applied.error().message);
+    parts_->health.reload_refused(applied.error().message);
   });
 }
 
@@ -694,15 +688,15 @@ void Host::poll_parts() {
   if (peers_) peers_->poll();
   loading_->poll(steady_clock::now());
   crashes_->poll(*loading_, steady_clock::now());
-  if (input_exchange_) input_exchange_->poll(steady_clock::now());
   rehearsals_->poll();
-  host_control_->poll(steady_clock::now());
+  parts_->features.poll(steady_clock::now());
+  parts_->health.poll(steady_clock::now());
   ports_.poll(steady_clock::now());
   if (cluster_ && !cluster_has_journal(config_)) former_members_.follow(*cluster_->view());
   if (cluster_) replicas_.follow(cluster_->view());
   if ((cluster_ || (!sharding_ && replicas_.has_readers())) && load_.is_due(steady_clock::now()))
     publish_load();
-  notifier_.poll(steady_clock::now(), [this] { return management::is_ready(host_control_->health()); });
+  notifier_.poll(steady_clock::now(), [this] { return management::is_ready(parts_->health.checks()); });
 }
 
 // Publishes this host's load to the other members, or on a standalone host to its own replicas.
@@ -768,7 +762,7 @@ int Host::stop() {
   close_ingress(deadline);
   enter(application::HostPhase::leaving);
   leave(deadline);
-  host_control_->refuse_messages();
+  parts_->refuses_messages = true;
   if (sharding_) sharding_->stop();
   if (sources_) {
     sources_->begin_stop();
@@ -835,7 +829,7 @@ void Host::wait_for(const std::function<std::string()>& what, const std::functio
   if (stop_ != control::ControlLoop::End::condition) return;
   bool is_slow = false;
   const auto poll = [&] {
-    if (is_slow) host_control_->set_shutdown_step(what());
+    if (is_slow) parts_->health.set_shutdown_step(what());
     poll_parts();
     return is_over();
   };
@@ -844,7 +838,7 @@ void Host::wait_for(const std::function<std::string()>& what, const std::functio
     spdlog::info("stopping: waiting for {}", what());
     is_slow = true;
     stop_ = control_.run_until(poll, deadline);
-    host_control_->set_shutdown_step("");
+    parts_->health.set_shutdown_step("");
   }
   if (stop_ != control::ControlLoop::End::condition) late_step_ = what();
 }
@@ -896,11 +890,9 @@ int Host::end_parts(std::chrono::milliseconds timeout) {
   };
   guard_->enter("an HTTP server");
   ports_.stop();
-  guard_->enter("a request about dead letters");
-  host_control_->pending_letters().stop();
+  parts_->features.stop([this](const char* what) { guard_->enter(what); });
   end("a rehearsal", rehearsals_);
   end("the sender of crash notices", crash_notifier_);
-  input_exchange_.reset();
   end("the handler of requests from other members", other_members_);
   const std::string module = loading_->current();
   guard_->enter(module.empty() ? "the module thread"
@@ -914,7 +906,7 @@ int Host::end_parts(std::chrono::milliseconds timeout) {
   for (const auto& type : types_.all()) {
     if (type->pool) type->pool->join();
   }
-  end("the management API", host_control_);
+  end("the management API", parts_);
   end("a trial of renewed Kafka credentials", credentials_);
   end("the membership or transport thread", cluster_);
   guard_->enter("the Kafka producer");

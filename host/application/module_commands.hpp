@@ -24,7 +24,7 @@ class ModuleCommands {
   ModuleCommands(const ModuleCommands&) = delete;
   ModuleCommands& operator=(const ModuleCommands&) = delete;
 
-  // `done` receives the errors of HostApi::command_module, or `overloaded` if `pending_max` commands are
+  // `done` receives the errors of a ModuleCommand, or `overloaded` if `pending_max` commands are
   // already in progress.
   void add(const management::ModuleCommand& command, Done done);
   // Must be called periodically, after Deployer::poll.

@@ -11,12 +11,18 @@ shoal_library(shoal_control PRECOMPILED lanes
     api/entity_history.cpp
     api/entity_listing.cpp
     api/entity_queries.cpp
-    api/entity_routing.cpp
+    api/entity_calls.cpp
+    api/edit_requests.cpp
+    api/event_time.cpp
     api/explainer.cpp
     api/foreign_types.cpp
-    api/host_control.cpp
-    api/host_issues.cpp
-    api/host_status.cpp
+    api/cluster_admin.cpp
+    api/diagnostics.cpp
+    api/host_health.cpp
+    api/journal_health.cpp
+    api/lane_health.cpp
+    api/lane_status.cpp
+    api/memory_health.cpp
     health/arrival_times.cpp
     health/dead_letter_window.cpp
     health/issue_log.cpp
@@ -29,6 +35,7 @@ shoal_library(shoal_control PRECOMPILED lanes
     health/watermark_cause.cpp
     health/watermark_monitor.cpp
     http_ports.cpp
+    letters/dead_letters.cpp
     letters/letter_access.cpp
     letters/letter_places.cpp
     letters/letter_preparation.cpp

@@ -106,7 +106,7 @@ management::ServerOptions HttpPorts::ingress_options(std::uint64_t memory_limit_
 }
 
 // The ingress starts first, so that every status includes it.
-Result<void> HttpPorts::start(management::HostApi& host, const lanes::TypeDirectory& types,
+Result<void> HttpPorts::start(const management::RouteTable& routes, const lanes::TypeDirectory& types,
                               std::uint64_t memory_limit_bytes) {
   poll(Clock::now());
   if (memory_limit_bytes == 0) memory_limit_bytes = UINT64_MAX;
@@ -114,7 +114,7 @@ Result<void> HttpPorts::start(management::HostApi& host, const lanes::TypeDirect
     management::ServerOptions options = ingress_options(memory_limit_bytes);
     options.is_type = [&types](std::string_view name) { return types.known(name).has_value(); };
     const std::lock_guard lock(mutex_);
-    SHOAL_TRY(server, management::Server::start(std::move(options), host));
+    SHOAL_TRY(server, management::Server::start(std::move(options), routes));
     ingress_.emplace(std::move(server));
     spdlog::info("the ingress listens on {}://{}{}", certificate_ ? "https" : "http",
                  ingress_->status().address, tokens_ ? "" : ", and needs no token");
@@ -124,7 +124,7 @@ Result<void> HttpPorts::start(management::HostApi& host, const lanes::TypeDirect
   options.connections_max =
       std::min(options.connections_max, process::read_process_status().max_fds / management_files_share);
   (config_.node.management_auth == "token" ? options.tokens : options.optional_tokens) = tokens_;
-  SHOAL_TRY(server, management::Server::start(std::move(options), host));
+  SHOAL_TRY(server, management::Server::start(std::move(options), routes));
   management_.emplace(std::move(server));
   return success();
 }

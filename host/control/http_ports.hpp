@@ -12,6 +12,8 @@
 
 #include "host/config/config.hpp"
 #include "host/lanes/group/type_directory.hpp"
+#include "host/management/api/check.hpp"
+#include "host/management/api/status.hpp"
 #include "host/management/server.hpp"
 #include "shoal/base/result.hpp"
 
@@ -28,9 +30,9 @@ class HttpPorts {
   Result<void> read_credentials();
   // Checks that both ports could be bound now.
   Result<void> check_addresses() const;
-  // `host` and `types` must stay valid until `stop`. A memory limit of 0 means that there is none.
+  // `routes` and `types` must stay valid until `stop`. A memory limit of 0 means that there is none.
   // Requires: `read_credentials` has succeeded.
-  Result<void> start(management::HostApi& host, const lanes::TypeDirectory& types,
+  Result<void> start(const management::RouteTable& routes, const lanes::TypeDirectory& types,
                      std::uint64_t memory_limit_bytes);
   void poll(Clock::time_point now);
   void stop();

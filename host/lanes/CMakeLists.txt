@@ -13,6 +13,7 @@ shoal_library(shoal_lanes PRECOMPILED lanes
     run/bottlenecks.cpp
     run/closing_shards.cpp
     run/crash_run.cpp
+    send/commit_wait.cpp
     send/dead_letters.cpp
     run/due_turns.cpp
     run/entity_details.cpp
@@ -27,6 +28,7 @@ shoal_library(shoal_lanes PRECOMPILED lanes
     run/forward_run.cpp
     run/inspection.cpp
     lane.cpp
+    lane_parts.cpp
     run/lane_checkpoints.cpp
     run/lane_breakers.cpp
     group/lane_choice.cpp

@@ -6,12 +6,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "host/lanes/run/bottlenecks.hpp"
 #include "host/lanes/run/lane_breakers.hpp"
 #include "host/lanes/run/lane_checkpoints.hpp"
 #include "host/lanes/run/shard_waits.hpp"
 #include "host/lanes/turns/crash_report.hpp"
-#include "host/management/api/entities.hpp"
 #include "shoal/base/assert.hpp"
 
 namespace shoal::lanes {
@@ -26,8 +24,6 @@ constexpr auto end_interval = 100ms;
 constexpr std::size_t batches_while_switching = 8;
 constexpr auto latency_window = 10s;
 
-Error shutting_down() { return error(ErrorCode::unavailable, "the host is shutting down"); }
-
 }  // namespace
 
 Lane::Lane(Options options) : ctx_(std::move(options)) {}
@@ -39,7 +35,7 @@ void Lane::connect(const std::vector<Lane*>& lanes) {
   std::vector<Inbox*> inboxes;
   inboxes.reserve(lanes.size());
   for (Lane* lane : lanes) inboxes.push_back(&lane->ctx_.inbox);
-  watermarks_.connect(lanes.front()->watermarks_, inboxes);
+  ctx_.watermarks = lanes.front()->ctx_.watermarks;
   outflow_.messages().connect(std::move(inboxes));
 }
 
@@ -77,7 +73,7 @@ double Lane::cpu_seconds() const {
 // --- The loop
 
 bool Lane::run_once() {
-  if (was_idle_) sleep();
+  const bool has_spun = was_idle_ && sleep();
   if (step() == LaneStep::runs && is_drained()) begin_end();
   if (step() != LaneStep::runs) {
     if (awaits_other_lanes()) return true;
@@ -89,9 +85,8 @@ bool Lane::run_once() {
   if (!was_idle_) {
     sources_.limit_prefetch();
     catch_up_checkpoints(ctx_, outflow_.backlog());
-    watermarks_.note_work();
   }
-  if (watermarks_.run()) was_idle_ = false;
+  if (run_parts(RoundStage::after_round, has_spun || !was_idle_)) was_idle_ = false;
   if (ctx_.options.clock.now() >= tick_due_) tick();
   return true;
 }
@@ -107,27 +102,39 @@ bool Lane::work() {
   outflow_.release();
   worked |= closing_.run();
   worked |= read_aheads_.run();
-  if (outflow_.waits_for_producer()) return scans_.run() || worked;
+  if (outflow_.waits_for_producer()) return run_parts(RoundStage::after_turns, worked) || worked;
   if (ctx_.shared_state.are_workers_due) due_.start_workers();
   worked |= ready_.run_timers();
   if (ctx_.shared_state.are_reminders_due) worked |= due_.run_reminders();
   worked |= crashes_.run();
   worked |= ready_.run_ready();
   worked |= blocking_.run();
-  worked |= messages_.run(rollouts_.has_work() ? batches_while_switching : batches_at_once);
+  worked |= messages_.run(ctx_.is_switching ? batches_while_switching : batches_at_once);
   worked |= messages_.replies().run_ordered();
-  worked |= messages_.letters().run(sources_);
+  worked |= run_parts(RoundStage::before_records, worked);
   if (!messages_.slow().is_held()) worked |= forwards_.run();
   if (!messages_.slow().is_held()) worked |= records_.run();
-  worked |= expiry_.run();
-  worked |= messages_.replica_homes().run();
-  worked |= replicas_.run();
-  worked |= rollouts_.run(worked ? RolloutRun::LaneLoad::busy : RolloutRun::LaneLoad::idle);
-  return scans_.run() || worked;
+  worked |= run_parts(RoundStage::after_records, worked);
+  return run_parts(RoundStage::after_turns, worked) || worked;
+}
+
+// `worked` says whether the round has done anything so far. Returns false if no part had anything to do.
+bool Lane::run_parts(RoundStage stage, bool worked) {
+  bool ran = false;
+  for (const auto& [schedule, part] : parts_) {
+    if (schedule.round == stage) ran |= part->run(worked || ran ? LaneLoad::busy : LaneLoad::idle);
+  }
+  return ran;
+}
+
+void Lane::tick_parts(TickStage stage) {
+  for (const auto& [schedule, part] : parts_) {
+    if (schedule.tick == stage) part->tick();
+  }
 }
 
 bool Lane::run_tasks() {
-  replicas_.refresh();
+  for (const ScheduledPart& one : parts_) one.part->refresh();
   Task task;
   bool ran = false;
   while (ctx_.inbox.take_task(task)) {
@@ -167,26 +174,23 @@ void Lane::tick() {
   ctx_.shards.expire_requests(ctx_.steady_ns());
   outflow_.outputs().retry_refused();
   due_.passivate_idle();
-  expiry_.tick();
-  watermarks_.tick();
+  tick_parts(TickStage::before_writes);
   outflow_.backlog().write();
   write_checkpoints(ctx_, outflow_.backlog());
   if (remote_ != nullptr) remote_->tick();
   messages_.tick();
-  rollouts_.tick();
+  tick_parts(TickStage::after_writes);
   crashes_.tick();
-  replicas_.tick();
   read_aheads_.tick();
-  watches().expire(ctx_.steady_ns(),
-                   [this](TypeNumber type, ShardId shard) { return find_shard(type, shard) != nullptr; });
+  ctx_.shared_state.watches.expire(ctx_.steady_ns(), [this](TypeNumber type, ShardId shard) {
+    return find_shard(type, shard) != nullptr;
+  });
   was_idle_ = false;  // the next round handles what the tick has queued
-  skips().publish();
   due_.show();
   ctx_.shards.publish_loads();
   if (remote_ != nullptr) publish_shard_waits(ctx_, sources_, outflow_.backlog(), durable_.recovery_steps());
-  publish_bottlenecks(sources_, outflow_);
-  publish_queues(ctx_, outflow_, durable_.polled_ns());
-  messages_.replica_homes().tick();  // after the gauges, which would count its answers as a backlog
+  tick_parts(TickStage::gauges);
+  tick_parts(TickStage::after_gauges);
   if (now >= rotate_due_) {
     ctx_.counters.record_latency.rotate();
     rotate_due_ = now + latency_window;
@@ -194,19 +198,23 @@ void Lane::tick() {
   tick_due_ = now + tick_interval;
 }
 
-void Lane::sleep() {
+// Returns true if the lane has found work while spinning, and so has not slept.
+bool Lane::sleep() {
   if (spin_.count() > 0) {
     const auto until = ctx_.options.clock.now() + spin_;
     while (ctx_.options.clock.now() < until) {
-      if (work()) return watermarks_.note_work();
+      if (work()) return true;
     }
   }
   const auto now = ctx_.options.clock.now();
   auto due = tick_due_;
-  for (const auto due_ns : {ctx_.shared_state.timers.next_due_ns(), durable_.next_due_ns(),
-                            ctx_.pacer.next_due_ns(), replicas_.next_due_ns(), watermarks_.next_due_ns()}) {
+  const auto wake_by = [&due](std::optional<std::int64_t> due_ns) {
     if (due_ns) due = std::min(due, Clock::time_point(std::chrono::nanoseconds(*due_ns)));
-  }
+  };
+  wake_by(ctx_.shared_state.timers.next_due_ns());
+  wake_by(durable_.next_due_ns());
+  wake_by(ctx_.pacer.next_due_ns());
+  for (const ScheduledPart& one : parts_) wake_by(one.part->next_due_ns());
   const auto timeout =
       std::chrono::ceil<std::chrono::milliseconds>(std::max(due - now, Clock::duration::zero()));
   const MessageRouter& router = outflow_.messages().router();
@@ -217,6 +225,7 @@ void Lane::sleep() {
   // Messages that the lane may not run yet would wake it at once, and make it spin.
   wait(polls ? blocked_interval : timeout,
        outflow_.capacity().for_message() ? WakeFor::messages : WakeFor::no_messages);
+  return false;
 }
 
 // The lane sleeps here, and nowhere else.
@@ -261,7 +270,7 @@ void Lane::open_shard(TypeNumber type, ShardId shard, const std::optional<journa
 void Lane::close_shard(TypeNumber type, ShardId shard, std::chrono::milliseconds limit, OnShardClosed done) {
   Shard* open = find_shard(type, shard);
   if (open == nullptr) return done({});
-  messages_.replica_homes().release(*open);
+  for (const ScheduledPart& one : parts_) one.part->release(*open);
   closing_.close(*open, limit,
                  [this, key = ShardKey(type, shard), done = std::move(done)](ClosedShard closed) {
                    messages_.take_up_waiting(key);
@@ -315,32 +324,6 @@ void Lane::for_each_shard(TypeNumber type, const std::function<void(Shard&)>& vi
   if (const LaneType* found = ctx_.shards.find(type)) found->for_each_shard(visit);
 }
 
-void Lane::scan_entities(ScanRun::Job job) {
-  if (step() != LaneStep::runs) return job.done(shutting_down());
-  scans_.add(std::move(job));
-}
-
-void Lane::show_entity(TypeNumber type, ShardId shard, std::string_view id, OnShown done,
-                       const journal::ReadState* stored) {
-  if (step() != LaneStep::runs) return done(shutting_down());
-  lanes::show_entity(ctx_, outflow_, find_shard(type, shard), id, std::move(done), stored);
-}
-
-void Lane::list_rows(TypeNumber type, ShardId shard, const RowQuery& query, OnRows done) {
-  if (step() != LaneStep::runs) return done(shutting_down());
-  lanes::list_rows(ctx_, outflow_, find_shard(type, shard), query, std::move(done));
-}
-
-void Lane::erase_entity(TypeNumber type, ShardId shard, std::string_view id, OnErased done) {
-  if (step() != LaneStep::runs) return done(shutting_down());
-  lanes::erase_entity(ctx_, outflow_, find_shard(type, shard), id, std::move(done));
-}
-
-void Lane::read_history(TypeNumber type, ShardId shard, journal::EntityRecords::Wanted wanted,
-                        const LogReads::Done& done) {
-  lanes::read_history(ctx_, find_shard(type, shard), std::move(wanted), done);
-}
-
 // --- Shutdown
 
 void Lane::announce_drain() { ctx_.inbox.set_awaits_replies(true); }
@@ -392,7 +375,7 @@ bool Lane::is_drained() {
 void Lane::begin_end() {
   durable_.stop_opening();
   read_aheads_.stop_all();
-  scans_.fail_all(shutting_down());
+  for (const ScheduledPart& one : parts_) one.part->stop();
   enter(LaneStep::commits);
   sources_.commit_last();
 

@@ -2,7 +2,7 @@
 // A Lane is one worker thread together with everything that the thread owns: shards, their entities, and
 // Kafka consumers. This class defines the order in which the lane's components run: in a round (one iteration
 // of the lane's loop, see `work`), in a tick (the periodic work, every 100 ms), and at shutdown.
-// run/record_run.cpp shows the path of a Kafka record.
+// run/record_run.cpp shows the path of a Kafka record. Features add their own work as LaneParts.
 //
 // Members tagged [lane] run only on the lane's thread, and the others on any thread. The host's composition
 // root owns the lane, and joins the thread before destroying the producer, the entity types and the readers
@@ -14,30 +14,32 @@
 #include <ctime>
 #include <functional>
 #include <memory>
-#include <string_view>
 #include <thread>
 #include <vector>
 
+#include "host/lanes/context/lane_part.hpp"
 #include "host/lanes/context/lane_step.hpp"
 #include "host/lanes/messages/message.hpp"
 #include "host/lanes/run/blocking_run.hpp"
 #include "host/lanes/run/closing_shards.hpp"
 #include "host/lanes/run/crash_run.hpp"
 #include "host/lanes/run/due_turns.hpp"
-#include "host/lanes/run/edit_run.hpp"
-#include "host/lanes/run/entity_details.hpp"
-#include "host/lanes/run/expiry_run.hpp"
 #include "host/lanes/run/forward_run.hpp"
-#include "host/lanes/run/inspection.hpp"
 #include "host/lanes/run/ready_run.hpp"
-#include "host/lanes/run/replica_run.hpp"
-#include "host/lanes/run/rollout_run.hpp"
-#include "host/lanes/run/scan_run.hpp"
-#include "host/lanes/run/skip_run.hpp"
-#include "host/lanes/run/source_commands.hpp"
-#include "host/lanes/run/watermark_run.hpp"
+#include "shoal/base/assert.hpp"
 
 namespace shoal::lanes {
+
+// The components of a lane that features may use. [lane]
+struct LaneCore {
+  LaneContext& ctx;
+  Outflow& outflow;
+  LaneSources& sources;
+  MessageRun& messages;
+  BlockingRun& blocking;
+  ReadAheads& read_aheads;
+  const DurableShards& durable;
+};
 
 class Lane {
  public:
@@ -50,11 +52,26 @@ class Lane {
   Lane(const Lane&) = delete;
   Lane& operator=(const Lane&) = delete;
 
+  const LaneCore& core() const { return core_; }
+  // Constructs a feature's part from `arguments`. Requires: called before `start`.
+  template <class Part, class... Arguments>
+  void add_part(PartSchedule schedule, Arguments&... arguments) {
+    parts_.push_back({schedule, std::make_unique<Part>(arguments...)});
+  }
+  // Requires: such a part has been added. [lane]
+  template <class Part>
+  Part& part() const {
+    for (const ScheduledPart& one : parts_) {
+      if (auto* found = dynamic_cast<Part*>(one.part.get())) return *found;
+    }
+    SHOAL_ASSERT(false);
+  }
+
   // Passes all lanes of the host, indexed by lane number.
   // Requires: called before `start`; no lane is destroyed while another lane's thread runs.
   void connect(const std::vector<Lane*>& lanes);
   // The board that the connected lanes share. [any-thread]
-  WatermarkBoard& watermarks() const { return watermarks_.board(); }
+  WatermarkBoard& watermarks() const { return *ctx_.watermarks; }
   // Returns a function that wakes the lane. The function is valid as long as the lane exists.
   std::function<void()> waker() {
     return [this] { put(std::span<const kafka::DeliveryReport>{}); };
@@ -112,8 +129,6 @@ class Lane {
     ctx_.set_outputs(table);
     blocking_.share_sinks();
   }
-  // Call this after ReplicaBoard::follow.
-  void follow_replicas() { replicas_.follow_board(); }
   // See LaneGroup::hold_workers.
   void hold_workers() { due_.hold_workers(); }
   void release_workers() { due_.release_workers(); }
@@ -135,15 +150,16 @@ class Lane {
   // Requires: the type's shards have closed, and none is read ahead.
   LaneSources::Readers vacate_type(TypeNumber type) {
     ctx_.shards.destroy_removed(type);
-    expiry_.forget(type);
+    for (const ScheduledPart& one : parts_) one.part->forget(type);
     return sources_.remove(type);
   }
   void follow_additions(TypeNumber type, const TypePolicy& policy) {
     ctx_.shards.follow_additions(type, policy);
   }
   // Sets which module versions run the type's entities. Progress is published under `number`.
-  void roll_out(TypeNumber type, std::shared_ptr<const modules::Rollout> rollout, std::uint64_t number) {
-    rollouts_.follow(type, std::move(rollout), number);
+  void roll_out(TypeNumber type, const std::shared_ptr<const modules::Rollout>& rollout,
+                std::uint64_t number) {
+    for (const ScheduledPart& one : parts_) one.part->roll_out(type, rollout, number);
   }
   // Creates a shard of an open type. In a cluster, `decision` is the coordinator's assignment of the shard to
   // this host, and `state_version` is the newest state format version that the coordinator knows to be in the
@@ -169,8 +185,6 @@ class Lane {
   void begin_partition(const FoundStart& found) { sources_.begin(found); }
   // Calls `act` with the source's reader, if this lane consumes the source.
   void with_source(SourceIndex source, const std::function<void(SourceReader&)>& act);
-  SourceCommands source_commands() { return {ctx_, outflow_, sources_}; }
-  SkipRun skips() { return {ctx_, outflow_, sources_, messages_.replies()}; }
   // `count_sheddable` takes a census of the entities that may be passivated under memory pressure, and `shed`
   // passivates some of these entities. Both proceed by one bounded step per tick.
   void count_sheddable(std::uint32_t now_tick, Shedding::OnCensus done);
@@ -187,33 +201,22 @@ class Lane {
   // Returns null if the shard is not on this lane.
   Shard* find_shard(TypeNumber type, ShardId shard) const { return ctx_.shards.find(type, shard); }
   void for_each_shard(TypeNumber type, const std::function<void(Shard&)>& visit) const;
-  // See ScanRun and entity_details.hpp.
-  void scan_entities(ScanRun::Job job);
-  void show_entity(TypeNumber type, ShardId shard, std::string_view id, OnShown done,
-                   const journal::ReadState* stored = nullptr);
-  EntityWatches& watches() { return ctx_.shared_state.watches; }
-  // See inspection.hpp.
-  void list_rows(TypeNumber type, ShardId shard, const RowQuery& query, OnRows done);
-  std::optional<EntityCopy> copy_entity(TypeNumber type, ShardId shard, std::string_view id,
-                                        std::size_t bytes_max) {
-    return lanes::copy_entity(ctx_, find_shard(type, shard), id, bytes_max);
-  }
-  void read_history(TypeNumber type, ShardId shard, journal::EntityRecords::Wanted wanted,
-                    const LogReads::Done& done);
-  void edit_entities(TypeNumber type, ShardId shard, const management::EditBatch& batch,
-                     const OnEdited& done) {
-    lanes::edit_entities(ctx_, outflow_, find_shard(type, shard), batch, done);
-  }
-  void erase_entity(TypeNumber type, ShardId shard, std::string_view id, OnErased done);
   // Exposes the shards' work lists and timers, for a simulator's checks.
   ShardSharedState& shared_state() { return ctx_.shared_state; }
 
  private:
+  struct ScheduledPart {
+    PartSchedule schedule;
+    std::unique_ptr<LanePart> part;
+  };
+
   bool work();
+  bool run_parts(RoundStage stage, bool worked);
+  void tick_parts(TickStage stage);
   bool run_tasks();
   bool run_moves();
   void tick();
-  void sleep();
+  bool sleep();
   void wait(std::chrono::milliseconds timeout, WakeFor wake_for);
   bool is_drained();
   bool awaits_replies();
@@ -239,14 +242,11 @@ class Lane {
   CrashRun crashes_{ctx_, outflow_, settler_};
   BlockingRun blocking_{ctx_, outflow_, settler_};
   DueTurns due_{ctx_, outflow_};
-  WatermarkRun watermarks_{ctx_, outflow_, sources_};
-  ExpiryRun expiry_{ctx_, outflow_, sources_};
-  ReplicaRun replicas_{ctx_, outflow_, sources_, messages_};
-  ScanRun scans_{ctx_, outflow_};
   ReadAheads read_aheads_{ctx_};
-  RolloutRun rollouts_{ctx_, outflow_, blocking_, read_aheads_};
   DurableShards durable_{ctx_, outflow_, sources_, records_, messages_, read_aheads_};
   ClosingShards closing_{ctx_, outflow_, sources_, records_, messages_.replies(), durable_};
+  const LaneCore core_{ctx_, outflow_, sources_, messages_, blocking_, read_aheads_, durable_};
+  std::vector<ScheduledPart> parts_;
 
   std::vector<Lane*> lanes_;  // all lanes of the host
   std::chrono::microseconds spin_ = ctx_.options.spin;

@@ -81,7 +81,7 @@ shoal_library(shoal_management_routes
     routes/metrics_text.cpp
     routes/modules.cpp
     routes/overview.cpp
-    routes/routes.cpp
+    routes/calls.cpp
     routes/shards.cpp
     routes/journal.cpp
     routes/sources.cpp

@@ -22,7 +22,7 @@
 #include "host/management/http/answer_queue.hpp"
 #include "host/management/http/buffer_budget.hpp"
 #include "host/management/http/call_counter.hpp"
-#include "host/management/routes/routes.hpp"
+#include "host/management/http/router.hpp"
 #include "host/management/server.hpp"
 
 namespace shoal::management {
@@ -32,7 +32,7 @@ class Connection;
 // What the loops of one server share. [any-thread]
 struct ServerState {
   const ServerOptions options;
-  const Routes routes;
+  const Router routes;
   std::atomic<std::size_t> connections{0};
   std::atomic<std::size_t> strangers{0};
   std::atomic<std::size_t> streams{0};

@@ -13,8 +13,8 @@
 namespace shoal::management {
 
 struct Server::Impl {
-  Impl(ServerOptions options, HostApi& host, const RouteOptions& routes)
-      : port(routes.port), state{std::move(options), Routes(host, routes)} {}
+  Impl(ServerOptions options, const RouteTable& table, const RouteOptions& routes)
+      : port(routes.port), state{std::move(options), Router(table, routes)} {}
   ~Impl() { stop(); }
 
   void begin_stop() {
@@ -39,7 +39,7 @@ Server::Server(Server&&) noexcept = default;
 Server& Server::operator=(Server&&) noexcept = default;
 Server::~Server() = default;
 
-Result<Server> Server::start(ServerOptions options, HostApi& host) {
+Result<Server> Server::start(ServerOptions options, const RouteTable& routes) {
   // Without tokens, the ingress must keep out other machines and web pages as the management port does.
   const bool is_public = options.is_ingress && options.tokens;
   if (!is_public && !is_loopback_address(options.address)) {
@@ -49,9 +49,9 @@ Result<Server> Server::start(ServerOptions options, HostApi& host) {
   SHOAL_TRY(listener, listen_on({options.address, options.port,
                                  options.is_ingress ? PortRole::ingress : PortRole::management}));
   const std::size_t threads = options.threads;
-  const RouteOptions routes{listener.port, options.answer_timeout, options.tokens,
-                            is_public,     options.audit,          options.optional_tokens};
-  auto impl = std::make_unique<Impl>(std::move(options), host, routes);
+  const RouteOptions of_port{listener.port, options.answer_timeout, options.tokens,
+                             is_public,     options.audit,          options.optional_tokens};
+  auto impl = std::make_unique<Impl>(std::move(options), routes, of_port);
   auto& loops = impl->loops;
   try {
     while (loops.size() < threads)

@@ -10,13 +10,15 @@
 #include <string>
 #include <string_view>
 
-#include "host/management/api/host_api.hpp"
+#include "host/management/api/ingress_status.hpp"
 #include "host/management/http/audit.hpp"
 #include "host/management/http/server_certificate.hpp"
 #include "host/management/http/token_file.hpp"
 #include "shoal/base/result.hpp"
 
 namespace shoal::management {
+
+class RouteTable;
 
 struct ServerOptions {
   std::string address = "127.0.0.1";  // IPv4 or IPv6; only an ingress with tokens may leave loopback
@@ -41,12 +43,12 @@ struct ServerOptions {
   std::function<bool(std::string_view name)> is_type{};
 };
 
-// `start` binds the port, and the server runs until it is stopped or destroyed. The host must outlive the
+// `start` binds the port, and the server runs until it is stopped or destroyed. The routes must outlive the
 // server. A callback that arrives after the server has stopped is ignored.
 class Server {
  public:
   // Returns invalid_argument if the address is not allowed, and already_exists if the port is in use.
-  static Result<Server> start(ServerOptions options, HostApi& host);
+  static Result<Server> start(ServerOptions options, const RouteTable& routes);
 
   Server(Server&&) noexcept;
   Server& operator=(Server&&) noexcept;

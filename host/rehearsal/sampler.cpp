@@ -9,6 +9,8 @@
 #include "host/config/type_settings.hpp"
 #include "host/kafka/record_scan.hpp"
 #include "host/lanes/lane.hpp"
+#include "host/lanes/run/inspection.hpp"
+#include "host/lanes/run/source_commands.hpp"
 #include "host/lanes/turns/stored_record.hpp"
 #include "host/sources/blocking_preparer.hpp"
 
@@ -156,7 +158,9 @@ Result<void> Sampler::scan_source(lanes::SourceIndex index, const config::Source
   std::vector<kafka::ScanStart> starts;
   std::vector<Scan> scans;
   for (std::uint32_t lane = 0; lane < host_.lanes->count(); ++lane) {
-    const auto inspect = [index](lanes::Lane& self) { return self.source_commands().inspect(index); };
+    const auto inspect = [index](lanes::Lane& self) {
+      return self.part<lanes::SourceCommands>().inspect(index);
+    };
     SHOAL_TRY(partitions,
               on_lane<std::vector<lanes::PartitionState>>(host_.lanes->lane(LaneIndex{lane}), inspect));
     for (const lanes::PartitionState& one : partitions) {
@@ -214,7 +218,7 @@ Result<bool> Sampler::copy_state(const ShardSample& shard, SampledEntity& entity
   if (entity.id.empty()) return true;
   const ShardId number{entity.shard};
   const auto read = [type = type_.number, number, id = entity.id](lanes::Lane& lane) {
-    return lane.copy_entity(type, number, id, entity_bytes_max);
+    return lanes::copy_entity(lane.core().ctx, lane.find_shard(type, number), id, entity_bytes_max);
   };
   SHOAL_TRY(copy, on_lane<std::optional<lanes::EntityCopy>>(host_.lanes->lane(type_, number), read));
   if (!copy) {

@@ -10,7 +10,8 @@
 #include <string>
 #include <vector>
 
-#include "host/management/api/host_api.hpp"
+#include "host/management/api/check.hpp"
+#include "host/management/api/status.hpp"
 #include "host/sources/lazy_topic.hpp"
 #include "host/sources/progress_watch.hpp"
 #include "host/sources/source.hpp"

@@ -17,7 +17,9 @@
 #include <thread>
 #include <vector>
 
-#include "host/management/api/host_api.hpp"
+#include "host/management/api/check.hpp"
+#include "host/management/api/sources.hpp"
+#include "host/management/api/status.hpp"
 #include "host/sources/commit_note.hpp"
 #include "host/sources/fed_types.hpp"
 #include "host/sources/group_memberships.hpp"

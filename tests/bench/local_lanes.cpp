@@ -9,6 +9,7 @@
 #include <thread>
 
 #include "host/kafka/partitioner.hpp"
+#include "host/lanes/lane_parts.hpp"
 #include "journal/store/store_thread.hpp"
 #include "shoal/base/bytes.hpp"
 
@@ -72,7 +73,7 @@ LocalLanes::LocalLanes(const Options& options) : options_(options), directory_(n
     lane.spin = options.spin;
     lane.random_seed = index;
     lane.host_number = 1;
-    lanes_.push_back(std::make_unique<lanes::Lane>(std::move(lane)));
+    lanes_.push_back(lanes::make_lane(std::move(lane)));
     all.push_back(lanes_.back().get());
     if (storage_ != nullptr) lanes_.back()->use_log(start_log(*storage_, lanes_.back()->waker()));
     if (options.store == nullptr) continue;

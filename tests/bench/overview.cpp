@@ -5,7 +5,7 @@
 #include <ctime>
 #include <functional>
 
-#include "host/management/routes/routes.hpp"
+#include "host/management/http/router.hpp"
 #include "tests/unit/host/management/large_cluster.hpp"
 
 int main() {
@@ -16,7 +16,9 @@ int main() {
   std::clock_t spent = 0;
   Response response;
   for (int poll = 0; poll < polls; ++poll) {
-    const Routes routes(host, {});  // new routes have no result to share
+    RouteTable table(host.fake_shards);  // new routes have no result to share
+    add_all_routes(table, host);
+    const Router routes(table, {});
     const std::clock_t began = std::clock();
     routes.handle(Request{"GET", "/v1/overview", "localhost", {}, {}, {}, ""},
                   [&response](const std::function<Response()>& make) { response = make(); });

@@ -5,7 +5,7 @@
 
 #include "host/management/api/types.hpp"
 #include "host/management/http/member_wire.hpp"
-#include "host/management/routes/routes.hpp"
+#include "host/management/http/router.hpp"
 #include "host/sources/input_times.hpp"
 #include "target.hpp"
 #include "tests/unit/host/management/fake_coordinator.hpp"
@@ -22,7 +22,7 @@ void serve(const MemberRequest& request) {
   FakeCoordinator coordinator;
   coordinator.other = std::optional(host.fake_shards.member_list[0]);
   host.fake_shards.coordinator_api = &coordinator;
-  Routes routes(host, {});
+  Router routes(host.routes, {});
   int delivered = 0;
   const Handling handling = routes.handle(request, [&](const std::function<Response()>& make) {
     ++delivered;
@@ -47,7 +47,7 @@ void merge(const MemberAnswer& answer) {
   merge_input_times(answer.body);
   FakeHost host;
   host.fake_shards.table_result = ShardTable{{}, {{"t", 0, host.fake_shards.add_member("a", answer)}}, {}};
-  Routes routes(host, {});
+  Router routes(host.routes, {});
   const auto check = [&](const std::function<Response()>& make) {
     const Response response = make();
     require(answer.status == 404 || is_json(response.body), "a merged document is JSON");

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "host/management/http/dashboard_files.hpp"
-#include "host/management/routes/routes.hpp"
+#include "host/management/http/router.hpp"
 #include "shoal/abi/entity.h"
 #include "target.hpp"
 #include "tests/unit/host/management/fake_coordinator.hpp"
@@ -74,7 +74,7 @@ void check_asked(const sharding::Request& request) {
 void check_without_token(Request request) {
   management::FakeHost host;
   const auto tokens = std::make_shared<management::TokenFile>("tokens");
-  const management::Routes routes(host, {.tokens = tokens, .audit = [](std::string_view) {}});
+  const management::Router routes(host.routes, {.tokens = tokens, .audit = [](std::string_view) {}});
   const std::optional<Response> refusal = routes.admit(request);
   if (!refusal) {
     const auto has = [&](const char* probe) { return request.target.find(probe) != std::string::npos; };
@@ -92,7 +92,7 @@ void run(std::string_view input) {
   host.list_result = std::vector<std::string>{"plain", std::string("\0\xff%", 3)};
   management::FakeCoordinator coordinator;
   host.fake_shards.coordinator_api = &coordinator;
-  management::Routes routes(host, {});
+  management::Router routes(host.routes, {});
   const Request request = read_request(input);
   check_without_token(request);
   int delivered = 0;

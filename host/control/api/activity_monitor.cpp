@@ -55,7 +55,7 @@ std::vector<management::TypeHomes> ActivityMonitor::homes() const {
 void ActivityMonitor::sample() {
   const std::int64_t now_ms = process::steady_ms();
   if (!meter_.accepts(now_ms)) return;
-  management::ActivitySample sample{now_ms, process::unix_ms(), options_.host->status(),
+  management::ActivitySample sample{now_ms, process::unix_ms(), options_.health->status(),
                                     options_.loading->list()};
   for (const auto& type : options_.types->all()) sample.shards[type->name] = shard_counters(*type);
   node::LoadSample load;

@@ -11,10 +11,12 @@
 #include <vector>
 
 #include "host/config/current_config.hpp"
+#include "host/control/api/host_health.hpp"
 #include "host/control/api/shard_directory.hpp"
 #include "host/control/loading/module_loading.hpp"
 #include "host/lanes/group/lane_group.hpp"
-#include "host/management/api/host_api.hpp"
+#include "host/management/api/activity_api.hpp"
+#include "host/management/api/status.hpp"
 #include "host/management/overview/activity_meter.hpp"
 #include "host/management/overview/timeline.hpp"
 #include "host/node/node_load.hpp"
@@ -25,7 +27,7 @@ class ActivityMonitor : public management::ActivityApi {
  public:
   struct Options {
     const config::CurrentConfig* config = nullptr;
-    management::HostApi* host = nullptr;
+    HostHealth* health = nullptr;
     lanes::LaneGroup* lanes = nullptr;
     const lanes::TypeDirectory* types = nullptr;
     const ModuleLoading* loading = nullptr;

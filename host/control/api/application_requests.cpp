@@ -2,6 +2,9 @@
 
 #include <utility>
 
+#include "host/control/api/host_parts.hpp"
+#include "host/management/routes/application_routes.hpp"
+
 namespace shoal::control {
 
 using management::ApplicationPlan;
@@ -69,6 +72,19 @@ void ApplicationRequests::command_module(management::ModuleCommand command,
                                          Callback<management::ModuleAnswer> done) {
   auto task = [this, command = std::move(command), done] { loading_.controller().command(command, done); };
   put(std::move(task), std::function<void(Error)>(std::move(done)));
+}
+
+void add_applications(HostParts& host, ApplicationRequests& requests) {
+  const ModuleLoading& loading = host.loading;
+  add_application_routes(host.routes, requests);
+  add_module_routes(host.routes, std::bind_front(&ModuleLoading::list, &loading),
+                    std::bind_front(&ApplicationRequests::command_module, &requests));
+  host.health.add_checks([&loading](HostHealth::Checks& checks) { checks.push_back(loading.check()); });
+  host.health.add_warnings(std::bind_front(&ModuleLoading::add_warnings, &loading));
+  host.health.add_status([&loading](management::Status& status) {
+    status.module_metrics = loading.metrics();
+    status.deployments = loading.deployments();
+  });
 }
 
 }  // namespace shoal::control

@@ -36,7 +36,6 @@ class ApplicationRequests final : public management::ApplicationApi {
   void rehearse(management::RehearseModule request,
                 management::Callback<management::Rehearsal> done) override;
 
-  // Implements HostApi::command_module.
   void command_module(management::ModuleCommand command, management::Callback<management::ModuleAnswer> done);
   void use_strategy(const application::StrategyUse& use, management::Callback<void> done);
 
@@ -49,5 +48,8 @@ class ApplicationRequests final : public management::ApplicationApi {
   const Rehearse rehearse_;  // [control]
   const bool accepts_modules_;
 };
+
+struct HostParts;
+void add_applications(HostParts& host, ApplicationRequests& requests);
 
 }  // namespace shoal::control

@@ -1,4 +1,4 @@
-#include "host/control/api/blockages.hpp"
+// Connects the lanes' blockages to the management API and to the health issues.
 
 #include <fmt/core.h>
 
@@ -7,10 +7,13 @@
 #include <mutex>
 #include <utility>
 
-#include "host/control/api/lane_gathering.hpp"
+#include "host/control/api/repair.hpp"
 #include "host/control/letters/recent_letters.hpp"
+#include "host/lanes/lane.hpp"
+#include "host/lanes/run/skip_run.hpp"
 #include "host/management/api/issue_text.hpp"
 #include "host/management/api/percent.hpp"
+#include "host/management/routes/repair_routes.hpp"
 
 namespace shoal::control {
 
@@ -147,18 +150,19 @@ void set_skip_command(const std::string& type, const std::vector<lanes::Blockage
   if (!names.empty()) issue.command = "shoal skip " + type + names;
 }
 
-}  // namespace
-
-void serve_blockages(const LetterParts& parts, const lanes::OpenType& type, const management::Skip& request,
+void serve_blockages(const HostParts& host, const LetterParts& parts, const management::Skip& request,
                      management::Callback<std::vector<management::Blockage>> done) {
+  const auto open = host.shards.find_open(request.type);
+  if (!open) return done(open.error());
+  const lanes::OpenType& type = *open.value();
   if (request.names.empty()) {
     const auto list = [number = type.number, name = type.name, parts](lanes::Lane& lane) {
       std::vector<management::Blockage> all;
-      for (const lanes::Blockage& one : lane.skips().find(number, lanes::BlockageSearch::all))
+      for (const lanes::Blockage& one : lane.part<lanes::SkipRun>().find(number, lanes::BlockageSearch::all))
         all.emplace_back(api_blockage(parts, name, one.name, encoded_name(one.name))).cause = one.cause;
       return all;
     };
-    return gather_from_lanes<management::Blockage>(*parts.lanes, list, std::move(done));
+    return host.lanes.gather<management::Blockage>(list, std::move(done));
   }
   const auto names = parse_blockage_names(type, request);
   if (!names) return done(names.error());
@@ -171,11 +175,14 @@ void serve_blockages(const LetterParts& parts, const lanes::OpenType& type, cons
                          const std::optional<lanes::SkipProgress>& progress) { results->add(one, progress); };
     parts.lanes->lane(type, name.shard)
         .put([number = type.number, name, add, applies = request.applies](lanes::Lane& lane) {
-          applies ? lane.skips().skip(number, name, add) : add(lane.skips().inspect(number, name));
+          const auto& skips = lane.part<lanes::SkipRun>();
+          applies ? skips.skip(number, name, add) : add(skips.inspect(number, name));
         });
   }
 }
 
+// Gives each issue about one of the type's blockages the command that skips it, and adds the issues that only
+// blockages cause.
 void add_skip_commands(const lanes::OpenType& type, std::vector<management::HealthIssue>& issues) {
   std::vector<lanes::Blockage> all;
   for (const auto& counters : type.counters)
@@ -198,6 +205,15 @@ void add_skip_commands(const lanes::OpenType& type, std::vector<management::Heal
         set_skip_command(type.name, own, issue);
     }
   }
+}
+
+}  // namespace
+
+void add_blockages(HostParts& host, const LetterParts& letters) {
+  add_blockage_routes(host.routes, std::bind_front(serve_blockages, std::cref(host), std::cref(letters)));
+  host.health.add_warnings([&host](HostHealth::Issues& issues) {
+    for (const auto& type : host.types.all()) add_skip_commands(*type, issues);
+  });
 }
 
 }  // namespace shoal::control

@@ -8,7 +8,8 @@
 #include <vector>
 
 #include "host/lanes/group/type_directory.hpp"
-#include "host/management/api/host_api.hpp"
+#include "host/management/api/health_issue.hpp"
+#include "host/management/api/status.hpp"
 
 namespace shoal::control {
 

@@ -7,10 +7,12 @@
 #include <fstream>
 #include <sstream>
 
+#include "host/control/api/host_parts.hpp"
 #include "host/lanes/entities/crash_guard.hpp"
 #include "host/lanes/turns/turn_identity.hpp"
 #include "host/management/api/percent.hpp"
 #include "host/management/http/member_wire.hpp"
+#include "host/process/clock.hpp"
 
 namespace shoal::control {
 
@@ -47,7 +49,52 @@ std::string_view consequence_of(const lanes::Crash& crash, const lanes::CrashLis
   return crash.turn.has_message() ? "the message is not run again" : "the entity has been unparked since";
 }
 
+management::Check check_suspensions(const lanes::CrashBoard& board, const lanes::TypeDirectory& types) {
+  const auto crashes = board.list();
+  management::Check check{"types"};
+  for (const auto& type : types.all()) {
+    const auto rollout = type->rollout->current();
+    const auto is_suspended = [&](const std::shared_ptr<const modules::EntityType>& generation) {
+      return generation != nullptr && crashes->suspends(type->number, lanes::module_file_of(*generation));
+    };
+    if (is_suspended(rollout->old_type) || is_suspended(rollout->new_type)) {
+      check.add(management::Severity::unhealthy,
+                {.code = "type_suspended", .cause = lanes::why_suspended(type->name), .type = type->name});
+    }
+  }
+  return check;
+}
+
 }  // namespace
+
+void add_crash_warnings(const lanes::CrashList& crashes, const lanes::TypeDirectory& types,
+                        std::int64_t unix_ms, std::vector<management::HealthIssue>& issues) {
+  for (const auto& type : types.all()) {
+    std::vector<const lanes::Crash*> recent;
+    for (const lanes::Crash& crash : crashes.all()) {
+      if (crash.type == type->number && unix_ms - crash.unix_ms < crash_warning_ms) recent.push_back(&crash);
+    }
+    if (recent.empty()) continue;
+    const lanes::Crash& last = *recent.back();
+    issues.push_back(
+        {.code = "recent_crashes",
+         .message = fmt::format("type {} has crashed a host {} in the last hour", type->name,
+                                recent.size() == 1 ? "once" : fmt::format("{} times", recent.size())),
+         .cause =
+             fmt::format("{} crashed host {} at {}{}: {}", culprit_of(last), last.member,
+                         management::utc_text(last.unix_ms), manner_of(last), consequence_of(last, crashes)),
+         .since = management::utc_text(recent.front()->unix_ms),
+         .type = type->name});
+  }
+  const auto last = std::find_if(crashes.all().rbegin(), crashes.all().rend(),
+                                 [](const lanes::Crash& crash) { return crash.type == lanes::TypeNumber{}; });
+  if (last == crashes.all().rend() || unix_ms - last->unix_ms >= crash_warning_ms) return;
+  issues.push_back({.code = "recent_crashes",
+                    .message = "a module has crashed a host outside of any turn in the last hour",
+                    .cause = fmt::format("the module file {:.12} crashed host {}{}", last->file, last->member,
+                                         manner_of(*last)),
+                    .since = management::utc_text(last->unix_ms)});
+}
 
 CrashMonitor::CrashMonitor(Options options)
     : options_(std::move(options)),
@@ -149,50 +196,15 @@ void CrashMonitor::replicate(Clock::time_point now) {
   }
 }
 
-management::Check check_suspensions(const lanes::CrashBoard& board, const lanes::TypeDirectory& types) {
-  const auto crashes = board.list();
-  management::Check check{"types"};
-  for (const auto& type : types.all()) {
-    const auto rollout = type->rollout->current();
-    const auto is_suspended = [&](const std::shared_ptr<const modules::EntityType>& generation) {
-      return generation != nullptr && crashes->suspends(type->number, lanes::module_file_of(*generation));
-    };
-    if (is_suspended(rollout->old_type) || is_suspended(rollout->new_type)) {
-      check.add(management::Severity::unhealthy,
-                {.code = "type_suspended", .cause = lanes::why_suspended(type->name), .type = type->name});
-    }
-  }
-  return check;
-}
-
-// All members have the same list, and so report the same message, which `shoal why` shows once.
-void add_crash_warnings(const lanes::CrashList& crashes, const lanes::TypeDirectory& types,
-                        std::int64_t unix_ms, std::vector<management::HealthIssue>& issues) {
-  for (const auto& type : types.all()) {
-    std::vector<const lanes::Crash*> recent;
-    for (const lanes::Crash& crash : crashes.all()) {
-      if (crash.type == type->number && unix_ms - crash.unix_ms < crash_warning_ms) recent.push_back(&crash);
-    }
-    if (recent.empty()) continue;
-    const lanes::Crash& last = *recent.back();
-    issues.push_back(
-        {.code = "recent_crashes",
-         .message = fmt::format("type {} has crashed a host {} in the last hour", type->name,
-                                recent.size() == 1 ? "once" : fmt::format("{} times", recent.size())),
-         .cause =
-             fmt::format("{} crashed host {} at {}{}: {}", culprit_of(last), last.member,
-                         management::utc_text(last.unix_ms), manner_of(last), consequence_of(last, crashes)),
-         .since = management::utc_text(recent.front()->unix_ms),
-         .type = type->name});
-  }
-  const auto last = std::find_if(crashes.all().rbegin(), crashes.all().rend(),
-                                 [](const lanes::Crash& crash) { return crash.type == lanes::TypeNumber{}; });
-  if (last == crashes.all().rend() || unix_ms - last->unix_ms >= crash_warning_ms) return;
-  issues.push_back({.code = "recent_crashes",
-                    .message = "a module has crashed a host outside of any turn in the last hour",
-                    .cause = fmt::format("the module file {:.12} crashed host {}{}", last->file, last->member,
-                                         manner_of(*last)),
-                    .since = management::utc_text(last->unix_ms)});
+void add_crashes(HostParts& host, CrashMonitor& crashes) {
+  host.features.on_join(std::bind_front(&CrashMonitor::attach, &crashes));
+  host.health.add_checks([&](HostHealth::Checks& checks) {
+    if (management::Check types = check_suspensions(crashes.board(), host.types); !types.ok)
+      checks.push_back(std::move(types));
+  });
+  host.health.add_warnings([&](HostHealth::Issues& issues) {
+    add_crash_warnings(*crashes.board().list(), host.types, process::unix_ms(), issues);
+  });
 }
 
 }  // namespace shoal::control

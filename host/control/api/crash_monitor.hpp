@@ -66,10 +66,11 @@ class CrashMonitor {
   bool has_tried_all_ = false;
 };
 
-// Returns the check that fails while types are suspended. [any-thread]
-management::Check check_suspensions(const lanes::CrashBoard& board, const lanes::TypeDirectory& types);
-// Adds a warning for each type that has crashed a host within the hour before `unix_ms`. [any-thread]
+// All members have the same list, and so report the same message, which `shoal why` shows once.
 void add_crash_warnings(const lanes::CrashList& crashes, const lanes::TypeDirectory& types,
                         std::int64_t unix_ms, std::vector<management::HealthIssue>& issues);
+
+struct HostParts;
+void add_crashes(HostParts& host, CrashMonitor& crashes);
 
 }  // namespace shoal::control

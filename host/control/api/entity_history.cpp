@@ -1,4 +1,4 @@
-#include "host/control/api/entity_history.hpp"
+// Reads one entity's records from its shard's log, on the host that runs the shard.
 
 #include <memory>
 #include <optional>
@@ -6,8 +6,11 @@
 #include <vector>
 
 #include "host/config/type_settings.hpp"
+#include "host/control/api/entity_queries.hpp"
 #include "host/control/api/journal_text.hpp"
 #include "host/lanes/lane.hpp"
+#include "host/lanes/run/inspection.hpp"
+#include "host/management/routes/inspection_routes.hpp"
 #include "host/modules/handshake.hpp"
 #include "shoal/base/assert.hpp"
 #include "shoal/event_number.hpp"
@@ -15,6 +18,9 @@
 namespace shoal::control {
 
 namespace {
+
+// The size limit of one reply. A single larger log record is still returned.
+constexpr std::size_t history_bytes_max = 1024 * 1024;
 
 using Found = journal::EntityRecords::Found;
 
@@ -49,11 +55,14 @@ std::vector<std::string> texts_of(const Page& page) {
   return texts;
 }
 
-}  // namespace
-
-void read_history(const config::Config& config, lanes::LaneGroup& lanes, const lanes::OpenType& type,
-                  ShardId shard, std::string id, const management::HistoryQuery& query,
+// Fails with `not_found` if the log has no record of the entity, with `refused` if the type is not durable,
+// and like lanes::read_history.
+void show_history(const HostParts& host, const management::EntityPath& entity,
+                  const management::HistoryQuery& query,
                   const management::Callback<management::EntityHistory>& done) {
+  const auto located = host.shards.locate(entity);
+  if (!located) return done(located.error());
+  const lanes::OpenType& type = *located.value().type;
   const std::string& name = type.name;
   if (type.durability == lanes::Durability::none) {
     return done(error(ErrorCode::refused,
@@ -62,10 +71,12 @@ void read_history(const config::Config& config, lanes::LaneGroup& lanes, const l
   const auto rollout = type.rollout->current();
   if (rollout->newest() == nullptr)
     return done(error(ErrorCode::not_found, "type {} is unloaded: load a module that provides it", name));
-  journal::EntityRecords::Wanted wanted{id, journal::Sequence(query.from), query.limit, history_bytes_max};
-  auto page = std::make_shared<Page>(Page{std::move(id), names_of(config, rollout->newest()->behaviour), {}});
+  journal::EntityRecords::Wanted wanted{entity.id, journal::Sequence(query.from), query.limit,
+                                        history_bytes_max};
+  auto page =
+      std::make_shared<Page>(Page{entity.id, names_of(*host.config.get(), rollout->newest()->behaviour), {}});
   const bool wants_all = query.from <= 1;
-  auto take = [page, wants_all, name, done](Result<Found> found) {
+  const auto take = [page, wants_all, name, done](Result<Found> found) {
     if (!found) return done(found.error());
     page->found = std::move(found).value();
     if (wants_all && page->found.records.empty()) {
@@ -76,9 +87,16 @@ void read_history(const config::Config& config, lanes::LaneGroup& lanes, const l
     if (page->found.next) history.next = page->found.next->value;
     done(std::move(history));
   };
-  lanes.lane(type, shard)
-      .put([number = type.number, shard, wanted = std::move(wanted),
-            take = std::move(take)](lanes::Lane& lane) { lane.read_history(number, shard, wanted, take); });
+  host.lanes.on_shard(type, located.value().shard, take,
+                      [wanted, take](lanes::Lane& lane, const lanes::Shard* shard) {
+                        lanes::read_history(lane.core().ctx, shard, wanted, take);
+                      });
+}
+
+}  // namespace
+
+void add_entity_history(HostParts& host) {
+  add_history_route(host.routes, std::bind_front(show_history, std::cref(host)));
 }
 
 }  // namespace shoal::control

@@ -1,16 +1,20 @@
-#include "host/control/api/entity_listing.hpp"
+// Produces one page of a listing. The shard's lane describes the entities, while the control thread reads the
+// state store and writes the JSON Lines.
 
 #include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <utility>
 
+#include "host/control/api/entity_queries.hpp"
 #include "host/lanes/entities/etag.hpp"
 #include "host/lanes/lane.hpp"
 #include "host/lanes/run/entity_scan.hpp"
+#include "host/lanes/run/scan_run.hpp"
 #include "host/management/api/json_codec.hpp"
 #include "host/management/api/json_text.hpp"
 #include "host/management/api/percent.hpp"
+#include "host/management/routes/inspection_routes.hpp"
 
 namespace shoal::control {
 
@@ -70,12 +74,12 @@ struct ListingPage {
   void run_pass() const {
     const auto on_pass = [*this](const Result<void>& pass) {
       if (!pass) return done(pass.error());
-      if (!host.control->put([*this] { finish_pass(); }))
+      if (!host.control.put([*this] { finish_pass(); }))
         done(error(ErrorCode::overloaded, "the control queue is full: try again"));
     };
-    lane->put([job = lanes::ScanRun::Job{type, ShardId{cursor.shard}, scan, on_pass}](lanes::Lane& owner) {
-      owner.scan_entities(job);
-    });
+    const lanes::ScanRun::Job job{type->number, ShardId{cursor.shard}, scan, on_pass};
+    host.lanes.on_shard(*type, job.shard, done,
+                        [job](lanes::Lane& lane, lanes::Shard*) { lane.part<lanes::ScanRun>().add(job); });
   }
 
   void finish_pass() const {
@@ -87,28 +91,34 @@ struct ListingPage {
                read.error().message));
   }
 
-  EntityQueries host;
-  lanes::Lane* lane;
-  journal::TypeNumber type;
+  const HostParts& host;
+  std::shared_ptr<const lanes::OpenType> type;
   management::ListingCursor cursor;
   std::shared_ptr<lanes::EntityScan> scan;
   management::Callback<std::string> done;
 };
 
-}  // namespace
-
-void list_page(const EntityQueries& host, const lanes::OpenType& type,
-               const management::ListingRequest& request, management::ListingCursor cursor,
-               management::Callback<std::string> done) {
+// Fails with `unavailable` unless the cursor's shard is open on this host, and with `refused` if the cursor
+// does not match the type or the type cannot describe its states.
+void list_page(const HostParts& host, const management::ListingRequest& request,
+               management::ListingCursor cursor, management::Callback<std::string> done) {
+  const auto open = host.shards.find_open(request.type);
+  if (!open) return done(open.error());
+  const lanes::OpenType& type = *open.value();
   if (cursor.shard_count != 0 && cursor.shard_count != type.shard_count) {
     return done(error(ErrorCode::refused,
                       "the cursor is from a listing of {} shards, but type {} has {}: omit it to start over",
                       cursor.shard_count, type.name, type.shard_count));
   }
   cursor.shard_count = type.shard_count;
-  lanes::Lane* lane = &host.lanes->lane(type, ShardId{cursor.shard});
   const auto scan = std::make_shared<lanes::EntityScan>(request, cursor.position);
-  ListingPage{host, lane, type.number, std::move(cursor), scan, std::move(done)}.run_pass();
+  ListingPage{host, open.value(), std::move(cursor), scan, std::move(done)}.run_pass();
+}
+
+}  // namespace
+
+void add_entity_listing(HostParts& host) {
+  add_listing_route(host.routes, std::bind_front(list_page, std::cref(host)));
 }
 
 }  // namespace shoal::control

@@ -10,9 +10,11 @@
 #include <string_view>
 #include <utility>
 
-#include "host/control/api/lane_gathering.hpp"
 #include "host/lanes/lane.hpp"
+#include "host/lanes/run/entity_details.hpp"
+#include "host/lanes/run/inspection.hpp"
 #include "host/management/api/body_codec.hpp"
+#include "host/management/routes/inspection_routes.hpp"
 #include "journal/hex.hpp"
 
 namespace shoal::control {
@@ -78,7 +80,9 @@ Result<std::vector<std::string>> merge_listings(const std::vector<ShardListing>&
 struct StateQuery {
   // Describes `stored` if it holds a state, and otherwise the active entity. [lane]
   void answer(lanes::Lane& lane, const journal::ReadState* stored) const {
-    lane.show_entity(type, shard, id, done, stored != nullptr && stored->revision > 0 ? stored : nullptr);
+    if (lane.step() != lanes::LaneStep::runs) return done(lanes::shutting_down());
+    lanes::show_entity(lane.core().ctx, lane.core().outflow, lane.find_shard(type, shard), id, done,
+                       stored != nullptr && stored->revision > 0 ? stored : nullptr);
   }
 
   journal::TypeNumber type;
@@ -120,71 +124,84 @@ std::string json_of(const lanes::RowPage::Item& row) {
   return fmt::format(R"({{"stored_key":"{}","value_bytes":{}}})", hex_of(row.key), row.value_bytes);
 }
 
-}  // namespace
-
-void EntityQueries::list(const lanes::OpenType& type, std::size_t limit,
-                         management::Callback<std::vector<std::string>> done) const {
-  gather_from_lanes<ShardListing>(
-      *lanes,
-      [number = type.number, limit](lanes::Lane& lane) { return list_in_memory(lane, number, limit); },
-      [*this, limit, done = std::move(done)](std::vector<ShardListing> listings) {
-        const auto merge = [*this, limit, done, listings = std::move(listings)] {
-          done(merge_listings(listings, store, limit));
-        };
-        if (store == nullptr) return merge();
-        if (!control->put(merge)) done(control_queue_full());
-      });
+void list_ids(const HostParts& host, const std::string& type, std::size_t limit,
+              management::Callback<std::vector<std::string>> done) {
+  const auto open = host.shards.find_open(type);
+  if (!open) return done(open.error());
+  host.lanes.gather<ShardListing>([number = open.value()->number,
+                                   limit](lanes::Lane& lane) { return list_in_memory(lane, number, limit); },
+                                  [&host, limit, done = std::move(done)](std::vector<ShardListing> listings) {
+                                    const auto merge = [&host, limit, done, listings = std::move(listings)] {
+                                      done(merge_listings(listings, host.store, limit));
+                                    };
+                                    if (host.store == nullptr) return merge();
+                                    if (!host.control.put(merge)) done(control_queue_full());
+                                  });
 }
 
-void EntityQueries::watch(const lanes::OpenType& type, ShardId shard, const management::TurnsQuery& query,
-                          const std::string& host,
-                          const management::Callback<management::CapturedTurns>& done) const {
-  lanes->lane(type, shard).put([number = type.number, shard, query, host, done](lanes::Lane& lane) {
-    const lanes::Shard* found = lane.find_shard(number, shard);
-    if (found == nullptr)
-      return done(error(ErrorCode::unavailable, "the entity's shard is not open: try again"));
-    auto turns =
-        lane.watches().poll(found->type(), shard, query.id, query.cursor, lane.options().clock.steady_ns());
-    if (turns) turns.value().host = host;
-    done(std::move(turns));
+void show_state(const HostParts& host, const management::EntityPath& entity,
+                const management::Callback<management::EntityState>& done) {
+  host.on_entity(entity, done, [&host, id = entity.id, done](lanes::Lane& lane, lanes::Shard* shard) {
+    if (shard == nullptr || !shard->is_durable() || !shard->is_inactive(id))
+      return lanes::show_entity(lane.core().ctx, lane.core().outflow, shard, id, done);
+    const StateQuery query{shard->type_number(), shard->id(), id, done};
+    const lanes::StoredStates& states = shard->states().ledger();
+    if (!states.is_in_store(id, lanes::hash_of(id))) return query.answer(lane, states.find(id).get());
+    const bool is_queued = host.control.put([&host, &lane, query, log_shard = shard->journal()->log_shard()] {
+      answer_from_store(*host.store, log_shard, lane, query);
+    });
+    if (!is_queued) done(control_queue_full());
   });
 }
 
 // The control thread checks the module's JSON, so that the lane does not spend time on that.
-void EntityQueries::list_rows(const lanes::OpenType& type, ShardId shard,
-                              const management::RowsRequest& request,
-                              const management::Callback<management::RowsPage>& done) const {
+void show_rows(const HostParts& host, const management::RowsRequest& request,
+               const management::Responder<management::RowsPage>& respond) {
+  const auto found = host.shards.locate(request);
+  if (!found) return respond.fail(found.error());
   const Result<std::string> from = key_of(request.from);
-  if (!from) return done(from.error());
-  const auto take = [*this, request, done](Result<lanes::RowPage> found) {
-    if (!found) return done(found.error());
-    const bool is_queued = control->put([request, done, page = std::move(found).value()] {
+  if (!from) return respond.fail(from.error());
+  const auto take = [&host, request, done = respond.callback()](Result<lanes::RowPage> rows) {
+    if (!rows) return done(rows.error());
+    const bool is_queued = host.control.put([request, done, page = std::move(rows).value()] {
       management::RowsPage shown{request.type, request.id, {}, hex_of(page.next)};
       for (const lanes::RowPage::Item& row : page.rows) shown.rows.push_back(json_of(row));
       done(std::move(shown));
     });
     if (!is_queued) done(control_queue_full());
   };
-  lanes->lane(type, shard)
-      .put([number = type.number, shard, query = lanes::RowQuery{request.id, from.value(), request.limit},
-            take](lanes::Lane& lane) { lane.list_rows(number, shard, query, take); });
+  const lanes::RowQuery query{request.id, from.value(), request.limit};
+  host.lanes.on_shard(*found.value().type, found.value().shard, take,
+                      [query, take](lanes::Lane& lane, lanes::Shard* shard) {
+                        lanes::list_rows(lane.core().ctx, lane.core().outflow, shard, query, take);
+                      });
 }
 
-void EntityQueries::describe(const lanes::OpenType& type, ShardId shard, std::string id,
-                             management::Callback<management::EntityState> done) const {
-  StateQuery asked{type.number, shard, std::move(id), std::move(done)};
-  lanes->lane(type, shard).put([*this, query = std::move(asked)](lanes::Lane& lane) {
-    lanes::Shard* found = lane.find_shard(query.type, query.shard);
-    if (found == nullptr || !found->is_durable() || !found->is_inactive(query.id))
-      return query.answer(lane, nullptr);
-    const lanes::StoredStates& states = found->states().ledger();
-    if (!states.is_in_store(query.id, lanes::hash_of(query.id)))
-      return query.answer(lane, states.find(query.id).get());
-    const bool is_queued = control->put([*this, &lane, query, log_shard = found->journal()->log_shard()] {
-      answer_from_store(*store, log_shard, lane, query);
-    });
-    if (!is_queued) query.done(control_queue_full());
-  });
+void watch(const HostParts& host, const management::TurnsQuery& query,
+           const management::Callback<management::CapturedTurns>& done) {
+  host.on_entity(
+      query, done,
+      [query, name = host.config.get()->node.name, done](lanes::Lane& lane, const lanes::Shard* shard) {
+        if (shard == nullptr)
+          return done(error(ErrorCode::unavailable, "the entity's shard is not open: try again"));
+        lanes::LaneContext& ctx = lane.core().ctx;
+        auto turns = ctx.shared_state.watches.poll(shard->type(), shard->id(), query.id, query.cursor,
+                                                   ctx.steady_ns());
+        if (turns) turns.value().host = name;
+        done(std::move(turns));
+      });
+}
+
+}  // namespace
+
+void add_entity_queries(HostParts& host) {
+  add_entity_routes(host.routes, std::bind_front(list_ids, std::cref(host)),
+                    std::bind_front(show_state, std::cref(host)));
+  host.routes.add(management::endpoints::list_rows, std::bind_front(show_rows, std::cref(host)));
+}
+
+void add_entity_watch(HostParts& host) {
+  add_turns_route(host.routes, std::bind_front(watch, std::cref(host)));
 }
 
 }  // namespace shoal::control

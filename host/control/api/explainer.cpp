@@ -12,7 +12,7 @@
 #include "host/config/pipelines.hpp"
 #include "host/config/suggestion.hpp"
 #include "host/config/type_settings.hpp"
-#include "host/control/api/parked_entities.hpp"
+#include "host/lanes/lane.hpp"
 #include "host/management/api/issue_text.hpp"
 #include "host/management/api/percent.hpp"
 #include "host/process/clock.hpp"
@@ -103,6 +103,17 @@ management::EventTimeStatus part_of(management::EventTimeStatus all, const confi
   std::erase_if(all.types, is_unconnected);
   std::erase_if(all.sources, is_unconnected);
   return all;
+}
+
+// `done` runs on the shard's lane, or never if that is stuck.
+void check_parked(lanes::LaneGroup& lanes, const lanes::OpenType& type, ShardId shard, std::string id,
+                  std::function<void(bool is_parked)> done) {
+  lanes.lane(type, shard)
+      .put([number = type.number, shard, id = std::move(id), done = std::move(done)](lanes::Lane& lane) {
+        const lanes::Shard* const home = lane.find_shard(number, shard);
+        done(home != nullptr &&
+             (home->guard().is_parked(id) || lane.find_memory(number)->failures.is_parked(id)));
+      });
 }
 
 }  // namespace

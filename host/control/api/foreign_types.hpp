@@ -31,7 +31,7 @@ class ForeignTypes {
   // short delay. [control]
   void poll(Clock::time_point now);
   // Describes a type by this host's module if it has one, and otherwise as fetched. Fails as
-  // HostApi::describe_type does. [any-thread]
+  // DescribeType does. [any-thread]
   Result<management::TypeDescription> description(const std::string& type) const;
   // Describes the types that run in the cluster but are not known here yet. An empty `type` checks all types.
   // [any-thread]

@@ -1,5 +1,7 @@
 #include "host/control/api/input_exchange.hpp"
 
+#include "host/control/api/host_parts.hpp"
+
 namespace shoal::control {
 
 namespace {
@@ -34,6 +36,14 @@ void InputExchange::poll(std::chrono::steady_clock::time_point now) {
                            input_times_timeout, merge);
     }
   }
+}
+
+void add_expiry(HostParts& host) {
+  if (host.sources == nullptr) return;
+  host.features.on_join([&host](OtherMembers& others) {
+    auto& exchange = host.features.make<InputExchange>(others, *host.sources);
+    host.features.on_poll(std::bind_front(&InputExchange::poll, &exchange));
+  });
 }
 
 }  // namespace shoal::control

@@ -23,4 +23,7 @@ class InputExchange {
   std::chrono::steady_clock::time_point due_;
 };
 
+struct HostParts;
+void add_expiry(HostParts& host);
+
 }  // namespace shoal::control

@@ -14,10 +14,10 @@ management::MemberName name_in(const host_sharding::ShardingView& view, cluster:
   return {member.value, known->name, known->address};
 }
 
-OtherMembers::OtherMembers(node::ClusterNode& node, ViewOfShards view, management::HostApi& host)
+OtherMembers::OtherMembers(node::ClusterNode& node, ViewOfShards view, const management::RouteTable& routes)
     : node_(node),
       view_(std::move(view)),
-      routes_(host, {.audit = process::log_audit}),
+      routes_(routes, {.audit = process::log_audit}),
       calls_(call_options()) {
   node_.listen(transport::Channel::management, [this] { calls_.wake(); });
 }

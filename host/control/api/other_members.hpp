@@ -13,7 +13,7 @@
 #include <string_view>
 
 #include "host/management/http/member_calls.hpp"
-#include "host/management/routes/routes.hpp"
+#include "host/management/http/router.hpp"
 #include "host/node/channel_reader.hpp"
 #include "host/node/cluster_node.hpp"
 #include "host/sharding/sharding_view.hpp"
@@ -24,7 +24,7 @@ using ViewOfShards = std::function<std::shared_ptr<const host_sharding::Sharding
 
 class OtherMembers {
  public:
-  OtherMembers(node::ClusterNode& node, ViewOfShards view, management::HostApi& host);
+  OtherMembers(node::ClusterNode& node, ViewOfShards view, const management::RouteTable& routes);
   ~OtherMembers();
   OtherMembers(const OtherMembers&) = delete;
   OtherMembers& operator=(const OtherMembers&) = delete;
@@ -52,7 +52,7 @@ class OtherMembers {
 
   node::ClusterNode& node_;
   const ViewOfShards view_;
-  management::Routes routes_;
+  management::Router routes_;
   std::mutex mutex_;                                              // guards `handlers_`
   std::map<std::string, Handler> handlers_;                       // keyed by method
   node::ChannelReader messages_{transport::Channel::management};  // [member-calls]

@@ -1,11 +1,14 @@
-#include "host/control/api/parked_entities.hpp"
+// Lists, parks and unparks entities, and resumes types.
+
+#include <spdlog/spdlog.h>
 
 #include <algorithm>
 #include <utility>
 
-#include "host/control/api/lane_gathering.hpp"
+#include "host/control/api/repair.hpp"
 #include "host/lanes/lane.hpp"
 #include "host/lanes/messages/lane_clock.hpp"
+#include "host/management/routes/repair_routes.hpp"
 
 namespace shoal::control {
 
@@ -13,11 +16,12 @@ namespace {
 
 using management::Callback;
 using management::ParkedEntity;
+using Acknowledge = management::Responder<management::Nothing>;
 
 // Returns the entities that have failed too often, have crashed a host, are parked by an operator or the
 // configuration, or could not be recovered from the log.
-std::vector<ParkedEntity> read(lanes::Lane& lane, lanes::TypeNumber type, const lanes::Placement& placement,
-                               std::size_t limit) {
+std::vector<ParkedEntity> read_parked(lanes::Lane& lane, lanes::TypeNumber type,
+                                      const lanes::Placement& placement, std::size_t limit) {
   const std::int64_t epoch_ms = (lanes::wall_clock_ns() - lanes::steady_ns()) / lanes::ns_per_ms;
   std::vector<ParkedEntity> parked;
   const auto add = [&](std::string_view id, const lanes::FailureBudget::Parked& entity) {
@@ -42,61 +46,88 @@ std::vector<ParkedEntity> read(lanes::Lane& lane, lanes::TypeNumber type, const 
   return parked;
 }
 
-}  // namespace
-
-void list_parked(lanes::LaneGroup& lanes, const lanes::OpenType& type, std::size_t limit,
+void list_parked(const HostParts& host, const std::string& name, std::size_t limit,
                  Callback<std::vector<ParkedEntity>> done) {
-  const auto read_lane = [number = type.number, placement = type.placement, limit](lanes::Lane& lane) {
-    return read(lane, number, *placement, limit);
-  };
-  gather_from_lanes<ParkedEntity>(
-      lanes, read_lane, [limit, done = std::move(done)](std::vector<ParkedEntity> all) {
-        std::sort(all.begin(), all.end(),
-                  [](const ParkedEntity& left, const ParkedEntity& right) { return left.id < right.id; });
+  const auto open = host.shards.find_open(name);
+  if (!open) return done(open.error());
+  host.lanes.gather<ParkedEntity>(
+      [type = open.value(), limit](lanes::Lane& lane) {
+        return read_parked(lane, type->number, *type->placement, limit);
+      },
+      [limit, done = std::move(done)](std::vector<ParkedEntity> all) {
+        std::ranges::sort(all, {}, &ParkedEntity::id);
         all.resize(std::min(all.size(), limit));
         done(std::move(all));
       });
 }
 
-void check_parked(lanes::LaneGroup& lanes, const lanes::OpenType& type, ShardId shard, std::string id,
-                  std::function<void(bool is_parked)> done) {
-  lanes.lane(type, shard)
-      .put([number = type.number, shard, id = std::move(id), done = std::move(done)](lanes::Lane& lane) {
-        const lanes::Shard* const home = lane.find_shard(number, shard);
-        done(home != nullptr &&
-             (home->guard().is_parked(id) || lane.find_memory(number)->failures.is_parked(id)));
-      });
-}
-
-void park_entity(lanes::LaneGroup& lanes, const lanes::OpenType& type, ShardId shard, std::string id,
-                 const Callback<void>& done) {
-  lanes.lane(type, shard).put([number = type.number, shard, id = std::move(id), done](lanes::Lane& lane) {
-    lanes::Shard* const home = lane.find_shard(number, shard);
+void park_entity(const HostParts& host, const management::EntityPath& entity, const Acknowledge& respond) {
+  const Callback<void> done = respond.acknowledge();
+  host.on_entity(entity, done, [id = entity.id, done](lanes::Lane&, lanes::Shard* home) {
     if (home == nullptr || home->is_closing())
       return done(error(ErrorCode::unavailable, "the entity's shard is not open: try again"));
     done(home->park(id, lanes::wall_clock_ns() / lanes::ns_per_ms));
   });
 }
 
-void unpark_entity(lanes::LaneGroup& lanes, const lanes::OpenType& type, ShardId shard, std::string id,
-                   const Callback<void>& done) {
-  lanes.lane(type, shard)
-      .put([number = type.number, shard, name = type.name, id = std::move(id), done](lanes::Lane& lane) {
-        const lanes::Shard* const home = lane.find_shard(number, shard);
-        if (home != nullptr && home->guard().is_configured(id))
-          return done(error(ErrorCode::refused, std::string(lanes::why_parked_by_configuration)));
-        if (home != nullptr && home->guard().is_parked(id)) {
-          home->guard().unpark(id);
-          lane.options().crashes->change([&](lanes::CrashList& crashes) { crashes.unpark(number, id); });
-          lane.find_memory(number)->unpark(id);
-          return done(success());
-        }
-        if (home != nullptr && home->unrecovered().all().contains(id))
-          return done(error(ErrorCode::refused, home->unrecovered().all().at(id).reason));
-        if (lane.find_memory(number)->unpark(id)) return done(success());
-        done(error(ErrorCode::not_found,
-                   "the entity of type {} is not parked: `shoal entity parked` lists the parked ones", name));
+// Fails with `not_found` if the entity is not parked, and with `refused` if the entity could not be recovered
+// from its log and a retry would not help, or if the configuration parks it.
+Result<void> unpark_on(lanes::Lane& lane, const lanes::Shard* home, const lanes::OpenType& type,
+                       const std::string& id) {
+  if (home != nullptr && home->guard().is_configured(id))
+    return error(ErrorCode::refused, std::string(lanes::why_parked_by_configuration));
+  if (home != nullptr && home->guard().is_parked(id)) {
+    home->guard().unpark(id);
+    lane.options().crashes->change([&](lanes::CrashList& crashes) { crashes.unpark(type.number, id); });
+    lane.find_memory(type.number)->unpark(id);
+    return success();
+  }
+  if (home != nullptr && home->unrecovered().all().contains(id))
+    return error(ErrorCode::refused, home->unrecovered().all().at(id).reason);
+  if (lane.find_memory(type.number)->unpark(id)) return success();
+  return error(ErrorCode::not_found,
+               "the entity of type {} is not parked: `shoal entity parked` lists the parked ones", type.name);
+}
+
+void unpark_entity(const HostParts& host, const management::EntityPath& entity, const Acknowledge& respond) {
+  const auto found = host.shards.locate(entity);
+  if (!found) return respond.fail(found.error());
+  const Callback<void> done = respond.acknowledge();
+  host.lanes.on_shard(
+      *found.value().type, found.value().shard, done,
+      [type = found.value().type, id = entity.id, done](lanes::Lane& lane, const lanes::Shard* home) {
+        done(unpark_on(lane, home, *type, id));
       });
+}
+
+Result<management::ResumedType> resume_type(const HostParts& host, lanes::CrashBoard& board,
+                                            const management::ResumeType& request) {
+  using Resume = lanes::CircuitBreaker::Resume;
+  const auto known = host.types.known(request.type);
+  if (!known) return host.shards.why_not_open(request.type);
+  const lanes::TypeNumber type = known->type->number;
+  board.change([type](lanes::CrashList& crashes) { crashes.resume(type); });
+  const Resume how = request.keep_rejecting ? Resume::keep_rejecting : Resume::armed;
+  host.lanes.on_each_lane([type, how](lanes::Lane& lane) {
+    lane.for_each_shard(type, [how](const lanes::Shard& shard) { shard.breaker().resume(how); });
+  });
+  spdlog::info("type {} is resumed: its circuit breakers are closed, and its crashes no longer suspend it",
+               request.type);
+  return management::ResumedType{request.type};
+}
+
+}  // namespace
+
+void add_parking(HostParts& host) {
+  add_parked_route(host.routes, std::bind_front(list_parked, std::cref(host)));
+  host.routes.add(management::endpoints::park_entity, std::bind_front(park_entity, std::cref(host)));
+  host.routes.add(management::endpoints::unpark_entity, std::bind_front(unpark_entity, std::cref(host)));
+}
+
+void add_resume(HostParts& host, lanes::CrashBoard& crashes) {
+  host.routes.begin_section(management::Section::types);
+  host.routes.add(management::endpoints::resume_type,
+                  std::bind_front(resume_type, std::cref(host), std::ref(crashes)));
 }
 
 }  // namespace shoal::control

@@ -8,8 +8,9 @@
 #include <utility>
 
 #include "host/config/pipelines.hpp"
-#include "host/control/api/lane_gathering.hpp"
 #include "host/control/api/shard_reset.hpp"
+#include "host/lanes/lane.hpp"
+#include "host/lanes/run/source_commands.hpp"
 
 namespace shoal::control {
 
@@ -38,10 +39,10 @@ struct PipelineStep {
       return error(ErrorCode::unavailable, "type {} is being reopened: see 'shoal app show'", type.name);
     outcome.shard_count = type.shard_count;
     const auto list = [number = type.number](lanes::Lane& lane) {
-      return lane.source_commands().epochs(number);
+      return lane.part<lanes::SourceCommands>().epochs(number);
     };
     SHOAL_TRY(shards, await_lanes<std::vector<lanes::ShardEpoch>>(is_stopping, [&](auto done) {
-                gather_from_lanes<lanes::ShardEpoch>(*parts.lanes, list, std::move(done));
+                parts.lanes->gather<lanes::ShardEpoch>(list, std::move(done));
               }));
     for (const lanes::ShardEpoch& one : shards) {
       if (const auto done = run(type, one); !done)
@@ -68,7 +69,7 @@ struct PipelineStep {
   Result<void> set_epoch(const lanes::OpenType& type, ShardId shard, std::uint64_t epoch) const {
     return await_lanes<void>(is_stopping, [&](auto done) {
       parts.lanes->lane(type, shard).put([number = type.number, shard, epoch, done](lanes::Lane& lane) {
-        lane.source_commands().set_epoch(number, {shard, epoch}, done);
+        lane.part<lanes::SourceCommands>().set_epoch(number, {shard, epoch}, done);
       });
     });
   }
@@ -78,7 +79,7 @@ struct PipelineStep {
     for (;;) {
       Result<void> drained = await_lanes<void>(is_stopping, [&](auto done) {
         parts.lanes->lane(type, shard).put([number = type.number, shard, done](lanes::Lane& lane) {
-          lane.source_commands().confirm_drained(number, shard, done);
+          lane.part<lanes::SourceCommands>().confirm_drained(number, shard, done);
         });
       });
       if (drained || is_stopping || std::chrono::steady_clock::now() >= until) return drained;

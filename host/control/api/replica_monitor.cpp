@@ -8,6 +8,10 @@
 #include <utility>
 
 #include "host/config/type_settings.hpp"
+#include "host/control/api/host_parts.hpp"
+#include "host/management/api/entities.hpp"
+#include "host/management/api/replicas.hpp"
+#include "host/management/api/types.hpp"
 #include "shoal/detail/json_writer.hpp"
 #include "shoal/replicas.hpp"
 
@@ -161,6 +165,23 @@ void ReplicaMonitor::add_warnings(std::vector<management::HealthIssue>& issues) 
          .cause = replica.obstacle,
          .type = replica.type});
   }
+}
+
+void add_replicas(HostParts& host, const ReplicaMonitor& replicas) {
+  using management::ReplicaList;
+  host.health.add_checks(std::bind_front(&ReplicaMonitor::add_check, &replicas));
+  host.health.add_warnings(std::bind_front(&ReplicaMonitor::add_warnings, &replicas));
+  host.health.add_status([&replicas](management::Status& status) { status.replicas = replicas.statuses(); });
+  host.routes.begin_section(management::Section::types);
+  host.routes.add(management::endpoints::list_replicas,
+                  [&](const management::ListQuery& query) -> Result<ReplicaList> {
+                    for (const management::ReplicaStatus& replica : replicas.statuses()) {
+                      if (replica.type == query.type)
+                        return ReplicaList{query.type, {{replica, host.config.get()->node.name}}};
+                    }
+                    return error(ErrorCode::not_found,
+                                 "no type reads a replica of {}: add it to types.NAME.reads", query.type);
+                  });
 }
 
 }  // namespace shoal::control

@@ -78,4 +78,7 @@ class ReplicaMonitor {
   std::shared_ptr<const management::ClusterView> view_;
 };
 
+struct HostParts;
+void add_replicas(HostParts& host, const ReplicaMonitor& replicas);
+
 }  // namespace shoal::control

@@ -9,8 +9,6 @@
 
 #include "cluster/sharding/coordinator/health_issues.hpp"
 #include "host/config/type_settings.hpp"
-#include "host/control/api/host_issues.hpp"
-#include "host/control/api/lane_gathering.hpp"
 #include "host/lanes/lane.hpp"
 #include "host/lanes/turns/id_format.hpp"
 #include "host/process/clock.hpp"
@@ -108,9 +106,47 @@ void sort_shards(std::vector<Shard>& shards) {
 
 }  // namespace
 
+Result<void> check_entity_id(const std::string& id, const std::string& type,
+                             const lanes::Placement& placement) {
+  if (id.empty() || id.size() > SHOAL_ENTITY_ID_BYTES_MAX) {
+    return error(ErrorCode::invalid_argument, "an entity id must have 1 to 1024 bytes, but this one has {}",
+                 id.size());
+  }
+  if (!placement.accepts(id)) return placement.refusal(type);
+  return success();
+}
+
+management::HealthIssue api_issue(const sharding::HealthIssue& issue) {
+  using Level = management::HealthIssue::Level;
+  return {.code = std::string(issue.code()),
+          .message = issue.message,
+          .next_step = issue.next_step,
+          .severity = issue.is_warning() ? Level::warning : Level::error,
+          .type = issue.type,
+          .shards = issue.shards};
+}
+
 std::shared_ptr<const ShardingView> ShardDirectory::view() const {
   const OtherMembers* others = others_;
   return others == nullptr ? nullptr : others->view();
+}
+
+Result<management::ClusterApi*> ShardDirectory::cluster() const {
+  if (node::ClusterNode* joined = node_) return joined;
+  if (options_.config->get()->cluster.is_on()) return error(ErrorCode::unavailable, std::string(joins_later));
+  return management::runs_alone();
+}
+
+Result<std::shared_ptr<const lanes::OpenType>> ShardDirectory::find_open(const std::string& type) const {
+  if (auto open = options_.types->find(type); open && !options_.lanes->has_closed(*open)) return open;
+  return why_not_open(type);
+}
+
+Result<ShardDirectory::Located> ShardDirectory::locate(const management::EntityPath& entity) const {
+  SHOAL_TRY(open, find_open(entity.type));
+  SHOAL_TRYV(check_entity_id(entity.id, entity.type, *open->placement));
+  const ShardId shard = open->placement->home(to_bytes(entity.id));
+  return Located{std::move(open), shard};
 }
 
 bool ShardDirectory::is_withdrawn(const std::string& type) const {
@@ -284,13 +320,12 @@ void ShardDirectory::shards_here(const std::string& type, management::Callback<s
     }
     return found;
   };
-  gather_from_lanes<ShardHere>(*options_.lanes, read,
-                               [now = view(), config = options_.config->get(), type,
-                                done = std::move(done)](std::vector<ShardHere> all) {
-                                 if (now) all = with_phases(*now, *config, type, all);
-                                 sort_shards(all);
-                                 done(std::move(all));
-                               });
+  options_.lanes->gather<ShardHere>(read, [now = view(), config = options_.config->get(), type,
+                                           done = std::move(done)](std::vector<ShardHere> all) {
+    if (now) all = with_phases(*now, *config, type, all);
+    sort_shards(all);
+    done(std::move(all));
+  });
 }
 
 std::vector<management::ReaderHere> ShardDirectory::readers_here(const std::string& type) {

@@ -20,12 +20,19 @@
 #include "host/lanes/group/lane_group.hpp"
 #include "host/management/api/cluster_status.hpp"
 #include "host/management/api/coordinator_api.hpp"
+#include "host/management/api/parameters.hpp"
 #include "host/sharding/sharding_thread.hpp"
 
 namespace shoal::control {
 
 inline constexpr const char* joins_later =
     "this host joins its cluster when its modules are loaded and its journal, if any, is reachable";
+
+// Fails if no entity of the type can have this id.
+Result<void> check_entity_id(const std::string& id, const std::string& type,
+                             const lanes::Placement& placement);
+// Converts an issue of the cluster's sharding, which fails the check `sharding` unless it is a warning.
+management::HealthIssue api_issue(const sharding::HealthIssue& issue);
 
 class ShardDirectory : public management::ShardsApi, public management::CoordinatorApi {
  public:
@@ -44,15 +51,31 @@ class ShardDirectory : public management::ShardsApi, public management::Coordina
     UseStrategy use_strategy{};
   };
 
+  struct Located {
+    std::shared_ptr<const lanes::OpenType> type;
+    ShardId shard;
+  };
+
   explicit ShardDirectory(Options options) : options_(std::move(options)) {}
 
   // Gives this object access to the cluster's shard table and to the other members.
-  // Requires: this object is not called after `others` has been destroyed.
-  void attach(OtherMembers& others) { others_ = &others; }
+  // Requires: this object is not called after either argument has been destroyed.
+  void attach(node::ClusterNode& node, OtherMembers& others) {
+    node_ = &node;
+    others_ = &others;
+  }
+  // Null until the host has joined a cluster.
+  node::ClusterNode* node() const { return node_; }
+  // See FindCluster.
+  Result<management::ClusterApi*> cluster() const;
   // Returns the current snapshot of the cluster's sharding state. The result is null on a standalone host,
   // and until the host has joined.
   std::shared_ptr<const host_sharding::ShardingView> view() const;
 
+  // Fails with `why_not_open` unless this host runs the type.
+  Result<std::shared_ptr<const lanes::OpenType>> find_open(const std::string& type) const;
+  // Fails like `find_open` and `check_entity_id`. The shard need not be on this host.
+  Result<Located> locate(const management::EntityPath& entity) const;
   // Returns the reason why this host runs no shards of the type.
   Error why_not_open(const std::string& type) const;
   // Fails with `not_found` if the type is unloaded, or if the shard table shows that no member can run it.
@@ -94,6 +117,7 @@ class ShardDirectory : public management::ShardsApi, public management::Coordina
   Error why_not_in_table(const std::string& type) const;
 
   Options options_;
+  std::atomic<node::ClusterNode*> node_{nullptr};
   std::atomic<OtherMembers*> others_{nullptr};
 };
 

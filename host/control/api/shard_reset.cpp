@@ -4,6 +4,8 @@
 #include <vector>
 
 #include "host/lanes/lane.hpp"
+#include "host/lanes/run/edit_run.hpp"
+#include "host/lanes/run/source_commands.hpp"
 
 namespace shoal::control {
 
@@ -19,14 +21,16 @@ Result<void> erase_batch(lanes::LaneGroup& group, const lanes::OpenType& type, S
     Result<void> result = success();
   };
   return await_lanes<void>(is_stopping, [&](auto done) {
-    group.lane(type, shard).put([number = type.number, shard, all = std::move(ids), done](lanes::Lane& lane) {
+    group.on_shard(type, shard, done, [all = std::move(ids), done](lanes::Lane& lane, lanes::Shard* open) {
       const auto progress = std::make_shared<Progress>();
       progress->outstanding = all.size();
       for (const std::string& id : all) {
-        lane.erase_entity(number, shard, id, [progress, done](const Result<void>& erased) {
-          if (!erased && erased.error().code != ErrorCode::not_found) progress->result = erased;
-          if (--progress->outstanding == 0) done(progress->result);
-        });
+        lanes::erase_entity(lane.core().ctx, lane.core().outflow, open, id,
+                            [progress, done](const Result<void>& erased) {
+                              if (!erased && erased.error().code != ErrorCode::not_found)
+                                progress->result = erased;
+                              if (--progress->outstanding == 0) done(progress->result);
+                            });
       }
     });
   });
@@ -39,7 +43,7 @@ Result<void> reset_shard(lanes::LaneGroup& group, journal::StateStore* store, co
                          ShardId shard, const std::atomic<bool>& is_stopping) {
   SHOAL_TRY(in_memory, await_lanes<std::vector<std::string>>(is_stopping, [&](auto done) {
               group.lane(type, shard).put([number = type.number, shard, done](lanes::Lane& lane) {
-                done(lane.source_commands().begin_reset(number, shard));
+                done(lane.part<lanes::SourceCommands>().begin_reset(number, shard));
               });
             }));
   std::vector<std::string> ids;

@@ -7,9 +7,11 @@
 #include <fstream>
 #include <utility>
 
-#include "host/control/api/lane_gathering.hpp"
 #include "host/control/api/pipeline_reset.hpp"
+#include "host/control/api/repair.hpp"
 #include "host/lanes/lane.hpp"
+#include "host/lanes/run/source_commands.hpp"
+#include "host/management/routes/repair_routes.hpp"
 #include "host/modules/module_file.hpp"
 #include "host/process/data_directory.hpp"
 #include "host/sources/partition_name.hpp"
@@ -105,8 +107,8 @@ void SourceOperations::inspect(const std::string& source,
   const management::SourceOnHost start{.id = parts_.config->get()->node.name,
                                        .is_paused = parts_.lanes->paused_sources().contains(source),
                                        .partition_count = parts_.sources->partitions_of(index).size()};
-  gather_from_lanes<lanes::PartitionState>(
-      *parts_.lanes, [index](lanes::Lane& lane) { return lane.source_commands().inspect(index); },
+  parts_.lanes->gather<lanes::PartitionState>(
+      [index](lanes::Lane& lane) { return lane.part<lanes::SourceCommands>().inspect(index); },
       [start, done = std::move(done)](const std::vector<lanes::PartitionState>& all) {
         management::SourceOnHost host = start;
         for (const lanes::PartitionState& one : all) {
@@ -147,6 +149,11 @@ void SourceOperations::reset(management::PipelineReset reset,
   run_on_seek_thread<management::PipelineOnHost>(
       [this, reset = std::move(reset)] { return reset_pipeline(parts_, reset, is_stopping_); },
       std::move(done));
+}
+
+void add_source_operations(HostParts& host) {
+  const SourceSeek::Parts parts{&host.config, &host.lanes, &host.types, host.sources, host.store};
+  add_source_routes(host.routes, host.features.make<SourceOperations>(parts, host.control));
 }
 
 }  // namespace shoal::control

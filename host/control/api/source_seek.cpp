@@ -10,9 +10,9 @@
 #include <set>
 #include <utility>
 
-#include "host/control/api/lane_gathering.hpp"
 #include "host/control/api/shard_reset.hpp"
 #include "host/lanes/lane.hpp"
+#include "host/lanes/run/source_commands.hpp"
 #include "host/sources/partition_name.hpp"
 
 namespace shoal::control {
@@ -48,8 +48,8 @@ management::PartitionPosition position_of(const lanes::PartitionState& partition
 
 Result<std::vector<lanes::PartitionState>> SourceSeek::inspect() const {
   return await_lanes<std::vector<lanes::PartitionState>>(is_stopping_, [this](auto done) {
-    gather_from_lanes<lanes::PartitionState>(
-        *parts_.lanes, [index = index_](lanes::Lane& lane) { return lane.source_commands().inspect(index); },
+    parts_.lanes->gather<lanes::PartitionState>(
+        [index = index_](lanes::Lane& lane) { return lane.part<lanes::SourceCommands>().inspect(index); },
         std::move(done));
   });
 }
@@ -194,7 +194,7 @@ Result<void> SourceSeek::plan_reset(const sources::SeekTargets& targets,
     return open;
   };
   SHOAL_TRY(shards, await_lanes<std::vector<std::uint32_t>>(is_stopping_, [&](auto done) {
-              gather_from_lanes<std::uint32_t>(*parts_.lanes, list_open, std::move(done));
+              parts_.lanes->gather<std::uint32_t>(list_open, std::move(done));
             }));
   outcome.reset_shard_count = fed.size();
   outcome.reset_shards = std::move(shards);
@@ -216,7 +216,8 @@ Result<void> SourceSeek::apply(const std::vector<std::uint32_t>& reset_shards) c
   for (const Move& move : moves_) {
     const auto moved = await_lanes<void>(is_stopping_, [&](auto done) {
       parts_.lanes->lane(*type, move.partition.shard).put([index = index_, move, done](lanes::Lane& lane) {
-        lane.source_commands().seek(index, move.partition.topic, move.partition.partition, move.to, done);
+        lane.part<lanes::SourceCommands>().seek(index, move.partition.topic, move.partition.partition,
+                                                move.to, done);
       });
     });
     if (!moved) return of_partition(move.partition, moved.error().message);

@@ -3,7 +3,9 @@
 #include <condition_variable>
 #include <mutex>
 
+#include "host/control/api/host_parts.hpp"
 #include "host/lanes/lane.hpp"
+#include "host/management/routes/backup_routes.hpp"
 
 namespace shoal::control {
 
@@ -32,11 +34,19 @@ void TurnPause::set(std::chrono::milliseconds duration) {
   }
   gate_->changed.notify_all();
   if (duration.count() == 0) return;
-  for (std::uint32_t index = 0; index < lanes_.count(); ++index)
-    lanes_.lane(LaneIndex{index}).put([gate = gate_](lanes::Lane& lane) {
-      lane.submit_pending();
-      gate->pass();
-    });
+  lanes_.on_each_lane([gate = gate_](lanes::Lane& lane) {
+    lane.submit_pending();
+    gate->pass();
+  });
+}
+
+void add_backup(HostParts& host) {
+  auto& pause = host.features.make<TurnPause>(host.lanes);
+  add_journal_routes(host.routes,
+                     [&pause](std::chrono::milliseconds duration, const management::Callback<void>& done) {
+                       pause.set(duration);
+                       done(success());
+                     });
 }
 
 }  // namespace shoal::control

@@ -26,4 +26,7 @@ class TurnPause {
   const std::shared_ptr<Gate> gate_;  // shared with the lanes' tasks
 };
 
+struct HostParts;
+void add_backup(HostParts& host);
+
 }  // namespace shoal::control

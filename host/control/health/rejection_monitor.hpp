@@ -1,6 +1,6 @@
 #pragma once
 // RejectionMonitor reports the health issues about this host's dead letters: the types that reject too much
-// of their input, and open circuit breakers. HostControl owns it. [any-thread]
+// of their input, and open circuit breakers. [any-thread]
 
 #include <cstdint>
 #include <map>

@@ -20,7 +20,9 @@
 #include "host/control/loading/sink_writers.hpp"
 #include "host/control/loading/type_rollouts.hpp"
 #include "host/deployment/runtime.hpp"
-#include "host/management/api/host_api.hpp"
+#include "host/management/api/check.hpp"
+#include "host/management/api/modules_api.hpp"
+#include "host/management/api/status.hpp"
 
 namespace shoal::control {
 

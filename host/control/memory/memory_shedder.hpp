@@ -22,7 +22,7 @@
 
 #include "host/control/memory/memory_pressure.hpp"
 #include "host/lanes/entities/shedding.hpp"
-#include "host/management/api/host_api.hpp"
+#include "host/management/api/status.hpp"
 
 namespace shoal::control {
 

@@ -11,7 +11,7 @@
 #include <thread>
 
 #include "host/lanes/group/lane_group.hpp"
-#include "host/management/api/host_api.hpp"
+#include "host/management/api/status.hpp"
 #include "journal/store/rocks_state_store.hpp"
 #include "journal/store/store_sweeper.hpp"
 

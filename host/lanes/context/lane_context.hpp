@@ -4,7 +4,8 @@
 // entity's code, such as the handling of one message.
 //
 // The lane owns the context, and declares it before the components so that it outlives them. Other threads
-// may use `inbox`, `counters`, `lease` and `draining`; everything else is only for the lane's thread. [lane]
+// may use `inbox`, `counters`, `lease`, `watermarks` and `draining`; everything else is only for the lane's
+// thread. [lane]
 
 #include <atomic>
 #include <chrono>
@@ -26,6 +27,7 @@
 #include "host/lanes/ledgers/replay_holds.hpp"
 #include "host/lanes/messages/inbox.hpp"
 #include "host/lanes/telemetry/counters.hpp"
+#include "host/lanes/telemetry/watermark_board.hpp"
 #include "host/lanes/turns/catalogue.hpp"
 #include "host/lanes/turns/durable_turn.hpp"
 #include "host/lanes/turns/turn.hpp"
@@ -99,6 +101,9 @@ struct LaneContext {
   LetterOrder letter_order;           // the last result of `next_letter_order`
   std::int64_t wall_clock_ahead_ns;   // wall clock minus steady clock, as of the last periodic tick
   std::atomic<bool> draining{false};  // the lane is shutting down, and starts no work of its own
+  bool is_switching = false;          // entities are being moved to another module version
+  // The board that the lanes of a host share.
+  std::shared_ptr<WatermarkBoard> watermarks = std::make_shared<WatermarkBoard>();
 
   // The following members serve durable shards.
   std::unique_ptr<journal::LaneLog> log;      // null if no type is durable

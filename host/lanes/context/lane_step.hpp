@@ -4,6 +4,8 @@
 #include <cstdint>
 #include <string_view>
 
+#include "shoal/base/result.hpp"
+
 namespace shoal::lanes {
 
 // The phases of a lane. `runs` is normal operation. The others are the steps of a shutdown, in order, and
@@ -41,5 +43,8 @@ inline std::string_view text_of(LaneStep step) {
   }
   return "nothing";
 }
+
+// The error for a request that a lane gets after it has drained.
+inline Error shutting_down() { return error(ErrorCode::unavailable, "the host is shutting down"); }
 
 }  // namespace shoal::lanes

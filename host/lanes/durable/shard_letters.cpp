@@ -18,6 +18,11 @@ void append_mark(std::vector<journal::LetterMark>& marks, const journal::LetterM
 
 }  // namespace
 
+LetterId ShardLetters::unsettled(LetterId id) const {
+  while (is_settled(id)) id = derive_letter_id(text_of(id) + "/again");
+  return id;
+}
+
 // The owner is random, so a journal that is restored from a backup does not repeat a series.
 void ShardLetters::claimed(const journal::Claimed& outcome) {
   const std::uint64_t owner = outcome.epochs.empty() ? 0 : outcome.epochs.back().owner.value;

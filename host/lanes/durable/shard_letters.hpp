@@ -24,6 +24,8 @@ class ShardLetters {
   bool is_settled_by(const Turn& turn) const {
     return turn.letter() != nullptr && !turn.stashes() && !is_settled(turn.letter()->letter.id);
   }
+  // Returns `id` for a new letter of a shard without a log, or a substitute if that id is settled already.
+  LetterId unsettled(LetterId id) const;
 
   // --- For a shard with a log
   // Begins a series of ids that no other owner of any log has used.

@@ -87,6 +87,20 @@ void LaneGroup::wake() {
   for (const auto& lane : lanes_) lane->put(std::span<const kafka::DeliveryReport>{});
 }
 
+void LaneGroup::on_lane(LaneIndex index, Task task) { lane(index).put(std::move(task)); }
+
+void LaneGroup::on_each_lane(const Task& task) {
+  for (const auto& lane : lanes_) lane->put(task);
+}
+
+void LaneGroup::on_shard(const OpenType& type, ShardId shard, std::function<void(Error)> fail,
+                         ShardTask work) {
+  lane(type, shard)
+      .put([number = type.number, shard, fail = std::move(fail), work = std::move(work)](Lane& self) {
+        self.step() == LaneStep::runs ? work(self, self.find_shard(number, shard)) : fail(shutting_down());
+      });
+}
+
 const WatermarkBoard& LaneGroup::watermarks() const { return lanes_.front()->watermarks(); }
 
 Result<void> LaneGroup::admit_type(const modules::EntityType& type, std::uint32_t shard_count) const {
@@ -217,7 +231,7 @@ void LaneGroup::withdraw_type(const OpenType& type) {
   {
     const std::lock_guard lock(mutex_);
     if (reopenings_.erase(type.number) > 0) {
-      for (const auto& lane : lanes_) lane->put([of = type.number](Lane& self) { self.cancel_reopen(of); });
+      on_each_lane([of = type.number](Lane& self) { self.cancel_reopen(of); });
     }
     if (!withdrawn_.insert(type.number).second) return;
     for (std::uint32_t shard = 0; shard < type.shard_count; ++shard) stop_reader(type, ShardId{shard});
@@ -409,8 +423,7 @@ LaneGroup::GroupShards LaneGroup::group_shards(const OpenType& type) const {
 void LaneGroup::hold_source(SourceIndex source) {
   const std::lock_guard lock(mutex_);
   held_sources_.insert(source);
-  for (const auto& lane : lanes_)
-    lane->put([source](Lane& self) { self.with_source(source, &SourceReader::hold); });
+  on_each_lane([source](Lane& self) { self.with_source(source, &SourceReader::hold); });
 }
 
 void LaneGroup::resume_sources(const std::vector<SourceIndex>& sources) {
@@ -433,8 +446,7 @@ void LaneGroup::set_paused_sources(const std::set<std::string>& names) {
   for (const std::string& name : std::exchange(paused_sources_, names)) {
     if (!names.contains(name)) spdlog::info("source {}: resumed", name);
   }
-  for (const auto& lane : lanes_)
-    lane->put([names](Lane& self) { self.source_commands().set_paused(names); });
+  on_each_lane([names](Lane& self) { self.core().sources.set_paused(names); });
 }
 
 std::set<std::string> LaneGroup::paused_sources() const {
@@ -445,11 +457,11 @@ std::set<std::string> LaneGroup::paused_sources() const {
 void LaneGroup::expect_type(const std::string& name) {
   const std::lock_guard lock(mutex_);
   if (!expected_types_.insert(name).second) return;
-  for (const auto& lane : lanes_) lane->put([name](Lane& self) { self.expect_type(name); });
+  on_each_lane([name](Lane& self) { self.expect_type(name); });
 }
 
 void LaneGroup::make_known(const Catalogue::Entry& type) {
-  for (const auto& lane : lanes_) lane->put([type](Lane& self) { self.make_known(type); });
+  on_each_lane([type](Lane& self) { self.make_known(type); });
   if (receiver_) receiver_->make_known(type);
 }
 
@@ -526,8 +538,7 @@ std::shared_ptr<const OpenType> LaneGroup::open_type(modules::Rollout rollout,
 }
 
 void LaneGroup::follow_additions(const OpenType& type, const TypePolicy& policy) {
-  for (const auto& lane : lanes_)
-    lane->put([of = type.number, policy](Lane& self) { self.follow_additions(of, policy); });
+  on_each_lane([of = type.number, policy](Lane& self) { self.follow_additions(of, policy); });
 }
 
 // Senders learn of new messages only when every lane has its command, and no lane runs the new generation
@@ -536,8 +547,7 @@ void LaneGroup::roll_out(const OpenType& type, modules::Rollout rollout) {
   const std::uint64_t number = type.rollout->number() + 1;
   const auto put_all = [&](const modules::Rollout& given, std::uint64_t as_number) {
     const auto shared = std::make_shared<const modules::Rollout>(given);
-    for (const auto& lane : lanes_)
-      lane->put([of = type.number, shared, as_number](Lane& self) { self.roll_out(of, shared, as_number); });
+    on_each_lane([of = type.number, shared, as_number](Lane& self) { self.roll_out(of, shared, as_number); });
   };
   if (rollout.new_type && rollout.new_type != type.rollout->current()->new_type &&
       rollout.stage == modules::Rollout::Stage::switching) {
@@ -562,11 +572,11 @@ bool LaneGroup::is_preparing(const OpenType& type) const {
 }
 
 void LaneGroup::hold_workers() {
-  for (const auto& lane : lanes_) lane->put([](Lane& self) { self.hold_workers(); });
+  on_each_lane([](Lane& self) { self.hold_workers(); });
 }
 
 void LaneGroup::release_workers() {
-  for (const auto& lane : lanes_) lane->put([](Lane& self) { self.release_workers(); });
+  on_each_lane([](Lane& self) { self.release_workers(); });
 }
 
 std::vector<std::shared_ptr<const OpenType>> LaneGroup::types() const {
@@ -604,7 +614,7 @@ void LaneGroup::follow(const std::shared_ptr<const Homes>& homes) {
           home.host == options.host_number ? std::optional(stamp_of(home.decision)) : std::nullopt);
     }
   }
-  for (const auto& lane : lanes_) lane->put([homes](Lane& self) { self.follow(homes); });
+  on_each_lane([homes](Lane& self) { self.follow(homes); });
 }
 
 void LaneGroup::set_lease(Clock::time_point until, std::chrono::system_clock::time_point until_wall) {

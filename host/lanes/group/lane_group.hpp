@@ -49,6 +49,7 @@ struct ShardOpening {
 
 class Lane;
 class RemoteReceiver;
+class Shard;
 class SourceReader;
 class WatermarkBoard;
 struct TypePlan;
@@ -81,6 +82,15 @@ class LaneGroup {
 
   // Returns the lane that has the shard.
   Lane& lane(const OpenType& type, ShardId shard) { return lane(type.placement->lane_of(shard)); }
+  // Runs `work` on the shard's lane. It gets a null Shard if the shard is not there. If the lane has drained,
+  // `fail` gets `unavailable` instead. A lane that is stuck calls neither.
+  using ShardTask = std::function<void(Lane&, Shard*)>;
+  void on_shard(const OpenType& type, ShardId shard, std::function<void(Error)> fail, ShardTask work);
+  void on_each_lane(const Task& task);
+  // `read` runs on each lane. `done` runs on the lane that finishes last, and gets the lanes' results
+  // concatenated in lane order.
+  template <class Item>
+  void gather(std::function<std::vector<Item>(Lane&)> read, std::function<void(std::vector<Item>)> done);
 
   // Lets entities send messages to a type whose module is not on this host. The type has no shards here until
   // it is opened.
@@ -256,6 +266,7 @@ class LaneGroup {
   bool is_allocated(const OpenType& type) const { return is_in_cluster() && !type.is_local; }
   std::shared_ptr<OpenType> make_type(std::shared_ptr<TypeRollout> rollout, TypeLayout layout,
                                       const TypePolicy& policy) const;
+  void on_lane(LaneIndex index, Task task);
   void notify_of_type();
   void close_own_shards(const OpenType& type);
   // The following functions require that `mutex_` is held.
@@ -296,5 +307,28 @@ class LaneGroup {
   std::map<TypeNumber, SourcePlan> group_sources_;  // the sources that have joined a consumer group
   std::atomic<std::uint32_t> opening_{0};           // counts the pending openings, one per type and lane
 };
+
+template <class Item>
+void LaneGroup::gather(std::function<std::vector<Item>(Lane&)> read,
+                       std::function<void(std::vector<Item>)> done) {
+  struct Parts {
+    std::atomic<std::size_t> outstanding{0};
+    std::vector<std::vector<Item>> of_lanes;
+    std::function<void(std::vector<Item>)> done;
+  };
+  const auto parts = std::make_shared<Parts>();
+  parts->outstanding = count();
+  parts->of_lanes.resize(count());
+  parts->done = std::move(done);
+  for (std::uint32_t index = 0; index < count(); ++index) {
+    on_lane(LaneIndex{index}, [parts, read, index](Lane& lane) {
+      parts->of_lanes[index] = read(lane);
+      if (parts->outstanding.fetch_sub(1) > 1) return;
+      std::vector<Item> all;
+      for (const std::vector<Item>& part : parts->of_lanes) all.insert(all.end(), part.begin(), part.end());
+      parts->done(std::move(all));
+    });
+  }
+}
 
 }  // namespace shoal::lanes

@@ -57,19 +57,21 @@ void publish_bottlenecks(const LaneSources& sources, Outflow& outflow) {
   }
 }
 
-void publish_queues(LaneContext& ctx, Outflow& outflow, std::int64_t log_polled_ns) {
-  ctx.counters.waiting.outbox_bytes = ctx.outbox().bytes();
-  ctx.counters.waiting.outgoing_bytes = ctx.outgoing().bytes() + outflow.messages().router().bytes();
-  ctx.counters.waiting.asks = outflow.messages().asks().size();
-  ctx.counters.waiting.timers = ctx.shared_state.timers.size();
-  ctx.counters.store_backlog_bytes = outflow.backlog().bytes();
-  if (ctx.log == nullptr) return;
-  const journal::LogSpace space = ctx.log->space();
-  ctx.counters.log_bytes = space.bytes;
-  ctx.counters.log_freed_bytes = space.freed_bytes;
-  ctx.counters.log_delay_ms =
-      static_cast<std::uint64_t>(outflow.batches().delay_ns(log_polled_ns) / ns_per_ms);
-  ctx.counters.log_queued_ms = static_cast<std::uint64_t>(ctx.pacer.queued_ns(log_polled_ns) / ns_per_ms);
+void LaneGauges::tick() {
+  publish_bottlenecks(sources_, outflow_);
+  ctx_.counters.waiting.outbox_bytes = ctx_.outbox().bytes();
+  ctx_.counters.waiting.outgoing_bytes = ctx_.outgoing().bytes() + outflow_.messages().router().bytes();
+  ctx_.counters.waiting.asks = outflow_.messages().asks().size();
+  ctx_.counters.waiting.timers = ctx_.shared_state.timers.size();
+  ctx_.counters.store_backlog_bytes = outflow_.backlog().bytes();
+  if (ctx_.log == nullptr) return;
+  const journal::LogSpace space = ctx_.log->space();
+  ctx_.counters.log_bytes = space.bytes;
+  ctx_.counters.log_freed_bytes = space.freed_bytes;
+  ctx_.counters.log_delay_ms =
+      static_cast<std::uint64_t>(outflow_.batches().delay_ns(durable_.polled_ns()) / ns_per_ms);
+  ctx_.counters.log_queued_ms =
+      static_cast<std::uint64_t>(ctx_.pacer.queued_ns(durable_.polled_ns()) / ns_per_ms);
 }
 
 }  // namespace shoal::lanes

@@ -4,6 +4,8 @@
 
 #include <cstdint>
 
+#include "host/lanes/context/lane_part.hpp"
+#include "host/lanes/run/durable_shards.hpp"
 #include "host/lanes/run/lane_sources.hpp"
 #include "host/lanes/send/outflow.hpp"
 
@@ -11,7 +13,20 @@ namespace shoal::lanes {
 
 // Sets PartitionCounters::bottleneck, and resets LanePartition::was_empty.
 void publish_bottlenecks(const LaneSources& sources, Outflow& outflow);
-// Publishes the sizes of the lane's queues. `log_polled_ns` is when the lane last polled its log.
-void publish_queues(LaneContext& ctx, Outflow& outflow, std::int64_t log_polled_ns);
+
+// Publishes the bottlenecks, and the sizes of the lane's queues.
+class LaneGauges : public LanePart {
+ public:
+  LaneGauges(LaneContext& ctx, Outflow& outflow, const LaneSources& sources, const DurableShards& durable)
+      : ctx_(ctx), outflow_(outflow), sources_(sources), durable_(durable) {}
+
+  void tick() override;
+
+ private:
+  LaneContext& ctx_;
+  Outflow& outflow_;
+  const LaneSources& sources_;
+  const DurableShards& durable_;
+};
 
 }  // namespace shoal::lanes

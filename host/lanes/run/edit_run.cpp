@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "host/lanes/run/inspection.hpp"
+#include "host/lanes/send/commit_wait.hpp"
 
 namespace shoal::lanes {
 namespace {
@@ -41,6 +41,31 @@ void edit_entities(LaneContext& ctx, Outflow& outflow, Shard* shard, const manag
     if (const auto checked = check_editable(ctx, outflow, shard); !checked) return done(checked.error());
     apply_edits(ctx, outflow, *shard, batch, *stored, done);
   });
+}
+
+// "Not found" waits for the commit too, because the entity may be missing due to an uncommitted erasure.
+void erase_entity(LaneContext& ctx, Outflow& outflow, Shard* shard, std::string_view id, OnErased done) {
+  if (shard == nullptr || shard->is_closing())
+    return done(error(ErrorCode::unavailable, "the entity's shard is not open: try again"));
+  const std::string& type = shard->type().name;
+  if (!shard->is_durable()) {
+    return done(error(ErrorCode::refused,
+                      "type {} has no stored entities: its durability is none, set types.{}.durability", type,
+                      type));
+  }
+  if (const auto checked = check_log(*shard->journal(), outflow); !checked) return done(checked.error());
+  ctx.turn.begin();  // if the module crashes, no record is blamed
+  Result<void> outcome = shard->erase(ctx.turn, id, ctx.options.clock.wall_ns());
+  if (outcome) shard->guard().unpark(id);
+  if (outcome && shard->guard().parked().contains(id))
+    ctx.options.crashes->change([&](CrashList& crashes) { crashes.unpark(shard->type_number(), id); });
+  reply_after_commit(ctx, outflow, *shard->journal(), {},
+                     [done = std::move(done), outcome = std::move(outcome)](const Result<Reply>& reply) {
+                       if (!reply) return done(reply.error());
+                       if (reply.value().status == SHOAL_STATUS_OK) return done(outcome);
+                       done(error(ErrorCode::unreachable,
+                                  "the erasure was not confirmed, and may have taken effect: try again"));
+                     });
 }
 
 }  // namespace shoal::lanes

@@ -18,6 +18,6 @@ using OnShown = std::function<void(Result<management::EntityState>)>;
 // readable state has any of these, the result's state is empty. The result has no type and no id. The cost is
 // proportional to the peak number of the lane's asks.
 void show_entity(LaneContext& ctx, Outflow& outflow, Shard* shard, std::string_view id, OnShown done,
-                 const journal::ReadState* stored);
+                 const journal::ReadState* stored = nullptr);
 
 }  // namespace shoal::lanes

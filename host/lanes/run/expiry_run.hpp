@@ -10,23 +10,22 @@
 #include <map>
 #include <vector>
 
+#include "host/lanes/context/lane_part.hpp"
 #include "host/lanes/ledgers/expiry_clock.hpp"
 #include "host/lanes/run/lane_sources.hpp"
 #include "host/lanes/send/outflow.hpp"
 
 namespace shoal::lanes {
 
-class ExpiryRun {
+class ExpiryRun : public LanePart {
  public:
   ExpiryRun(LaneContext& ctx, Outflow& outflow, const LaneSources& sources)
       : ctx_(ctx), outflow_(outflow), sources_(sources) {}
 
-  // Call it after the tick's reminders have run.
-  void tick();
+  void tick() override;
   // Takes one step in each shard that has work. Returns false if it has done nothing.
-  bool run() { return !jobs_.empty() && run_jobs(); }
-  // Called when the type is reopened, perhaps with another `erase_after`.
-  void forget(TypeNumber type) {
+  bool run(LaneLoad) override { return !jobs_.empty() && run_jobs(); }
+  void forget(TypeNumber type) override {
     clocks_.erase(type);
     std::erase_if(jobs_, [type](const Job& job) { return job.type == type; });
   }

@@ -11,13 +11,7 @@ namespace shoal::lanes {
 
 namespace {
 
-constexpr std::int64_t commit_timeout_ns = 10'000'000'000;
 constexpr std::size_t row_page_bytes_max = 1024 * 1024;
-
-Error without_log() {
-  return error(ErrorCode::unavailable,
-               "this host does not currently own the log of the entity's shard: try again");
-}
 
 RowPage page_of(Shard& shard, const RowQuery& query) {
   const Rows& rows = shard.journal()->rows();
@@ -33,36 +27,6 @@ RowPage page_of(Shard& shard, const RowQuery& query) {
 }
 
 }  // namespace
-
-Result<void> check_log(const ShardJournal& journal, Outflow& outflow) {
-  if (!journal.is_open()) return without_log();
-  if (!outflow.capacity().in_log || outflow.messages().ask_capacity() == 0)
-    return error(ErrorCode::overloaded, "the entity's lane is overloaded: try again later");
-  return success();
-}
-
-void reply_after_commit(LaneContext& ctx, Outflow& outflow, ShardJournal& journal, std::string_view body,
-                        OnReply on_reply) {
-  EnvelopeParts parts;
-  parts.kind = EnvelopeKind::reply;
-  parts.reply_to = outflow.messages().open_ask(std::move(on_reply), ctx.steady_ns() + commit_timeout_ns);
-  parts.body = to_bytes(body);
-  Outputs& held = ctx.held.open().outputs;
-  ctx.held.add_part(journal, journal.ownership(), held.mark());
-  held.outgoing.add_unbounded(parts);
-}
-
-void await_commit(LaneContext& ctx, Outflow& outflow, const Shard& shard,
-                  std::function<void(Result<void>)> done) {
-  if (!shard.is_durable()) return done(success());
-  if (const auto checked = check_log(*shard.journal(), outflow); !checked) return done(checked);
-  reply_after_commit(ctx, outflow, *shard.journal(), {},
-                     [done = std::move(done)](const Result<Reply>& reply) {
-                       if (!reply) return done(reply.error());
-                       if (reply.value().status != SHOAL_STATUS_OK) return done(without_log());
-                       done(success());
-                     });
-}
 
 std::string describe_row(const Shard& shard, const Row& row) {
   const modules::EntityType& type = shard.generations()[shard.generations().side_of(hash_of(row.entity()))];
@@ -139,31 +103,6 @@ std::optional<EntityCopy> copy_entity(LaneContext& ctx, Shard* shard, std::strin
     copy.rows.emplace_back(row->key(), row->value());
   }
   return copy;
-}
-
-// "Not found" waits for the commit too, because the entity may be missing due to an uncommitted erasure.
-void erase_entity(LaneContext& ctx, Outflow& outflow, Shard* shard, std::string_view id, OnErased done) {
-  if (shard == nullptr || shard->is_closing())
-    return done(error(ErrorCode::unavailable, "the entity's shard is not open: try again"));
-  const std::string& type = shard->type().name;
-  if (!shard->is_durable()) {
-    return done(error(ErrorCode::refused,
-                      "type {} has no stored entities: its durability is none, set types.{}.durability", type,
-                      type));
-  }
-  if (const auto checked = check_log(*shard->journal(), outflow); !checked) return done(checked.error());
-  ctx.turn.begin();  // if the module crashes, no record is blamed
-  Result<void> outcome = shard->erase(ctx.turn, id, ctx.options.clock.wall_ns());
-  if (outcome) shard->guard().unpark(id);
-  if (outcome && shard->guard().parked().contains(id))
-    ctx.options.crashes->change([&](CrashList& crashes) { crashes.unpark(shard->type_number(), id); });
-  reply_after_commit(ctx, outflow, *shard->journal(), {},
-                     [done = std::move(done), outcome = std::move(outcome)](const Result<Reply>& reply) {
-                       if (!reply) return done(reply.error());
-                       if (reply.value().status == SHOAL_STATUS_OK) return done(outcome);
-                       done(error(ErrorCode::unreachable,
-                                  "the erasure was not confirmed, and may have taken effect: try again"));
-                     });
 }
 
 void read_history(LaneContext& ctx, const Shard* shard, journal::EntityRecords::Wanted wanted,

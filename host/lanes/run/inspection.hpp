@@ -1,5 +1,5 @@
 #pragma once
-// These functions read an entity's state, rows and history, and erase an entity, for the management API.
+// These functions read an entity's state, rows and history for the management API.
 // `done` is called once, on the shard's lane (worker thread). [lane]
 
 #include <cstddef>
@@ -9,20 +9,9 @@
 #include <string_view>
 #include <vector>
 
-#include "host/lanes/send/outflow.hpp"
+#include "host/lanes/send/commit_wait.hpp"
 
 namespace shoal::lanes {
-
-// Fails with unavailable if the shard does not own its log, and with overloaded if the lane has no capacity.
-Result<void> check_log(const ShardJournal& journal, Outflow& outflow);
-// Passes `body` to `on_reply` once all that the shard has logged so far is committed.
-// Requires: `check_log` has succeeded.
-void reply_after_commit(LaneContext& ctx, Outflow& outflow, ShardJournal& journal, std::string_view body,
-                        OnReply on_reply);
-// Calls `done` once all that the shard has logged so far is committed, or at once if it has no log. Fails
-// like `check_log`.
-void await_commit(LaneContext& ctx, Outflow& outflow, const Shard& shard,
-                  std::function<void(Result<void>)> done);
 
 // Passes the state of an active entity to `done` as one JSON value. For a durable entity, the call waits
 // until that state is committed. If `stored` is not null, that stored state of a durable entity is described
@@ -69,13 +58,6 @@ struct EntityCopy {
 // open or of a blocking type, and if the entity is parked, cannot be saved or exceeds `bytes_max`.
 std::optional<EntityCopy> copy_entity(LaneContext& ctx, Shard* shard, std::string_view id,
                                       std::size_t bytes_max);
-
-using OnErased = std::function<void(Result<void>)>;
-// Erases a durable entity, and waits until the erasure is committed.
-// Errors: not_found if the shard has nothing of the entity, refused if the type is not durable, unavailable
-// if `shard` is null, is closing or does not own its log, overloaded if the lane has no capacity, and
-// unreachable if the outcome is unknown.
-void erase_entity(LaneContext& ctx, Outflow& outflow, Shard* shard, std::string_view id, OnErased done);
 
 // Reads an entity's committed log records from its shard's log.
 // Errors: unavailable if `shard` is null or does not own its log, and overloaded if too many reads are in

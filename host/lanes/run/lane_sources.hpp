@@ -13,6 +13,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 #include <vector>
 
 #include "host/lanes/context/lane_context.hpp"
@@ -32,6 +33,10 @@ class LaneSources {
   Result<void> open(SourcePlan plan);
   // Adds or replaces a source's outline.
   void set_outline(SourceOutline outline);
+  // Pauses the sources with these names, and resumes all others.
+  void set_paused(const std::set<std::string>& names) const {
+    for (const auto& reader : readers()) reader->set_paused(names.contains(reader->plan().name));
+  }
   // Counts the started sources whose topics have too few partitions for the shard to read one.
   std::size_t sources_without_partition(const Shard& shard) const;
   // Counts the partitions that each of the type's shards has to read, on whichever host. All counts are 0

@@ -92,11 +92,6 @@ TurnResult convert_and_run(LaneContext& ctx, const LaneSources& sources, Shard& 
 
 }  // namespace
 
-LetterId unsettled_letter_id(const Shard& shard, LetterId id) {
-  while (shard.requests().letters().is_settled(id)) id = derive_letter_id(text_of(id) + "/again");
-  return id;
-}
-
 void LetterRun::add(const Shard& shard, const Envelope& ask) {
   std::optional<LetterRequest> request;
   if (bytes_ < letter_jobs_bytes_max && ask.reply_to().is_set())
@@ -122,7 +117,7 @@ void LetterRun::add(const Shard& shard, const Envelope& ask) {
   jobs_.push_back(std::make_shared<Job>(std::move(job)));
 }
 
-bool LetterRun::run_jobs(LaneSources& sources) {
+bool LetterRun::run_jobs() {
   const Outflow::Turns turns(outflow_);
   ctx_.slice.begin();
   const std::int64_t now_ns = ctx_.turn.steady_now_ns();
@@ -131,7 +126,7 @@ bool LetterRun::run_jobs(LaneSources& sources) {
     const std::shared_ptr<Job> job = std::move(jobs_.front());
     jobs_.pop_front();
     Shard* shard = shard_of(*job);
-    if (shard != nullptr && !ctx_.is_draining() && advance(job, *shard, sources)) {
+    if (shard != nullptr && !ctx_.is_draining() && advance(job, *shard)) {
       job->advanced_ns = now_ns;
       has_advanced = true;
     }
@@ -162,7 +157,7 @@ bool LetterRun::has_capacity(const Shard& shard, LetterAction action) {
 }
 
 // Makes one pass over the letters that have not started. Returns whether any has.
-bool LetterRun::advance(const std::shared_ptr<Job>& job, Shard& shard, LaneSources& sources) {
+bool LetterRun::advance(const std::shared_ptr<Job>& job, Shard& shard) {
   const MeasuredTurn measured = ctx_.measured(shard);
   std::set<std::string_view> busy;
   std::vector<std::size_t>& unstarted = job->unstarted;
@@ -171,7 +166,7 @@ bool LetterRun::advance(const std::shared_ptr<Job>& job, Shard& shard, LaneSourc
   while (next != unstarted.end() && has_capacity(shard, job->request.action)) {
     const std::size_t index = *next++;
     const std::string_view receiver = job->request.letters[index].entity;
-    const Step step = busy.contains(receiver) ? Step::receiver_busy : take(job, index, shard, sources);
+    const Step step = busy.contains(receiver) ? Step::receiver_busy : take(job, index, shard);
     if (step == Step::receiver_busy) busy.insert(receiver);
     if (step != Step::taken) *kept++ = index;
     if (step == Step::taken && ctx_.slice.ends_with_turn()) break;
@@ -181,8 +176,7 @@ bool LetterRun::advance(const std::shared_ptr<Job>& job, Shard& shard, LaneSourc
   return has_advanced;
 }
 
-LetterRun::Step LetterRun::take(const std::shared_ptr<Job>& job, std::size_t index, Shard& shard,
-                                LaneSources& sources) {
+LetterRun::Step LetterRun::take(const std::shared_ptr<Job>& job, std::size_t index, Shard& shard) {
   const Letter& letter = job->request.letters[index];
   const LetterAction action = job->request.action;
   const auto end_as = [&](LetterOutcome outcome) {
@@ -207,19 +201,18 @@ LetterRun::Step LetterRun::take(const std::shared_ptr<Job>& job, std::size_t ind
   }
   if (const auto skipped = why_skipped(shard, letter, *ctx_.catalogue.at(shard.type_number()).placement))
     return end_as(*skipped);
-  if (letter.kind != LetterKind::emit) return replay(job, index, shard, sources);
+  if (letter.kind != LetterKind::emit) return replay(job, index, shard);
   const auto outcome = emit_again(job, index, shard);
   return outcome ? end_as(*outcome) : Step::taken;
 }
 
-LetterRun::Step LetterRun::replay(const std::shared_ptr<Job>& job, std::size_t index, Shard& shard,
-                                  LaneSources& sources) {
+LetterRun::Step LetterRun::replay(const std::shared_ptr<Job>& job, std::size_t index, Shard& shard) {
   if (shard.ordered_asks().is_full(job->request.letters[index].entity)) return Step::receiver_busy;
   Letter copy = job->request.letters[index];
-  ReplayedLetter::Target target = address(copy, shard, sources);
+  ReplayedLetter::Target target = address(copy, shard);
   target.settle = std::bind_front(&LetterRun::settle, this);
   const auto letter = std::make_shared<ReplayedLetter>(std::move(copy), std::move(target));
-  const TurnResult result = convert_and_run(ctx_, sources, shard, letter);
+  const TurnResult result = convert_and_run(ctx_, sources_, shard, letter);
   if (is_postponed(result.reason)) return Step::receiver_busy;
   count(ctx_.counters.messages);
   flights_[letter->letter.id] = {letter, job, index};
@@ -230,7 +223,7 @@ LetterRun::Step LetterRun::replay(const std::shared_ptr<Job>& job, std::size_t i
 
 // The error that has ended an ask would only fail again. A shard without a log may run a record twice, so it
 // runs the record that the ask has kept instead. A durable shard does so only if that repeats no effect.
-ReplayedLetter::Target LetterRun::address(Letter& letter, const Shard& shard, LaneSources& sources) const {
+ReplayedLetter::Target LetterRun::address(Letter& letter, const Shard& shard) const {
   const TypeNumber type = shard.type_number();
   const Catalogue::Entry* sender =
       ctx_.catalogue.find(letter.header(letter_header::sender_type).value_or(""));
@@ -240,7 +233,7 @@ ReplayedLetter::Target LetterRun::address(Letter& letter, const Shard& shard, La
       ctx_.table.dead_letter_routes.find(type, sender == nullptr ? type : sender->type->number)};
   const auto topic = letter.header(letter_header::source_topic);
   if (!topic || !letter.number(letter_header::source_offset)) return target;
-  sources.for_each_partition(shard, [&](const SourceReader& reader, const LanePartition& partition) {
+  sources_.for_each_partition(shard, [&](const SourceReader& reader, const LanePartition& partition) {
     if (partition.plan().topic != topic) return;
     if (letter.kind == LetterKind::record && partition.plan().dead_letters)
       target.dead_letters = partition.plan().dead_letters;
@@ -307,8 +300,9 @@ void LetterRun::settle_without_log(Shard& shard, const std::shared_ptr<const Rep
   if (result.retained) return ctx_.replay_holds.add(target.tag, holds_of_turn(ctx_, shard), {});
   LetterOutcome outcome = LetterOutcome::done;
   if (result.reason != DeadLetterReason::none) {
-    const LetterStamp stamp{unsettled_letter_id(shard, derive_letter_id(text_of(letter->letter.id))),
-                            letter->letter.order};
+    const LetterStamp stamp{
+        shard.requests().letters().unsettled(derive_letter_id(text_of(letter->letter.id))),
+        letter->letter.order};
     const DeadLetterRecord again(turn.input(), cause_of(turn, result.reason, stamp));
     const bool is_sent = target.dead_letters && turn.send(again.to(*target.dead_letters, 0));
     outcome = is_sent ? LetterOutcome::failed_again : LetterOutcome::refused;

@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -14,26 +15,24 @@
 #include <utility>
 #include <vector>
 
-#include "host/lanes/send/outflow.hpp"
+#include "host/lanes/context/lane_part.hpp"
+#include "host/lanes/run/lane_sources.hpp"
+#include "host/lanes/run/message_run.hpp"
 #include "host/lanes/turns/letter_wire.hpp"
 #include "host/lanes/turns/replayed_letter.hpp"
 
 namespace shoal::lanes {
 
-class LaneSources;
-
-// Returns `id` for a new letter of a shard without a log, or a substitute if that id is settled already.
-LetterId unsettled_letter_id(const Shard& shard, LetterId id);
-
-class LetterRun {
+class LetterRun : public LanePart {
  public:
-  LetterRun(LaneContext& ctx, Outflow& outflow) : ctx_(ctx), outflow_(outflow) {}
+  LetterRun(LaneContext& ctx, Outflow& outflow, LaneSources& sources, MessageRun& messages)
+      : ctx_(ctx), outflow_(outflow), sources_(sources) {
+    messages.serve(letters_message, std::bind_front(&LetterRun::add, this));
+  }
 
-  // Accepts an ask with `letters_message`. Requires: the shard is open.
-  void add(const Shard& shard, const Envelope& ask);
   // Works on the requests for one time slice. Returns false if none of them could advance.
-  bool run(LaneSources& sources) { return !jobs_.empty() && run_jobs(sources); }
-  void tick();
+  bool run(LaneLoad) override { return !jobs_.empty() && run_jobs(); }
+  void tick() override;
 
  private:
   struct Job {
@@ -56,13 +55,14 @@ class LetterRun {
   };
   enum class Step : std::uint8_t { taken, in_flight, receiver_busy };
 
-  bool run_jobs(LaneSources& sources);
+  void add(const Shard& shard, const Envelope& ask);
+  bool run_jobs();
   Shard* shard_of(const Job& job) const;
   bool has_capacity(const Shard& shard, LetterAction action);
-  bool advance(const std::shared_ptr<Job>& job, Shard& shard, LaneSources& sources);
-  Step take(const std::shared_ptr<Job>& job, std::size_t index, Shard& shard, LaneSources& sources);
-  Step replay(const std::shared_ptr<Job>& job, std::size_t index, Shard& shard, LaneSources& sources);
-  ReplayedLetter::Target address(Letter& letter, const Shard& shard, LaneSources& sources) const;
+  bool advance(const std::shared_ptr<Job>& job, Shard& shard);
+  Step take(const std::shared_ptr<Job>& job, std::size_t index, Shard& shard);
+  Step replay(const std::shared_ptr<Job>& job, std::size_t index, Shard& shard);
+  ReplayedLetter::Target address(Letter& letter, const Shard& shard) const;
   // Returns nullopt if the outcome depends on Kafka's acknowledgement.
   std::optional<LetterOutcome> emit_again(const std::shared_ptr<Job>& job, std::size_t index, Shard& shard);
   void settle(const ReplayedLetter& letter, const TurnResult& result);
@@ -73,6 +73,7 @@ class LetterRun {
 
   LaneContext& ctx_;
   Outflow& outflow_;
+  LaneSources& sources_;
   std::deque<std::shared_ptr<Job>> jobs_;
   std::size_t bytes_ = 0;
   std::map<LetterId, Flight> flights_;

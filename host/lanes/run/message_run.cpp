@@ -185,10 +185,8 @@ void MessageRun::run_batch() {
 [[gnu::always_inline]] inline void MessageRun::run_turn(Envelope& message, const Heading& heading) {
   if (message.has_tell_mark()) [[unlikely]]
     return tells_.run(*heading.shard, message, heading.entity);
-  if (message.message() == pull_message) [[unlikely]]
-    return replica_homes_.add(*heading.shard, message);
-  if (message.message() == letters_message) [[unlikely]]
-    return letters_.add(*heading.shard, message);
+  if (is_for_shard(message.message())) [[unlikely]]
+    return shard_handlers_.at(message.message())(*heading.shard, message);
   if (const Blockers blocked = heading.shard->blockers<Work::message>(); !blocked.empty()) [[unlikely]]
     return run_blocked(*heading.shard, message, blocked);
   if (message.receipt() == Receipt::accepted) [[unlikely]]
@@ -446,7 +444,6 @@ void MessageRun::refuse(Waiting& waiting, DeadLetterReason reason, std::string_v
 }
 
 void MessageRun::tick() {
-  letters_.tick();
   bool has_backlog = false;
   for (auto next = waiting_.begin(); next != waiting_.end();) {
     const auto& [key, waiting] = *next++;

@@ -14,10 +14,8 @@
 #include <tuple>
 #include <utility>
 
-#include "host/lanes/run/letter_run.hpp"
 #include "host/lanes/run/lookahead.hpp"
 #include "host/lanes/run/reliable_tells.hpp"
-#include "host/lanes/run/replica_homes.hpp"
 #include "host/lanes/run/reply_run.hpp"
 #include "host/lanes/run/slow_queue.hpp"
 #include "host/lanes/send/outflow.hpp"
@@ -50,8 +48,10 @@ class MessageRun {
   // has not replied.
   void settle(const Envelope& message, const TurnResult& result);
   ReplyRun& replies() { return replies_; }
-  ReplicaHomes& replica_homes() { return replica_homes_; }
-  LetterRun& letters() { return letters_; }
+  // Registers the handler of a message that is for a shard itself, rather than for an entity (see
+  // `is_for_shard`). The shard is open when the handler is called.
+  using ShardHandler = std::function<void(const Shard&, const Envelope&)>;
+  void serve(MessageNumber message, ShardHandler handler) { shard_handlers_[message] = std::move(handler); }
 
   // Schedules the messages that have waited for the shard, ahead of newer messages. If the shard does not
   // accept them, the messages are returned to their senders, are refused, or keep waiting.
@@ -109,8 +109,7 @@ class MessageRun {
   RemoteRouter* const remote_ = sender_.remote();
   ReliableTells& tells_;
   ReplyRun replies_{ctx_, outflow_};
-  ReplicaHomes replica_homes_{ctx_, outflow_};
-  LetterRun letters_{ctx_, outflow_};
+  std::map<MessageNumber, ShardHandler> shard_handlers_;
   std::function<void()> run_tasks_;
   std::unique_ptr<MessageBatch> message_batch_;  // the batch that is being run
   std::size_t batch_at_ = 0;                     // the offset of that batch's next envelope

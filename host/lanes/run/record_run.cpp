@@ -9,7 +9,6 @@
 #include "host/lanes/intake/pending_forwards.hpp"
 #include "host/lanes/intake/record_preparer.hpp"
 #include "host/lanes/run/lane_breakers.hpp"
-#include "host/lanes/run/letter_run.hpp"
 #include "host/lanes/send/record_holds.hpp"
 #include "host/lanes/turns/dead_letter_record.hpp"
 #include "host/lanes/turns/record_time.hpp"
@@ -443,11 +442,10 @@ std::uint32_t RecordRun::add_dead_letter(const SourceReader& reader, const LaneP
   if (journal != nullptr)
     journal->add_part(ctx_.turn);  // it reveals the shard's state, so it waits for the commit
   Outbox& outbox = journal == nullptr ? ctx_.outbox() : ctx_.held.open().outputs.records;
-  const LetterStamp stamp =
-      journal != nullptr
-          ? journal->dead_letters().add_oversized(ctx_.turn, tag)
-          : LetterStamp{unsettled_letter_id(partition.shard(), derive_letter_id(record, type.number)),
-                        ctx_.next_letter_order()};
+  const LetterStamp stamp = journal != nullptr ? journal->dead_letters().add_oversized(ctx_.turn, tag)
+                                               : LetterStamp{partition.shard().requests().letters().unsettled(
+                                                                 derive_letter_id(record, type.number)),
+                                                             ctx_.next_letter_order()};
   const DeadLetterRecord letter(input, cause_of(ctx_.turn, reason, stamp));
   const OutboxRecord sent = letter.to(*output, tag);
   if (!outbox.add(sent)) {

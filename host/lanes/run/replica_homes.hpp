@@ -4,28 +4,30 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <vector>
 
+#include "host/lanes/context/lane_part.hpp"
 #include "host/lanes/replicas/pull_wire.hpp"
-#include "host/lanes/send/outflow.hpp"
+#include "host/lanes/run/message_run.hpp"
 
 namespace shoal::lanes {
 
 inline constexpr std::int64_t pull_wait_ns = 1'000 * ns_per_ms;
 
-class ReplicaHomes {
+class ReplicaHomes : public LanePart {
  public:
-  ReplicaHomes(LaneContext& ctx, Outflow& outflow) : ctx_(ctx), outflow_(outflow) {}
+  ReplicaHomes(LaneContext& ctx, Outflow& outflow, MessageRun& messages) : ctx_(ctx), outflow_(outflow) {
+    messages.serve(pull_message, std::bind_front(&ReplicaHomes::add, this));
+  }
 
-  // Accepts a pull. Requires: the shard takes messages.
-  void add(const Shard& shard, const Envelope& pull);
   // Answers the pulls that have news. Returns false if there was nothing to do.
-  bool run() { return !waiting_.empty() && answer_news(); }
+  bool run(LaneLoad) override { return !waiting_.empty() && answer_news(); }
   // Ends the pulls that have waited long enough, or whose shard has stopped.
-  void tick();
+  void tick() override;
   // Ends the pulls of a shard that is about to close, so that their hosts turn to its next home.
-  void release(const Shard& shard);
+  void release(const Shard& shard) override;
 
  private:
   struct Waiting {
@@ -34,6 +36,7 @@ class ReplicaHomes {
     std::int64_t until_ns;
   };
 
+  void add(const Shard& shard, const Envelope& pull);
   bool answer_news();
   void end(const Waiting& waiting, const Shard* shard) const;
 

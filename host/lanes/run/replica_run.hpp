@@ -9,13 +9,14 @@
 #include <optional>
 #include <vector>
 
+#include "host/lanes/context/lane_part.hpp"
 #include "host/lanes/replicas/replica_follower.hpp"
 #include "host/lanes/run/lane_sources.hpp"
 #include "host/lanes/run/message_run.hpp"
 
 namespace shoal::lanes {
 
-class ReplicaRun {
+class ReplicaRun : public LanePart {
  public:
   ReplicaRun(LaneContext& ctx, Outflow& outflow, LaneSources& sources, MessageRun& messages);
 
@@ -23,17 +24,17 @@ class ReplicaRun {
   void follow_board();
   // Adopts the board's snapshot if it has changed. Calling it after a message batch has been taken ensures
   // that no receiver sees an older replica than its sender did. Requires: no turn is running on the lane.
-  void refresh() {
+  void refresh() override {
     if (board_ != nullptr && board_->version() != version_) [[unlikely]]
       adopt();
   }
   // Sends the pulls that are due, and runs change messages. Returns false if there was nothing to do.
-  bool run() { return board_ != nullptr && run_due(); }
+  bool run(LaneLoad) override { return board_ != nullptr && run_due(); }
   // When the next pull is due.
-  std::optional<std::int64_t> next_due_ns() const;
+  std::optional<std::int64_t> next_due_ns() const override;
   // Maintains the feeds of the lane's replicated shards, and reports the progress of its replicas. Also opens
   // the shards whose module has become ready.
-  void tick();
+  void tick() override;
 
  private:
   struct Followed {

@@ -56,11 +56,11 @@ RolloutProgress::Generation totals_of(const Generations::Usage& usage) {
 
 }  // namespace
 
-void RolloutRun::follow(TypeNumber type, std::shared_ptr<const modules::Rollout> rollout,
-                        std::uint64_t number) {
+void RolloutRun::roll_out(TypeNumber type, const std::shared_ptr<const modules::Rollout>& rollout,
+                          std::uint64_t number) {
   const LaneType* found = ctx_.shards.find(type);
   if (found == nullptr) return;  // the lane has ended
-  types_[type].pending.push_back({std::move(rollout), number});
+  types_[type].pending.push_back({rollout, number});
   tick();
 }
 
@@ -68,7 +68,7 @@ void RolloutRun::tick() {
   for (auto& [number, following] : types_) {
     const LaneType& type = *ctx_.shards.find(number);
     apply_pending(type, following);
-    has_work_ = has_work_ || type.memory->generations.is_switching();
+    ctx_.is_switching = ctx_.is_switching || type.memory->generations.is_switching();
   }
   show();
 }
@@ -141,7 +141,7 @@ bool RolloutRun::run_slice(LaneLoad load) {
   }
   const std::int64_t ended_ns = ctx_.steady_ns();
   busy_slice_ns_ = ended_ns + pause_per_slice * std::min(ended_ns - began_ns, 5 * switch_slice_ns);
-  has_work_ = waits;
+  ctx_.is_switching = waits;
   if (!waits) show();
   return has_worked;
 }

@@ -12,26 +12,24 @@
 #include <memory>
 
 #include "host/lanes/context/lane_context.hpp"
+#include "host/lanes/context/lane_part.hpp"
 #include "host/lanes/run/blocking_run.hpp"
 #include "host/lanes/run/read_aheads.hpp"
 #include "host/lanes/send/outflow.hpp"
 
 namespace shoal::lanes {
 
-class RolloutRun {
+class RolloutRun : public LanePart {
  public:
-  enum class LaneLoad : std::uint8_t { idle, busy };
-
   RolloutRun(LaneContext& ctx, Outflow& outflow, BlockingRun& blocking, ReadAheads& read_aheads)
       : ctx_(ctx), outflow_(outflow), blocking_(blocking), read_aheads_(read_aheads) {}
 
-  // See LaneGroup::roll_out. Progress is published under `number`. Requires: the type is open.
-  void follow(TypeNumber type, std::shared_ptr<const modules::Rollout> rollout, std::uint64_t number);
+  void roll_out(TypeNumber type, const std::shared_ptr<const modules::Rollout>& rollout,
+                std::uint64_t number) override;
   // Runs a slice, if one is due. Returns false if it did nothing.
-  bool run(LaneLoad load) { return has_work_ && run_slice(load); }
-  bool has_work() const { return has_work_; }
+  bool run(LaneLoad load) override { return ctx_.is_switching && run_slice(load); }
   // Publishes the progress, and checks for delayed work that has become due.
-  void tick();
+  void tick() override;
 
  private:
   struct Numbered {
@@ -57,7 +55,6 @@ class RolloutRun {
   BlockingRun& blocking_;
   ReadAheads& read_aheads_;
   std::map<TypeNumber, Following> types_;
-  bool has_work_ = false;
   std::int64_t busy_slice_ns_ = 0;  // when a busy lane may run its next slice
 };
 

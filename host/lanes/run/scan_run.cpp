@@ -2,8 +2,9 @@
 
 #include <utility>
 
+#include "host/lanes/context/lane_step.hpp"
 #include "host/lanes/run/entity_scan.hpp"
-#include "host/lanes/run/inspection.hpp"
+#include "host/lanes/send/commit_wait.hpp"
 
 namespace shoal::lanes {
 
@@ -19,8 +20,8 @@ void ScanRun::add(Job job) {
   jobs_.push_back(std::move(job));
 }
 
-void ScanRun::fail_all(const Error& cause) {
-  for (const Job& job : std::exchange(jobs_, {})) job.done(cause);
+void ScanRun::stop() {
+  for (const Job& job : std::exchange(jobs_, {})) job.done(shutting_down());
 }
 
 // The jobs take turns, and a job that waits passes its turn on.

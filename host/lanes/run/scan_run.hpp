@@ -7,13 +7,14 @@
 #include <functional>
 #include <memory>
 
+#include "host/lanes/context/lane_part.hpp"
 #include "host/lanes/send/outflow.hpp"
 
 namespace shoal::lanes {
 
 class EntityScan;
 
-class ScanRun {
+class ScanRun : public LanePart {
  public:
   static constexpr std::size_t jobs_max = 16;
 
@@ -30,8 +31,8 @@ class ScanRun {
   // The job fails like EntityScan::step, or with `overloaded` if the lane has `jobs_max` of them.
   void add(Job job);
   // Returns false if there was nothing to do.
-  bool run() { return !jobs_.empty() && run_slice(); }
-  void fail_all(const Error& cause);
+  bool run(LaneLoad) override { return !jobs_.empty() && run_slice(); }
+  void stop() override;
 
  private:
   bool run_slice();

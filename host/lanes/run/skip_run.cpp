@@ -2,9 +2,9 @@
 
 #include <fmt/core.h>
 
-#include "host/lanes/run/inspection.hpp"
 #include "host/lanes/run/skip_messages.hpp"
 #include "host/lanes/run/skip_outputs.hpp"
+#include "host/lanes/send/commit_wait.hpp"
 
 namespace shoal::lanes {
 
@@ -99,7 +99,7 @@ std::vector<Blockage> SkipRun::find(TypeNumber type, BlockageSearch search) cons
   return found;
 }
 
-void SkipRun::publish() const {
+void SkipRun::tick() {
   for (const LaneType& type : ctx_.shards.types()) {
     if (type.plan.counters != nullptr)
       type.plan.counters->blockages.show(find(type.name->number, BlockageSearch::for_issues));

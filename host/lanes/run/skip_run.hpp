@@ -1,18 +1,18 @@
 #pragma once
 // SkipRun finds the blockages of a lane's shards, and skips them for an operator (see ../skipping.md).
 //
-// An instance is a temporary view of the lane (worker thread), and keeps no state between two requests.
-// [lane]
+// It keeps no state between two requests. [lane]
 
 #include <functional>
 #include <optional>
 #include <vector>
 
+#include "host/lanes/context/lane_part.hpp"
 #include "host/lanes/run/skip_scope.hpp"
 
 namespace shoal::lanes {
 
-class SkipRun {
+class SkipRun : public LanePart {
  public:
   // The argument is nullopt if the shard is not open on this lane, or has not confirmed the outcome. The
   // request may then be repeated.
@@ -22,8 +22,8 @@ class SkipRun {
       : ctx_(ctx), outflow_(outflow), sources_(sources), replies_(replies) {}
 
   std::vector<Blockage> find(TypeNumber type, BlockageSearch search) const;
-  // Updates TypeCounters::blockages. Call it at each tick.
-  void publish() const;
+  // Updates TypeCounters::blockages.
+  void tick() override;
   // Changes nothing. Returns nullopt if the shard is not open on this lane.
   std::optional<SkipProgress> inspect(TypeNumber type, const BlockageName& name) const;
   // Skips a bounded part of the named work, and calls `done` when the shard's log has committed that. Repeat

@@ -62,10 +62,6 @@ Result<Shard*> find_timed_shard(LaneContext& ctx, TypeNumber type, ShardId numbe
 
 }  // namespace
 
-void SourceCommands::set_paused(const std::set<std::string>& names) const {
-  for (const auto& reader : sources_.readers()) reader->set_paused(names.contains(reader->plan().name));
-}
-
 std::vector<PartitionState> SourceCommands::inspect(SourceIndex source) const {
   std::vector<PartitionState> all;
   SourceReader* reader = sources_.find(source);

@@ -1,15 +1,15 @@
 #pragma once
 // SourceCommands carries out one lane's (worker thread's) part of an operator's commands for a source: it
-// pauses the source, reports how far it has drained, and moves its partitions to other offsets. [lane]
+// reports how far a paused source has drained, and moves its partitions to other offsets. [lane]
 
 #include <chrono>
 #include <cstdint>
 #include <functional>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
+#include "host/lanes/context/lane_part.hpp"
 #include "host/lanes/run/lane_sources.hpp"
 #include "host/lanes/send/outflow.hpp"
 
@@ -36,15 +36,13 @@ struct ShardEpoch {
   std::uint64_t epoch = 0;
 };
 
-class SourceCommands {
+class SourceCommands : public LanePart {
  public:
   using Done = std::function<void(Result<void>)>;
 
   SourceCommands(LaneContext& ctx, Outflow& outflow, const LaneSources& sources)
       : ctx_(ctx), outflow_(outflow), sources_(sources) {}
 
-  // Pauses the sources with these names, and resumes all others.
-  void set_paused(const std::set<std::string>& names) const;
   // Describes the source's partitions on this lane, and starts any offset commit that a drain waits for.
   std::vector<PartitionState> inspect(SourceIndex source) const;
   // Makes the partition continue at `to`. A durable shard calls `done` when its log has committed that. The

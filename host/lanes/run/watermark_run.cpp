@@ -126,21 +126,16 @@ struct WatermarkRun::TypeView {
   bool logs_any = false;
 };
 
-void WatermarkRun::connect(const WatermarkRun& first, std::vector<Inbox*> inboxes) {
-  board_ = first.board_;
-  inboxes_ = std::move(inboxes);
-}
-
 bool WatermarkRun::advance() {
   const std::int64_t now_ns = ctx_.steady_ns();
   publish(now_ns);
   broadcast(now_ns);
-  if (board_->version() != version_) is_stale_ = true;
+  if (ctx_.watermarks->version() != version_) is_stale_ = true;
   if (!is_stale_ || now_ns < sweep_due_ns_) return false;
   is_stale_ = false;
-  const std::uint64_t version = board_->version();
+  const std::uint64_t version = ctx_.watermarks->version();
   const bool has_news = std::exchange(version_, version) != version;
-  if (has_news) table_ = board_->table();
+  if (has_news) table_ = ctx_.watermarks->table();
   const bool has_logged = !ctx_.is_draining() && ctx_.log->has_capacity() && sweep(now_ns);
   if (has_logged) ctx_.pacer.submit_due();
   if (has_logged && now_ns >= unawaited_due_ns_) unawaited_due_ns_ = now_ns + unawaited_interval_ns;
@@ -156,7 +151,7 @@ bool WatermarkRun::sweep(std::int64_t now_ns) {
     if (!type.plan.policy.is_timed) continue;
     TypeView view = view_of(type);
     const ShardWatermarks::Pipeline pipeline = alignment_of(type.name->number, view, now_ns);
-    view.awaited_ms = board_->awaited_ms(view.policy.pipeline);
+    view.awaited_ms = ctx_.watermarks->awaited_ms(view.policy.pipeline);
     view.logs_any = view.policy.intervals.latency_ns == 0 || now_ns >= unawaited_due_ns_ ||
                     pipeline.is_memory_full ||
                     std::ranges::binary_search(view.awaited_ms, awaits_any_advance);
@@ -174,8 +169,8 @@ bool WatermarkRun::sweep(std::int64_t now_ns) {
 // full, the limit rises gradually, so that the partitions that are least ahead resume first.
 ShardWatermarks::Pipeline WatermarkRun::alignment_of(TypeNumber type, const TypeView& view,
                                                      std::int64_t now_ns) {
-  const bool is_full = board_->is_memory_full(now_ns);
-  const bool has_stash = board_->has_stash(view.policy.pipeline, now_ns);
+  const bool is_full = ctx_.watermarks->is_memory_full(now_ns);
+  const bool has_stash = ctx_.watermarks->has_stash(view.policy.pipeline, now_ns);
   if (!has_stash || !is_full) {
     stalls_.erase(type);
     return {has_stash ? INT64_MAX : view.pipeline_ms, is_full};
@@ -306,27 +301,28 @@ void WatermarkRun::publish(std::int64_t now_ns) {
   });
   if (reports_.empty()) return;
   if (outflow_.messages().remote() != nullptr) {
-    board_->post(reports_);
+    ctx_.watermarks->post(reports_);
     has_posted_ = true;
   }
-  if (!board_->merge(reports_, now_ns)) return;
+  if (!ctx_.watermarks->merge(reports_, now_ns)) return;
   is_stale_ = true;
-  for (Inbox* inbox : inboxes_) {
+  for (Inbox* inbox : outflow_.messages().router().inboxes()) {
     if (inbox != &ctx_.inbox) inbox->put(std::span<const kafka::DeliveryReport>{});
   }
 }
 
 void WatermarkRun::broadcast(std::int64_t now_ns) {
-  if (!has_posted_ || now_ns < board_->send_due_ns()) return;
+  if (!has_posted_ || now_ns < ctx_.watermarks->send_due_ns()) return;
   has_posted_ = false;
   RemoteRouter& remote = *outflow_.messages().remote();
   const std::int64_t interval_ns = remote.peer_count() * report_interval_per_peer_ns;
-  remote.broadcast(board_->take_posted(now_ns + std::min(interval_ns, watermark_repeat_ns / 2)));
+  remote.broadcast(ctx_.watermarks->take_posted(now_ns + std::min(interval_ns, watermark_repeat_ns / 2)));
 }
 
 std::optional<std::int64_t> WatermarkRun::next_due_ns() const {
   if (!is_on_ || (!is_stale_ && !has_posted_)) return std::nullopt;
-  return std::min(is_stale_ ? sweep_due_ns_ : INT64_MAX, has_posted_ ? board_->send_due_ns() : INT64_MAX);
+  return std::min(is_stale_ ? sweep_due_ns_ : INT64_MAX,
+                  has_posted_ ? ctx_.watermarks->send_due_ns() : INT64_MAX);
 }
 
 // Lanes repeat their reports together. A flag expires unless it is repeated every time.
@@ -361,7 +357,7 @@ void WatermarkRun::tick() {
       if (repeats) unpublished_.emplace_back(shard.type_number(), shard.id());
     });
   }
-  board_->show(ctx_.options.index, std::move(statuses));
+  ctx_.watermarks->show(ctx_.options.index, std::move(statuses));
 }
 
 }  // namespace shoal::lanes

@@ -11,6 +11,7 @@
 #include <optional>
 #include <vector>
 
+#include "host/lanes/context/lane_part.hpp"
 #include "host/lanes/ledgers/growth_guard.hpp"
 #include "host/lanes/run/lane_sources.hpp"
 #include "host/lanes/send/outflow.hpp"
@@ -18,24 +19,19 @@
 
 namespace shoal::lanes {
 
-class WatermarkRun {
+class WatermarkRun : public LanePart {
  public:
   WatermarkRun(LaneContext& ctx, Outflow& outflow, LaneSources& sources)
       : ctx_(ctx), outflow_(outflow), sources_(sources) {}
 
-  // Shares the board of the host's first lane. `inboxes` are those of all lanes.
-  void connect(const WatermarkRun& first, std::vector<Inbox*> inboxes);
-  WatermarkBoard& board() const { return *board_; }  // [any-thread]
-
-  // Notes that the lane has done something that may let a watermark rise.
-  void note_work() { is_stale_ = true; }
-  // Publishes and sweeps, as far as that is due. Returns true if the lane may have new work.
-  // Requires: no turn is running.
-  bool run() { return is_on_ && advance(); }
+  // Publishes and sweeps, as far as that is due. Any work of the lane may let a watermark rise.
+  bool run(LaneLoad load) override {
+    is_stale_ = is_stale_ || load == LaneLoad::busy;
+    return is_on_ && advance();
+  }
   // Updates the statuses on the board, and repeats the reports.
-  void tick();
-  // When `run` has to be called next, on the steady clock.
-  std::optional<std::int64_t> next_due_ns() const;
+  void tick() override;
+  std::optional<std::int64_t> next_due_ns() const override;
 
  private:
   struct TypeView;
@@ -60,8 +56,6 @@ class WatermarkRun {
   LaneContext& ctx_;
   Outflow& outflow_;
   LaneSources& sources_;
-  std::shared_ptr<WatermarkBoard> board_ = std::make_shared<WatermarkBoard>();
-  std::vector<Inbox*> inboxes_;
   WatermarkBoard::Table table_;  // the board's, as of `version_`
   std::uint64_t version_ = 0;
   std::vector<ShardKey> unpublished_;  // the shards to report once their watermarks are committed

@@ -51,6 +51,8 @@ class MessageRouter {
 
   explicit MessageRouter(Options options);
 
+  const std::vector<Inbox*>& inboxes() const { return options_.inboxes; }
+
   // Takes all messages from `outgoing`, and delivers as many of these and of the waiting messages as
   // possible.
   void deliver(OutgoingMessages& outgoing, const OpenAsk& open_ask);

@@ -42,7 +42,7 @@ struct TypeHomes {
   std::vector<Home> homes;  // indexed by shard
 };
 
-// The threading rules of HostApi apply.
+// The threading rules of Async apply.
 class ActivityApi {
  public:
   virtual ~ActivityApi() = default;

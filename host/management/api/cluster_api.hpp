@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -54,5 +55,16 @@ class ClusterApi {
   // Also fails with `not_found` for a former member whose history is no longer retained.
   virtual void explain(std::string node, Callback<MemberExplanation> done) = 0;
 };
+
+// Returns the host's cluster, which lives as long as the host. Fails with `not_found` on a standalone host,
+// and with `unavailable` if the host has not joined yet.
+using FindCluster = std::function<Result<ClusterApi*>()>;
+
+// The error for a cluster request to a standalone host.
+inline Error runs_alone() {
+  return error(
+      ErrorCode::not_found,
+      "this host runs alone: start it with --seed HOST:PORT, or set cluster.seeds, to have a cluster");
+}
 
 }  // namespace shoal::management

@@ -3,6 +3,7 @@
 // be processed.
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -64,6 +65,10 @@ struct DeadLetterList {
 };
 
 void describe(Fields& fields, DeadLetterList& list);
+
+// Returns the first `limit` dead letters with numbers above `after`. Without `after`, returns the latest
+// `limit` dead letters.
+using ReadDeadLetters = std::function<DeadLetterPage(std::optional<std::uint64_t> after, std::size_t limit)>;
 
 namespace endpoints {
 

@@ -19,6 +19,9 @@ struct Losses {
   std::bitset<loss_names.size()> bits{};
 };
 
+// A command fails with `refused` if the hosts accept no uploaded modules, if a member cannot load the file,
+// or if the change would cause a loss that was not allowed. It fails with `already_exists` if it conflicts
+// with the module's phase, and with `not_found` for an unknown file or module.
 struct ModuleCommand {
   enum class Kind : std::uint8_t { show, load, share, rollback, unload };
 

@@ -116,7 +116,7 @@ struct PipelineHosts {
 
 void describe(Fields& fields, PipelineHosts& pipeline);
 
-// The threading rules of HostApi apply. The functions concern only this host.
+// The threading rules of Async apply. The functions concern only this host.
 class SourcesApi {
  public:
   virtual ~SourcesApi() = default;

@@ -3,6 +3,7 @@
 // that has stopped taking input.
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -54,6 +55,10 @@ struct ResumedType {
 };
 
 void describe(Fields& fields, ResumedType& resumed);
+
+// Describes the newest version of a type, even if only other members have its module. Fails with `not_found`
+// for an unknown type, and with `unavailable` until this host has fetched the description.
+using DescribeType = std::function<Result<TypeDescription>(const std::string& type)>;
 
 namespace endpoints {
 

@@ -10,7 +10,6 @@
 #include <string>
 #include <vector>
 
-#include "host/management/api/host_api.hpp"
 #include "host/management/http/rights.hpp"
 
 namespace shoal::management {

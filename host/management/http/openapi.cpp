@@ -98,7 +98,7 @@ class OpenApiWriter {
     Node described;
     described["operationId"] = operation.id;
     described["summary"] = operation.summary;
-    described["tags"].push_back(route.section);
+    described["tags"].push_back(name_of(section_names, route.section));
     described["x-access"] = operation.access == Access::read ? "read" : "change";
     described["x-right"] = name_of(right_names, operation.right);
     if (operation.right != Right::none) described["security"] = Node::parse(R"([{"token": []}, {}])");

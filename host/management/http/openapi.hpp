@@ -4,7 +4,7 @@
 #include <span>
 #include <string>
 
-#include "host/management/http/router.hpp"
+#include "host/management/http/route_table.hpp"
 
 namespace shoal::management {
 

@@ -35,10 +35,17 @@ struct ResponseContext {
 
 // A RouteCall is valid only while the handler runs.
 struct RouteCall {
+  // The port on which the request has arrived.
+  struct Port {
+    bool is_ingress = false;
+    bool needs_tokens = false;
+  };
+
   const Request& request;
   Asker asker = Asker::client;
   std::chrono::milliseconds timeout{0};
   ResponseContext context;
+  Port port{};
 
   // These respond at once with an error: `cause`, or `overloaded` because too many requests are pending.
   Handling refuse(const Error& cause) const;
@@ -70,6 +77,10 @@ class Responder {
   // Returns a callback for a result that is the reply itself.
   Callback<Out> callback() const {
     return with<Out>([](Out reply) { return reply; });
+  }
+  // Returns a callback for an operation without a result.
+  Callback<void> acknowledge() const {
+    return with<void>([] { return Out{}; });
   }
   void fail(const Error& cause) const {
     context_.deliver([response = context_.failure(cause)] { return response; });

@@ -104,12 +104,6 @@ std::string audited_fields(const Operation& operation, Value request) {
 
 }  // namespace
 
-void Router::add_route(Route route) {
-  route.section = section_;
-  route.pattern = split_path(route.operation->path);
-  routes_.push_back(std::move(route));
-}
-
 std::optional<Response> Router::admit(Request& request) const {
   if (options_.tokens) {
     request.caller = options_.tokens->authenticate(request.authorization);
@@ -119,7 +113,7 @@ std::optional<Response> Router::admit(Request& request) const {
   }
   if (is_for_dashboard(request)) return std::nullopt;
   const std::vector<std::string_view> segments = segments_of(request.target);
-  const RoutesByMethod routes = routes_of_path(routes_, segments);
+  const RoutesByMethod routes = routes_of_path(routes_.all(), segments);
   const Route* route = route_of_method(routes, request.method);
   if (auto refusal = authorize(request, route, segments)) return refusal;
   if (route == nullptr)
@@ -205,7 +199,7 @@ Handling Router::dispatch(const Request& request, Asker asker, const Deliver& de
   }
   if (asker == Asker::client && is_for_dashboard(request)) return answer(dashboard_response(request));
   const std::vector<std::string_view> segments = segments_of(target);
-  const RoutesByMethod routes = routes_of_path(routes_, segments);
+  const RoutesByMethod routes = routes_of_path(routes_.all(), segments);
   const Route* route = route_of_method(routes, request.method);
   // This repeats the check of `admit`, so that no handler can run without it.
   if (auto refusal = authorize(request, route, segments)) return answer(std::move(*refusal));
@@ -216,7 +210,8 @@ Handling Router::dispatch(const Request& request, Asker asker, const Deliver& de
                             {request,
                              asker,
                              options_.answer_timeout * operation.timeout_factor,
-                             {&operation, request.target, operation.access, deliver}});
+                             {&operation, request.target, operation.access, deliver},
+                             {options_.is_ingress, options_.tokens != nullptr}});
   if (options_.tokens && handling.response && handling.response->next) {
     // A stream ends when its token is revoked or expires.
     handling.response->next = [next = std::move(handling.response->next), tokens = options_.tokens,
@@ -252,14 +247,14 @@ Handling Router::serve(const Route& route, std::span<const std::string_view> seg
   const RunHere run_here = [&] { return route.handle(request.address, call); };
   switch (route.is_plain ? ServedBy::here : operation.served_by) {
     case ServedBy::home:
-      return at_home(host_.shards(), call,
+      return at_home(routes_.shards(), call,
                      {request_field(request, "type").string(), request_field(request, "id").string()},
                      run_here);
     case ServedBy::coordinator:
-      return at_coordinator(host_.shards(), call, run_here);
+      return at_coordinator(routes_.shards(), call, run_here);
     case ServedBy::all_members:
       return at_all_members(
-          host_.shards(), call,
+          routes_.shards(), call,
           operation.merged_list.empty()
               ? first_reply_merger()
               : list_merger(operation.merged_list, request_field(request, "limit").integer()),

@@ -6,7 +6,7 @@
 #include <set>
 
 #include "host/management/api/json_codec.hpp"
-#include "host/management/routes/routes.hpp"
+#include "host/management/routes/cluster_routes.hpp"
 
 namespace shoal::management {
 namespace {
@@ -44,14 +44,15 @@ Result<AkkaMember> find_member(const ClusterView& view, const std::string& node)
 }
 
 // The operation is case-insensitive.
-void handle_member_change(HostApi& host, ChangeMember request, const Responder<AkkaMessage>& respond) {
+void handle_member_change(const FindCluster& find_cluster, ChangeMember request,
+                          const Responder<AkkaMessage>& respond) {
   for (char& letter : request.operation) {
     if (letter >= 'A' && letter <= 'Z') letter = static_cast<char>(letter - 'A' + 'a');
   }
   const bool is_leave = request.operation == "leave";
   if (!is_leave && request.operation != "down")
     return respond.fail(error(ErrorCode::invalid_argument, "\"operation\" must be leave or down"));
-  const Result<ClusterApi*> api = host.cluster();
+  const Result<ClusterApi*> api = find_cluster();
   if (!api) return respond.fail(api.error());
   const auto convert = [is_leave, name = api.value()->view()->cluster](const ClusterMember& member) {
     return AkkaMessage{
@@ -119,31 +120,33 @@ AkkaShards open_shards(const std::vector<ShardHere>& shards) {
 
 }  // namespace
 
-void add_akka_routes(Router& router, HostApi& host) {
+void add_akka_routes(RouteTable& routes, const FindCluster& find_cluster) {
+  routes.begin_section(Section::akka);
   using Acknowledge = Responder<AkkaMessage>;
-  router.add(endpoints::list_members, [&host](Nothing) -> Result<AkkaMembers> {
-    SHOAL_TRY(api, host.cluster());
+  routes.add(endpoints::list_members, [find_cluster](Nothing) -> Result<AkkaMembers> {
+    SHOAL_TRY(api, find_cluster());
     return akka_members(*api->view());
   });
-  router.add(endpoints::join_cluster, [&host](const JoinCluster& request, const Acknowledge& respond) {
-    const Result<ClusterApi*> api = host.cluster();
+  routes.add(endpoints::join_cluster, [find_cluster](const JoinCluster& request, const Acknowledge& respond) {
+    const Result<ClusterApi*> api = find_cluster();
     if (!api) return respond.fail(api.error());
     api.value()->join(request.address,
                       respond.with<void>([request] { return AkkaMessage{"Joining " + request.address}; }));
   });
-  router.add(endpoints::show_member, [&host](const MemberPath& path) -> Result<AkkaMember> {
-    SHOAL_TRY(api, host.cluster());
+  routes.add(endpoints::show_member, [find_cluster](const MemberPath& path) -> Result<AkkaMember> {
+    SHOAL_TRY(api, find_cluster());
     return find_member(*api->view(), path.node);
   });
-  router.add(endpoints::change_member, [&host](const ChangeMember& request, const Acknowledge& respond) {
-    handle_member_change(host, request, respond);
+  routes.add(endpoints::change_member,
+             [find_cluster](const ChangeMember& request, const Acknowledge& respond) {
+               handle_member_change(find_cluster, request, respond);
+             });
+  routes.add(endpoints::leave_cluster, [find_cluster](const MemberPath& path, const Acknowledge& respond) {
+    handle_member_change(find_cluster, {path, "leave"}, respond);
   });
-  router.add(endpoints::leave_cluster, [&host](const MemberPath& path, const Acknowledge& respond) {
-    handle_member_change(host, {path, "leave"}, respond);
-  });
-  router.add_plain(endpoints::stream_cluster_events,
-                   [&host](const EventFilter& filter, const RouteCall& call) {
-                     const Result<ClusterApi*> api = host.cluster();
+  routes.add_plain(endpoints::stream_cluster_events,
+                   [find_cluster](const EventFilter& filter, const RouteCall& call) {
+                     const Result<ClusterApi*> api = find_cluster();
                      if (!api) return call.refuse(api.error());
                      Response response;
                      response.content_type = call.context.operation->content_type;
@@ -152,17 +155,17 @@ void add_akka_routes(Router& router, HostApi& host) {
                      };
                      return answer(std::move(response));
                    });
-  router.add(endpoints::list_sharded_types, [&host](Nothing) -> Result<AkkaShardTypes> {
-    SHOAL_TRY(table, host.shards().table(""));
+  routes.add(endpoints::list_sharded_types, [&routes](Nothing) -> Result<AkkaShardTypes> {
+    SHOAL_TRY(table, routes.shards().table(""));
     std::set<std::string> types;
     for (const ShardHome& shard : table.shards) types.insert(shard.type);
     return AkkaShardTypes{{types.begin(), types.end()}};
   });
-  router.add(endpoints::list_open_shards,
-             [&host](const TypePath& path, const Responder<AkkaShards>& respond) {
-               if (const Result<ShardTable> table = host.shards().table(path.type); !table)
+  routes.add(endpoints::list_open_shards,
+             [&routes](const TypePath& path, const Responder<AkkaShards>& respond) {
+               if (const Result<ShardTable> table = routes.shards().table(path.type); !table)
                  return respond.fail(table.error());
-               host.shards().shards_here(path.type, respond.with<std::vector<ShardHere>>(open_shards));
+               routes.shards().shards_here(path.type, respond.with<std::vector<ShardHere>>(open_shards));
              });
 }
 

@@ -6,7 +6,7 @@
 #include "host/management/api/modules.hpp"
 #include "host/management/api/parameters.hpp"
 #include "host/management/http/forwarding.hpp"
-#include "host/management/routes/routes.hpp"
+#include "host/management/routes/application_routes.hpp"
 
 namespace shoal::management {
 namespace {
@@ -35,44 +35,48 @@ class RehearsalMerger : public Merger {
 
 }  // namespace
 
-void add_application_routes(Router& router, HostApi& host) {
+void add_application_routes(RouteTable& routes, ApplicationApi& application) {
+  routes.begin_section(Section::application);
   using Planned = Responder<ApplicationPlan>;
-  router.add(endpoints::show_application,
-             [&host](const ApplicationQuery& query, const Responder<ApplicationOverview>& respond) {
-               host.application().show(query, respond.callback());
+  routes.add(endpoints::show_application,
+             [&application](const ApplicationQuery& query, const Responder<ApplicationOverview>& respond) {
+               application.show(query, respond.callback());
              });
-  router.add(endpoints::apply_application, [&host](const ApplyApplication& request, const Planned& respond) {
-    if (const Result<void> checked = check_promotion(request.promotion, request.share); !checked)
-      return respond.fail(checked.error());
-    host.application().apply(request, respond.callback());
-  });
-  router.add(endpoints::roll_back_application,
-             [&host](const RollBackApplication& request, const Planned& respond) {
-               host.application().roll_back(request, respond.callback());
+  routes.add(endpoints::apply_application,
+             [&application](const ApplyApplication& request, const Planned& respond) {
+               if (const Result<void> checked = check_promotion(request.promotion, request.share); !checked)
+                 return respond.fail(checked.error());
+               application.apply(request, respond.callback());
              });
-  router.add(endpoints::raise_version, [&host](const RaiseVersion& request, const Planned& respond) {
-    host.application().raise_version(request, respond.callback());
+  routes.add(endpoints::roll_back_application,
+             [&application](const RollBackApplication& request, const Planned& respond) {
+               application.roll_back(request, respond.callback());
+             });
+  routes.add(endpoints::raise_version, [&application](const RaiseVersion& request, const Planned& respond) {
+    application.raise_version(request, respond.callback());
   });
-  router.add(endpoints::application_history, [&host](Nothing, const Responder<ApplicationHistory>& respond) {
-    host.application().history(respond.callback());
-  });
-  router.add(endpoints::upload_file, [&host](const UploadChunk& chunk, const Responder<Uploaded>& respond) {
+  routes.add(endpoints::application_history,
+             [&application](Nothing, const Responder<ApplicationHistory>& respond) {
+               application.history(respond.callback());
+             });
+  routes.add(endpoints::upload_file, [&application](const UploadChunk& chunk,
+                                                    const Responder<Uploaded>& respond) {
     // The hash becomes the name of a file on the host.
     if (!is_sha256(chunk.sha256))
       return respond.fail(
           error(ErrorCode::not_found, "a file's name is its SHA-256: 64 lowercase hex digits"));
     if (chunk.offset > chunk.size || chunk.bytes.size() > chunk.size - chunk.offset)
       return respond.fail(error(ErrorCode::invalid_argument, "the part extends beyond the file's \"size\""));
-    host.application().upload(chunk, respond.callback());
+    application.upload(chunk, respond.callback());
   });
-  router.add_plain(endpoints::rehearse_module, [&host](const RehearseModule& request, const RouteCall& call) {
+  routes.add_plain(endpoints::rehearse_module, [&](const RehearseModule& request, const RouteCall& call) {
     if (!is_sha256(request.sha256))
       return call.refuse(error(ErrorCode::invalid_argument, "\"sha256\" must be 64 lowercase hex digits"));
     const auto run_here = [&] {
-      host.application().rehearse(request, Responder<Rehearsal>(call).callback());
+      application.rehearse(request, Responder<Rehearsal>(call).callback());
       return wait_for(call.timeout);
     };
-    return at_all_members(host.shards(), call, std::make_shared<RehearsalMerger>(), run_here,
+    return at_all_members(routes.shards(), call, std::make_shared<RehearsalMerger>(), run_here,
                           rehearsal_gather_timeout);
   });
 }

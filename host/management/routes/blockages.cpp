@@ -1,11 +1,12 @@
-// The handlers that list and skip blockages.
+// The handlers that list parked entities, and list and skip blockages.
 
 #include "host/management/api/blockages.hpp"
 
 #include <algorithm>
 
 #include "host/management/http/forwarding.hpp"
-#include "host/management/routes/routes.hpp"
+#include "host/management/routes/repair_routes.hpp"
+#include "host/management/routes/truncating.hpp"
 
 namespace shoal::management {
 namespace {
@@ -22,20 +23,28 @@ Callback<std::vector<Blockage>> respond_with_blockages(const Responder<BlockageL
 
 }  // namespace
 
-void add_blockage_routes(Router& router, HostApi& host) {
-  router.add(endpoints::list_blockages,
-             [&host](const ListQuery& query, const Responder<BlockageList>& respond) {
-               host.blockages({query.type}, respond_with_blockages(respond, query));
+void add_parked_route(RouteTable& routes,
+                      const Async<std::vector<ParkedEntity>, std::string, std::size_t>& list) {
+  routes.begin_section(Section::entities);
+  routes.add(endpoints::list_parked, [list](const ListQuery& query, const Responder<ParkedList>& respond) {
+    list(query.type, query.limit + 1, truncating<ParkedEntity>(query, respond));
+  });
+}
+
+void add_blockage_routes(RouteTable& routes, const Async<std::vector<Blockage>, Skip>& serve) {
+  routes.begin_section(Section::types);
+  routes.add(endpoints::list_blockages,
+             [serve](const ListQuery& query, const Responder<BlockageList>& respond) {
+               serve({query.type}, respond_with_blockages(respond, query));
              });
-  router.add_plain(endpoints::skip_blockages, [&host](const Skip& skip, const RouteCall& call) {
+  routes.add_plain(endpoints::skip_blockages, [&routes, serve](const Skip& skip, const RouteCall& call) {
     if (skip.names.empty() || skip.names.size() > skipped_names_max)
       return call.refuse(error(ErrorCode::invalid_argument, "name 1 to {} blockages", skipped_names_max));
     const auto run_here = [&] {
-      host.blockages(skip,
-                     respond_with_blockages(Responder<BlockageList>(call), {skip.type, page_limit_max}));
+      serve(skip, respond_with_blockages(Responder<BlockageList>(call), {skip.type, page_limit_max}));
       return wait_for(call.timeout);
     };
-    return at_all_members(host.shards(), call, list_merger("blockages", page_limit_max), run_here);
+    return at_all_members(routes.shards(), call, list_merger("blockages", page_limit_max), run_here);
   });
 }
 

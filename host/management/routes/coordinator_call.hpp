@@ -7,7 +7,7 @@
 #include <variant>
 
 #include "host/management/api/coordinator_api.hpp"
-#include "host/management/api/host_api.hpp"
+#include "host/management/api/shards_api.hpp"
 #include "host/management/http/route_call.hpp"
 
 namespace shoal::management {
@@ -15,9 +15,9 @@ namespace shoal::management {
 // `Given` is the alternative of sharding::Reply that answers the request. Requires: the endpoint is served by
 // the coordinator.
 template <class Given, class Out, class Convert = std::identity>
-void call_coordinator(HostApi& host, sharding::Request&& request, const Responder<Out>& respond,
+void call_coordinator(ShardsApi& shards, sharding::Request&& request, const Responder<Out>& respond,
                       Convert convert = {}) {
-  host.shards().coordinator()->request(
+  shards.coordinator()->request(
       std::move(request), respond.template with<sharding::Reply>([convert](sharding::Reply reply) -> Out {
         return convert(std::get<Given>(std::move(reply)));
       }));

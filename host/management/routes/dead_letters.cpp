@@ -10,7 +10,7 @@
 #include "host/management/api/json_codec.hpp"
 #include "host/management/api/pending_letters.hpp"
 #include "host/management/http/forwarding.hpp"
-#include "host/management/routes/routes.hpp"
+#include "host/management/routes/dead_letter_routes.hpp"
 
 namespace shoal::management {
 namespace {
@@ -85,7 +85,13 @@ class DeadLetterMerger : public Merger {
   bool has_reply_ = false;
 };
 
-Handling list_dead_letters(HostApi& host, const DeadLetterQuery& query, const RouteCall& call) {
+struct LetterHost {
+  ShardsApi& shards;
+  FindCluster cluster;
+  ReadDeadLetters dead_letters;
+};
+
+Handling list_dead_letters(const LetterHost& host, const DeadLetterQuery& query, const RouteCall& call) {
   Result<LetterCursor> read = query.after ? read_cursor(*query.after) : LetterCursor();
   if (!read) return call.refuse(read.error());
   LetterCursor& cursor = read.value();
@@ -97,34 +103,37 @@ Handling list_dead_letters(HostApi& host, const DeadLetterQuery& query, const Ro
     return answer(call.context.response<DeadLetterList>(
         DeadLetterList{std::move(page.dead_letters), cursor_text({{uid, page.last}}), page.missed}));
   };
-  const Result<std::vector<MemberName>> members = host.shards().members();
+  const Result<std::vector<MemberName>> members = host.shards.members();
   if (!members) return call.refuse(members.error());
   LetterCursor of_members = cursor;
   std::erase_if(of_members, [&members](const auto& entry) {
     return std::ranges::count(members.value(), entry.first, &MemberName::uid) == 0;
   });
-  return at_all_members(host.shards(), call, std::make_shared<DeadLetterMerger>(query, of_members), run_here);
+  return at_all_members(host.shards, call, std::make_shared<DeadLetterMerger>(query, of_members), run_here);
 }
 
 template <class In, class Out>
-void add_pending_letters_route(Router& router, HostApi& host, const Endpoint<In, Out>& endpoint,
+void add_pending_letters_route(RouteTable& routes, PendingLettersApi& pending,
+                               const Endpoint<In, Out>& endpoint,
                                void (PendingLettersApi::*serve)(In, Callback<Out>)) {
-  router.add(endpoint, [&host, serve](const In& request, const Responder<Out>& responder) {
-    (host.pending_letters().*serve)(request, responder.callback());
+  routes.add(endpoint, [&pending, serve](const In& request, const Responder<Out>& responder) {
+    (pending.*serve)(request, responder.callback());
   });
 }
 
 }  // namespace
 
-void add_dead_letter_routes(Router& router, HostApi& host) {
-  router.add_plain(endpoints::list_dead_letters,
-                   [&host](const DeadLetterQuery& query, const RouteCall& call) {
-                     return list_dead_letters(host, query, call);
-                   });
-  add_pending_letters_route(router, host, endpoints::scan_letters, &PendingLettersApi::scan);
-  add_pending_letters_route(router, host, endpoints::scan_letter_bodies, &PendingLettersApi::scan_bodies);
-  add_pending_letters_route(router, host, endpoints::replay_letters, &PendingLettersApi::replay);
-  add_pending_letters_route(router, host, endpoints::discard_letters, &PendingLettersApi::discard);
+void add_dead_letter_routes(RouteTable& routes, const ReadDeadLetters& recent, PendingLettersApi& pending,
+                            const FindCluster& find_cluster) {
+  routes.begin_section(Section::dead_letters);
+  const LetterHost host{routes.shards(), find_cluster, recent};
+  routes.add_plain(endpoints::list_dead_letters, [host](const DeadLetterQuery& query, const RouteCall& call) {
+    return list_dead_letters(host, query, call);
+  });
+  add_pending_letters_route(routes, pending, endpoints::scan_letters, &PendingLettersApi::scan);
+  add_pending_letters_route(routes, pending, endpoints::scan_letter_bodies, &PendingLettersApi::scan_bodies);
+  add_pending_letters_route(routes, pending, endpoints::replay_letters, &PendingLettersApi::replay);
+  add_pending_letters_route(routes, pending, endpoints::discard_letters, &PendingLettersApi::discard);
 }
 
 }  // namespace shoal::management

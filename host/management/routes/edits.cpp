@@ -8,10 +8,16 @@
 #include "host/management/http/forwarding.hpp"
 #include "host/management/http/problem.hpp"
 #include "host/management/http/request_guard.hpp"
-#include "host/management/routes/routes.hpp"
+#include "host/management/routes/repair_routes.hpp"
 
 namespace shoal::management {
 namespace {
+
+struct EditHost {
+  ShardsApi& shards;
+  EditEntities edit_entities;
+  DescribeType describe_type;
+};
 
 Result<EditBatch> batch_of(const SetRequest& request) {
   Edit edit{.id = request.id,
@@ -50,7 +56,7 @@ Response set_response(const EditOutcome& outcome, const std::string& if_match,
   }
 }
 
-Handling handle_set(HostApi& host, const SetRequest& request, const RouteCall& call) {
+Handling handle_set(const EditHost& host, const SetRequest& request, const RouteCall& call) {
   if (auto refusal = refuse_without({Right::read, request.type}, call.request))
     return answer(std::move(*refusal));
   // Headers are not forwarded to the entity's home, and a caller must not believe that these protect it.
@@ -61,7 +67,7 @@ Handling handle_set(HostApi& host, const SetRequest& request, const RouteCall& c
   }
   Result<EditBatch> batch = batch_of(request);
   if (!batch) return call.refuse(batch.error());
-  return at_home(host.shards(), call, request, [&] {
+  return at_home(host.shards, call, request, [&] {
     host.edit_entities(std::move(batch).value(),
                        [context = call.context, if_match = request.if_match](Result<EditOutcomes> result) {
                          context.deliver([context, if_match, result = std::move(result)] {
@@ -84,7 +90,7 @@ Result<EditOutcomes> outcomes_of_member(const MemberName& member, const Result<M
                member.text(), refusal ? refusal.value().detail : "its reply cannot be read");
 }
 
-Handling handle_import(HostApi& host, EditBatch batch, const RouteCall& call) {
+Handling handle_import(const EditHost& host, EditBatch batch, const RouteCall& call) {
   if (auto refusal = refuse_without({Right::read, batch.type}, call.request))
     return answer(std::move(*refusal));
   if (batch.edits.size() > edits_max)
@@ -95,7 +101,7 @@ Handling handle_import(HostApi& host, EditBatch batch, const RouteCall& call) {
   constexpr std::uint64_t here = 0;
   const auto locate = [&, type = batch.type](const Edit& edit) -> Result<std::uint64_t> {
     SHOAL_TRYV(edit.check());
-    SHOAL_TRY(home, host.shards().other_home(type, edit.id));
+    SHOAL_TRY(home, host.shards.other_home(type, edit.id));
     if (!home) return std::uint64_t{here};
     if (call.asker == Asker::member) return error(ErrorCode::unavailable, "the entity's shard is moving");
     return others.try_emplace(home->uid, *home).first->first;
@@ -105,10 +111,10 @@ Handling handle_import(HostApi& host, EditBatch batch, const RouteCall& call) {
     EncodedRequest encoded = encode_request(endpoints::import_entities.operation, value_of(part));
     const MemberName& member = others.at(uid);
     // A silent member must not cost the caller the other members' outcomes.
-    host.shards().call(
-        member, {"POST", encoded.target, std::move(encoded.body), describe_caller(call.request)},
-        call.timeout / 2,
-        [member, done](const Result<MemberAnswer>& reply) { done(outcomes_of_member(member, reply)); });
+    host.shards.call(member, {"POST", encoded.target, std::move(encoded.body), describe_caller(call.request)},
+                     call.timeout / 2, [member, done](const Result<MemberAnswer>& reply) {
+                       done(outcomes_of_member(member, reply));
+                     });
   };
   scatter_edits<std::uint64_t>(std::move(batch), locate, send, Responder<EditOutcomes>(call).callback());
   return wait_for(call.timeout);
@@ -116,11 +122,13 @@ Handling handle_import(HostApi& host, EditBatch batch, const RouteCall& call) {
 
 }  // namespace
 
-void add_edit_routes(Router& router, HostApi& host) {
-  router.add_plain(endpoints::set_entity, [&host](const SetRequest& request, const RouteCall& call) {
+void add_edit_routes(RouteTable& routes, const EditEntities& edit, const DescribeType& describe_type) {
+  routes.begin_section(Section::entities);
+  const EditHost host{routes.shards(), edit, describe_type};
+  routes.add_plain(endpoints::set_entity, [host](const SetRequest& request, const RouteCall& call) {
     return handle_set(host, request, call);
   });
-  router.add_plain(endpoints::import_entities, [&host](EditBatch batch, const RouteCall& call) {
+  routes.add_plain(endpoints::import_entities, [host](EditBatch batch, const RouteCall& call) {
     return handle_import(host, std::move(batch), call);
   });
 }

@@ -3,25 +3,26 @@
 #include "host/management/api/health.hpp"
 
 #include "host/management/http/openapi.hpp"
+#include "host/management/http/token_file.hpp"
+#include "host/management/routes/diagnostics_routes.hpp"
 #include "host/management/routes/metrics.hpp"
-#include "host/management/routes/routes.hpp"
 
 namespace shoal::management {
 namespace {
 
 // The reasons name hosts, topics and files.
-bool may_see_reasons(const Router& router, const Request& request) {
-  return !router.options().tokens || (request.caller && request.caller->has({Right::monitor}));
+bool may_see_reasons(const RouteCall& call) {
+  return !call.port.needs_tokens || (call.request.caller && call.request.caller->has({Right::monitor}));
 }
 
 // Adds a probe that ignores the problems below `threshold`.
-void add_probe(Router& router, HostApi& host, const Endpoint<Probe, std::string>& endpoint,
-               Severity threshold) {
-  router.add_plain(endpoint, [&router, &host, threshold](Probe probe, const RouteCall& call) -> Handling {
-    const bool is_for_balancer = router.options().is_ingress && threshold == Severity::starting;
+void add_probe(RouteTable& routes, const std::function<std::vector<Check>()>& checks,
+               const Endpoint<Probe, std::string>& endpoint, Severity threshold) {
+  routes.add_plain(endpoint, [checks, threshold](Probe probe, const RouteCall& call) -> Handling {
+    const bool is_for_balancer = call.port.is_ingress && threshold == Severity::starting;
     std::string lines;
     std::string failures;
-    for (const Check& check : host.health()) {
+    for (const Check& check : checks()) {
       if (check.fails(threshold) && !(is_for_balancer && check.spares_ingress)) {
         lines += fmt::format("[-]{} failed: {}\n", check.name, check.reason);
         failures += fmt::format("{}{}: {}", failures.empty() ? "" : "; ", check.name, check.reason);
@@ -30,7 +31,7 @@ void add_probe(Router& router, HostApi& host, const Endpoint<Probe, std::string>
       }
     }
     lines += fmt::format("{} check {}\n", call.context.operation->id, failures.empty() ? "passed" : "failed");
-    if (!may_see_reasons(router, call.request)) {
+    if (!may_see_reasons(call)) {
       return failures.empty()
                  ? answer(text_response(200, "ok"))
                  : call.refuse(error(ErrorCode::unavailable, "a check has failed: see /healthz"));
@@ -43,16 +44,18 @@ void add_probe(Router& router, HostApi& host, const Endpoint<Probe, std::string>
 
 }  // namespace
 
-void add_health_routes(Router& router, HostApi& host) {
-  add_probe(router, host, endpoints::livez, Severity::fatal);
-  add_probe(router, host, endpoints::readyz, Severity::starting);
-  add_probe(router, host, endpoints::healthz, Severity::unhealthy);
-  router.add(endpoints::show_status, [&host](Nothing) { return host.status(); });
-  router.add_plain(endpoints::show_metrics, [&host](Nothing, const RouteCall& call) {
-    return answer({200, std::string(call.context.operation->content_type), {}, metrics_page(host.status())});
+void add_health_routes(RouteTable& routes, const std::function<std::vector<Check>()>& checks,
+                       const std::function<Status()>& status) {
+  routes.begin_section(Section::health);
+  add_probe(routes, checks, endpoints::livez, Severity::fatal);
+  add_probe(routes, checks, endpoints::readyz, Severity::starting);
+  add_probe(routes, checks, endpoints::healthz, Severity::unhealthy);
+  routes.add(endpoints::show_status, [status](Nothing) { return status(); });
+  routes.add_plain(endpoints::show_metrics, [status](Nothing, const RouteCall& call) {
+    return answer({200, std::string(call.context.operation->content_type), {}, metrics_page(status())});
   });
-  router.add_plain(endpoints::show_openapi, [&router](Nothing, const RouteCall&) {
-    return answer(json_response(200, openapi_document(router.routes())));
+  routes.add_plain(endpoints::show_openapi, [&routes](Nothing, const RouteCall&) {
+    return answer(json_response(200, openapi_document(routes.all())));
   });
 }
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "host/management/api/parameters.hpp"
-#include "host/management/routes/routes.hpp"
+#include "host/management/routes/application_routes.hpp"
 
 namespace shoal::management {
 namespace {
@@ -19,42 +19,43 @@ Losses losses_of(const std::vector<std::string>& names) {
 
 }  // namespace
 
-void add_module_routes(Router& router, HostApi& host) {
+void add_module_routes(RouteTable& routes, const std::function<std::vector<ModuleInfo>()>& list,
+                       const Async<ModuleAnswer, ModuleCommand>& command) {
+  routes.begin_section(Section::modules);
   using Kind = ModuleCommand::Kind;
   using Respond = Responder<ModuleAnswer>;
-  router.add(endpoints::list_modules, [&host](Nothing) { return ModuleList{host.modules()}; });
-  router.add(endpoints::load_module, [&host](const LoadModule& request, const Respond& respond) {
+  routes.add(endpoints::list_modules, [list](Nothing) { return ModuleList{list()}; });
+  routes.add(endpoints::load_module, [command](const LoadModule& request, const Respond& respond) {
     if (!is_sha256(request.sha256))
       return respond.fail(error(ErrorCode::invalid_argument, "\"sha256\" must be 64 lowercase hex digits"));
     if (request.path.find('\0') != std::string::npos)
       return respond.fail(error(ErrorCode::invalid_argument, "\"path\" must not contain a NUL character"));
     if (const Result<void> checked = check_promotion(request.promotion, request.share); !checked)
       return respond.fail(checked.error());
-    host.command_module({Kind::load, "", request.path, request.share, losses_of(request.allowed),
-                         request.sha256, request.author, request.promotion},
-                        respond.callback());
+    command({Kind::load, "", request.path, request.share, losses_of(request.allowed), request.sha256,
+             request.author, request.promotion},
+            respond.callback());
   });
-  router.add(endpoints::show_module, [&host](const ModulePath& module, const Respond& respond) {
-    host.command_module({Kind::show, module.id}, respond.callback());
+  routes.add(endpoints::show_module, [command](const ModulePath& module, const Respond& respond) {
+    command({Kind::show, module.id}, respond.callback());
   });
-  router.add(endpoints::share_module, [&host](const ShareModule& request, const Respond& respond) {
-    host.command_module({.kind = Kind::share,
-                         .module = request.id,
-                         .share = request.share,
-                         .allowed = losses_of(request.allowed),
-                         .author = request.author},
-                        respond.callback());
+  routes.add(endpoints::share_module, [command](const ShareModule& request, const Respond& respond) {
+    command({.kind = Kind::share,
+             .module = request.id,
+             .share = request.share,
+             .allowed = losses_of(request.allowed),
+             .author = request.author},
+            respond.callback());
   });
-  router.add(endpoints::roll_back_module, [&host](const RollBackModule& request, const Respond& respond) {
-    host.command_module({.kind = Kind::rollback,
-                         .module = request.id,
-                         .allowed = losses_of(request.allowed),
-                         .author = request.author},
-                        respond.callback());
+  routes.add(endpoints::roll_back_module, [command](const RollBackModule& request, const Respond& respond) {
+    command({.kind = Kind::rollback,
+             .module = request.id,
+             .allowed = losses_of(request.allowed),
+             .author = request.author},
+            respond.callback());
   });
-  router.add(endpoints::unload_module, [&host](const UnloadModule& request, const Respond& respond) {
-    host.command_module({.kind = Kind::unload, .module = request.id, .author = request.author},
-                        respond.callback());
+  routes.add(endpoints::unload_module, [command](const UnloadModule& request, const Respond& respond) {
+    command({.kind = Kind::unload, .module = request.id, .author = request.author}, respond.callback());
   });
 }
 

@@ -9,17 +9,23 @@
 #include "host/management/overview/cluster_activity.hpp"
 #include "host/management/overview/report_wire.hpp"
 #include "host/management/overview/timeline.hpp"
-#include "host/management/routes/routes.hpp"
+#include "host/management/routes/diagnostics_routes.hpp"
 
 namespace shoal::management {
 namespace {
+
+struct OverviewHost {
+  ActivityApi& activity;
+  FindCluster cluster;
+  ReadDeadLetters dead_letters;
+};
 
 std::int64_t wall_clock_ms() {
   const auto now = std::chrono::system_clock::now().time_since_epoch();
   return std::chrono::duration_cast<std::chrono::milliseconds>(now).count();
 }
 
-std::shared_ptr<const ClusterView> joined_view(HostApi& host) {
+std::shared_ptr<const ClusterView> joined_view(const OverviewHost& host) {
   const Result<ClusterApi*> cluster = host.cluster();
   return cluster ? cluster.value()->view() : nullptr;
 }
@@ -30,18 +36,19 @@ std::shared_ptr<const ClusterView> joined_view(HostApi& host) {
 //   replies. That function must not use the host, which may be stopping by then.
 // - `reply` derives a viewer's reply from the document.
 template <class Document, class In, class Out, class OwnPart, class Prepare, class MakeReply>
-void add_gathered(Router& router, HostApi& host, const Endpoint<In, Out>& endpoint, OwnPart own_part,
-                  Prepare prepare, MakeReply reply) {
-  const auto start = [&host, &endpoint, own_part, prepare](typename Gathering<Document>::Finish finish) {
+void add_gathered(RouteTable& routes, const OverviewHost& host, const Endpoint<In, Out>& endpoint,
+                  OwnPart own_part, Prepare prepare, MakeReply reply) {
+  const auto start = [host, &routes, &endpoint, own_part,
+                      prepare](typename Gathering<Document>::Finish finish) {
     const auto own = [&]() -> MemberReply {
       const auto view = joined_view(host);
-      return {{view ? view->self.uid : 0, host.activity().host_name(), ""}, own_part()};
+      return {{view ? view->self.uid : 0, host.activity.host_name(), ""}, own_part()};
     };
-    ask_members(host.shards(), endpoint.operation.path, own,
+    ask_members(routes.shards(), endpoint.operation.path, own,
                 [finish, merge = prepare()](const MemberReplies& replies) { finish(merge(replies)); });
   };
   const auto gathering = std::make_shared<Gathering<Document>>();
-  router.add_plain(endpoint, [=](const In& request, const RouteCall& call) {
+  routes.add_plain(endpoint, [=](const In& request, const RouteCall& call) {
     if (call.asker == Asker::member) return answer({200, "application/octet-stream", {}, own_part()});
     if (!call.context.deliver) return call.no_capacity();
     const auto convert = [reply, request](const auto& document) { return reply(*document, request); };
@@ -50,44 +57,47 @@ void add_gathered(Router& router, HostApi& host, const Endpoint<In, Out>& endpoi
   });
 }
 
-std::string own_dead_letters(HostApi& host) {
+std::string own_dead_letters(const OverviewHost& host) {
   const DeadLetterPage page = host.dead_letters(std::nullopt, page_limit_default);
-  return write_json(value_of(Timeline{dead_letter_events(page.dead_letters, host.activity().host_name())}));
+  return write_json(value_of(Timeline{dead_letter_events(page.dead_letters, host.activity.host_name())}));
 }
 
-std::vector<TimelineEvent> observed_events(HostApi& host) {
+std::vector<TimelineEvent> observed_events(const OverviewHost& host) {
   std::vector<TimelineEvent> events;
   if (const Result<ClusterApi*> cluster = host.cluster())
     events = member_events(cluster.value()->events(std::nullopt, page_limit_max).events);
-  for (TimelineEvent& change : host.activity().changes()) events.push_back(std::move(change));
+  for (TimelineEvent& change : host.activity.changes()) events.push_back(std::move(change));
   return events;
 }
 
 }  // namespace
 
-void add_overview_routes(Router& router, HostApi& host) {
+void add_overview_routes(RouteTable& routes, ActivityApi& activity, const FindCluster& find_cluster,
+                         const ReadDeadLetters& dead_letters) {
+  routes.begin_section(Section::overview);
+  const OverviewHost host{activity, find_cluster, dead_letters};
   const auto whole = [](const auto& document, Nothing) { return document; };
   add_gathered<ClusterActivity>(
-      router, host, endpoints::show_overview, [&host] { return encode_report(host.activity().report()); },
-      [&host] {
-        ActivityApi& activity = host.activity();
-        ClusterLayout layout{wall_clock_ms(), activity.host_name(), joined_view(host), activity.homes()};
+      routes, host, endpoints::show_overview, [host] { return encode_report(host.activity.report()); },
+      [host] {
+        ClusterLayout layout{wall_clock_ms(), host.activity.host_name(), joined_view(host),
+                             host.activity.homes()};
         return [layout = std::move(layout)](const MemberReplies& replies) {
           return ClusterActivity(layout, replies);
         };
       },
-      [](const ClusterActivity& activity, const OverviewQuery& query) { return activity.overview(query); });
+      [](const ClusterActivity& all, const OverviewQuery& query) { return all.overview(query); });
   add_gathered<TotalsHistory>(
-      router, host, endpoints::show_totals_history,
-      [&host] { return encode_history(host.activity().history()); },
+      routes, host, endpoints::show_totals_history,
+      [host] { return encode_history(host.activity.history()); },
       [] {
         return
             [now = wall_clock_ms()](const MemberReplies& replies) { return merge_histories(replies, now); };
       },
       whole);
   add_gathered<Timeline>(
-      router, host, endpoints::show_timeline, [&host] { return own_dead_letters(host); },
-      [&host] {
+      routes, host, endpoints::show_timeline, [host] { return own_dead_letters(host); },
+      [host] {
         return [own = observed_events(host)](const MemberReplies& replies) {
           return merge_timeline(own, replies);
         };

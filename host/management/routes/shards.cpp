@@ -4,8 +4,8 @@
 
 #include "host/management/api/json_codec.hpp"
 #include "host/management/http/forwarding.hpp"
+#include "host/management/routes/cluster_routes.hpp"
 #include "host/management/routes/coordinator_call.hpp"
-#include "host/management/routes/routes.hpp"
 
 namespace shoal::management {
 namespace {
@@ -135,12 +135,14 @@ Handling handle_shard_list(ShardsApi& shards, const std::string& type, const Rou
   });
 }
 
-void request_pins(HostApi& host, sharding::PinsRequest request, const Responder<Pins>& respond) {
-  call_coordinator<sharding::Pins>(host, std::move(request), respond, [](const sharding::Pins& all) {
-    Pins pins{all.type, {}};
-    for (const sharding::Pin& pin : all.pins) pins.by_host[pin.host].push_back(pin.shard);
-    return pins;
-  });
+void request_pins(const RouteTable& routes, sharding::PinsRequest request, const Responder<Pins>& respond) {
+  call_coordinator<sharding::Pins>(routes.shards(), std::move(request), respond,
+                                   [](const sharding::Pins& all) {
+                                     Pins pins{all.type, {}};
+                                     for (const sharding::Pin& pin : all.pins)
+                                       pins.by_host[pin.host].push_back(pin.shard);
+                                     return pins;
+                                   });
 }
 
 Result<sharding::PinsRequest> replacement_of(const ReplacePins& request) {
@@ -164,40 +166,42 @@ Result<sharding::PinsRequest> replacement_of(const ReplacePins& request) {
 
 }  // namespace
 
-void add_shard_routes(Router& router, HostApi& host) {
+void add_shard_routes(RouteTable& routes) {
+  routes.begin_section(Section::shards);
   using sharding::Explanation;
   using Explain = Responder<Explanation>;
-  router.add_plain(endpoints::list_shards, [&host](Nothing, const RouteCall& call) {
-    return handle_shard_list(host.shards(), "", call);
+  routes.add_plain(endpoints::list_shards, [&routes](Nothing, const RouteCall& call) {
+    return handle_shard_list(routes.shards(), "", call);
   });
-  router.add_plain(endpoints::list_shards_of_type, [&host](const TypePath& path, const RouteCall& call) {
-    return handle_shard_list(host.shards(), path.type, call);
+  routes.add_plain(endpoints::list_shards_of_type, [&routes](const TypePath& path, const RouteCall& call) {
+    return handle_shard_list(routes.shards(), path.type, call);
   });
-  router.add(endpoints::explain_shard, [&host](const ShardPath& path, const Explain& respond) {
-    call_coordinator<Explanation>(host, sharding::ExplainRequest{path.type, path.shard}, respond);
+  routes.add(endpoints::explain_shard, [&routes](const ShardPath& path, const Explain& respond) {
+    call_coordinator<Explanation>(routes.shards(), sharding::ExplainRequest{path.type, path.shard}, respond);
   });
-  router.add(endpoints::explain_shard_of_entity, [&host](const EntityPath& entity, const Explain& respond) {
-    const Result<std::uint32_t> shard = host.shards().coordinator()->shard_of(entity.type, entity.id);
+  routes.add(endpoints::explain_shard_of_entity, [&routes](const EntityPath& entity, const Explain& respond) {
+    const Result<std::uint32_t> shard = routes.shards().coordinator()->shard_of(entity.type, entity.id);
     if (!shard) return respond.fail(shard.error());
-    call_coordinator<Explanation>(host, sharding::ExplainRequest{entity.type, shard.value()}, respond);
-  });
-  router.add(endpoints::move_shard, [&host](const PlaceShard& request, const Explain& respond) {
-    call_coordinator<Explanation>(host, sharding::MoveRequest{request.type, request.shard, request.host},
+    call_coordinator<Explanation>(routes.shards(), sharding::ExplainRequest{entity.type, shard.value()},
                                   respond);
   });
-  router.add(endpoints::pin_shard, [&host](const PlaceShard& request, const Responder<Pins>& respond) {
-    request_pins(host, {.type = request.type, .pins = {{request.shard, request.host}}}, respond);
+  routes.add(endpoints::move_shard, [&routes](const PlaceShard& request, const Explain& respond) {
+    call_coordinator<Explanation>(routes.shards(),
+                                  sharding::MoveRequest{request.type, request.shard, request.host}, respond);
   });
-  router.add(endpoints::unpin_shard, [&host](const ShardPath& path, const Responder<Pins>& respond) {
-    request_pins(host, {.type = path.type, .pins = {{path.shard, ""}}}, respond);
+  routes.add(endpoints::pin_shard, [&routes](const PlaceShard& request, const Responder<Pins>& respond) {
+    request_pins(routes, {.type = request.type, .pins = {{request.shard, request.host}}}, respond);
   });
-  router.add(endpoints::list_pins, [&host](const TypePath& path, const Responder<Pins>& respond) {
-    request_pins(host, {.type = path.type}, respond);
+  routes.add(endpoints::unpin_shard, [&routes](const ShardPath& path, const Responder<Pins>& respond) {
+    request_pins(routes, {.type = path.type, .pins = {{path.shard, ""}}}, respond);
   });
-  router.add(endpoints::replace_pins, [&host](const ReplacePins& request, const Responder<Pins>& respond) {
+  routes.add(endpoints::list_pins, [&routes](const TypePath& path, const Responder<Pins>& respond) {
+    request_pins(routes, {.type = path.type}, respond);
+  });
+  routes.add(endpoints::replace_pins, [&routes](const ReplacePins& request, const Responder<Pins>& respond) {
     Result<sharding::PinsRequest> replacement = replacement_of(request);
     if (!replacement) return respond.fail(replacement.error());
-    request_pins(host, std::move(replacement).value(), respond);
+    request_pins(routes, std::move(replacement).value(), respond);
   });
 }
 

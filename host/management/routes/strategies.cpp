@@ -6,8 +6,8 @@
 #include <map>
 
 #include "host/management/api/json_text.hpp"
+#include "host/management/routes/cluster_routes.hpp"
 #include "host/management/routes/coordinator_call.hpp"
-#include "host/management/routes/routes.hpp"
 #include "shoal/allocation_json.hpp"
 
 namespace shoal::management {
@@ -40,8 +40,8 @@ sharding::PlanRequest normalized(sharding::PlanRequest request) {
   return request;
 }
 
-void request_plan(HostApi& host, sharding::Request request, const Responder<Plan>& respond) {
-  call_coordinator<sharding::Plan>(host, std::move(request), respond, plan_reply);
+void request_plan(const RouteTable& routes, sharding::Request request, const Responder<Plan>& respond) {
+  call_coordinator<sharding::Plan>(routes.shards(), std::move(request), respond, plan_reply);
 }
 
 // Puts the strategy of an approved plan into the application, and waits until the coordinator has adopted it.
@@ -60,8 +60,8 @@ void use_strategy_of(CoordinatorApi& coordinator, sharding::Plan plan, const Cal
 }
 
 // The coordinator validates the plan before anything changes.
-void apply_plan(HostApi& host, sharding::Request request, const Responder<Plan>& respond) {
-  CoordinatorApi& coordinator = *host.shards().coordinator();
+void apply_plan(const RouteTable& routes, sharding::Request request, const Responder<Plan>& respond) {
+  CoordinatorApi& coordinator = *routes.shards().coordinator();
   const Callback<sharding::Plan> done = respond.with<sharding::Plan>(plan_reply);
   coordinator.request(std::move(request), [&coordinator, done](Result<sharding::Reply> reply) {
     if (!reply) return done(reply.error());
@@ -72,31 +72,33 @@ void apply_plan(HostApi& host, sharding::Request request, const Responder<Plan>&
 
 }  // namespace
 
-void add_strategy_routes(Router& router, HostApi& host) {
+void add_strategy_routes(RouteTable& routes) {
+  routes.begin_section(Section::strategies);
   using sharding::Strategies;
   using List = Responder<Strategies>;
-  router.add(endpoints::list_strategies, [&host](Nothing, const List& respond) {
-    call_coordinator<Strategies>(host, sharding::ListRequest{}, respond);
+  routes.add(endpoints::list_strategies, [&routes](Nothing, const List& respond) {
+    call_coordinator<Strategies>(routes.shards(), sharding::ListRequest{}, respond);
   });
-  router.add(endpoints::pause_rebalancing, [&host](const PauseRebalancing& request, const List& respond) {
-    call_coordinator<Strategies>(host, sharding::PauseRequest{request.type, request.for_ms}, respond);
+  routes.add(endpoints::pause_rebalancing, [&routes](const PauseRebalancing& request, const List& respond) {
+    call_coordinator<Strategies>(routes.shards(), sharding::PauseRequest{request.type, request.for_ms},
+                                 respond);
   });
-  router.add(endpoints::resume_rebalancing, [&host](const ResumeRebalancing& request, const List& respond) {
-    call_coordinator<Strategies>(host, sharding::PauseRequest{request.type}, respond);
+  routes.add(endpoints::resume_rebalancing, [&routes](const ResumeRebalancing& request, const List& respond) {
+    call_coordinator<Strategies>(routes.shards(), sharding::PauseRequest{request.type}, respond);
   });
-  router.add(endpoints::make_plan, [&host](const NewPlan& request, const Responder<Plan>& respond) {
-    if (request.is_dry_run()) return request_plan(host, normalized(request), respond);
-    apply_plan(host, normalized(request), respond);
+  routes.add(endpoints::make_plan, [&routes](const NewPlan& request, const Responder<Plan>& respond) {
+    if (request.is_dry_run()) return request_plan(routes, normalized(request), respond);
+    apply_plan(routes, normalized(request), respond);
   });
-  router.add(endpoints::apply_plan, [&host](const PlanPath& plan, const Responder<Plan>& respond) {
-    apply_plan(host, sharding::ApplyRequest{plan.number}, respond);
+  routes.add(endpoints::apply_plan, [&routes](const PlanPath& plan, const Responder<Plan>& respond) {
+    apply_plan(routes, sharding::ApplyRequest{plan.number}, respond);
   });
-  router.add(endpoints::answer_plan, [&host](const AnswerPlan& request, const Responder<Plan>& respond) {
+  routes.add(endpoints::answer_plan, [&routes](const AnswerPlan& request, const Responder<Plan>& respond) {
     if (request.homes.size() > allocation_shards_max) {
       return respond.fail(error(ErrorCode::invalid_argument, "\"homes\" must have at most {} elements",
                                 allocation_shards_max));
     }
-    request_plan(host, sharding::TrialRequest{request.number, {request.homes}}, respond);
+    request_plan(routes, sharding::TrialRequest{request.number, {request.homes}}, respond);
   });
 }
 

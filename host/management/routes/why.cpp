@@ -8,7 +8,7 @@
 
 #include "host/management/api/json_codec.hpp"
 #include "host/management/http/forwarding.hpp"
-#include "host/management/routes/routes.hpp"
+#include "host/management/routes/diagnostics_routes.hpp"
 
 namespace shoal::management {
 namespace {
@@ -61,16 +61,17 @@ class WhyMerger : public Merger {
 
 }  // namespace
 
-void add_why_route(Router& router, HostApi& host) {
-  router.add_plain(endpoints::why, [&host](const WhyQuery& query, const RouteCall& call) {
+void add_why_route(RouteTable& routes, const Async<Why, std::string>& explain) {
+  routes.begin_section(Section::health);
+  routes.add_plain(endpoints::why, [&routes, explain](const WhyQuery& query, const RouteCall& call) {
     if (!call.context.deliver) return call.no_capacity();
     const auto run_here = [&] {
-      host.why(query.about, Responder<Why>(call).with<Why>(summarized));
+      explain(query.about, Responder<Why>(call).with<Why>(summarized));
       return wait_for(call.timeout);
     };
     // A host that has not joined its cluster explains that by itself.
-    if (!host.shards().members()) return run_here();
-    return at_all_members(host.shards(), call, std::make_shared<WhyMerger>(), run_here, why_timeout);
+    if (!routes.shards().members()) return run_here();
+    return at_all_members(routes.shards(), call, std::make_shared<WhyMerger>(), run_here, why_timeout);
   });
 }
 

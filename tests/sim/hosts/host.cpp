@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "host/lanes/lane_parts.hpp"
 #include "host/lanes/messages/hosts.hpp"
 #include "host/modules/registry.hpp"
 #include "shoal/base/assert.hpp"
@@ -173,7 +174,7 @@ std::unique_ptr<lanes::Lane> Host::make_lane(std::uint32_t index,
   options.replicas = replicas_ ? &*replicas_ : nullptr;
   options.on_shard = [this, index](const lanes::ShardEvent& event) { on_lane_event(index, event); };
   options.handover_timeout = milliseconds(around_.plan.handover_ms);
-  auto lane = std::make_unique<lanes::Lane>(std::move(options));
+  auto lane = lanes::make_lane(std::move(options));
   if (auto log = logs_.open()) lane->use_log(std::move(log));
   return lane;
 }

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "host/lanes/lane_parts.hpp"
+
 namespace shoal::sim {
 
 shoal_entity_type notes_table(const char* name, const shoal_message_type& message) {
@@ -58,7 +60,7 @@ void HostSuccession::make_lane(lanes::Lane::Options options) {
     world.now_ns_ += (world.now_ns_ - world.active_ns_ < 10 * lanes::ns_per_ms ? 1 : 50) * lanes::ns_per_ms;
     world.sender_->go_on();
   };
-  lane_ = std::make_unique<lanes::Lane>(std::move(options));
+  lane_ = lanes::make_lane(std::move(options));
   lane_->use_log(std::make_unique<lanes::MemoryLog>(journal_, [] {}));
   lane_->connect({lane_.get()});
 }

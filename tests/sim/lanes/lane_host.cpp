@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "host/lanes/lane_parts.hpp"
+#include "host/lanes/run/edit_run.hpp"
 #include "shoal/base/bytes.hpp"
 
 namespace shoal::sim {
@@ -217,7 +219,7 @@ void LaneWorld::Host::make_lane() {
   if (plan.cuts_replays) options.replay_slice = {};
   if (is_standby_) options.store_backlog_bytes_max = 16 * 1024;  // so that a reader writes often
   options.clock = {read_steady, read_wall, wait, this, read_boot};
-  lane_ = std::make_unique<lanes::Lane>(std::move(options));
+  lane_ = lanes::make_lane(std::move(options));
   log_ = opened_.get();
   lane_->use_log(std::move(opened_));
   if (world_.plan_.has_store) {
@@ -433,7 +435,8 @@ bool LaneWorld::Host::ask(std::uint32_t type, const std::string& id, const std::
 
 void LaneWorld::Host::erase(std::uint32_t type, const std::string& id, lanes::OnErased done) {
   lane_->put([number = world_.types_[type]->number, id, done = std::move(done)](lanes::Lane& lane) {
-    lane.erase_entity(number, ShardId{shard_of_id(id)}, id, done);
+    lanes::erase_entity(lane.core().ctx, lane.core().outflow,
+                        lane.find_shard(number, ShardId{shard_of_id(id)}), id, done);
   });
 }
 

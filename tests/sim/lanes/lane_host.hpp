@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "host/lanes/lane.hpp"
+#include "host/lanes/run/edit_run.hpp"
 #include "journal/store/store_queue.hpp"
 #include "tests/sim/journal/fiber.hpp"
 #include "tests/sim/journal/memory_disk.hpp"

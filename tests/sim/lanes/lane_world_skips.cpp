@@ -1,5 +1,6 @@
 // The operator and the invariants of runs in which the sink always rejects some emits, and the dead-letter
 // topic some of their letters.
+#include "host/lanes/run/skip_run.hpp"
 #include "tests/sim/lanes/lane_host.hpp"
 #include "tests/sim/lanes/lane_world.hpp"
 
@@ -31,17 +32,18 @@ void LaneWorld::step_skips() {
     const lanes::Shard* shard = lane.find_shard(type, number);
     if (shard == nullptr || !shard->is_open() || host.is_dead()) return;
     const std::string log(shard->journal()->emits().log_name());
-    for (const lanes::Blockage& one : lane.skips().find(type, lanes::BlockageSearch::all)) {
+    for (const lanes::Blockage& one : lane.part<lanes::SkipRun>().find(type, lanes::BlockageSearch::all)) {
       if (one.name.kind == emits && one.name.shard == number) skipping_.try_emplace(log, one.name.number);
     }
     if (!skipping_.contains(log)) return;
     const std::uint64_t through = skipping_.at(log);
     trace(host.number(), "skips " + log + " through " + std::to_string(through));
-    lane.skips().skip(type, {emits, number, through}, [this, &host, log, through](const auto& progress) {
-      if (!progress || progress->remaining > 0 || host.is_dead()) return;
-      skips_ += skipping_.erase(log);
-      skipped_[log] = std::max(skipped_[log], through);
-    });
+    lane.part<lanes::SkipRun>().skip(type, {emits, number, through},
+                                     [this, &host, log, through](const auto& progress) {
+                                       if (!progress || progress->remaining > 0 || host.is_dead()) return;
+                                       skips_ += skipping_.erase(log);
+                                       skipped_[log] = std::max(skipped_[log], through);
+                                     });
   });
 }
 

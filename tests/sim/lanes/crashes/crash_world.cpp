@@ -4,6 +4,7 @@
 
 #include <cstdint>
 
+#include "host/lanes/lane_parts.hpp"
 #include "host/lanes/messages/message.hpp"
 #include "host/lanes/messages/stored_message.hpp"
 #include "host/lanes/turns/turn_identity.hpp"
@@ -126,7 +127,7 @@ void CrashWorld::start_host() {
     world.now_ns_ += (world.now_ns_ - world.active_ns_ < 10 * ns_per_ms ? 1 : 25) * ns_per_ms;
     world.sender_->go_on();
   };
-  lane_ = std::make_unique<lanes::Lane>(std::move(options));
+  lane_ = lanes::make_lane(std::move(options));
   lane_->use_log(std::make_unique<lanes::MemoryLog>(journal_, [] {}));
   lane_->connect({lane_.get()});
   lanes::TypePlan type;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "host/lanes/intake/partition_time.hpp"
+#include "host/lanes/lane_parts.hpp"
 
 namespace shoal::sim::event_time {
 
@@ -68,7 +69,7 @@ std::unique_ptr<lanes::Lane> TimeHost::make_lane(LaneIndex index, std::uint32_t 
   options.clock.wall =
       options.clock.steady = [](void* host) { return static_cast<TimeHost*>(host)->read_clock_ns(); };
   options.clock.wait = [](void*, milliseconds) {};
-  auto lane = std::make_unique<lanes::Lane>(std::move(options));
+  auto lane = lanes::make_lane(std::move(options));
   lane->use_log(bugs_.wrap(logs_.open()));
   return lane;
 }

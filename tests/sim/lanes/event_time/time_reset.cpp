@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include "host/lanes/run/edit_run.hpp"
+#include "host/lanes/run/source_commands.hpp"
+
 namespace shoal::sim::event_time {
 
 void TimeReset::visit(lanes::Lane& lane, const lanes::ShardKey& key) {
@@ -31,7 +34,7 @@ void TimeReset::visit(lanes::Lane& lane, const lanes::ShardKey& key) {
 
 Result<void> TimeReset::take_step(lanes::Lane& lane, const lanes::ShardKey& key, const Expect& expect) const {
   const auto [type, shard] = key;
-  const lanes::SourceCommands commands = lane.source_commands();
+  const lanes::SourceCommands& commands = lane.part<lanes::SourceCommands>();
   if (step_ == Step::inspect || step_ == Step::seek) return seek(lane, key, expect);
   if (step_ == Step::begin) commands.set_epoch(type, {shard, 1}, expect());
   if (step_ == Step::finish) commands.set_epoch(type, {shard, 2}, expect());
@@ -40,7 +43,8 @@ Result<void> TimeReset::take_step(lanes::Lane& lane, const lanes::ShardKey& key,
     return error(ErrorCode::unavailable, "outputs are in flight");
   if (step_ != Step::erase) return success();
   SHOAL_TRY(ids, commands.begin_reset(type, shard));
-  for (const std::string& id : ids) lane.erase_entity(type, shard, id, expect());
+  for (const std::string& id : ids)
+    lanes::erase_entity(lane.core().ctx, lane.core().outflow, lane.find_shard(type, shard), id, expect());
   commands.set_epoch(type, {shard, 1}, expect());  // only waits for a commit
   return success();
 }
@@ -49,13 +53,14 @@ Result<void> TimeReset::seek(lanes::Lane& lane, const lanes::ShardKey& key, cons
   for (lanes::SourceIndex source{0}; source.value < run_.plan.topics.size(); ++source.value) {
     const Topic& topic = run_.plan.topics[source.value];
     if (type_of(topic.stage) != key.first) continue;
-    const std::vector<lanes::PartitionState> states = lane.source_commands().inspect(source);
+    const std::vector<lanes::PartitionState> states = lane.part<lanes::SourceCommands>().inspect(source);
     for (auto at = key.second.value; at < topic.grown_count; at += stages.at(topic.stage).shard_count) {
       const Partition number{static_cast<std::int32_t>(at)};
       const auto state = std::ranges::find(states, number, &lanes::PartitionState::partition);
       if (state == states.end()) return error(ErrorCode::unavailable, "a partition has not started");
       if (!state->unseekable.empty()) return error(ErrorCode::unavailable, state->unseekable);
-      if (step_ == Step::seek) lane.source_commands().seek(source, topic.name, number, Offset{0}, expect());
+      if (step_ == Step::seek)
+        lane.part<lanes::SourceCommands>().seek(source, topic.name, number, Offset{0}, expect());
     }
   }
   return success();

@@ -7,6 +7,7 @@
 #include <map>
 #include <memory>
 
+#include "host/lanes/run/source_commands.hpp"
 #include "tests/sim/lanes/event_time/time_bugs.hpp"
 
 namespace shoal::sim::event_time {

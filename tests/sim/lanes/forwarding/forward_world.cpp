@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "host/lanes/run/skip_run.hpp"
+
 namespace shoal::sim::forwarding {
 namespace {
 
@@ -250,8 +252,8 @@ void ForwardWorld::replay_letters() {
 }
 
 void ForwardWorld::skip_blockages() {
-  for (const lanes::Blockage& one : lane_->skips().find(book(), lanes::BlockageSearch::all))
-    lane_->skips().skip(book(), one.name, [](const auto&) {});
+  for (const lanes::Blockage& one : lane_->part<lanes::SkipRun>().find(book(), lanes::BlockageSearch::all))
+    lane_->part<lanes::SkipRun>().skip(book(), one.name, [](const auto&) {});
   settle();
 }
 

@@ -5,6 +5,8 @@
 
 #include <algorithm>
 
+#include "host/lanes/lane_parts.hpp"
+
 namespace shoal::sim::groups {
 
 namespace {
@@ -83,7 +85,7 @@ void GroupWorld::start_host() {
     world_at(state).now_ns_ += ns_per_ms;
     world_at(state).sender_->go_on();
   };
-  lane_ = std::make_unique<lanes::Lane>(std::move(options));
+  lane_ = lanes::make_lane(std::move(options));
   lane_->use_log(std::make_unique<lanes::MemoryLog>(journal_, [] {}));
   lane_->connect({lane_.get()});
   lanes::TypePlan type;

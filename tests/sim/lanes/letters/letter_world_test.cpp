@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <array>
 
+#include "host/lanes/run/source_commands.hpp"
 #include "tests/sim/seeds.hpp"
 
 namespace shoal::sim::letters {
@@ -146,16 +147,17 @@ TEST_F(LetterStory, ALetterFromAfterARestoredBackupIsObsolete) {
 
 TEST_F(LetterStory, AResetMakesEarlierLettersObsolete) {
   const Letter before = fail("a0", "x");
-  world_.lane().source_commands().set_paused({""});
-  ASSERT_TRUE(world_.lane().source_commands().begin_reset(journal::type_number("book"), ShardId{0}));
+  world_.lane().core().sources.set_paused({""});
+  ASSERT_TRUE(
+      world_.lane().part<lanes::SourceCommands>().begin_reset(journal::type_number("book"), ShardId{0}));
   world_.restart();
   EXPECT_THAT(world_.apply(check, {before, fail("a0", "y")}), ElementsAre(obsolete, pending));
 }
 
 TEST_F(LetterStory, OnlyItsIssuersResetMakesAMisplacedLetterObsolete) {
   const auto reset = [this](ShardId shard) {
-    world_.lane().source_commands().set_paused({""});
-    ASSERT_TRUE(world_.lane().source_commands().begin_reset(journal::type_number("book"), shard));
+    world_.lane().core().sources.set_paused({""});
+    ASSERT_TRUE(world_.lane().part<lanes::SourceCommands>().begin_reset(journal::type_number("book"), shard));
     world_.settle();
     world_.restart();
     world_.settle();

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <functional>
 
+#include "host/lanes/lane_parts.hpp"
 #include "host/modules/registry.hpp"
 #include "shoal/base/assert.hpp"
 #include "shoal/base/bytes.hpp"
@@ -192,7 +193,7 @@ std::vector<std::unique_ptr<lanes::Lane>> MovesWorld::make_lanes() {
         [](void* world) { return static_cast<MovesWorld*>(world)->now_ns_; },
         [](void* world) { return static_cast<MovesWorld*>(world)->now_ns_; },
         [](void* world, std::chrono::milliseconds) { static_cast<MovesWorld*>(world)->now_ns_ += ms; }, this};
-    made.push_back(std::make_unique<lanes::Lane>(std::move(options)));
+    made.push_back(lanes::make_lane(std::move(options)));
     made.back()->use_log(std::make_unique<lanes::MemoryLog>(journal_, [] {}));
   }
   return made;

@@ -42,7 +42,7 @@ class ClientCommands : public testing::Test {
   void start_server() {
     management::ServerOptions options;
     options.port = 0;
-    auto started = management::Server::start(options, host_);
+    auto started = management::Server::start(options, host_.routes);
     if (!started) throw std::runtime_error(started.error().message);
     server_.emplace(std::move(started).value());
   }

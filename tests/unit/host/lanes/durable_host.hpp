@@ -18,6 +18,10 @@
 #include <vector>
 
 #include "host/lanes/lane.hpp"
+#include "host/lanes/lane_parts.hpp"
+#include "host/lanes/run/edit_run.hpp"
+#include "host/lanes/run/entity_details.hpp"
+#include "host/lanes/run/inspection.hpp"
 #include "host/management/api/entities.hpp"
 #include "host/modules/registry.hpp"
 #include "journal/store/store_thread.hpp"
@@ -138,7 +142,7 @@ class Host {
     options.record_bytes_max = host.record_bytes_max;
     options.clock = host.clock;
     options.checkpoint_bytes = host.checkpoint_bytes;
-    lane_ = std::make_unique<Lane>(std::move(options));
+    lane_ = make_lane(std::move(options));
     lane_->use_log(make_log(lane_->waker()));
     if (host.states != nullptr) {
       journal::StoreThreadOptions store;
@@ -201,11 +205,12 @@ class Host {
     auto promise = std::make_shared<std::promise<Result<Reply>>>();
     lane_->put([this, promise, id,
                 shard = partition_of(to_bytes(std::string_view(id)), shards_)](Lane& self) {
-      self.show_entity(type_->number, ShardId{shard}, id, [promise](Result<management::EntityState> state) {
-        promise->set_value(state
-                               ? Result<Reply>(Reply{SHOAL_STATUS_OK, SHOAL_CODEC_JSON, state.value().state})
-                               : state.error());
-      });
+      show_entity(self.core().ctx, self.core().outflow, self.find_shard(type_->number, ShardId{shard}), id,
+                  [promise](Result<management::EntityState> state) {
+                    promise->set_value(
+                        state ? Result<Reply>(Reply{SHOAL_STATUS_OK, SHOAL_CODEC_JSON, state.value().state})
+                              : state.error());
+                  });
     });
     return promise->get_future();
   }
@@ -215,7 +220,7 @@ class Host {
     const ShardId shard{partition_of(to_bytes(std::string_view(id)), shards_)};
     const journal::EntityRecords::Wanted wanted{id, journal::Sequence(1), records_max, 1 << 20};
     lane_->put([this, promise, shard, wanted](Lane& self) {
-      self.read_history(type_->number, shard, wanted, [promise](auto found) {
+      read_history(self.core().ctx, self.find_shard(type_->number, shard), wanted, [promise](auto found) {
         promise->set_value(!found               ? found.error().message
                            : found.value().next ? "more"
                                                 : std::to_string(found.value().records.size()));
@@ -235,9 +240,10 @@ class Host {
     std::promise<std::string> outcome;
     on_lane([&](Lane& lane) {
       const ShardId shard{partition_of(to_bytes(std::string_view(id)), shards_)};
-      lane.erase_entity(type(), shard, id, [&outcome](const Result<void>& erased) {
-        outcome.set_value(erased ? "erased" : erased.error().message);
-      });
+      erase_entity(lane.core().ctx, lane.core().outflow, lane.find_shard(type(), shard), id,
+                   [&outcome](const Result<void>& erased) {
+                     outcome.set_value(erased ? "erased" : erased.error().message);
+                   });
       return true;
     });
     return outcome.get_future().get();

@@ -6,6 +6,7 @@
 
 #include <random>
 
+#include "host/lanes/run/edit_run.hpp"
 #include "tests/unit/host/lanes/compacted_log.hpp"
 
 namespace shoal::lanes::durable_test {
@@ -21,11 +22,11 @@ class EditTest : public CompactedLogTest {
   static std::future<EditStatus> start_edit(Host& host, const management::Edit& edit) {
     const auto status = std::make_shared<std::promise<EditStatus>>();
     host.on_lane([&](Lane& lane) {
-      lane.edit_entities(host.type(), ShardId{0}, {"", {edit}, {management::EditMode::overwrite}},
-                         [status](const auto& result) {
-                           status->set_value(result ? result.value().outcomes.front().status
-                                                    : management::failed_edit(result.error()).status);
-                         });
+      edit_entities(lane.core().ctx, lane.core().outflow, lane.find_shard(host.type(), ShardId{0}),
+                    {"", {edit}, {management::EditMode::overwrite}}, [status](const auto& result) {
+                      status->set_value(result ? result.value().outcomes.front().status
+                                               : management::failed_edit(result.error()).status);
+                    });
       return true;
     });
     return status->get_future();

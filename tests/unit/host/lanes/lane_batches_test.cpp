@@ -6,6 +6,7 @@
 
 #include <set>
 
+#include "host/lanes/lane_parts.hpp"
 #include "tests/unit/host/lanes/durable_host.hpp"
 #include "tests/unit/host/lanes/memory_records.hpp"
 
@@ -45,7 +46,7 @@ class LaneBatchesTest : public testing::Test {
             if (on_take_) on_take_();
           }));
     };
-    lane_ = std::make_unique<Lane>(std::move(options));
+    lane_ = make_lane(std::move(options));
     lane_->use_log(std::make_unique<MemoryLog>(journal_, lane_->waker()));
     lane_->connect({lane_.get()});
     TypePlan type;

@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "host/lanes/lane_parts.hpp"
 #include "tests/unit/host/lanes/durable_host.hpp"
 
 namespace shoal::lanes::durable_test {
@@ -50,7 +51,8 @@ class LaneJournalTest : public testing::Test {
     Lane::Options options;
     options.outputs.emplace_back();
     options.clock = clock_by_hand(now_ns_);
-    Lane lane(std::move(options));
+    const auto made = make_lane(std::move(options));
+    Lane& lane = *made;
     lane.use_log(std::make_unique<RefusingLog>(reason, now_ns_, asked_at));
     lane.connect({&lane});
     TypePlan plan;
@@ -88,7 +90,8 @@ TEST_F(LaneJournalTest, ShardsForWhichThereIsNoNumberStayClosed) {
   Lane::Options options;
   options.outputs.emplace_back();
   options.clock = clock_by_hand(now_ns_);
-  Lane lane(std::move(options));
+  const auto made = make_lane(std::move(options));
+  Lane& lane = *made;
   lane.use_log(std::make_unique<MemoryLog>(journal, lane.waker()));
   lane.connect({&lane});
   TypePlan plan;

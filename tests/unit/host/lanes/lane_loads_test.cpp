@@ -1,6 +1,7 @@
 // Goal: a lane shows each shard's work, whatever its turns come from, its memory and its bytes of log.
 // Method: a lane without a thread, by whose clock each turn takes a millisecond.
 #include "host/lanes/lane.hpp"
+#include "host/lanes/lane_parts.hpp"
 #include "tests/unit/host/lanes/lane_fakes.hpp"
 
 namespace shoal::lanes {
@@ -22,7 +23,7 @@ class LaneLoadsTest : public LanePartTest {
       return test.now_ns_ + static_cast<std::int64_t>(test.turns_.size()) * ns_per_ms;
     };
     options.clock.wait = [](void*, std::chrono::milliseconds) {};
-    lane_.emplace(std::move(options));
+    lane_ = make_lane(std::move(options));
     lane_->use_log(std::make_unique<MemoryLog>(journal_, [] {}));
     lane_->connect({&*lane_});
     TypePlan plan{
@@ -46,7 +47,7 @@ class LaneLoadsTest : public LanePartTest {
   const ShardLoad& load(std::size_t shard = 0) const { return (*loads_)[shard]; }
 
   const std::shared_ptr<ShardLoads> loads_ = std::make_shared<ShardLoads>(2);
-  std::optional<Lane> lane_;
+  std::unique_ptr<Lane> lane_;
 };
 
 TEST_F(LaneLoadsTest, MessagesTimersRemindersAndWhatHasWaitedAreWorkOfTheirShard) {

@@ -7,6 +7,7 @@
 
 #include <future>
 
+#include "host/lanes/lane_parts.hpp"
 #include "host/modules/registry.hpp"
 #include "shoal/base/bytes.hpp"
 #include "tests/modules/fixtures/test_modules.hpp"
@@ -25,7 +26,7 @@ class LaneTest : public testing::Test {
     EXPECT_TRUE(loaded.has_value()) << loaded.error().message;
     type_ = registry_.find_type("probe");
     Lane::Options options;
-    lane_ = std::make_unique<Lane>(std::move(options));
+    lane_ = make_lane(std::move(options));
     lane_->connect({lane_.get()});
     lane_->start();
     const auto placement = std::make_shared<Placement>(1, to_first_partition);

@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "host/lanes/lane_parts.hpp"
 #include "tests/unit/host/lanes/durable_host.hpp"
 #include "tests/unit/host/lanes/memory_records.hpp"
 
@@ -30,7 +31,7 @@ class LostJournalTest : public testing::Test {
       return std::unique_ptr<kafka::PartitionReader>(std::make_unique<Records>(bodies_, [](std::int32_t) {}));
     };
     options.on_issue = [this](const PartitionEvent& issue) { issues_.push_back(issue.reason); };
-    lane_ = std::make_unique<Lane>(std::move(options));
+    lane_ = make_lane(std::move(options));
     lane_->use_log(std::make_unique<MemoryLog>(journal_, lane_->waker()));
     lane_->connect({lane_.get()});
     TypePlan type;

@@ -9,6 +9,8 @@
 
 #include "host/lanes/group/lane_group.hpp"
 #include "host/lanes/lane.hpp"
+#include "host/lanes/lane_parts.hpp"
+#include "host/lanes/run/edit_run.hpp"
 #include "journal/file/file_lane_log.hpp"
 #include "journal/kafka/kafka_log.hpp"
 #include "journal/store/store_queue.hpp"
@@ -112,7 +114,7 @@ class ReadAheadTest : public testing::TestWithParam<Setting> {
     options.clock = {
         now, now, [](void* test, std::chrono::milliseconds) { static_cast<ReadAheadTest*>(test)->serve(); },
         this};
-    auto lane = std::make_unique<Lane>(std::move(options));
+    auto lane = lanes::make_lane(std::move(options));
     std::unique_ptr<journal::LaneLog> log = GetParam().is_kafka ? make_kafka_log(host) : make_file_log(host);
     host.logs.push_back(log.get());
     lane->use_log(std::move(log));
@@ -216,9 +218,9 @@ class ReadAheadTest : public testing::TestWithParam<Setting> {
   }
   void erase(Host& host, const std::string& id) {
     bool is_erased = false;
-    host.group->lane(*host.type, the_shard).erase_entity(host.type->number, the_shard, id, [&](auto erased) {
-      is_erased = erased.has_value();
-    });
+    Lane& lane = host.group->lane(*host.type, the_shard);
+    erase_entity(lane.core().ctx, lane.core().outflow, lane.find_shard(host.type->number, the_shard), id,
+                 [&](auto erased) { is_erased = erased.has_value(); });
     run_until([&] { return is_erased; });
   }
   ShardJournal& journal_of(Host& host) {

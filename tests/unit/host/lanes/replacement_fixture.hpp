@@ -9,6 +9,7 @@
 
 #include "host/lanes/group/lane_group.hpp"
 #include "host/lanes/lane.hpp"
+#include "host/lanes/lane_parts.hpp"
 #include "tests/unit/host/lanes/durable_host.hpp"
 #include "tests/unit/host/lanes/tally_type.hpp"
 
@@ -40,7 +41,7 @@ class ReplacementTest : public testing::TestWithParam<Kind> {
         [](void* ahead) { return steady_ns() + static_cast<std::atomic<std::int64_t>*>(ahead)->load(); },
         [](void*) { return wall_clock_ns(); }, nullptr, &ahead_ns_};
     std::vector<std::unique_ptr<Lane>> lanes;
-    Lane& lane = *lanes.emplace_back(std::make_unique<Lane>(std::move(options)));
+    Lane& lane = *lanes.emplace_back(make_lane(std::move(options)));
     lane.use_log(std::make_unique<MemoryLog>(journal_, lane.waker()));
     journal::StoreThreadOptions store;
     store.wake = lane.waker();

@@ -4,6 +4,8 @@
 
 #include "host/lanes/group/lane_group.hpp"
 #include "host/lanes/lane.hpp"
+#include "host/lanes/lane_parts.hpp"
+#include "host/lanes/run/replica_run.hpp"
 #include "shoal/json.hpp"
 #include "tests/unit/host/lanes/durable_host.hpp"
 
@@ -22,7 +24,7 @@ class ReplicasTest : public testing::Test {
       options.index = LaneIndex{index};
       options.lane_count = static_cast<std::uint32_t>(journals_.size());
       options.replicas = &board_;
-      Lane& lane = *lanes.emplace_back(std::make_unique<Lane>(std::move(options)));
+      Lane& lane = *lanes.emplace_back(make_lane(std::move(options)));
       lane.use_log(std::make_unique<MemoryLog>(journals_[index], lane.waker()));
     }
     group_.emplace(std::move(lanes), policy_of_type, limits_);
@@ -137,7 +139,7 @@ TEST_F(ReplicasTest, AReplicaIsDroppedAndPulledAgainWhileTheLanesRun) {
   const auto follow = [this](const Replicas& wanted) {
     board_.follow(wanted);
     for (std::uint32_t index = 0; index < group_->count(); ++index)
-      group_->lane(LaneIndex{index}).put([](Lane& lane) { lane.follow_replicas(); });
+      group_->lane(LaneIndex{index}).put([](Lane& lane) { lane.part<ReplicaRun>().follow_board(); });
   };
   open("model");
   for (std::uint64_t value = 1; value <= 2; ++value) {

@@ -23,6 +23,7 @@
 #ifndef SCRIPT_TYPE
 #define SCRIPT_TYPE "script"
 #endif
+#include "host/lanes/lane_parts.hpp"
 #include "tests/waiting.hpp"
 
 namespace shoal::lanes {
@@ -52,7 +53,7 @@ class ScriptLanes : public testing::Test {
       options.clock = clock_.for_lane();
       options.dead_letters = &dead_letter_log_;
       if (change_lane) change_lane(options);
-      lanes_.push_back(std::make_unique<Lane>(std::move(options)));
+      lanes_.push_back(make_lane(std::move(options)));
       if (journal != nullptr)
         lanes_.back()->use_log(std::make_unique<MemoryLog>(*journal, lanes_.back()->waker()));
       all.push_back(lanes_.back().get());

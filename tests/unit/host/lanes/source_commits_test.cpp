@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "host/lanes/intake/shard_sources.hpp"
+#include "host/lanes/lane_parts.hpp"
 #include "tests/unit/host/lanes/durable_host.hpp"
 
 namespace shoal::lanes::durable_test {
@@ -104,7 +105,7 @@ class SourceCommitsTest : public testing::Test {
       return std::unique_ptr<kafka::PartitionReader>(std::make_unique<GroupReader>(group_));
     };
     options.on_issue = [this](const PartitionEvent& issue) { issues_.push_back(issue); };
-    lane_ = std::make_unique<Lane>(std::move(options));
+    lane_ = lanes::make_lane(std::move(options));
     lane_->use_log(std::make_unique<MemoryLog>(journal_, lane_->waker()));
     lane_->connect({lane_.get()});
   }

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "host/lanes/lane.hpp"
+#include "host/lanes/lane_parts.hpp"
 #include "host/modules/registry.hpp"
 #include "shoal/base/bytes.hpp"
 #include "tests/modules/fixtures/test_modules.hpp"
@@ -61,7 +62,7 @@ class Bank {
       options.lease = std::chrono::milliseconds(100);
       options.checkpoint_bytes = bank.checkpoint_bytes;
       options.tell_times = bank.tell_times;
-      lanes_.push_back(std::make_unique<Lane>(std::move(options)));
+      lanes_.push_back(make_lane(std::move(options)));
       lanes_.back()->use_log(std::make_unique<MemoryLog>(disk[index], lanes_.back()->waker()));
       all.push_back(lanes_.back().get());
     }

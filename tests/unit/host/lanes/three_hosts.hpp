@@ -11,6 +11,7 @@
 
 #include "host/lanes/group/lane_group.hpp"
 #include "host/lanes/lane.hpp"
+#include "host/lanes/lane_parts.hpp"
 #include "host/modules/registry.hpp"
 #include "tests/modules/fixtures/test_modules.hpp"
 #include "tests/waiting.hpp"
@@ -75,7 +76,7 @@ class ThreeHosts : public testing::Test {
     options.tell_hold = std::chrono::milliseconds(200);
     std::vector<std::unique_ptr<Lane>> made;
     for (; options.index.value < options.lane_count; ++options.index.value)
-      made.push_back(std::make_unique<Lane>(options));
+      made.push_back(make_lane(options));
     host.lanes = std::make_unique<LaneGroup>(
         std::move(made), [](const modules::EntityType&) { return TypePolicy{}; }, host.limits);
     host.type = host.lanes->open_type({registry_.find_type("script")},

@@ -1,5 +1,6 @@
 // Goal: workers run without a message and come back after they end, whether or not their turns may block.
 // Method: running lanes with the module "script".
+#include "host/lanes/run/entity_details.hpp"
 #include "host/management/api/entities.hpp"
 #include "tests/unit/host/lanes/script_lanes.hpp"
 
@@ -19,8 +20,8 @@ class ScriptWorkers : public ScriptLanes {
     std::promise<Result<management::EntityState>> state;
     const Message to = make(id, "");
     lane_of(id).put([&](Lane& lane) {
-      lane.show_entity(to.type, to.shard, id,
-                       [&](Result<management::EntityState> text) { state.set_value(std::move(text)); });
+      show_entity(lane.core().ctx, lane.core().outflow, lane.find_shard(to.type, to.shard), id,
+                  [&](Result<management::EntityState> text) { state.set_value(std::move(text)); });
     });
     const Result<management::EntityState> described = state.get_future().get();
     return described && described.value().state == R"({"notes":[]})";

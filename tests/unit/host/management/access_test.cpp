@@ -8,7 +8,7 @@
 
 #include "fake_host.hpp"
 #include "host/management/http/member_wire.hpp"
-#include "host/management/routes/routes.hpp"
+#include "host/management/http/router.hpp"
 #include "token_fixture.hpp"
 
 namespace shoal::management {
@@ -90,7 +90,7 @@ class AccessTest : public testing::Test {
     editor_ = tokens_.add("editor", {"operate", "read:account"});
     file_ = TokenFile::open(tokens_.path).value();
     const AuditSink sink = [this](std::string_view line) { lines_.emplace_back(line); };
-    routes_.emplace(host_, RouteOptions{.tokens = file_, .is_ingress = true, .audit = sink});
+    routes_.emplace(host_.routes, RouteOptions{.tokens = file_, .is_ingress = true, .audit = sink});
   }
 
   Request request(const std::string& right, const std::string& method, const std::string& target) {
@@ -120,7 +120,7 @@ class AccessTest : public testing::Test {
   std::shared_ptr<TokenFile> file_;
   FakeHost host_;
   std::vector<std::string> lines_;
-  std::optional<Routes> routes_;
+  std::optional<Router> routes_;
 };
 
 std::set<std::string> rights_that_open(const std::string& endpoint) {
@@ -133,8 +133,8 @@ std::set<std::string> rights_that_open(const std::string& endpoint) {
 }
 
 TEST_F(AccessTest, EveryEndpointIsOpenToExactlyTheExpectedRights) {
-  ASSERT_GT(routes_->routes().size(), 50U);
-  for (const Route& route : routes_->routes()) {
+  ASSERT_GT(host_.routes.all().size(), 50U);
+  for (const Route& route : host_.routes.all()) {
     const std::string method = name_of(method_names, route.operation->method);
     const std::string endpoint = method + " " + std::string(route.operation->path);
     SCOPED_TRACE(endpoint);
@@ -271,7 +271,7 @@ TEST_F(AccessTest, TheCallersNameTravelsWithAForwardedRequest) {
       decode_member_message(encode(WireRequest{1, host_.fake_shards.called[0]})).value();
 
   FakeHost home;
-  const Routes routes(home, {.audit = [this](std::string_view line) { lines_.emplace_back(line); }});
+  const Router routes(home.routes, {.audit = [this](std::string_view line) { lines_.emplace_back(line); }});
   routes.handle(std::get<WireRequest>(received).request, [](const auto& make) { make(); });
   EXPECT_THAT(lines_,
               testing::ElementsAre(

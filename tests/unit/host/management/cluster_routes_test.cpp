@@ -5,7 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "fake_host.hpp"
-#include "host/management/routes/routes.hpp"
+#include "host/management/http/router.hpp"
 
 namespace shoal::management {
 namespace {
@@ -43,7 +43,7 @@ class ClusterRoutesTest : public testing::Test {
 
   FakeHost host_;
   FakeCluster& cluster_ = host_.fake_cluster;
-  Routes routes_{host_, {8558, std::chrono::milliseconds(1'234)}};
+  Router routes_{host_.routes, {8558, std::chrono::milliseconds(1'234)}};
 };
 
 TEST_F(ClusterRoutesTest, MembersAreAkkas) {

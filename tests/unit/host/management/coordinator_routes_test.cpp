@@ -61,7 +61,7 @@ class CoordinatorRoutes : public testing::Test {
   FakeHost host_;
   FakeShards& shards_ = host_.fake_shards;
   FakeCoordinator coordinator_;
-  Routes routes_{host_, {}};
+  Router routes_{host_.routes, {}};
   Handling handling_;
 };
 

@@ -1,5 +1,5 @@
 #pragma once
-// A HostApi for tests: what it answers is set by the test, what it was asked is kept.
+// A host for the tests of the routes: what it answers is set by the test, what it was asked is kept.
 
 #include <atomic>
 #include <chrono>
@@ -12,8 +12,9 @@
 #include <utility>
 #include <vector>
 
-#include "host/management/api/host_api.hpp"
 #include "host/management/api/percent.hpp"
+#include "host/management/http/router.hpp"
+#include "tests/unit/host/management/all_routes.hpp"
 #include "tests/unit/host/management/fake_activity.hpp"
 #include "tests/unit/host/management/fake_application.hpp"
 #include "tests/unit/host/management/fake_letters.hpp"
@@ -142,33 +143,34 @@ class FakeShards : public ShardsApi {
   std::chrono::milliseconds call_timeout{0};
 };
 
-class FakeHost : public HostApi {
+class FakeHost {
  public:
-  ShardsApi& shards() override { return fake_shards; }
-  ActivityApi& activity() override { return fake_activity; }
-  PendingLettersApi& pending_letters() override { return fake_letters; }
-  SourcesApi& sources() override { return fake_sources; }
-  ApplicationApi& application() override { return fake_application; }
-  Result<ClusterApi*> cluster() override {
+  FakeHost() { add_all_routes(routes, *this); }
+
+  ActivityApi& activity() { return fake_activity; }
+  PendingLettersApi& pending_letters() { return fake_letters; }
+  SourcesApi& sources() { return fake_sources; }
+  ApplicationApi& application() { return fake_application; }
+  Result<ClusterApi*> cluster() {
     if (is_alone) return runs_alone();
     return &fake_cluster;
   }
-  std::vector<Check> health() override { return checks; }
-  Status status() override { return status_value; }
-  void why(const std::string& about, Callback<Why> done) override {
+  std::vector<Check> health() { return checks; }
+  Status status() { return status_value; }
+  void why(const std::string& about, Callback<Why> done) {
     if (about == "nothing") return done(error(ErrorCode::not_found, "did you mean something?"));
     done(Why{about, Why::Kind::cluster, "", {}, status_value.issues});
   }
-  std::vector<ModuleInfo> modules() override { return module_list; }
+  std::vector<ModuleInfo> modules() { return module_list; }
 
-  void command_module(ModuleCommand command, Callback<ModuleAnswer> done) override {
+  void command_module(ModuleCommand command, Callback<ModuleAnswer> done) {
     loaded_path = command.path;
     module_commands.push_back(std::move(command));
     done(load_result);
   }
 
   // Answers at once, or keeps the callback for `wait_for_ask` where `keeps_asks` is set.
-  void ask(EntityMessage message, Callback<Reply> done) override {
+  void ask(EntityMessage message, Callback<Reply> done) {
     const std::lock_guard lock(mutex_);
     asked.push_back(std::move(message));
     if (keeps_asks) {
@@ -179,20 +181,19 @@ class FakeHost : public HostApi {
     }
   }
 
-  void tell(EntityMessage message, Callback<void> done) override {
+  void tell(EntityMessage message, Callback<void> done) {
     told.push_back(std::move(message));
     done(tell_result);
   }
 
-  void list_entities(std::string type, std::size_t limit, Callback<std::vector<std::string>> done) override {
+  void list_entities(std::string type, std::size_t limit, Callback<std::vector<std::string>> done) {
     listed_type = std::move(type);
     listed_limit = limit;
     done(list_result);
   }
 
   // Each id of `list_result` is in a shard of its own.
-  void scan_entities(const ListingRequest&, const ListingCursor& cursor,
-                     Callback<std::string> done) override {
+  void scan_entities(const ListingRequest&, const ListingCursor& cursor, Callback<std::string> done) {
     if (!list_result) return done(list_result.error());
     const auto count = static_cast<std::uint32_t>(list_result.value().size());
     if (cursor.shard >= count) return done(std::string("{\"next\":null}\n"));
@@ -202,7 +203,7 @@ class FakeHost : public HostApi {
          "\"}\n{\"entities\":1,\"next\":" + next + "}\n");
   }
 
-  void describe_entity(std::string type, std::string id, Callback<EntityState> done) override {
+  void describe_entity(std::string type, std::string id, Callback<EntityState> done) {
     described_type = std::move(type);
     described_id = std::move(id);
     if (!describe_result) return done(describe_result.error());
@@ -210,7 +211,7 @@ class FakeHost : public HostApi {
   }
 
   // The entity has two rows, with the keys 01 and 02.
-  void list_rows(RowsRequest request, Callback<RowsPage> done) override {
+  void list_rows(RowsRequest request, Callback<RowsPage> done) {
     RowsPage page{request.type, request.id, {}, {}};
     if (request.from.empty()) page.rows.emplace_back(R"({"map":"m","key":1,"value":"a"})");
     if (page.rows.size() < request.limit) {
@@ -221,9 +222,8 @@ class FakeHost : public HostApi {
     done(std::move(page));
   }
 
-  void watch_entity(TurnsQuery, Callback<CapturedTurns> done) override { done(CapturedTurns{}); }
-  void entity_history(std::string type, std::string id, HistoryQuery query,
-                      Callback<EntityHistory> done) override {
+  void watch_entity(TurnsQuery, Callback<CapturedTurns> done) { done(CapturedTurns{}); }
+  void entity_history(std::string type, std::string id, HistoryQuery query, Callback<EntityHistory> done) {
     history_type = std::move(type);
     history_id = std::move(id);
     history_queries.push_back(query);
@@ -234,50 +234,48 @@ class FakeHost : public HostApi {
     done(std::move(history));
   }
 
-  void list_parked(std::string type, std::size_t limit, Callback<std::vector<ParkedEntity>> done) override {
+  void list_parked(std::string type, std::size_t limit, Callback<std::vector<ParkedEntity>> done) {
     listed_type = std::move(type);
     listed_limit = limit;
     done(parked_result);
   }
 
-  void park_entity(std::string type, std::string id, Callback<void> done) override {
+  void park_entity(std::string type, std::string id, Callback<void> done) {
     parked_entity = type + "/" + id;
     done(success());
   }
 
-  void unpark_entity(std::string type, std::string id, Callback<void> done) override {
+  void unpark_entity(std::string type, std::string id, Callback<void> done) {
     unparked_type = std::move(type);
     unparked_id = std::move(id);
     done(unpark_result);
   }
 
-  void edit_entities(EditBatch batch, Callback<EditOutcomes> done) override {
+  void edit_entities(EditBatch batch, Callback<EditOutcomes> done) {
     edits = batch.edits;
     done(EditOutcomes{{batch.edits.size(), EditOutcome{EditStatus::changed}}});
   }
 
-  void erase_entity(std::string type, std::string id, Callback<void> done) override {
+  void erase_entity(std::string type, std::string id, Callback<void> done) {
     erased = type + "/" + id;
     done(erase_result);
   }
 
-  DeadLetterPage dead_letters(std::optional<std::uint64_t> after, std::size_t limit) override {
+  DeadLetterPage dead_letters(std::optional<std::uint64_t> after, std::size_t limit) {
     dead_letters_after = after;
     dead_letters_limit = limit;
     return std::exchange(dead_letter_page, DeadLetterPage{{}, dead_letter_page.last, 0});
   }
 
-  Result<TypeDescription> describe_type(const std::string& type) override {
+  Result<TypeDescription> describe_type(const std::string& type) {
     return TypeDescription{{type, fake_shards.message_list}};
   }
-  void blockages(const Skip&, Callback<std::vector<Blockage>> done) override {
-    done(std::vector<Blockage>());
-  }
-  void resume_type(const ResumeType& request, Callback<void> done) override {
+  void blockages(const Skip&, Callback<std::vector<Blockage>> done) { done(std::vector<Blockage>()); }
+  void resume_type(const ResumeType& request, Callback<void> done) {
     resumed = request;
     done(success());
   }
-  void pause_turns(std::chrono::milliseconds, Callback<void> done) override { done(success()); }
+  void pause_turns(std::chrono::milliseconds, Callback<void> done) { done(success()); }
 
   // The callbacks of `count` asks, once so many have come. Empty where they did not come in time.
   std::vector<Callback<Reply>> wait_for_asks(std::size_t count) {
@@ -293,6 +291,7 @@ class FakeHost : public HostApi {
   FakeSources fake_sources;
   FakeLetters fake_letters;
   FakeApplication fake_application;
+  RouteTable routes{fake_shards};
   bool is_alone = false;
   std::vector<Check> checks{{"broker", true, ""}};
   Status status_value;

@@ -6,7 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "fake_host.hpp"
-#include "host/management/routes/routes.hpp"
+#include "host/management/http/router.hpp"
 
 namespace shoal::management {
 namespace {
@@ -25,7 +25,7 @@ class HistoryTest : public testing::Test {
   }
 
   FakeHost host_;
-  Routes routes_{host_, {8558, std::chrono::milliseconds(1'234)}};
+  Router routes_{host_.routes, {8558, std::chrono::milliseconds(1'234)}};
 };
 
 TEST_F(HistoryTest, ShowsAPageAndWhereItGoesOn) {

@@ -27,7 +27,7 @@ TEST_F(RoutesTest, OpenApiHasEveryRouteWithItsConstraints) {
   EXPECT_EQ(document.at("openapi"), "3.1.0");
   std::size_t operations = 0;
   for (const Json& path : document.at("paths")) operations += path.size() - path.count("parameters");
-  EXPECT_EQ(operations, routes_.routes().size());
+  EXPECT_EQ(operations, host_.routes.all().size());
   const Json& parked = document.at("paths").at("/v1/parked/{type}").at("get");
   EXPECT_EQ(parked.at("x-served-by"), "all_members");
   EXPECT_EQ(parked.at("parameters").at(0).at("schema"),

@@ -16,6 +16,7 @@
 #include "fake_coordinator.hpp"
 #include "fake_sources.hpp"
 #include "host/management/server.hpp"
+#include "tests/unit/host/management/all_routes.hpp"
 #include "tests/unit/host/management/fake_letters.hpp"
 
 namespace shoal::management {
@@ -216,34 +217,34 @@ class ScriptedShards : public ShardsApi {
   std::uint64_t polls_ = 0;
 };
 
-class ScriptedHost : public HostApi {
+class ScriptedHost {
  public:
-  ShardsApi& shards() override { return shards_; }
-  ActivityApi& activity() override { return activity_; }
-  PendingLettersApi& pending_letters() override {
+  ShardsApi& shards() { return shards_; }
+  ActivityApi& activity() { return activity_; }
+  PendingLettersApi& pending_letters() {
     letters_.outcome_of = [](const std::string& name) { return answer_to(name, 0); };
     return letters_;
   }
-  SourcesApi& sources() override { return sources_; }
-  ApplicationApi& application() override { return application_; }
+  SourcesApi& sources() { return sources_; }
+  ApplicationApi& application() { return application_; }
   // None at the poll after `go-alone` or `go-later` was joined.
-  Result<ClusterApi*> cluster() override {
+  Result<ClusterApi*> cluster() {
     if (cluster_.refusal) return *std::exchange(cluster_.refusal, std::nullopt);
     return &cluster_;
   }
   // Ready at every second poll.
-  std::vector<Check> health() override {
+  std::vector<Check> health() {
     is_ready_ = !is_ready_;
     return {{"modules", true, ""}, {"lanes", is_ready_, is_ready_ ? "" : "a turn hangs", Severity::fatal}};
   }
-  Status status() override { return a_status(++polls_); }
-  void why(const std::string& about, Callback<Why> done) override {
+  Status status() { return a_status(++polls_); }
+  void why(const std::string& about, Callback<Why> done) {
     HealthIssue late{"overloaded", "flights/1 is 9 s late", "its lane is busy", "add hosts", "shoal top"};
     late.lag_ms = 9'000;
     done(answer_to(about, Why{about, Why::Kind::partition, "", {{"home", "a"}}, {late}}));
   }
-  std::vector<ModuleInfo> modules() override { return {a_module("/m/a.so")}; }
-  void command_module(ModuleCommand command, Callback<ModuleAnswer> done) override {
+  std::vector<ModuleInfo> modules() { return {a_module("/m/a.so")}; }
+  void command_module(ModuleCommand command, Callback<ModuleAnswer> done) {
     using Outcome = ModuleAnswer::Outcome;
     const bool is_unchanged = command.kind == ModuleCommand::Kind::show || command.path == "same";
     const Outcome outcome = is_unchanged            ? Outcome::unchanged
@@ -251,28 +252,27 @@ class ScriptedHost : public HostApi {
                                                     : Outcome::accepted;
     done(answer_to(command.path + command.module, ModuleAnswer{outcome, an_overview()}));
   }
-  void ask(EntityMessage message, Callback<Reply> done) override {
+  void ask(EntityMessage message, Callback<Reply> done) {
     Reply reply{SHOAL_STATUS_OK, SHOAL_CODEC_JSON, "{\"flights\":3}", ""};
     if (message.message.starts_with("reply-")) {
       reply.status = static_cast<shoal_status>(std::stoul(message.message.substr(6)));
     }
     done(answer_to(message.message, reply));
   }
-  void tell(EntityMessage message, Callback<void> done) override {
+  void tell(EntityMessage message, Callback<void> done) {
     const auto found = codes.find(message.message);
     if (found == codes.end()) return done(success());
     done(error(found->second, "as the test asked for"));
   }
-  void list_entities(std::string type, std::size_t limit, Callback<std::vector<std::string>> done) override {
+  void list_entities(std::string type, std::size_t limit, Callback<std::vector<std::string>> done) {
     std::vector<std::string> ids{"N1", "a b", "\xff"};
     ids.resize(std::min(ids.size(), limit));
     done(answer_to(type, ids));
   }
-  void scan_entities(const ListingRequest& request, const ListingCursor&,
-                     Callback<std::string> done) override {
+  void scan_entities(const ListingRequest& request, const ListingCursor&, Callback<std::string> done) {
     done(answer_to(request.type, std::string("{\"id\":\"N1\"}\n{\"next\":null,\"entities\":1}\n")));
   }
-  void describe_entity(std::string type, std::string, Callback<EntityState> done) override {
+  void describe_entity(std::string type, std::string, Callback<EntityState> done) {
     done(answer_to(type, EntityState{.state = "{\"flights\": 3}",
                                      .etag = "e1",
                                      .reminders = {{"check", 5, 0}},
@@ -280,12 +280,12 @@ class ScriptedHost : public HostApi {
                                      .queued = {{"tell", "flight"}}}));
   }
 
-  void list_rows(RowsRequest request, Callback<RowsPage> done) override {
+  void list_rows(RowsRequest request, Callback<RowsPage> done) {
     done(answer_to(request.type,
                    RowsPage{request.type, request.id, {R"({"map":"m","key":1,"value":2})"}, "02"}));
   }
 
-  void watch_entity(TurnsQuery query, Callback<CapturedTurns> done) override {
+  void watch_entity(TurnsQuery query, Callback<CapturedTurns> done) {
     const EntityTurn shown{
         .kind = "record", .record = TurnRecord{"t"}, .effects = {{"timer", "t", "", "", 1}}};
     const auto turn =
@@ -293,8 +293,7 @@ class ScriptedHost : public HostApi {
     done(answer_to(query.type, CapturedTurns{.next = {1, 1}, .turns = {turn}}));
   }
 
-  void entity_history(std::string type, std::string, HistoryQuery query,
-                      Callback<EntityHistory> done) override {
+  void entity_history(std::string type, std::string, HistoryQuery query, Callback<EntityHistory> done) {
     EntityHistory history;
     history.records = [] {
       return std::vector<std::string>{
@@ -315,45 +314,45 @@ class ScriptedHost : public HostApi {
     done(answer_to(type, history));
   }
 
-  void list_parked(std::string type, std::size_t limit, Callback<std::vector<ParkedEntity>> done) override {
+  void list_parked(std::string type, std::size_t limit, Callback<std::vector<ParkedEntity>> done) {
     std::vector<ParkedEntity> parked{{"N1", 1'384'000'000'250, 3, "told so"}, {"a b", 0, 1, "\xff"}};
     parked.resize(std::min(parked.size(), limit));
     done(answer_to(type, parked));
   }
-  DeadLetterPage dead_letters(std::optional<std::uint64_t>, std::size_t) override {
+  DeadLetterPage dead_letters(std::optional<std::uint64_t>, std::size_t) {
     DeadLetter record{1, 2, "record", "key_missing", "\xff", "aircraft", "", "flight", 12, {}, {}};
     record.position = {"flights", 3, 4};
     DeadLetter ask{2, 2, "ask", "parked", "told so", "aircraft", "a b", "summary", 0, {}, {}};
     ask.sender = {"aircraft", "N1"};
     return {{record, ask}, 2, 0};
   }
-  Result<TypeDescription> describe_type(const std::string& type) override {
+  Result<TypeDescription> describe_type(const std::string& type) {
     return answer_to(type, TypeDescription{{type, {{"flight", SHOAL_CODEC_JSON}}}});
   }
-  void pause_turns(std::chrono::milliseconds duration, Callback<void> done) override {
+  void pause_turns(std::chrono::milliseconds duration, Callback<void> done) {
     done(duration.count() == 504 ? error(ErrorCode::deadline, "as scripted") : Result<void>(success()));
   }
-  void blockages(const Skip& request, Callback<std::vector<Blockage>> done) override {
+  void blockages(const Skip& request, Callback<std::vector<Blockage>> done) {
     unpark_entity(request.type, "", [done](const Result<void>& scripted) {
       if (!scripted) return done(scripted.error());
       done(std::vector<Blockage>{{"emits:0:7@a", "emits:0:7", "a", "an effect", "a cause"}});
     });
   }
-  void resume_type(const ResumeType& request, Callback<void> done) override {
+  void resume_type(const ResumeType& request, Callback<void> done) {
     unpark_entity(request.type, "", std::move(done));
   }
-  void park_entity(std::string type, std::string id, Callback<void> done) override {
+  void park_entity(std::string type, std::string id, Callback<void> done) {
     unpark_entity(std::move(type), std::move(id), std::move(done));
   }
-  void edit_entities(EditBatch batch, Callback<EditOutcomes> done) override {
+  void edit_entities(EditBatch batch, Callback<EditOutcomes> done) {
     if (codes.contains(batch.type)) return done(error(codes.at(batch.type), "as the test asked for"));
     const EditOutcome outcome{EditStatus::unchanged, "", "1", {{"a", "1", "2"}}};
     done(EditOutcomes{{batch.edits.size(), outcome}});
   }
-  void erase_entity(std::string type, std::string id, Callback<void> done) override {
+  void erase_entity(std::string type, std::string id, Callback<void> done) {
     unpark_entity(std::move(type), std::move(id), std::move(done));
   }
-  void unpark_entity(std::string type, std::string, Callback<void> done) override {
+  void unpark_entity(std::string type, std::string, Callback<void> done) {
     const auto found = codes.find(type);
     if (found == codes.end()) return done(success());
     done(error(found->second, "as the test asked for"));
@@ -375,7 +374,9 @@ int serve(const char* token_file) {
   ServerOptions options;
   options.port = 0;
   if (token_file != nullptr) options.tokens = TokenFile::open(token_file).value();
-  const auto server = Server::start(options, host);
+  RouteTable routes(host.shards());
+  add_all_routes(routes, host);
+  const auto server = Server::start(options, routes);
   if (!server) {
     std::cerr << server.error().message << '\n';
     return 1;

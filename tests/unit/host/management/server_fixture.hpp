@@ -24,7 +24,7 @@ class ServerTest : public testing::Test {
 
   void start(ServerOptions options) {
     options.port = 0;
-    auto started = Server::start(std::move(options), host_);
+    auto started = Server::start(std::move(options), host_.routes);
     ASSERT_TRUE(started.has_value()) << started.error().message;
     server_.emplace(std::move(started).value());
   }

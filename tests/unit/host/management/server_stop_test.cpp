@@ -31,7 +31,7 @@ TEST_F(ServerStopTest, FreesThePort) {
   options.port = port();
   server_->stop();
   server_.reset();
-  const auto again = Server::start(options, host_);
+  const auto again = Server::start(options, host_.routes);
   ASSERT_TRUE(again.has_value()) << again.error().message;
   EXPECT_EQ(again.value().port(), options.port);
 }

@@ -272,7 +272,7 @@ TEST(ServerStart, OnlyLoopbackAddressesAreBound) {
     ServerOptions options;
     options.address = address;
     options.port = 0;
-    const auto started = Server::start(options, host);
+    const auto started = Server::start(options, host.routes);
     ASSERT_FALSE(started.has_value()) << address;
     EXPECT_EQ(started.error().code, ErrorCode::invalid_argument);
     EXPECT_THAT(started.error().message, HasSubstr(address));
@@ -283,10 +283,10 @@ TEST(ServerStart, ATakenPortIsNamed) {
   FakeHost host;
   ServerOptions options;
   options.port = 0;
-  const auto first = Server::start(options, host);
+  const auto first = Server::start(options, host.routes);
   ASSERT_TRUE(first.has_value());
   options.port = first.value().port();
-  const auto second = Server::start(options, host);
+  const auto second = Server::start(options, host.routes);
   ASSERT_FALSE(second.has_value());
   EXPECT_EQ(second.error().code, ErrorCode::already_exists);
   EXPECT_THAT(second.error().message, HasSubstr("127.0.0.1:" + std::to_string(options.port)));
@@ -297,7 +297,7 @@ TEST(ServerStart, ListensOnIpv6) {
   ServerOptions options;
   options.address = "::1";
   options.port = 0;
-  const auto started = Server::start(options, host);
+  const auto started = Server::start(options, host.routes);
   if (!started.has_value()) GTEST_SKIP() << "no IPv6 loopback here: " << started.error().message;
   for (const char* name : {"::1", "[::1]"}) {
     const auto reply = http_call({name, started.value().port(), std::chrono::seconds(20)}, "GET", "/livez");

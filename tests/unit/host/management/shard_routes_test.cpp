@@ -8,7 +8,7 @@
 #include "fake_host.hpp"
 #include "host/management/api/json_codec.hpp"
 #include "host/management/api/types.hpp"
-#include "host/management/routes/routes.hpp"
+#include "host/management/http/router.hpp"
 
 namespace shoal::management {
 namespace {
@@ -41,7 +41,7 @@ class ShardRoutesTest : public testing::Test {
 
   FakeHost host_;
   FakeShards& shards_ = host_.fake_shards;
-  Routes routes_{host_, {}};
+  Router routes_{host_.routes, {}};
   const Error silent_ = error(ErrorCode::deadline, "it is silent");
   const MemberAnswer lacks_{404, R"({"detail": "no such type"})"};
 };

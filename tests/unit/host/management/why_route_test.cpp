@@ -6,7 +6,7 @@
 #include "fake_host.hpp"
 #include "host/management/api/issue_text.hpp"
 #include "host/management/api/json_codec.hpp"
-#include "host/management/routes/routes.hpp"
+#include "host/management/http/router.hpp"
 
 namespace shoal::management {
 namespace {
@@ -27,7 +27,7 @@ class WhyRouteTest : public testing::Test {
   }
 
   FakeHost host_;
-  Routes routes_{host_, {}};
+  Router routes_{host_.routes, {}};
 };
 
 TEST_F(WhyRouteTest, MergesTheIssuesOfAllMembersWorstFirst) {

@@ -9,6 +9,7 @@
 
 #include "cluster/sharding/protocol/wire.hpp"
 #include "host/kafka/partitioner.hpp"
+#include "host/lanes/lane_parts.hpp"
 #include "host/sharding/conversion.hpp"
 #include "tests/unit/cluster/sharding/samples.hpp"
 #include "tests/waiting.hpp"
@@ -49,7 +50,7 @@ class ShardReconcilerTest : public testing::Test {
     options.hosts = std::make_shared<lanes::Hosts>(self.value);
     options.on_shard = [this](const lanes::ShardEvent& event) { reconciler_.on_shard_event(event); };
     std::vector<std::unique_ptr<lanes::Lane>> made;
-    made.push_back(std::make_unique<lanes::Lane>(std::move(options)));
+    made.push_back(lanes::make_lane(std::move(options)));
     return made;
   }
 

@@ -10,6 +10,7 @@
 
 #include "host/deployment/disk_store.hpp"
 #include "host/lanes/lane.hpp"
+#include "host/lanes/lane_parts.hpp"
 #include "host/process/data_directory.hpp"
 #include "tests/modules/fixtures/test_modules.hpp"
 #include "tests/waiting.hpp"
@@ -61,7 +62,7 @@ class ModuleLoadingTest : public testing::Test {
 
   static std::vector<std::unique_ptr<lanes::Lane>> make_lane() {
     std::vector<std::unique_ptr<lanes::Lane>> made;
-    made.push_back(std::make_unique<lanes::Lane>(lanes::Lane::Options{}));
+    made.push_back(lanes::make_lane(lanes::Lane::Options{}));
     return made;
   }
 

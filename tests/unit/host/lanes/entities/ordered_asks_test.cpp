@@ -198,7 +198,7 @@ TEST_P(OrderedAsksOf, StashedRecordsStayAheadOfThoseThatWait) {
 TEST_P(OrderedAsksOf, APauseAwaitsTheOpenAsksAndReturnsTheRecordsThatWait) {
   feed(Lines(4, "order 2"));
   run_for_ms(0);
-  commands_.set_paused({""});
+  sources_.set_paused({""});
   EXPECT_NE(undrained(), "");
   give({0});
   EXPECT_NE(undrained(), "");
@@ -206,7 +206,7 @@ TEST_P(OrderedAsksOf, APauseAwaitsTheOpenAsksAndReturnsTheRecordsThatWait) {
   EXPECT_EQ(undrained(), "");
   EXPECT_EQ(tokens.size(), 2U);
   EXPECT_EQ(topic_.committed, 2);
-  commands_.set_paused({});
+  sources_.set_paused({});
   run_for_ms(0);
   give({2, 3});
   EXPECT_EQ(producer_.values, (Lines{"0=0", "1=1", "2=2", "3=3"}));
@@ -218,7 +218,7 @@ TEST_P(OrderedAsksOf, APauseReturnsNoRecordThatPrecedesAFinishedOne) {
   feed(Lines(2, "order 1"));
   run_for_ms(0);
   partition().ledger().add(Offset{2}, 0, RecordEnd::done);  // as if another key had run
-  commands_.set_paused({""});
+  sources_.set_paused({""});
   tick_sources();
   give({0});
   give({1});
@@ -255,7 +255,7 @@ TEST_P(OrderedAsksOf, AnAskOfAMessageDoesNotDelayAPauseButPreventsAReset) {
   feed({"x"});
   tell(asker_, "order 1");
   run_for_ms(0);
-  commands_.set_paused({""});
+  sources_.set_paused({""});
   EXPECT_EQ(undrained(), "");
   EXPECT_FALSE(commands_.begin_reset(type_, ShardId{0}));
   give({0});

@@ -149,7 +149,8 @@ OwnedInput tell_of(std::string_view body) {
   return OwnedInput(Input::of(buffer.add(parts)));
 }
 
-TurnResult queue_tell(const WaitingTurns& waiting, const Turn& beside, Entity& entity, std::string_view body) {
+TurnResult queue_tell(const WaitingTurns& waiting, const Turn& beside, Entity& entity,
+                      std::string_view body) {
   const OwnedInput tell = tell_of(body);
   Turn turn(beside.options());
   turn.begin({}, *tell);

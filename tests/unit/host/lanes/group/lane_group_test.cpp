@@ -8,6 +8,7 @@
 #include <future>
 
 #include "host/lanes/lane.hpp"
+#include "host/lanes/lane_parts.hpp"
 #include "tests/unit/host/lanes/durable_host.hpp"
 
 namespace shoal::lanes {
@@ -28,7 +29,7 @@ class LaneGroupTest : public testing::Test {
       Lane::Options options;
       options.index = LaneIndex{index};
       options.lane_count = lanes_made;
-      made.push_back(std::make_unique<Lane>(std::move(options)));
+      made.push_back(make_lane(std::move(options)));
     }
     return made;
   }

@@ -7,6 +7,7 @@
 
 #include "host/lanes/group/lane_group.hpp"
 #include "host/lanes/lane.hpp"
+#include "host/lanes/lane_parts.hpp"
 #include "host/modules/registry.hpp"
 #include "tests/modules/fixtures/test_modules.hpp"
 #include "tests/unit/host/lanes/three_hosts.hpp"
@@ -32,7 +33,7 @@ class ReopenTest : public testing::Test {
     options.lane_count = 2;
     std::vector<std::unique_ptr<Lane>> made;
     for (; options.index.value < options.lane_count; ++options.index.value)
-      made.push_back(std::make_unique<Lane>(options));
+      made.push_back(make_lane(options));
     return made;
   }
   static TypeLayout layout_of(std::uint32_t shards) {

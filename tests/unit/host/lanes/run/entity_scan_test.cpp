@@ -82,7 +82,7 @@ TEST_F(EntityScanPart, APageWaitsForTheCommit) {
   tell("a0", "x");
   messages_.run();
   const auto scan = start_scan();
-  EXPECT_TRUE(scans_.run());
+  EXPECT_TRUE(scans_.run(LaneLoad::idle));
   outflow_.release();
   messages_.run();
   EXPECT_TRUE(passes_.empty());
@@ -97,7 +97,7 @@ TEST_F(EntityScanPart, ASlowScanYieldsAndReturnsAShortPage) {
   const auto scan = start_scan();
   ns_per_clock_read_ = 100 * ns_per_ms;
   std::size_t slices = 0;
-  while (scans_.run()) ++slices;
+  while (scans_.run(LaneLoad::idle)) ++slices;
   ASSERT_TRUE(passes_.at(0));
   EXPECT_THAT(scan->take_lines().size(), testing::AllOf(testing::Gt(0U), testing::Lt(slices)));
   EXPECT_LT(scan->end().tag, EntityScan::Position::tag_end);
@@ -110,7 +110,7 @@ TEST_F(EntityScanPart, APageFailsIfItsShardIsReopened) {
   close(0);
   open(0);
   ASSERT_TRUE(shard().is_open());
-  scans_.run();
+  scans_.run(LaneLoad::idle);
   ASSERT_FALSE(passes_.at(0));
   EXPECT_EQ(passes_[0].error().code, ErrorCode::unavailable);
 }
@@ -119,7 +119,7 @@ TEST_F(EntityScanPart, ALaneLimitsItsScansAndFailsThemAtShutdown) {
   for (std::size_t job = 0; job <= ScanRun::jobs_max; ++job) start_scan();
   ASSERT_EQ(passes_.size(), 1U);
   EXPECT_EQ(passes_[0].error().code, ErrorCode::overloaded);
-  scans_.fail_all(error(ErrorCode::unavailable, "the host is shutting down"));
+  scans_.stop();
   EXPECT_EQ(passes_.size(), ScanRun::jobs_max + 1);
 }
 

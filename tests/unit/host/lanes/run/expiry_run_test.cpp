@@ -30,7 +30,7 @@ class ExpiryPart : public LanePartTest {
   std::uint64_t expired_after(std::int64_t ms) {
     pass_ms(ms);
     expiry_.tick();
-    while (expiry_.run()) poll_log();
+    while (expiry_.run(LaneLoad::idle)) poll_log();
     outflow_.release();
     return expired();
   }
@@ -56,9 +56,9 @@ TEST_F(ExpiryPart, ManyEntitiesAreErasedInBoundedStepsAndFewLogRecords) {
   EXPECT_EQ(log_records(), records);
   pass_ms(1);
   expiry_.tick();
-  EXPECT_TRUE(expiry_.run());
+  EXPECT_TRUE(expiry_.run(LaneLoad::idle));
   EXPECT_LT(expired(), 5'000U);
-  while (expiry_.run()) poll_log();
+  while (expiry_.run(LaneLoad::idle)) poll_log();
   EXPECT_EQ(expired(), 5'000U) << "without waiting for more ticks";
   EXPECT_LT(log_records(), records + 100);
   EXPECT_EQ(shard().entity_count(), 0U);

@@ -92,10 +92,10 @@ TEST_F(LaneBreakersPart, AModuleClosesItWhenItsEntitiesBeginToSwitch) {
   modules::Rollout rollout{shard().generations().shared(0),
                            std::make_shared<modules::EntityType>(nullptr, table_, &turns_),
                            modules::full_share, modules::Rollout::Stage::loaded};
-  rollouts.follow(type_, std::make_shared<modules::Rollout>(rollout), 1);
+  rollouts.roll_out(type_, std::make_shared<modules::Rollout>(rollout), 1);
   EXPECT_TRUE(shard().breaker().is_open());
   rollout.stage = modules::Rollout::Stage::switching;
-  rollouts.follow(type_, std::make_shared<modules::Rollout>(rollout), 2);
+  rollouts.roll_out(type_, std::make_shared<modules::Rollout>(rollout), 2);
   run_for_ms(0);
   EXPECT_EQ(turns_of("a0 good"), 1);
 }
@@ -115,7 +115,7 @@ TEST_F(LaneBreakersPart, RecordsThatOnlyAGenerationOnTrialFailsDoNotOpenIt) {
                                  .share = modules::full_share,
                                  .trial = modules::Rollout::Trial::of_new,
                                  .fallback = shard().generations().shared(0)};
-  rollouts.follow(type_, std::make_shared<modules::Rollout>(rollout), 1);
+  rollouts.roll_out(type_, std::make_shared<modules::Rollout>(rollout), 1);
   topic_.keys = {"a0", "b0", "a0", "b0"};
   feed(Lines(4, "good"));
   run_for_ms(0);

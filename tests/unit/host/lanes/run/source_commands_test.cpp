@@ -20,7 +20,7 @@ class SourceCommandsPart : public LanePartTest {
       sources_.readers().front()->tick(ctx_.options.clock.now());
     }
   }
-  void pause() { commands_.set_paused({""}); }
+  void pause() { sources_.set_paused({""}); }
   PartitionState inspect() {
     commands_.inspect({});  // starts the offset commit
     return commands_.inspect({}).at(0);
@@ -51,7 +51,7 @@ TEST_F(SourceCommandsPart, ASeekWaitsForTheDrainAndMovesTheGroupsOffsetBack) {
   EXPECT_EQ(seek(1), "done");
   EXPECT_EQ(inspect().undrained, "");
   EXPECT_EQ(topic_.committed, 1);
-  commands_.set_paused({});
+  sources_.set_paused({});
   work();
   EXPECT_EQ(turns_, (Lines{"a0 first", "a0 emit", "a0 emit", "a0 last"}));
 }
@@ -71,7 +71,7 @@ TEST_F(SourceCommandsPart, ADurableShardKeepsASeekInItsLogAndItsTellsRunAgain) {
   ASSERT_TRUE(sources_.open(source_plan()));
   work();
   ASSERT_TRUE(shard().is_open());
-  commands_.set_paused({});
+  sources_.set_paused({});
   work();
   EXPECT_EQ(turns_, (Lines{"a0 first", "a0 tell", "b1 told", "a0 on_stop", "a0 tell", "b1 told"}));
 }
@@ -82,7 +82,7 @@ TEST_F(SourceCommandsPart, ASeekRestartsAFailedPartition) {
   sources_.readers().front()->fail(partition(), "told to");
   pause();
   EXPECT_EQ(seek(1), "done");
-  commands_.set_paused({});
+  sources_.set_paused({});
   work();
   EXPECT_EQ(turns_, Lines{"a0 good"});
 }

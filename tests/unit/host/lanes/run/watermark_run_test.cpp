@@ -4,6 +4,7 @@
 
 #include <gtest/gtest.h>
 
+#include "host/lanes/lane_parts.hpp"
 #include "tests/unit/host/lanes/durable_host.hpp"
 
 namespace shoal::lanes {
@@ -22,7 +23,7 @@ class WatermarkRunTest : public testing::Test {
     options.outputs.emplace_back();
     options.lease = std::chrono::milliseconds(50);
     options.clock = durable_test::clock_by_hand(now_ns_);
-    lane_ = std::make_unique<Lane>(std::move(options));
+    lane_ = make_lane(std::move(options));
     lane_->use_log(std::make_unique<MemoryLog>(disk_, lane_->waker()));
     lane_->connect({lane_.get()});
     lane_->open_type(plan_of("feeder"));

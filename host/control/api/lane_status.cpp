@@ -1,14 +1,17 @@
-// Fills the host's status from the counters of its lanes and modules.
+// Fills the host's status from the counters of its lanes.
 
+#include <array>
+#include <atomic>
+#include <map>
 #include <numeric>
+#include <optional>
+#include <string>
 #include <utility>
+#include <vector>
 
 #include "host/control/api/blocking_status.hpp"
-#include "host/control/api/host_control.hpp"
+#include "host/control/api/diagnostics.hpp"
 #include "host/lanes/lane.hpp"
-#include "host/process/logging.hpp"
-#include "host/process/process_status.hpp"
-#include "host/process/version.hpp"
 
 namespace shoal::control {
 
@@ -59,21 +62,8 @@ void add_counts(management::SinkStatus& sink, const lanes::OutputCounters& outpu
   sink.in_flight_bytes += output.sent_bytes.load(std::memory_order_acquire);
 }
 
-}  // namespace
-
-management::Status HostControl::status() {
-  management::Status status;
-  status.node = options_.config->get()->node.name;
-  status.version = process::version;
-  const std::vector<management::Check> checks = health();
-  status.ready = management::is_ready(checks);
-  status.healthy = true;
-  for (const management::Check& check : checks) {
-    if (check.ok) continue;
-    status.healthy = false;
-    status.reasons.push_back(check.name + ": " + check.reason);
-  }
-  for (const auto& type : options_.types->all()) {
+void add_type_statuses(const HostParts& host, management::Status& status) {
+  for (const auto& type : host.types.all()) {
     const auto rollout = type->rollout->current();
     if (rollout->newest() == nullptr) continue;
     const modules::Generation& generation = *rollout->newest()->generation;
@@ -82,7 +72,7 @@ management::Status HostControl::status() {
     one.module = generation.id();
     one.generation = generation.number().value;
     one.shards = type->shard_count;
-    one.shards_here = shards_.open_here(*type);
+    one.shards_here = host.shards.open_here(*type);
     one.entities = type->sum(&lanes::TypeCounters::entities);
     one.parked = type->sum(&lanes::TypeCounters::parked);
     for (const auto& counters : type->counters) one.open_breakers += counters->open_breakers.shards().size();
@@ -97,7 +87,6 @@ management::Status HostControl::status() {
     one.expired_total = type->sum(&lanes::TypeCounters::expired);
     one.rows = type->sum(&lanes::TypeCounters::rows);
     one.row_memory_bytes = type->sum(&lanes::TypeCounters::row_bytes);
-    one.shed_total = options_.shedder->shed_total(type->number);
     one.active_entities_max = type->active_max->load(std::memory_order_relaxed);
     one.blocking = blocking_status(*type);
     one.retrying_asks = retrying_asks_status(*type);
@@ -105,70 +94,46 @@ management::Status HostControl::status() {
     status.types.push_back(std::move(one));
     add_message_statuses(status.messages, *type);
   }
-  status.issues = issues(checks);
-  status.replicas = options_.replicas->statuses();
-  options_.ports->add_status(status);
-  if (options_.traces != nullptr) status.tracing = options_.traces->status();
-  if (options_.sources != nullptr) status.sources = options_.sources->status();
-  lag_.add_status(status.sources);
-  status.event_time = watermarks_.status();
-  status.sinks = sink_status();
-  status.record_latency = latency();
-  status.lanes = lane_status();
-  status.message_dead_letters = count_reasons(&lanes::LaneCounters::message_dead_letters_by_reason);
-  status.record_dead_letters = count_reasons(&lanes::LaneCounters::record_dead_letters_by_reason);
-  status.process = process::read_process_status();
-  status.log_lines_lost = process::log_lines_lost();
-  if (options_.kafka_logs != nullptr) status.journal_foreign_records = options_.kafka_logs->foreign_records();
-  status.memory = options_.shedder->status();
-  if (options_.stores != nullptr) status.state_store = options_.stores->status(*options_.lanes);
-  if (node::ClusterNode* cluster = cluster_) status.cluster = cluster->status();
-  status.sharding = shards_.status();
-  status.module_metrics = options_.loading->metrics();
-  status.deployments = options_.loading->deployments();
-  const std::lock_guard lock(mutex_);
-  status.config.last_reload = last_reload_;
-  return status;
 }
 
 // A sink's counts include those of its former topics.
-std::vector<management::SinkStatus> HostControl::sink_status() const {
+std::vector<management::SinkStatus> sink_status(const HostParts& host) {
   std::vector<management::SinkStatus> sinks;
-  const auto outputs = options_.outputs->get();
+  const auto outputs = host.outputs.get();
   for (const lanes::OutputIndex current : outputs->names.sinks()) {
     management::SinkStatus& sink = sinks.emplace_back();
     sink.name = outputs->names[current];
     sink.topic = outputs->topics[current];
     for (lanes::OutputIndex output = 0; output < outputs->names.size(); ++output) {
       if (outputs->names[output] != sink.name) continue;
-      for (std::uint32_t lane = 0; lane < options_.lanes->count(); ++lane)
-        add_counts(sink, options_.lanes->lane(LaneIndex{lane}).counters().outputs[output]);
+      for (std::uint32_t lane = 0; lane < host.lanes.count(); ++lane)
+        add_counts(sink, host.lanes.lane(LaneIndex{lane}).counters().outputs[output]);
     }
     sink.in_flight = sink.emitted_total - sink.acknowledged_total - sink.failed_total;
   }
   return sinks;
 }
 
-management::LatencyStatus HostControl::latency() const {
+management::LatencyStatus latency_status(const HostParts& host) {
   lanes::LatencyWindow::Counts counts{};
-  for (std::uint32_t lane = 0; lane < options_.lanes->count(); ++lane) {
-    options_.lanes->lane(LaneIndex{lane}).counters().record_latency.read(counts);
+  for (std::uint32_t lane = 0; lane < host.lanes.count(); ++lane) {
+    host.lanes.lane(LaneIndex{lane}).counters().record_latency.read(counts);
   }
   management::LatencyStatus latency;
   latency.p50_us = lanes::LatencyWindow::quantile_us(counts, 0.5);
   latency.p99_us = lanes::LatencyWindow::quantile_us(counts, 0.99);
   lanes::LatencyHistogram::Totals totals;
-  for (std::uint32_t lane = 0; lane < options_.lanes->count(); ++lane) {
-    options_.lanes->lane(LaneIndex{lane}).counters().record_latency_total.read(totals);
+  for (std::uint32_t lane = 0; lane < host.lanes.count(); ++lane) {
+    host.lanes.lane(LaneIndex{lane}).counters().record_latency_total.read(totals);
   }
   fill_histogram(latency, totals);
   return latency;
 }
 
-std::vector<management::LaneStatus> HostControl::lane_status() const {
+std::vector<management::LaneStatus> lane_status(const HostParts& host, const lanes::TurnWatchdog& watchdog) {
   std::vector<management::LaneStatus> all;
-  for (std::uint32_t index = 0; index < options_.lanes->count(); ++index) {
-    const lanes::LaneCounters& counters = options_.lanes->lane(LaneIndex{index}).counters();
+  for (std::uint32_t index = 0; index < host.lanes.count(); ++index) {
+    const lanes::LaneCounters& counters = host.lanes.lane(LaneIndex{index}).counters();
     management::LaneStatus lane;
     lane.lane = index;
     lanes::LatencyHistogram::Totals totals;
@@ -176,7 +141,7 @@ std::vector<management::LaneStatus> HostControl::lane_status() const {
     lane.records_total = std::accumulate(totals.counts.begin(), totals.counts.end(), std::uint64_t{0});
     lane.messages_total = counters.messages.load(std::memory_order_relaxed);
     lane.message_dead_letters_total = counters.message_dead_letters.load(std::memory_order_relaxed);
-    lane.inbox_bytes = options_.lanes->lane(LaneIndex{index}).inbox_bytes();
+    lane.inbox_bytes = host.lanes.lane(LaneIndex{index}).inbox_bytes();
     lane.outbox_bytes = counters.waiting.outbox_bytes.load(std::memory_order_relaxed);
     lane.outgoing_bytes = counters.waiting.outgoing_bytes.load(std::memory_order_relaxed);
     lane.asks = counters.waiting.asks.load(std::memory_order_relaxed);
@@ -187,8 +152,7 @@ std::vector<management::LaneStatus> HostControl::lane_status() const {
     lane.journal_bytes = counters.log_bytes.load(std::memory_order_relaxed);
     lane.journal_freed_bytes_total = counters.log_freed_bytes.load(std::memory_order_relaxed);
     lane.journal_growing_shards = counters.shards_growing.load(std::memory_order_relaxed);
-    lanes::TurnWatchdog::State turn =
-        options_.watchdog->state(LaneIndex{index}, lanes::TurnWatchdog::Clock::now());
+    lanes::TurnWatchdog::State turn = watchdog.state(LaneIndex{index}, lanes::TurnWatchdog::Clock::now());
     lane.turn_seconds = turn.seconds;
     lane.stuck = std::move(turn.stuck);
     all.push_back(std::move(lane));
@@ -196,18 +160,33 @@ std::vector<management::LaneStatus> HostControl::lane_status() const {
   return all;
 }
 
-std::map<std::string, std::uint64_t> HostControl::count_reasons(
-    CountsOfReasons lanes::LaneCounters::*of_lane) const {
+using CountsOfReasons = std::array<std::atomic<std::uint64_t>, lanes::dead_letter_reasons>;
+
+std::map<std::string, std::uint64_t> count_reasons(const HostParts& host,
+                                                   CountsOfReasons lanes::LaneCounters::*of_lane) {
   std::map<std::string, std::uint64_t> counts;
   // Reason 0 is `none`.
   for (std::size_t reason = 1; reason < lanes::dead_letter_reasons; ++reason) {
     std::uint64_t& count = counts[std::string(lanes::name_of(lanes::DeadLetterReason(reason)))];
-    for (std::uint32_t lane = 0; lane < options_.lanes->count(); ++lane) {
-      const lanes::LaneCounters& counters = options_.lanes->lane(LaneIndex{lane}).counters();
+    for (std::uint32_t lane = 0; lane < host.lanes.count(); ++lane) {
+      const lanes::LaneCounters& counters = host.lanes.lane(LaneIndex{lane}).counters();
       count += (counters.*of_lane)[reason].load(std::memory_order_relaxed);
     }
   }
   return counts;
+}
+
+}  // namespace
+
+void add_lane_status(HostParts& host, const lanes::TurnWatchdog& watchdog) {
+  host.health.add_status([&](management::Status& status) {
+    add_type_statuses(host, status);
+    status.sinks = sink_status(host);
+    status.record_latency = latency_status(host);
+    status.lanes = lane_status(host, watchdog);
+    status.message_dead_letters = count_reasons(host, &lanes::LaneCounters::message_dead_letters_by_reason);
+    status.record_dead_letters = count_reasons(host, &lanes::LaneCounters::record_dead_letters_by_reason);
+  });
 }
 
 }  // namespace shoal::control

@@ -1,13 +1,14 @@
-#include "host/control/api/host_issues.hpp"
+// The check of the lanes, and the warnings about each type's entities.
 
 #include <fmt/core.h>
-
 #include <algorithm>
+#include <chrono>
 #include <cstdint>
 #include <string>
 #include <utility>
 
-#include "host/control/api/blockages.hpp"
+#include "host/control/api/blocking_status.hpp"
+#include "host/control/api/diagnostics.hpp"
 #include "host/lanes/lane.hpp"
 #include "host/management/api/issue_text.hpp"
 #include "host/management/api/percent.hpp"
@@ -110,81 +111,6 @@ void add_waiting_entities(const lanes::OpenType& type, std::vector<management::H
   issue.command = fmt::format("shoal entity park {} {}", type.name, management::shell_word(id));
 }
 
-}  // namespace
-
-management::HealthIssue api_issue(const sharding::HealthIssue& issue) {
-  using Level = management::HealthIssue::Level;
-  return {.code = std::string(issue.code()),
-          .message = issue.message,
-          .next_step = issue.next_step,
-          .severity = issue.is_warning() ? Level::warning : Level::error,
-          .type = issue.type,
-          .shards = issue.shards};
-}
-
-management::Severity severity_of(sharding::HealthIssue::Kind kind) {
-  using management::Severity;
-  using Kind = sharding::HealthIssue::Kind;
-  switch (kind) {
-    case Kind::journal_broken:
-      return Severity::fatal;
-    case Kind::not_joined:
-    case Kind::join_pending:
-    case Kind::minority:
-    case Kind::type_rejected:
-    case Kind::type_mismatch:
-    case Kind::host_stalled:
-    case Kind::sidelined:
-    case Kind::lease_expired:
-      return Severity::unready;
-    case Kind::no_coordinator:
-    case Kind::no_table:
-      return Severity::starting;
-    default:
-      return Severity::unhealthy;
-  }
-}
-
-void add_standalone_warnings(const config::Config& config, std::vector<management::HealthIssue>& issues) {
-  for (const config::EntityType& type : config.types) {
-    if (type.standbys == 0) continue;
-    issues.push_back(
-        {.code = "too_few_standbys",
-         .message = fmt::format("type {}: 0 of {} standbys are available", type.name, type.standbys),
-         .cause = "this host is standalone",
-         // A second standalone host would take the shards away from this one.
-         .next_step = fmt::format(
-             "form a cluster with cluster.bind and cluster.seeds, or remove types.{}.standbys", type.name),
-         .type = type.name});
-  }
-}
-
-void add_slow_journal_warnings(const lanes::TypeDirectory& types, const SlowCommits::Delay& delay,
-                               std::vector<management::HealthIssue>& issues) {
-  const std::string cause =
-      delay.is_queued
-          ? fmt::format(
-                "a commit has waited {} in this host's own queue, because a lane has more busy "
-                "shards than its connection to a broker can commit: add lanes, hosts or brokers",
-                management::duration_text(delay.ms))
-          : fmt::format("its storage has taken at least {} for a commit, and replies and outputs wait for it",
-                        management::duration_text(delay.ms));
-  for (const auto& type : types.all()) {
-    if (type->durability == lanes::Durability::none) continue;
-    issues.push_back({.code = "slow_journal",
-                      .message = fmt::format("type {}: the journal is slow on this host", type->name),
-                      .cause = cause,
-                      .type = type->name});
-  }
-}
-
-void add_checkpoint_warning(const lanes::LaneGroup& lanes, std::vector<management::HealthIssue>& issues) {
-  for (std::uint32_t index = 0; index < lanes.count(); ++index) {
-    std::string cause = lanes.lane(LaneIndex{index}).counters().blocked_checkpoint.text();
-    if (!cause.empty()) return issues.push_back({.code = "checkpoint_blocked", .cause = std::move(cause)});
-  }
-}
-
 void add_type_warnings(const lanes::OpenType& type, std::vector<management::HealthIssue>& issues) {
   if (const std::uint64_t parked = type.sum(&lanes::TypeCounters::parked); parked > 0) {
     issues.push_back({.code = "parked_entities",
@@ -201,13 +127,52 @@ void add_type_warnings(const lanes::OpenType& type, std::vector<management::Heal
          .message = fmt::format("type {}: messages to {} of its shards wait", type.name, blocked),
          .type = type.name});
   }
-  add_skip_commands(type, issues);
   add_request_window_warning(type, issues);
   add_row_warnings(type, issues);
   for (std::uint32_t thread = 0; type.pool && thread < type.pool->threads(); ++thread) {
     const auto turn = type.watchdog->state(LaneIndex{thread}, lanes::TurnWatchdog::Clock::now());
     if (turn.stuck) issues.push_back(lanes::stuck_pool_issue(LaneIndex{thread}, turn));
   }
+}
+
+// A turn cannot be aborted, so only a restart frees a lane that stays blocked. The threads of a blocking type
+// usually wait for a service that all hosts share.
+management::Check check_lanes(const HostParts& host, const lanes::TurnWatchdog& watchdog) {
+  using management::Severity;
+  management::Check check{"lanes"};
+  const bool is_shutting_down = host.loading.phase() > application::HostPhase::serving;
+  if (is_shutting_down) {
+    const std::string step = host.health.shutdown_step();
+    check.add(Severity::unready, {.code = "shutting_down",
+                                  .message = "this host is shutting down",
+                                  .cause = step.empty() ? "" : "it is waiting for " + step});
+  }
+  if (host.lanes.is_opening() && !is_shutting_down)
+    check.add(Severity::starting,
+              {.code = "shards_opening", .message = "the shards of a type are being created"});
+  // The turn's timeout comes first, because a restart from outside would not record the cause.
+  const auto config = host.config.get();
+  const std::chrono::milliseconds hung_after(config->node.turn_timeout_ms + config->node.progress_warning_ms);
+  for (std::uint32_t index = 0; index < host.lanes.count(); ++index) {
+    const LaneIndex lane{index};
+    const auto turn = watchdog.state(lane, lanes::TurnWatchdog::Clock::now());
+    // A restart must not cut a shutdown short, which has its own time limit.
+    const bool is_hung = !is_shutting_down && std::chrono::duration<double>(turn.seconds) >= hung_after;
+    if (turn.stuck) check.add(is_hung ? Severity::fatal : Severity::unready, stuck_lane_issue(lane, turn));
+    check.add(Severity::unhealthy,
+              {.code = "slow_receiver", .cause = host.lanes.lane(lane).counters().stalled_tells.text()});
+  }
+  for (const auto& type : host.types.all()) check.add(Severity::unhealthy, blocking_issue(*type));
+  return check;
+}
+
+}  // namespace
+
+void add_lane_health(HostParts& host, const lanes::TurnWatchdog& watchdog) {
+  host.health.add_checks([&](HostHealth::Checks& checks) { checks.push_back(check_lanes(host, watchdog)); });
+  host.health.add_warnings([&host](HostHealth::Issues& issues) {
+    for (const auto& type : host.types.all()) add_type_warnings(*type, issues);
+  });
 }
 
 }  // namespace shoal::control

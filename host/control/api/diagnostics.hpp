@@ -1,0 +1,36 @@
+#pragma once
+// These functions register the health checks, warnings and status of the host's own parts, and the routes
+// that show and explain them. [control]
+
+#include "host/control/api/host_parts.hpp"
+#include "host/control/health/lag_monitor.hpp"
+#include "host/control/http_ports.hpp"
+#include "host/control/storage/journal_claim.hpp"
+#include "host/control/storage/kafka_shard_logs.hpp"
+#include "host/control/storage/lane_stores.hpp"
+#include "host/kafka/credential_watch.hpp"
+#include "host/lanes/group/turn_watchdog.hpp"
+#include "host/management/api/dead_letters.hpp"
+
+namespace shoal::control {
+
+struct JournalParts {
+  const KafkaShardLogs* kafka_logs = nullptr;  // null unless the journal is in Kafka
+  const JournalClaim* claim = nullptr;         // null unless a standalone host has `kafka_logs`
+  const LaneStores* stores = nullptr;          // null if states stay in memory
+};
+
+// The probes, the status and the metrics.
+void add_probes(HostParts& host);
+void add_lane_health(HostParts& host, const lanes::TurnWatchdog& watchdog);
+void add_lane_status(HostParts& host, const lanes::TurnWatchdog& watchdog);
+void add_journal_health(HostParts& host, const JournalParts& journal);
+// Circuit breakers, and the rate of dead letters.
+void add_rejections(HostParts& host);
+// The lag of partitions, and `shoal why`.
+const LagMonitor& add_lag(HostParts& host);
+// The HTTP ports, the Kafka credentials and the sources. `credentials` may be null.
+void add_connections(HostParts& host, const HttpPorts& ports, const kafka::CredentialWatch* credentials);
+void add_overview(HostParts& host, const management::ReadDeadLetters& dead_letters);
+
+}  // namespace shoal::control
