@@ -67,6 +67,7 @@ shoal_library(shoal_control PRECOMPILED lanes
     loading/module_runtime.cpp
     loading/module_thread.cpp
     loading/module_trial.cpp
+    api/member_method.cpp
     api/other_members.cpp
     outputs.cpp
     api/parked_entities.cpp

@@ -10,25 +10,37 @@
 #include "cluster/sharding/protocol/wire.hpp"
 #include "host/application/revision.hpp"
 #include "host/deployment/deployment.hpp"
-#include "host/management/http/problem.hpp"
 #include "host/modules/module_file.hpp"
 #include "host/sharding/request_queue.hpp"
 
 namespace shoal::control {
 
+template <>
+struct MemberText<sharding::Deployment> {
+  static std::string encode(const sharding::Deployment& deployment) { return sharding::encode(deployment); }
+  static Result<sharding::Deployment> decode(std::string_view bytes) {
+    SHOAL_TRY(message, sharding::decode(bytes));
+    auto* deployment = std::get_if<sharding::Deployment>(&message);
+    if (deployment == nullptr) return undecodable_call();
+    return std::move(*deployment);
+  }
+};
+
 namespace {
 
-using management::MemberAnswer;
-using management::MemberRequest;
+using management::Nothing;
 
 static_assert(deployment::entry_bytes_max == sharding::deployment_bytes_max &&
               deployment::entries_max == sharding::deployments_max);
 
-constexpr const char* propose_call = "propose";          // target: the expected number; body: the deployment
-constexpr const char* report_call = "report";            // target: the module
-constexpr const char* chunk_call = "chunk";              // target: the file's hash; body: the offset
-constexpr const char* application_call = "application";  // body: the request of Peers::call
-constexpr unsigned status_no_file = 410;  // not 404, which a host returns before it serves these calls
+// The first argument is the number that the proposer expects the module's deployment to have.
+constexpr MemberMethod<std::uint64_t, sharding::Deployment, Nothing> propose_call{"propose"};
+// Takes a module's id.
+constexpr MemberMethod<std::string, Nothing, std::string> report_call{"report"};
+// Takes a file's hash and an offset. Fails with `not_found` if the member has no such file.
+constexpr MemberMethod<std::string, std::uint64_t, std::string> chunk_call{"chunk"};
+// Takes the request of Peers::call, and answers with the result of `encode_answer`.
+constexpr MemberMethod<Nothing, std::string, std::string> application_call{"application"};
 
 constexpr std::chrono::milliseconds proposal_timeout{sharding::request_timeout_ms + 2'000};
 constexpr std::chrono::milliseconds report_timeout{2'000};
@@ -40,15 +52,9 @@ Error not_joined() {
 }
 
 // Errors that guarantee that the coordinator changed nothing keep their error code.
-Result<void> outcome_of_proposal(const management::MemberName& coordinator,
-                                 const Result<MemberAnswer>& answer) {
-  if (answer && answer.value().status == 200) return success();
-  for (const ErrorCode code : {ErrorCode::already_exists, ErrorCode::invalid_argument, ErrorCode::refused}) {
-    if (answer && answer.value().status == management::problem(error(code, ""), "").status)
-      return error(code, answer.value().body);
-  }
-  return error(ErrorCode::unavailable, "coordinator {}: {}", coordinator.text(),
-               (answer ? answer.value().body : answer.error().message));
+Error failure_of_proposal(const management::MemberName& coordinator, const Error& cause) {
+  if (cause.code != ErrorCode::unavailable && cause.code != ErrorCode::not_found) return cause;
+  return error(ErrorCode::unavailable, "coordinator {}: {}", coordinator.text(), cause.message);
 }
 
 // The answer to a Peers::call is a 0 and its bytes, or the error's code plus 1 and its message.
@@ -57,10 +63,10 @@ std::string encode_answer(const Result<std::string>& answer) {
   return static_cast<char>(static_cast<int>(answer.error().code) + 1) + answer.error().message;
 }
 
-Result<std::string> decode_answer(Result<MemberAnswer> answer) {
+Result<std::string> decode_answer(Result<std::string> answer) {
   if (!answer) return error(ErrorCode::unavailable, answer.error().message);
-  std::string& body = answer.value().body;
-  if (answer.value().status != 200 || body.empty()) return error(ErrorCode::unavailable, std::move(body));
+  std::string& body = answer.value();
+  if (body.empty()) return error(ErrorCode::unavailable, "");
   const int code =
       std::min<int>(static_cast<unsigned char>(body.front()), static_cast<int>(ErrorCode::unreachable) + 1);
   body.erase(0, 1);
@@ -74,16 +80,15 @@ deployment::Member member_of(const host_sharding::ShardingView::Member& member) 
 }
 
 // The last chunk of a file is shorter than `chunk_bytes`.
-management::Response read_chunk(const std::filesystem::path& path, std::uint64_t offset) {
+Result<std::string> read_chunk(const std::filesystem::path& path, std::uint64_t offset) {
   std::ifstream file(path, std::ios::binary);
   std::string chunk(ClusterPeers::chunk_bytes, '\0');
   file.seekg(static_cast<std::streamoff>(offset));
   file.read(chunk.data(), static_cast<std::streamsize>(chunk.size()));
   if (!file && !file.eof())
-    return OtherMembers::response_of(
-        error(ErrorCode::failed, "the member cannot read its copy of the module file"));
+    return error(ErrorCode::failed, "the member cannot read its copy of the module file");
   chunk.resize(static_cast<std::size_t>(file.gcount()));
-  return OtherMembers::response_of(std::move(chunk));
+  return chunk;
 }
 
 }  // namespace
@@ -91,8 +96,14 @@ management::Response read_chunk(const std::filesystem::path& path, std::uint64_t
 void ClusterPeers::attach(OtherMembers& others) {
   others_ = &others;
   others.serve(propose_call, std::bind_front(&ClusterPeers::serve_proposal, this));
-  others.serve(report_call, std::bind_front(&ClusterPeers::serve_report, this));
-  others.serve(application_call, std::bind_front(&ClusterPeers::serve_call, this));
+  others.serve(report_call, [this](const std::string& module, Nothing, const auto& respond) {
+    post([this, module, respond] { respond(options_.service->report(module)); });
+  });
+  others.serve(application_call, [this](Nothing, std::string request, const auto& respond) {
+    post([this, request = std::move(request), respond] {
+      options_.service->serve(request, [respond](const Result<std::string>& answer) { respond(encode_answer(answer)); });
+    });
+  });
   others.serve(chunk_call, std::bind_front(&ClusterPeers::serve_chunk, this));
 }
 
@@ -119,12 +130,11 @@ void ClusterPeers::poll() {
   }
 }
 
-void ClusterPeers::send(const management::MemberName& member, MemberRequest request,
-                        std::chrono::milliseconds timeout, Answered done) {
-  others_->calls().call(member, std::move(request), timeout,
-                        [this, done = std::move(done)](Result<MemberAnswer> answer) {
-                          post([done, answer = std::move(answer)]() mutable { done(std::move(answer)); });
-                        });
+template <class Answer>
+management::Callback<Answer> ClusterPeers::in_poll(management::Callback<Answer> done) {
+  return [this, done = std::move(done)](Result<Answer> answer) {
+    post([done, answer = std::move(answer)]() mutable { done(std::move(answer)); });
+  };
 }
 
 std::optional<std::vector<deployment::Entry>> ClusterPeers::table() const {
@@ -168,17 +178,9 @@ void ClusterPeers::call(const deployment::Member& member, std::string request, s
       });
     });
   }
-  send(name_in(*view, cluster::Uid{member.uid}), {application_call, "", std::move(request)},
-       std::chrono::milliseconds(timeout_ms),
-       [done = std::move(done)](Result<MemberAnswer> answer) { done(decode_answer(std::move(answer))); });
-}
-
-void ClusterPeers::serve_call(const MemberRequest& request, const management::Deliver& deliver) {
-  post([this, body = request.body, deliver] {
-    options_.service->serve(body, [deliver](const Result<std::string>& answer) {
-      OtherMembers::answer(deliver, encode_answer(answer));
-    });
-  });
+  application_call.call(others_->calls(), name_in(*view, cluster::Uid{member.uid}), {}, std::move(request),
+      std::chrono::milliseconds(timeout_ms),
+      in_poll<std::string>([done = std::move(done)](Result<std::string> answer) { done(decode_answer(std::move(answer))); }));
 }
 
 void ClusterPeers::propose(deployment::Entry entry, std::uint64_t expected, Proposed done) {
@@ -192,24 +194,17 @@ void ClusterPeers::propose(deployment::Entry entry, std::uint64_t expected, Prop
     return fail(
         error(ErrorCode::unavailable, "this host has not discovered the coordinator yet: see /healthz"));
   const management::MemberName coordinator = name_in(*view, view->coordinator);
-  send(coordinator, {propose_call, std::to_string(expected), sharding::encode(proposed)}, proposal_timeout,
-       [this, coordinator, version = proposed.version, done](const Result<MemberAnswer>& answer) {
-         if (const Result<void> outcome = outcome_of_proposal(coordinator, answer); !outcome)
-           return done(outcome);
-         committed_.push_back({version, Clock::now() + replication_timeout, done});
-       });
+  const auto on_answer = [this, coordinator, version = proposed.version, done](const Result<Nothing>& answer) {
+    if (!answer) return done(failure_of_proposal(coordinator, answer.error()));
+    committed_.push_back({version, Clock::now() + replication_timeout, done});
+  };
+  propose_call.call(others_->calls(), coordinator, expected, proposed, proposal_timeout, in_poll<Nothing>(on_answer));
 }
 
-void ClusterPeers::serve_proposal(const MemberRequest& request, const management::Deliver& deliver) const {
-  const std::optional<std::uint64_t> expected = OtherMembers::number_in(request.target);
-  Result<sharding::Message> message = sharding::decode(request.body);
-  auto* proposed = message ? std::get_if<sharding::Deployment>(&message.value()) : nullptr;
-  if (!expected || proposed == nullptr) return OtherMembers::reject(deliver);
-  options_.sharding->requests().add(
-      sharding::DeployRequest{std::move(*proposed), *expected},
-      [deliver](const Result<sharding::Reply>& reply) {
-        OtherMembers::answer(deliver, reply ? Result<std::string>(std::string()) : reply.error());
-      });
+void ClusterPeers::serve_proposal(std::uint64_t expected, sharding::Deployment proposed,
+                                  const MemberResponder<Nothing>& respond) const {
+  options_.sharding->requests().add(sharding::DeployRequest{std::move(proposed), expected},
+      [respond](const Result<sharding::Reply>& reply) { reply ? respond(Nothing{}) : respond(reply.error()); });
 }
 
 void ClusterPeers::gather(const std::string& module, Gathered done) {
@@ -229,19 +224,12 @@ void ClusterPeers::gather(const std::string& module, Gathered done) {
   };
   post([this, module, complete] { complete(0, options_.service->report(module)); });
   for (std::size_t index = 1; index < reports->size(); ++index) {
-    send(name_in(*view, cluster::Uid{(*reports)[index].member.uid}), {report_call, module}, report_timeout,
-         [complete, index](Result<MemberAnswer> answer) {
-           const bool is_report = answer && answer.value().status == 200 &&
-                                  answer.value().body.size() <= deployment::report_bytes_max;
-           complete(index, is_report ? std::optional(std::move(answer.value().body)) : std::nullopt);
-         });
+    const auto on_answer = [complete, index](Result<std::string> answer) {
+      const bool is_report = answer && answer.value().size() <= deployment::report_bytes_max;
+      complete(index, is_report ? std::optional(std::move(answer).value()) : std::nullopt);
+    };
+    report_call.call(others_->calls(), name_in(*view, cluster::Uid{(*reports)[index].member.uid}), module, {}, report_timeout, in_poll<std::string>(on_answer));
   }
-}
-
-void ClusterPeers::serve_report(const MemberRequest& request, const management::Deliver& deliver) {
-  post([this, module = request.target, deliver] {
-    OtherMembers::answer(deliver, options_.service->report(module));
-  });
 }
 
 // Joining members are asked too, because they may have the file on disk.
@@ -257,9 +245,8 @@ void ClusterPeers::fetch(const std::string& sha256, Fetched done) {
 
 void ClusterPeers::request_chunk(const std::shared_ptr<Download>& download) {
   if (!download->untried.empty()) {
-    return send(download->untried.back(),
-                {chunk_call, download->sha256, std::to_string(download->bytes.size())}, chunk_timeout,
-                std::bind_front(&ClusterPeers::on_chunk, this, download));
+    return chunk_call.call(others_->calls(), download->untried.back(), download->sha256, download->bytes.size(), chunk_timeout,
+                in_poll<std::string>(std::bind_front(&ClusterPeers::on_chunk, this, download)));
   }
   const std::string file = "the module file with hash " + download->sha256;
   download->done(
@@ -268,22 +255,22 @@ void ClusterPeers::request_chunk(const std::shared_ptr<Download>& download) {
           : error(ErrorCode::unavailable, "{} could not be fetched from {}", file, download->unanswered));
 }
 
-void ClusterPeers::on_chunk(const std::shared_ptr<Download>& download, const Result<MemberAnswer>& answer) {
+void ClusterPeers::on_chunk(const std::shared_ptr<Download>& download, const Result<std::string>& answer) {
   const std::string member = download->untried.back().text();
   std::vector<std::byte>& bytes = download->bytes;
-  if (answer && answer.value().status == 200) {
-    const auto chunk = std::as_bytes(std::span(answer.value().body));
+  if (answer) {
+    const auto chunk = std::as_bytes(std::span(answer.value()));
     // Growing a large buffer would stall the control thread. Reserved pages cost nothing until they are used.
     if (chunk.size() == chunk_bytes) bytes.reserve(application::file_bytes_max);
     bytes.insert(bytes.end(), chunk.begin(), chunk.end());
-    download->hash.add(answer.value().body);
+    download->hash.add(answer.value());
     if (chunk.size() == chunk_bytes && bytes.size() <= modules::module_file_bytes_max)
       return request_chunk(download);
     if (download->hash.finish() == download->sha256) return download->done(std::move(bytes));
     spdlog::warn("the copy of module file {} at member {} does not match its hash, and is not used",
                  download->sha256, member);
-  } else if (!answer || answer.value().status != status_no_file) {
-    download->unanswered = member + ": " + (answer ? answer.value().body : answer.error().message);
+  } else if (answer.error().code != ErrorCode::not_found) {
+    download->unanswered = member + ": " + answer.error().message;
   }
   bytes.clear();
   download->hash = {};
@@ -292,13 +279,12 @@ void ClusterPeers::on_chunk(const std::shared_ptr<Download>& download, const Res
 }
 
 // The file is read on the member-calls thread.
-void ClusterPeers::serve_chunk(const MemberRequest& request, const management::Deliver& deliver) {
-  const std::optional<std::uint64_t> offset = OtherMembers::number_in(request.body);
-  if (!deployment::is_sha256(request.target) || !offset || *offset > modules::module_file_bytes_max)
-    return OtherMembers::reject(deliver);
-  post([this, sha256 = request.target, offset = *offset, deliver] {
-    deliver([path = options_.service->file(sha256), offset] {
-      return path ? read_chunk(*path, offset) : management::Response{status_no_file, "", "", ""};
+void ClusterPeers::serve_chunk(std::string sha256, std::uint64_t offset, const MemberResponder<std::string>& respond) {
+  if (!deployment::is_sha256(sha256) || offset > modules::module_file_bytes_max) return respond(undecodable_call());
+  post([this, sha256 = std::move(sha256), offset, respond] {
+    respond.compute([path = options_.service->file(sha256), offset]() -> Result<std::string> {
+      if (!path) return error(ErrorCode::not_found, "");
+      return read_chunk(*path, offset);
     });
   });
 }

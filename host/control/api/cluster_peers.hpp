@@ -54,7 +54,6 @@ class ClusterPeers final : public deployment::Peers {
 
  private:
   using Clock = std::chrono::steady_clock;
-  using Answered = std::function<void(Result<management::MemberAnswer>)>;
 
   // A committed proposal that this host's table does not have yet.
   struct Committed {
@@ -72,16 +71,16 @@ class ClusterPeers final : public deployment::Peers {
   };
 
   void post(std::function<void()> task);  // [any-thread]
-  void send(const management::MemberName& member, management::MemberRequest request,
-            std::chrono::milliseconds timeout, Answered done);
+  // Returns a callback that runs `done` in `poll`.
+  template <class Answer>
+  management::Callback<Answer> in_poll(management::Callback<Answer> done);
   void request_chunk(const std::shared_ptr<Download>& download);
-  void on_chunk(const std::shared_ptr<Download>& download, const Result<management::MemberAnswer>& answer);
+  void on_chunk(const std::shared_ptr<Download>& download, const Result<std::string>& answer);
 
   // These functions run on the member-calls thread.
-  void serve_proposal(const management::MemberRequest& request, const management::Deliver& deliver) const;
-  void serve_report(const management::MemberRequest& request, const management::Deliver& deliver);
-  void serve_call(const management::MemberRequest& request, const management::Deliver& deliver);
-  void serve_chunk(const management::MemberRequest& request, const management::Deliver& deliver);
+  void serve_proposal(std::uint64_t expected, sharding::Deployment proposed,
+                      const MemberResponder<management::Nothing>& respond) const;
+  void serve_chunk(std::string sha256, std::uint64_t offset, const MemberResponder<std::string>& respond);
 
   const Options options_;
   OtherMembers* others_ = nullptr;

@@ -117,10 +117,10 @@ CrashMonitor::CrashMonitor(Options options)
 void CrashMonitor::attach(OtherMembers& others) {
   others_ = &others;
   others.serve(crashes_call,
-               [this](const management::MemberRequest& request, const management::Deliver& deliver) {
-                 if (!board_.merge_encoded(request.body)) return OtherMembers::reject(deliver);
+               [this](management::Nothing, const std::string& crashes, const auto& respond) {
+                 if (!board_.merge_encoded(crashes)) return respond(undecodable_call());
                  options_.wake();
-                 OtherMembers::answer(deliver, board_.list()->encode());
+                 respond(board_.list()->encode());
                });
 }
 
@@ -170,14 +170,14 @@ void CrashMonitor::log_new(const lanes::CrashList& crashes) {
 
 void CrashMonitor::exchange(const management::MemberName& name, std::shared_ptr<Member> member) {
   const auto on_answer = [this, member = std::move(member),
-                          version = board_.version()](const Result<management::MemberAnswer>& answer) {
-    if (answer && answer.value().status == 200) {
-      board_.merge_encoded(answer.value().body);
+                          version = board_.version()](const Result<std::string>& answer) {
+    if (answer) {
+      board_.merge_encoded(answer.value());
       member->version = version;
     }
     member->is_tried = true;
   };
-  others_->calls().call(name, {crashes_call, "", board_.list()->encode()}, crashes_call_timeout, on_answer);
+  crashes_call.call(others_->calls(), name, {}, board_.list()->encode(), crashes_call_timeout, on_answer);
 }
 
 void CrashMonitor::replicate(Clock::time_point now) {

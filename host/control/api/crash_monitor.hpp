@@ -22,8 +22,8 @@
 
 namespace shoal::control {
 
-// The call between members whose request and response are each a list of crashes.
-inline constexpr const char* crashes_call = "crashes";
+// The call between members whose request and response are each an encoded list of crashes.
+inline constexpr MemberMethod<management::Nothing, std::string, std::string> crashes_call{"crashes"};
 
 class CrashMonitor {
  public:

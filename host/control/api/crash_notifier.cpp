@@ -42,8 +42,8 @@ void CrashNotifier::run(OtherMembers& others) const {
     if (member.uid == view->self) continue;
     const auto ended = std::make_shared<std::promise<void>>();
     calls.push_back(ended->get_future());
-    others.calls().call(name_in(*view, member.uid), {crashes_call, "", notice}, lanes::crash_notice_timeout,
-                        [ended](const Result<management::MemberAnswer>&) { ended->set_value(); });
+    crashes_call.call(others.calls(), name_in(*view, member.uid), {}, notice, lanes::crash_notice_timeout,
+                        [ended](const Result<std::string>&) { ended->set_value(); });
   }
   for (const std::future<void>& call : calls) call.wait();
   ::shutdown(sockets_[1], SHUT_WR);

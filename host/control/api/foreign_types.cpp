@@ -15,9 +15,16 @@
 
 namespace shoal::control {
 
+template <>
+struct MemberText<management::TypeDescription> {
+  static std::string encode(const management::TypeDescription& type) { return management::write_json(management::value_of(type)); }
+  static Result<management::TypeDescription> decode(std::string_view json) { return management::read_type_description(json); }
+};
+
 namespace {
 
-constexpr const char* messages_call = "messages";  // target: the type; body: the number of the caller's table
+// Takes a type's name, and the number of the caller's table of homes.
+constexpr MemberMethod<std::string, std::uint64_t, management::TypeDescription> messages_call{"messages"};
 constexpr std::chrono::milliseconds question_timeout{3'000};
 constexpr std::chrono::milliseconds question_pause{200};
 
@@ -44,12 +51,6 @@ management::TypeDescription description_of(const modules::Rollout& rollout) {
   return type;
 }
 
-Result<management::TypeDescription> description_in(const Result<management::MemberAnswer>& answer) {
-  if (!answer) return answer.error();
-  if (answer.value().status != 200) return error(ErrorCode::unavailable, answer.value().body);
-  return management::read_type_description(answer.value().body);
-}
-
 Result<lanes::Catalogue::Entry> entry_of(const config::Config& config, const sharding::HomeTable& table,
                                          const sharding::TypeSpec& spec,
                                          const Result<management::TypeDescription>& type) {
@@ -70,23 +71,22 @@ Result<lanes::Catalogue::Entry> entry_of(const config::Config& config, const sha
 
 void ForeignTypes::attach(OtherMembers& others) {
   others.serve(messages_call,
-               [this](const management::MemberRequest& request, const management::Deliver& deliver) {
-                 OtherMembers::answer(deliver, messages_for(request));
+               [this](const std::string& type, std::uint64_t table_number, const auto& respond) {
+                 respond(messages_for(type, table_number));
                });
 }
 
 // The caller caches the answer until the deployment in its table changes, so the answer must not be outdated.
-Result<std::string> ForeignTypes::messages_for(const management::MemberRequest& request) const {
-  const std::string& type = request.target;
+Result<management::TypeDescription> ForeignTypes::messages_for(const std::string& type, std::uint64_t table_number) const {
   const auto open = types_.find(type);
   const auto rollout = open == nullptr ? nullptr : open->rollout->current();
   if (rollout == nullptr || rollout->newest() == nullptr)
     return error(ErrorCode::unavailable, "that member does not currently provide the type");
   const auto table = shards_.view()->table;
-  if (table->version().number < OtherMembers::number_in(request.body).value_or(0) ||
+  if (table->version().number < table_number ||
       table->is_ahead_of(host_sharding::deployment_of(*rollout), type))
     return error(ErrorCode::unavailable, "that member has not applied the module's deployment yet");
-  return management::write_json(management::value_of(description_of(*rollout)));
+  return description_of(*rollout);
 }
 
 Result<management::TypeDescription> ForeignTypes::description(const std::string& type) const {
@@ -142,16 +142,15 @@ void ForeignTypes::poll(Clock::time_point now) {
     const management::MemberName home = name_in(*view, owners[question.count++ % owners.size()]);
     question.due = Clock::time_point::max();
     lock.unlock();
-    shards_.call(home, {messages_call, type.spec.name, std::to_string(view->table->version().number)},
+    messages_call.call(shards_, home, type.spec.name, view->table->version().number,
                  question_timeout,
-                 [this, subject, home](const auto& answer) { learn(subject, home, answer); });
+                 std::bind_front(&ForeignTypes::learn, this, subject, home));
   }
 }
 
 void ForeignTypes::learn(const Subject& subject, const management::MemberName& home,
-                         const Result<management::MemberAnswer>& answer) {
+                         Result<management::TypeDescription> description) {
   const sharding::TypeSpec& spec = subject.spec;
-  Result<management::TypeDescription> description = description_in(answer);
   Result<lanes::Catalogue::Entry> entry = entry_of(*config_.get(), *shards_.view()->table, spec, description);
   if (entry) {
     // The lanes keep using the placement of a type that was open here, unless it was reopened with another.

@@ -57,9 +57,9 @@ class ForeignTypes {
 
   static Subject subject_of(const sharding::HomeTable& table, const sharding::HomeTable::Type& type);
   bool has_module_of(const std::string& type) const;
-  Result<std::string> messages_for(const management::MemberRequest& request) const;
+  Result<management::TypeDescription> messages_for(const std::string& type, std::uint64_t table_number) const;
   void learn(const Subject& subject, const management::MemberName& home,
-             const Result<management::MemberAnswer>& answer);
+             Result<management::TypeDescription> description);
 
   const config::CurrentConfig& config_;
   ShardDirectory& shards_;

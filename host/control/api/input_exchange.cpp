@@ -6,7 +6,8 @@ namespace shoal::control {
 
 namespace {
 
-constexpr const char* input_times_call = "input-times";
+// Takes a source's name, and answers with InputTimes::encode_own.
+constexpr MemberMethod<std::string, management::Nothing, std::string> input_times_call{"input-times"};
 constexpr std::chrono::seconds input_times_interval{1};
 constexpr std::chrono::seconds input_times_timeout{3};
 
@@ -15,10 +16,10 @@ constexpr std::chrono::seconds input_times_timeout{3};
 InputExchange::InputExchange(OtherMembers& others, const sources::SourceController& sources)
     : others_(others), sources_(sources) {
   others.serve(input_times_call,
-               [&sources](const management::MemberRequest& request, const management::Deliver& deliver) {
+               [&sources](const std::string& source, management::Nothing, const auto& respond) {
                  const auto all = sources.input_times();
-                 const auto found = all.find(request.target);
-                 OtherMembers::answer(deliver, found == all.end() ? "" : found->second->encode_own());
+                 const auto found = all.find(source);
+                 respond(found == all.end() ? std::string() : found->second->encode_own());
                });
 }
 
@@ -27,12 +28,12 @@ void InputExchange::poll(std::chrono::steady_clock::time_point now) {
   due_ = now + input_times_interval;
   const auto view = others_.view();
   for (const auto& source : sources_.input_times()) {
-    const auto merge = [times = source.second](const Result<management::MemberAnswer>& answer) {
-      if (answer && answer.value().status == 200) times->merge(answer.value().body);
+    const auto merge = [times = source.second](const Result<std::string>& answer) {
+      if (answer) times->merge(answer.value());
     };
     for (const host_sharding::ShardingView::Member& member : view->members) {
       if (member.uid == view->self || member.presence != sharding::Presence::reachable) continue;
-      others_.calls().call(name_in(*view, member.uid), {input_times_call, source.first, ""},
+      input_times_call.call(others_.calls(), name_in(*view, member.uid), source.first, {},
                            input_times_timeout, merge);
     }
   }

@@ -1,9 +1,7 @@
 #include "host/control/api/other_members.hpp"
 
-#include <charconv>
 #include <utility>
 
-#include "host/management/http/problem.hpp"
 #include "host/process/logging.hpp"
 
 namespace shoal::control {
@@ -42,11 +40,6 @@ management::MemberCalls::Options OtherMembers::call_options() {
   return options;
 }
 
-void OtherMembers::serve(const std::string& method, Handler handler) {
-  const std::lock_guard lock(mutex_);
-  handlers_.emplace(method, std::move(handler));
-}
-
 management::Handling OtherMembers::handle(const management::MemberRequest& request,
                                           const management::Deliver& deliver) {
   std::unique_lock lock(mutex_);
@@ -54,29 +47,9 @@ management::Handling OtherMembers::handle(const management::MemberRequest& reque
   const Handler* handler = found == handlers_.end() ? nullptr : &found->second;
   lock.unlock();
   if (handler == nullptr) return routes_.handle(request, deliver);
-  if (!deliver) return {response_of(error(ErrorCode::overloaded, "that member is handling too many calls"))};
+  if (!deliver) return {member_response(error(ErrorCode::overloaded, "that member is handling too many calls"))};
   (*handler)(request, deliver);
   return {};
-}
-
-management::Response OtherMembers::response_of(Result<std::string> body) {
-  if (body) return {200, "", "", std::move(body).value()};
-  return {management::problem(body.error(), "").status, "", "", body.error().message};
-}
-
-void OtherMembers::answer(const management::Deliver& deliver, Result<std::string> body) {
-  deliver([response = response_of(std::move(body))] { return response; });
-}
-
-void OtherMembers::reject(const management::Deliver& deliver) {
-  answer(deliver, error(ErrorCode::invalid_argument,
-                        "that member cannot decode the call: run compatible versions on all hosts"));
-}
-
-std::optional<std::uint64_t> OtherMembers::number_in(std::string_view text) {
-  std::uint64_t number = 0;
-  const auto [end, failure] = std::from_chars(text.begin(), text.end(), number);
-  return failure == std::errc{} && end == text.end() ? std::optional(number) : std::nullopt;
 }
 
 // Messages from a node that is not a known member are ignored.

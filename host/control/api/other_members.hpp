@@ -17,6 +17,7 @@
 #include "host/node/channel_reader.hpp"
 #include "host/node/cluster_node.hpp"
 #include "host/sharding/sharding_view.hpp"
+#include "host/control/api/member_method.hpp"
 
 namespace shoal::control {
 
@@ -33,19 +34,17 @@ class OtherMembers {
   management::MemberCalls& calls() { return calls_; }
   // Registers the handler for a method that only members can call. The handler runs on the member-calls
   // thread, and must outlive this object.
-  using Handler = std::function<void(const management::MemberRequest&, const management::Deliver&)>;
-  void serve(const std::string& method, Handler handler);
-  // The following functions help handlers. The body of an error response is the error message.
-  static management::Response response_of(Result<std::string> body);
-  static void answer(const management::Deliver& deliver, Result<std::string> body);
-  // Replies with invalid_argument, for a request that the handler cannot decode.
-  static void reject(const management::Deliver& deliver);
-  // Parses the whole text as a decimal number.
-  static std::optional<std::uint64_t> number_in(std::string_view text);
+  template <class Method>
+  void serve(const Method& method, typename Method::Handler handler) {
+    const std::lock_guard lock(mutex_);
+    handlers_.emplace(method.name, std::bind_front(&Method::dispatch, std::move(handler)));
+  }
 
   std::uint64_t unreadable_total() const { return messages_.dropped(); }
 
  private:
+  using Handler = std::function<void(const management::MemberRequest&, const management::Deliver&)>;
+
   management::MemberCalls::Options call_options();
   management::Handling handle(const management::MemberRequest& request, const management::Deliver& deliver);
   void take(const management::MemberCalls::Receive& receive);

@@ -27,8 +27,8 @@ const LetterParts& add_dead_letters(HostParts& host, const EntityCalls& calls) {
   const LetterParts& parts = requests.parts();
   add_dead_letter_routes(host.routes, recent_letters_of(host, parts), requests, host.find_cluster());
   host.features.on_join([&parts](OtherMembers& others) {
-    others.serve(retained_letters_method, [&parts](const auto& request, const management::Deliver& deliver) {
-      serve_retained(parts, request.target, std::bind_front(&OtherMembers::answer, deliver));
+    others.serve(retained_letters_method, [&parts](const std::string& ranges, management::Nothing, const auto& respond) {
+      serve_retained(parts, ranges, respond);
     });
   });
   host.features.on_stop("a request about dead letters", [&requests] { requests.stop(); });

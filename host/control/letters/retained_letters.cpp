@@ -24,14 +24,10 @@ std::string retained_in(const lanes::PendingEmits& emits, const LetterRanges::Ra
 Result<std::string> fetch_retained(const LetterParts& parts, const management::ShardHome& shard,
                                    const std::string& target) {
   if (!shard.home) return error(ErrorCode::unavailable, "it has no home");
-  if (shard.home->uid == 0)
-    return parts.await<std::string>([&](auto done) { serve_retained(parts, target, std::move(done)); });
-  const auto call = [&](management::Callback<management::MemberAnswer> done) {
-    parts.shards->call(*shard.home, {retained_letters_method, target}, letter_shard_timeout, std::move(done));
-  };
-  SHOAL_TRY(answer, parts.await<management::MemberAnswer>(call));
-  if (answer.status != 200) return error(ErrorCode::unavailable, answer.body);
-  return std::move(answer.body);
+  return parts.await<std::string>([&](auto done) {
+    if (shard.home->uid == 0) return serve_retained(parts, target, std::move(done));
+    retained_letters_method.call(*parts.shards, *shard.home, target, {}, letter_shard_timeout, std::move(done));
+  });
 }
 
 }  // namespace

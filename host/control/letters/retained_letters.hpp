@@ -6,11 +6,12 @@
 
 #include "host/control/letters/letter_parts.hpp"
 #include "host/control/letters/letter_places.hpp"
+#include "host/control/api/member_method.hpp"
 
 namespace shoal::control {
 
-// The call between members. Its target is the text of LetterRanges with one range.
-inline constexpr const char* retained_letters_method = "letters";
+// The call between members. It takes the text of LetterRanges with one range.
+inline constexpr MemberMethod<std::string, management::Nothing, std::string> retained_letters_method{"letters"};
 
 // Answers that call for a shard of this host, with the result of `put_retained`. [any-thread]
 void serve_retained(const LetterParts& parts, std::string_view target,
