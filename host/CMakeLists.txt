@@ -2,8 +2,8 @@
 find_package(spdlog REQUIRED)
 find_package(nlohmann_json 3.11 REQUIRED)
 
-foreach(folder config process modules strategies kafka lanes transactions dashboard management node sharding
-               sources deployment application tracing control rehearsal backup)
+foreach(folder base config process modules strategies kafka lanes transactions dashboard management node
+               sharding sources deployment application tracing control rehearsal backup)
   add_subdirectory(${folder})
 endforeach()
 

@@ -153,7 +153,7 @@ class KafkaAccess final : public JournalAccess {
     control::JournalClaim claim(*shard_logs,
                                 sharding::StandaloneClaim({cluster::Uid{owner}, name, ""}, name));
     claim.begin();
-    host_sharding::Alarm pause;
+    base::Alarm pause;
     for (const std::int64_t end_ms = process::steady_ms() + claim_wait_ms; !claim.is_admitted();
          pause.wait(50)) {
       if (!claim.check()) return error(ErrorCode::refused, "the journal is in use: stop all its hosts first");

@@ -5,8 +5,8 @@
 #include <functional>
 #include <memory>
 
+#include "host/base/alarm.hpp"
 #include "host/process/clock.hpp"
-#include "host/sharding/alarm.hpp"
 
 namespace shoal::backup {
 
@@ -31,7 +31,7 @@ class ProgressWait {
   }
 
  private:
-  std::shared_ptr<host_sharding::Alarm> alarm_ = std::make_shared<host_sharding::Alarm>();
+  std::shared_ptr<base::Alarm> alarm_ = std::make_shared<base::Alarm>();
   std::uint64_t progress_ = UINT64_MAX;
   std::int64_t since_ms_ = 0;
 };

@@ -65,7 +65,6 @@ shoal_library(shoal_control PRECOMPILED lanes
     loading/module_loading.cpp
     loading/revision_check.cpp
     loading/module_runtime.cpp
-    loading/module_thread.cpp
     loading/module_trial.cpp
     api/member_method.cpp
     api/other_members.cpp
@@ -84,6 +83,6 @@ shoal_library(shoal_control PRECOMPILED lanes
     loading/sink_writers.cpp
     loading/type_policies.cpp
     loading/type_rollouts.cpp
-  LINKS shoal_application shoal_host_sharding shoal_journal_kafka shoal_management shoal_node shoal_sources
-        shoal_state_store shoal_strategies shoal_tracing shoal_transactions)
+  LINKS shoal_application shoal_host_base shoal_host_sharding shoal_journal_kafka shoal_management shoal_node
+        shoal_sources shoal_state_store shoal_strategies shoal_tracing shoal_transactions)
 target_link_libraries(shoal_control PRIVATE nlohmann_json::nlohmann_json)

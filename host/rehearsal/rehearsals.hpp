@@ -2,11 +2,11 @@
 // Rehearsals runs this host's part of each rehearsal, one at a time, on a thread of its own. A rehearsal
 // exists for as long as its request is repeated. [control]
 
-#include <chrono>
 #include <functional>
 #include <memory>
 #include <vector>
 
+#include "host/base/worker.hpp"
 #include "host/control/loading/module_loading.hpp"
 #include "host/rehearsal/sampler.hpp"
 
@@ -17,9 +17,7 @@ class Rehearsals {
   // The parts and `loading` must outlive this object, and `loading` must not be polled afterwards. `wake`
   // schedules a call of `poll`.
   Rehearsals(HostParts host, control::ModuleLoading& loading, std::function<void()> wake)
-      : host_(std::move(host)),
-        loading_(loading),
-        thread_(std::move(wake), std::chrono::nanoseconds::max()) {}
+      : host_(std::move(host)), loading_(loading), thread_({"modules", std::move(wake)}) {}
   // Cancels all rehearsals.
   ~Rehearsals();
   Rehearsals(const Rehearsals&) = delete;
@@ -40,7 +38,7 @@ class Rehearsals {
   const HostParts host_;
   control::ModuleLoading& loading_;
   std::vector<std::shared_ptr<Job>> jobs_;
-  control::ModuleThread thread_;  // declared last, because its jobs use the other members
+  base::Worker thread_;  // declared last, because its jobs use the other members
 };
 
 }  // namespace shoal::rehearsal

@@ -19,10 +19,10 @@
 #include <thread>
 #include <vector>
 
+#include "host/base/alarm.hpp"
 #include "host/config/config.hpp"
 #include "host/node/channel_reader.hpp"
 #include "host/node/cluster_node.hpp"
-#include "host/sharding/alarm.hpp"
 #include "host/sharding/sharding_view.hpp"
 #include "journal/log_observer.hpp"
 
@@ -98,7 +98,7 @@ class ShardingThread {
   void take_application();
   void take_messages(std::int64_t now_ms);
 
-  const std::shared_ptr<Alarm> alarm_ = std::make_shared<Alarm>();
+  const std::shared_ptr<base::Alarm> alarm_ = std::make_shared<base::Alarm>();
   const std::unique_ptr<RequestQueue> requests_;
   node::ClusterNode* node_ = nullptr;
   std::unique_ptr<ShardReconciler> reconciler_;

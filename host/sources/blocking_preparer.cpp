@@ -4,10 +4,10 @@
 #include <chrono>
 #include <utility>
 
+#include "host/base/alarm.hpp"
 #include "host/lanes/lane.hpp"
 #include "host/lanes/turns/turn_identity.hpp"
 #include "host/sources/source_message.hpp"
-#include "host/sources/wakeup.hpp"
 
 namespace shoal::sources {
 
@@ -38,7 +38,7 @@ Result<lanes::DeadLetterReason> BlockingPreparer::prepare(shoal_record& record,
       return error(ErrorCode::unavailable, "the record at {}/{} offset {} cannot be converted yet: {}",
                    to_view(record.topic), record.partition, record.offset, prepared.why);
     }
-    Wakeup().wait_until(now + format_retry_interval);
+    base::Alarm().wait_until(now + format_retry_interval);
   }
 }
 

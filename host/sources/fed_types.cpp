@@ -133,7 +133,7 @@ void FedTypes::make_addressable(const std::shared_ptr<const lanes::OpenType>& ty
   if (ctx_.types->find(type->name) != nullptr) return;
   const auto until = Clock::now() + timeout;
   while (!is_placement_known(*type)) {
-    if (Clock::now() >= until || wakeup_.stops_within(logs_interval)) return;
+    if (Clock::now() >= until || alarm_.stops_within(logs_interval)) return;
   }
   ctx_.types->add(type);
 }

@@ -14,10 +14,10 @@
 #include <string>
 #include <vector>
 
+#include "host/base/alarm.hpp"
 #include "host/kafka/partitioner.hpp"
 #include "host/modules/registry.hpp"
 #include "host/sources/source.hpp"
-#include "host/sources/wakeup.hpp"
 
 namespace shoal::sources {
 
@@ -30,8 +30,8 @@ struct LoadedType {
 
 class FedTypes {
  public:
-  FedTypes(const SourceContext& ctx, const Sources& sources, Wakeup& wakeup)
-      : ctx_(ctx), sources_(sources), wakeup_(wakeup) {}
+  FedTypes(const SourceContext& ctx, const Sources& sources, base::Alarm& alarm)
+      : ctx_(ctx), sources_(sources), alarm_(alarm) {}
 
   // See SourceController::type_loaded. [control]
   std::shared_ptr<const lanes::OpenType> type_loaded(const std::string& name, LoadedType type);
@@ -64,7 +64,7 @@ class FedTypes {
 
   const SourceContext& ctx_;
   const Sources& sources_;
-  Wakeup& wakeup_;
+  base::Alarm& alarm_;
   mutable std::mutex mutex_;  // guards the members below, and may be locked while a Source's mutex is held
   std::map<std::string, std::string> module_of_type_;  // the module id of each loaded entity type
   std::map<std::string, LoadedType> unopened_;         // the types that sources may open

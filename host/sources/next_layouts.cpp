@@ -10,7 +10,7 @@ NextLayouts::Answer NextLayouts::find(const std::string& type, const LayoutQuest
   const auto found = searches_.find(type);
   if (found != searches_.end() && found->second.question == question) return found->second.answer;
   searches_.insert_or_assign(type, Search{question});
-  wakeup_.wake();
+  alarm_.ring();
   return std::nullopt;
 }
 
@@ -24,7 +24,7 @@ void NextLayouts::poll() {
   const std::map<std::string, Search> searches = searches_;
   lock.unlock();
   for (const auto& [type, asked] : searches) {
-    if ((asked.answer && asked.answer->has_value()) || wakeup_.is_stopping()) continue;
+    if ((asked.answer && asked.answer->has_value()) || alarm_.is_stopping()) continue;
     Answer answer = search(type, asked.question);
     const std::lock_guard lock_again(mutex_);
     const auto found = searches_.find(type);

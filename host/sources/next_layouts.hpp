@@ -28,8 +28,8 @@ class NextLayouts {
   using Answer = std::optional<Result<lanes::TypeLayout>>;
 
   NextLayouts(const Sources& sources, FedTypes& types, const ShardCounts& shards, TopicFinder& finder,
-              Wakeup& wakeup)
-      : sources_(sources), types_(types), shards_(shards), finder_(finder), wakeup_(wakeup) {}
+              base::Alarm& alarm)
+      : sources_(sources), types_(types), shards_(shards), finder_(finder), alarm_(alarm) {}
 
   // Returns nullopt until the first attempt has ended. A failed attempt is repeated until `forget`. [control]
   Answer find(const std::string& type, const LayoutQuestion& question);
@@ -50,7 +50,7 @@ class NextLayouts {
   FedTypes& types_;
   const ShardCounts& shards_;
   TopicFinder& finder_;
-  Wakeup& wakeup_;
+  base::Alarm& alarm_;
   std::mutex mutex_;  // guards `searches_`
   std::map<std::string, Search> searches_;
 };

@@ -28,9 +28,9 @@ std::string_view unacknowledged_step(const OutputTopics& outputs) {
 
 }  // namespace
 
-OutputWatch::OutputWatch(const SourceContext& ctx, const Wakeup& wakeup)
+OutputWatch::OutputWatch(const SourceContext& ctx, const base::Alarm& alarm)
     : ctx_(ctx),
-      wakeup_(wakeup),
+      alarm_(alarm),
       timeout_(std::min(output_timeout, std::chrono::milliseconds(ctx.config->node.progress_warning_ms))) {}
 
 Result<void> OutputWatch::require_outputs(const Source& source, std::uint32_t partition_count) const {
@@ -87,7 +87,7 @@ void OutputWatch::poll() {
   for (const lanes::OutputIndex output : outputs->lazy)
     lazy_topics_.try_emplace(output, outputs->topics[output]);
   std::string reason;
-  for (lanes::OutputIndex i = 0; i < watches_.size() && !wakeup_.is_stopping(); ++i) {
+  for (lanes::OutputIndex i = 0; i < watches_.size() && !alarm_.is_stopping(); ++i) {
     const OutputTotals totals = totals_of(i);
     const std::uint64_t reported = totals.acknowledged + totals.failed;
     ProgressWatch& watch = watches_[i];

@@ -10,18 +10,18 @@
 #include <string>
 #include <vector>
 
+#include "host/base/alarm.hpp"
 #include "host/management/api/check.hpp"
 #include "host/management/api/status.hpp"
 #include "host/sources/lazy_topic.hpp"
 #include "host/sources/progress_watch.hpp"
 #include "host/sources/source.hpp"
-#include "host/sources/wakeup.hpp"
 
 namespace shoal::sources {
 
 class OutputWatch {
  public:
-  OutputWatch(const SourceContext& ctx, const Wakeup& wakeup);
+  OutputWatch(const SourceContext& ctx, const base::Alarm& alarm);
 
   // Checks every topic to which the source's records may produce output, because a record could not complete
   // if one of them were missing. A missing dead-letter topic is created with `partition_count` partitions.
@@ -37,7 +37,7 @@ class OutputWatch {
   OutputTotals totals_of(std::size_t output) const;
 
   const SourceContext& ctx_;
-  const Wakeup& wakeup_;
+  const base::Alarm& alarm_;
   const std::chrono::milliseconds timeout_;
   std::vector<ProgressWatch> watches_;  // one for each output topic
   std::map<lanes::OutputIndex, LazyTopic> lazy_topics_;

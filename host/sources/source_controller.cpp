@@ -41,7 +41,7 @@ SourceController::SourceController(SourceContext ctx)
       note_(note_of(ctx_.config->node.name,
                     ctx_.is_in_cluster() ? ctx_.lanes->lane(LaneIndex{0}).options().host_number : random_())),
       module_offsets_(
-          {std::chrono::milliseconds(ctx_.config->node.turn_warning_ms), [this] { wakeup_.wake(); }}) {
+          {std::chrono::milliseconds(ctx_.config->node.turn_warning_ms), [this] { alarm_.ring(); }}) {
   ctx_.lanes->on_source_failed([this](const lanes::SourcePlan& plan, const Error& why) {
     const lanes::PartitionPlan& first = plan.partitions.front();
     report_issue({lanes::PartitionEvent::Kind::stopped, plan.source, first.topic, first.partition,
@@ -65,7 +65,7 @@ void SourceController::start() {
 // A round that sees the new count also sees the change.
 void SourceController::note_change() {
   ++changes_;
-  wakeup_.wake();
+  alarm_.ring();
 }
 
 void SourceController::follow() {
@@ -175,7 +175,7 @@ bool SourceController::has_a_type() const {
 
 void SourceController::loop() {
   bool has_changed = false;
-  while (!wakeup_.is_stopping()) {
+  while (!alarm_.is_stopping()) {
     const std::uint64_t changes = changes_;
     has_changed = has_changed || changes != tried_changes_;
     sources_ = list_.current();
@@ -187,13 +187,13 @@ void SourceController::loop() {
     }
     for (const auto& source : list_.all()) {
       if (has_changed) source->starting.hurry();
-      if (!wakeup_.is_stopping() && !source->has_stopped) starts_.give_starts(*source, random_());
+      if (!alarm_.is_stopping() && !source->has_stopped) starts_.give_starts(*source, random_());
     }
     outputs_.poll();
     if (!has_a_type()) check_sinks();
     const Sources ending = list_.ending();
     for (const auto& source : sources_) {
-      if (wakeup_.is_stopping()) break;
+      if (alarm_.is_stopping()) break;
       if (has_changed) source->opening.hurry();
       step(*source, ending);
     }
@@ -204,8 +204,8 @@ void SourceController::loop() {
     const Clock::time_point due = next_check(Clock::now());
     do {
       for (const auto& source : sources_) confirm_counts(*source);
-      has_changed = wakeup_.wait_until(due);
-    } while (!has_changed && !wakeup_.is_stopping() && Clock::now() < due);
+      has_changed = alarm_.wait_until(due);
+    } while (!has_changed && !alarm_.is_stopping() && Clock::now() < due);
   }
   has_stopped_.store(true, std::memory_order_release);
 }
@@ -215,7 +215,7 @@ bool SourceController::has_ended(Source& source) {
   if (source.state == Source::State::waiting) return true;
   if (!source.has_stopped) {
     if (ctx_.lanes->find_type(source.config->type) == source.type && !ctx_.lanes->has_closed(*source.type)) {
-      if (!wakeup_.is_stopping()) watch(source);
+      if (!alarm_.is_stopping()) watch(source);
       groups_.follow(source);
       return false;
     }
@@ -270,12 +270,12 @@ void SourceController::watch(Source& source) {
   types_.make_addressable(source.type, 0ms);
   if (const auto counts = topic_watch_.watch(source)) opener_.read_new_partitions(source, *counts);
   check_progress(source);
-  if (!wakeup_.is_stopping()) publish_outline(source);
+  if (!alarm_.is_stopping()) publish_outline(source);
 }
 
 // If a topic has grown, the lanes wait until `watch` has given them its new partitions.
 void SourceController::confirm_counts(Source& source) {
-  if (wakeup_.is_stopping() || source.state == Source::State::waiting || !source.wants_count.exchange(false))
+  if (alarm_.is_stopping() || source.state == Source::State::waiting || !source.wants_count.exchange(false))
     return;
   const std::chrono::nanoseconds began = Clock::now().time_since_epoch();
   const auto counts = finder_.partition_counts(source);
@@ -297,7 +297,7 @@ void SourceController::check_sinks() {
 
 void SourceController::check_progress(const Source& source) const {
   if (ctx_.lanes->is_withdrawn(*source.type)) return source.progress->stop_probing();
-  if (!wakeup_.is_stopping()) source.progress->probe(*ctx_.topics, source.partitions);
+  if (!alarm_.is_stopping()) source.progress->probe(*ctx_.topics, source.partitions);
   if (!source.progress->check(*ctx_.topics, source.partitions, Clock::now())) return;
   for (std::uint32_t index = 0; index < ctx_.lanes->count(); ++index) {
     ctx_.lanes->lane(LaneIndex{index}).put([number = source.index](lanes::Lane& lane) {
@@ -312,7 +312,7 @@ void SourceController::report_issue(lanes::PartitionEvent issue) {
   Source& source = *found;
   if (issue.kind == lanes::PartitionEvent::Kind::count_wanted) {
     source.wants_count = true;
-    return wakeup_.interrupt();
+    return alarm_.interrupt();
   }
   if (is_tried_again(issue.kind)) return source.progress->report(issue, Clock::now());
   if (issue.kind == lanes::PartitionEvent::Kind::left || issue.kind == lanes::PartitionEvent::Kind::lost) {
@@ -322,7 +322,7 @@ void SourceController::report_issue(lanes::PartitionEvent issue) {
   const std::lock_guard lock(source.mutex);
   if (issue.kind == lanes::PartitionEvent::Kind::start_wanted) {
     source.awaiting_start[name_of(issue.topic, issue.partition)] = issue;
-    return wakeup_.wake();
+    return alarm_.ring();
   }
   if (issue.is_misplaced) {
     source.misplaced.insert(name_of(issue.topic, issue.partition));

@@ -17,6 +17,7 @@
 #include <thread>
 #include <vector>
 
+#include "host/base/alarm.hpp"
 #include "host/management/api/check.hpp"
 #include "host/management/api/sources.hpp"
 #include "host/management/api/status.hpp"
@@ -35,7 +36,6 @@
 #include "host/sources/start_offsets.hpp"
 #include "host/sources/topic_finder.hpp"
 #include "host/sources/topic_watch.hpp"
-#include "host/sources/wakeup.hpp"
 
 namespace shoal::sources {
 
@@ -57,7 +57,7 @@ class SourceController {
   std::string waits_for() const;
   // Asks the controller's thread to stop after its current Kafka request; poll `has_stopped` to learn when it
   // has. The lanes continue to consume the running sources.
-  void begin_stop() { wakeup_.stop(); }
+  void begin_stop() { alarm_.stop(); }
   bool has_stopped() const { return has_stopped_.load(std::memory_order_acquire); }
 
   // Called when a generation (a loaded version of a module) is ready. If the generation implements offset
@@ -130,14 +130,14 @@ class SourceController {
   const CommitNote note_;
   SourceList list_{ctx_, note_.run};
   Sources sources_;  // the current sources, as the [sources] thread sees them in this round
-  Wakeup wakeup_;
-  ModuleOffsets module_offsets_;  // its thread uses `wakeup_`
-  FedTypes types_{ctx_, sources_, wakeup_};
+  base::Alarm alarm_;
+  ModuleOffsets module_offsets_;  // its thread uses `alarm_`
+  FedTypes types_{ctx_, sources_, alarm_};
   ShardCounts shards_{ctx_};
   TopicFinder finder_{ctx_, sources_, shards_};
-  NextLayouts layouts_{sources_, types_, shards_, finder_, wakeup_};
+  NextLayouts layouts_{sources_, types_, shards_, finder_, alarm_};
   StartOffsets starts_{ctx_, module_offsets_};
-  OutputWatch outputs_{ctx_, wakeup_};
+  OutputWatch outputs_{ctx_, alarm_};
   SourceOpener opener_{ctx_, {types_, shards_, finder_, starts_, outputs_}, note_};
   TopicWatch topic_watch_{ctx_, finder_, shards_};
   GroupMemberships groups_{ctx_, module_offsets_, text_of(note_)};

@@ -16,8 +16,9 @@ LAYERS = {
 OWN = ("cluster/", "journal/", "host/", "plugins/", "tests/")
 
 # Inside host/: what each folder may include besides itself. Files directly in host/ compose everything, and
-# only `command` knows them.
+# only `command` knows them. All may include `base`.
 HOST_LAYERS = {
+    "base": (),
     "config": (),
     "management": (),
     "process": ("config", "management"),
@@ -198,7 +199,7 @@ def is_allowed_inside(top, path, target):
         return inner == inner_of_target or inner_of_target in layers
     if top != "host":
         return outer_of_target in ("", *SIBLING_LAYERS[top].get(outer, ()))
-    if not outer:
+    if not outer or outer_of_target == "base":
         return True
     is_feed = (outer_of_target, inner_of_target) == ("kafka", "feed")
     return ("kafka/feed" if is_feed else outer_of_target) in HOST_LAYERS[outer]

@@ -122,6 +122,7 @@ class PlantedViolations(unittest.TestCase):
         self.expect("layers", "host/kafka/a.cpp", '#include "host/kafka/feed/feed_csv.hpp"\n')
         self.expect("layers", "host/sources/a.cpp", '#include "host/kafka/feed/feed_csv.hpp"\n')
         self.expect("layers", "host/control/a.cpp", '#include "host/app.hpp"\n')
+        self.expect("layers", "host/base/a.cpp", '#include "host/config/config.hpp"\n')
         allowed = {"host/lanes/lane.cpp": '#include "host/lanes/entities/shard.hpp"\n'}
         self.assertNotIn(("layers", "host/lanes/lane.cpp"), found(allowed))
 

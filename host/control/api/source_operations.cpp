@@ -1,7 +1,5 @@
 #include "host/control/api/source_operations.hpp"
 
-#include <pthread.h>
-
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
@@ -47,7 +45,7 @@ SourceOperations::SourceOperations(SourceSeek::Parts parts, ControlLoop& control
 
 SourceOperations::~SourceOperations() {
   is_stopping_ = true;
-  if (seeker_.joinable()) seeker_.join();
+  seeker_.drain();
 }
 
 Result<SourceSeek::Source> SourceOperations::find(const std::string& source) const {
@@ -124,10 +122,7 @@ template <class T>
 void SourceOperations::run_on_seek_thread(std::function<T()> work, management::Callback<T> done) {
   if (is_seeking_.exchange(true))
     return done(error(ErrorCode::overloaded, "another seek is still running on this host: try again later"));
-  const std::lock_guard lock(mutex_);
-  if (seeker_.joinable()) seeker_.join();
-  seeker_ = std::thread([this, work = std::move(work), done = std::move(done)] {
-    pthread_setname_np(pthread_self(), "seek");
+  seeker_.run([this, work = std::move(work), done = std::move(done)] {
     T outcome = work();
     is_seeking_ = false;
     done(std::move(outcome));

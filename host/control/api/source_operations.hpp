@@ -7,11 +7,10 @@
 
 #include <atomic>
 #include <functional>
-#include <mutex>
 #include <set>
 #include <string>
-#include <thread>
 
+#include "host/base/worker.hpp"
 #include "host/control/api/source_seek.hpp"
 #include "host/control/control_loop.hpp"
 
@@ -45,8 +44,7 @@ class SourceOperations final : public management::SourcesApi {
   ControlLoop& control_;
   std::atomic<bool> is_seeking_{false};
   std::atomic<bool> is_stopping_{false};
-  std::mutex mutex_;  // guards `seeker_`
-  std::thread seeker_;
+  base::Worker seeker_{{"seek"}};
 };
 
 }  // namespace shoal::control

@@ -12,19 +12,17 @@ void LetterRequests::run(Done done, Serve serve) {
   const std::lock_guard lock(mutex_);
   if (*parts_.is_stopping || !parts_.has_started())
     return done(error(ErrorCode::unavailable, "the host is starting or shutting down: see /healthz"));
-  std::erase_if(running_, [](const std::future<void>& request) {
-    return request.wait_for(std::chrono::seconds(0)) == std::future_status::ready;
-  });
-  if (running_.size() == running_max)
-    return done(error(ErrorCode::overloaded, "too many requests are reading dead letters: try again"));
-  running_.push_back(
-      std::async(std::launch::async, [done = std::move(done), serve = std::move(serve)] { done(serve()); }));
+  for (base::Worker& worker : workers_) {
+    if (worker.job_count() == 0)
+      return worker.run([done = std::move(done), serve = std::move(serve)] { done(serve()); });
+  }
+  done(error(ErrorCode::overloaded, "too many requests are reading dead letters: try again"));
 }
 
 void LetterRequests::stop() {
   *parts_.is_stopping = true;
   const std::lock_guard lock(mutex_);
-  running_.clear();
+  for (base::Worker& worker : workers_) worker.drain();
 }
 
 void LetterRequests::scan(management::LetterScan scan, Callback<management::PendingLetters> done) {

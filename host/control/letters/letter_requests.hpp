@@ -3,12 +3,12 @@
 // shards, so it runs on a thread of its own. Beyond `running_max` requests, the error is `overloaded`.
 // [any-thread]
 
+#include <array>
 #include <cstddef>
-#include <future>
 #include <mutex>
 #include <utility>
-#include <vector>
 
+#include "host/base/worker.hpp"
 #include "host/control/letters/letter_parts.hpp"
 #include "host/management/api/pending_letters.hpp"
 
@@ -35,8 +35,8 @@ class LetterRequests final : public management::PendingLettersApi {
   void run(Done done, Serve serve);
 
   const LetterParts parts_;
-  std::mutex mutex_;  // guards `running_`
-  std::vector<std::future<void>> running_;
+  std::mutex mutex_;  // makes it atomic to find an idle worker and give it a request
+  std::array<base::Worker, running_max> workers_;
 };
 
 }  // namespace shoal::control

@@ -173,7 +173,7 @@ void ModuleFiles::obtain(const std::string& sha256, std::function<void(Result<vo
   const auto own = own_paths_.find(sha256);
   const fs::path original = own == own_paths_.end() ? fs::path() : own->second;
   options_.thread->put(
-      "", [this, sha256, original, done = std::move(done), from_members]() -> ModuleThread::Completion {
+      "", [this, sha256, original, done = std::move(done), from_members]() -> base::Worker::Completion {
         std::error_code is_missing;
         fs::last_write_time(modules::copy_path(copies_, sha256), fs::file_time_type::clock::now(),
                             is_missing);
@@ -258,7 +258,7 @@ void ModuleFiles::retain(const std::set<std::string>& hashes, std::set<fs::path>
       if (at->last_write_time(failed) > oldest) retained.insert(at->path().filename());
     }
     modules::remove_other_copies(copies_, retained);
-    return ModuleThread::Completion();
+    return base::Worker::Completion();
   });
 }
 

@@ -16,9 +16,9 @@
 
 #include "host/application/environment.hpp"
 #include "host/application/revision_store.hpp"
+#include "host/base/worker.hpp"
 #include "host/config/current_config.hpp"
 #include "host/config/loader.hpp"
-#include "host/control/loading/module_thread.hpp"
 #include "host/control/loading/module_trial.hpp"
 #include "host/management/api/callback.hpp"
 #include "host/modules/registry.hpp"
@@ -38,7 +38,7 @@ class ModuleFiles {
     const modules::Registry* registry = nullptr;
     deployment::Peers* peers = nullptr;
     application::RevisionStore* store = nullptr;  // null without a journal
-    ModuleThread* thread = nullptr;
+    base::Worker* thread = nullptr;
     std::function<Result<TriedModule>(const Trial&)> trial;  // [any-thread]
   };
 

@@ -22,6 +22,7 @@
 #include "host/application/controller.hpp"
 #include "host/application/disk_revisions.hpp"
 #include "host/application/lifecycle.hpp"
+#include "host/base/worker.hpp"
 #include "host/config/document_text.hpp"
 #include "host/control/loading/revision_check.hpp"
 #include "host/deployment/library_watch.hpp"
@@ -162,8 +163,8 @@ class ModuleLoading final : public deployment::PeerService, private application:
   application::Controller controller_;
   const std::chrono::milliseconds overtake_after_{std::min(5'000U, node_.module_load_timeout_ms / 4)};
   // Declared last, because their jobs use the other fields.
-  ModuleThread thread_{options_.wake, overtake_after_};
-  ModuleThread file_thread_{options_.wake, overtake_after_};
+  base::Worker thread_{{"modules", options_.wake, overtake_after_}};
+  base::Worker file_thread_{{"modules", options_.wake, overtake_after_}};
 };
 
 }  // namespace shoal::control

@@ -124,7 +124,7 @@ void ModuleRuntime::retire(const std::function<bool(const Loaded&)>& is_over) {
 
 void ModuleRuntime::reload_strategies(const std::function<void()>& then) {
   const auto left = std::make_shared<std::size_t>(1);
-  const ModuleThread::Completion count_down = [left, then] {
+  const base::Worker::Completion count_down = [left, then] {
     if (--*left == 0) then();
   };
   for (const Loaded& loaded : loaded_) {
@@ -132,7 +132,7 @@ void ModuleRuntime::reload_strategies(const std::function<void()>& then) {
     const Result<Source> source = options_.source_of(loaded.module, loaded.file);
     if (!source || !source.value().place.sha256.empty()) continue;
     ++*left;
-    const ModuleThread::Completion load_again = [this, module = loaded.module, file = loaded.file,
+    const base::Worker::Completion load_again = [this, module = loaded.module, file = loaded.file,
                                                  count_down] {
       load(module, file, [this, module, count_down](const Result<void>& done) {
         if (!done) spdlog::error("{}; its previously loaded strategies stay in effect", done.error().message);
@@ -346,7 +346,7 @@ void ModuleRuntime::poll() {
       const management::ModuleInfo info = info_of(ending);
       ending = {};
       spdlog::info("generation {} of module {} {} has been unloaded", info.generation, info.id, info.version);
-      return ModuleThread::Completion();
+      return base::Worker::Completion();
     });
   }
 }

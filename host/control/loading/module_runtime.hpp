@@ -16,6 +16,7 @@
 #include <string>
 #include <vector>
 
+#include "host/base/worker.hpp"
 #include "host/control/loading/module_files.hpp"
 #include "host/control/loading/sink_writers.hpp"
 #include "host/control/loading/type_rollouts.hpp"
@@ -41,7 +42,7 @@ class ModuleRuntime : public deployment::Runtime {
     modules::Registry* registry = nullptr;
     sources::SourceController* sources = nullptr;  // null without Kafka
     TypeRollouts* types = nullptr;
-    ModuleThread* thread = nullptr;
+    base::Worker* thread = nullptr;
     ModuleFiles* files = nullptr;
     const SinkWriters* writers = nullptr;  // a new generation waits for them
     std::function<Result<Source>(const std::string& module, const deployment::File& file)> source_of;

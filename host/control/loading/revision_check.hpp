@@ -8,6 +8,7 @@
 #include <set>
 #include <string>
 
+#include "host/base/worker.hpp"
 #include "host/control/loading/module_runtime.hpp"
 
 namespace shoal::control {
@@ -21,7 +22,7 @@ class RevisionCheck {
     const config::CurrentConfig* config = nullptr;
     ModuleFiles* files = nullptr;
     ModuleRuntime* runtime = nullptr;
-    ModuleThread* thread = nullptr;
+    base::Worker* thread = nullptr;
     // The checks of the host's other parts, such as its memory budget and its journal. `types` has the types
     // of all modules. The error has one line per problem.
     std::function<Result<void>(const config::Config& next, const std::set<std::string>& types)> check_host;

@@ -92,16 +92,15 @@ bool SinkWriters::poll(Clock::time_point now, const Sinks& running) {
   std::erase_if(entries_, [&](const auto& entry) {
     return !entry->is_wanted && std::ranges::count(running, entry->sink) == 0;
   });
-  if (thread_) thread_->poll();
-  if (thread_ && thread_->job_count() > 0) return std::exchange(has_changed_, false);
+  thread_.poll();
+  if (thread_.job_count() > 0) return std::exchange(has_changed_, false);
   const bool has_new_formats = std::exchange(formats_version_, formats_.version()) != formats_.version();
   for (const auto& entry : entries_) {
     const lanes::SinkFormat& format = entry->format;
     const bool is_due = entry->tried_round != round_ || (!entry->failure.empty() && now >= entry->retry_at) ||
                         (has_new_formats && (!format.is_open || has_replaced_writer(format, formats_)));
     if (!entry->is_wanted || !is_due) continue;
-    if (!thread_) thread_.emplace(wake_, writer_backoff_max);
-    thread_->put("", [this, entry, round = round_] {
+    thread_.put("", [this, entry, round = round_] {
       return [this, entry, round, opened = open_writers(entry->sink, formats_)] {
         entry->tried_round = round;
         finish(*entry, opened);

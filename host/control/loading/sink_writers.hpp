@@ -12,8 +12,8 @@
 #include <utility>
 #include <vector>
 
+#include "host/base/worker.hpp"
 #include "host/config/config.hpp"
-#include "host/control/loading/module_thread.hpp"
 #include "host/lanes/turns/sink_format.hpp"
 #include "host/modules/format_table.hpp"
 
@@ -70,7 +70,7 @@ class SinkWriters {
   std::uint64_t formats_version_ = 0;
   Clock::time_point now_{};
   bool has_changed_ = false;
-  std::optional<ModuleThread> thread_;  // started on first use
+  base::Worker thread_{{"modules", wake_}};
 };
 
 }  // namespace shoal::control

@@ -1,6 +1,5 @@
 #include "host/control/storage/journal_claim.hpp"
 
-#include <pthread.h>
 #include <spdlog/spdlog.h>
 
 #include <utility>
@@ -21,8 +20,7 @@ constexpr std::int64_t claim_close_timeout_ms = 1'000;
 JournalClaim::JournalClaim(KafkaShardLogs& logs, sharding::StandaloneClaim claim)
     : logs_(logs), claim_(std::move(claim)) {
   logs_.hold_shards(claim_.blocker());
-  thread_ = std::thread([this] {
-    pthread_setname_np(pthread_self(), "journal claim");
+  worker_.run([this] {
     Result<void> ended = run();
     const std::lock_guard lock(mutex_);
     if (!ended && claim_.is_admitted()) {
@@ -37,7 +35,6 @@ JournalClaim::JournalClaim(KafkaShardLogs& logs, sharding::StandaloneClaim claim
 JournalClaim::~JournalClaim() {
   stop_ms_ = process::steady_ms() + claim_close_timeout_ms;
   alarm_->ring();
-  thread_.join();
 }
 
 Result<void> JournalClaim::check() const {

@@ -8,11 +8,11 @@
 #include <memory>
 #include <mutex>
 #include <string>
-#include <thread>
 
 #include "cluster/sharding/arbitration/standalone_claim.hpp"
+#include "host/base/alarm.hpp"
+#include "host/base/worker.hpp"
 #include "host/control/storage/kafka_shard_logs.hpp"
-#include "host/sharding/alarm.hpp"
 
 namespace shoal::control {
 
@@ -38,14 +38,14 @@ class JournalClaim {
 
   KafkaShardLogs& logs_;
   sharding::StandaloneClaim claim_;
-  const std::shared_ptr<host_sharding::Alarm> alarm_ = std::make_shared<host_sharding::Alarm>();
+  const std::shared_ptr<base::Alarm> alarm_ = std::make_shared<base::Alarm>();
   std::atomic<std::int64_t> stop_ms_{sharding::never_ms};
   std::atomic<bool> has_begun_{false};
   std::atomic<bool> is_admitted_{false};
   mutable std::mutex mutex_;  // guards `verdict_` and `loss_`
   Result<void> verdict_ = success();
   std::string loss_;
-  std::thread thread_;  // declared last, because the thread uses all the other fields
+  base::Worker worker_{{"journal claim"}};  // declared last, because its job uses all the other fields
 };
 
 }  // namespace shoal::control

@@ -6,17 +6,14 @@
 // Bounds: a request fails with `unavailable` if `requests_max` others are waiting, or if the journal has made
 // no progress for 30 s.
 
-#include <condition_variable>
 #include <cstddef>
-#include <deque>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <string>
-#include <thread>
 #include <vector>
 
 #include "host/application/revision_store.hpp"
+#include "host/base/worker.hpp"
 #include "host/control/storage/revision_log.hpp"
 
 namespace shoal::control {
@@ -36,25 +33,15 @@ class JournalRevisions final : public application::RevisionStore {
   void read(std::function<void(Result<application::History>)> done) override;
   void append(application::Revision revision, std::function<void(Result<void>)> done) override;
   void fetch(const std::string& sha256, std::function<void(Result<std::vector<std::byte>>)> done) override;
-  void poll() override;
+  void poll() override { worker_.poll(); }
 
  private:
-  using Task = std::function<void()>;
-
   JournalRevisions(RevisionLog::Options options, std::function<void()> wake);
   template <class Value>
   void request(std::function<Result<Value>()> work, std::function<void(Result<Value>)> done);
-  void deliver(Task callback);
-  void run();
 
   RevisionLog log_;
-  const std::function<void()> wake_;
-  std::mutex mutex_;  // guards the next three members
-  std::deque<Task> requests_;
-  std::vector<Task> callbacks_;
-  bool is_stopping_ = false;
-  std::condition_variable changed_;
-  std::thread thread_;  // declared last, because the thread uses all the other fields
+  base::Worker worker_;  // declared last, because its jobs use `log_`
 };
 
 }  // namespace shoal::control

@@ -39,29 +39,14 @@ LaneStores::LaneStores(std::filesystem::path directory, journal::OpenedStore ope
       beginning_(opened.beginning),
       sweeper_(*store_, opened.shards) {}
 
-LaneStores::~LaneStores() {
-  {
-    const std::lock_guard lock(mutex_);
-    is_ending_ = true;
-  }
-  ended_.notify_one();
-  if (sweeping_.joinable()) sweeping_.join();
-}
-
 void LaneStores::sweep_every(std::chrono::milliseconds interval) {
-  sweeping_ = std::thread([this, interval] {
-    while (waits(interval)) {
+  sweeping_.run([this, interval] {
+    while (!sweeping_.stops_within(interval)) {
       if (const std::size_t dropped = sweeper_.sweep(); dropped > 0)
         spdlog::info("the state store has deleted the states of {} shards that are not on this host",
                      dropped);
     }
   });
-}
-
-// Sleeps for `interval`. Returns false if the thread must exit.
-bool LaneStores::waits(std::chrono::milliseconds interval) {
-  std::unique_lock lock(mutex_);
-  return !ended_.wait_for(lock, interval, [this] { return is_ending_; });
 }
 
 void LaneStores::give(lanes::Lane& lane, std::size_t unwritten_bytes_max) {

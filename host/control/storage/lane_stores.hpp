@@ -3,13 +3,11 @@
 // (worker thread) access to the store. [control]
 
 #include <chrono>
-#include <condition_variable>
 #include <filesystem>
 #include <memory>
-#include <mutex>
 #include <string>
-#include <thread>
 
+#include "host/base/worker.hpp"
 #include "host/lanes/group/lane_group.hpp"
 #include "host/management/api/status.hpp"
 #include "journal/store/rocks_state_store.hpp"
@@ -23,7 +21,6 @@ class LaneStores {
   // has the store open, or if the directory is unusable.
   static Result<std::unique_ptr<LaneStores>> open(const std::filesystem::path& directory,
                                                   std::size_t cache_bytes);
-  ~LaneStores();
 
   // Starts a thread that deletes the states of shards that have been absent from this host for one to two
   // intervals. Only cluster members need this thread. Call the function at most once.
@@ -40,16 +37,12 @@ class LaneStores {
 
  private:
   LaneStores(std::filesystem::path directory, journal::OpenedStore opened);
-  bool waits(std::chrono::milliseconds interval);
 
   std::filesystem::path directory_;
   std::unique_ptr<journal::StateStore> store_;
   journal::StoreBeginning beginning_;
   journal::StoreSweeper sweeper_;
-  std::mutex mutex_;
-  std::condition_variable ended_;
-  bool is_ending_ = false;
-  std::thread sweeping_;
+  base::Worker sweeping_;
 };
 
 // A shard that returns to this host within this time still finds its states, and opens faster.

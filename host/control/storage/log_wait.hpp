@@ -7,8 +7,8 @@
 #include <functional>
 #include <memory>
 
+#include "host/base/alarm.hpp"
 #include "host/process/clock.hpp"
-#include "host/sharding/alarm.hpp"
 #include "shoal/base/result.hpp"
 
 namespace shoal::control {
@@ -52,7 +52,7 @@ class LogWait {
 
  private:
   const std::int64_t timeout_ms_;
-  const std::shared_ptr<host_sharding::Alarm> alarm_ = std::make_shared<host_sharding::Alarm>();
+  const std::shared_ptr<base::Alarm> alarm_ = std::make_shared<base::Alarm>();
   std::atomic<bool> is_cancelled_{false};
 };
 

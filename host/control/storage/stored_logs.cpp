@@ -1,7 +1,5 @@
 #include "host/control/storage/stored_logs.hpp"
 
-#include <pthread.h>
-
 #include <chrono>
 #include <cstdint>
 #include <system_error>
@@ -19,7 +17,7 @@ namespace shoal::control {
 namespace {
 
 constexpr std::chrono::seconds catalog_timeout{3};
-constexpr std::int64_t catalog_retry_ms = 500;
+constexpr std::chrono::milliseconds catalog_retry{500};
 
 Result<journal::LogWriters> writers_of(const Result<journal::KafkaCatalog>& catalog) {
   if (!catalog)
@@ -49,27 +47,19 @@ Result<std::unique_ptr<StoredLogs>> StoredLogs::open(const config::Config& confi
     return logs;
   }
   SHOAL_TRY(admin, journal::KafkaAdmin::create(journal_client(config)));
-  logs->thread_ = std::thread([self = logs.get(), own = std::move(admin)] {
-    pthread_setname_np(pthread_self(), "journal catalog");
-    self->read_catalog(*own);
-  });
+  logs->worker_.run(
+      [self = logs.get(), own = std::shared_ptr(std::move(admin))] { self->read_catalog(*own); });
   return logs;
 }
 
-StoredLogs::~StoredLogs() {
-  is_stopping_ = true;
-  alarm_.ring();
-  if (thread_.joinable()) thread_.join();
-}
-
 void StoredLogs::read_catalog(journal::KafkaAdmin& admin) {
-  for (; !is_stopping_; alarm_.wait(catalog_retry_ms)) {
+  do {
     Result<journal::LogWriters> writers = writers_of(admin.catalog(catalog_timeout));
     const std::lock_guard lock(mutex_);
     catalog_ = std::move(writers);
     has_tried_ = true;
     if (catalog_) return;
-  }
+  } while (!worker_.stops_within(catalog_retry));
 }
 
 void StoredLogs::add(const std::string& log, const journal::Writer& writer) {

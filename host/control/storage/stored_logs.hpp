@@ -10,11 +10,10 @@
 #include <mutex>
 #include <set>
 #include <string>
-#include <thread>
 
+#include "host/base/worker.hpp"
 #include "host/config/config.hpp"
 #include "host/control/storage/abandoned_logs.hpp"
-#include "host/sharding/alarm.hpp"
 #include "journal/kafka/kafka_admin.hpp"
 #include "journal/writer.hpp"
 
@@ -27,7 +26,6 @@ class StoredLogs {
  public:
   // Does not wait for a broker. Fails with bad_config if librdkafka rejects a property.
   static Result<std::unique_ptr<StoredLogs>> open(const config::Config& config);
-  ~StoredLogs();
 
   // False until the first attempt to read the catalog has ended.
   bool has_tried() const { return has_tried_; }
@@ -43,11 +41,9 @@ class StoredLogs {
   void read_catalog(journal::KafkaAdmin& admin);
 
   std::atomic<bool> has_tried_{false};
-  std::atomic<bool> is_stopping_{false};
-  host_sharding::Alarm alarm_;
   mutable std::mutex mutex_;  // guards `catalog_`
   Result<journal::LogWriters> catalog_ = error(ErrorCode::unavailable, "the journal's catalog is being read");
-  std::thread thread_;
+  base::Worker worker_{{"journal catalog"}};
 };
 
 }  // namespace shoal::control
