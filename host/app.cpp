@@ -28,13 +28,10 @@
 #include "host/control/memory/memory_shedder.hpp"
 #include "host/control/outputs.hpp"
 #include "host/control/start_check.hpp"
-#include "host/control/storage/journal_claim.hpp"
-#include "host/control/storage/journal_lock.hpp"
+#include "host/control/storage/journal.hpp"
 #include "host/control/storage/journal_revisions.hpp"
-#include "host/control/storage/kafka_shard_logs.hpp"
 #include "host/control/storage/lane_stores.hpp"
 #include "host/control/storage/shard_logs.hpp"
-#include "host/control/storage/stored_logs.hpp"
 #include "host/deployment/disk_store.hpp"
 #include "host/feature_list.hpp"
 #include "host/kafka/client_config.hpp"
@@ -117,7 +114,6 @@ class Host {
   void make_loading();
   void make_features();
   Result<void> check_application(const config::Config& next, const std::set<std::string>& types) const;
-  Result<std::optional<journal::JournalId>> journal_identity() const;
   Result<application::HostFacts> facts() const;
   Result<void> advance();
   void enter(application::HostPhase phase);
@@ -161,7 +157,7 @@ class Host {
   std::unique_ptr<kafka::CredentialWatch> credentials_;  // null without TLS and secret files
   std::unique_ptr<tracing::Exporter> traces_;            // null if tracing is off
   std::optional<process::DataDirectory> data_;
-  std::optional<control::JournalLock> journal_lock_;  // for file logs
+  std::unique_ptr<control::ShardLogs> logs_;  // null without a journal
   std::optional<control::CrashMonitor> crashes_;
   std::optional<deployment::DiskStore> deployments_;
   std::optional<application::DiskRevisions> saved_revisions_;
@@ -171,13 +167,10 @@ class Host {
   lanes::TypeDirectory types_;
   lanes::ActiveLimits limits_;
   std::optional<lanes::DeadLetterLog> dead_letters_;
-  std::unique_ptr<control::StoredLogs> stored_logs_;
-  std::optional<control::ShardLogs> logs_;       // set with a file journal
+  std::unique_ptr<control::Journal> journal_;    // is checked even if the host needs no journal
   std::unique_ptr<control::LaneStores> stores_;  // for durable types, unless states stay in memory
   // Delivery reports and issues arrive from other threads as soon as the producer and the lanes run.
   std::unique_ptr<lanes::LaneGroup> lanes_;
-  std::unique_ptr<control::KafkaShardLogs> kafka_logs_;      // instead of logs_
-  std::optional<control::JournalClaim> journal_claim_;       // for a standalone host with kafka_logs_
   std::optional<strategies::StrategyPool> strategies_;       // empty on a standalone host
   std::unique_ptr<host_sharding::ShardingThread> sharding_;  // null on a standalone host
   std::optional<lanes::TurnWatchdog> watchdog_;
@@ -229,8 +222,8 @@ Result<void> Host::start() {
                                                .log = log_of_module,
                                                .host_version = process::version});
   writers_.emplace(registry_->formats(), [this] { control_.put([] {}); });
-  SHOAL_TRY(stored_logs, control::StoredLogs::open(config_));
-  stored_logs_ = std::move(stored_logs);
+  SHOAL_TRY(journal, control::open_journal(config_, control::JournalUser::host));
+  journal_ = std::move(journal);
   SHOAL_TRY(outputs, control::Outputs::create(
                          config_, {host_number_, memory_limit_,
                                    [this](LaneIndex lane) -> lanes::Lane& { return lanes_->lane(lane); }}));
@@ -239,12 +232,7 @@ Result<void> Host::start() {
   if (sharding_) strategies_.emplace(sharding_->waker());
   SHOAL_TRYV(make_lanes());
   SHOAL_TRYV(follow_outputs(config_));
-  if (kafka_logs_) kafka_logs_->open_coordinator_topic(config_.node.name);
-  if (kafka_logs_ && !sharding_) {
-    journal_claim_.emplace(*kafka_logs_,
-                           sharding::StandaloneClaim({cluster::Uid{host_number_}, config_.node.name, ""},
-                                                     process::data_directory_id(config_)));
-  }
+  if (logs_) logs_->start(config_);
   make_watchdog();
   make_shedder();
   if (outputs_->producer() != nullptr) SHOAL_TRYV(make_sources());
@@ -275,13 +263,9 @@ control::ReplicaMonitor::Options Host::replica_options() {
 
 Result<void> Host::make_lanes() {
   dead_letters_.emplace(config_.node.lanes);
-  if (needs_journal(config_) && config_.journal.log == "kafka") {
-    SHOAL_TRY(logs, control::KafkaShardLogs::create(config_, host_number_, budget_));
-    kafka_logs_ = std::move(logs);
-  } else if (needs_journal(config_)) {
-    SHOAL_TRY(lock, control::JournalLock::take(process::journal_directory(config_), config_));
-    journal_lock_.emplace(std::move(lock));
-    logs_.emplace(process::journal_directory(config_), host_number_, budget_);
+  if (needs_journal(config_)) {
+    SHOAL_TRY(logs, journal_->open_shard_logs(host_number_, budget_));
+    logs_ = std::move(logs);
   }
   if (needs_journal(config_) && config_.journal.state_store == "rocksdb") {
     SHOAL_TRY(stores, control::LaneStores::open(process::state_store_directory(config_),
@@ -325,7 +309,6 @@ Result<void> Host::make_lanes() {
     options.handover_timeout = std::chrono::milliseconds(config_.sharding.handover_timeout_ms);
     made.push_back(lanes::make_lane(std::move(options)));
     if (logs_) SHOAL_TRYV(logs_->give(*made.back()));
-    if (kafka_logs_) SHOAL_TRYV(kafka_logs_->give(*made.back()));
     if (stores_) stores_->give(*made.back(), memory_limit_ / unwritten_share / config_.node.lanes);
   }
   lanes_ = std::make_unique<lanes::LaneGroup>(
@@ -348,17 +331,14 @@ Result<void> Host::make_lanes() {
 Result<void> Host::open_journal(const std::string& type, std::uint32_t shards) {
   const std::vector<std::string> topics = sources_ ? sources_->topics_of(type) : std::vector<std::string>();
   const auto config = current_.get();
-  SHOAL_TRYV(stored_logs_->check(*config, {type, topics}, registry_->type_names()));
+  SHOAL_TRYV(journal_->check_abandoned(*config, {type, topics}, registry_->type_names()));
   if (durability_of(*config, type) == config::Durability::none) return success();
-  if (!logs_ && !kafka_logs_ && may_be_home(*config, settings_of(*config, type)))
+  if (!logs_ && may_be_home(*config, settings_of(*config, type)))
     return error(ErrorCode::refused, "type {} is durable, but this host has no journal: set journal.mode",
                  type);
-  const std::string log = log_name_of(*config, type);
-  const journal::Writer writer = control::writer_of(*config, type, topics);
-  const journal::OtherTopics answer = control::other_topics(*config, type);
-  if (logs_) return logs_->open_type(log, shards, writer, answer);
-  if (kafka_logs_) kafka_logs_->open_type(log, shards, writer, answer);
-  stored_logs_->add(log, writer);
+  const control::TypeLog log = control::type_log(*config, type, topics);
+  if (logs_) SHOAL_TRYV(logs_->open_type(log, shards));
+  journal_->add_known_log(log);
   return success();
 }
 
@@ -426,22 +406,19 @@ void Host::make_shedder() {
 
 Result<void> Host::make_sources() {
   SHOAL_TRY(topics, kafka::TopicClient::create(config_.kafka, "shoal-" + config_.node.name + "-topics"));
-  sources::JournalShards journal_shards;
-  if (logs_) journal_shards = [this](const std::string& type) { return logs_->shard_count(type); };
   sources_ = std::make_unique<sources::SourceController>(sources::SourceContext{
       &config_, &current_, [this] { return config::MemoryBudget(*current_.get(), memory_limit_); },
       lanes_.get(), &types_, std::move(topics), &outputs_->current(), outputs_->producer(),
-      std::move(journal_shards), process::random_number(), view_of_sharding()});
+      logs_ ? logs_->shard_counter() : nullptr, process::random_number(), view_of_sharding()});
   return success();
 }
 
 Result<void> Host::make_revisions() {
   if (!needs_journal(config_)) return success();
-  auto logs = kafka_logs_ ? kafka_logs_->application_logs(config_.node.name)
-                          : control::file_application_logs(process::journal_directory(config_));
-  SHOAL_TRY(revisions, control::JournalRevisions::create({std::move(logs), config_.node.module_key_file,
-                                                          process::module_copies_directory(config_)},
-                                                         [this] { control_.put([] {}); }));
+  SHOAL_TRY(revisions,
+            control::JournalRevisions::create({logs_->application_logs(), config_.node.module_key_file,
+                                               process::module_copies_directory(config_)},
+                                              [this] { control_.put([] {}); }));
   revisions_ = std::move(revisions);
   return success();
 }
@@ -491,16 +468,15 @@ void Host::make_features() {
                                       .store = stores_ ? &stores_->store() : nullptr,
                                       .sharding = sharding_.get(),
                                       .use_strategy = use_strategy});
-  add_features(*parts_,
-               {.application = *requests_,
-                .watchdog = *watchdog_,
-                .journal = {kafka_logs_.get(), journal_claim_ ? &*journal_claim_ : nullptr, stores_.get()},
-                .crashes = *crashes_,
-                .replicas = replicas_,
-                .shedder = *shedder_,
-                .ports = ports_,
-                .credentials = credentials_.get(),
-                .traces = traces_.get()});
+  add_features(*parts_, {.application = *requests_,
+                         .watchdog = *watchdog_,
+                         .journal = {logs_.get(), stores_.get()},
+                         .crashes = *crashes_,
+                         .replicas = replicas_,
+                         .shedder = *shedder_,
+                         .ports = ports_,
+                         .credentials = credentials_.get(),
+                         .traces = traces_.get()});
 }
 
 // A type that is running has already been compared with the journal, unless it is about to be reopened.
@@ -512,23 +488,18 @@ Result<void> Host::check_application(const config::Config& next, const std::set<
     const auto open = lanes_->find_type(type);
     const bool is_running = open && !lanes_->is_withdrawn(*open);
     if (is_running && open->definition == next.definition_of(type)) continue;
-    problems.add(control::check_with_journal(next, type, types, *stored_logs_));
+    problems.add(control::check_with_journal(next, type, types, *journal_));
   }
   return problems.result();
-}
-
-Result<std::optional<journal::JournalId>> Host::journal_identity() const {
-  if (logs_) return logs_->identity();
-  return kafka_logs_ ? kafka_logs_->identity() : std::nullopt;
 }
 
 // The members compare their journals' identities, so a host joins only when it knows its own.
 Result<application::HostFacts> Host::facts() const {
   application::HostFacts facts{
-      .knows_journal = stored_logs_->has_tried() && loading_->controller().keeper().is_admitted(),
+      .knows_journal = journal_->has_tried_catalog() && loading_->controller().keeper().is_admitted(),
       .has_joined = !sharding_};
   if (sharding_ && !cluster_ && needs_journal(config_)) {
-    SHOAL_TRY(identity, journal_identity());
+    SHOAL_TRY(identity, logs_->identity());
     facts.knows_journal = facts.knows_journal && identity;
   }
   if (has_joined() && lifecycle_.phase() == application::HostPhase::joining) {
@@ -545,8 +516,8 @@ Result<application::HostFacts> Host::facts() const {
 
 // Fails if the host must exit.
 Result<void> Host::advance() {
-  if (journal_claim_ && loading_->controller().keeper().is_admitted()) journal_claim_->begin();
-  if (journal_claim_) SHOAL_TRYV(journal_claim_->check());
+  if (logs_ && loading_->controller().keeper().is_admitted()) logs_->begin_claim();
+  if (logs_) SHOAL_TRYV(logs_->check_claim());
   if (std::optional<Error> refusal = loading_->controller().refusal()) return std::move(*refusal);
   SHOAL_TRY(known, facts());
   const application::HostStep step = lifecycle_.advance(known, process::steady_ms());
@@ -575,9 +546,9 @@ sources::ViewOfSharding Host::view_of_sharding() const {
 }
 
 Result<void> Host::make_cluster() {
-  SHOAL_TRY(identity, journal_identity());
+  SHOAL_TRY(identity, logs_ ? logs_->identity() : std::optional<journal::JournalId>());
   SHOAL_TRY(options, node::options_of(config_));
-  if (identity) node::name_journal(config_, *identity, journal_lock_ ? journal_lock_->place() : "", options);
+  if (identity) node::name_journal(config_, *identity, logs_->place(), options);
   if (!cluster_has_journal(config_)) {
     SHOAL_TRY(former_members, former_members_.read(config_.cluster.name));
     options.former_members = std::move(former_members);
@@ -598,14 +569,13 @@ Result<void> Host::make_cluster() {
 Result<void> Host::start_sharding() {
   host_sharding::ShardingThread::Options options{&config_, cluster_.get(), lanes_.get()};
   options.strategies = &*strategies_;
-  if (logs_ || kafka_logs_) {
-    SHOAL_TRY(log, logs_ ? logs_->coordinator_log(sharding_->waker())
-                         : kafka_logs_->coordinator_log(sharding_->waker()));
+  if (logs_) {
+    SHOAL_TRY(log, logs_->coordinator_log(sharding_->waker()));
     options.log = std::move(log);
   }
   options.memory_bytes_max = memory_limit_;
   options.resident_bytes = [] { return control::read_memory_used(); };
-  if (kafka_logs_) options.journal_silence_ms = [this] { return kafka_logs_->silence_ms(); };
+  if (logs_) options.journal_silence_ms = [this] { return logs_->silence_ms(); };
   if (sources_) options.source_silence_ms = [this] { return sources_->silence_ms(); };
   sharding_->start(std::move(options));
   return success();
@@ -916,9 +886,11 @@ int Host::end_parts(std::chrono::milliseconds timeout) {
   end("the Kafka client of the sources, or a module that stores offsets,", sources_);
   end("the coordinator's log", sharding_);
   end("a strategy process", strategies_);
-  end("the reader of the journal's catalog", stored_logs_);
-  end("the claim on the journal", journal_claim_);
-  end("the monitor of the journal topics", kafka_logs_);
+  end("the reader of the journal's catalog", journal_);
+  guard_->enter("the claim on the journal");
+  if (logs_) logs_->release_claim();
+  guard_->enter("the monitor of the journal topics");
+  if (logs_) logs_->stop();
   end("a lane", lanes_);
   end("the state store", stores_);
   end("the exporter of spans", traces_);

@@ -4,6 +4,5 @@ shoal_library(shoal_backup_core
   LINKS shoal_codec shoal_journal)
 
 shoal_library(shoal_backup
-  SOURCES backup.cpp bookmarks.cpp export_writer.cpp file_access.cpp kafka_access.cpp
-          stored_application.cpp
+  SOURCES backup.cpp bookmarks.cpp export_writer.cpp stored_application.cpp
   LINKS shoal_backup_core shoal_control)

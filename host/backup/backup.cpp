@@ -11,12 +11,11 @@
 #include "host/backup/bookmarks.hpp"
 #include "host/backup/export_files.hpp"
 #include "host/backup/export_writer.hpp"
-#include "host/backup/journal_access.hpp"
 #include "host/backup/log_filler.hpp"
-#include "host/backup/progress_wait.hpp"
 #include "host/backup/stored_application.hpp"
 #include "host/config/type_settings.hpp"
-#include "host/control/storage/shard_logs.hpp"
+#include "host/control/storage/journal.hpp"
+#include "host/control/storage/log_wait.hpp"
 #include "host/process/random_number.hpp"
 #include "host/sources/partition_name.hpp"
 #include "journal/application_type.hpp"
@@ -45,7 +44,7 @@ Result<void> check_type(const config::Config& config, const config::EntityType& 
                  "reshard: set types.{0}.shards = {1} (or workers, if it has them)",
                  settings.name, type.shards, *shards);
   }
-  const std::string function = control::shard_function_settings(config, settings.name);
+  const std::string function = control::type_log(config, settings.name, {}).writer.shard_function;
   if (type.writer.host.empty() || function == type.writer.shard_function) return success();
   return error(ErrorCode::refused,
                "type {} maps ids to shards with other settings in the export ({}) than in the configuration "
@@ -106,10 +105,10 @@ Result<Seeks> relocate(Bookmarks& sources, const ImportOptions& options, Importe
   return seeks;
 }
 
-Result<void> write_journal(JournalAccess& access, const ImportOptions& options, const Manifest& manifest,
-                           const std::string& id, const Seeks& seeks) {
-  ProgressWait progress;
-  SHOAL_TRY(log, access.begin_import(manifest, id, progress.waker()));
+Result<void> write_journal(control::Journal& journal, const ImportOptions& options, const Manifest& manifest,
+                           const control::JournalImport& plan, const Seeks& seeks) {
+  control::LogWait progress(control::backup_log_timeout_ms);
+  SHOAL_TRY(log, journal.begin_import(plan, progress.waker()));
   return fill_logs(*log, options.directory, manifest, seeks,
                    [&progress](std::uint64_t done) { return progress.wait(done); });
 }
@@ -117,9 +116,9 @@ Result<void> write_journal(JournalAccess& access, const ImportOptions& options, 
 // Returns nullopt if the application has changed meanwhile, so that the bookmarks may not fit the cut.
 Result<std::optional<Manifest>> try_export(const config::Config& configured, const ExportOptions& options,
                                            Pause& pause) {
-  SHOAL_TRY(access, access_journal(configured));
-  SHOAL_TRY(tail, access->open_tail());
-  SHOAL_TRY(before, history_in(*access));
+  SHOAL_TRY(journal, control::open_journal(configured, control::JournalUser::command));
+  SHOAL_TRY(tail, journal->open_tail());
+  SHOAL_TRY(before, history_in(*journal));
   if (!before.history.empty()) cluster::activate(before.history.back().cluster_version);
   SHOAL_TRY(config, before.history.empty() || options.omits_sources
                         ? Result<config::Config>(configured)
@@ -142,7 +141,7 @@ Result<std::optional<Manifest>> try_export(const config::Config& configured, con
     return success();
   };
   SHOAL_TRYV(copy_cut(*tail, *writer, pause, cut));
-  SHOAL_TRY(after, history_in(*access));
+  SHOAL_TRY(after, history_in(*journal));
   if (after.history != before.history) return std::optional<Manifest>();
   manifest.revision = summary_of(after.history);
   if (!after.history.empty()) manifest.cluster_version = after.history.back().cluster_version;
@@ -180,12 +179,6 @@ Result<config::Config> config_after_import(const config::Loaded& loaded, const I
 
 }  // namespace
 
-Result<std::unique_ptr<JournalAccess>> access_journal(const config::Config& config,
-                                                      std::chrono::seconds timeout) {
-  if (config.journal.log == "kafka") return access_kafka_journal(config, timeout);
-  return access_file_journal(config);
-}
-
 Result<Manifest> export_journal(const config::Config& config, const ExportOptions& options, Pause& pause) {
   for (std::size_t attempt = 0; attempt < export_attempts_max; ++attempt) {
     SHOAL_TRY(manifest, try_export(config, options, pause));
@@ -221,17 +214,18 @@ Result<Imported> import_journal(const config::Loaded& loaded, const ImportOption
   // The logs of an import by timestamp end with seeks, so another kind of import must not continue it.
   const std::string id = manifest.id + (imported.is_by_timestamp ? "-timestamp" : "-offset") +
                          (options.omits_application ? "-entities" : "");
-  SHOAL_TRY(access, access_journal(config));
-  SHOAL_TRYV(access->check_import(manifest, id));
+  SHOAL_TRY(journal, control::open_journal(config, control::JournalUser::command));
+  const control::JournalImport plan{id, manifest.types, first_sequences(manifest)};
+  SHOAL_TRYV(journal->check_import(plan));
   for (const ExportedLog& log : manifest.logs) {
     SHOAL_TRYV(read_log_file(options.directory / file_of(log), log,
                              [](const journal::Record&) -> Result<void> { return success(); }));
   }
   SHOAL_TRY(seeks, imported.is_by_timestamp ? relocate(*sources, options, imported) : Seeks());
   if (options.is_dry_run) return imported;
-  Result<void> done = write_journal(*access, options, manifest, id, seeks);
+  Result<void> done = write_journal(*journal, options, manifest, plan, seeks);
   if (done && sources) done = sources->commit(manifest.bookmarks);
-  if (done) done = access->finish_import();
+  if (done) done = journal->finish_import();
   if (done) return imported;
   return error(done.error().code, "{}; the import has not finished: fix the cause, and repeat the command",
                done.error().message);

@@ -23,7 +23,7 @@ Document without_modules(Document document) {
 
 }  // namespace
 
-Result<application::StoredHistory> history_in(JournalAccess& journal) {
+Result<application::StoredHistory> history_in(control::Journal& journal) {
   SHOAL_TRY(logs, journal.application_logs());
   if (!logs) return application::StoredHistory{};
   SHOAL_TRY(stored, control::RevisionLog({std::move(logs)}).read_unverified());

@@ -6,16 +6,16 @@
 #include <optional>
 
 #include "host/application/stored_history.hpp"
-#include "host/backup/journal_access.hpp"
 #include "host/backup/manifest.hpp"
 #include "host/config/config.hpp"
 #include "host/config/document.hpp"
+#include "host/control/storage/journal.hpp"
 #include "shoal/base/result.hpp"
 
 namespace shoal::backup {
 
 // In the results of these two functions, the history is empty if there are no revisions.
-Result<application::StoredHistory> history_in(JournalAccess& journal);
+Result<application::StoredHistory> history_in(control::Journal& journal);
 Result<application::StoredHistory> history_in(const std::filesystem::path& directory,
                                               const Manifest& manifest);
 

@@ -8,7 +8,6 @@
 #include <iostream>
 
 #include "host/backup/backup.hpp"
-#include "host/backup/journal_access.hpp"
 #include "host/backup/stored_application.hpp"
 #include "host/command/arguments.hpp"
 #include "host/command/command_line.hpp"
@@ -16,6 +15,8 @@
 #include "host/command/output/report.hpp"
 #include "host/command/output/text_table.hpp"
 #include "host/command/output/utc_text.hpp"
+#include "host/control/memory/memory_limit.hpp"
+#include "host/control/storage/journal.hpp"
 #include "host/management/api/journal.hpp"
 #include "host/process/data_directory.hpp"
 #include "host/process/exit_code.hpp"
@@ -175,9 +176,9 @@ struct DeleteArguments {
 };
 
 Exit run_delete(const config::Config& config, const DeleteArguments& arguments) {
-  SHOAL_TRY(access, backup::access_journal(config));
-  SHOAL_TRY(logs, access->logs());
-  if (const auto revisions = access->application_logs(); revisions && revisions.value())
+  SHOAL_TRY(journal, control::open_journal(config, control::JournalUser::command));
+  SHOAL_TRY(logs, journal->logs());
+  if (const auto revisions = journal->application_logs(); revisions && revisions.value())
     SHOAL_TRYV(backup::check_cluster_version(*revisions.value()));
   const auto found = logs.find(arguments.log);
   if (found == logs.end()) {
@@ -189,13 +190,14 @@ Exit run_delete(const config::Config& config, const DeleteArguments& arguments) 
                  names.empty() ? "none" : names);
   }
   const journal::Writer& writer = found->second;
-  if (arguments.is_confirmed) SHOAL_TRYV(access->delete_log(arguments.log));
+  if (arguments.is_confirmed)
+    SHOAL_TRYV(journal->delete_log(arguments.log, {config, control::memory_limit(config.node)}));
   const std::string contents =
       arguments.log == journal::application_type
           ? "revisions and uploaded modules of the application"
           : "states, reminders, source offsets and unsent outputs of type " + writer.type_of(arguments.log);
   std::cout << fmt::format("{} {}: all {}\n", arguments.is_confirmed ? "deleted" : "would delete",
-                           access->place_of(arguments.log), contents);
+                           journal->place_of(arguments.log), contents);
   if (!writer.topics.empty())
     std::cout << fmt::format("its source topics were {}; their consumer groups keep their offsets\n",
                              fmt::join(writer.topics, ", "));

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "host/command/command_line.hpp"
+#include "host/command/journal_json.hpp"
 #include "host/command/open_journal.hpp"
 #include "host/command/output/report.hpp"
 #include "host/control/api/journal_text.hpp"
@@ -16,7 +17,6 @@ namespace shoal::command {
 namespace {
 
 using Json = nlohmann::ordered_json;
-using control::json_of;
 using journal::JournalReader;
 using journal::ShardName;
 
@@ -122,7 +122,7 @@ Exit dump_journal(const JournalOptions& request, const OpenJournal& opened) {
   JournalReader& reader = *opened.reader;
   return for_each_shard(request, reader, [&](const ShardName& name) {
     return read_shard(reader, name, request.from,
-                      [&](const journal::Record& record) { print(json_of(name.type, record)); });
+                      [&](const journal::Record& record) { print(control::json_of(name.type, record)); });
   });
 }
 

@@ -62,8 +62,8 @@ Result<void> add_stored_requirements(control::KafkaRequirements& required, const
   if (configured.journal.log == "kafka") source.secret_files = config::SecretFiles::read;
   SHOAL_TRY(loaded, load_configuration(source, process));
   spdlog::set_level(spdlog::level::off);
-  SHOAL_TRY(access, backup::access_journal(loaded.config, timeout));
-  SHOAL_TRY(stored, backup::history_in(*access));
+  SHOAL_TRY(journal, control::open_journal(loaded.config, control::JournalUser::command, timeout));
+  SHOAL_TRY(stored, backup::history_in(*journal));
   if (stored.history.empty()) return success();
   SHOAL_TRY(running, backup::config_with(stored.history.back().document, loaded.config));
   SHOAL_TRY(more, control::kafka_requirements(running));

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "host/backup/stored_application.hpp"
-#include "host/control/storage/application_logs.hpp"
+#include "host/control/storage/file_journal.hpp"
 
 namespace shoal::command {
 

@@ -34,9 +34,9 @@ std::string uploads_text(const application::History& history) {
 
 Exit run_sign(const config::Config& config, const std::string& accepted) {
   SHOAL_TRY(keys, application::read_keys(config.node.module_key_file));
-  SHOAL_TRY(access, backup::access_journal(config));
-  SHOAL_TRYV(access->open_tail());  // refuses a journal with an unfinished import
-  SHOAL_TRY(stored, backup::history_in(*access));
+  SHOAL_TRY(journal, control::open_journal(config, control::JournalUser::command));
+  SHOAL_TRYV(journal->open_tail());  // refuses a journal with an unfinished import
+  SHOAL_TRY(stored, backup::history_in(*journal));
   if (stored.history.empty()) {
     std::cout << "the journal has no revisions, so there is nothing to sign\n";
     return process::exit_ok;
@@ -50,7 +50,7 @@ Exit run_sign(const config::Config& config, const std::string& accepted) {
     return error(ErrorCode::refused, "nothing was changed: if you trust these revisions, add --accept {}",
                  digest);
   }
-  SHOAL_TRY(logs, access->application_logs());
+  SHOAL_TRY(logs, journal->application_logs());
   if (!logs) return error(ErrorCode::not_found, "the revisions have been deleted meanwhile");
   SHOAL_TRYV(control::RevisionLog({std::move(logs), config.node.module_key_file}).sign(stored.history));
   std::cout << fmt::format("{} the revisions up to {}\n",

@@ -47,14 +47,16 @@ shoal_library(shoal_control PRECOMPILED lanes
     letters/retained_letters.cpp
     letters/retained_wire.cpp
     storage/abandoned_logs.cpp
-    storage/application_logs.cpp
     storage/application_writer.cpp
+    storage/file_journal.cpp
+    storage/journal.cpp
     storage/journal_claim.cpp
     storage/journal_lock.cpp
     storage/journal_revisions.cpp
     storage/revision_log.cpp
     api/input_exchange.cpp
     api/journal_text.cpp
+    storage/kafka_journal.cpp
     storage/kafka_requirements.cpp
     storage/kafka_shard_logs.cpp
     storage/lane_stores.cpp
@@ -74,7 +76,6 @@ shoal_library(shoal_control PRECOMPILED lanes
     api/replica_monitor.cpp
     api/shard_directory.cpp
     storage/shard_logs.cpp
-    storage/stored_logs.cpp
     api/shard_reset.cpp
     api/source_operations.cpp
     api/source_seek.cpp

@@ -17,10 +17,7 @@
 #include "host/control/loading/type_policies.hpp"
 #include "host/control/memory/memory_limit.hpp"
 #include "host/control/storage/abandoned_logs.hpp"
-#include "host/control/storage/journal_lock.hpp"
-#include "host/control/storage/kafka_shard_logs.hpp"
-#include "host/control/storage/shard_logs.hpp"
-#include "host/control/storage/stored_logs.hpp"
+#include "host/control/storage/journal.hpp"
 #include "host/kafka/client_config.hpp"
 #include "host/kafka/lane_consumer.hpp"
 #include "host/kafka/producer.hpp"
@@ -35,7 +32,6 @@
 #include "host/sources/module_offsets.hpp"
 #include "host/sources/output_topics.hpp"
 #include "host/sources/source_message.hpp"
-#include "journal/kafka/kafka_admin.hpp"
 
 namespace shoal::control {
 
@@ -52,7 +48,7 @@ void check_kafka(config::Config config, process::Problems& problems) {
   options.on_reports = [](LaneIndex, std::span<const kafka::DeliveryReport>) {};
   problems.add(kafka::Producer::create(config.kafka, std::move(options)));
   problems.add(kafka::LaneConsumer::create(config.kafka, "shoal-check", {}));
-  if (config.journal.log == "kafka") problems.add(journal::KafkaAdmin::create(journal_client(config)));
+  problems.add(open_journal(config, JournalUser::command));
 }
 
 void check_cluster(const config::Config& config, process::Problems& problems) {
@@ -74,29 +70,24 @@ std::vector<std::string> topics_of(const config::Config& config, const std::stri
   return topics;
 }
 
-bool has_file_logs(const config::Config& config) {
-  return needs_journal(config) && config.journal.log == "file";
-}
-
 // The shard count of a type with a source depends on the source's topics, so it is not checked here.
-Result<void> check_file_log(const config::Config& config, const std::string& type) {
-  if (durability_of(config, type) == config::Durability::none || !has_file_logs(config)) return success();
+Result<void> check_type_log(const config::Config& config, const Journal& journal, const std::string& type) {
+  if (durability_of(config, type) == config::Durability::none || !needs_journal(config)) return success();
   const auto shards =
       has_source(config, type) ? std::nullopt : std::optional(shards_without_source(config, type));
-  return check_journal(process::journal_directory(config), log_name_of(config, type), shards,
-                       writer_of(config, type, topics_of(config, type)), other_topics(config, type));
+  return journal.check_log(type_log(config, type, topics_of(config, type)), shards);
 }
 
-void check_type(const config::Config& config, const modules::EntityType& type, process::Problems& problems) {
+void check_type(const config::Config& config, const Journal& journal, const modules::EntityType& type,
+                process::Problems& problems) {
   const auto policy = type_policy(config, type);
   problems.add(policy);
-  if (policy) problems.add(check_file_log(config, type.name));
+  if (policy) problems.add(check_type_log(config, journal, type.name));
 }
 
-void check_stored_logs(const config::Config& config, const std::set<std::string>& types,
-                       process::Problems& problems) {
-  if (config.journal.log != "file") return;
-  const auto logs = logs_in(process::journal_directory(config));
+void check_stored_logs(const config::Config& config, const Journal& journal,
+                       const std::set<std::string>& types, process::Problems& problems) {
+  const auto logs = journal.known_logs();
   if (!logs) return problems.add(logs);
   for (const std::string& type : types)
     problems.add(check_abandoned_logs(config, {type, topics_of(config, type)}, logs.value(), types));
@@ -104,10 +95,11 @@ void check_stored_logs(const config::Config& config, const std::set<std::string>
 
 // The checks are skipped if a host with this configuration is running, because that host holds the port and
 // the journal.
-void check_port_and_journal(const config::Config& config, process::Problems& problems) {
+void check_port_and_journal(const config::Config& config, const Journal& journal,
+                            process::Problems& problems) {
   if (process::DataDirectory::is_locked(config.node.data_dir)) return;
   problems.add(HttpPorts(config).check_addresses());
-  if (has_file_logs(config)) problems.add(JournalLock::check(process::journal_directory(config), config));
+  if (needs_journal(config)) problems.add(journal.check_users());
 }
 
 bool allows_additions(const config::Config& config) {
@@ -126,7 +118,7 @@ void check_source(const config::Config& config, const config::Source& source,
       source.name, source.type));
 }
 
-void check_modules(const config::Config& config, process::Problems& problems) {
+void check_modules(const config::Config& config, const Journal& journal, process::Problems& problems) {
   const auto copies = modules::TemporaryDirectory::make();
   if (!copies) return problems.add(copies);
   modules::Registry registry({copies.value().path(), {}, process::version, "TMPDIR", log_names(config)});
@@ -140,10 +132,10 @@ void check_modules(const config::Config& config, process::Problems& problems) {
     are_loaded = are_loaded && loaded;
     if (!loaded) continue;
     offsets.add(loaded.value());
-    for (const auto& type : registry.types_of(*loaded.value())) check_type(config, *type, problems);
+    for (const auto& type : registry.types_of(*loaded.value())) check_type(config, journal, *type, problems);
   }
   if (!are_loaded) return;  // the failed module may provide a missing type or offset store
-  check_stored_logs(config, registry.type_names(), problems);
+  check_stored_logs(config, journal, registry.type_names(), problems);
   for (const config::Source& source : config.sources) {
     check_source(config, source, registry, problems);
     if (!source.notified_module().empty() && !allows_additions(config))
@@ -154,9 +146,9 @@ void check_modules(const config::Config& config, process::Problems& problems) {
 }  // namespace
 
 Result<void> check_with_journal(const config::Config& config, const std::string& type,
-                                const std::set<std::string>& types, const StoredLogs& logs) {
-  SHOAL_TRYV(logs.check(config, {type, topics_of(config, type)}, types));
-  return check_file_log(config, type);
+                                const std::set<std::string>& types, const Journal& journal) {
+  SHOAL_TRYV(journal.check_abandoned(config, {type, topics_of(config, type)}, types));
+  return check_type_log(config, journal, type);
 }
 
 Result<void> check_start(const config::Config& config) {
@@ -171,9 +163,10 @@ Result<void> check_start(const config::Config& config) {
   if (!config.modules.empty())
     problems.add(modules::check_executable(process::module_copies_directory(config), "node.data_dir"));
   problems.add(HttpPorts(config).read_credentials());
-  check_port_and_journal(config, problems);
+  SHOAL_TRY(journal, open_journal(config, JournalUser::check));
+  check_port_and_journal(config, *journal, problems);
   check_cluster(config, problems);
-  check_modules(config, problems);
+  check_modules(config, *journal, problems);
   return problems.result();
 }
 

@@ -18,11 +18,11 @@ namespace shoal::control {
 // The error is bad_config, with one line per problem. Requires: the configuration has loaded without errors.
 Result<void> check_start(const config::Config& config);
 
-class StoredLogs;
+class Journal;
 
 // Fails if the journal contradicts the settings of a type that a running host is about to open. `types` are
 // those of all modules.
 Result<void> check_with_journal(const config::Config& config, const std::string& type,
-                                const std::set<std::string>& types, const StoredLogs& logs);
+                                const std::set<std::string>& types, const Journal& journal);
 
 }  // namespace shoal::control

@@ -61,7 +61,7 @@ HOST_LAYERS = {
         "sources",
         "strategies",
     ),
-    "backup": ("application", "config", "control", "kafka", "lanes", "process", "sharding", "sources"),
+    "backup": ("application", "config", "control", "kafka", "lanes", "process", "sources"),
     "command": (
         "",
         "application",
@@ -116,6 +116,15 @@ SIBLING_LAYERS = {
     "cluster": {"sharding": ("membership",)},
     "journal": {},
 }
+# Inside host/: the headers of the journal's two backends, and the names of the only files that may include
+# them. All other code uses `Journal`.
+JOURNAL_BACKENDS = ("journal/file/*", "*/kafka_log.hpp", "*/kafka_observer.hpp", "*/kafka_tail.hpp")
+JOURNAL_BACKEND_USERS = (
+    *("file_journal.cpp", "journal_lock.cpp"),  # the journal in files
+    *("kafka_journal.cpp", "kafka_shard_logs.cpp"),  # the journal in Kafka
+    "data_directory.cpp",
+    *("journal_commands.cpp", "journal_json.hpp", "open_journal.hpp"),  # `shoal journal`
+)
 
 # A library: the start of its includes, where it may be included, and by how many files at most (None: any).
 LIBRARIES = (
@@ -218,6 +227,9 @@ def check_own(path, number, target):
         return [Violation("layers", path, number, f"{source}/ must not know {destination}/ ({target})")]
     if source == "plugins" and target.startswith("shoal/base/"):
         return [Violation("layers", path, number, f"plugins see the installed SDK only, not {target}")]
+    is_backend = any(fnmatch.fnmatch(target, pattern) for pattern in JOURNAL_BACKENDS)
+    if source == "host" and is_backend and path.rsplit("/", 1)[-1] not in JOURNAL_BACKEND_USERS:
+        return [Violation("layers", path, number, f"use the interface Journal instead of {target}")]
     if source == destination and not is_allowed_inside(source, path, target):
         folder, other = path.rsplit("/", 1)[0], target.rsplit("/", 1)[0]
         return [Violation("layers", path, number, f"{folder} must not know {other} ({target})")]

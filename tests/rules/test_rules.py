@@ -126,6 +126,12 @@ class PlantedViolations(unittest.TestCase):
         allowed = {"host/lanes/lane.cpp": '#include "host/lanes/entities/shard.hpp"\n'}
         self.assertNotIn(("layers", "host/lanes/lane.cpp"), found(allowed))
 
+    def test_only_the_journals_know_their_backends(self):
+        for target in ("journal/file/log_thread.hpp", "journal/kafka/kafka_tail.hpp"):
+            self.expect("layers", "host/control/a.cpp", f'#include "{target}"\n')
+        allowed = "host/control/storage/file_journal.cpp"
+        self.assertNotIn(("layers", allowed), found({allowed: '#include "journal/file/log_thread.hpp"\n'}))
+
     def test_layers_inside_cluster_and_journal(self):
         for path, target in (
             ("cluster/a.cpp", "cluster/membership/view.hpp"),

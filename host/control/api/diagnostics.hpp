@@ -5,9 +5,8 @@
 #include "host/control/api/host_parts.hpp"
 #include "host/control/health/lag_monitor.hpp"
 #include "host/control/http_ports.hpp"
-#include "host/control/storage/journal_claim.hpp"
-#include "host/control/storage/kafka_shard_logs.hpp"
 #include "host/control/storage/lane_stores.hpp"
+#include "host/control/storage/shard_logs.hpp"
 #include "host/kafka/credential_watch.hpp"
 #include "host/lanes/group/turn_watchdog.hpp"
 #include "host/management/api/dead_letters.hpp"
@@ -15,9 +14,8 @@
 namespace shoal::control {
 
 struct JournalParts {
-  const KafkaShardLogs* kafka_logs = nullptr;  // null unless the journal is in Kafka
-  const JournalClaim* claim = nullptr;         // null unless a standalone host has `kafka_logs`
-  const LaneStores* stores = nullptr;          // null if states stay in memory
+  const ShardLogs* logs = nullptr;     // null without a journal
+  const LaneStores* stores = nullptr;  // null if states stay in memory
 };
 
 // The probes, the status and the metrics.

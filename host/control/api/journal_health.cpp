@@ -1,11 +1,9 @@
 // The checks and warnings about the journal and the state store.
 
 #include <fmt/core.h>
-#include <optional>
 #include <string>
 #include <utility>
 
-#include "host/config/type_settings.hpp"
 #include "host/control/api/diagnostics.hpp"
 #include "host/control/health/slow_commits.hpp"
 #include "host/control/storage/shard_logs.hpp"
@@ -20,18 +18,15 @@ namespace {
 using management::Check;
 using management::Severity;
 
-Check check_journal(const HostParts& host, const JournalParts& journal) {
+Check check_journal(const HostParts& host, const ShardLogs& logs) {
   const ClosedShards closed = host.sharding == nullptr ? ClosedShards::all : ClosedShards::failed;
   // A host joins only when it has reached the journal, so until then this check explains why it is not
   // ready.
   const Severity in_cluster = host.shards.node() == nullptr ? Severity::starting : Severity::unhealthy;
   const Severity severity =
       host.sharding == nullptr ? standalone_journal_severity(host.lanes, host.types) : in_cluster;
-  const std::string issue = journal_issue(
-      host.lanes, journal.kafka_logs == nullptr ? std::nullopt : std::optional(journal.kafka_logs->issue()),
-      closed);
-  const std::string loss = journal.claim == nullptr ? "" : journal.claim->loss();
-  const bool is_refused = journal.kafka_logs != nullptr && journal.kafka_logs->has_refusal();
+  const auto [topics, is_refused, loss] = logs.health();
+  const std::string issue = journal_issue(host.lanes, topics, closed);
   return Check{"journal"}
       .add(Severity::fatal, {.code = "journal_lost", .cause = loss})
       .add(severity, {.code = "journal_refused", .cause = is_refused ? issue : ""})
@@ -76,7 +71,7 @@ void add_journal_health(HostParts& host, const JournalParts& journal) {
     }
   });
   host.health.add_checks([&host, journal](HostHealth::Checks& checks) {
-    if (needs_journal(*host.config.get())) checks.push_back(check_journal(host, journal));
+    if (journal.logs != nullptr) checks.push_back(check_journal(host, *journal.logs));
     if (journal.stores == nullptr) return;
     checks.push_back(Check{"state_store"}.add(
         Severity::unready, {.code = "state_store_failed", .cause = journal.stores->issue(host.lanes)}));
@@ -87,7 +82,7 @@ void add_journal_health(HostParts& host, const JournalParts& journal) {
     add_checkpoint_warning(host.lanes, issues);
   });
   host.health.add_status([&host, journal](management::Status& status) {
-    if (journal.kafka_logs != nullptr) status.journal_foreign_records = journal.kafka_logs->foreign_records();
+    if (journal.logs != nullptr) status.journal_foreign_records = journal.logs->foreign_records();
     if (journal.stores != nullptr) status.state_store = journal.stores->status(host.lanes);
   });
 }

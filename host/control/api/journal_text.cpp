@@ -360,42 +360,6 @@ struct AddHistory {
 
 }  // namespace
 
-Json json_of(const journal::ShardName& name, const journal::ShardFound& found) {
-  Json object = {{"type", name.type}, {"shard", name.shard.value}, {"claims", found.claims}};
-  if (found.chain.empty()) return object;
-  const journal::Link& last = found.chain.back();
-  object["epoch"] = last.claim.epoch.value;
-  object["owner"] = hex(last.claim.owner.value);
-  object["decision"] = {{"coordinator_epoch", last.claim.decision.coordinator_epoch},
-                        {"number", last.claim.decision.number}};
-  object["next"] = last.end_sequence->value;
-  object["closed"] = found.is_closed;
-  return object;
-}
-
-Json json_of(const journal::VolumeFound& found) {
-  return {{"generation", hex(found.volume.value)},
-          {"segments", found.segments},
-          {"bytes", found.bytes},
-          {"written", found.is_written},
-          {"named", found.is_named}};
-}
-
-Json json_of(const journal::Compaction::OfShard& shard) {
-  Json object = {{"type", shard.name.type}, {"shard", shard.name.shard.value}, {"checkpoint", nullptr}};
-  if (shard.checkpoint) object["checkpoint"] = shard.checkpoint->value;
-  object["claims"] = shard.claims;
-  return object;
-}
-
-Json json_of(const journal::Compaction::OfVolume& volume) {
-  return {{"generation", hex(volume.volume.value)},
-          {"segments", volume.segments.size()},
-          {"spares", volume.spares.size()},
-          {"bytes", volume.bytes},
-          {"goes", volume.goes}};
-}
-
 Json json_of(const std::string& type, const journal::Record& record) {
   Json object = {{"type", type},
                  {"shard", record.header.shard.shard.value},

@@ -6,14 +6,10 @@
 // an operator must act; otherwise a retry may succeed.
 
 #include <cstdint>
-#include <filesystem>
-#include <functional>
 #include <memory>
-#include <string>
 
 #include "host/application/blob_reader.hpp"
 #include "host/control/storage/log_wait.hpp"
-#include "journal/kafka/kafka_options.hpp"
 #include "journal/lane_log.hpp"
 
 namespace shoal::control {
@@ -30,15 +26,5 @@ class ApplicationLogs {
   // Returns a new owner for the logs. This object must outlive it.
   virtual Result<std::unique_ptr<journal::LaneLog>> open(LogWait& wait) = 0;
 };
-
-// `directory` is the journal's.
-std::unique_ptr<ApplicationLogs> file_application_logs(std::filesystem::path directory);
-
-enum class LogUse : std::uint8_t { read, write };
-// Returns the journal id of the topic, when the topic may be used in that way.
-using AwaitTopic = std::function<Result<journal::JournalId>(LogUse, LogWait&)>;
-// `host` names the writer.
-std::unique_ptr<ApplicationLogs> kafka_application_logs(journal::KafkaClientOptions client, std::string host,
-                                                        AwaitTopic await_topic);
 
 }  // namespace shoal::control

@@ -48,7 +48,7 @@ std::string JournalClaim::loss() const {
 }
 
 Result<void> JournalClaim::run() {
-  while (!logs_.identity() || !has_begun_) {
+  while (!logs_.identity().value() || !has_begun_) {
     if (stop_ms_ != sharding::never_ms) return success();
     alarm_->wait(claim_topic_poll_ms);
   }

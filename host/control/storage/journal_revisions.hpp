@@ -22,9 +22,8 @@ class JournalRevisions final : public application::RevisionStore {
  public:
   static constexpr std::size_t requests_max = 256;
 
-  // `options.logs` comes from `file_application_logs` or `KafkaShardLogs::application_logs`. Any thread may
-  // call `wake` when `poll` has something to deliver. Does not touch the journal. Fails with bad_config if
-  // the key file is unusable.
+  // Any thread may call `wake` when `poll` has something to deliver. Does not touch the journal. Fails with
+  // bad_config if the key file is unusable.
   static Result<std::unique_ptr<JournalRevisions>> create(RevisionLog::Options options,
                                                           std::function<void()> wake);
   // Interrupts the current request.

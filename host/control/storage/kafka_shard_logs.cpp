@@ -7,10 +7,12 @@
 #include <random>
 #include <utility>
 
-#include "host/control/storage/application_logs.hpp"
+#include "host/control/storage/journal_claim.hpp"
+#include "host/control/storage/kafka_journal.hpp"
 #include "host/control/storage/kafka_requirements.hpp"
 #include "host/kafka/client_config.hpp"
 #include "host/lanes/lane.hpp"
+#include "host/process/data_directory.hpp"
 #include "host/sharding/coordinator_log.hpp"
 #include "journal/application_type.hpp"
 #include "journal/kafka/kafka_client.hpp"
@@ -76,7 +78,33 @@ KafkaShardLogs::KafkaShardLogs(journal::KafkaClientOptions client, std::uint64_t
                                std::shared_ptr<journal::KafkaTopicMonitor> monitor)
     : client_(std::move(client)), owner_(owner), budget_(budget), monitor_(std::move(monitor)) {}
 
-KafkaShardLogs::~KafkaShardLogs() { monitor_->stop(); }
+KafkaShardLogs::~KafkaShardLogs() { stop(); }
+
+void KafkaShardLogs::start(const config::Config& config) {
+  open_coordinator_topic(config.node.name);
+  if (config.cluster.is_on()) return;
+  claim_ = std::make_unique<JournalClaim>(
+      *this,
+      sharding::StandaloneClaim({cluster::Uid{owner_}, host_, ""}, process::data_directory_id(config)));
+}
+
+void KafkaShardLogs::begin_claim() {
+  if (claim_) claim_->begin();
+}
+
+Result<void> KafkaShardLogs::check_claim() const {
+  if (claim_) return claim_->check();
+  return success();
+}
+
+void KafkaShardLogs::release_claim() { claim_.reset(); }
+
+// The monitor's client closes with the last lane.
+void KafkaShardLogs::stop() {
+  release_claim();
+  if (monitor_) monitor_->stop();
+  monitor_.reset();
+}
 
 Result<std::unique_ptr<journal::LaneLog>> KafkaShardLogs::make_log(std::function<void()> wake) {
   SHOAL_TRY(client, journal::KafkaClient::create(client_, wake));
@@ -123,27 +151,37 @@ Result<void> KafkaShardLogs::give(lanes::Lane& lane) {
 }
 
 void KafkaShardLogs::open_coordinator_topic(const std::string& host) {
-  open_type(host_sharding::coordinator_type, 1, {host, {}}, journal::OtherTopics::accept);
+  host_ = host;
+  add_internal_topic(host_sharding::coordinator_type, 1);
+}
+
+void KafkaShardLogs::add_internal_topic(const std::string& type, std::uint32_t shards) {
+  monitor_->add_topic({type, shards, 0, {host_, {}}, journal::OtherTopics::accept});
+}
+
+Result<void> KafkaShardLogs::open_type(const TypeLog& log, std::uint32_t shards) {
+  monitor_->add_topic({log.name, shards, 0, log.writer, log.other_topics});
+  return success();
 }
 
 Result<journal::LogAccess> KafkaShardLogs::coordinator_log(std::function<void()> wake) {
   SHOAL_TRY(client, journal::KafkaClient::create(client_, wake));
   SHOAL_TRY(log, make_log(std::move(wake)));
-  return journal::LogAccess{std::move(log), std::make_unique<journal::KafkaObserver>(
-                                                std::move(client), identity().value_or(journal::JournalId{}),
-                                                host_sharding::coordinator_type, ShardId{0})};
+  return journal::LogAccess{std::move(log),
+                            std::make_unique<journal::KafkaObserver>(
+                                std::move(client), coordinator_id().value_or(journal::JournalId{}),
+                                host_sharding::coordinator_type, ShardId{0})};
 }
 
 // The topic is opened after the coordinator's, so that a problem of the whole journal, such as an unfinished
 // import, makes the host wait instead of exit.
-std::unique_ptr<ApplicationLogs> KafkaShardLogs::application_logs(const std::string& host) {
-  auto await_topic = [this, host, is_open = false](LogUse use,
-                                                   LogWait& wait) mutable -> Result<journal::JournalId> {
+std::unique_ptr<ApplicationLogs> KafkaShardLogs::application_logs() {
+  auto await_topic = [this, is_open = false](LogUse use,
+                                             LogWait& wait) mutable -> Result<journal::JournalId> {
     const std::int64_t end_ms = process::steady_ms() + application_topic_timeout_ms;
     while (process::steady_ms() < end_ms) {
-      if (identity() && !std::exchange(is_open, true))
-        open_type(journal::application_type, journal::application_shards, {host, {}},
-                  journal::OtherTopics::accept);
+      if (coordinator_id() && !std::exchange(is_open, true))
+        add_internal_topic(journal::application_type, journal::application_shards);
       if (is_open) {
         Result<journal::JournalId> id = monitor_->check_topic(journal::application_type);
         if (id && (use == LogUse::read || !*holds_shards_)) return id;
@@ -154,7 +192,7 @@ std::unique_ptr<ApplicationLogs> KafkaShardLogs::application_logs(const std::str
     }
     return error(ErrorCode::unavailable, "the journal is not ready: {}", issue());
   };
-  return kafka_application_logs(client_, host, std::move(await_topic));
+  return kafka_application_logs(client_, host_, std::move(await_topic));
 }
 
 void KafkaShardLogs::hold_shards(std::string why) {
@@ -167,12 +205,16 @@ void KafkaShardLogs::hold_shards(std::string why) {
 // The types' topics are checked only after the coordinator's, but an operator should learn of all at once.
 std::string KafkaShardLogs::issue() const {
   if (std::string of_topics = monitor_->issue(); !of_topics.empty())
-    return identity() ? of_topics : of_topics + "; the journal needs the topics " + topic_names_;
+    return coordinator_id() ? of_topics : of_topics + "; the journal needs the topics " + topic_names_;
   const std::lock_guard lock(mutex_);
   return hold_reason_;
 }
 
-std::optional<journal::JournalId> KafkaShardLogs::identity() const {
+JournalHealth KafkaShardLogs::health() const {
+  return {issue(), monitor_->has_refusal(), claim_ ? claim_->loss() : ""};
+}
+
+std::optional<journal::JournalId> KafkaShardLogs::coordinator_id() const {
   return monitor_->journal_of(host_sharding::coordinator_type);
 }
 

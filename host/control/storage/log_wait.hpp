@@ -13,6 +13,8 @@
 
 namespace shoal::control {
 
+inline constexpr std::int64_t backup_log_timeout_ms = 60'000;
+
 class LogWait {
  public:
   explicit LogWait(std::int64_t timeout_ms = 30'000) : timeout_ms_(timeout_ms) {}
@@ -44,6 +46,16 @@ class LogWait {
         return error(ErrorCode::unavailable, "the journal does not respond: check its disk or brokers");
     }
   }
+  // For a caller that has the loop. Blocks until the log wakes this thread, or for a second. Returns false,
+  // once, if `progress` has had the same value for the timeout.
+  bool wait(std::uint64_t progress) {
+    const std::int64_t now_ms = process::steady_ms();
+    const bool is_stuck = progress == progress_ && now_ms - since_ms_ > timeout_ms_;
+    if (progress != progress_ || is_stuck) since_ms_ = now_ms;
+    progress_ = progress;
+    if (!is_stuck) alarm_->wait(1'000);
+    return !is_stuck;
+  }
   Result<void> pause(std::int64_t duration_ms) {
     const std::int64_t end_ms = process::steady_ms() + duration_ms;
     while (!is_cancelled_ && process::steady_ms() < end_ms) alarm_->wait(end_ms - process::steady_ms());
@@ -54,6 +66,8 @@ class LogWait {
   const std::int64_t timeout_ms_;
   const std::shared_ptr<base::Alarm> alarm_ = std::make_shared<base::Alarm>();
   std::atomic<bool> is_cancelled_{false};
+  std::uint64_t progress_ = UINT64_MAX;  // as `wait` last saw it
+  std::int64_t since_ms_ = 0;
 };
 
 }  // namespace shoal::control

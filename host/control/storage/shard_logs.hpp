@@ -1,78 +1,69 @@
 #pragma once
-// ShardLogs sets up the file-backed logs of a host's durable shards. There is one LaneLog for each lane
-// (worker thread), and all of them use one directory. [control]
+// ShardLogs is a running host's hold on its journal. It gives each lane (worker thread) a LaneLog for its
+// durable shards, and must outlive all logs that it returns. [control]
 
 #include <cstdint>
-#include <filesystem>
 #include <functional>
 #include <memory>
 #include <optional>
 #include <string>
-#include <string_view>
-#include <vector>
 
-#include "host/config/config.hpp"
-#include "host/config/memory_budget.hpp"
+#include "host/control/storage/journal.hpp"
 #include "host/lanes/group/lane_group.hpp"
 #include "host/lanes/group/type_directory.hpp"
 #include "host/management/api/check.hpp"
-#include "journal/file/identity.hpp"
-#include "journal/file/posix_storage.hpp"
 #include "journal/log_observer.hpp"
-#include "journal/writer.hpp"
 
 namespace shoal::control {
 
-inline constexpr std::uint64_t log_segment_bytes = 16 * 1024 * 1024;
+struct JournalHealth {
+  std::optional<std::string> topics{};  // the problems with the journal's topics; nullopt if it has no topics
+  bool is_refused = false;              // those problems last until an operator acts
+  std::string loss{};  // explains that another host has taken the journal over, which is final
+};
 
 class ShardLogs {
  public:
-  // `owner` is a random id for this run of the host.
-  ShardLogs(std::filesystem::path directory, std::uint64_t owner, const config::MemoryBudget& budget)
-      : directory_(std::move(directory)), owner_(owner), budget_(budget) {}
+  // Returns a log's shard count, or nullopt for an unknown log. [any-thread]
+  using ShardCounter = std::function<Result<std::optional<std::uint32_t>>(const std::string& log)>;
 
-  // Gives a lane its logs. Requires: the lane has not been started; this object outlives the lane.
-  Result<void> give(lanes::Lane& lane);
-  // Creates a log for `host_sharding::CoordinatorLog`, including its data file. This object must outlive the
-  // log. The log's thread calls `wake` until the log is destroyed.
-  Result<journal::LogAccess> coordinator_log(std::function<void()> wake);
-  // Returns the journal's id. Requires: `give` has been called for at least one lane.
-  Result<std::optional<journal::JournalId>> identity() const { return journal::read_identity(*storage_); }
-  // Returns the type's shard count in the journal, or nullopt for an unknown type.
-  // Requires: `give` has been called for at least one lane. [any-thread]
-  Result<std::optional<std::uint32_t>> shard_count(const std::string& type) const {
-    return journal::read_shard_count(*storage_, type);
-  }
-  // Registers the type in the journal. Fails with `refused` if the journal has a different shard count for
-  // the type, or belongs to another service. `writer` names this host and the topics that feed the type.
-  // `answer` says whether to accept a journal that was written for entirely different source topics.
-  // Requires: `give` has been called for at least one lane. [control]
-  Result<void> open_type(const std::string& type, std::uint32_t shards, journal::Writer writer,
-                         journal::OtherTopics answer) const;
+  virtual ~ShardLogs() = default;
 
- private:
-  Result<std::unique_ptr<journal::LaneLog>> start_log(std::uint64_t segment_bytes,
-                                                      std::function<void()> wake);
+  // Gives a lane its logs. Requires: the lane has not been started.
+  virtual Result<void> give(lanes::Lane& lane) = 0;
+  // Starts to prepare the journal. The functions below require this one. Requires: all lanes have their logs.
+  virtual void start(const config::Config&) {}
+  // Lets a standalone host claim a journal that `Journal::open_shard_logs` could not lock. Its shards open
+  // their logs only once it holds the claim. Further calls do nothing.
+  virtual void begin_claim() {}
+  // Fails with bad_config if this host must exit, because another one has that claim.
+  virtual Result<void> check_claim() const { return success(); }
+  // Frees the journal for the next host. Requires: the shards are closed.
+  virtual void release_claim() {}
+  // Stops waking the lanes, and must be the last call. Requires: the lanes still exist.
+  virtual void stop() {}
 
-  std::filesystem::path directory_;
-  std::uint64_t owner_;
-  config::MemoryBudget budget_;
-  std::unique_ptr<journal::PosixStorage> storage_;
+  // Returns the journal's id, or nullopt until it is known.
+  virtual Result<std::optional<journal::JournalId>> identity() const = 0;
+  // Identifies the journal's directory, if it has one (see `JournalLock::place`).
+  virtual std::string place() const { return ""; }
+  // Creates a log for `host_sharding::CoordinatorLog`. Any thread may call `wake` until the log is destroyed
+  // and this object has stopped. Requires: `identity` is known.
+  virtual Result<journal::LogAccess> coordinator_log(std::function<void()> wake) = 0;
+  virtual std::unique_ptr<ApplicationLogs> application_logs() = 0;
+  // Registers the type. A file journal fails with `refused` if it has another shard count for the type, or
+  // belongs to another service. A Kafka journal retries in the background, and reports to `health`.
+  virtual Result<void> open_type(const TypeLog& log, std::uint32_t shards) = 0;
+  // The result is empty if the shard count is the partition count of the log's topic.
+  virtual ShardCounter shard_counter() const { return {}; }
+
+  // [any-thread]
+  virtual JournalHealth health() const { return {}; }
+  // How long the brokers have left the requests for the topics' end offsets unanswered. [any-thread]
+  virtual std::int64_t silence_ms() const { return 0; }
+  // How many Kafka records from other programs were skipped in the journal topics. [any-thread]
+  virtual std::uint64_t foreign_records() const { return 0; }
 };
-
-// Returns the value of the setting types.NAME.renamed_topics.
-journal::OtherTopics other_topics(const config::Config& config, std::string_view type);
-// Describes this host as the writer of a type that `topics` feed.
-journal::Writer writer_of(const config::Config& config, const std::string& type,
-                          std::vector<std::string> topics);
-// Returns the type's value for `Writer::shard_function`.
-std::string shard_function_settings(const config::Config& config, std::string_view type);
-
-// Checks for the errors of `open_type` without writing. The journal may be missing, or in use by another
-// host. `shards` is empty if the type's Kafka topics determine the shard count.
-Result<void> check_journal(const std::filesystem::path& directory, const std::string& type,
-                           std::optional<std::uint32_t> shards, const journal::Writer& writer,
-                           journal::OtherTopics answer);
 
 // Which of the shards without a log are a problem of the journal.
 enum class ClosedShards : std::uint8_t {

@@ -5,6 +5,7 @@
 #include <cstdlib>
 
 #include "host/config/document_text.hpp"
+#include "host/control/storage/kafka_journal.hpp"
 #include "host/control/storage/kafka_shard_logs.hpp"
 #include "host/process/random_number.hpp"
 #include "journal/kafka/kafka_client.hpp"
@@ -36,8 +37,10 @@ command::Outcome run_on(const config::Config& config, std::vector<std::string> w
 }
 
 struct KafkaHost {
-  explicit KafkaHost(config::Config from = config_for()) : config(std::move(from)) {
+  explicit KafkaHost(config::Config from = config_for()) : config(std::move(from)) {}
+  std::unique_ptr<ApplicationLogs> application_logs() const {
     logs->open_coordinator_topic("host");
+    return logs->application_logs();
   }
   // Repeats the read until the topic has been checked.
   Result<History> first_read() {
@@ -49,7 +52,7 @@ struct KafkaHost {
   const config::Config config;
   const std::unique_ptr<KafkaShardLogs> logs =
       KafkaShardLogs::create(config, process::random_number(), {config, 1U << 30}).value();
-  RevisionHost revisions{logs->application_logs("host")};
+  RevisionHost revisions{application_logs()};
 };
 
 class KafkaRevisions : public testing::Test {

@@ -74,9 +74,9 @@ shoal_test(unit_host_drafts LABEL unit
 
 shoal_test(unit_host_revisions LABEL unit
   SOURCES application/disk_revisions_test.cpp application/revision_test.cpp
-          backup/stored_application_test.cpp
+          backup/stored_application_test.cpp command/journal_json_test.cpp
   THREADED base/worker_test.cpp control/storage/journal_revisions_test.cpp
-  LINKS shoal_control)
+  LINKS shoal_control nlohmann_json::nlohmann_json)
 target_compile_definitions(unit_host_revisions PRIVATE SHOAL_BINARY="$<TARGET_FILE:shoal>")
 add_dependencies(unit_host_revisions shoal)
 

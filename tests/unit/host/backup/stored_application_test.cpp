@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "host/config/document_text.hpp"
+#include "host/control/storage/file_journal.hpp"
 #include "journal/file/identity.hpp"
 #include "journal/file/posix_storage.hpp"
 #include "tests/unit/host/command/shoal_process.hpp"

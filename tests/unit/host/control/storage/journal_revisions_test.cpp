@@ -5,6 +5,7 @@
 #include <gmock/gmock.h>
 
 #include "host/application/stored_files.hpp"
+#include "host/control/storage/file_journal.hpp"
 #include "tests/unit/host/control/storage/revision_host.hpp"
 
 namespace shoal::control {
