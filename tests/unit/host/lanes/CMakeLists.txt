@@ -18,6 +18,7 @@ shoal_test(unit_host_lanes LABEL unit PRECOMPILED lane_tests
     durable/origins_test.cpp
     durable/held_outputs_test.cpp
     durable/log_reads_test.cpp
+    durable/checkpoint_bytes_test.cpp
     durable/checkpoint_test.cpp
     durable/commit_pacer_test.cpp
     durable/dead_letter_emits_test.cpp

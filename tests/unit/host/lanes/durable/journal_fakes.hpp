@@ -41,6 +41,7 @@ class FakeLog final : public journal::LaneLog {
   }
 
   std::size_t size() const { return records_.size(); }
+  std::string_view encoded(std::size_t sequence) const { return records_.at(sequence - 1); }
   // The record lives until the next one is asked for.
   const journal::Record& at(std::size_t sequence) {
     return *decoder_.decode(records_.at(sequence - 1)).value();
