@@ -82,6 +82,7 @@ shoal_library(shoal_lanes PRECOMPILED lanes
     durable/continuous_replay.cpp
     durable/crash_log.cpp
     durable/dead_letter_emits.cpp
+    durable/deliveries.cpp
     durable/event_recorder.cpp
     durable/held_outputs.cpp
     durable/log_ownership.cpp
@@ -96,6 +97,7 @@ shoal_library(shoal_lanes PRECOMPILED lanes
     durable/shard_journal.cpp
     durable/shard_letters.cpp
     durable/shard_requests.cpp
+    durable/shard_tables.cpp
     durable/shard_tells.cpp
     durable/state_recorder.cpp
     durable/staged_rows.cpp

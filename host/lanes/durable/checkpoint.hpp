@@ -1,7 +1,7 @@
 #pragma once
 // Checkpoint decides when a shard writes its whole state to its log again, so that the older log records can
-// be deleted. This class writes every part of the checkpoint except the entities: the shard appends their
-// snapshots between `begin` and `try_end`.
+// be deleted. This class has the shard's tables write themselves. The shard appends the snapshots of its
+// entities between `begin` and `try_end`.
 //
 // An instance is owned by the shard's journal and used only on the shard's lane (worker thread).
 // checkpoints.md describes the rules.
@@ -13,15 +13,7 @@
 
 #include "host/lanes/durable/log_appender.hpp"
 #include "host/lanes/durable/log_ownership.hpp"
-#include "host/lanes/durable/open_asks.hpp"
-#include "host/lanes/durable/pending_emits.hpp"
-#include "host/lanes/durable/shard_requests.hpp"
-#include "host/lanes/durable/shard_tells.hpp"
-#include "host/lanes/durable/shard_watermarks.hpp"
-#include "host/lanes/durable/transactional_emits.hpp"
-#include "host/lanes/ledgers/remembered.hpp"
-#include "host/lanes/ledgers/reminders.hpp"
-#include "host/lanes/ledgers/source_positions.hpp"
+#include "host/lanes/durable/shard_tables.hpp"
 
 namespace shoal::lanes {
 
@@ -34,17 +26,7 @@ class Checkpoint {
   struct Needs {
     LogAppender& log;
     const LogOwnership& ownership;
-    SourcePositions& positions;
-    const PendingEmits& emits;
-    const TransactionalEmits& transactions;
-    ShardTells& tells;
-    const OpenAsks& asks;
-    ShardRequests& requests;
-    Reminders& reminders;
-    Rows& rows;
-    Remembered* remembered;               // null unless the type uses "remember entities"
-    LastChanges* last_changes = nullptr;  // null unless the type's entities expire
-    const ShardWatermarks* watermarks = nullptr;
+    ShardTables& tables;
   };
 
   Checkpoint(const Needs& needs, std::size_t interval_bytes_min)
@@ -89,32 +71,17 @@ class Checkpoint {
   bool is_committed() const { return !begin_ && needs_.ownership.committed() >= last_end_; }
   std::optional<journal::Sequence> first_record() const { return begin_; }
   // Writes the next part of the checkpoint; call it after all entities have been written. Returns false if it
-  // must be called again, either because remembered entities, rows, reminders or request outcomes remain to
-  // be written, or because Kafka has yet to acknowledge records that were emitted before the checkpoint
-  // began. Requires: no turn is staged.
+  // must be called again, either because parts of tables remain to be written, or because Kafka has yet to
+  // acknowledge records that were emitted before the checkpoint began. Requires: no turn is staged.
   bool try_end();
-  // Appends the shard's unanswered asks with their remaining timeouts.
-  void append_asks() const;
-  // Logs other content for a pending emit, at any time. Returns false if it does not fit into a log record.
-  bool rewrite_emit(const journal::EmitId& id, const RetainedEmit& content) const;
 
  private:
-  std::size_t step_bytes() const;
-  bool append_remembered() const;
-  bool append_change_times() const;
-  bool append_reminders() const;
-  bool append_rows() const;
-  bool append_answers() const;
-  bool append_letters() const;
-  void append_positions() const;
-  void append_emits() const;
-  void append_tells() const;
+  CheckpointWriter writer() const;
 
   Needs needs_;
   std::size_t interval_bytes_min_;
   std::size_t interval_bytes_;  // the next checkpoint is due when the log has grown by this much
   std::optional<journal::Sequence> begin_;
-  journal::Sequence newest_emits_;  // the last log record with emits before `begin_`
   // The size of the last complete checkpoint, and the sequence number of its last log record.
   std::size_t last_bytes_ = 0;
   std::uint64_t last_end_ = 0;

@@ -19,7 +19,9 @@ bool RememberedLog::stopped(std::string_view id) {
   return true;
 }
 
-void RememberedLog::erased(std::string_view id) {
+bool RememberedLog::has(std::string_view id) const { return remembered_.has(id, hash_of(id)); }
+
+void RememberedLog::erase(std::string_view id) {
   stopped(id);
   if (const auto found = stopped_.find(id); found != stopped_.end()) stopped_.erase(found);
 }
@@ -58,6 +60,12 @@ void RememberedLog::replay(const journal::RecordBody& body) {
   } else if (const auto* stopped = std::get_if<journal::EntitiesStopped>(&body)) {
     for (const std::string_view id : stopped->entities) remembered_.remove(id, hash_of(id));
   }
+}
+
+bool RememberedLog::write_checkpoint(const CheckpointWriter& writer) {
+  const std::vector<std::string_view> ids = remembered_.walk(writer.step_bytes, id_bytes_beside);
+  if (!ids.empty()) writer.append(journal::EntitiesStarted{ids});
+  return ids.empty();
 }
 
 void RememberedLog::clear() {

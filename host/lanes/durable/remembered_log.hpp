@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "host/lanes/durable/log_appender.hpp"
+#include "host/lanes/ledgers/checkpoint_writer.hpp"
 #include "host/lanes/ledgers/remembered.hpp"
 #include "journal/record.hpp"
 
@@ -35,14 +36,20 @@ class RememberedLog {
   void started(std::string_view id, Start start);
   // Returns false if the entity was not remembered.
   bool stopped(std::string_view id);
-  // An erasure's own log record implies the stop.
-  void erased(std::string_view id);
   bool has_starts() const { return !started_.empty(); }
   // Appends the starts and stops that happened in the current batch of messages.
   // Requires: the batch's other log records have been appended.
   void append_changes();
 
   void replay(const journal::RecordBody& body);
+
+  // --- See LoggedTable
+  bool has(std::string_view id) const;
+  // An erasure's own log record implies the stop.
+  void erase(std::string_view id);
+  std::size_t bytes() const { return remembered_.bytes(); }
+  void begin_checkpoint(const CheckpointWriter&) { remembered_.begin_walk(); }
+  bool write_checkpoint(const CheckpointWriter& writer);
   void clear();
 
  private:

@@ -27,35 +27,36 @@ ShardJournal::ShardJournal(Options options)
     : options_(std::move(options)),
       ownership_({.first_number = options_.ownership, .lease_ns = options_.lease_ns}),
       appender_(options_.log, {options_.type->number, options_.shard}, ownership_, last_changes_.get()),
-      positions_(ownership_),
-      emits_(options_.type->log_name, options_.shard, options_.outputs),
-      transactions_(appender_, emits_, options_.transactions),
-      tells_({options_.type->log_name, options_.type->number, options_.shard, options_.tell_times},
-             positions_.logged()),
-      requests_(options_.requests, journal::answer_bytes_max),
-      remembered_(appender_),
-      next_({appender_, positions_, emits_, tells_, asks_, requests_, reminders_, options_.held,
-             options_.outputs, module_version_}),
+      tables_({.log = appender_,
+               .ownership = ownership_,
+               .last_changes = last_changes_.get(),
+               .type = options_.type->log_name,
+               .outputs = options_.outputs,
+               .transactions = options_.transactions,
+               .tell_times = options_.tell_times,
+               .requests = options_.requests,
+               .row_budget = options_.row_budget.get()}),
+      next_({appender_, tables_.positions, tables_.emits, tables_.tells, tables_.asks, tables_.requests,
+             tables_.reminders, options_.held, options_.outputs, module_version_}),
       recorder_(make_recorder(options_, next_)),
-      dead_letters_({options_.type->number, options_.dead_letter_routes, options_.turn, next_, positions_,
-                     *recorder_, options_.takes_events, [this](const Turn& turn) { add_part(turn); }}),
-      checkpoint_({appender_, ownership_, positions_.logged(), emits_, transactions_, tells_, asks_,
-                   requests_, reminders_, rows_, options_.remembers ? &remembered_.entities() : nullptr,
-                   last_changes_.get(), &watermarks_},
-                  options_.checkpoint_bytes) {
+      dead_letters_({options_.type->number, options_.dead_letter_routes, options_.turn, next_,
+                     tables_.positions, *recorder_, options_.takes_events,
+                     [this](const Turn& turn) { add_part(turn); }}),
+      checkpoint_({appender_, ownership_, tables_}, options_.checkpoint_bytes) {
   schedule().intervals = options_.intervals;
 }
 
 // A reader's answers must not make the host's own shards reject requests.
 void ShardJournal::begin_reading_ahead() {
   continuous_ = std::make_unique<ContinuousReplay>(
-      ContinuousReplay::Needs{appender_, positions_.logged(), emits_, tells_.windows(), requests_.window()});
-  requests_.window().move_to({});
+      ContinuousReplay::Needs{appender_, tables_.positions.logged(), tables_.emits, tables_.tells.windows(),
+                              tables_.requests.window()});
+  tables_.requests.window().move_to({});
 }
 
 void ShardJournal::assign(const std::optional<journal::Decision>& decision) {
   options_.decision = decision;
-  requests_.window().move_to(options_.requests);
+  tables_.requests.window().move_to(options_.requests);
 }
 
 // The record may be in a later epoch by now, if a new owner has had to append it again.
@@ -79,10 +80,10 @@ void ShardJournal::claim() {
 
 void ShardJournal::claimed(const journal::Claimed& outcome, std::int64_t now_ns) {
   ownership_.claimed(outcome, now_ns);
-  emits_.claimed(outcome);
-  transactions_.claimed(outcome);
-  asks_.claimed(outcome.next);
-  requests_.letters().claimed(outcome);
+  tables_.emits.claimed(outcome);
+  tables_.transactions.claimed(outcome);
+  tables_.asks.claimed(outcome.next);
+  tables_.requests.letters().claimed(outcome);
   checkpoint_.claimed(outcome);
   if (!has_read_ahead()) crashes_.clear();
   crashes_.claimed(outcome);
@@ -91,61 +92,61 @@ void ShardJournal::claimed(const journal::Claimed& outcome, std::int64_t now_ns)
 }
 
 void ShardJournal::replay(const journal::RecordHeader& header, const journal::Effects& effects) {
-  for (const journal::SourcePosition& position : effects.sources) positions_.add_logged(position);
+  for (const journal::SourcePosition& position : effects.sources) tables_.positions.add_logged(position);
   replay(effects.letters);
   std::uint32_t index = 0;
-  for (const journal::Emit& emit : effects.emits) emits_.replay({header.sequence, index++}, emit);
-  for (const journal::TellBlock& block : effects.tells) tells_.windows().replay(block);
+  for (const journal::Emit& emit : effects.emits) tables_.emits.replay({header.sequence, index++}, emit);
+  for (const journal::TellBlock& block : effects.tells) tables_.tells.windows().replay(block);
   for (const std::string_view id : effects.erased) {
-    reminders_.erase(id);
-    rows_.erase(id);
+    tables_.reminders.erase(id);
+    tables_.rows.erase(id);
   }
   replay(effects.reminders);
-  requests_.replay(effects.answers);
-  asks_.replay(effects.asks);
-  emits_.replay_done(effects.emits_done);
+  tables_.requests.replay(effects.answers);
+  tables_.asks.replay(effects.asks);
+  tables_.emits.replay_done(effects.emits_done);
 }
 
 void ShardJournal::replay(const journal::CheckpointPart& part) {
-  for (const journal::SourceProgress& progress : part.sources) positions_.add_logged(progress);
-  for (const journal::PendingEmit& pending : part.emits) emits_.replay(pending.id, pending.emit);
-  for (const journal::TellBlock& block : part.tells) tells_.windows().replay(block);
+  for (const journal::SourceProgress& progress : part.sources) tables_.positions.add_logged(progress);
+  for (const journal::PendingEmit& pending : part.emits) tables_.emits.replay(pending.id, pending.emit);
+  for (const journal::TellBlock& block : part.tells) tables_.tells.windows().replay(block);
   replay(part.reminders);
   replay(part.letters);
-  requests_.replay(part.answers);
-  asks_.replay(part.asks);
+  tables_.requests.replay(part.answers);
+  tables_.asks.replay(part.asks);
 }
 
 void ShardJournal::replay(std::span<const journal::Reminder> changes) {
   for (const journal::Reminder& change : changes) {
     if (change.due_ms == journal::row_put) {
-      rows_.put(change.entity, change.name, change.payload);
+      tables_.rows.put(change.entity, change.name, change.payload);
     } else if (change.due_ms == journal::row_erased) {
-      rows_.erase(change.entity, change.name);
+      tables_.rows.erase(change.entity, change.name);
     } else {
-      reminders_.apply(change.entity, {change.name, change.due_ms, change.payload});
+      tables_.reminders.apply(change.entity, {change.name, change.due_ms, change.payload});
     }
   }
   // A replay is faster than the ticks that free the rows of erased entities.
-  rows_.free_erased(changes.size());
-  reminders_.free_erased(changes.size());
+  tables_.rows.free_erased(changes.size());
+  tables_.reminders.free_erased(changes.size());
 }
 
 void ShardJournal::replay(std::span<const journal::LetterMark> marks) {
   for (const journal::LetterMark& mark : marks) {
-    requests_.letters().ledger().apply(mark);
-    if (mark.event == journal::LetterEvent::settled) emits_.drop_letters(mark);
+    tables_.requests.letters().ledger().apply(mark);
+    if (mark.event == journal::LetterEvent::settled) tables_.emits.drop_letters(mark);
   }
 }
 
 void ShardJournal::recovered() {
   ownership_.recovered();
   continuous_.reset();
-  tells_.windows().recovered();
-  asks_.recovered();
-  emits_.recovered();
-  transactions_.recovered();
-  reminders_.set_watermark(watermarks_.input_ms());
+  tables_.tells.windows().recovered();
+  tables_.asks.recovered();
+  tables_.emits.recovered();
+  tables_.transactions.recovered();
+  tables_.reminders.set_watermark(tables_.watermarks.input_ms());
 }
 
 void ShardJournal::revoke() {
@@ -156,18 +157,8 @@ void ShardJournal::revoke() {
 void ShardJournal::clear_parts() {
   list_held();
   continuous_.reset();
-  positions_.clear();
-  emits_.revoke();
+  tables_.clear();
   dead_letters_.revoke();
-  transactions_.revoke();
-  tells_.clear();
-  asks_.clear();
-  requests_.clear();
-  reminders_.clear();
-  rows_.clear();
-  remembered_.clear();
-  watermarks_ = {};
-  if (last_changes_) last_changes_->clear();
   next_.discard();
   recorder_->drop_staged_states();
   checkpoint_.revoke();
@@ -177,9 +168,9 @@ void ShardJournal::clear_parts() {
 void ShardJournal::close(std::int64_t now_ns) {
   SHOAL_ASSERT(is_open());
   if (!may_reply(now_ns)) return ownership_.closed();
-  if (positions_.has_unlogged() || !emits_.is_done_noted()) recorder_->append_staged();
-  asks_.set_time(now_ns);
-  if (asks_.size() > 0) checkpoint_.append_asks();
+  if (tables_.positions.has_unlogged() || !tables_.emits.is_done_noted()) recorder_->append_staged();
+  tables_.asks.set_time(now_ns);
+  if (tables_.asks.size() > 0) tables_.deliveries.append_asks();
   ownership_.close();
   options_.log->close(log_shard());
 }
@@ -200,18 +191,19 @@ bool ShardJournal::give_back(std::int64_t now_ns) const {
 std::uint64_t ShardJournal::begin(Turn& turn) {
   const std::size_t record_bytes_max = next_.bytes_max();
   // With durability `events`, a turn that is too large would discard the staged forwarded records.
-  if (next_.bytes() > record_bytes_max / staged_share || (options_.takes_events && tells_.staged_bytes() > 0))
+  if (next_.bytes() > record_bytes_max / staged_share ||
+      (options_.takes_events && tables_.tells.staged_bytes() > 0))
     flush();
   schedule().bytes += CommitSchedule::turn_bytes;
   turn.send_to(options_.held->open().outputs, options_.turn);
-  options_.turn->begin(reminders_);
-  options_.turn->rows().begin(rows_, record_bytes_max / 2);
+  options_.turn->begin(tables_.reminders);
+  options_.turn->rows().begin(tables_.rows, record_bytes_max / 2);
   if (turn.input().is_for<PartitionOffset>()) [[likely]] {
     options_.turn->set_record(turn.abi()->record);
   } else if (turn.abi()->record != nullptr) {
     options_.turn->set_kept_record();
   }
-  options_.turn->send_tells_to(tells_.windows());
+  options_.turn->send_tells_to(tables_.tells.windows());
   return number_emits();
 }
 
@@ -244,16 +236,17 @@ shoal_status ShardJournal::turn_ended(Turn& turn, std::string_view id, const voi
   if (publisher_) [[unlikely]] {
     if (const shoal_status status = publish(turn, slot, state); status != SHOAL_STATUS_OK) return status;
   }
-  const bool settles_letter = requests_.letters().is_settled_by(turn);
+  const bool settles_letter = tables_.requests.letters().is_settled_by(turn);
   if (settles_letter) options_.turn->require_record(letter_mark_bytes);
-  if (turn.dead_lettered() && (settles_letter || lacks_dead_letter(turn) || tells_.is_finished_by(turn)) &&
+  if (turn.dead_lettered() &&
+      (settles_letter || lacks_dead_letter(turn) || tables_.tells.is_finished_by(turn)) &&
       !dead_letters_.add_to_turn(turn)) [[unlikely]]
     return SHOAL_STATUS_OVERLOADED;
-  if (turn.changed() || turn.input().is_request()) requests_.prepare(turn);
+  if (turn.changed() || turn.input().is_request()) tables_.requests.prepare(turn);
   const Recorder::Outcome outcome = recorder_->record(turn, id, slot, state);
-  if (requests_.has_prepared()) requests_.drop_prepared();
+  if (tables_.requests.has_prepared()) tables_.requests.drop_prepared();
   if (outcome.status != SHOAL_STATUS_OK) return outcome.status;
-  if (turn.changed() && state.saved_hash == hash_before) asks_.note_sole_effect(turn);
+  if (turn.changed() && state.saved_hash == hash_before) tables_.asks.note_sole_effect(turn);
   if (is_fed && state.revision > 0) [[unlikely]]
     feed_->apply({FeedState::present, id, description_});
   options_.turn->rows().keep();
@@ -262,7 +255,7 @@ shoal_status ShardJournal::turn_ended(Turn& turn, std::string_view id, const voi
     forget(id);
   } else if (options_.remembers && !std::exchange(state.is_remembered, true)) [[unlikely]] {
     using Start = RememberedLog::Start;
-    remembered_.started(id, outcome.names_entity ? Start::implied : Start::unrecorded);
+    tables_.remembered.started(id, outcome.names_entity ? Start::implied : Start::unrecorded);
   }
   // A source record waits even if its turn logged nothing: the turn is valid only while the shard owns its
   // log.
@@ -272,7 +265,7 @@ shoal_status ShardJournal::turn_ended(Turn& turn, std::string_view id, const voi
   const bool defers =
       message != nullptr && message->asker().is_set() && turn.answered() && turn.answer() == nullptr;
   const bool waits = is_of_record || defers || outcome.names_entity || turn.sends() || next_.has_content() ||
-                     remembered_.has_starts();
+                     tables_.remembered.has_starts();
   if (waits && !joins_earlier_part(turn)) {
     add_part(turn);
     HeldOutputs::Part& part = options_.held->open().parts.back();
@@ -364,9 +357,7 @@ Result<void> ShardJournal::stage_erasure(Turn& turn, std::string_view id, std::i
 // Called when the entity's erasure is staged or appended.
 void ShardJournal::forget(std::string_view id) {
   recorder_->drop_states_of(id);
-  reminders_.erase(id);
-  rows_.erase(id);
-  remembered_.erased(id);
+  tables_.erase(id);
   if (feed_) feed_->apply({FeedState::erased, id, {}});
 }
 
@@ -374,16 +365,16 @@ void ShardJournal::forget(std::string_view id) {
 void ShardJournal::seek(std::uint32_t source, Partition partition, Offset to, std::int64_t now_ns) {
   append_progress();
   next_.set_time(now_ns);
-  positions_.stage({source, partition.value, journal::seek_offset, to.value, -1});
+  tables_.positions.stage({source, partition.value, journal::seek_offset, to.value, -1});
   flush();
 }
 
 void ShardJournal::end_tell(const TellMark& tell) {
-  tells_.arrivals().acknowledge_later(tell);
-  if (tells_.arrivals().is_held(tell)) return;
+  tables_.tells.arrivals().acknowledge_later(tell);
+  if (tables_.tells.arrivals().is_held(tell)) return;
   // The tell shares the record of its dead letter. After a crash between two records, it would make another.
   next_.add_tell(tell);
-  tells_.hold(tell);
+  tables_.tells.hold(tell);
   // A record of durability `events` has one turn, so nothing may stay staged for the next.
   if (options_.takes_events || next_.bytes() > next_.bytes_max() / 2) flush();
 }
@@ -398,12 +389,12 @@ void ShardJournal::end_reminder(Turn& turn, std::string_view id) {
 
 void ShardJournal::flush_acknowledgements() {
   flush();
-  while (tells_.windows().has_notes()) recorder_->append_staged();
+  while (tables_.tells.windows().has_notes()) recorder_->append_staged();
 }
 
 void ShardJournal::end_ask(const Turn& turn, std::uint64_t number) {
-  asks_.stage_end(number);
-  asks_.accept_end(number);
+  tables_.asks.stage_end(number);
+  tables_.asks.accept_end(number);
   next_.add_effect_bytes(effects_bytes_beside);
   add_part(turn);
   if (options_.takes_events) flush();
@@ -411,9 +402,9 @@ void ShardJournal::end_ask(const Turn& turn, std::uint64_t number) {
 
 void ShardJournal::settle_letter(const LetterId& id) {
   const journal::LetterMark mark = letter_mark(journal::LetterEvent::settled, id);
-  emits_.drop_letters(mark);
-  if (requests_.letters().is_settled(id)) return;
-  requests_.letters().log(mark);
+  tables_.emits.drop_letters(mark);
+  if (tables_.requests.letters().is_settled(id)) return;
+  tables_.requests.letters().log(mark);
   next_.add_effect_bytes(letter_mark_bytes);
   options_.held->add_part(*this, ownership(), options_.held->open().outputs.mark());
   // With durability `events`, a turn that is too large discards all staged emits.
@@ -422,21 +413,21 @@ void ShardJournal::settle_letter(const LetterId& id) {
 }
 
 void ShardJournal::reset_letters() {
-  requests_.letters().log({journal::LetterEvent::reset});
+  tables_.requests.letters().log({journal::LetterEvent::reset});
   flush();
 }
 
 void ShardJournal::acknowledge_tells() {
   Outputs& outputs = options_.held->open().outputs;
   options_.held->add_part(*this, ownership(), outputs.mark());
-  tells_.take_acknowledgements([&](const EnvelopeParts& parts, HostIndex host) {
+  tables_.tells.take_acknowledgements([&](const EnvelopeParts& parts, HostIndex host) {
     outputs.outgoing.add_unbounded(parts).set_route({LaneAddress::nobody_lane, host}, 0);
   });
 }
 
 void ShardJournal::batch_ended(HeldOutputs::Part& part) {
   flush();
-  remembered_.append_changes();
+  tables_.remembered.append_changes();
   part.needs = appended();
   part.appended = ownership_.has_uncommitted();
 }
@@ -447,20 +438,20 @@ bool ShardJournal::may_leave(const HeldOutputs::Part& part, const ClockReading& 
 }
 
 void ShardJournal::renew() {
-  if (!has_unsubmitted()) appender_.append(journal::Renew{emits_.note_done()});
+  if (!has_unsubmitted()) appender_.append(journal::Renew{tables_.emits.note_done()});
 }
 
 void ShardJournal::append_unlogged(std::int64_t now_ns) {
-  if (positions_.check_overdue(now_ns)) recorder_->append_staged();
+  if (tables_.positions.check_overdue(now_ns)) recorder_->append_staged();
   // An idle shard must not depend on its mark, which Kafka deletes after some days.
   const bool is_idle = std::exchange(appended_at_tick_, appended()) == appended();
-  if (is_idle && transactions_.is_on() && !emits_.is_done_noted())
-    appender_.append(journal::Renew{emits_.note_done()});
+  if (is_idle && tables_.transactions.is_on() && !tables_.emits.is_done_noted())
+    appender_.append(journal::Renew{tables_.emits.note_done()});
 }
 
 void ShardJournal::append_progress() {
   flush();
-  if (positions_.has_unlogged()) recorder_->append_staged();
+  if (tables_.positions.has_unlogged()) recorder_->append_staged();
 }
 
 // The state may come from a staged turn. That turn's record goes first, or a crash could leave the state
@@ -478,12 +469,12 @@ bool ShardJournal::try_end_checkpoint() {
 
 void ShardJournal::log_producer(std::string transactional_id) {
   flush();
-  transactions_.log_producer(std::move(transactional_id));
+  tables_.transactions.log_producer(std::move(transactional_id));
 }
 
 void ShardJournal::prove_ownership() {
   flush();
-  transactions_.prove_ownership();
+  tables_.transactions.prove_ownership();
 }
 
 void ShardJournal::flush() {

@@ -24,19 +24,11 @@
 #include "host/lanes/durable/log_appender.hpp"
 #include "host/lanes/durable/log_ownership.hpp"
 #include "host/lanes/durable/next_record.hpp"
-#include "host/lanes/durable/open_asks.hpp"
-#include "host/lanes/durable/pending_emits.hpp"
-#include "host/lanes/durable/positions.hpp"
 #include "host/lanes/durable/publisher.hpp"
 #include "host/lanes/durable/record_forwarder.hpp"
 #include "host/lanes/durable/recorder.hpp"
-#include "host/lanes/durable/remembered_log.hpp"
-#include "host/lanes/durable/shard_requests.hpp"
-#include "host/lanes/durable/shard_tells.hpp"
-#include "host/lanes/durable/shard_watermarks.hpp"
+#include "host/lanes/durable/shard_tables.hpp"
 #include "host/lanes/durable/state_recorder.hpp"
-#include "host/lanes/durable/transactional_emits.hpp"
-#include "host/lanes/ledgers/reminders.hpp"
 #include "host/lanes/replicas/change_feed.hpp"
 #include "host/lanes/turns/turn.hpp"
 #include "journal/lane_log.hpp"
@@ -100,25 +92,26 @@ class ShardJournal {
   CommitSchedule& schedule() { return appender_.schedule(); }
   HeldOutputs::Queue& held() { return held_; }
   const HeldOutputs::Queue& held() const { return held_; }
-  Positions& positions() { return positions_; }
-  const Positions& positions() const { return positions_; }
-  PendingEmits& emits() { return emits_; }
-  const PendingEmits& emits() const { return emits_; }
-  TransactionalEmits& transactions() { return transactions_; }
-  const TransactionalEmits& transactions() const { return transactions_; }
+  ShardTables& tables() { return tables_; }
+  Positions& positions() { return tables_.positions; }
+  const Positions& positions() const { return tables_.positions; }
+  PendingEmits& emits() { return tables_.emits; }
+  const PendingEmits& emits() const { return tables_.emits; }
+  TransactionalEmits& transactions() { return tables_.transactions; }
+  const TransactionalEmits& transactions() const { return tables_.transactions; }
   Checkpoint& checkpoint() { return checkpoint_; }
   const Checkpoint& checkpoint() const { return checkpoint_; }
   DeadLetterEmits& dead_letters() { return dead_letters_; }
-  ShardTells& tells() { return tells_; }
+  ShardTells& tells() { return tables_.tells; }
   RecordForwarder& forwarder() { return forwarder_; }
-  OpenAsks& asks() { return asks_; }
-  ShardRequests& requests() { return requests_; }
-  Remembered& remembered() { return remembered_.entities(); }
-  Reminders& reminders() { return reminders_; }
-  Rows& rows() { return rows_; }
+  OpenAsks& asks() { return tables_.asks; }
+  ShardRequests& requests() { return tables_.requests; }
+  Remembered& remembered() { return tables_.remembered.entities(); }
+  Reminders& reminders() { return tables_.reminders; }
+  Rows& rows() { return tables_.rows; }
   CrashLog& crashes() { return crashes_; }
-  ShardWatermarks& watermarks() { return watermarks_; }
-  const ShardWatermarks& watermarks() const { return watermarks_; }
+  ShardWatermarks& watermarks() { return tables_.watermarks; }
+  const ShardWatermarks& watermarks() const { return tables_.watermarks; }
   // Null unless the type's entities expire.
   LastChanges* last_changes() const { return last_changes_.get(); }
   // Null unless the type is replicated and the shard has claimed its log.
@@ -145,8 +138,8 @@ class ShardJournal {
   // Whether the shard is at its limit of emits that Kafka has rejected, or that wait for a stalled
   // transaction.
   bool are_outputs_stalled() const {
-    return emits_.refused().bytes() >= options_.stalled_bytes.refused ||
-           transactions_.stalled_bytes() >= options_.stalled_bytes.uncommitted;
+    return tables_.emits.refused().bytes() >= options_.stalled_bytes.refused ||
+           tables_.transactions.stalled_bytes() >= options_.stalled_bytes.uncommitted;
   }
 
   // --- Reading ahead (see read_ahead.md)
@@ -180,7 +173,7 @@ class ShardJournal {
     appender_.replayed(bytes);
     appender_.note_state_version(record.body);
     ownership_.replayed(record.header.kind);
-    if (options_.remembers) remembered_.replay(record.body);
+    if (options_.remembers) tables_.remembered.replay(record.body);
     if (last_changes_) last_changes_->apply(record.body);
   }
   // Replays the consumed offsets, the emits, the rows and the reminders in a log record.
@@ -191,8 +184,8 @@ class ShardJournal {
   // Called when the log records up to and including `through` are committed.
   void committed(journal::Sequence through) {
     ownership_.count_through(through);
-    transactions_.log_committed(through);
-    emits_.log_committed(through);
+    tables_.transactions.log_committed(through);
+    tables_.emits.log_committed(through);
     list_held();
   }
 
@@ -251,7 +244,7 @@ class ShardJournal {
   }
   // Called when an entity has stopped itself, so that it is no longer remembered. Requires: `is_open()`.
   void entity_stopped(const Turn& turn, std::string_view id) {
-    if (remembered_.stopped(id)) add_part(turn);
+    if (tables_.remembered.stopped(id)) add_part(turn);
   }
   // Stages the erasure of an entity that no turn has asked for. Consecutive erasures share log records. Fails
   // with overloaded if the erasure cannot be published.
@@ -296,8 +289,8 @@ class ShardJournal {
   // again after a crash, and be late. Requires: `is_open()`.
   void append_watermarks(const Watermarks& next) {
     append_progress();
-    watermarks_.append(appender_, next);
-    reminders_.set_watermark(next.input_ms);
+    tables_.watermarks.append(appender_, next);
+    tables_.reminders.set_watermark(next.input_ms);
     ++appended_at_tick_;  // the shard may still be idle
   }
   // Appends a record that begins this epoch without watermarks. Requires: `is_open()`.
@@ -331,23 +324,14 @@ class ShardJournal {
                        : nullptr;
   LogAppender appender_;
   HeldOutputs::Queue held_;
-  Positions positions_;
-  PendingEmits emits_;
-  TransactionalEmits transactions_;
+  ShardTables tables_;
   std::uint64_t appended_at_tick_ = 0;
-  ShardTells tells_;
   // The batch number and the ownership of the last part that a received tell without outputs has added.
   std::pair<std::uint64_t, std::uint64_t> last_tell_part_;
-  OpenAsks asks_;
-  ShardRequests requests_;
-  Reminders reminders_{options_.row_budget.get()};
-  Rows rows_{Rows::Options{options_.row_budget.get()}};
-  RememberedLog remembered_;
-  ShardWatermarks watermarks_;
   NextRecord next_;
   std::unique_ptr<Recorder> recorder_;
   DeadLetterEmits dead_letters_;
-  RecordForwarder forwarder_{{next_, positions_, tells_, *recorder_, options_.turn}};
+  RecordForwarder forwarder_{{next_, tables_.positions, tables_.tells, *recorder_, options_.turn}};
   Checkpoint checkpoint_;
   CrashLog crashes_{appender_};
   std::unique_ptr<ContinuousReplay> continuous_;

@@ -71,6 +71,14 @@ std::span<const journal::LetterMark> ShardLetters::collect() {
   return staged_;
 }
 
+bool ShardLetters::write_checkpoint(const CheckpointWriter& writer) {
+  const std::vector<journal::LetterMark> marks = ledger_.walk(1 + writer.step_bytes / letter_mark_bytes);
+  journal::CheckpointPart part;
+  part.letters = marks;
+  if (!marks.empty()) writer.append(part);
+  return !ledger_.is_walking();
+}
+
 void ShardLetters::clear() {
   ledger_.clear();
   of_turn_.reset();

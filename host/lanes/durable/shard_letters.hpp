@@ -9,6 +9,7 @@
 #include <span>
 #include <vector>
 
+#include "host/lanes/ledgers/checkpoint_writer.hpp"
 #include "host/lanes/ledgers/letter_ledger.hpp"
 #include "host/lanes/turns/replayed_letter.hpp"
 #include "host/lanes/turns/turn.hpp"
@@ -49,6 +50,10 @@ class ShardLetters {
   // Returns the marks for the next log record. The caller must call `drop_staged` next.
   std::span<const journal::LetterMark> collect();
   void appended() { unlogged_.clear(); }
+
+  // --- See LoggedTable
+  void begin_checkpoint(const CheckpointWriter&) { ledger_.begin_walk(); }
+  bool write_checkpoint(const CheckpointWriter& writer);
   void clear();
 
  private:

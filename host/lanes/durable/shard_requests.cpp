@@ -329,13 +329,14 @@ std::span<const journal::AskAnswer> ShardRequests::answers() {
   return views();
 }
 
-std::span<const journal::AskAnswer> ShardRequests::walk(std::size_t bytes) {
+bool ShardRequests::write_checkpoint(const CheckpointWriter& writer) {
+  if (!window_.is_walking()) return true;
   keys_.clear();
   views_.clear();
-  window_.walk(bytes, [this](const RequestKey& key, const RequestEntry& entry, std::int64_t left_ms) {
-    add_view(key, entry, left_ms);
-  });
-  return views();
+  window_.walk(writer.step_bytes, [this](const RequestKey& key, const RequestEntry& entry,
+                                         std::int64_t left_ms) { add_view(key, entry, left_ms); });
+  if (!views_.empty()) writer.append(journal::CheckpointPart{{}, {}, {}, views()});
+  return !window_.is_walking();
 }
 
 // A state that this release does not know still implies that the request has run.
@@ -355,7 +356,6 @@ void ShardRequests::replay(std::span<const journal::AskAnswer> answers) {
 
 void ShardRequests::clear() {
   window_.clear();
-  letters_.clear();
   prepared_.clear();
   staged_.clear();
 }

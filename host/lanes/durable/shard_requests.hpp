@@ -36,6 +36,7 @@ class ShardRequests {
   RequestWindow& window() { return window_; }
   // Replayed dead letters are deduplicated in the same steps as requests, but never expire.
   ShardLetters& letters() { return letters_; }
+  const ShardLetters& letters() const { return letters_; }
 
   // Decides whether the turn's request runs, and returns nullopt if it does. Otherwise returns the reason why
   // it does not run. The reason `none` means that the request is a duplicate and has been answered from the
@@ -69,9 +70,12 @@ class ShardRequests {
   }
 
   void replay(std::span<const journal::AskAnswer> answers);
-  // Returns the next stored outcomes for a checkpoint, about `bytes` in total. The span is valid until the
-  // next call.
-  std::span<const journal::AskAnswer> walk(std::size_t bytes);
+
+  // --- See LoggedTable. The letters are a table of their own.
+  std::size_t bytes() const { return window_.bytes(); }
+  bool drop_some() { return window_.drop_some(); }
+  void begin_checkpoint(const CheckpointWriter&) { window_.begin_walk(); }
+  bool write_checkpoint(const CheckpointWriter& writer);
   void clear();
 
  private:

@@ -8,6 +8,7 @@
 #include <cstdint>
 
 #include "host/lanes/durable/log_appender.hpp"
+#include "host/lanes/ledgers/checkpoint_writer.hpp"
 #include "host/lanes/telemetry/watermark_board.hpp"
 
 namespace shoal::lanes {
@@ -42,9 +43,13 @@ class ShardWatermarks {
     sequence_ = log.next().value;
     log.append(logged_);
   }
-  void append_to_checkpoint(LogAppender& log) const {
-    if (logged_ != Watermarks{}) log.append_repeated(logged_);
+
+  // --- See LoggedTable
+  void begin_checkpoint(const CheckpointWriter& writer) const {
+    if (logged_ != Watermarks{}) writer.append(logged_);
   }
+  static bool write_checkpoint(const CheckpointWriter&) { return true; }
+  void clear() { *this = {}; }
 
  private:
   Watermarks logged_;

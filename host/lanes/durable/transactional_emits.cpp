@@ -37,7 +37,7 @@ void TransactionalEmits::open(std::string type, std::uint32_t shard_count, std::
                        pending_.awaits_reports() ? producer_ : "", mark_max_, mark_min_});
 }
 
-void TransactionalEmits::revoke() {
+void TransactionalEmits::clear() {
   producer_.clear();
   mark_max_ = mark_min_ = awaited_ = proof_ = staged_through_ = submitted_ = replaced_ = {};
   faulty_ = {};
@@ -78,8 +78,8 @@ void TransactionalEmits::confirm_ownership() {
   shared_->port->ownership_proven(*stream_);
 }
 
-void TransactionalEmits::append_to_checkpoint() const {
-  if (!producer_.empty()) log_.append_repeated(producer_record());
+void TransactionalEmits::begin_checkpoint(const CheckpointWriter& writer) const {
+  if (!producer_.empty()) writer.append(producer_record());
 }
 
 void TransactionalEmits::stage(const OutboxRecord& emit) {

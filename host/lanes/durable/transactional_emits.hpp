@@ -18,6 +18,7 @@
 
 #include "host/lanes/durable/log_appender.hpp"
 #include "host/lanes/durable/pending_emits.hpp"
+#include "host/lanes/ledgers/checkpoint_writer.hpp"
 #include "host/lanes/messages/transaction_port.hpp"
 #include "host/lanes/telemetry/counters.hpp"
 
@@ -49,7 +50,7 @@ class TransactionalEmits {
   // Opens the shard's emit stream. Requires: `is_on()`, and the shard has recovered.
   void open(std::string type, std::uint32_t shard_count, std::uint64_t ownership);
   // Closes the stream, and forgets everything.
-  void revoke();
+  void clear();
   // Appends a `producer` record. Requires: nothing is staged for the next log record.
   void log_producer(std::string transactional_id);
   // Repeats the `producer` record, and reports its commit. Requires: the same as `log_producer`.
@@ -62,7 +63,9 @@ class TransactionalEmits {
     if (replaced_ != journal::Sequence{} && through >= replaced_) [[unlikely]]
       resubmit();
   }
-  void append_to_checkpoint() const;
+  // Repeats the `producer` record. Deliveries writes the uncommitted emits.
+  void begin_checkpoint(const CheckpointWriter& writer) const;
+  static bool write_checkpoint(const CheckpointWriter&) { return true; }
 
   // --- Emits
   // Adds an emit of a committed log record to the next batch. Requires: the stream is open.

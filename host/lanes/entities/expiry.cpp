@@ -18,9 +18,10 @@ void Expiry::step(Turn& turn, Sweep& sweep, std::size_t erasures_max) {
   journal.flush();  // a staged change has no time yet
   std::optional<std::vector<std::string_view>> askers;
   std::vector<std::string> expired;
-  sweep.count = std::min(sweep.count, changes()->size());
+  LastChanges& changes = *journal.last_changes();
+  sweep.count = std::min(sweep.count, changes.size());
   const std::size_t count = std::min(sweep.count, erasures_max * examined_per_erasure_max);
-  sweep.count -= changes()->sweep(sweep.before_ms, count, [&](std::string_view id) {
+  sweep.count -= changes.sweep(sweep.before_ms, count, [&](std::string_view id) {
     if (is_in_use(id)) return true;
     if (!askers) askers = journal.asks().askers();
     if (!std::ranges::binary_search(*askers, id)) expired.emplace_back(id);

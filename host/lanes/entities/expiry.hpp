@@ -31,13 +31,7 @@ class Expiry {
   // Requires: the type has `erase_after`, and the shard may run reminders.
   void step(Turn& turn, Sweep& sweep, std::size_t erasures_max);
 
-  // The memory of the entities' times.
-  std::size_t bytes() const { return changes() == nullptr ? 0 : changes()->bytes(); }
-  // Frees some of that memory, and returns true when none is left. Requires: the log is closed.
-  bool drop_some() const { return changes() == nullptr || changes()->drop_some(); }
-
  private:
-  LastChanges* changes() const { return context_.journal ? context_.journal->last_changes() : nullptr; }
   bool is_in_use(std::string_view id) const;
 
   const ShardContext& context_;

@@ -413,8 +413,7 @@ Result<void> Shard::erase(Turn& turn, std::string_view id, std::int64_t now_ns) 
   const bool exists = entities_.find(id, hash) != nullptr || (state != nullptr && state->revision > 0) ||
                       states_.ledger().is_in_store(id, hash) || unrecovered_.find(id) != nullptr ||
                       context_.memory->failures.is_parked(id) || guard().parked().contains(id) ||
-                      journal()->reminders().has(id) || journal()->rows().has(id) ||
-                      journal()->remembered().has(id, hash);
+                      journal()->tables().has(id);
   if (!exists) return error(ErrorCode::not_found, "no entity of type {} has this id", type().name);
   // Until the next checkpoint, each recovery would fail on the entity's old records again.
   if (unrecovered_.find(id) != nullptr) journal()->checkpoint().request();
@@ -453,9 +452,8 @@ void Shard::stop_all(Turn& turn, DropWaiting drop) {
 }
 
 bool Shard::drop_some() {
-  return states_.drop_some() && entities_.drop_some() && expiry_.drop_some() &&
-         requests().window().drop_some() &&
-         (!is_durable() || (journal()->reminders().drop_some() && journal()->rows().drop_some()));
+  return states_.drop_some() && entities_.drop_some() &&
+         (is_durable() ? journal()->tables().drop_some() : requests().drop_some());
 }
 
 void Shard::throw_away(const DropWaiting& drop) {
@@ -521,9 +519,8 @@ std::uint64_t Shard::memory_bytes() const {
   const std::uint64_t with_state =
       std::max<std::uint64_t>(entities_.size() + states.size(), states.in_store_min());
   const std::uint64_t state_bytes = with_state == 0 ? 0 : journal()->checkpoint().bytes() / with_state;
-  return entities_.bytes() + entities_.size() * state_bytes + states.bytes() + expiry_.bytes() +
-         journal()->reminders().bytes() + journal()->rows().bytes() + journal()->remembered().bytes() +
-         requests().window().bytes() + ordered_asks().bytes();
+  return entities_.bytes() + entities_.size() * state_bytes + states.bytes() + journal()->tables().bytes() +
+         ordered_asks().bytes();
 }
 
 void Shard::list(std::size_t limit, std::vector<std::string>& ids) const {

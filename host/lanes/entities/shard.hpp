@@ -276,7 +276,7 @@ class Shard {
   // to `drop`. For a blocking type, the last turns still have to be submitted to the pool afterwards.
   void stop_all(Turn& turn, DropWaiting drop);
 
-  // Frees some of the memory of states, entities, rows and reminders. Returns true when everything is freed.
+  // Frees some of the memory of states, entities and tables. Returns true when everything is freed.
   // Requires: all entities have ended, and the log is closed.
   bool drop_some();
   // Destroys all entities without last turns, and forgets their states. Call it after the shard has lost its

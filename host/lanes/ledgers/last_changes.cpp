@@ -115,6 +115,12 @@ std::vector<journal::ChangeTime> LastChanges::walk(std::size_t bytes) {
   return times;
 }
 
+bool LastChanges::write_checkpoint(const CheckpointWriter& writer) {
+  const std::vector<journal::ChangeTime> times = walk(writer.step_bytes);
+  if (!times.empty()) writer.append(journal::ChangeTimes{times});
+  return !is_walking();
+}
+
 bool LastChanges::drop_some() {
   for (std::size_t dropped = 0; dropped < change_times_dropped_at_once && !entries_.empty(); ++dropped)
     remove(static_cast<std::uint32_t>(entries_.size() - 1));

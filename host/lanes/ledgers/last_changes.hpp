@@ -15,6 +15,7 @@
 #include <string_view>
 #include <vector>
 
+#include "host/lanes/ledgers/checkpoint_writer.hpp"
 #include "host/lanes/tables/hash_index.hpp"
 #include "journal/record.hpp"
 
@@ -48,6 +49,8 @@ class LastChanges {
   bool is_walking() const { return unwalked_ > 0; }
   // Returns the next entities, until they fill `bytes` of a log record. The views are valid until `apply`.
   std::vector<journal::ChangeTime> walk(std::size_t bytes);
+  void begin_checkpoint(const CheckpointWriter&) { begin_walk(); }
+  bool write_checkpoint(const CheckpointWriter& writer);
 
   // Frees some entries, and returns true when none is left.
   bool drop_some();

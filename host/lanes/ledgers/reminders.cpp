@@ -166,6 +166,16 @@ void Reminders::walk(std::size_t bytes,
   rows_.walk(bytes, [&visit](const Row& row) { visit(row.entity(), reminder_in(row)); });
 }
 
+bool Reminders::write_checkpoint(const CheckpointWriter& writer) {
+  if (!is_walking()) return true;
+  std::vector<journal::Reminder> views;
+  walk(writer.step_bytes, [&views](std::string_view entity, const ReminderChange& reminder) {
+    views.push_back({entity, reminder.name, reminder.due_ms, reminder.content});
+  });
+  if (!views.empty()) writer.append(journal::CheckpointPart{{}, {}, views});
+  return !is_walking();
+}
+
 void Reminders::schedule(Row& row) {
   schedule(row, row.key() == alarm_name ? at_watermark : time_at(row, due_at));
 }

@@ -123,6 +123,8 @@ class Reminders {
   void begin_walk() { rows_.begin_walk(); }
   bool is_walking() const { return rows_.is_walking(); }
   void walk(std::size_t bytes, const std::function<void(std::string_view, const ReminderChange&)>& visit);
+  void begin_checkpoint(const CheckpointWriter&) { begin_walk(); }
+  bool write_checkpoint(const CheckpointWriter& writer);
 
  private:
   // Reminders with the same time run in the order in which they were scheduled, which is their rows' mark.

@@ -206,6 +206,16 @@ void Rows::walk(std::size_t bytes, const std::function<void(const Row&)>& visit)
   if (last != nullptr) walked_to_.emplace(last->entity(), last->key());
 }
 
+bool Rows::write_checkpoint(const CheckpointWriter& writer) {
+  if (!is_walking()) return true;
+  std::vector<journal::Reminder> views;
+  walk(writer.step_bytes, [&views](const Row& row) {
+    views.push_back({row.entity(), row.key(), journal::row_put, row.value()});
+  });
+  if (!views.empty()) writer.append(journal::CheckpointPart{{}, {}, views});
+  return !is_walking();
+}
+
 std::size_t Rows::bytes_of(const Row& row) const {
   return options_.bytes_beside + row.entity_size + row.key_size + row.value_size;
 }

@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "host/lanes/ledgers/checkpoint_writer.hpp"
 #include "host/lanes/ledgers/row_budget.hpp"
 #include "host/lanes/tables/btree.hpp"
 #include "shoal/abi/entity.h"
@@ -92,6 +93,8 @@ class Rows {
   // Visits the next rows: at least one, and at most `bytes` if there are several. The walk ends when the last
   // row has been visited. Requires: is_walking().
   void walk(std::size_t bytes, const std::function<void(const Row&)>& visit);
+  void begin_checkpoint(const CheckpointWriter&) { begin_walk(); }
+  bool write_checkpoint(const CheckpointWriter& writer);
 
  private:
   // Rows are ordered by the hash of the id, the id, and the key. An item has enough of these that a search

@@ -179,7 +179,7 @@ void ClosingShards::remove(Shard& shard) {
     ctx_.log_reads.drop(journal->log_shard());
     ctx_.origins.forget(journal->emits().origin());
     ctx_.pacer.forget(*journal);
-    journal->transactions().revoke();
+    journal->transactions().clear();
   }
   ctx_.shards.remove(shard);
 }

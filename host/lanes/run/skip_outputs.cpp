@@ -40,7 +40,7 @@ std::optional<RetainedEmit> log_letter(SkipScope& scope, const RetainedEmit& emi
   RetainedEmit letter{output ? scope.ctx.table.sinks[*output] : std::string(dead_letters_prefix),
                       is_letter(emit) ? emit.record : letter_of_emit(scope, emit, cause)};
   letter.record.timestamp_ms = scope.ctx.turn.abi()->now_ns / ns_per_ms;
-  if (!scope.shard.journal()->checkpoint().rewrite_emit(id, letter)) {
+  if (!scope.shard.journal()->tables().deliveries.rewrite_emit(id, letter)) {
     scope.obstacle = "an emit's dead letter would not fit into a log record: make its topic accept the emit";
     return std::nullopt;
   }

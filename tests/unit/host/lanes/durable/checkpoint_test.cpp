@@ -15,12 +15,10 @@ namespace {
 
 class CheckpointTest : public WithOpenLog {
  protected:
-  Remembered remembered_;
-  Rows rows_;
-  TransactionalEmits transactions_{appender_, emits_, nullptr};
-  Checkpoint checkpoint_{{appender_, ownership_, positions_.logged(), emits_, transactions_, tells_, asks_,
-                          requests_, reminders_, rows_, &remembered_},
-                         10};
+  CheckpointTest() { tables_.emits.claimed(claim_at(1)); }
+
+  ShardTables tables_{{.log = appender_, .ownership = ownership_, .type = "note", .outputs = &outputs_}};
+  Checkpoint checkpoint_{{appender_, ownership_, tables_}, 10};
 };
 
 TEST_F(CheckpointTest, IsDueAfterItsIntervalOrTwiceTheLastOnesSize) {
@@ -37,8 +35,8 @@ TEST_F(CheckpointTest, IsDueAfterItsIntervalOrTwiceTheLastOnesSize) {
 }
 
 TEST_F(CheckpointTest, RepeatsUnacknowledgedTellsInRecordsThatFit) {
-  TellWindows::Window& window = tells_.windows().window_of("peer", {}, 0);
-  for (int i = 0; i < 100; ++i) tells_.windows().add(window, {"b", "do", std::string(100, 'x')}, 0);
+  TellWindows::Window& window = tables_.tells.windows().window_of("peer", {}, 0);
+  for (int i = 0; i < 100; ++i) tables_.tells.windows().add(window, {"b", "do", std::string(100, 'x')}, 0);
   checkpoint_.begin();
   ASSERT_TRUE(checkpoint_.try_end());
   std::string repeated;
@@ -50,11 +48,9 @@ TEST_F(CheckpointTest, RepeatsUnacknowledgedTellsInRecordsThatFit) {
 }
 
 TEST_F(CheckpointTest, TellsCountAQuarterTowardsTheInterval) {
-  const Checkpoint checkpoint{{appender_, ownership_, positions_.logged(), emits_, transactions_, tells_,
-                               asks_, requests_, reminders_, rows_, nullptr},
-                              1'000};
-  TellWindows::Window& window = tells_.windows().window_of("peer", {}, 0);
-  tells_.windows().add(window, {"b", "do", std::string(1'000, 'x')}, 0);
+  const Checkpoint checkpoint{{appender_, ownership_, tables_}, 1'000};
+  TellWindows::Window& window = tables_.tells.windows().window_of("peer", {}, 0);
+  tables_.tells.windows().add(window, {"b", "do", std::string(1'000, 'x')}, 0);
   const std::array blocks = {window.block(0, 1)};
   journal::States record;
   record.effects.tells = blocks;
@@ -87,20 +83,20 @@ TEST_F(CheckpointTest, ARequestIsIgnoredUntilTheLastOneCommits) {
 }
 
 TEST_F(CheckpointTest, WaitsForEmitsFromBeforeItsBeginOnly) {
-  emits_.add(appender_.next(), 1);
+  tables_.emits.add(appender_.next(), 1);
   appender_.append(journal::States{});
   checkpoint_.begin();
-  emits_.add(appender_.next(), 1);
+  tables_.emits.add(appender_.next(), 1);
   appender_.append(journal::States{});
   EXPECT_FALSE(checkpoint_.try_end());
-  emits_.acknowledged(0);
+  tables_.emits.acknowledged(0);
   EXPECT_TRUE(checkpoint_.try_end());
 }
 
 TEST_F(CheckpointTest, RepeatsEntitiesRemindersAndPositions) {
-  remembered_.add("a", hash_of("a"));
-  reminders_.apply("a", {"wake", 50, ""});
-  positions_.add_logged(journal::SourcePosition{7, 0, 4});
+  tables_.remembered.entities().add("a", hash_of("a"));
+  tables_.reminders.apply("a", {"wake", 50, ""});
+  tables_.positions.add_logged(journal::SourcePosition{7, 0, 4});
   checkpoint_.begin();
   EXPECT_FALSE(checkpoint_.try_end());
   ASSERT_TRUE(checkpoint_.try_end());
