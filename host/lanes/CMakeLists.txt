@@ -40,7 +40,9 @@ shoal_library(shoal_lanes PRECOMPILED lanes
     run/letter_run.cpp
     run/message_run.cpp
     send/message_sender.cpp
+    send/output_issues.cpp
     send/output_sender.cpp
+    send/retained_outputs.cpp
     send/message_router.cpp
     run/ready_run.cpp
     run/preparation_run.cpp

@@ -449,9 +449,10 @@ std::uint32_t RecordRun::add_dead_letter(const SourceReader& reader, const LaneP
   const DeadLetterRecord letter(input, cause_of(ctx_.turn, reason, stamp));
   const OutboxRecord sent = letter.to(*output, tag);
   if (!outbox.add(sent)) {
-    outflow_.outputs().retain(
-        with_output(tag, *output), kafka::copy_of(sent.key, sent.value, sent.headers, sent.timestamp_ms),
-        "it exceeds the size of the host's output buffer", !fits(sent, outbox_bytes_max));
+    outflow_.outputs().retained().add(with_output(tag, *output),
+                                      kafka::copy_of(sent.key, sent.value, sent.headers, sent.timestamp_ms),
+                                      {.reason = "it exceeds the size of the host's output buffer",
+                                       .too_large = !fits(sent, outbox_bytes_max)});
   }
   return 1;
 }

@@ -79,7 +79,7 @@ std::vector<const RefusedEmits::Emits::value_type*> retained_through(const SkipS
 
 void skip_retained(SkipScope& scope, const LanePartition& partition, journal::EmitId id,
                    const RefusedEmits::Refused& refused) {
-  OutputSender& outputs = scope.outflow.outputs();
+  RetainedOutputs& outputs = scope.outflow.outputs().retained();
   if (is_letter(refused.emit)) {
     ++scope.skipped;
     return outputs.drop(id);
@@ -213,7 +213,7 @@ SkipProgress inspect_in_partition(const SkipScope& scope, const BlockageName& na
 }
 
 void skip_in_partition(SkipScope& scope, const BlockageName& name) {
-  OutputSender& outputs = scope.outflow.outputs();
+  RetainedOutputs& outputs = scope.outflow.outputs().retained();
   scope.sources.for_each_partition(scope.shard, [&](const SourceReader&, LanePartition& partition) {
     if (subject_of(partition) != name.subject) return;
     if (name.kind == BlockageName::Kind::record && std::cmp_equal(partition.misplaced().value, name.number)) {
@@ -227,7 +227,7 @@ void skip_in_partition(SkipScope& scope, const BlockageName& name) {
     }
     for (const auto* one : retained_through(scope, partition, name)) {
       outputs.hurry();
-      if (!outputs.retained().may_skip(*one)) continue;
+      if (!outputs.may_skip(*one)) continue;
       if (is_letter(one->second.emit) != (name.kind == BlockageName::Kind::letters)) {
         scope.obstacle = why_rejected(one->second) + ": 'shoal why' has the command that skips it";
       } else if (scope.admit(one->second.output, bytes_of(one->second.emit))) {
