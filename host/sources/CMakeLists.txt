@@ -14,6 +14,7 @@ shoal_library(shoal_sources PRECOMPILED lanes
     offset_verdict.cpp
     output_topics.cpp
     output_watch.cpp
+    partition_issues.cpp
     seek_targets.cpp
     shard_counts.cpp
     source.cpp

@@ -145,7 +145,7 @@ std::string FedTypes::awaited_type(const Source& source) const {
   if (!is_placement_known(*source.type)) return source.config->type;
   const auto is_expected = [this](const std::string& type) {
     return std::ranges::any_of(
-        sources_, [&type](const auto& other) { return other->config->type == type && !other->is_refused; });
+        sources_, [&type](const auto& other) { return other->config->type == type && !other->is_refused(); });
   };
   std::unique_lock lock(mutex_);
   std::map<std::string, std::string> module_of_type = module_of_type_;

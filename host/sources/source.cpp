@@ -87,14 +87,9 @@ void Source::set_state(State new_state, std::string new_reason) {
 
 void Source::forget(const lanes::PartitionEvent& left) {
   progress->report(left, Clock::now());
-  const std::string name = name_of(left.topic, left.partition);
   const std::lock_guard lock(mutex);
-  issues.erase(name);
-  misplaced.erase(name);
-  awaiting_start.erase(name);
-  std::erase_if(questions, [&left](const lanes::PartitionEvent& one) {
-    return one.topic == left.topic && one.partition == left.partition;
-  });
+  issues.forget(left);
+  awaiting_start.erase(name_of(left.topic, left.partition));
 }
 
 void Source::send_to_reader(const lanes::PartitionPlan& partition,

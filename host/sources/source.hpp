@@ -6,6 +6,9 @@
 //
 // A source is held (suspended) if its topic is deleted or recreated. The tag [sources] means the
 // SourceController's thread.
+//
+// The SourceList creates a source, and shares it with whichever thread looks it up. The members are grouped
+// by the threads that may use them.
 
 #include <atomic>
 #include <chrono>
@@ -24,6 +27,7 @@
 #include "host/sources/input_times.hpp"
 #include "host/sources/log_identity.hpp"
 #include "host/sources/misplaced_records.hpp"
+#include "host/sources/partition_issues.hpp"
 #include "host/sources/retry.hpp"
 #include "host/sources/source_context.hpp"
 #include "host/sources/source_progress.hpp"
@@ -36,15 +40,27 @@ namespace shoal::sources {
 
 using Clock = std::chrono::steady_clock;
 
-// The partitions [first, end) of a topic.
-struct PartitionRange {
-  std::string topic;
-  std::uint32_t first = 0;
-  std::uint32_t end = 0;
-};
-
 struct Source {
   enum class State { waiting, running, held };
+  enum class OpenFailure {
+    transient,      // Kafka was unavailable, or no attempt has failed
+    type_missing,   // the source was refused while its type was not loaded
+    misconfigured,  // it was refused although its type was loaded
+  };
+
+  // What StartOffsets knows of its search for the offsets of `awaiting_start`.
+  struct StartSearch {
+    Retry retry{{500, 5'000}};
+    std::vector<lanes::PartitionEvent> partitions;  // those of the request that is under way
+    PartitionCounts first_counts;                   // at the time when the source was opened
+  };
+  // What TopicWatch compares the topics with. The vectors have one entry for each of `partitions`.
+  struct TopicHistory {
+    std::vector<LogIdentity> logs;  // detect a recreated topic
+    std::vector<LogIdentity> ends;  // detect the loss of records that had been consumed at the last check
+    std::set<std::string> gone;     // the topics that were missing at the last check
+    bool is_broken = false;  // a topic was recreated or truncated, so the source is held until a restart
+  };
 
   // `settings` is a source of `of_config`. `run` is this host's CommitNote::run.
   Source(const SourceContext& context, std::shared_ptr<const config::Config> of_config,
@@ -68,6 +84,10 @@ struct Source {
   // Requires: the mutex is locked, or this is the [sources] thread.
   std::string why_forwarding() const;
 
+  // Whether the source waits for another reason than Kafka's availability. [sources]
+  bool is_refused() const { return state == State::waiting && open_failure != OpenFailure::transient; }
+  bool is_misconfigured() const { return open_failure == OpenFailure::misconfigured; }
+
   // Logs the state if it or its reason has changed. [sources]
   void set_state(State new_state, std::string new_reason);
   // Drops the issues of a partition that has left this host. [lane]
@@ -76,6 +96,7 @@ struct Source {
   void send_to_reader(const lanes::PartitionPlan& partition,
                       std::function<void(lanes::SourceReader&)> act) const;
 
+  // --- These members do not change once the source is listed. [any-thread]
   const SourceContext& ctx;
   // The configuration with which the source was created. A source is replaced when its type is reopened, so
   // this has the current values of the keys that need a reopen.
@@ -86,47 +107,38 @@ struct Source {
   bool is_new_to_journal = false;  // its type was admitted to the journal without this source's topics
   std::vector<config::TopicPattern> patterns;
   std::shared_ptr<kafka::GroupAssignment> assignment;  // null unless the source joins its consumer group
+  std::unique_ptr<SourceProgress> progress;
+
+  // --- [any-thread]
+  std::atomic<OpenFailure> open_failure{OpenFailure::transient};  // of the last attempt that has failed
+  std::atomic<bool> wants_count{config->time.is_on()};            // see PartitionEvent::Kind::count_wanted
+
+  // --- The lanes write these members too, so every access needs the mutex.
   mutable std::mutex mutex;
-  // The [sources] thread writes this group of members, and any thread may read them, under the mutex.
+  PartitionIssues issues;
+  std::map<std::string, lanes::PartitionEvent> awaiting_start;  // partitions without a start offset, by name
+
+  // --- Only the [sources] thread writes these members, under the mutex. Other threads read them under it.
   State state = State::waiting;
   std::string reason;
-  std::string group_reason;  // why the source waits for its consumer group, if it does
-  std::unique_ptr<SourceProgress> progress;
-  std::map<std::string, std::string> issues;  // keyed by "topic/partition"
-  std::set<std::string> misplaced;            // the keys of `issues` that are about a misplaced record
-  // Issues that the [sources] thread has yet to resolve.
-  std::vector<lanes::PartitionEvent> questions;
-  std::vector<std::string> topics;  // the topics that are consumed
-  PartitionCounts counts;           // their current partition counts
-  // For each matching topic that is not consumed, the reason.
-  std::map<std::string, std::string> refused;
-  std::vector<lanes::PartitionPlan> partitions;  // the partitions that this or another host consumes
-  // Partitions that have no start offset yet, keyed by name.
-  std::map<std::string, lanes::PartitionEvent> awaiting_start;
+  std::string group_reason;        // why the source waits for its consumer group, if it does
   std::string start_lookup_error;  // the error of the last lookup of start offsets
-  // Consuming starts once entities can send messages to this type.
-  std::string awaited_type;
-  std::shared_ptr<const lanes::OpenType> type;  // null while the source is waiting
-  std::atomic<bool> is_misconfigured{false};    // like `is_refused`, but not for a type that is still loading
-  std::atomic<bool> wants_count{config->time.is_on()};  // see PartitionEvent::Kind::count_wanted
-  // Only the [sources] thread uses the remaining members.
+  std::string awaited_type;        // consuming starts once entities can send messages to this type
+  std::shared_ptr<const lanes::OpenType> type;   // null while the source is waiting
+  std::vector<std::string> topics;               // the topics that are consumed
+  PartitionCounts counts;                        // their current partition counts
+  std::map<std::string, std::string> refused;    // for each matching topic that is not consumed, the reason
+  std::vector<lanes::PartitionPlan> partitions;  // the partitions that this or another host consumes
+
+  // --- [sources]
   Retry opening{{500, 5'000}};
-  Retry starting{{500, 5'000}};
-  bool is_refused = false;  // the source failed to open, and not because Kafka was unavailable
-  std::vector<lanes::PartitionEvent> searched;  // the partitions whose start offsets are being looked up
-  PartitionCounts first_counts;                 // the partition counts at the time when the source was opened
+  StartSearch start_search;
+  TopicHistory history;
   lanes::MessageNumber message;
   Clock::time_point refresh_due;  // when the topic patterns will be matched again
-  std::vector<LogIdentity> logs;  // one for each entry of `partitions`, to detect a recreated topic
-  // One for each entry of `partitions`, to detect that Kafka has truncated the partition and so lost
-  // records that this host had already consumed at the last check.
-  std::vector<LogIdentity> ends;
-  lanes::SourceOutline outline;  // as the lanes have it
-  std::int64_t counted_ns = 0;   // see SourceOutline
-  std::set<std::string> gone;    // topics that were missing at the last check
-  // True if a topic was recreated or truncated, so the source is held until a restart.
-  bool needs_restart = false;
-  bool has_stopped = false;  // the source is ending, and its shards have closed
+  lanes::SourceOutline outline;   // as the lanes have it
+  std::int64_t counted_ns = 0;    // see SourceOutline
+  bool has_stopped = false;       // the source is ending, and its shards have closed
 };
 
 using Sources = std::vector<std::shared_ptr<Source>>;

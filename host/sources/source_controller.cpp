@@ -186,7 +186,7 @@ void SourceController::loop() {
       has_changed = true;
     }
     for (const auto& source : list_.all()) {
-      if (has_changed) source->starting.hurry();
+      if (has_changed) source->start_search.retry.hurry();
       if (!alarm_.is_stopping() && !source->has_stopped) starts_.give_starts(*source, random_());
     }
     outputs_.poll();
@@ -245,7 +245,7 @@ Clock::time_point SourceController::next_check(Clock::time_point now) const {
     const std::lock_guard lock(source->mutex);
     has_issue_now = has_issue_now || source->state == Source::State::held || !source->awaited_type.empty();
     if (source->state == Source::State::waiting) next = std::min(next, source->opening.due());
-    if (!source->awaiting_start.empty()) next = std::min(next, source->starting.due());
+    if (!source->awaiting_start.empty()) next = std::min(next, source->start_search.retry.due());
   }
   for (const auto& source : list_.ending()) {
     has_issue_now = true;
@@ -324,19 +324,7 @@ void SourceController::report_issue(lanes::PartitionEvent issue) {
     source.awaiting_start[name_of(issue.topic, issue.partition)] = issue;
     return alarm_.ring();
   }
-  if (issue.is_misplaced) {
-    source.misplaced.insert(name_of(issue.topic, issue.partition));
-  } else {
-    source.misplaced.erase(name_of(issue.topic, issue.partition));
-  }
-  if (issue.kind == lanes::PartitionEvent::Kind::unblocked) {
-    source.issues.erase(name_of(issue.topic, issue.partition));
-    return;
-  }
-  source.issues[name_of(issue.topic, issue.partition)] = issue.reason;
-  if (issue.kind != lanes::PartitionEvent::Kind::stopped &&
-      issue.kind != lanes::PartitionEvent::Kind::blocked)
-    source.questions.push_back(std::move(issue));
+  source.issues.report(std::move(issue));
 }
 
 std::int64_t SourceController::silence_ms() const {

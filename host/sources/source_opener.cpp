@@ -15,6 +15,10 @@ namespace {
 
 constexpr std::chrono::seconds logs_timeout{2};  // for shard logs that determine the partitioner
 
+bool is_refusal(ErrorCode code) {
+  return code == ErrorCode::not_found || code == ErrorCode::refused || code == ErrorCode::bad_config;
+}
+
 }  // namespace
 
 // A waiting source is retried with backoff, because the cause may persist and frequent requests would only
@@ -24,14 +28,11 @@ void SourceOpener::try_to_open(Source& source, std::uint64_t random) {
   const bool has_type = parts_.types.is_loaded(source.config->type);
   if (const auto opened = open(source); !opened) {
     source.opening.failed(Clock::now(), random);
-    const ErrorCode code = opened.error().code;
-    source.is_refused =
-        code == ErrorCode::not_found || code == ErrorCode::refused || code == ErrorCode::bad_config;
-    source.is_misconfigured = source.is_refused && has_type;
+    const auto refusal = has_type ? Source::OpenFailure::misconfigured : Source::OpenFailure::type_missing;
+    source.open_failure = is_refusal(opened.error().code) ? refusal : Source::OpenFailure::transient;
     source.set_state(Source::State::waiting, opened.error().message);
   } else {
     source.opening.succeeded();
-    source.is_refused = false;
   }
 }
 
@@ -57,12 +58,12 @@ Result<void> SourceOpener::open(Source& source) {
     source.type = std::move(open_type);
   }
   ctx_.lanes->hold_source(source.index);
-  source.first_counts = std::move(counts);
+  source.start_search.first_counts = std::move(counts);
   source.message = message;
   source.refresh_due = Clock::now() + std::chrono::milliseconds(config.topic_refresh_interval_ms);
-  source.gone.clear();
-  source.logs.assign(source.partitions.size(), LogIdentity());
-  source.ends = source.logs;
+  source.history.gone.clear();
+  source.history.logs.assign(source.partitions.size(), LogIdentity());
+  source.history.ends = source.history.logs;
   publish_outline(source);
   give_to_lanes(source, source.partitions);
   parts_.types.make_addressable(source.type, logs_timeout);
@@ -79,7 +80,7 @@ void SourceOpener::start_reading(const Sources& sources) const {
     if (source->awaited_type.empty()) continue;
     const std::string& type = source->config->type;
     const auto is_opening = [&type](const auto& other) {
-      return other->config->type == type && other->state == Source::State::waiting && !other->is_refused;
+      return other->config->type == type && other->state == Source::State::waiting && !other->is_refused();
     };
     const auto [awaited, is_first] = awaited_by_type.try_emplace(type);
     if (is_first) {
@@ -140,8 +141,8 @@ Result<void> SourceOpener::read_more(Source& source, const std::vector<Partition
     }
     source.partitions.insert(source.partitions.end(), partitions.begin(), partitions.end());
   }
-  source.logs.resize(source.partitions.size());
-  source.ends.resize(source.partitions.size());
+  source.history.logs.resize(source.partitions.size());
+  source.history.ends.resize(source.partitions.size());
   publish_outline(source);
   give_to_lanes(source, partitions);
   for (const auto& [topic, first, end] : ranges) {

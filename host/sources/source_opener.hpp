@@ -11,6 +11,7 @@
 #include "host/sources/commit_note.hpp"
 #include "host/sources/fed_types.hpp"
 #include "host/sources/output_watch.hpp"
+#include "host/sources/partition_range.hpp"
 #include "host/sources/shard_counts.hpp"
 #include "host/sources/source.hpp"
 #include "host/sources/start_offsets.hpp"

@@ -92,9 +92,9 @@ std::string SourceReport::whole_reason(const Source& source) const {
                              source.start_lookup_error.empty() ? "" : ": " + source.start_lookup_error));
   }
   if (!source.group_reason.empty()) whole += (whole.empty() ? "" : "; ") + source.group_reason;
-  if (!source.misplaced.empty() && !source.issues.empty() && !source.forwards())
+  if (source.issues.has_misplaced() && !source.forwards())
     whole += (whole.empty() ? "" : "; ") + why_misplaced_are_held(source);
-  for (const auto& [partition, issue] : source.issues) append_issue(whole, partition, issue);
+  for (const auto& [partition, issue] : source.issues.reasons()) append_issue(whole, partition, issue);
   for (const auto& [topic, why] : source.refused) whole += (whole.empty() ? "" : "; ") + why;
   if (const std::string why = source.progress->reason(); !why.empty())
     whole += (whole.empty() ? "" : "; ") + why;
@@ -116,9 +116,9 @@ std::string SourceReport::state_of(const Source& source) const {
 management::Check SourceReport::check(const Source& source) const {
   using management::Severity;
   const std::lock_guard lock(source.mutex);
-  const bool is_starting = source.state == Source::State::waiting && !source.is_misconfigured &&
+  const bool is_starting = source.state == Source::State::waiting && !source.is_misconfigured() &&
                            (!ctx_.is_in_cluster() || types_.is_loaded(source.config->type));
-  const bool is_blocked = source.state == Source::State::held || source.is_misconfigured ||
+  const bool is_blocked = source.state == Source::State::held || source.is_misconfigured() ||
                           !source.issues.empty() || !source.refused.empty() ||
                           !source.progress->reason().empty();
   management::HealthIssue issue{

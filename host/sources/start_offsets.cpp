@@ -157,9 +157,9 @@ Result<std::vector<lanes::PartitionPlan>> StartOffsets::plan_partitions(
 // A topic or partition that was added after the source started is read from the beginning even with `latest`,
 // because all its records are newer than the source's start.
 config::Start StartOffsets::start_of(const Source& source, const std::string& topic, Partition partition) {
-  const auto first = source.first_counts.find(topic);
-  const bool is_new =
-      first == source.first_counts.end() || static_cast<std::uint32_t>(partition.value) >= first->second;
+  const auto first = source.start_search.first_counts.find(topic);
+  const bool is_new = first == source.start_search.first_counts.end() ||
+                      static_cast<std::uint32_t>(partition.value) >= first->second;
   return is_new && source.config->start == config::Start::latest ? config::Start::earliest
                                                                  : source.config->start;
 }
@@ -167,31 +167,32 @@ config::Start StartOffsets::start_of(const Source& source, const std::string& to
 // Finds start offsets for the partitions that have arrived with their shards and have none yet. Partitions
 // with the same start policy share one request.
 void StartOffsets::give_starts(Source& source, std::uint64_t random) {
-  if (!source.starting.is_due(Clock::now())) return;
+  Source::StartSearch& search = source.start_search;
+  if (!search.retry.is_due(Clock::now())) return;
   std::unique_lock lock(source.mutex);
-  if (source.searched.empty()) {
+  if (search.partitions.empty()) {
     for (const auto& [name, one] : source.awaiting_start) {
-      const lanes::PartitionEvent& first = source.searched.empty() ? one : source.searched.front();
+      const lanes::PartitionEvent& first = search.partitions.empty() ? one : search.partitions.front();
       if (start_of(source, one.topic, one.partition) == start_of(source, first.topic, first.partition))
-        source.searched.push_back(one);
+        search.partitions.push_back(one);
     }
   }
-  if (source.searched.empty()) return;
+  if (search.partitions.empty()) return;
   lock.unlock();
   const auto found = search_starts(source);
   lock.lock();
   if (!found) {
-    source.starting.failed(Clock::now(), random);
+    search.retry.failed(Clock::now(), random);
     source.start_lookup_error = found.error().message;
     // If a module has not answered yet, the same request is repeated later.
     if (found.error().code == ErrorCode::unavailable) return;
     spdlog::warn("source {}: {} partitions are waiting for their start offsets: {}", source.config->name,
-                 source.searched.size(), source.start_lookup_error);
-    return source.searched.clear();
+                 search.partitions.size(), source.start_lookup_error);
+    return search.partitions.clear();
   }
-  source.starting.succeeded();
+  search.retry.succeeded();
   source.start_lookup_error.clear();
-  for (const lanes::PartitionEvent& one : std::exchange(source.searched, {})) {
+  for (const lanes::PartitionEvent& one : std::exchange(search.partitions, {})) {
     const auto waits = source.awaiting_start.find(name_of(one.topic, one.partition));
     if (waits != source.awaiting_start.end() && waits->second.assignment_id == one.assignment_id)
       source.awaiting_start.erase(waits);
@@ -199,16 +200,17 @@ void StartOffsets::give_starts(Source& source, std::uint64_t random) {
 }
 
 Result<void> StartOffsets::search_starts(const Source& source) {
+  const std::vector<lanes::PartitionEvent>& searched = source.start_search.partitions;
   std::vector<kafka::TopicPartition> partitions;
-  partitions.reserve(source.searched.size());
-  for (const lanes::PartitionEvent& one : source.searched) partitions.push_back({one.topic, one.partition});
+  partitions.reserve(searched.size());
+  for (const lanes::PartitionEvent& one : searched) partitions.push_back({one.topic, one.partition});
   const config::Start start = start_of(source, partitions.front().topic, partitions.front().partition);
   SHOAL_TRY(own, own_starts(*source.config, partitions));
   SHOAL_TRY(starts, beginnings(source, partitions, own, start));
   for (std::size_t i = 0; i < starts.size(); ++i) {
-    ctx_.lanes->give_start(*source.type, partitions[i].partition,
-                           {source.index, source.searched[i].assignment_id, starts[i].start,
-                            starts[i].lost_reason, starts[i].floor});
+    ctx_.lanes->give_start(
+        *source.type, partitions[i].partition,
+        {source.index, searched[i].assignment_id, starts[i].start, starts[i].lost_reason, starts[i].floor});
   }
   return success();
 }

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "host/sources/module_offsets.hpp"
+#include "host/sources/partition_range.hpp"
 #include "host/sources/source.hpp"
 
 namespace shoal::sources {

@@ -36,7 +36,7 @@ Result<std::uint32_t> TopicFinder::count_of(Source& source, const std::string& t
   const auto found_count = ctx_.topics->partition_count(topic, request_timeout);
   if (!found_count) {
     set_kafka_reason(found_count.error().code == ErrorCode::unreachable ? found_count.error().message : "");
-    if (found_count.error().code == ErrorCode::not_found) source.gone.insert(topic);
+    if (found_count.error().code == ErrorCode::not_found) source.history.gone.insert(topic);
     return found_count.error();
   }
   set_kafka_reason("");

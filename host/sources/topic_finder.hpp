@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "host/sources/partition_range.hpp"
 #include "host/sources/shard_counts.hpp"
 #include "host/sources/source.hpp"
 

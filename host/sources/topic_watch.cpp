@@ -49,8 +49,9 @@ std::string TopicWatch::why_hold(const Source& source, const Result<PartitionCou
 std::optional<PartitionCounts> TopicWatch::watch(Source& source) {
   {
     const std::lock_guard lock(source.mutex);
-    for (const lanes::PartitionEvent& question : source.questions) {
-      if (question.kind == lanes::PartitionEvent::Kind::topic_gone) source.gone.insert(question.topic);
+    for (const lanes::PartitionEvent& question : source.issues.questions()) {
+      if (question.kind == lanes::PartitionEvent::Kind::topic_gone)
+        source.history.gone.insert(question.topic);
     }
   }
   const auto counts_now = finder_.partition_counts(source);
@@ -59,9 +60,9 @@ std::optional<PartitionCounts> TopicWatch::watch(Source& source) {
     return std::nullopt;
   const std::string reason = why_hold(source, counts_now);
   const bool fits = reason.empty();
-  if (source.needs_restart || (fits && !check_topics(source))) return std::nullopt;
+  if (source.history.is_broken || (fits && !check_topics(source))) return std::nullopt;
   if (fits) answer_questions(source);
-  if (source.needs_restart) return std::nullopt;
+  if (source.history.is_broken) return std::nullopt;
   if (fits && source.state == Source::State::running) return counts_now.value();
   if (fits == (source.state == Source::State::running)) return std::nullopt;
   if (!fits) ctx_.lanes->hold_source(source.index);
@@ -76,7 +77,7 @@ bool TopicWatch::check_topics(Source& source) {
   for (const std::string& topic : source.topics) {
     switch (is_same(source, topic)) {
       case Same::yes:
-        source.gone.erase(topic);
+        source.history.gone.erase(topic);
         break;
       case Same::no:
         hold_recreated_topic(source, topic);
@@ -96,11 +97,11 @@ TopicWatch::Same TopicWatch::is_same(Source& source, const std::string& topic) {
   // A log can be compared only if its identity was known before this request, because the new answers
   // describe the topic as it is now.
   std::vector<bool> comparable;
-  for (const LogIdentity& log : source.logs) comparable.push_back(log.is_known());
-  const auto found = ask(source, topic, source.logs);
+  for (const LogIdentity& log : source.history.logs) comparable.push_back(log.is_known());
+  const auto found = ask(source, topic, source.history.logs);
   if (!found) return Same::unanswered;
   if (std::ranges::count(*found, LogAnswer::another, &LogFinding::answer) > 0) return Same::no;
-  if (!source.gone.contains(topic)) return Same::yes;
+  if (!source.history.gone.contains(topic)) return Same::yes;
   for (std::size_t i = 0; i < source.partitions.size(); ++i) {
     const lanes::PartitionPlan& plan = source.partitions[i];
     if (!is_read_of(plan, topic) || (comparable[i] && (*found)[i].answer == LogAnswer::same)) continue;
@@ -144,7 +145,7 @@ std::optional<std::vector<TopicWatch::LogFinding>> TopicWatch::ask(const Source&
 // Returns true if the topic still contains the records that had been read at the previous check. The query is
 // then updated, so that the next check covers the records read since.
 bool TopicWatch::check_not_truncated(Source& source, const std::string& topic) {
-  const auto found = ask(source, topic, source.ends);
+  const auto found = ask(source, topic, source.history.ends);
   if (!found) return false;
   std::map<std::size_t, Offset> lost;
   for (std::size_t i = 0; i < found->size(); ++i) {
@@ -157,11 +158,12 @@ bool TopicWatch::check_not_truncated(Source& source, const std::string& topic) {
   bool has_grown = false;
   for (std::size_t i = 0; i < source.partitions.size(); ++i) {
     const lanes::PartitionPlan& plan = source.partitions[i];
-    if (!is_read_of(plan, topic) || source.ends[i].asked_at() == Offset{plan.counters->position}) continue;
-    source.ends[i] = LogIdentity();
+    if (!is_read_of(plan, topic) || source.history.ends[i].asked_at() == Offset{plan.counters->position})
+      continue;
+    source.history.ends[i] = LogIdentity();
     has_grown = true;
   }
-  return !has_grown || ask(source, topic, source.ends).has_value();
+  return !has_grown || ask(source, topic, source.history.ends).has_value();
 }
 
 // If the brokers do not report the new topic's start offsets, nothing changes and the check is retried.
@@ -215,13 +217,12 @@ void TopicWatch::hold_truncated_topic(Source& source, const std::string& topic,
 // entities all refer to the old contents of the topic, and only a restart resets them together.
 void TopicWatch::hold_until_restart(Source& source, const std::string& topic,
                                     const std::map<std::size_t, Offset>& starts, std::string reason) const {
-  source.needs_restart = true;
+  source.history.is_broken = true;
   {
     // The partitions' issues are dropped, because their advice would distract from the restart that fixes all
     // of them.
     const std::lock_guard lock(source.mutex);
-    std::erase_if(source.issues, [&topic](const auto& one) { return one.first.starts_with(topic + "/"); });
-    source.questions.clear();
+    source.issues.forget_topic(topic);
   }
   ctx_.lanes->hold_source(source.index);
   for (const auto& [index, start] : starts) {
@@ -237,12 +238,12 @@ void TopicWatch::answer_questions(Source& source) {
   std::vector<lanes::PartitionEvent> questions;
   {
     const std::lock_guard lock(source.mutex);
-    questions.swap(source.questions);
+    questions = source.issues.take_questions();
   }
   for (lanes::PartitionEvent& question : questions) {
     if (answer(source, question)) continue;
     const std::lock_guard lock(source.mutex);
-    source.questions.push_back(std::move(question));
+    source.issues.ask_again(std::move(question));
   }
 }
 
@@ -262,12 +263,12 @@ bool TopicWatch::answer(Source& source, const lanes::PartitionEvent& question) {
     if (!marks) return false;
     if (question.next > marks.value().high && was_read(source, question.topic)) {
       // The partition ends before the consumed position, so the topic is treated as if it had been missing.
-      source.gone.insert(question.topic);
+      source.history.gone.insert(question.topic);
       const Same same = is_same(source, question.topic);
       if (same == Same::unanswered) return false;
       same == Same::no ? hold_recreated_topic(source, question.topic)
                        : hold_truncated_topic(source, question.topic, {});
-      return source.needs_restart;
+      return source.history.is_broken;
     }
     const bool is_durable = source.is_durable();
     verdict = judge_offset(question.next, marks.value(), *source.config, is_durable);
@@ -276,12 +277,12 @@ bool TopicWatch::answer(Source& source, const lanes::PartitionEvent& question) {
   }
   {
     const std::lock_guard lock(source.mutex);
-    const auto reported = source.issues.find(name);
-    if (reported == source.issues.end() || reported->second != question.reason)
-      return true;  // a more serious issue has replaced this one
-    reported->second = verdict.reason;
-    if (verdict.kind == OffsetVerdict::Kind::hold) return true;
-    source.issues.erase(reported);
+    if (!source.issues.is_current(question)) return true;
+    if (verdict.kind == OffsetVerdict::Kind::hold) {
+      source.issues.explain(question, verdict.reason);
+      return true;
+    }
+    source.issues.resolve(question);
   }
   for (const lanes::PartitionPlan& plan : source.partitions) {
     if (plan.topic != question.topic || plan.partition != question.partition) continue;
