@@ -33,6 +33,8 @@ shoal_library(shoal_control PRECOMPILED lanes
     health/slow_commits.cpp
     health/turn_sampler.cpp
     health/watermark_cause.cpp
+    health/watermark_holds.cpp
+    health/watermark_issues.cpp
     health/watermark_monitor.cpp
     http_ports.cpp
     letters/dead_letters.cpp

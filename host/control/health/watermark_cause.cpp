@@ -1,6 +1,6 @@
 #include "host/control/health/watermark_cause.hpp"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <utility>
 
@@ -102,6 +102,55 @@ HoldFinding explain_partition_hold(const PartitionEvidence& partition) {
   HoldFinding finding = partition_hold(partition);
   finding.cause = fmt::format("partition {}, {}", partition.name, finding.cause);
   return finding;
+}
+
+HoldFinding explain_shard_hold(const std::string& shard, std::string_view clause) {
+  return {.cause = fmt::format("shard {}, which {}", shard, clause),
+          .next_step = "resolve the issue of the shard, its host or its journal",
+          .command = management::why_command(shard)};
+}
+
+HoldFinding explain_missing_type(const std::string& type) {
+  return {.cause = fmt::format("type {}, which is not running", type),
+          .next_step = "load the type's module, and check that its topics exist",
+          .command = "shoal why"};
+}
+
+HoldFinding explain_missing_source(const std::string& type) {
+  return {.cause = fmt::format("a source of type {} that has not started, or has no topic", type),
+          .next_step = "create the source's topics, or resolve what else it is waiting for",
+          .command = "shoal status"};
+}
+
+HoldFinding explain_unfinished_reset(const std::vector<std::string>& sources) {
+  return {.cause = "an unfinished reset of the pipeline",
+          .next_step = fmt::format(
+              "run 'shoal source pause {0}' and 'shoal source seek {0} --to earliest --reset-state'",
+              fmt::join(sources, " "))};
+}
+
+HoldFinding explain_tell_hold(const HoldOwner& owner, const std::string& receiver, ShardId receiving_shard) {
+  const std::string target =
+      receiver.empty() ? "its receiver" : fmt::format("shard {}/{}", receiver, receiving_shard.value);
+  return {.cause = fmt::format("a tell of shard {} that {} has not acknowledged", owner.subject, target),
+          .next_step = "resolve the receiver's issue; if it has stashed the tell, skip its stash",
+          .command = "shoal skip " + (receiver.empty() ? owner.type : receiver)};
+}
+
+HoldFinding explain_ask_hold(const HoldOwner& owner) {
+  return {.cause = fmt::format("an ask of {} that has no reply", owner.subject),
+          .next_step = "repair its receiver, or wait for its timeout; if it is being retried, skip it",
+          .command = "shoal skip " + owner.type};
+}
+
+HoldFinding explain_alarm_hold(const HoldOwner& owner, const std::string& recent_failure) {
+  std::string cause = fmt::format("the alarm of {}, which is due", owner.subject);
+  if (!recent_failure.empty()) cause += "; a scheduled turn of its type has failed: " + recent_failure;
+  return {.cause = std::move(cause),
+          .next_step =
+              "if it fails, load a fixed module, and unpark the entity if it is parked; erasing "
+              "the entity also removes its alarm, but loses its open windows",
+          .command = management::why_command(owner.subject)};
 }
 
 // The extra day covers a producer that writes its local time.

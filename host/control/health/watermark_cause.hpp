@@ -6,6 +6,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "host/config/config.hpp"
@@ -43,6 +44,23 @@ struct PartitionEvidence {
 };
 
 HoldFinding explain_partition_hold(const PartitionEvidence& partition);
+
+// `shard` is TYPE/NUMBER, and `clause` completes "the shard, which".
+HoldFinding explain_shard_hold(const std::string& shard, std::string_view clause);
+HoldFinding explain_missing_type(const std::string& type);
+HoldFinding explain_missing_source(const std::string& type);
+HoldFinding explain_unfinished_reset(const std::vector<std::string>& sources);
+
+// The shard or entity whose tell, ask or alarm holds a watermark.
+struct HoldOwner {
+  std::string type;
+  std::string subject;  // see management::entity_subject
+};
+// `receiver` is the name of the receiving type, or empty if it is unknown.
+HoldFinding explain_tell_hold(const HoldOwner& owner, const std::string& receiver, ShardId receiving_shard);
+HoldFinding explain_ask_hold(const HoldOwner& owner);
+// `recent_failure` is the error of a scheduled turn of the type, or empty.
+HoldFinding explain_alarm_hold(const HoldOwner& owner, const std::string& recent_failure);
 
 // Whether a Kafka timestamp, which would be in January 1970, is a Unix time in seconds from 2001 until now.
 bool is_in_seconds(std::int64_t timestamp, std::chrono::milliseconds unix_now);

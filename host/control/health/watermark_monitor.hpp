@@ -7,13 +7,11 @@
 // last half second.
 
 #include <cstdint>
-#include <map>
 #include <mutex>
-#include <string>
 #include <vector>
 
 #include "host/control/health/lag_monitor.hpp"
-#include "host/control/health/watermark_cause.hpp"
+#include "host/control/health/watermark_round.hpp"
 #include "host/lanes/telemetry/dead_letter_log.hpp"
 #include "host/management/api/check.hpp"
 
@@ -40,29 +38,12 @@ class WatermarkMonitor {
   void add_warnings(std::vector<management::HealthIssue>& issues) const;
 
  private:
-  class Round;
-  // When a counter last changed.
-  struct Change {
-    std::int64_t value = 0;
-    std::int64_t at_ms = 0;
-    bool has_risen = false;
-  };
-  struct History {
-    std::map<std::string, HoldWatch> types;
-    std::map<std::string, Change> counters;
-  };
-  struct Findings {
-    management::EventTimeStatus status;
-    management::Check check{"watermarks"};
-    std::vector<management::HealthIssue> warnings;
-  };
-
   const Options options_;
   // Only the control thread uses these two members.
   std::int64_t due_ms_ = 0;
-  History history_;
+  WatermarkRound::History history_;
   mutable std::mutex mutex_;  // guards `findings_`
-  Findings findings_;
+  WatermarkRound::Findings findings_;
 };
 
 }  // namespace shoal::control

@@ -50,7 +50,7 @@ constexpr IssueCode all_issue_codes[] = {
     {.code = "join_waiting",
      .next_step = "check the shard's other partitions, in this topic or a joined one",
      .command = "shoal why {type}"},
-    // Event time. The other texts come from host/control/health/watermark_monitor.cpp.
+    // Event time. The other texts come from host/control/health/watermark_issues.cpp.
     {.code = "watermark_stuck"},
     {.code = "watermark_waiting"},
     {.code = "alignment_stuck", .next_step = "remove what holds that watermark"},
